@@ -1,0 +1,70 @@
+// Package wait is how tests wait for a condition. All waits have the same generous timeout, because a timeout only
+// detects a hang: no test asserts how fast something happens.
+package wait
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+// Timeout is how long a test waits for anything that must happen.
+const Timeout = 2 * time.Minute
+
+// TimedOut begins the message of a wait that has failed. CI may run a test again if that is its only failure, so
+// do not wait for data to be equal with For or NoError: use Equal.
+const TimedOut = "timed out waiting until"
+
+// The pause between two polls grows with the time already spent, so that short waits are quick and long ones cheap.
+const (
+	shortestPause = time.Millisecond
+	longestPause  = 150 * time.Millisecond // InnoDB refreshes its status tables only after 100 ms without a query
+)
+
+var errFalse = errors.New("the condition is false")
+
+// For polls until condition returns true. After Timeout, it ends the test with a message that contains what.
+func For(t testing.TB, what string, condition func() bool) {
+	t.Helper()
+	NoError(t, what, func() error {
+		if !condition() {
+			return errFalse
+		}
+		return nil
+	})
+}
+
+// NoError polls until check returns nil. After Timeout, it ends the test with what and the last error.
+func NoError(t testing.TB, what string, check func() error) {
+	t.Helper()
+	if err := Poll(check); err != nil {
+		t.Fatalf("%s %s: %v", TimedOut, what, err)
+	}
+}
+
+// Equal polls until difference returns "". A difference that remains after Timeout ends the test as wrong data, not as a timeout.
+func Equal(t testing.TB, what string, difference func() string) {
+	t.Helper()
+	err := Poll(func() error {
+		if d := difference(); d != "" {
+			return errors.New(d)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatalf("%s: the data differs: %v", what, err)
+	}
+}
+
+// Poll calls check until it returns nil or Timeout has passed, and returns the last result. It is for code that has no test to fail.
+func Poll(check func() error) error {
+	start := time.Now()
+	for {
+		err := check()
+		elapsed := time.Since(start)
+		if err == nil || elapsed > Timeout {
+			return err
+		}
+		time.Sleep(min(max(elapsed/8, shortestPause), longestPause))
+	}
+}
