@@ -8,6 +8,12 @@ type Current interface {
 	Now(ctx context.Context) (Source, error)
 }
 
+// Restricted is a Source whose server may hide rows from the user of the job.
+type Restricted interface {
+	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
+	CheckAllRowsVisible(ctx context.Context, table string) error
+}
+
 // Selector is a Source that can read a part of a table, to compare it with a copy in another database.
 type Selector interface {
 	Source

@@ -37,6 +37,7 @@ type target struct {
 	input        *record.Schema
 	names        []string // in the target, of the columns of input; nil: the same
 	source       plugin.Source
+	from         []sourceTable
 	table        *Table
 	streams      int // number of streams that it gets
 	repairing    plugin.Sink
@@ -66,6 +67,11 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 	c := &Comparison{p: p, common: common, wait: o.Wait}
 	if err := c.open(ctx, o); err != nil {
 		return nil, err
+	}
+	for _, t := range c.targets {
+		if err := t.checkAllRowsVisible(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := c.compare(ctx); err != nil {
 		return nil, err
@@ -124,6 +130,9 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				t := c.targets[known]
 				c.streams[i][stream{sink, name}] = t
 				t.streams++
+				for _, name := range origins(pipeline, sink.Inputs, st.Table, len(sink.Tables) == 1) {
+					t.from = append(t.from, sourceTable{source, name})
+				}
 				t.parts = copyOf(pipeline, source, sink, st.Table, t)
 			}
 		}

@@ -73,6 +73,10 @@ func (c *Comparison) repair(ctx context.Context, t *target) (err error) {
 		if err := c.lookAt(ctx, t, keys); err != nil {
 			return err
 		}
+		if err := t.checkAllRowsVisible(ctx); err != nil { // that may have changed since the comparison
+			t.table.dropRows()
+			return err
+		}
 		batches, err := t.table.corrections(t.input)
 		if err == nil {
 			for _, b := range batches {
