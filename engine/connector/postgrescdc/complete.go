@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 type missing struct {
 	event  int // of the chunk
 	layout *layout
+	xid    uint32 // of its transaction
 }
 
 // foreign is a value in a binary format that only the server knows.
@@ -36,6 +38,11 @@ func (s *stream) complete(c *chunk) error {
 			return err
 		}
 		rest = rest[n:]
+	}
+	if len(c.missing) > 0 {
+		if err := s.catalog.awaitVisible(s.ctx, c.missing); err != nil {
+			return err
+		}
 	}
 	for rest := c.missing; len(rest) > 0; {
 		l := rest[0].layout
@@ -70,7 +77,8 @@ func (s *session) texts(ctx context.Context, values []foreign) error {
 	})
 }
 
-// current fills in values from the table, as they are by now. If they have changed once more, that change follows in the log.
+// current fills in values from the table, as they are by now. The session must see the updates, so that the values are not older
+// than they are. If they have changed once more, that change follows in the log.
 func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []missing) error {
 	var raw [][]byte
 	var oids []uint32
@@ -99,6 +107,9 @@ func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []mi
 		}
 		return nil
 	})
+	if err == nil && slices.Contains(found, false) {
+		err = s.checkAllRowsVisible(ctx, l.table)
+	}
 	if err != nil {
 		return err
 	}

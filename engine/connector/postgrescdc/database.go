@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"log/slog"
+	"sync"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc"
@@ -19,6 +20,7 @@ type database struct {
 	keep        bool // the job wants what the slot has, although another job has left it
 	publication publication
 	log         *slog.Logger
+	warned      sync.Map // warnings about tables that log already has
 }
 
 // ask returns the only value of a query.
@@ -31,17 +33,21 @@ func (db *database) exec(ctx context.Context, conn *sql.Conn, statement string) 
 	return db.conn.Failed(err, statement)
 }
 
-// Prepare implements cdc.Database. The publication comes first: the log is read with the catalog of its time.
+// Prepare implements cdc.Database. The publication comes first: the log is read with the catalog of its time. The slot comes last,
+// so that a failure leaves none behind.
 func (db *database) Prepare(ctx context.Context, tables []*record.Schema) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		late, err := db.publish(ctx, conn, tables)
 		if err != nil {
 			return err
 		}
-		if at, err = db.reserve(ctx, conn); err != nil || !late {
-			return err
+		if late {
+			if err := db.settle(ctx, conn); err != nil {
+				return err
+			}
 		}
-		return db.settle(ctx, conn)
+		at, err = db.reserve(ctx, conn)
+		return err
 	})
 	return at, err
 }

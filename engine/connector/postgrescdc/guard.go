@@ -58,7 +58,8 @@ func (db *database) danger(ctx context.Context) (kind, text string, err error) {
 // unpublished is danger for tables that have left the publication, as a table does that is dropped and created again.
 func (db *database) unpublished(ctx context.Context, tables []*record.Schema) (kind, text string, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		kind, err = db.missing(ctx, conn, tables)
+		g, err := db.missing(ctx, conn, tables)
+		kind = g.statement
 		return err
 	})
 	return kind, "the log lacks the changes of tables that were dropped or removed from the publication; if they exist again, run " + kind + ", and then seikan verify --repair", err

@@ -3,10 +3,12 @@ package postgrescdc
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/jdbc"
 	"seikan/engine/option"
 	"seikan/engine/record"
 )
@@ -29,15 +31,24 @@ func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*
 // tables checks the tables, and returns all that was found.
 func (i *inspection) tables(ctx context.Context, tables []*record.Schema) error {
 	err := i.db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		owned := true
+		g, err := i.db.missing(ctx, conn, tables)
+		if err != nil {
+			return err
+		}
+		owned, safe := true, true
 		for _, t := range tables {
-			own, err := i.table(ctx, conn, t)
+			f, err := i.db.facts(ctx, conn, t)
 			if err != nil {
 				return err
 			}
-			owned = owned && own
+			published := !slices.Contains(g.tables, t)
+			i.table(t, f, published)
+			owned, safe = owned && (f.own || published), safe && (hazardOf(f.identities) == nil || published)
 		}
-		return i.publication(ctx, conn, tables, owned)
+		if safe { // otherwise, the advice would be to block the application
+			return i.publication(ctx, conn, g, owned)
+		}
+		return nil
 	})
 	if err != nil {
 		return err
@@ -77,59 +88,104 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 	return nil
 }
 
-// table reports whether the user owns the table.
-func (i *inspection) table(ctx context.Context, conn *sql.Conn, t *record.Schema) (own bool, err error) {
-	name := quoted(t.Path.Schema, t.Path.Table)
+// tableFacts is what the catalog says about a table.
+type tableFacts struct {
+	root, identity, kind, persistence, user string
+	identified                              []string // columns of the replica identity
+	readable, own                           bool
+	large                                   bool // it has TOAST values
+	inherited                               bool // other tables inherit from it
+	keyed                                   bool // it has a primary key that is not deferrable, which new partitions get
+	hidden                                  bool // by row-level security
+	identities                              []identity
+}
+
+func (db *database) facts(ctx context.Context, conn *sql.Conn, t *record.Schema) (f tableFacts, err error) {
 	const ask = `SELECT CASE WHEN c.relispartition THEN pg_partition_root(c.oid)::regclass::text ELSE '' END, c.relreplident, c.relkind, c.relpersistence,
   has_table_privilege(c.oid, 'SELECT'), c.reltoastrelid <> 0 AND pg_relation_size(c.reltoastrelid) > 0, pg_has_role(c.relowner, 'USAGE'), current_user,
   coalesce((SELECT string_agg(a.attname, chr(10)) FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey)
-    WHERE i.indrelid = c.oid AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END), '')
+    WHERE i.indrelid = c.oid AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END), ''),
+  c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid), EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate),
+  coalesce((` + jdbc.PostgresRowsHidden + `), false)
 FROM pg_class c WHERE c.oid = to_regclass($1)`
-	var root, identity, kind, persistence, user, columns string
-	var readable, large bool
-	if err := conn.QueryRowContext(ctx, ask, name).Scan(&root, &identity, &kind, &persistence, &readable, &large, &own, &user, &columns); err != nil {
-		return false, i.db.conn.Failed(err, ask)
+	var columns string
+	if err := conn.QueryRowContext(ctx, ask, quoted(t.Path.Schema, t.Path.Table)).Scan(&f.root, &f.identity, &f.kind, &f.persistence, &f.readable, &f.large,
+		&f.own, &f.user, &columns, &f.inherited, &f.keyed, &f.hidden); err != nil {
+		return f, db.conn.Failed(err, ask)
 	}
+	f.identified = strings.Split(columns, "\n")
+	f.identities, err = db.identities(ctx, conn, t)
+	return f, err
+}
+
+// table checks a table. published says that the publication already contains it.
+func (i *inspection) table(t *record.Schema, f tableFacts, published bool) {
+	name := quoted(t.Path.Schema, t.Path.Table)
 	option := "table-names"
 	if i.Options.Given("table-pattern") {
 		option = "table-pattern"
 	}
-	identified := strings.Split(columns, "\n")
+	identify := "ALTER TABLE " + name + " REPLICA IDENTITY FULL"
+	generated := slices.ContainsFunc(f.identities, func(id identity) bool { return id.generated != "" })
+	if generated { // FULL would block the application
+		identify = "create a unique index on these columns, and ALTER TABLE " + name + " REPLICA IDENTITY USING INDEX …"
+	}
+	h := hazardOf(f.identities)
 	switch {
-	case root != "":
-		i.Wrong(option, "name "+root, "table %s is a partition, whose changes are in the log of the whole table", name)
-	case kind != "r" && kind != "p":
+	case f.root != "":
+		i.Wrong(option, "name "+f.root, "table %s is a partition, whose changes are in the log of the whole table", name)
+	case f.kind != "r" && f.kind != "p":
 		i.Wrong(option, "", "%s is not a table, so the log has no changes of it", name)
-	case persistence != "p":
+	case f.persistence != "p":
 		i.Wrong(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so the log has no changes of it", name)
-	case !readable:
-		i.Wrong("username", "GRANT SELECT ON "+name+" TO "+quoted(user), "user %s may not read table %s", user, name)
+	case !f.readable:
+		i.Wrong("username", "GRANT SELECT ON "+name+" TO "+quoted(f.user), "user %s may not read table %s", f.user, name)
 	case t.PrimaryKey == nil:
 		i.Wrong(option, "ALTER TABLE "+name+" ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config", "table %s has no primary key, so changes could not be assigned to rows", name)
-	case identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(identified, c) }):
-		i.Wrong(option, "ALTER TABLE "+name+" REPLICA IDENTITY FULL", "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
-	case identity != "f" && large:
-		i.Warn(option, "ALTER TABLE "+name+" REPLICA IDENTITY FULL", "the log of table %s leaves out large values that an update does not change; the job reads them from the table, where they may be newer", name)
+	case f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
+		i.Wrong(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
+	case h != nil && !published:
+		i.Wrong(option, h.help, wouldBlock, name, h.reason)
+	case h != nil: // rejecting the job would not help the application, which may only insert
+		i.Warn(option, h.help, "table %s is already published, so UPDATE and DELETE on it fail: %s", name, h.reason)
+	case f.kind == "p" && !f.keyed:
+		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs a replica identity of its own, or UPDATE and DELETE on it fail", name)
+	case f.identity != "f" && f.large && !generated:
+		i.Warn(option, identify, "the log of table %s leaves out large values that an update does not change; the job reads them from the table, where they may be newer", name)
 	}
-	return own, nil
+	if f.inherited {
+		i.incomplete(option, "name the inheriting tables as well, and use their copies", "other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", name)
+	}
+	if f.hidden {
+		i.incomplete("username", "ALTER ROLE "+quoted(f.user)+" BYPASSRLS", "row-level security may hide rows of table %s from the user, and the copy lacks them", name)
+	}
 }
 
-// publication makes sure that there is one, or that the user can create it.
-func (i *inspection) publication(ctx context.Context, conn *sql.Conn, tables []*record.Schema, owned bool) error {
-	statement, err := i.db.missing(ctx, conn, tables)
-	if err != nil || statement == "" {
-		return err
+// incomplete warns that the copy of a table may differ from it. A running job says so in its log, because the table may be new.
+func (i *inspection) incomplete(option, help, format, table string) {
+	if i.Warn(option, help, format, table); i.Quiet && i.db.log != nil {
+		if _, before := i.db.warned.LoadOrStore(format+table, true); !before {
+			i.db.log.Warn(fmt.Sprintf(format, table), "help", help)
+		}
 	}
-	if !i.db.publication.own {
-		i.Wrong("debezium", statement, "publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
+}
+
+// publication makes sure that it has the tables, or that the user can add them. owned says that the user owns those that it lacks.
+func (i *inspection) publication(ctx context.Context, conn *sql.Conn, g gap, owned bool) error {
+	if g.statement == "" {
 		return nil
 	}
-	var may bool
-	if err := i.db.ask(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')"); err != nil {
-		return err
+	if !i.db.publication.own {
+		i.Wrong("debezium", g.statement, "publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
+		return nil
 	}
-	if !may || !owned {
-		i.Wrong("username", "an administrator can do so: "+statement, "the user may not publish the changes of the tables, because that takes their owner, who has the privilege CREATE on the database")
+	may, err := i.db.ownsPublication(ctx, conn)
+	if err == nil && !g.exists {
+		err = i.db.ask(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')")
 	}
-	return nil
+	if err == nil && (!may || !owned) {
+		i.Wrong("username", "an administrator can do so: "+g.statement,
+			"the user may not publish the changes of the tables: that takes their owner, who also owns the publication or, to create it, has the privilege CREATE on the database")
+	}
+	return err
 }

@@ -5,9 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/cdc/cdctest"
-	"seikan/engine/plugin"
 )
 
 // large is a value that the server stores outside of its row, and leaves out of the log if it has not changed.
@@ -60,15 +58,7 @@ func TestACheckMentionsLargeValues(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, body text)")
 	s.exec("INSERT INTO t VALUES (1, '" + large(s, "one") + "')")
-	tree, err := conf.Parse("job.conf", []byte(s.block(one)), conf.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	opts, _ := spec().Parse(tree)
-	if _, err := newSource(t.Context(), plugin.Job{Streaming: true}, opts); err != nil {
-		t.Fatal(err)
-	}
-	cdctest.WantError(t, opts.Unused(), "leaves out large values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
+	cdctest.WantError(t, s.warnings(one), "leaves out large values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
 }
 
 func TestOnlyTheWholeTableHasFullRows(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )
 
@@ -41,6 +42,11 @@ func TestAServerChanges(t *testing.T) {
 	}
 	s.exec(write, "SELECT pg_switch_wal()", "CHECKPOINT")
 	cdctest.WantError(t, s.follow(one, saved).Err(), "has deleted the log", "max_slot_wal_keep_size", "copies the tables anew")
+	// A new job replaces the slot, even if its user does not own the publication.
+	anew := cdctest.StartJob(t, plugin.Job{ID: "7", Streaming: true, Parallelism: 1}, "Postgres-CDC", s.reader("t").block(one), nil)
+	anew.Rows(3)
+	anew.Stop()
+	same(t, "the new slot", s.rows("SELECT wal_status FROM pg_replication_slots"), "reserved")
 
 	s.exec("SELECT pg_drop_replication_slot('"+s.name+"')", "ALTER SYSTEM SET wal_level = replica")
 	restart()

@@ -17,44 +17,69 @@ type publication struct {
 	own  bool // Seikan creates it, and adds tables
 }
 
-// missing returns the statement that makes the publication contain the tables, or "" if it does.
-func (db *database) missing(ctx context.Context, conn *sql.Conn, tables []*record.Schema) (string, error) {
+// gap is what a publication lacks.
+type gap struct {
+	exists    bool             // the publication
+	tables    []*record.Schema // those that it does not contain
+	statement string           // adds them; "" if there are none
+}
+
+// missing returns which of the tables the publication lacks.
+func (db *database) missing(ctx context.Context, conn *sql.Conn, tables []*record.Schema) (g gap, err error) {
 	name := quoted(db.publication.name)
-	var exists bool
-	if err := db.ask(ctx, conn, &exists, "SELECT count(*) > 0 FROM pg_publication WHERE pubname = $1", db.publication.name); err != nil {
-		return "", err
+	if err := db.ask(ctx, conn, &g.exists, "SELECT count(*) > 0 FROM pg_publication WHERE pubname = $1", db.publication.name); err != nil {
+		return g, err
 	}
 	var lacks []string
 	for _, t := range tables {
 		var published bool
 		const ask = "SELECT count(*) > 0 FROM pg_publication_tables WHERE pubname = $1 AND schemaname = $2 AND tablename = $3"
-		if exists {
-			if err := db.conn.Failed(conn.QueryRowContext(ctx, ask, db.publication.name, t.Path.Schema, t.Path.Table).Scan(&published), ask); err != nil {
-				return "", err
+		if g.exists {
+			if err := db.ask(ctx, conn, &published, ask, db.publication.name, t.Path.Schema, t.Path.Table); err != nil {
+				return g, err
 			}
 		}
 		if !published {
-			lacks = append(lacks, quoted(t.Path.Schema, t.Path.Table))
+			// ONLY leaves out inheriting tables, which the job does not follow and which may have no replica identity. Partitions stay in.
+			g.tables, lacks = append(g.tables, t), append(lacks, "ONLY "+quoted(t.Path.Schema, t.Path.Table))
 		}
 	}
 	switch list := strings.Join(lacks, ", "); {
 	case list == "":
-		return "", nil
-	case exists:
-		return "ALTER PUBLICATION " + name + " ADD TABLE " + list, nil
+	case g.exists:
+		g.statement = "ALTER PUBLICATION " + name + " ADD TABLE " + list
 	default:
-		return "CREATE PUBLICATION " + name + " FOR TABLE " + list + " WITH (publish_via_partition_root = true)", nil
+		g.statement = "CREATE PUBLICATION " + name + " FOR TABLE " + list + " WITH (publish_via_partition_root = true)"
 	}
+	return g, nil
 }
 
-// publish makes the publication contain the tables. late reports whether tables were added to an existing one.
+// ownsPublication reports whether the user may change the publication, or would own it because it does not exist yet.
+func (db *database) ownsPublication(ctx context.Context, conn *sql.Conn) (owns bool, err error) {
+	err = db.ask(ctx, conn, &owns, "SELECT count(*) = 0 FROM pg_publication WHERE pubname = $1 AND NOT pg_has_role(pubowner, 'USAGE')", db.publication.name)
+	return owns, err
+}
+
+// wouldBlock is the message for a table that must not be published, and the reason.
+const wouldBlock = "publishing table %s would make UPDATE and DELETE on it fail: %s"
+
+// publish makes the publication contain the tables, unless that would block applications. late reports whether tables were added to an existing one.
 func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*record.Schema) (late bool, err error) {
-	statement, err := db.missing(ctx, conn, tables)
-	if err != nil || statement == "" {
+	g, err := db.missing(ctx, conn, tables)
+	if err != nil || g.statement == "" {
 		return false, err
 	}
-	if !db.publication.own {
-		return false, plugin.Permanent(fmt.Errorf("publication %s lacks tables of the job, and publication.autocreate.mode is disabled; %s", db.publication.name, statement))
+	for _, t := range g.tables {
+		ids, err := db.identities(ctx, conn, t)
+		if err != nil {
+			return false, err
+		}
+		if h := hazardOf(ids); h != nil {
+			return false, plugin.Permanent(fmt.Errorf(wouldBlock+"; %s", quoted(t.Path.Schema, t.Path.Table), h.reason, h.help))
+		}
 	}
-	return strings.HasPrefix(statement, "ALTER"), db.exec(ctx, conn, statement)
+	if !db.publication.own {
+		return false, plugin.Permanent(fmt.Errorf("publication %s lacks tables of the job, and publication.autocreate.mode is disabled; %s", db.publication.name, g.statement))
+	}
+	return g.exists, db.exec(ctx, conn, g.statement)
 }

@@ -18,6 +18,7 @@ type receiver struct {
 	tables    []*record.Schema // with their columns at this place
 	at        lsn              // the end of the newest transaction
 	inside    bool             // a transaction
+	xid       uint32           // of that transaction
 }
 
 // known is a relation of the log and the table that it is.
@@ -57,7 +58,7 @@ func (r *receiver) change(in input) error {
 	switch kind := in.byte(); kind {
 	case beginMessage:
 		at, micros, number := lsn(in.uint64()), in.uint64(), in.uint32()
-		r.inside = true
+		r.inside, r.xid = true, number
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:
 		in.take(9)
@@ -149,18 +150,21 @@ func (r *receiver) row(kind byte, in *input) error {
 		return err
 	}
 	r.add(e)
-	if lacks && part == 'O' {
+	if lacks && e.Before != nil { // the whole old row, or its key
 		lacks = false
 		for i, v := range e.After {
 			if isUnchanged(v) && e.Before[i] != nil {
 				e.After[i] = e.Before[i]
-			} else if isUnchanged(v) { // it was not null: a partition without REPLICA IDENTITY FULL, which the whole table has
+				if slices.Contains(k.layout.foreign, i) {
+					r.chunk.foreign = append(r.chunk.foreign, foreign{value: &e.After[i], oid: k.layout.columns[i].sent})
+				}
+			} else if isUnchanged(v) { // it was not null, but is not in the replica identity of the table or of its partition
 				lacks = true
 			}
 		}
 	}
 	if lacks {
-		r.chunk.missing = append(r.chunk.missing, missing{event: len(r.chunk.events) - 1, layout: k.layout})
+		r.chunk.missing = append(r.chunk.missing, missing{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
 	}
 	return nil
 }

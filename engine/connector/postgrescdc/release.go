@@ -26,10 +26,15 @@ func (db *database) release(ctx context.Context, saved bool) error {
 }
 
 func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
-	if owner, err := db.owner(ctx, conn); err != nil || owner != db.mark() {
+	owns, err := db.ownsPublication(ctx, conn)
+	if err != nil {
 		return err
 	}
-	if err := db.remove(ctx, conn); err != nil || db.publication.name != db.slot { // one with a name of its own may have other readers
+	owner, err := db.owner(ctx, conn)
+	if err != nil || owns && owner != db.mark() { // a job cannot mark a publication of somebody else
+		return err
+	}
+	if err := db.remove(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers
 		return err
 	}
 	return db.exec(ctx, conn, "DROP PUBLICATION "+quoted(db.publication.name))

@@ -25,7 +25,8 @@ func (db *database) owner(ctx context.Context, conn *sql.Conn) (mark string, err
 // reserve returns where the log of the slot begins. It creates the slot if it does not exist, or if an earlier job has left it behind.
 func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset, err error) {
 	var slot string
-	const find = `SELECT coalesce((SELECT coalesce(confirmed_flush_lsn::text, '') || ' ' || coalesce(plugin, '') || ' ' || (database = current_database()) FROM pg_replication_slots WHERE slot_name = $1), '')`
+	const find = `SELECT coalesce((SELECT coalesce(confirmed_flush_lsn::text, '') || ' ' || coalesce(plugin, '') || ' ' || (database = current_database()) || ' ' || coalesce(wal_status, '')
+FROM pg_replication_slots WHERE slot_name = $1), '')`
 	if err := db.ask(ctx, conn, &slot, find, db.slot); err != nil {
 		return "", err
 	}
@@ -33,18 +34,28 @@ func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset,
 	if err != nil {
 		return "", err
 	}
+	marks, err := db.ownsPublication(ctx, conn)
+	if err != nil {
+		return "", err
+	}
+	marks = marks && db.publication.own // without a mark, the job cannot tell its own slot from that of an earlier job, and continues with it
 	if slot != "" {
 		parts := strings.Split(slot, " ")
 		switch {
 		case parts[1] != "pgoutput" || parts[2] != "true":
 			return "", plugin.Permanent(fmt.Errorf("slot %s is of another database or for another output plugin than pgoutput; set another slot.name, or SELECT pg_drop_replication_slot('%s')", db.slot, db.slot))
-		case parts[0] != "" && (owner == db.mark() || !db.publication.own || db.keep):
+		case parts[0] != "" && (owner == db.mark() || db.keep || !db.publication.own || !marks && parts[3] != "lost"):
 			return cdc.Offset(parts[0]), nil
 		case parts[0] != "" && db.log != nil:
 			db.log.Warn("the job takes over a replication slot; an earlier job that used it can no longer continue", "slot", db.slot, "earlier", owner)
 		}
 		if err := db.remove(ctx, conn); err != nil {
 			return "", fmt.Errorf("slot %s: %w", db.slot, err)
+		}
+	}
+	if marks {
+		if err := db.exec(ctx, conn, fmt.Sprintf("COMMENT ON PUBLICATION %s IS %s", quoted(db.publication.name), literal(db.mark()))); err != nil {
+			return "", err
 		}
 	}
 	// If the connection breaks, the next attempt knows whose session is still creating the slot.
@@ -55,10 +66,7 @@ func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset,
 	if err := db.ask(ctx, conn, &at, "SELECT lsn FROM "+db.creation(ctx, conn)); err != nil {
 		return "", err
 	}
-	if err := db.exec(ctx, conn, "RESET application_name"); err != nil || !db.publication.own {
-		return at, err
-	}
-	return at, db.exec(ctx, conn, fmt.Sprintf("COMMENT ON PUBLICATION %s IS %s", quoted(db.publication.name), literal(db.mark())))
+	return at, db.exec(ctx, conn, "RESET application_name")
 }
 
 // creation returns the call that creates the slot. From PostgreSQL 17 on, it can survive a failover.

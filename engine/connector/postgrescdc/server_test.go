@@ -12,8 +12,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/engine/conf"
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )
 
@@ -28,7 +30,7 @@ type server struct {
 }
 
 // versions are the parts with the versions to test.
-var versions = []string{"postgres", "postgres17"}
+var versions = []string{"postgres", "postgres17", "postgres18"}
 
 func everywhere(t *testing.T, test func(t *testing.T, s *server)) {
 	cdctest.Everywhere(t, versions, newServer, test)
@@ -122,4 +124,28 @@ func (s *server) database() *database {
 		s.t.Fatal(err)
 	}
 	return &database{conn: c, slot: s.name, publication: publication{name: s.name}}
+}
+
+// reader creates a user who may read the log and some tables but owns nothing, and returns the database as that user's jobs see it.
+func (s *server) reader(tables string) *server {
+	s.t.Helper()
+	r := *s
+	r.user, r.password = s.name+"_reader", "x"
+	s.exec("CREATE ROLE "+r.user+" LOGIN REPLICATION PASSWORD 'x'", "GRANT SELECT ON "+tables+" TO "+r.user)
+	s.t.Cleanup(func() { s.exec("DROP OWNED BY "+r.user, "DROP ROLE "+r.user) })
+	return &r
+}
+
+// warnings returns those of seikan check for a source that it accepts.
+func (s *server) warnings(options string) error {
+	s.t.Helper()
+	tree, err := conf.Parse("job.conf", []byte(s.block(options)), conf.Options{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	opts, _ := spec().Parse(tree)
+	if _, err := newSource(s.t.Context(), plugin.Job{Streaming: true}, opts); err != nil {
+		s.t.Fatal(err)
+	}
+	return opts.Unused()
 }

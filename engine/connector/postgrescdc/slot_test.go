@@ -130,7 +130,7 @@ func TestATableThatIsCreatedAgainIsNoticed(t *testing.T) {
 		t.Errorf("%q, %v", kind, err)
 	}
 	s.exec("DROP TABLE t", "CREATE TABLE t (id int PRIMARY KEY)")
-	if _, text, err := s.database().unpublished(t.Context(), tables); !strings.Contains(text, `ADD TABLE "public"."t"`) || err != nil {
+	if _, text, err := s.database().unpublished(t.Context(), tables); !strings.Contains(text, `ADD TABLE ONLY "public"."t"`) || err != nil {
 		t.Errorf("%q, %v", text, err)
 	}
 }

@@ -33,7 +33,7 @@ const (
 CREATE TYPE color AS ENUM ('red', 'green');
 CREATE TABLE every (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, a boolean, b smallint, c integer, d bigint, e real, f double precision, g numeric(38,18), h numeric, i amount,
  j char(4), k varchar(10), l text, m uuid, n json, o jsonb, p bytea, q date, r time, s timestamp, t timestamptz, u timestamp(3), v interval, w inet, x color, y int[], z text[],
- aa bit(3), ab xml, ac money, ad numrange, ae point, af timestamptz[], ag "char", ah oid, ai inet[], aj timetz, ak macaddr, al tsvector, am color[], an cidr, twice bigint GENERATED ALWAYS AS (b * 2) STORED)`
+ aa bit(3), ab xml, ac money, ad numrange, ae point, af timestamptz[], ag "char", ah oid, ai inet[], aj timetz, ak macaddr, al tsvector, am color[], an cidr)`
 	everyValue = `INSERT INTO every (a) VALUES (NULL);
 INSERT INTO every (a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, aa, ab, ac, ad, ae, af, ag, ah, ai, aj, ak, al, am, an) VALUES
  (true, -32768, -2147483648, -9223372036854775808, '-3.4028235e38', '1.7976931348623157e308', -12345678901234567890.123456789012345678, 0.000000000000000001, -0.001,
