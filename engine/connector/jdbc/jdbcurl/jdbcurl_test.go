@@ -97,6 +97,43 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
+// A misspelt value must not leave the connection unencrypted or unverified.
+func TestInvalidTLSValuesAreRejected(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ url, key, value, want string }{
+		{"jdbc:postgresql://h/d", "sslmode", "verify_ful", "require, verify-ca and verify-full"},
+		{"jdbc:postgresql://h/d", "sslmode", "", "require, verify-ca and verify-full"},
+		{"jdbc:postgresql://h/d", "sslmode", "true", "require, verify-ca and verify-full"},
+		{"jdbc:postgresql://h/d", "sslmode", "require;password=secret", "require, verify-ca and verify-full"},
+		{"jdbc:postgresql://h/d", "ssl", "require", "true and false"},
+		{"jdbc:mysql://h/d", "sslMode", "REQIURED", "VERIFY_CA and VERIFY_IDENTITY"},
+		{"jdbc:mysql://h/d", "useSSL", "ture", "true and false"},
+		{"jdbc:mysql://h/d", "requireSSL", "always", "true and false"},
+		{"jdbc:mysql://h/d", "verifyServerCertificate", "y", "true and false"},
+		{"jdbc:mariadb://h/d", "sslMode", "verify", "trust, verify-ca and verify-full"},
+		{"jdbc:mariadb://h/d", "disableSslHostnameVerification", "never", "true and false"},
+	} {
+		_, _, inURL := Parse(c.url+"?"+c.key+"="+c.value, nil)
+		_, _, asProperty := Parse(c.url, map[string]string{c.key: c.value})
+		for _, err := range []error{inURL, asProperty} {
+			if text := fmt.Sprint(err); !strings.Contains(text, c.key) || !strings.Contains(text, c.want) || strings.Contains(text, "secret") {
+				t.Errorf("%s, %s=%s: %v, want %s", c.url, c.key, c.value, err, c.want)
+			}
+		}
+	}
+	for text, want := range map[string]string{
+		"jdbc:mysql://h/d?requireSSL=yes":            "require",
+		"jdbc:mysql://h/d?useSSL=NO":                 "disable",
+		"jdbc:mysql://h/d?verifyServerCertificate=1": "verify-ca",
+		"jdbc:mariadb://h/d?sslMode=true":            "verify-full",
+		"jdbc:postgresql://h/d?ssl":                  "verify-full",
+	} {
+		if got, _, err := Parse(text, nil); err != nil || got.TLS.Mode != want {
+			t.Errorf("%s: %+v, %v, want %s", text, got, err, want)
+		}
+	}
+}
+
 func TestProducts(t *testing.T) {
 	t.Parallel()
 	if p, ok := MySQL.Named("starrocks"); !ok || p != StarRocks {

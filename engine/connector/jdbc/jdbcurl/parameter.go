@@ -89,7 +89,14 @@ func (t *Target) common(key, name, value string) (known bool, err error) {
 		t.TLS.Cert = strings.TrimPrefix(value, "file:")
 	case "sslkey":
 		t.TLS.Key = strings.TrimPrefix(value, "file:")
-	case "ssl", "sslmode", "usessl", "requiressl", "verifyservercertificate", "disablesslhostnameverification": // see encryption
+	case "sslmode": // see encryption
+		if t.tlsMode(value) == "" {
+			err = t.invalidMode(name)
+		}
+	case "ssl", "usessl", "requiressl", "verifyservercertificate", "disablesslhostnameverification":
+		if _, valid := booleans[strings.ToLower(strings.TrimSpace(value))]; !valid {
+			err = bad(name, "valid values are true and false", "parameter %s has an invalid value", name)
+		}
 	case "connecttimeout", "logintimeout":
 		t.Connect, err = t.duration(name, value)
 	case "sockettimeout":
@@ -119,14 +126,42 @@ var modes = map[string]string{
 	"verify-ca": "verify-ca", "verify_ca": "verify-ca", "verify-full": "verify-full", "verify_full": "verify-full", "verify_identity": "verify-full", "verify-identity": "verify-full",
 }
 
-// encryption derives the mode of TLS from the parameters that the drivers have had for it.
-func (t *Target) encryption(p *parameters) {
-	is := func(key string) bool { value, given := p.values[key]; return given && on(value) }
-	isNot := func(key string) bool {
-		value, given := p.values[key]
-		return given && strings.EqualFold(value, "false")
+// booleans has the drivers' words for true and false. A parameter without a value is true.
+var booleans = map[string]bool{"": true, "true": true, "yes": true, "1": true, "false": false, "no": false, "0": false}
+
+// tlsMode returns the mode that a value of sslmode names, or "".
+func (t *Target) tlsMode(value string) string {
+	value = strings.ToLower(strings.TrimSpace(value))
+	if enabled, ok := booleans[value]; ok && value != "" && t.Product == MariaDB { // its driver takes these, too
+		if enabled {
+			return "verify-full"
+		}
+		return "disable"
 	}
-	switch mode := modes[strings.ToLower(p.values["sslmode"])]; {
+	return modes[value]
+}
+
+// invalidMode does not repeat the value: after a wrong separator, it contains the parameters that follow, such as a password.
+func (t *Target) invalidMode(name string) error {
+	valid := "disable, allow, prefer, require, verify-ca and verify-full"
+	switch {
+	case t.Product == MariaDB:
+		valid = "disable, prefer, trust, verify-ca and verify-full"
+	case t.Product.MySQLProtocol():
+		valid = "DISABLED, PREFERRED, REQUIRED, VERIFY_CA and VERIFY_IDENTITY"
+	}
+	return bad(name, "valid values are "+valid, "parameter %s has an invalid value", name)
+}
+
+// encryption derives the mode of TLS from the parameters that the drivers have had for it. Their values have been validated.
+func (t *Target) encryption(p *parameters) {
+	has := func(key string, want bool) bool {
+		value, given := p.values[key]
+		return given && booleans[strings.ToLower(strings.TrimSpace(value))] == want
+	}
+	is := func(key string) bool { return has(key, true) }
+	isNot := func(key string) bool { return has(key, false) }
+	switch mode := t.tlsMode(p.values["sslmode"]); {
 	case mode != "":
 		t.TLS.Mode = mode
 	case isNot("usessl"), isNot("ssl"):
