@@ -15,7 +15,8 @@ import (
 
 // In MySQL, CREATE, DROP and RENAME end the transaction. So the new rows replace the old ones by RENAME TABLE, which swaps two
 // tables at once. Until the job's marker is written, the old table under its new name shows that this is done. A table with
-// triggers or foreign keys keeps its place, and gets the rows in one transaction while other sessions are locked out.
+// triggers or foreign keys keeps its place, and gets the rows in one transaction while other sessions are locked out. So does a table
+// that may have some which the catalog hides from the user.
 
 // past returns the name of the old table after it was replaced.
 func (d mysqlDialect) past(s *sink, job string) record.TablePath {
@@ -80,6 +81,10 @@ func (d mysqlDialect) replaceTable(ctx context.Context, conn *sql.Conn, s *sink,
 		if err != nil {
 			return err
 		}
+		hidden, err := d.mayHide(ctx, conn, s.target)
+		if err != nil {
+			return err
+		}
 		recreate := s.schemaMode == recreateSchema
 		switch {
 		case owner == job: // another sink of the job has replaced the old rows since these were staged
@@ -88,6 +93,8 @@ func (d mysqlDialect) replaceTable(ctx context.Context, conn *sql.Conn, s *sink,
 			return plugin.Permanent(fmt.Errorf("table %s cannot be created anew, because foreign keys of other tables refer to it; use data_save_mode = %s alone", s.target, dropData))
 		case !recreate && (triggers || references):
 			return d.exchange(ctx, conn, s, job, more, d.rowsOf)
+		case !recreate && hidden:
+			return d.exchange(ctx, conn, s, job, more, d.reload)
 		case owner != "": // another job must notice that its rows are gone
 			if err := inTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return s.unmark(ctx, conn) }); err != nil {
 				return err
@@ -141,7 +148,7 @@ func (d mysqlDialect) exchange(ctx context.Context, conn *sql.Conn, s *sink, job
 	if err != nil {
 		end = "ROLLBACK"
 	}
-	if err = errors.Join(err, s.run(context.WithoutCancel(ctx), conn, end, "UNLOCK TABLES", "SET autocommit = 1")); err != nil {
+	if err = errors.Join(err, s.run(context.WithoutCancel(ctx), conn, end, "UNLOCK TABLES", "SET autocommit = 1, foreign_key_checks = 1")); err != nil {
 		return err
 	}
 	if err := s.run(ctx, conn, drop); err != nil || more {
@@ -164,24 +171,47 @@ func (d mysqlDialect) rowsOf(ctx context.Context, conn *sql.Conn, from, to recor
 	if len(keys) == 0 {
 		return append([]string{"DELETE FROM " + d.table(to)}, move...), nil
 	}
-	same := make([]string, len(keys[0]))
-	for i, k := range keys[0] {
-		same[i] = fmt.Sprintf("%s.%s <=> %s.%s", d.table(from), d.quote(k), d.table(to), d.quote(k))
-	}
 	var others []string
 	for _, c := range info.schema.Names() {
 		if !slices.Contains(keys[0], c) && !slices.Contains(info.generated, c) {
 			others = append(others, c)
 		}
 	}
-	gone := fmt.Sprintf("DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s WHERE %s)", d.table(to), d.table(from), strings.Join(same, " AND "))
 	// The columns get other names, so that those of the update are clear.
 	var into, renamed []string
 	for i, c := range append(slices.Clone(keys[0]), others...) {
 		into, renamed = append(into, d.quote(c)), append(renamed, fmt.Sprintf("%s AS seikan_%d", d.quote(c), i))
 	}
 	insert := fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM (SELECT %s FROM %s) seikan", d.table(to), strings.Join(into, ", "), strings.Join(renamed, ", "), d.table(from))
-	return []string{gone, insert + d.upsert(keys[0], others), move[1]}, nil
+	return []string{d.deleteMissing(from, to, keys[0]), insert + d.upsert(keys[0], others), move[1]}, nil
+}
+
+// reload returns the statements that replace all rows of a table without visible triggers and foreign keys. Unlike rowsOf, they work
+// wherever a swap does: without the privilege UPDATE, and if unique values move between rows. Hidden foreign keys act on the rows
+// that are gone, and not on those that are inserted again.
+func (d mysqlDialect) reload(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
+	move, err := d.move(ctx, conn, from, to)
+	if err != nil {
+		return nil, err
+	}
+	info, err := d.describe(ctx, conn, to)
+	if err != nil {
+		return nil, err
+	}
+	remove := []string{"DELETE FROM " + d.table(to)}
+	if info != nil && len(keysOf(info.schema)) > 0 {
+		remove = []string{d.deleteMissing(from, to, keysOf(info.schema)[0]), "SET foreign_key_checks = 0", remove[0], "SET foreign_key_checks = 1"}
+	}
+	return append(remove, move...), nil
+}
+
+// deleteMissing returns the statement that deletes the rows of to whose key is not in from.
+func (d mysqlDialect) deleteMissing(from, to record.TablePath, key []string) string {
+	same := make([]string, len(key))
+	for i, k := range key {
+		same[i] = fmt.Sprintf("%s.%s <=> %s.%s", d.table(from), d.quote(k), d.table(to), d.quote(k))
+	}
+	return fmt.Sprintf("DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s WHERE %s)", d.table(to), d.table(from), strings.Join(same, " AND "))
 }
 
 // tidy implements publisher.

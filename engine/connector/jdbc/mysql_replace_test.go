@@ -6,6 +6,52 @@ import (
 	"seikan/engine/plugin/plugintest"
 )
 
+// The catalog shows triggers, and the foreign keys of other databases, only to users with privileges on them.
+func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
+	t.Parallel()
+	const least = "SELECT, INSERT, CREATE, ALTER, DROP, DELETE, LOCK TABLES"
+	schema := schemaOf("id int", "name string")
+	for name, c := range map[string]struct {
+		grant, global string
+		trigger       bool // in place of a foreign key
+	}{
+		"a trigger":                           {grant: least + ", UPDATE", trigger: true},
+		"a trigger, with REFERENCES":          {grant: least + ", UPDATE", global: "REFERENCES", trigger: true},
+		"a foreign key to it":                 {grant: least + ", TRIGGER"},
+		"a foreign key to it, with SELECT":    {grant: least + ", TRIGGER, UPDATE", global: "SELECT"},
+		"a foreign key to it that is visible": {grant: least + ", TRIGGER, UPDATE", global: "REFERENCES"},
+	} {
+		for _, part := range []string{"mysql", "mariadb"} {
+			t.Run(name+"/"+part, func(t *testing.T) {
+				t.Parallel()
+				db := mysqlServer(t, part, "CREATE TABLE t (id int PRIMARY KEY, name varchar(20) UNIQUE)", "INSERT INTO t VALUES (1, 'old'), (100, 'gone')", "CREATE TABLE log (id int)")
+				other := mysqlServer(t, part)
+				user := mysqlAs(t, db, c.grant)
+				if c.global != "" {
+					exec(t, db, "GRANT "+c.global+" ON *.* TO '"+userOf(user)+"'@'127.0.0.1'")
+				} else if !c.trigger { // a unique value moves to another row
+					exec(t, db, "INSERT INTO t VALUES (2, 'n1')")
+				}
+				if c.trigger {
+					exec(t, db, "CREATE TRIGGER w AFTER INSERT ON t FOR EACH ROW INSERT INTO log VALUES (new.id)")
+				} else {
+					exec(t, other, "CREATE TABLE child (id int, FOREIGN KEY (id) REFERENCES "+rows(t, db, "SELECT DATABASE()")[0]+".t (id) ON DELETE CASCADE)", "INSERT INTO child VALUES (1), (100)")
+				}
+				if err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...)); err != nil {
+					t.Fatal(err)
+				}
+				wantRows(t, rows(t, db, "SELECT id, name FROM t ORDER BY id"), "0|n0", "1|n1", "2|n2")
+				if c.trigger {
+					wantRows(t, rows(t, db, "SELECT event_object_table FROM information_schema.triggers WHERE trigger_schema = DATABASE()"), "t")
+					return
+				}
+				wantRows(t, rows(t, other, "SELECT referenced_table_name FROM information_schema.referential_constraints WHERE constraint_schema = DATABASE()"), "t")
+				wantRows(t, rows(t, other, "SELECT id FROM child"), "1")
+			})
+		}
+	}
+}
+
 // What other sessions have attached to a table must outlive its rows.
 func TestMySQLTablesKeepWhatIsAttachedToThem(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,62 @@
+package jdbc
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/record"
+)
+
+// mayHide reports whether a table exists and may have triggers, or foreign keys that refer to it, which information_schema does not
+// show to the user.
+func (d mysqlDialect) mayHide(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error) {
+	if d.target.Product == jdbcurl.TiDB { // it has no triggers, and by default no table locks for the other way to replace rows
+		return false, nil
+	}
+	if there, err := d.exists(ctx, conn, path); err != nil || !there {
+		return false, err
+	}
+	const show = "SHOW GRANTS" // unlike information_schema, it includes the active roles
+	rows, err := conn.QueryContext(ctx, show)
+	if err != nil {
+		return false, failed(d, err, show)
+	}
+	defer rows.Close()
+	var grants []string
+	for rows.Next() {
+		var grant string
+		if err := rows.Scan(&grant); err != nil {
+			return false, failed(d, err, show)
+		}
+		grants = append(grants, grant)
+	}
+	return !seesDependents(grants, cmp.Or(path.Database, path.Schema, d.target.Database)), failed(d, rows.Err(), show)
+}
+
+// mysqlGrant matches a grant on all databases or on one. It captures the privileges and the database.
+var mysqlGrant = regexp.MustCompile("^GRANT ([A-Z_, ]+) ON (?:\\*|[`\"]([^`\"]+)[`\"])\\.\\* TO ")
+
+// seesDependents reports whether the lines of SHOW GRANTS prove that the user sees all triggers of a database, and the foreign keys of all
+// databases. The first needs TRIGGER, the second a global privilege on tables; in MariaDB, SELECT is not enough.
+func seesDependents(grants []string, database string) bool {
+	triggers, foreignKeys := false, false
+	for _, grant := range grants {
+		if strings.HasPrefix(grant, "REVOKE ") { // a database is exempt from global privileges
+			return false
+		}
+		m := mysqlGrant.FindStringSubmatch(grant)
+		if m == nil {
+			continue
+		}
+		privileges, global := strings.Split(m[1], ", "), m[2] == ""
+		trigger := slices.Contains(privileges, "TRIGGER") || slices.Contains(privileges, "ALL PRIVILEGES")
+		triggers = triggers || trigger && (global || strings.ReplaceAll(m[2], `\_`, "_") == database)
+		foreignKeys = foreignKeys || global && (trigger || slices.Contains(privileges, "REFERENCES"))
+	}
+	return triggers && foreignKeys
+}
