@@ -51,6 +51,8 @@ type Column struct {
 	Comment string
 	Source  string // the type's name in the system it came from
 	Sink    string // the type that a sink declares when it creates the table; "" for its own choice
+	// Collation is the name of the collation in MySQL or MariaDB; "" for other sources. It is valid only together with Source.
+	Collation string `json:",omitempty"`
 }
 
 // PrimaryKey is a table's primary key.

@@ -143,7 +143,11 @@ func (w *writer) alterations(ctx context.Context, c record.ColumnChange) ([]stri
 	if info == nil {
 		return nil, plugin.Permanent(fmt.Errorf("table %s no longer exists", w.s.target))
 	}
-	statements, err := w.s.alterations(info.schema, c)
+	known, err := w.s.collations(ctx, w.conn)
+	if err != nil {
+		return nil, err
+	}
+	statements, err := w.s.alterations(info.schema, c, known)
 	if err != nil {
 		return nil, plugin.Permanent(err)
 	}

@@ -11,7 +11,7 @@ import (
 
 // alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the
 // change already: each writer applies it, and a restarted job does so again.
-func (s *sink) alterations(table *record.Schema, change record.ColumnChange) ([]string, error) {
+func (s *sink) alterations(table *record.Schema, change record.ColumnChange, known collations) ([]string, error) {
 	c := s.native(change.Column)
 	before, after := cased(change.OldName, s.ide), cased(c.Name, s.ide)
 	find := func(name string) int {
@@ -25,7 +25,7 @@ func (s *sink) alterations(table *record.Schema, change record.ColumnChange) ([]
 		if is >= 0 {
 			return nil, nil
 		}
-		c.Name = after
+		c.Name, c.Collation = after, known.choose(change.Column, false)
 		return s.addition(alter, c)
 	case record.DropColumn:
 		if was < 0 {
@@ -41,8 +41,10 @@ func (s *sink) alterations(table *record.Schema, change record.ColumnChange) ([]
 	if is < 0 {
 		return nil, nil
 	}
-	c.Name = after
-	more, err := s.modification(table.Columns[is], c, s.isKey(before) || s.isKey(after))
+	key := s.isKey(before) || s.isKey(after)
+	unique := slices.ContainsFunc(keysOf(table), func(k []string) bool { return slices.Contains(k, table.Columns[is].Name) })
+	c.Name, c.Collation = after, known.change(table.Columns[is].Collation, change.Column, key || unique)
+	more, err := s.modification(table.Columns[is], c, key)
 	return append(out, more...), err
 }
 
@@ -53,7 +55,7 @@ func (s *sink) addition(alter string, c record.Column) ([]string, error) {
 		return nil, err
 	}
 	value, filled := defaultValue(c, typ)
-	line := alter + " ADD COLUMN " + s.d.quote(c.Name) + " " + typ
+	line := alter + " ADD COLUMN " + s.d.quote(c.Name) + " " + typ + collate(typ, c.Collation)
 	if filled && c.NotNull {
 		line += " NOT NULL"
 	}
@@ -109,10 +111,11 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	sameCollation := collate(typ, is.Collation) == collate(typ, c.Collation)
 	plain := is
 	plain.Source = ""
 	for _, same := range []record.Column{is, plain} {
-		if old, err := s.declared(same, key); err == nil && strings.EqualFold(old, typ) && is.NotNull == c.NotNull {
+		if old, err := s.declared(same, key); err == nil && strings.EqualFold(old, typ) && is.NotNull == c.NotNull && sameCollation {
 			return nil, nil
 		}
 	}

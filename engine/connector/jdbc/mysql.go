@@ -135,7 +135,7 @@ func (mysqlDialect) constant(value, typ string) string {
 
 // retype repeats everything that belongs to the column, since it would be lost.
 func (d mysqlDialect) retype(table string, _, c record.Column, typ string) string {
-	text := "ALTER TABLE " + table + " MODIFY COLUMN " + d.quote(c.Name) + " " + typ
+	text := "ALTER TABLE " + table + " MODIFY COLUMN " + d.quote(c.Name) + " " + typ + collate(typ, c.Collation)
 	if c.NotNull {
 		text += " NOT NULL"
 	}

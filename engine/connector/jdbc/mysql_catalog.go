@@ -32,7 +32,7 @@ func (mysqlDialect) named(path record.TablePath) []any {
 
 func (d mysqlDialect) describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*tableInfo, error) {
 	const list = `SELECT column_name, data_type, column_type, COALESCE(character_maximum_length, 0), COALESCE(numeric_precision, 0), COALESCE(numeric_scale, datetime_precision, 0),
-  is_nullable = 'NO', column_default, column_comment, extra, VERSION() LIKE '%MariaDB%'
+  is_nullable = 'NO', column_default, column_comment, extra, VERSION() LIKE '%MariaDB%', COALESCE(collation_name, '')
 FROM information_schema.columns WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ? ORDER BY ordinal_position`
 	rows, err := conn.QueryContext(ctx, list, d.named(path)...)
 	if err != nil {
@@ -47,8 +47,11 @@ FROM information_schema.columns WHERE table_schema = COALESCE(?, DATABASE()) AND
 		var value sql.NullString
 		var extra string
 		var mariadb bool
-		if err := rows.Scan(&c.Name, &typ.kind, &typ.full, &typ.length, &typ.precision, &typ.scale, &c.NotNull, &value, &c.Comment, &extra, &mariadb); err != nil {
+		if err := rows.Scan(&c.Name, &typ.kind, &typ.full, &typ.length, &typ.precision, &typ.scale, &c.NotNull, &value, &c.Comment, &extra, &mariadb, &c.Collation); err != nil {
 			return nil, failed(d, err, list)
+		}
+		if !mysqlOrMariaDB(d.name()) { // Doris, for one, names a collation that it does not use
+			c.Collation = ""
 		}
 		c.Source = typ.full
 		c.Type, c.Length = typ.typeOf(d.target)

@@ -174,24 +174,23 @@ func mysqlText(c record.Column) string {
 // maxMySQLKey is the length of texts in the keys of a created table. An index has at most 3072 bytes.
 const maxMySQLKey = 255
 
-// declareKey declares texts and bytes with a length, and compares texts as they are: with MySQL's default collation, keys that
-// differ only in case or accents would be equal.
+// declareKey declares texts and bytes with a length.
 func (d mysqlDialect) declareKey(c record.Column, from string) (string, error) {
 	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes {
 		return d.declare(c)
 	}
-	if _, ok := d.kept(c); ok && c.Length != nil && *c.Length <= 768 && slices.Contains([]string{string(jdbcurl.MySQL), string(jdbcurl.MariaDB)}, from) {
+	if _, ok := d.kept(c); ok && c.Length != nil && *c.Length <= 768 && mysqlOrMariaDB(from) {
 		return d.declare(c)
 	}
 	c.Source = ""
 	if n := int64(maxMySQLKey); c.Length == nil || *c.Length <= 0 || *c.Length > 768 {
 		c.Length = &n
 	}
-	typ, err := d.declare(c)
-	if c.Type.Kind == record.String && !slices.Contains([]string{string(jdbcurl.MySQL), string(jdbcurl.MariaDB)}, from) {
-		typ += " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
-	}
-	return typ, err
+	return d.declare(c)
+}
+
+func mysqlOrMariaDB(catalog string) bool {
+	return catalog == string(jdbcurl.MySQL) || catalog == string(jdbcurl.MariaDB)
 }
 
 // indexed implements keyDeclarer. An index covers the start of long texts.

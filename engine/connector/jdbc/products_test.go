@@ -114,8 +114,12 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 	}
 	out = append(out, part{"types", strings.Join(types, "\n")}, part{"types of keys", or(strings.Join(keys, "\n"), "the same")})
 
+	var known collations
+	if s.collates() {
+		known = collations{}
+	}
 	create := func(s *sink) string {
-		list, err := s.createTable()
+		list, err := s.createTable(known)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +157,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 		if c.Kind == record.ModifyColumn {
 			table = schemaOf("name int")
 		}
-		statements, err := s.alterations(table, c)
+		statements, err := s.alterations(table, c, known)
 		if err != nil {
 			t.Fatal(err)
 		}

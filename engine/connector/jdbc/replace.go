@@ -152,7 +152,7 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, job string, more boo
 	}
 	var create, statements []string
 	if s.schemaMode == recreateSchema {
-		if create, err = s.createTable(); err != nil {
+		if create, err = s.createTable(nil); err != nil {
 			return err
 		}
 	}

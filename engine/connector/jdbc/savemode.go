@@ -175,7 +175,11 @@ type commenter interface {
 
 // createTableOn returns the statements that create the target table on this server.
 func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, error) {
-	out, err := s.createTable()
+	known, err := s.collations(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	out, err := s.createTable(known)
 	if _, own := s.d.(shaper); own {
 		return out, err
 	}
@@ -190,7 +194,7 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 }
 
 // createTable returns the statements that create the target table and its indexes.
-func (s *sink) createTable() ([]string, error) {
+func (s *sink) createTable(known collations) ([]string, error) {
 	var lines []string
 	restricted, restricts := s.d.(keyDeclarer)
 	for i, c := range s.input.Columns {
@@ -206,6 +210,9 @@ func (s *sink) createTable() ([]string, error) {
 			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.target, err))
 		}
 		line := s.d.quote(s.columns[i]) + " " + typ
+		if c.Sink == "" {
+			line += collate(typ, known.choose(c, s.inKey(i)))
+		}
 		if c.NotNull || s.notNull && slices.Contains(s.keys, i) {
 			line += " NOT NULL"
 		}
