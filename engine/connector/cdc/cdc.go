@@ -91,6 +91,9 @@ type Event struct {
 	Schema        *record.Schema
 	Changes       []record.ColumnChange // Columns: as the database names them, if it does
 	Statement     string                // Columns: the DDL, if there is one
+	// Redefined are, for Columns, those that keep their name and type but have other values from here on, such as an enumeration with
+	// other members. The log must be opened with them, whatever the policy for schema changes is.
+	Redefined []record.ColumnChange
 }
 
 // Transaction identifies a transaction of the log.

@@ -3,6 +3,7 @@ package cdc
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -257,16 +258,22 @@ func (f *follower) session(ctx context.Context) (err error) {
 // changed returns the end of the section if a table has other columns from here on.
 func (f *follower) changed(e *Event) *turn {
 	t := f.sec.Tables[e.Table]
-	if f.seen < f.skip || t.SameRow(e.Schema) { // the log repeats what is known, also from before a change in the same transaction
+	same := t.SameRow(e.Schema)
+	if same && len(e.Redefined) == 0 || !same && f.seen < f.skip { // the log repeats what is known, also from before a change in the same transaction
 		return nil
 	}
 	after := *e.Schema
 	if key := t.WithColumns(after.Columns).PrimaryKey; key != nil { // perhaps one that the job names
 		after.PrimaryKey = key
 	}
-	out := &turn{Table: e.Table, Schema: after.Freeze(), Changes: e.Changes, Statement: e.Statement}
+	out := &turn{Table: e.Table, Schema: after.Freeze(), Changes: e.Changes, Statement: e.Statement, SameRow: same}
 	if len(out.Changes) == 0 {
 		out.Changes = differences(t, out.Schema)
+	}
+	for _, r := range e.Redefined {
+		if !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool { return c.Column.Name == r.Column.Name }) {
+			out.Changes = append(out.Changes, r)
+		}
 	}
 	return out
 }

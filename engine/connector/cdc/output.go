@@ -21,7 +21,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	known, to, kept := r.tables[name], t, sec.Kept[name]
 	var changes []record.ColumnChange
 	statement := ""
-	if c := sec.Changed; c != nil && c.Table == table {
+	if c := sec.Changed; c != nil && c.Table == table && !(c.SameRow && r.task.FixedColumns) {
 		changes, statement = c.Changes, c.Statement
 	}
 	evolves := r.s.changes == Evolve

@@ -23,8 +23,9 @@ type turn struct {
 	Schema    *record.Schema        `json:"schema,omitempty"`
 	Changes   []record.ColumnChange `json:"changes,omitempty"`
 	Statement string                `json:"statement,omitempty"`
-	Passed    bool                  `json:"passed,omitempty"` // the log has passed the snapshots
-	Tables    bool                  `json:"tables,omitempty"` // the job has other tables than before
+	SameRow   bool                  `json:"same_row,omitempty"` // names and types stay, see Event.Redefined
+	Passed    bool                  `json:"passed,omitempty"`   // the log has passed the snapshots
+	Tables    bool                  `json:"tables,omitempty"`   // the job has other tables than before
 	Stopped   bool                  `json:"stopped,omitempty"`
 }
 

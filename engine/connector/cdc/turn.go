@@ -50,6 +50,12 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 
 // change gives a table other columns from the next section on. ready is false if the job has to wait.
 func (e *enumerator) change(next *section, t *turn) (ready bool, err error) {
+	if t.SameRow { // the rows still fit the target, so no policy stops the job
+		if next.Tables = replace(next.Tables, t.Schema); e.s.changes == Evolve {
+			next.Changed = t
+		}
+		return true, nil
+	}
 	before := next.Tables[t.Table]
 	name := before.Table()
 	log := e.task.Log

@@ -69,10 +69,3 @@ func altered(t *record.Schema, changes []columnChange) (*record.Schema, []record
 	}
 	return t, made
 }
-
-// equal reports whether two schemas have the same columns for a decoder.
-func equal(a, b *record.Schema) bool {
-	return slices.EqualFunc(a.Columns, b.Columns, func(a, b record.Column) bool {
-		return a.Name == b.Name && a.Type.Equal(b.Type) && a.Source == b.Source
-	})
-}

@@ -120,6 +120,20 @@ func (db *database) Open(ctx context.Context, from cdc.Offset, tables []*record.
 	if err != nil {
 		return nil, err
 	}
+	correction, err := db.correctMembers(ctx, at, tables)
+	if err != nil {
+		return nil, err
+	}
+	l, err := db.openAt(ctx, at, tables)
+	if err != nil {
+		return nil, err
+	}
+	l.pending = correction
+	return l, nil
+}
+
+// openAt opens the log, and takes the columns of the tables as they are given.
+func (db *database) openAt(ctx context.Context, at offset, tables []*record.Schema) (*log, error) {
 	l := &log{db: db, maps: map[uint64]*table{}, at: at, gtids: parseGTIDs(at.gtids, db.mariadb)}
 	for i, t := range tables {
 		l.tables = append(l.tables, &table{number: i, schema: t})

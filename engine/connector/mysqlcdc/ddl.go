@@ -11,7 +11,7 @@ import (
 type statement struct {
 	verb    string // ALTER, RENAME, TRUNCATE, CREATE or DROP of tables, or a statement that changes rows; otherwise empty
 	tables  []record.TablePath
-	changes []columnChange // ALTER
+	changes []columnChange // ALTER; the columns of CREATE
 }
 
 // columnChange is a change of a column in ALTER TABLE.
@@ -27,6 +27,11 @@ var rowVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD"}
 // parse reads a statement that was run with a default database.
 func (db *database) parse(sql, database string) statement {
 	t := tokens(scan(sql))
+	if t.accept("SET") { // MariaDB: SET STATEMENT variable = value FOR statement
+		for len(t) > 0 && !t.accept("FOR") {
+			t.next()
+		}
+	}
 	verb := strings.ToUpper(t.peek().text)
 	if t.next().kind != word {
 		return statement{}
@@ -70,10 +75,14 @@ func (db *database) parse(sql, database string) statement {
 		if !t.accept("TABLE") { // such as TEMPORARY TABLE, which is not in the log of rows
 			return statement{}
 		}
+		conditional := t.peek().is("IF")
 		t.skip("IF", "NOT", "EXISTS")
 		for _, one := range t.list() {
 			out.tables = append(out.tables, one.table(database))
 			if verb == "CREATE" {
+				if !conditional && one.accept("(") { // MySQL logs IF NOT EXISTS even if the table exists, with other columns
+					out.add(db, one)
+				}
 				break
 			}
 		}
@@ -127,11 +136,7 @@ func (s *statement) clause(db *database, t tokens, database string) (renamed rec
 	t.skip("IF", "NOT", "EXISTS")
 	switch {
 	case verb.is("ADD") && t.accept("("):
-		for _, one := range t.list() {
-			if !one.peek().is(noColumns...) {
-				s.changes = append(s.changes, db.defined(record.AddColumn, "", one))
-			}
-		}
+		s.add(db, t)
 	case verb.is("ADD"):
 		s.changes = append(s.changes, db.defined(record.AddColumn, "", t))
 	case verb.is("DROP"):
@@ -152,6 +157,15 @@ func (s *statement) clause(db *database, t tokens, database string) (renamed rec
 	return renamed, false
 }
 
+// add reads a list of definitions, up to its closing parenthesis.
+func (s *statement) add(db *database, t tokens) {
+	for _, one := range t.list() {
+		if !one.peek().is(noColumns...) && !one.peek().is("LIKE") {
+			s.changes = append(s.changes, db.defined(record.AddColumn, "", one))
+		}
+	}
+}
+
 // synonyms are other names of types.
 var synonyms = map[string]string{"integer": "int", "int1": "tinyint", "int2": "smallint", "int3": "mediumint", "middleint": "mediumint", "int4": "int", "int8": "bigint",
 	"bool": "tinyint(1)", "boolean": "tinyint(1)", "dec": "decimal", "numeric": "decimal", "fixed": "decimal", "number": "decimal", "real": "double", "float4": "float", "float8": "double",
@@ -165,16 +179,17 @@ func (db *database) defined(kind record.ChangeKind, old string, t tokens) (out c
 	if other := synonyms[typ]; other != "" {
 		typ = other
 	}
-	if t.accept("(") {
+	if (typ == "enum" || typ == "set") && t.accept("(") {
+		typ = enumeration(typ, t.list())
+		t.accept(")")
+	} else if t.accept("(") {
 		typ += "("
 		for i, one := range t.list() {
 			if i > 0 {
 				typ += ","
 			}
 			for _, a := range one {
-				if typ += a.text; a.kind == text {
-					typ = strings.TrimSuffix(typ, a.text) + "'" + strings.ReplaceAll(a.text, "'", "''") + "'"
-				}
+				typ += a.text
 			}
 		}
 		typ += ")"
@@ -193,6 +208,10 @@ func (db *database) defined(kind record.ChangeKind, old string, t tokens) (out c
 			typ += " unsigned"
 		case a.is("NOT") && t.accept("NULL"):
 			c.NotNull = true
+		case a.is("COLLATE"):
+			if name := strings.ToLower(t.next().text); !strings.HasPrefix(name, "uca") { // MariaDB's short names do not say the character set
+				c.Collation = name
+			}
 		case a.is("COMMENT"):
 			c.Comment = t.next().text
 		case a.is("DEFAULT") && t.peek().kind == text:

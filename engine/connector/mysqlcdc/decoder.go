@@ -25,7 +25,6 @@ type decoder struct {
 	cells   []func(driver.Value) error // for all other values
 	version int                        // of the format that fast is for
 	zone    *time.Location
-	members [][]string // of enumerations and sets
 	text    []byte
 }
 
@@ -35,9 +34,6 @@ func (l *log) newDecoder(t *table) (*decoder, error) {
 	if d.cells, err = l.db.conn.MySQLAppenders(t.schema, d.into); err != nil {
 		d.into.Release()
 		return nil, err
-	}
-	for _, c := range t.schema.Columns {
-		d.members = append(d.members, members(c.Source))
 	}
 	return d, nil
 }

@@ -37,6 +37,7 @@ const (
 	mariaDeleteRowsV1  = 168
 	mariaWriteRowsV2   = 169
 	mariaDeleteRowsV2  = 171
+	mariaStandalone    = 1 // flag of a GTID event: the transaction is one statement, without COMMIT
 	headerSize         = 19
 	maxKeptBuffer      = 1 << 20
 	maxEvent           = 1 << 30

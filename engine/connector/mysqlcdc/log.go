@@ -31,13 +31,21 @@ type log struct {
 	gtid        string
 	warned      time.Time
 	open        bool // a transaction has begun
+	compound    bool // it is not a single statement, so only a commit or a rollback ends it
 	told        bool // Next has returned its beginning
 	rows        *rows
 	out         cdc.Event
+
+	pending *cdc.Event      // comes before the first event of the log
+	observe func(statement) // is called for each statement on tables; may be nil
 }
 
 // Next implements cdc.Log.
 func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) {
+	if e := l.pending; e != nil {
+		l.pending = nil
+		return e, nil
+	}
 	until := time.Now().Add(wait)
 	for {
 		if l.rows != nil {
@@ -102,6 +110,7 @@ func (l *log) read(ctx context.Context, e *event) (bool, error) {
 			l.gtid = fmt.Sprintf("%d-%d-%d", binary.LittleEndian.Uint32(e.body[8:]), l.in.server, binary.LittleEndian.Uint64(e.body))
 		}
 		l.begin(e)
+		l.compound = len(e.body) > 12 && e.body[12]&mariaStandalone == 0 // in place of BEGIN
 	case queryEvent, mariaQueryEvent:
 		return l.query(ctx, e)
 	case xidEvent, xaPrepareEvent:
@@ -117,6 +126,7 @@ func (l *log) read(ctx context.Context, e *event) (bool, error) {
 			}
 		}
 	case tableMapEvent:
+		l.open, l.compound = true, true // also if the log was opened inside a transaction
 		return l.describe(ctx, e)
 	case partialUpdateEvent:
 		c := cursor{b: e.body}
@@ -137,7 +147,7 @@ func (l *log) begin(e *event) {
 	at := l.at
 	at.pos -= uint64(e.size)
 	l.transaction = cdc.Transaction{Name: l.gtid, At: at.text(), Time: e.time}
-	l.open, l.told, l.searchEnd = true, false, ""
+	l.open, l.compound, l.told, l.searchEnd = true, false, false, ""
 	l.warn(e.time)
 }
 
@@ -172,7 +182,7 @@ func (l *log) commit(e *event) bool {
 		}
 	}
 	l.forward(e)
-	l.open, l.gtid = false, ""
+	l.open, l.compound, l.gtid = false, false, ""
 	if !l.told {
 		return false
 	}
@@ -181,43 +191,36 @@ func (l *log) commit(e *event) bool {
 	return true
 }
 
-// query reads a statement: the limits of a transaction, or DDL.
+// query reads a statement: the limits of a transaction, a statement inside one, or DDL.
 func (l *log) query(ctx context.Context, e *event) (bool, error) {
-	c := cursor{b: e.body}
-	c.take(8)
-	name := int(c.uint(1))
-	c.take(2)
-	c.take(int(c.uint(2)))
-	database := string(c.take(name))
-	c.take(1)
-	if c.bad {
-		return false, errShort
-	}
-	text := c.b
-	if e.kind == mariaQueryEvent {
-		var err error
-		if text, err = inflate(text); err != nil {
-			return false, err
-		}
+	q, err := l.db.queryOf(e, l.compound) // such as SAVEPOINT, or the CREATE TABLE of CREATE TABLE ... SELECT
+	if err != nil {
+		return false, err
 	}
 	switch {
-	case bytes.Equal(text, []byte("BEGIN")):
+	case q.text == "BEGIN", strings.HasPrefix(q.text, "XA START"):
 		if !l.open {
 			l.begin(e)
 		}
+		l.compound = true
 		return false, nil
-	case bytes.HasPrefix(text, []byte("XA START")), bytes.HasPrefix(text, []byte("XA END")): // its rows follow, and the end of the transaction
-		return false, nil
-	case bytes.Equal(text, []byte("COMMIT")), bytes.Equal(text, []byte("ROLLBACK")):
+	case q.text == "COMMIT", q.text == "ROLLBACK":
 		return l.commit(e), nil
+	case l.db.log == nil:
+	case strings.HasPrefix(q.text, "XA ROLLBACK "):
+		l.db.log.Warn("an XA transaction was rolled back after it had been prepared, when the log had its rows already; if it changed tables of this job, seikan verify --repair corrects the target",
+			"transaction", strings.TrimPrefix(q.text, "XA ROLLBACK "))
+	case strings.HasPrefix(q.text, "ROLLBACK TO ") && l.told:
+		l.db.log.Warn("a transaction was rolled back to a savepoint, and the log has the undone rows because it also changed a non-transactional table; seikan verify --repair corrects the target",
+			"transaction", l.gtid)
 	}
-	if xa, rolledBack := strings.CutPrefix(string(text), "XA ROLLBACK "); rolledBack && l.db.log != nil {
-		l.db.log.Warn("an XA transaction was rolled back after it had been prepared, when the log had its rows already; if it changed tables of this job, seikan verify --repair corrects the target", "transaction", xa)
+	committed := !l.compound && l.commit(e)
+	if st := l.db.parse(q.escaped(), q.database); st.verb != "" {
+		if found, err := l.statement(ctx, st, q.text); found || err != nil {
+			return found, err
+		}
 	}
-	if st := l.db.parse(string(text), database); st.verb != "" {
-		return l.statement(ctx, e, st, string(text))
-	}
-	return l.commit(e), nil
+	return committed, nil
 }
 
 // describe reads the format of the rows that follow. It reports whether the table has other columns than before.
@@ -237,7 +240,7 @@ func (l *log) describe(ctx context.Context, e *event) (bool, error) {
 		return false, err
 	}
 	if other, err := l.db.adapt(ctx, t.schema, m); other != nil || err != nil {
-		l.out = cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: other}
+		l.out = t.changeTo(other)
 		return true, err
 	}
 	t.raw = raw

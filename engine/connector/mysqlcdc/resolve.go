@@ -90,11 +90,10 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 
 // collect reads what the transactions in all do to the rows of the job.
 func (db *database) collect(ctx context.Context, from offset, contained, all gtidSet) (*doubts, error) {
-	opened, err := db.Open(ctx, from.text(), db.tables)
+	l, err := db.openAt(ctx, from, db.tables)
 	if err != nil {
 		return nil, err
 	}
-	l := opened.(*log)
 	defer l.Close()
 	decoders := make([]*decoder, len(l.tables))
 	for i, t := range l.tables {

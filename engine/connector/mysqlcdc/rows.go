@@ -39,6 +39,7 @@ type table struct {
 	formats  []format
 	texts    []*encoding.Decoder // nil for UTF-8
 	unsigned []bool
+	members  [][]string        // of ENUM and SET columns
 	charsets map[string]string // of the columns, for logs that do not have them
 	wire     []format          // as the log has the columns
 	place    []int             // of these columns in the schema
@@ -163,6 +164,7 @@ func (t *table) fit(db *database, m *tableMap) error {
 	t.version++
 	t.wire, t.place = m.columns, make([]int, n)
 	t.formats, t.texts, t.unsigned = make([]format, n), make([]*encoding.Decoder, n), make([]bool, n)
+	t.members = make([][]string, n)
 	t.before, t.after = make([][]byte, n), make([][]byte, n)
 	for i, f := range m.columns {
 		at := i
@@ -173,6 +175,11 @@ func (t *table) fit(db *database, m *tableMap) error {
 		t.place[i], t.formats[at] = at, f
 		if t.unsigned[at] = f.unsigned; !m.signed {
 			t.unsigned[at] = strings.Contains(c.Source, "unsigned")
+		}
+		if f.kind == typeEnum || f.kind == typeSet {
+			if t.members[at] = db.loggedMembers(f); t.members[at] == nil {
+				t.members[at] = members(c.Source)
+			}
 		}
 		if c.Type.Kind != record.String || !slices.Contains(textTypes, f.kind) {
 			continue

@@ -100,6 +100,9 @@ func scanQuoted(s string, from int) (token, int) {
 				b.WriteByte("\x00\b\n\r\t\x1a"[at])
 				continue
 			}
+			if s[i] == '%' || s[i] == '_' { // these keep their backslash
+				b.WriteByte('\\')
+			}
 		case s[i] == quote && i+1 < len(s) && s[i+1] == quote:
 			i++
 		case s[i] == quote:

@@ -12,8 +12,10 @@ import (
 )
 
 // statement applies a statement of the log to the tables of the job. It reports whether out is the next event.
-func (l *log) statement(ctx context.Context, e *event, st statement, sql string) (bool, error) {
-	told := l.commit(e)
+func (l *log) statement(ctx context.Context, st statement, sql string) (bool, error) {
+	if l.observe != nil {
+		l.observe(st)
+	}
 	var changed []cdc.Event
 	for i, path := range st.tables {
 		t := l.find(path.Database, path.Table)
@@ -30,46 +32,97 @@ func (l *log) statement(ctx context.Context, e *event, st statement, sql string)
 		case st.verb == "DROP":
 			continue
 		}
-		after, changes, err := l.db.after(ctx, t.schema, st, i == 0 && st.verb == "ALTER")
+		var after *record.Schema
+		var changes []record.ColumnChange
+		var err error
+		if i == 0 && st.verb == "ALTER" {
+			after, changes, err = l.db.afterAlter(ctx, t.schema, st)
+		} else {
+			after, err = l.db.afterReplace(ctx, t.schema, st, l.at)
+		}
 		if err != nil {
 			return false, err
 		}
-		if !equal(after, t.schema) {
-			changed = append(changed, cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after, Changes: changes, Statement: sql})
+		if e := t.changeTo(after); !after.SameRow(t.schema) || len(e.Redefined) > 0 {
+			e.Changes, e.Statement = changes, sql
+			changed = append(changed, e)
 		}
 	}
 	if len(changed) == 0 {
-		return told, nil
+		return false, nil
 	}
 	l.out = changed[0]
-	if len(changed) == 1 { // otherwise, the statement is read again for the other tables
+	if len(changed) == 1 && !l.open { // otherwise, the statement is read again for the other tables, or with its transaction
 		l.out.Offset = l.at.text()
 	}
 	return true, nil
 }
 
-// after returns a table as it is after a statement. The server knows the columns best, as long as no later statement has changed them.
-func (db *database) after(ctx context.Context, t *record.Schema, st statement, alter bool) (*record.Schema, []record.ColumnChange, error) {
+// changeTo returns the event that gives the table other columns.
+func (t *table) changeTo(after *record.Schema) cdc.Event {
+	e := cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after}
+	for _, c := range after.Columns {
+		i := t.schema.Index(c.Name)
+		if i < 0 || !t.schema.Columns[i].Type.Equal(c.Type) {
+			continue
+		}
+		old := t.schema.Columns[i]
+		if (enumerated(old) || enumerated(c)) && old.Source != c.Source || old.Collation != "" && c.Collation != "" && old.Collation != c.Collation {
+			e.Redefined = append(e.Redefined, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c})
+		}
+	}
+	return e
+}
+
+// afterAlter returns a table as it is after ALTER TABLE. The catalog knows the columns best, as long as no later statement has changed them.
+func (db *database) afterAlter(ctx context.Context, t *record.Schema, st statement) (*record.Schema, []record.ColumnChange, error) {
 	known, err := db.conn.MySQLTable(ctx, t.Path)
 	if err != nil {
 		return nil, nil, err
-	}
-	if !alter { // the table has replaced another one
-		if known == nil {
-			return t, nil, nil
-		}
-		return t.WithColumns(known.Columns), nil, nil
 	}
 	after, changes := altered(t, st.changes)
 	if known == nil || !slices.Equal(known.Names(), after.Names()) {
 		return after, changes, nil
 	}
+	columns := slices.Clone(known.Columns)
+	for i, logged := range after.Columns {
+		columns[i] = asLogged(columns[i], logged)
+	}
 	for i, c := range changes {
 		if at := known.Index(c.Column.Name); at >= 0 && c.Kind != record.DropColumn {
-			changes[i].Column = known.Columns[at]
+			changes[i].Column = columns[at]
 		}
 	}
-	return after.WithColumns(known.Columns), changes, nil
+	return after.WithColumns(columns), changes, nil
+}
+
+// afterReplace returns a table as it is at a place in the log where a statement has created it, or given its name to another table.
+func (db *database) afterReplace(ctx context.Context, t *record.Schema, st statement, at offset) (*record.Schema, error) {
+	known, err := db.conn.MySQLTable(ctx, t.Path)
+	if err != nil || known == nil {
+		return t, err
+	}
+	columns := slices.Clone(known.Columns)
+	var doubtful []columnName
+	for i, c := range columns {
+		defined := slices.IndexFunc(st.changes, func(d columnChange) bool { return strings.EqualFold(d.Column.Name, c.Name) })
+		old := t.Index(c.Name)
+		switch {
+		case st.verb == "CREATE" && defined >= 0:
+			columns[i] = asLogged(c, st.changes[defined].Column)
+		case !enumerated(c):
+		case old >= 0 && sameMembers(c, t.Columns[old]):
+			columns[i] = asLogged(c, t.Columns[old])
+		case old < 0 || !onlyAppends(c, t.Columns[old]):
+			doubtful = append(doubtful, columnName{t.Path, c.Name})
+		}
+	}
+	later, err := db.redefinedAfter(ctx, at, doubtful)
+	for _, name := range later {
+		c := &columns[known.Index(name.column)]
+		c.Source, c.Length = typeName(c.Source), nil // with unknown members
+	}
+	return t.WithColumns(columns), err
 }
 
 // adapt returns the columns that the log has for a table if they are not those of t.

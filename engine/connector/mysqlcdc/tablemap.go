@@ -42,10 +42,14 @@ const (
 
 // Fields of the metadata that follow a table map.
 const (
-	metaSignedness     = 1
-	metaDefaultCharset = 2
-	metaColumnCharset  = 3
-	metaColumnName     = 4
+	metaSignedness            = 1
+	metaDefaultCharset        = 2
+	metaColumnCharset         = 3
+	metaColumnName            = 4
+	metaSetMembers            = 5
+	metaEnumMembers           = 6
+	metaMembersDefaultCharset = 10
+	metaMembersColumnCharset  = 11
 )
 
 // format is how a column stands in the row events of a table.
@@ -53,7 +57,8 @@ type format struct {
 	kind      byte
 	a, b      int // as kind needs them, such as precision and scale
 	unsigned  bool
-	collation int // 0 if not known
+	collation int      // 0 if not known
+	members   []string // of ENUM and SET, in the character set of the column; only with binlog_row_metadata = FULL
 }
 
 // tableMap describes the rows that follow it in the log.
@@ -175,22 +180,13 @@ func (m *tableMap) metadata(field uint64, c cursor) {
 			}
 		}
 	case metaDefaultCharset, metaColumnCharset:
-		texts := m.texts()
-		if field == metaColumnCharset {
-			for _, n := range texts {
-				m.columns[n].collation = c.length()
-			}
-			return
-		}
-		standard := c.length()
-		for _, n := range texts {
-			m.columns[n].collation = standard
-		}
-		for len(c.b) > 0 && !c.bad {
-			if i, collation := c.length(), c.length(); i < len(texts) {
-				m.columns[texts[i]].collation = collation
-			}
-		}
+		m.collate(m.ofKind(textTypes...), field == metaColumnCharset, c)
+	case metaMembersDefaultCharset, metaMembersColumnCharset:
+		m.collate(m.ofKind(typeEnum, typeSet), field == metaMembersColumnCharset, c)
+	case metaSetMembers:
+		m.enumerate(m.ofKind(typeSet), c)
+	case metaEnumMembers:
+		m.enumerate(m.ofKind(typeEnum), c)
 	case metaColumnName:
 		for len(c.b) > 0 && !c.bad {
 			m.names = append(m.names, string(c.take(c.length())))
@@ -198,13 +194,45 @@ func (m *tableMap) metadata(field uint64, c cursor) {
 	}
 }
 
-// textTypes are those of texts and bytes.
+// collate reads the collations of some columns: one for each, or a default and its exceptions.
+func (m *tableMap) collate(columns []int, each bool, c cursor) {
+	if each {
+		for _, n := range columns {
+			m.columns[n].collation = c.length()
+		}
+		return
+	}
+	standard := c.length()
+	for _, n := range columns {
+		m.columns[n].collation = standard
+	}
+	for len(c.b) > 0 && !c.bad {
+		if i, collation := c.length(), c.length(); i < len(columns) {
+			m.columns[columns[i]].collation = collation
+		}
+	}
+}
+
+// enumerate reads the members of some columns.
+func (m *tableMap) enumerate(columns []int, c cursor) {
+	for _, n := range columns {
+		for range c.length() {
+			member := c.take(c.length())
+			if c.bad {
+				return
+			}
+			m.columns[n].members = append(m.columns[n].members, string(member))
+		}
+	}
+}
+
+// textTypes are those of texts and bytes. Bytes have a character set, too: binary.
 var textTypes = []byte{typeVarchar, typeVarString, typeString, typeBlob, mariaBlobCompressed, mariaTextCompressed}
 
-// texts returns the columns that have a character set. Bytes have one, too: binary.
-func (m *tableMap) texts() (out []int) {
+// ofKind returns the columns that have one of some types.
+func (m *tableMap) ofKind(kinds ...byte) (out []int) {
 	for i, f := range m.columns {
-		if slices.Contains(textTypes, f.kind) {
+		if slices.Contains(kinds, f.kind) {
 			out = append(out, i)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"math/bits"
 	"strconv"
-	"strings"
 	"time"
 
 	"seikan/engine/record"
@@ -48,15 +48,22 @@ func (d *decoder) value(column int, raw []byte) (driver.Value, error) {
 		}
 		return int64(bigUint(raw)), nil
 	case typeEnum:
-		if i := int(littleUint(raw)); i > 0 && i <= len(d.members[column]) {
-			return []byte(d.members[column][i-1]), nil
+		i, members := littleUint(raw), d.table.members[column]
+		switch {
+		case i > uint64(len(members)):
+			return nil, unknownMember(i, members)
+		case i == 0: // what the server stores for an invalid value
+			return []byte{}, nil
 		}
-		return []byte{}, nil
+		return []byte(members[i-1]), nil
 	case typeSet:
-		bits := littleUint(raw)
+		set, members := littleUint(raw), d.table.members[column]
+		if last := bits.Len64(set); last > len(members) {
+			return nil, unknownMember(uint64(last), members)
+		}
 		d.text = d.text[:0]
-		for i, name := range d.members[column] {
-			if bits&(1<<i) != 0 {
+		for i, name := range members {
+			if set&(1<<i) != 0 {
 				if len(d.text) > 0 {
 					d.text = append(d.text, ',')
 				}
@@ -93,19 +100,6 @@ func (d *decoder) value(column int, raw []byte) (driver.Value, error) {
 		return text, err
 	}
 	return raw, nil
-}
-
-// members returns the texts of enum('a','b') and set('a','b').
-func members(source string) (out []string) {
-	_, list, ok := strings.Cut(source, "('")
-	if !ok || !strings.HasPrefix(source, "enum") && !strings.HasPrefix(source, "set") {
-		return nil
-	}
-	list = strings.TrimSuffix(list, "')")
-	for part := range strings.SplitSeq(strings.ReplaceAll(list, "''", "\x00"), "','") {
-		out = append(out, strings.ReplaceAll(part, "\x00", "'"))
-	}
-	return out
 }
 
 // digitBytes is the number of bytes for a number of decimal digits below nine.
