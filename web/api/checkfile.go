@@ -31,7 +31,10 @@ func (a *API) parse(ctx context.Context, f *JobFile, opts job.Options) (*job.Fil
 		opts.Variables = map[string]string{}
 	}
 	file, err := job.Parse("job."+f.Format, []byte(f.Text), opts)
-	if err != nil || f.BasedOn == "" || !strings.Contains(f.Text, job.Masked) {
+	if err != nil || !strings.Contains(f.Text, job.Masked) {
+		return file, err
+	}
+	if err := unknownSecrets(file, f.BasedOn != "").Err(); err != nil || f.BasedOn == "" {
 		return file, err
 	}
 	control, err := a.control()
