@@ -11,7 +11,7 @@ import en from './en'
 import { flowOptions } from './flow'
 import { Wrong } from './Labeled'
 import { Fields } from './Nested'
-import { grouped, shown } from './options'
+import { grouped, shown, withExamples } from './options'
 import type { Spotted } from './problems'
 import { type Text, useText } from './text'
 
@@ -47,7 +47,7 @@ export function BlockForm({ draft, block, spec, problems, several, editing, focu
     return () => clearTimeout(timer)
   }, [focus])
   const name = block.kind === 'env' ? t('job') : block.name
-  const options = [...(spec?.options ?? []), ...flowOptions(block.kind, several, t)]
+  const options = [...(spec ? withExamples(spec) : []), ...flowOptions(block.kind, several, t)]
   const visible = shown(options, block.body, all, search)
   const groups = grouped(visible)
   const errors = problems.filter(p => !p.problem.warning)

@@ -1,6 +1,7 @@
 import type { Plugin, PluginOption } from '../api/client'
-import { type Block, entryOf } from './blocks'
-import type { Obj } from './tree'
+import { type Block, entryOf, nodeAt } from './blocks'
+import { type Obj, treeOf } from './tree'
+import { typedList } from './typed'
 
 /** Options with a heading. */
 export interface Group {
@@ -49,6 +50,16 @@ export function inLines(options: readonly PluginOption[]): PluginOption[][] {
     else lines.push([option])
   }
   return lines
+}
+
+/** The options of a plugin. Those without an example of their own get the value that they have in the plugin's example. */
+export function withExamples({ options, example }: Plugin): PluginOption[] {
+  const body = treeOf(example).members[0]?.value
+  return options.map(option => {
+    const node = body && !option.example && !option.sensitive ? nodeAt(body, [option.key]) : undefined
+    if (node?.kind === 'list') return { ...option, example: typedList(node.members.flatMap(({ value }) => (value.kind === 'scalar' ? [value.text] : []))) }
+    return node?.kind === 'scalar' ? { ...option, example: node.text } : option
+  })
 }
 
 /** The description of a block's options. Names of plugins are not case-sensitive. */

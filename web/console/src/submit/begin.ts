@@ -1,30 +1,35 @@
 import type { Plugin } from '../api/client'
 
 /** What is chosen if only the other end of a job is. */
-const others = { source: 'FakeSource', sink: 'Console' } as const
+const others = { source: 'FakeSource { schema { fields { id = bigint, name = string } } }', sink: 'Console {}' } as const
 
-/** A job file that moves rows from a source to a sink: the examples of both, to be adapted. undefined: there is no such plugin. */
+/**
+ * A job file that moves rows from a source to a sink. It names no system, table or key: the form shows examples of those as
+ * placeholders. undefined: there is no such plugin.
+ */
 export function begin(plugins: readonly Plugin[], names: { source?: string; sink?: string }): string | undefined {
-  const ends = (['source', 'sink'] as const).map(kind => plugins.find(p => p.supported && p.kind === kind && p.name === (names[kind] ?? others[kind])))
-  const [source, sink] = ends
+  const [source, sink] = (['source', 'sink'] as const).map(kind => {
+    if (!names[kind]) return others[kind]
+    const plugin = plugins.find(p => p.supported && p.kind === kind && p.name === names[kind])
+    return plugin && block(plugin)
+  })
   if (!source || !sink) return undefined
   return `env {
-  job.name = "${source.name}-to-${sink.name}"
-  job.mode = "BATCH"
+  job.name = "${names.source ?? 'FakeSource'}-to-${names.sink ?? 'Console'}"
+  job.mode = "${names.source?.endsWith('-CDC') ? 'STREAMING' : 'BATCH'}"
 }
 
 source {
-${block(source)}
+  ${source}
 }
 
 sink {
-${block(sink)}
+  ${sink}
 }
 `
 }
 
-/** The example of a plugin. With one source and one sink, tables need no names. */
-function block({ name, example }: Plugin): string {
-  const text = (example || `${name} {}`).replace(/^ *plugin_(input|output) = .*\n/gm, '').replace(/\{ plugin_(input|output) = "\w+" \}/, '{}')
-  return text.trimEnd().replace(/^(?=.)/gm, '  ')
+/** With generated statements, each target table has the name and the key of its source. */
+function block({ name, options }: Plugin): string {
+  return `${name} {\n${options.some(o => o.key === 'generate_sink_sql') ? '    generate_sink_sql = true\n' : ''}  }`
 }
