@@ -2,13 +2,15 @@ import { TrashIcon } from 'lucide-react'
 import { Link } from 'react-router'
 
 import { Dialog } from '../components/Dialog'
+import { Resume } from './Resume'
 import type { Submission } from './submit'
 import { useText } from './text'
 
-/** Asks before a job deletes data, or after somebody else has started it. */
-export function Confirm({ submission: { question, agree, cancel }, edited }: { submission: Submission; edited?: string }) {
+/** Asks whether an edited job resumes, before a job deletes data, or after somebody else has started it. */
+export function Confirm({ submission: { question, answer, cancel }, edited }: { submission: Submission; edited?: string }) {
   const t = useText()
   if (!question) return null
+  if ('edited' in question) return <Resume edited={question.edited} decide={resume => answer({ resume })} cancel={cancel} />
   const deletes = 'deletes' in question
   const newer = deletes ? undefined : /job (\d+)/.exec(question.changed)?.[1]
   return (
@@ -21,7 +23,7 @@ export function Confirm({ submission: { question, agree, cancel }, edited }: { s
           <button className="btn" onClick={cancel}>
             {deletes ? t('keep') : t('back')}
           </button>
-          <button className={deletes ? 'btn destroy' : 'btn primary'} onClick={() => void agree()}>
+          <button className={deletes ? 'btn destroy' : 'btn primary'} onClick={() => answer(deletes ? { deletes: true } : { anyway: true })}>
             {deletes ? t('submitDelete') : t('submitAnyway')}
           </button>
         </>
@@ -29,7 +31,7 @@ export function Confirm({ submission: { question, agree, cancel }, edited }: { s
     >
       {deletes ? (
         <>
-          <p>{t('deletesText')}</p>
+          <p>{t(question.resume ? 'deletesNewText' : 'deletesText')}</p>
           <ul className="effects">
             {question.deletes.map(name => (
               <li key={name}>

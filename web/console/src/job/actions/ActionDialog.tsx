@@ -84,7 +84,8 @@ function runs({ state }: Props['job']) {
   return state === 'running' || state === 'waiting'
 }
 
-function Lines({ effect }: { effect: Effect }) {
+/** What an action keeps and loses. */
+export function Lines({ effect }: { effect: Effect }) {
   const t = useText()
   const format = useFormat()
   return (
