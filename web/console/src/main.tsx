@@ -9,8 +9,10 @@ import { RouterProvider } from 'react-router/dom'
 import { queries } from './api/queries'
 import { onLanguage } from './i18n/language'
 import { router } from './router'
+import { keeper } from './submit/keeper'
 import { theme } from './theme/theme'
 
+keeper.clean()
 onLanguage(() => void queries.invalidateQueries()) // the API answers in the language of the page
 
 const root = document.getElementById('root')

@@ -2,6 +2,7 @@ import { useId } from 'react'
 import { Link } from 'react-router'
 
 import type { PluginOption } from '../api/client'
+import { omitted } from '../submit/secrets'
 import { nodeAt, type Path } from './blocks'
 import { useEditing, useTyped } from './editing'
 import { Doc, Labeled, Wrong } from './Labeled'
@@ -59,7 +60,7 @@ function Typed({ option, path, node }: FieldProps) {
   const t = useText()
   const { set, remove, error } = useEditing()
   const text = node?.kind === 'list' ? typedList(node.members.map(m => (m.value.kind === 'scalar' ? m.value.text : ''))) : node?.kind === 'scalar' ? node.text : ''
-  const { field, save } = useTyped(text, typed => (typed ? set(path, valueOf(option, typed)) : remove(path)))
+  const { field, save } = useTyped(text === omitted ? '' : text, typed => (typed ? set(path, valueOf(option, typed)) : remove(path)))
   const { sensitive, key, example } = option
   const variable = /^\$\{([^:}]+)\}$/.exec(text)?.[1]
   const standard = standardOf(option)

@@ -33,7 +33,7 @@ export function Variables({ variables, values, set }: Props) {
           spellCheck={false}
           value={values[v.name] ?? ''}
           onChange={e => set(v.name, e.target.value)}
-          hint={v.default !== undefined && t('hasDefault', { text: v.default })}
+          hint={v.default !== undefined && t('hasDefault', { text: v.secret ? '••••••' : v.default })}
         />
       ))}
     </>

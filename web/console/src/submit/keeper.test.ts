@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 
 import type { Draft } from './draft'
 import { Keeper } from './keeper'
+import { omitted } from './secrets'
 
 /** A browser's storage. */
 function store() {
@@ -44,6 +45,28 @@ test('secrets are never kept', () => {
   tab.keep('ana', typed, name => name === 'password')
   expect([...common.all.values()].join()).toMatch(/monday/)
   expect([...common.all.values()].join()).not.toMatch(/hunter2/)
+})
+
+test('secrets in the text are not kept', () => {
+  const common = store()
+  const tab = new Keeper(common, store())
+  tab.keep('ana', draft('a', 'opened'))
+  tab.keep('ana', draft('a', 'password = "hunter2", url = "jdbc:mysql://db/shop?password=${pw}"', { variables: { pw: 'hunter2' } }), () => false)
+  expect([...common.all.values()].join()).not.toContain('hunter2')
+  expect(new Keeper(common, store()).find('ana')?.text).toContain(`password = "${omitted}"`)
+})
+
+test('the drafts of earlier versions are cleaned', () => {
+  const common = store()
+  // As release 001bff20 wrote it.
+  common.setItem('draft:ben:mjm1', '{"at":1,"stamp":"s","text":"password = \\"hunter2\\"","format":"hocon","variables":{"url":"ftp://ben:hunter2@files","day":"monday"},"basedOn":"7","latestRun":2}')
+  common.setItem('draft:ana:mjm2', '{"text":"password = hunter2')
+  common.setItem('language', 'zh')
+  const tab = new Keeper(common, store())
+  tab.clean()
+  expect([...common.all.keys()]).toEqual(['draft:ben:mjm1', 'language'])
+  expect([...common.all.values()].join()).not.toContain('hunter2')
+  expect(tab.find('ben', '7')).toMatchObject({ text: `password = "${omitted}"`, variables: { day: 'monday' }, latestRun: 2 })
 })
 
 test('two tabs keep a draft each', () => {

@@ -1,4 +1,5 @@
 import type { Draft, Format } from './draft'
+import { publicVariables, withoutSecrets } from './secrets'
 
 type Store = Pick<Storage, 'getItem' | 'setItem' | 'removeItem' | 'key' | 'length'>
 type Values = Readonly<Record<string, string>>
@@ -42,10 +43,27 @@ export class Keeper {
     private tab?: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>,
   ) {}
 
+  private keys(prefix: string): string[] {
+    return Array.from({ length: this.store?.length ?? 0 }, (_, i) => this.store?.key(i) ?? '').filter(key => key.startsWith(prefix))
+  }
+
   /** The drafts of a user, the newest first. */
   private all(user: string): Kept[] {
-    const keys = Array.from({ length: this.store?.length ?? 0 }, (_, i) => this.store?.key(i) ?? '').filter(key => key.startsWith(`${current}:${user}:`))
-    return keys.flatMap(key => this.read(key) ?? []).sort((a, b) => b.at - a.at)
+    return this.keys(`${current}:${user}:`).flatMap(key => this.read(key) ?? []).sort((a, b) => b.at - a.at)
+  }
+
+  /** Removes the secrets that earlier versions left in the drafts of all users. A draft that can't be rewritten is deleted. */
+  clean() {
+    for (const key of this.keys(`${current}:`)) {
+      try {
+        const before = this.store?.getItem(key) ?? ''
+        const kept = JSON.parse(before) as Kept
+        const after = JSON.stringify({ ...kept, text: withoutSecrets(kept.text), variables: publicVariables(kept.text, kept.variables) })
+        if (after !== before) this.store?.setItem(key, after)
+      } catch {
+        this.store?.removeItem(key)
+      }
+    }
   }
 
   private read(key: string): Kept | undefined {
@@ -75,17 +93,18 @@ export class Keeper {
     this.own.set(id, own)
     // While the file can't be read, variables keep the values that were known to be no secrets.
     const open = Object.entries(draft.variables).map(([name, value]) => [name, secret(name) === false ? value : secret(name) ? '' : own.open[name]] as const)
-    own.open = Object.fromEntries(open.filter((entry): entry is [string, string] => !!entry[1]))
+    own.open = publicVariables(draft.text, Object.fromEntries(open.filter((entry): entry is [string, string] => !!entry[1])))
     if (draft.text === own.opened && !Object.keys(own.open).length) {
       if (own.stamp) this.remove(own)
       return
     }
+    const text = withoutSecrets(draft.text)
     const there = this.read(own.key)
     // Another tab has written it since, or submitted it: this one continues with a draft of its own.
     if (there?.stamp !== own.stamp) own.key = `${current}:${user}:${newID()}`
-    else if (there && there.text === draft.text && there.format === draft.format && JSON.stringify(there.variables) === JSON.stringify(own.open)) return
+    else if (there && there.text === text && there.format === draft.format && JSON.stringify(there.variables) === JSON.stringify(own.open)) return
     own.stamp = newID()
-    const { text, format, basedOn, latestRun } = draft
+    const { format, basedOn, latestRun } = draft
     try {
       this.store?.setItem(own.key, JSON.stringify({ at: Date.now(), stamp: own.stamp, text, format, variables: own.open, basedOn, latestRun }))
       this.tab?.setItem(current, own.key)

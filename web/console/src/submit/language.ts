@@ -6,6 +6,7 @@ import type { Plugin } from '../api/client'
 import { completion } from '../editor/completion'
 import { complete, source } from './complete'
 import { completeSQL, type SQLFunction } from './completeSQL'
+import { conceal } from './conceal'
 import { describe } from './describe'
 import type { Format } from './draft'
 
@@ -57,11 +58,11 @@ export const hocon = StreamLanguage.define<State>({
   languageData: { commentTokens: { line: '#' }, indentOnInput: /^\s*[}\]]$/ },
 })
 
-/** The language of a job file, with completion and descriptions of plugins and their options once they are loaded. */
+/** The language of a job file, with completion and descriptions of plugins and their options once they are loaded. Secrets are concealed. */
 export function languageOf(format: Format, plugins: () => readonly Plugin[] | undefined, functions: () => readonly SQLFunction[] | undefined): Extension {
   const offers = (text: string, at: number) => {
     const known = plugins()
     return known && (format === 'sql' ? completeSQL(text, at, known, functions() ?? []) : complete(text, at, known, format === 'json'))
   }
-  return [format === 'sql' ? sql({ dialect: StandardSQL }).language : new LanguageSupport(hocon), completion(source(offers)), describe(offers)]
+  return [format === 'sql' ? sql({ dialect: StandardSQL }).language : new LanguageSupport(hocon), completion(source(offers)), describe(offers), conceal]
 }
