@@ -1,0 +1,152 @@
+//go:build releases
+
+package releases
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+)
+
+// The exit codes in this file are those of the previous release. To confirm one, set SEIKAN_BIN to its program.
+
+// exitCodeSite has a job file for each way in which a job can end.
+func exitCodeSite(t *testing.T) *site {
+	s := newSite(t, testbed.Seikan(t))
+	copyOf := func(file string) string {
+		return `env { job.retry.times = 0 }
+source { LocalFile { path = "` + file + `", file_format_type = csv, schema { fields { n = int } } } }
+sink { LocalFile { path = out, tmp_path = tmp, file_format_type = csv } }`
+	}
+	s.write("good.conf", copyOf(s.write("good.csv", "1\n")))
+	s.write("failing.conf", copyOf(s.write("bad.csv", "one\n")))
+	s.write("invalid.conf", "env {}\nsource { Nothing {} }\nsink { Console {} }")
+	s.write("endless.json", fakeJob("STREAMING"))
+	return s
+}
+
+type exitCase struct {
+	command string
+	code    int
+}
+
+func checkExitCodes(s *site, cases []exitCase) {
+	s.t.Helper()
+	for _, c := range cases {
+		if r := s.try("", strings.Fields(c.command)...); r.code != c.code {
+			s.t.Errorf("%s: exit code %d, expected %d\n%s", c.command, r.code, c.code, r.stderr)
+		}
+	}
+}
+
+func TestExitCodesOfLocalCommands(t *testing.T) {
+	t.Parallel()
+	checkExitCodes(exitCodeSite(t), []exitCase{
+		{"run good.conf", 0},
+		{"verify good.conf", 0},
+		{"run failing.conf", 1},
+		{"run invalid.conf", 3},
+		{"run", 2},
+		{"run good.conf --no-such-flag", 2},
+		{"no-such-command", 2},
+		{"check good.conf", 0},
+		{"check invalid.conf", 3},
+		{"jobs show 9", 5},
+		{"connectors Nothing", 5},
+		{"sql --local -c nonsense", 1},
+		{"seatunnel.sh -m local -c good.conf", 0},
+		{"verify good.conf", 1}, // the row was written twice
+		{"verify invalid.conf", 3},
+		{"seatunnel.sh -m local -c failing.conf", 1},
+		{"seatunnel.sh -m local -c invalid.conf", 1},
+		{"seatunnel.sh -m local -s 9", 1},
+		{"seatunnel.sh -m local -can 9", 0},
+		{"seatunnel.sh --help", 234},
+		{"seatunnel.sh -m nowhere", 234},
+	})
+}
+
+func TestExitCodesOfClusterCommands(t *testing.T) {
+	t.Parallel()
+	s := exitCodeSite(t).onNode()
+	node := s.startNode()
+	checkExitCodes(s, []exitCase{
+		{"job submit good.conf --wait --job-id 1", 0},
+		{"job submit failing.conf --wait", 1},
+		{"job submit invalid.conf", 3},
+		{"job diff 1 good.conf", 0},
+		{"job diff 1 failing.conf", 1},
+		{"job show 9", 5},
+		{fmt.Sprint("cluster remove 127.0.0.1:", s.http), 5}, // not the address of a node
+		{"seatunnel.sh -c good.conf", 0},
+		{"seatunnel.sh -c failing.conf", 1},
+	})
+	waiting := s.start("job", "submit", "endless.json", "--wait", "--job-id", "2")
+	s.waitForJob("2", "runs", func(j job) bool { return j.Status == "RUNNING" })
+	s.run("job", "stop", "2")
+	if code := waiting.exitCode(); code != 6 {
+		t.Errorf("job submit --wait of a canceled job: exit code %d, expected 6", code)
+	}
+	if code := node.stop(syscall.SIGTERM); code != 0 {
+		t.Errorf("server after SIGTERM: exit code %d, expected 0", code)
+	}
+	s.set("seatunnel.yaml", "seatunnel/engine/backup-count", "many")
+	checkExitCodes(s, []exitCase{{"config check", 3}})
+}
+
+func TestExitCodesOfStoppedJobs(t *testing.T) {
+	t.Parallel()
+	const native, script = "run endless.json --job-id 1", "seatunnel.sh -m local -c endless.json --set-job-id 1"
+	for name, c := range map[string]struct {
+		command string
+		others  []exitCase     // run while the job does
+		signal  syscall.Signal // sent after them, unless it is 0
+		code    int
+	}{
+		"savepoint":      {command: native, others: []exitCase{{"jobs savepoint 1", 0}}, code: 0},
+		"cancel":         {command: native, others: []exitCase{{"jobs cancel 1", 0}}, code: 6},
+		"SIGINT":         {command: native, signal: syscall.SIGINT, code: 6},
+		"second start":   {command: native, others: []exitCase{{"run endless.json --restore last", 7}}, signal: syscall.SIGTERM, code: 6},
+		"script cancel":  {command: script, others: []exitCase{{"seatunnel.sh -m local -can 1", 0}}, code: 0},
+		"script SIGINT":  {command: script, signal: syscall.SIGINT, code: 130},
+		"script SIGTERM": {command: script, signal: syscall.SIGTERM, code: 143},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := exitCodeSite(t)
+			p := s.start(strings.Fields(c.command)...)
+			s.waitForJob("1", "has a checkpoint", func(j job) bool { return j.checkpoint() > 0 })
+			checkExitCodes(s, c.others)
+			if c.signal != 0 {
+				p.stop(c.signal)
+			}
+			if code := p.exitCode(); code != c.code {
+				t.Errorf("exit code %d, expected %d", code, c.code)
+			}
+		})
+	}
+}
+
+// TestExitCodeOfASecondInterrupt holds the program at reading its job file, a pipe, which the first signal does not end.
+func TestExitCodeOfASecondInterrupt(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testbed.Seikan(t))
+	must(t, syscall.Mkfifo(s.path("job.conf"), 0o600))
+	p := s.start("run", "job.conf")
+	var pipe *os.File
+	wait.NoError(t, "the program opens its job file", func() (err error) {
+		p.mustRun()
+		pipe, err = os.OpenFile(s.path("job.conf"), os.O_WRONLY|syscall.O_NONBLOCK, 0)
+		return err
+	})
+	defer pipe.Close()
+	wait.For(t, "the program has ended", func() bool { return p.cmd.Process.Signal(os.Interrupt) != nil })
+	if code := p.exitCode(); code != 130 {
+		t.Errorf("exit code %d, expected 130", code)
+	}
+}

@@ -1,0 +1,59 @@
+//go:build releases
+
+package releases
+
+import (
+	"fmt"
+	"testing"
+
+	"seikan/appliance/testbed"
+)
+
+// incrementalSample is the state after the first run of two incremental jobs, one for each of incrementalColumns.
+const incrementalSample = "incremental.tar.zst"
+
+var incrementalColumns = []string{"id", "changed"}
+
+// writeIncrementalJob writes a job that copies the column id to the folder of its name.
+func writeIncrementalJob(s *site, name, source string) string {
+	return s.write(name+".conf", fmt.Sprintf(`env { job.mode = BATCH, job.name = %[1]s }
+source { %[2]s }
+sink { LocalFile { path = %[1]s, tmp_path = tmp, file_format_type = csv, sink_columns = [id] } }`, name, source))
+}
+
+func recordIncremental(s *site, file string) {
+	source := s.sqlite("source.db")
+	source.exec("CREATE TABLE log (id INTEGER PRIMARY KEY, changed TIMESTAMP); INSERT INTO log VALUES (1, '2026-01-01 10:00:00')")
+	must(s.t, source.Close())
+	for _, column := range incrementalColumns {
+		s.run("run", "-q", writeIncrementalJob(s, "by_"+column, `Jdbc { url = "jdbc:sqlite:source.db", table_path = log, incremental_column = `+column+` }`))
+	}
+	s.pack(file, homeDir)
+}
+
+func TestNextRunReadsOnlyNewRows(t *testing.T) {
+	t.Parallel()
+	eachSite(t, incrementalSample, func(t *testing.T, s *site) {
+		s.sqlite("source.db").exec("INSERT INTO log VALUES (2, '2026-01-01 10:00:01')")
+		for _, column := range incrementalColumns {
+			name := "by_" + column
+			s.run("run", "-q", name+".conf")
+			sameRows(t, name, s.csvRows(name), []string{"1", "2"})
+		}
+	})
+}
+
+// TestNextRunReadsOnlyNewFiles lets the previous release do the first run, because delivered files are remembered by
+// their absolute paths.
+func TestNextRunReadsOnlyNewFiles(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testbed.At(t, previous))
+	conf := writeIncrementalJob(s, "files", `LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int } } }`)
+	s.write("in/1.csv", "1\n")
+	s.run("run", "-q", conf)
+
+	s.write("in/2.csv", "2\n")
+	s.program = testbed.Seikan(t)
+	s.run("run", "-q", conf)
+	sameRows(t, "files", s.csvRows("files"), []string{"1", "2"})
+}

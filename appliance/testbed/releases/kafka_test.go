@@ -1,0 +1,89 @@
+//go:build releases
+
+package releases
+
+import (
+	"context"
+	"fmt"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/wait"
+)
+
+// TestKafkaCheckpointContinues lets the previous release begin, because a checkpoint has the ID of its topic, which
+// the broker chooses. One pipeline writes files, so only its checkpoint has the offsets. The other one writes a topic
+// exactly once, with positions in the broker.
+func TestKafkaCheckpointContinues(t *testing.T) {
+	t.Parallel()
+	const partitions = 3
+	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
+	name := uniqueName()
+	from, to := name+"_source", name+"_target"
+	client, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	must(t, err)
+	t.Cleanup(client.Close)
+	admin := kadm.NewClient(client)
+	for _, topic := range []string{from, to} {
+		_, err := admin.CreateTopic(t.Context(), partitions, 1, nil, topic)
+		must(t, err)
+		t.Cleanup(func() {
+			_, err := admin.DeleteTopic(context.Background(), topic)
+			must(t, err)
+		})
+	}
+	client.AddConsumeTopics(to)
+
+	s := newSite(t, testbed.At(t, previous))
+	conf := s.write("job.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = topics, checkpoint.interval = 300 }
+source {
+  Kafka { plugin_output = a, %[1]s }
+  Kafka { plugin_output = b, %[1]s }
+}
+sink {
+  LocalFile { plugin_input = a, path = out, tmp_path = tmp, file_format_type = csv }
+  Kafka { plugin_input = b, bootstrap.servers = %[2]q, topic = %[3]s, format = text, semantics = EXACTLY_ONCE, transaction_prefix = %[3]s }
+}`, fmt.Sprintf("bootstrap.servers = %q, topic = %s, consumer.group = %[2]s, start_mode = earliest, format = text, schema { fields { id = int } }", broker, from), broker, to))
+
+	var produced, copied []string
+	produce := func() {
+		var records []*kgo.Record
+		for i, value := range numbered("%d", len(produced)+1, len(produced)+100) {
+			records = append(records, &kgo.Record{Topic: from, Partition: int32(i % partitions), Value: []byte(value)})
+			produced = append(produced, value)
+		}
+		must(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	}
+	delivered := func(p *process) {
+		t.Helper()
+		wait.Equal(t, "the files", func() string {
+			p.mustRun()
+			return difference(s.csvRows("out"), produced)
+		})
+		wait.Equal(t, "the target topic", func() string {
+			p.mustRun()
+			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			defer cancel()
+			client.PollFetches(ctx).EachRecord(func(r *kgo.Record) { copied = append(copied, string(r.Value)) })
+			return difference(copied, produced)
+		})
+	}
+
+	produce()
+	old := s.start("run", conf, "--job-id", "1")
+	delivered(old)
+	old.stop(syscall.SIGKILL)
+
+	produce()
+	s.program = testbed.Seikan(t)
+	current := s.start("run", conf, "--restore", "last")
+	delivered(current)
+	produce() // repeated messages would come before these
+	delivered(current)
+}
