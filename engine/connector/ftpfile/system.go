@@ -79,15 +79,7 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 		}
 		out := make([]file.Info, 0, len(entries))
 		for _, e := range entries {
-			info := file.Info{Path: strings.TrimSuffix(dir, "/") + "/" + e.Name, Size: int64(e.Size), ModTime: e.Time, Dir: e.Type == ftp.EntryTypeFolder}
-			if e.Type == ftp.EntryTypeLink {
-				info, err = c.stat(info.Path)
-				info.Link = true
-			}
-			if err == nil && s.exact && !info.Dir && !c.IsTimePreciseInList() && c.IsGetTimeSupported() {
-				info.ModTime, err = c.GetTime(c.at(info.Path))
-				err = c.refusal(info.Path, err)
-			}
+			info, err := s.describe(c, dir, e)
 			if errors.Is(err, fs.ErrNotExist) {
 				continue // a link to nothing, or a file that is gone since the server listed it
 			}
@@ -98,6 +90,22 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 		}
 		return out, nil
 	})
+}
+
+// describe completes an entry of a listing: it follows a link, and asks for the exact time if that is needed.
+func (s *System) describe(c *client, dir string, e *ftp.Entry) (info file.Info, err error) {
+	info = file.Info{Path: strings.TrimSuffix(dir, "/") + "/" + e.Name, Size: int64(e.Size), ModTime: e.Time, Dir: e.Type == ftp.EntryTypeFolder}
+	if e.Type == ftp.EntryTypeLink {
+		if info, err = c.stat(info.Path); err != nil {
+			return info, err
+		}
+		info.Link = true
+	}
+	if s.exact && !info.Dir && !c.IsTimePreciseInList() && c.IsGetTimeSupported() {
+		info.ModTime, err = c.GetTime(c.at(info.Path))
+		err = c.refusal(info.Path, err)
+	}
+	return info, err
 }
 
 // Rename moves a file and replaces another.
