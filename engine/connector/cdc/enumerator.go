@@ -46,6 +46,9 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if err := decode(state.Data, &e.progress, "state", "enumerator"); err != nil {
 		return nil, err
 	}
+	if e.Unread == nil { // an empty map is not saved
+		e.Unread = map[string]bool{}
+	}
 	for _, t := range e.Tables {
 		restoreDefaults(t)
 	}
