@@ -41,6 +41,8 @@ type runRequest struct {
 
 	shown  map[string]string // variables, apart from secret ones
 	secret []string          // names of the others
+
+	temporary *temporaryState // nil if the state directory is permanent
 }
 
 // request is what is submitted; the job file comes beside it.
@@ -65,8 +67,9 @@ func runCommand(t *terminal) *cobra.Command {
 			"What is known of the job lies in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
 			"seikan jobs lists it and --restore resumes it after a crash.\n\n" +
 			"With --console, the web console shows the job while it runs and afterwards, until Ctrl-C.\n\n" +
-			"Ctrl-C cancels the job: what is committed stays, what is not is removed. A second Ctrl-C ends the process at once.\n\n" +
-			"Exit codes: 0 finished or stopped by a savepoint, 1 failed, 2 wrong flags, 3 the file is invalid, 6 cancelled,\n" +
+			"Ctrl-C cancels the job: what is committed stays, what is not is removed. A second Ctrl-C ends the process at once.\n" +
+			"SIGTERM cancels a batch job, too. A streaming job takes a last checkpoint instead, and --restore resumes it.\n\n" +
+			"Exit codes: 0 finished or stopped by a savepoint, 1 failed, 2 wrong flags, 3 the file is invalid, 6 cancelled or stopped by SIGTERM,\n" +
 			"7 with --restore last: the job is running already, 130 ended at once.",
 		Example: "  seikan run job.conf\n" +
 			"  seikan run job.conf -i date=2024-01-31 -i region=eu\n" +
@@ -171,12 +174,12 @@ func runJob(ctx context.Context, t *terminal, r runRequest) int {
 	if r.compat {
 		logConfig(log, file)
 	}
-	dir, forget, err := runState(t, r)
-	if err != nil {
+	var dir string
+	if dir, r.temporary, err = runState(t, r); err != nil {
 		t.show(err, nil)
 		return exitFailed
 	}
-	defer forget()
+	defer r.temporary.remove()
 	log, logs, closed := localLog(t, r, dir, log)
 	defer closed()
 	l, err := local.Open(ctx, dir, log)
@@ -261,7 +264,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	}
 	stop := showProgress(t, run, r.quiet, progressEvery, log)
 	defer l.Publish(run.JobID(), run.Counters)()
-	out, err := run.Wait(ctx)
+	out, err := t.wait(ctx, run, p.Env.Streaming)
 	stop(err == nil && out.Job.Status == state.Finished)
 	if err != nil {
 		t.show(fmt.Errorf("record the end of job %s: %w", run.JobID(), err), nil)
@@ -273,6 +276,11 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 // report says how a job ended, in SeaTunnel's words.
 func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int {
 	id, status := out.Job.ID, out.Job.Status
+	var suspended *master.SuspendedError
+	if errors.As(out.Err, &suspended) {
+		reportSuspended(log, r, out, suspended)
+		return exitCanceled
+	}
 	log.Info(fmt.Sprintf("Job (%s) end with state %s", id, status))
 	if out.Dirty > 0 {
 		log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))

@@ -10,6 +10,7 @@ import (
 	"seikan/appliance/local"
 	"seikan/db/state"
 	"seikan/engine/job"
+	"seikan/engine/master"
 	"seikan/engine/plan"
 	"seikan/engine/submit"
 )
@@ -93,6 +94,8 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 			ended := "failed"
 			if last.Status == state.SavepointDone {
 				ended = "was stopped with a savepoint"
+			} else if strings.HasPrefix(last.Error, new(master.SuspendedError).Error()) {
+				ended = "was stopped by SIGTERM"
 			}
 			fmt.Fprintf(t.err, "resuming job %s, which %s at %s\n", last.ID, ended, last.Finished.Local().Format(boxTime))
 		}

@@ -11,8 +11,8 @@ import (
 )
 
 // runState returns the state directory of a local run. Containers often run as a user without a home that can be written to:
-// such a run gets a temporary directory, which forget deletes.
-func runState(t *terminal, r runRequest) (dir string, forget func(), err error) {
+// such a run gets a temporary directory, which the caller must remove.
+func runState(t *terminal, r runRequest) (dir string, temporary *temporaryState, err error) {
 	dir, err = local.StateDir()
 	if err == nil {
 		err = os.MkdirAll(dir, 0o700)
@@ -20,7 +20,7 @@ func runState(t *terminal, r runRequest) (dir string, forget func(), err error) 
 	chosen := os.Getenv("SEIKAN_STATE_DIR") != "" || os.Getenv("XDG_STATE_HOME") != ""
 	switch {
 	case err == nil:
-		return dir, func() {}, nil
+		return dir, nil, nil
 	case chosen || r.restore != "" || dir != "" && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS) && !errors.Is(err, syscall.ENOTDIR) && !errors.Is(err, fs.ErrNotExist):
 		return "", nil, fmt.Errorf("create the state directory: %w; set SEIKAN_STATE_DIR to a writable one", err)
 	}
@@ -30,5 +30,18 @@ func runState(t *terminal, r runRequest) (dir string, forget func(), err error) 
 	if !r.quiet {
 		fmt.Fprintln(t.err, "warning: this user has no home directory to write to, so the job's history and checkpoints are deleted when it ends; set SEIKAN_STATE_DIR to keep them")
 	}
-	return dir, func() { _ = os.RemoveAll(dir) }, nil // below the temporary directory, which the system empties
+	return dir, &temporaryState{dir: dir}, nil
+}
+
+// temporaryState is a state directory that is made for one run.
+type temporaryState struct {
+	dir  string
+	keep bool // its job waits to be restored
+}
+
+// remove deletes the directory unless it is kept. s may be nil.
+func (s *temporaryState) remove() {
+	if s != nil && !s.keep {
+		_ = os.RemoveAll(s.dir) // below the temporary directory, which the system empties
+	}
 }

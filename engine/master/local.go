@@ -56,6 +56,8 @@ type LocalRun struct {
 	loads    *loads
 
 	replanned map[int]*plan.Plan // by pipeline, see planOf
+
+	suspending chan struct{} // closed by Suspend
 }
 
 // Outcome is how a job ended.
@@ -63,7 +65,7 @@ type Outcome struct {
 	Job      state.Job
 	Counters map[string]int64
 	Dirty    int64
-	Err      error // of a FAILED job
+	Err      error // of a FAILED job; a *SuspendedError after Suspend
 }
 
 // Start takes a job from INITIALIZING to RUNNING. With restore its pipelines start from their newest
@@ -81,7 +83,8 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 	}
 	return &LocalRun{local: l, plan: p, job: job, restore: restore, began: time.Now(),
 		budget: task.NewBudget(p.Env.MemoryBytes), bad: &task.BadRows{Budget: p.Env.Dirty, Log: l.Log},
-		attempts: map[int]*task.Attempt{}, last: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now)}, nil
+		attempts: map[int]*task.Attempt{}, last: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now),
+		suspending: make(chan struct{})}, nil
 }
 
 // Wait runs the job to its end and records the outcome. Ending ctx cancels the job; committed rows stay.
@@ -89,14 +92,20 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: 1, Log: r.local.Log, Now: time.Now}
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	watching, quit := context.WithCancel(running)
+	defer quit()
+	wg.Go(func() { r.watchSuspend(watching, stop) })
 	if err := task.SaveModes(running, r.local.Jobs, r.plan, identity, running.Err); err != nil {
-		if running.Err() != nil {
+		switch {
+		case errors.Is(context.Cause(running), errSuspend):
+			return r.end(ctx, state.Failed, r.suspendedError())
+		case running.Err() != nil:
 			return r.end(ctx, state.Canceled, nil)
 		}
 		return r.failToStart(ctx, err)
 	}
-	var wg sync.WaitGroup
-	watching, quit := context.WithCancel(running)
 	wg.Go(func() { r.watchDesired(watching, stop) })
 	wg.Go(func() { r.watchLoad(watching) })
 	ends := make([]end, len(r.plan.Pipelines))
@@ -113,26 +122,33 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	quit()
 	wg.Wait()
 	status, err := verdict(ends, context.Cause(running))
+	if errors.Is(err, errSuspend) {
+		err = r.suspendedError()
+	}
 	return r.end(ctx, status, err)
 }
 
 var (
 	errPipeline = errors.New("another pipeline failed")
 	errCancel   = errors.New("the job was canceled")
+	errSuspend  = errors.New("the job was suspended")
 )
 
 type end struct {
-	kind record.BarrierKind
+	kind record.BarrierKind // Checkpoint: the pipeline was suspended
 	err  error
 }
 
 // verdict derives the job's status from the ends of its pipelines: a failure takes precedence over a cancel,
-// and a cancel over a savepoint.
+// a cancel over a suspension, and that over a savepoint. A suspended job is FAILED with errSuspend.
 func verdict(ends []end, cause error) (state.Status, error) {
 	status := state.Finished
 	var failures []error
+	suspended := false
 	for _, e := range ends {
 		switch {
+		case e.kind == record.Checkpoint, errors.Is(e.err, context.Canceled) && errors.Is(cause, errSuspend):
+			suspended = true
 		case e.err == nil:
 			if e.kind == record.Savepoint && status == state.Finished {
 				status = state.SavepointDone
@@ -147,6 +163,9 @@ func verdict(ends []end, cause error) (state.Status, error) {
 	}
 	if len(failures) > 0 {
 		return state.Failed, errors.Join(failures...)
+	}
+	if suspended && status != state.Canceled {
+		return state.Failed, errSuspend
 	}
 	return status, nil
 }
@@ -201,13 +220,17 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 	for restores := 0; ; restores++ {
 		kind, err, recorded := r.attempt(ctx, p, restores > 0 || r.restore, log)
 		if err == nil && recorded == nil {
-			if kind == record.Checkpoint { // the source has other tables
+			if kind == record.Checkpoint && !r.isSuspending() { // the source has other tables
 				continue
 			}
 			return end{kind, nil}
 		}
 		if ctx.Err() != nil { // errors of tasks that were stopped do not matter
 			return end{"", ctx.Err()}
+		}
+		if r.isSuspending() { // source and sink may be shutting down with this host
+			log.Warn("pipeline failed before its last checkpoint; a restore continues from the one before", "error", errors.Join(err, recorded))
+			return end{record.Checkpoint, nil}
 		}
 		again := retry{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
 		failures, uncounted := r.local.Jobs.FailureHistory(ctx, r.job.ID, int64(p.ID), time.Now().Add(-again.window()))
@@ -219,6 +242,8 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 		select {
 		case <-ctx.Done():
 			return end{"", ctx.Err()}
+		case <-r.suspending:
+			return end{record.Checkpoint, nil}
 		case <-time.After(wait):
 		}
 	}
@@ -238,7 +263,7 @@ func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, 
 		status = state.PipelineCanceled
 	case err != nil:
 		status, falls = state.PipelineFailed, []state.FailureReason{state.ReasonFailure}
-	case kind == record.Checkpoint:
+	case kind == record.Checkpoint && !r.isSuspending():
 		status, falls, row.Error = state.PipelineCanceled, []state.FailureReason{state.ReasonMoved}, otherTables
 	}
 	_, recorded = r.local.Jobs.SavePipeline(context.WithoutCancel(ctx), withStatus(row, status, err), falls...)
@@ -303,24 +328,32 @@ func withStatus(p state.Pipeline, s state.PipelineStatus, err error) state.Pipel
 	return p
 }
 
+// endTimeout limits how long the end of a job waits for its sinks, and then for the state.
+const endTimeout = 30 * time.Second
+
 // end commits uncommitted work of recorded checkpoints, then records how the job ended.
 func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (Outcome, error) {
-	// The row must be written even when the user cancels; that may take a limited time.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
-	defer cancel()
+	ctx = context.WithoutCancel(ctx) // the row must be written even when the user cancels
 	out := Outcome{Counters: r.Counters(), Err: cause}
 	out.Dirty = task.Sum(out.Counters, "DirtyCount")
 	message := ""
 	if cause != nil {
 		message = cause.Error()
 	}
-	switch err := r.settle(ctx, status); {
+	suspended := errors.As(cause, new(*SuspendedError))
+	var err error
+	if !suspended { // else the process must end soon, the sinks may be unreachable, and the restore settles
+		err = r.settle(ctx, status)
+	}
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	switch {
 	case err != nil && status == state.Canceled:
 		status, message, out.Err = state.Failed, err.Error(), err
 	case err != nil: // the job's own error matters more; a restore settles again
 		r.local.Log.Warn("cannot remove what the job staged; a restore will", "error", err)
 	}
-	if status == state.Failed {
+	if status == state.Failed && !suspended {
 		if left := r.published(ctx); left != "" {
 			message += left
 			out.Err = fmt.Errorf("%w%s", out.Err, left)
@@ -365,6 +398,8 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 	if status != state.Canceled && status != state.Failed {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
 	for _, p := range r.plan.Pipelines {
 		row, err := r.local.Jobs.StartAttempt(ctx, r.job.ID, int64(p.ID))
 		if err != nil {

@@ -51,6 +51,8 @@ type Releaser interface {
 	// Release is called when the job was canceled, which deletes its checkpoints. It frees what is kept, unless saved says that the
 	// job has a savepoint. The error says why something stays, and is only logged.
 	Release(ctx context.Context, saved bool) error
+	// Retained names what the server keeps and says how to drop it by hand, or is "" if it keeps nothing. It does not connect.
+	Retained() string
 }
 
 // SourceTraits are the properties of a source that decide what the plan can guarantee.

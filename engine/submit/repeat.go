@@ -28,11 +28,13 @@ func writtenSince(h History, k *state.Checkpoint, discarded bool) written {
 	if k != nil {
 		at = k.Triggered
 	}
+	// All pipelines have stopped at their last checkpoint, as those of a suspended job do.
+	finished := len(h.Pipelines) > 0 && !slices.ContainsFunc(h.Pipelines, func(p state.Pipeline) bool { return p.Status != state.PipelineFinished })
 	for _, r := range h.Runs {
 		if r.Started.IsZero() || r.Finished.Before(at) {
 			continue
 		}
-		stoppedThere := k != nil && k.Kind == state.Savepoint && r.Status == state.SavepointDone && !r.Started.After(at)
+		stoppedThere := k != nil && !r.Started.After(at) && (k.Kind == state.Savepoint && r.Status == state.SavepointDone || r.Status == state.Failed && finished)
 		out.rows = out.rows || !stoppedThere
 		// Canceling a job deletes its checkpoints, and restoring it from an older one deletes the newer ones.
 		wentBack := strings.HasPrefix(r.RestoredFrom, "checkpoint ") && r.Started.After(at)

@@ -35,16 +35,19 @@ type Config struct {
 	Pattern *Pattern
 	// Release is that of plugin.Releaser; nil if the server keeps nothing for the job.
 	Release func(ctx context.Context, saved bool) error
+	// Retained is that of plugin.Releaser.
+	Retained string
 }
 
 type source struct {
-	db      Database
-	capture Capture
-	start   func(ctx context.Context, prepared Offset) (Offset, error)
-	stop    func(ctx context.Context) (Offset, error)
-	changes Policy
-	pattern *Pattern
-	release func(ctx context.Context, saved bool) error
+	db       Database
+	capture  Capture
+	start    func(ctx context.Context, prepared Offset) (Offset, error)
+	stop     func(ctx context.Context) (Offset, error)
+	changes  Policy
+	pattern  *Pattern
+	release  func(ctx context.Context, saved bool) error
+	retained string
 }
 
 // NewSource returns a source that reads the tables of c.Capture and then follows the log.
@@ -52,7 +55,7 @@ func NewSource(c Config) plugin.Source {
 	if c.Changes == "" {
 		c.Changes = Discard
 	}
-	return &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release}
+	return &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release, retained: c.Retained}
 }
 
 func (s *source) Tables() []*record.Schema { return s.capture.Tables() }
@@ -69,6 +72,9 @@ func (s *source) Release(ctx context.Context, saved bool) error {
 	}
 	return s.release(ctx, saved)
 }
+
+// Retained implements plugin.Releaser.
+func (s *source) Retained() string { return s.retained }
 
 // reader reads splits of the snapshot, and sections of the log.
 type reader struct {

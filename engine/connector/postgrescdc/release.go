@@ -25,6 +25,15 @@ func (db *database) release(ctx context.Context, saved bool) error {
 	return nil
 }
 
+// retained says what stays on the server while the job can be restored, and how to drop what release would.
+func (db *database) retained() string {
+	drop := fmt.Sprintf("SELECT pg_drop_replication_slot(%s);", literal(db.slot))
+	if db.publication.own && db.publication.name == db.slot {
+		drop += " DROP PUBLICATION IF EXISTS " + quoted(db.publication.name) + ";"
+	}
+	return fmt.Sprintf("PostgreSQL keeps its WAL for replication slot %s until then. To give up the job, run in the source database: %s", db.slot, drop)
+}
+
 func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 	owns, err := db.ownsPublication(ctx, conn)
 	if err != nil {

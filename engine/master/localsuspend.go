@@ -1,0 +1,71 @@
+package master
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"seikan/engine/plugin"
+)
+
+// suspendTimeout is how long a suspended job may take for its last checkpoint. Docker kills a process ten seconds after SIGTERM.
+const suspendTimeout = 5 * time.Second
+
+// Suspend ends the job so that it can be restored, because its process must end. It returns at once, and must be called at most once.
+// Each pipeline stops at a last checkpoint, or without one after suspendTimeout. Wait then reports FAILED with a *SuspendedError.
+//
+// The checkpoint is not a savepoint: that would be kept for good, and with it the replication slot after a later cancel.
+func (r *LocalRun) Suspend() { close(r.suspending) }
+
+func (r *LocalRun) isSuspending() bool {
+	select {
+	case <-r.suspending:
+		return true
+	default:
+		return false
+	}
+}
+
+// watchSuspend carries out Suspend. It repeats the request, because an attempt that is still starting ignores it.
+func (r *LocalRun) watchSuspend(ctx context.Context, stop context.CancelCauseFunc) {
+	select {
+	case <-ctx.Done():
+		return
+	case <-r.suspending:
+	}
+	deadline := time.After(suspendTimeout)
+	for {
+		for _, a := range r.present() {
+			a.Move()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-deadline:
+			stop(errSuspend)
+			return
+		case <-time.After(pollDesired):
+		}
+	}
+}
+
+// SuspendedError is the error of a job that Suspend has ended.
+type SuspendedError struct {
+	// Retained says what the servers of its sources keep for a restore, and how to drop that. See plugin.Releaser.
+	Retained []string
+}
+
+// Error implements error.
+func (e *SuspendedError) Error() string {
+	return strings.Join(append([]string{"the job was stopped with its process and waits to be restored"}, e.Retained...), ". ")
+}
+
+func (r *LocalRun) suspendedError() *SuspendedError {
+	e := &SuspendedError{}
+	for _, p := range r.plan.Pipelines {
+		if source, ok := p.Source.Source.(plugin.Releaser); ok && source.Retained() != "" {
+			e.Retained = append(e.Retained, source.Retained())
+		}
+	}
+	return e
+}
