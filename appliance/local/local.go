@@ -162,11 +162,12 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if p, err = plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old}); err != nil {
+	saved := checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID)
+	if p, err = plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: saved}); err != nil {
 		return nil, nil, nil, err
 	}
 	m.Plan = func(ctx context.Context) (*plan.Plan, error) {
-		return plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Started: true})
+		return plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: saved, Started: true})
 	}
 	if err = l.checkDelivered(ctx, j, p); err != nil {
 		return nil, nil, nil, err

@@ -256,6 +256,7 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, common plugin.Job) (*
 		return nil, err
 	}
 	common.ID, common.OldTypes, common.Guard, common.Connections = row.ID, old, a.private, a.warm
+	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
 	p, err := plan.Build(ctx, file, common)
 	return p, unit.Explain(err)
 }

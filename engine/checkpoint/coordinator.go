@@ -50,6 +50,8 @@ type Tasks interface {
 	Enumerate(checkpoint int64) Enumeration
 	Complete(checkpoint int64)
 	Commit(ctx context.Context, commits []Commit) error
+	// Committed says that the sinks have committed everything up to a checkpoint. Calls come in order, and may skip checkpoints.
+	Committed(checkpoint int64)
 	// Activity describes what a subtask is doing, for warnings that it has not responded.
 	Activity(subtask int) string
 }
@@ -273,6 +275,7 @@ func (c *Coordinator) commit(ctx context.Context) {
 		switch {
 		case err == nil:
 			fault.Point("commit.acknowledged")
+			c.Tasks.Committed(d.Checkpoint) // first, because the event may end the pipeline
 			c.Tell(Committed{d.Checkpoint})
 			c.mu.Lock()
 			done := c.uncommitted == d

@@ -74,6 +74,8 @@ func (p *plain) Enumerate(int64) Enumeration { return Enumeration{Done: true} }
 
 func (p *plain) Commit(context.Context, []Commit) error { return nil }
 
+func (p *plain) Committed(int64) {}
+
 func (p *plain) Activity(int) string { return "nothing" }
 
 // tasks gives Complete its other meaning.

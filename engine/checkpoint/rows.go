@@ -12,6 +12,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/fault"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/storage"
 )
@@ -97,6 +98,18 @@ func Newest(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID st
 		return nil, fmt.Errorf("cannot restore pipeline %d of job %s from any checkpoint: %w. Check that the checkpoint storage is mounted on every node", pipeline, jobID, newest)
 	}
 	return nil, nil
+}
+
+// EnumeratorStates returns the plugin.Job.Saved of a job.
+func EnumeratorStates(jobs *state.Jobs, blobs storage.Store, jobID string) func(ctx context.Context, pipeline int) (*plugin.State, error) {
+	return func(ctx context.Context, pipeline int) (*plugin.State, error) {
+		m, err := Newest(ctx, jobs, blobs, jobID, pipeline, slog.New(slog.DiscardHandler)) // the restore itself logs damaged checkpoints
+		if err != nil || m == nil {
+			return nil, err
+		}
+		e, err := StateBlobs{Blobs: blobs}.LoadEnumeration(ctx, Enumeration{State: m.Enumeration.State, Blob: m.Enumeration.Blob})
+		return e.State, err
+	}
 }
 
 // missingError is an object of a checkpoint that is not on the storage. It matches ErrDamaged and storage.ErrNotExist.

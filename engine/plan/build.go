@@ -114,13 +114,15 @@ func schemas(spec *option.Spec, o *option.Values) conf.Diagnostics {
 }
 
 func (b *builder) sources(nodes []*node) {
-	for _, n := range nodes {
+	for i, n := range nodes {
 		f, _ := plugin.FindSource(n.name)
 		o, ok := b.parse(f.Spec, n.block)
 		if !ok {
 			continue
 		}
-		src, err := f.New(b.ctx, b.job(b.parallelism(n)), o)
+		j := b.job(b.parallelism(n))
+		j.Pipeline = i + 1
+		src, err := f.New(b.ctx, j, o)
 		if err != nil {
 			b.failed(n, err)
 			continue

@@ -148,12 +148,19 @@ type Reader interface {
 	Close() error
 }
 
-// CheckpointListener is a Reader that is told of completed checkpoints, to commit consumer offsets or
-// acknowledge messages.
+// CheckpointListener is a Reader that is told of completed checkpoints once the sinks have committed them, to commit consumer
+// offsets or acknowledge messages.
 type CheckpointListener interface {
 	// CheckpointComplete gets the splits with their positions in the checkpoint, including those that have been read to their end
 	// since the last call. It is called for the last checkpoint of a job as well, and should not keep the reader waiting.
 	CheckpointComplete(ctx context.Context, checkpoint int64, splits []Split) error
+}
+
+// EndAcknowledger is a Source whose readers are CheckpointListeners, and that can acknowledge all of its rows without them.
+type EndAcknowledger interface {
+	// AcknowledgeEnd is called when a pipeline that was restored has finished and the sinks have committed. state is the last one
+	// of the enumerator. The error is only logged.
+	AcknowledgeEnd(ctx context.Context, state State) error
 }
 
 // When a reader closes a batch.

@@ -29,6 +29,11 @@ type Job struct {
 	Started bool
 	// OldTypes says that the job continues what release 031d948 began to write: computed columns keep their types.
 	OldTypes bool
+	// Pipeline is the number of a source's pipeline, from 1.
+	Pipeline int
+	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if there is none.
+	// Saved is nil while a file is only checked.
+	Saved func(ctx context.Context, pipeline int) (*State, error)
 
 	// Guard refuses the node's own configuration, keys and state. A plugin that opens local files
 	// asks it about each path first. The zero Guard allows every path: on the command line a job

@@ -211,6 +211,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		return kind, err
 	}
 	pc.removeNotes(ctx)
+	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {
 		fault.Point("delivered.before")
 		err = pc.cfg.Delivered.Finish(ctx)
@@ -367,11 +368,16 @@ func (pc *PipelineCoordinator) Enumerate(id int64) checkpoint.Enumeration {
 	return pc.enumeration.Snapshot(id)
 }
 
-// Complete tells the subtasks that a checkpoint has been recorded. (checkpoint.Tasks)
+// Complete takes note that a checkpoint has been recorded. (checkpoint.Tasks)
 func (pc *PipelineCoordinator) Complete(id int64) {
-	pc.each(func(s SubtaskHandle) { s.Complete(id) })
 	pc.enumeration.complete(id)
 	replace(pc.completed, id)
+}
+
+// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows to their
+// source, and a new job would skip rows that were never published. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Committed(id int64) {
+	pc.each(func(s SubtaskHandle) { s.Complete(id) })
 }
 
 // Commit makes prepared work visible in the sinks. (checkpoint.Tasks)

@@ -278,6 +278,13 @@ func (e *Enumeration) Snapshot(barrier int64) checkpoint.Enumeration {
 	return out
 }
 
+// sourceState returns the newest state of the source's enumerator, or nil.
+func (e *Enumeration) sourceState() *plugin.State {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.state
+}
+
 // Progress returns how much work is known and how much of it is done.
 func (e *Enumeration) Progress() (total, finished Progress) {
 	e.mu.Lock()

@@ -57,6 +57,22 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 	return nil
 }
 
+// acknowledgeEnd tells the source that a restored pipeline has finished. Its readers did not see the splits that had ended before
+// the restore, so they could not acknowledge them.
+func (pc *PipelineCoordinator) acknowledgeEnd(ctx context.Context) {
+	source, ok := pc.cfg.Pipeline.Source.Source.(plugin.EndAcknowledger)
+	if !ok || pc.cfg.Manifest.Checkpoint == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if state := pc.enumeration.sourceState(); state != nil {
+		if err := source.AcknowledgeEnd(ctx, *state); err != nil {
+			pc.cfg.Log.Warn("the source does not know that its rows are written; a new job may read them again", "error", err)
+		}
+	}
+}
+
 // notifyOfLast tells the reader of the checkpoint after which the pipeline has been stopped.
 func (c *Subtask) notifyOfLast(ctx context.Context) {
 	select {

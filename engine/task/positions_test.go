@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"seikan/engine/plugin"
@@ -11,7 +12,8 @@ import (
 // listeningSource has readers that want to know of completed checkpoints.
 type listeningSource struct {
 	*fakeSource
-	told []plugin.Split
+	told  []plugin.Split
+	ended bool
 }
 
 type listeningReader struct {
@@ -46,6 +48,31 @@ func TestAReaderLearnsWhereItsSplitsHaveEnded(t *testing.T) {
 	}
 	if len(ended) != 2 || ended["0"] != 100 || ended["1"] != 100 {
 		t.Fatalf("the reader knows of %v", source.told)
+	}
+}
+
+func (s *listeningSource) AcknowledgeEnd(context.Context, plugin.State) error {
+	s.ended = true
+	return nil
+}
+
+// TestASourceIsAcknowledgedOnlyAfterTheSinksHaveCommitted: a consumer group must not move past rows that were not published.
+func TestASourceIsAcknowledgedOnlyAfterTheSinksHaveCommitted(t *testing.T) {
+	t.Parallel()
+	source := &listeningSource{fakeSource: &fakeSource{schema: table("t"), rounds: splits(1, 10)}}
+	sink := newSink(plugin.TwoPhaseCommit)
+	sink.prepare = func(context.Context, *fakeWriter) error { // not earlier: an attempt begins with a commit
+		sink.commit = func(context.Context) error { return plugin.Permanent(errors.New("a file is in the way")) }
+		return nil
+	}
+	p := newPipeline(t, source.fakeSource, 1, sink)
+	p.plan.Pipelines[0].Source.Source = source
+	if _, err := p.run(); err == nil || len(source.told) > 0 || source.ended {
+		t.Fatalf("error %v; acknowledged %v, the end: %v", err, source.told, source.ended)
+	}
+	sink.prepare, sink.commit = nil, nil
+	if _, err := p.run(); err != nil || len(sink.visible) != 10 || !source.ended {
+		t.Fatalf("restore: error %v, %d rows, the end acknowledged: %v", err, len(sink.visible), source.ended)
 	}
 }
 

@@ -112,7 +112,7 @@ const starting = "starting"
 // Barrier requests a barrier; it replaces one that the subtask has not seen yet.
 func (c *Subtask) Barrier(b record.Barrier) { replace(c.barriers, b) }
 
-// Complete says that a checkpoint is recorded: the subtask no longer reports the work prepared for it.
+// Complete says that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
 func (c *Subtask) Complete(id int64) {
 	c.mu.Lock()
 	c.uncommitted = slices.DeleteFunc(c.uncommitted, func(k checkpoint.Commit) bool { return k.Checkpoint <= id })

@@ -33,23 +33,34 @@ type foundTopic struct {
 	ID         string `json:"id,omitempty"`
 	First      string `json:"first,omitempty"` // ID of the first topic with this name, if it has been created anew since
 	Partitions int32  `json:"partitions"`
+	// Ends are the offsets at which a batch job ends, by partition.
+	Ends map[int32]int64 `json:"ends,omitempty"`
 }
 
 const stateVersion = 1
 
+// knownOf decodes the state of an enumerator. It returns nil if the job had not found its partitions yet.
+func knownOf(state *plugin.State) (k known, err error) {
+	if state == nil || len(state.Data) == 0 {
+		return nil, nil
+	}
+	if state.Version != stateVersion {
+		return nil, plugin.Permanent(fmt.Errorf("the saved state of the Kafka source has version %d, but this program reads only version %d; restore with the version that saved it", state.Version, stateVersion))
+	}
+	if err := json.Unmarshal(state.Data, &k); err != nil {
+		return nil, fmt.Errorf("read the saved state of the Kafka source: %w", err)
+	}
+	return k, nil
+}
+
 // Enumerator implements plugin.Source.
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
-	e := &enumerator{s: s, task: task, known: known{}}
-	if state != nil && len(state.Data) > 0 {
-		if state.Version != stateVersion {
-			return nil, plugin.Permanent(fmt.Errorf("the saved state of the Kafka source has version %d, but this program reads only version %d; restore with the version that saved it", state.Version, stateVersion))
-		}
-		if err := json.Unmarshal(state.Data, &e.known); err != nil {
-			return nil, fmt.Errorf("read the saved state of the Kafka source: %w", err)
-		}
-		e.began = true
+	saved, err := knownOf(state)
+	if err != nil {
+		return nil, err
 	}
-	var err error
+	e := &enumerator{s: s, task: task, known: known{}, began: saved != nil}
+	maps.Copy(e.known, saved)
 	if e.client, err = s.connection.open(ctx); err != nil {
 		return nil, err
 	}
@@ -79,12 +90,12 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		return out, nil
 	}
 	for _, t := range e.s.tables {
-		search := e.search
-		if !e.began {
+		search, started := e.search, e.known[t.schema.Table()] != nil // a restore may add tables
+		if !started {
 			search = e.begin
 		}
 		found, err := search(ctx, t)
-		if err != nil && e.began {
+		if err != nil && started {
 			e.task.Log.Warn("look for new partitions", "table", t.schema.Table(), "error", err) // the brokers may be starting
 			continue
 		}
@@ -105,7 +116,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 
 // begin finds the partitions of a table that the job starts with.
 func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
-	topics, err := t.find(ctx, e.admin, e.began)
+	topics, err := t.find(ctx, e.admin, false)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +139,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 	var out []partition
 	for _, name := range names {
 		topic := topics[name]
-		e.known[t.schema.Table()][name] = foundTopic{ID: idOf(topic), Partitions: int32(len(topic.Partitions))}
+		e.known[t.schema.Table()][name] = foundTopic{ID: idOf(topic), Partitions: int32(len(topic.Partitions)), Ends: to[name]}
 		for _, n := range slices.Sorted(maps.Keys(topic.Partitions)) {
 			p := partition{Topic: name, Partition: n, ID: idOf(topic), From: from[name][n], To: -1, Earliest: t.start.mode == earliest}
 			if end, ok := to.of(name, n); ok {
@@ -140,10 +151,10 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 	return out, nil
 }
 
-// search finds what is new since the last call: topics that were created anew and, if the job wants them, partitions and topics. They
-// are read from their first message.
+// search finds what is new since the last call: topics that were created anew or added to the job file and, if the job wants them,
+// partitions and topics. They are read from their first message.
 func (e *enumerator) search(ctx context.Context, t *table) ([]partition, error) {
-	topics, err := t.find(ctx, e.admin, e.began)
+	topics, err := t.find(ctx, e.admin, true)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +165,8 @@ func (e *enumerator) search(ctx context.Context, t *table) ([]partition, error) 
 		id, n := idOf(topic), int32(len(topic.Partitions))
 		old, before := known[name]
 		again := before && id != old.ID && id != "" && old.ID != ""
-		if !again && e.s.discovery == 0 {
+		added := !before && t.pattern == nil // to the job file, before a restore
+		if !again && !added && e.s.discovery == 0 {
 			continue
 		}
 		first := old.Partitions

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"seikan/engine/plugin"
 )
@@ -51,6 +52,55 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		}
 	}()
 	return nil
+}
+
+// AcknowledgeEnd implements plugin.EndAcknowledger: it moves the consumer groups to where a batch job has ended. It moves none
+// back, because a later job may have read further.
+func (s *source) AcknowledgeEnd(ctx context.Context, state plugin.State) error {
+	saved, err := knownOf(&state)
+	if err != nil || !s.commits {
+		return err
+	}
+	groups := map[string]kadm.Offsets{}
+	for _, t := range s.tables {
+		offsets := groups[t.start.group]
+		for topic, found := range saved[t.schema.Table()] {
+			for n, end := range found.Ends {
+				if old, ok := offsets.Lookup(topic, n); !ok || end < old.At { // the least of several tables
+					offsets.AddOffset(topic, n, end, -1)
+				}
+			}
+		}
+		groups[t.start.group] = offsets
+	}
+	client, err := s.connection.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	for group, offsets := range groups {
+		if err := advance(ctx, kadm.NewClient(client), group, offsets); err != nil {
+			return s.connection.failed(useGroup(group), err)
+		}
+	}
+	return nil
+}
+
+// advance commits those offsets that are ahead of the group's.
+func advance(ctx context.Context, admin *kadm.Client, group string, offsets kadm.Offsets) error {
+	committed, err := admin.FetchOffsets(ctx, group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return err
+	}
+	offsets.DeleteFunc(func(o kadm.Offset) bool {
+		now, ok := committed.Lookup(o.Topic, o.Partition)
+		return ok && now.At >= o.At
+	})
+	if len(offsets) == 0 {
+		return nil
+	}
+	answer, err := admin.CommitOffsets(ctx, group, offsets)
+	return errors.Join(err, answer.Error())
 }
 
 // Close implements plugin.Reader.

@@ -54,6 +54,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 		s.tables = append(s.tables, t)
 	}
+	if err := s.matchSaved(ctx, job, blocks); err != nil {
+		return nil, err
+	}
 	return s, nil
 }
 

@@ -29,6 +29,7 @@ type table struct {
 	schema  *record.Schema
 
 	skipErrors bool // format_error_handle_way
+	unnamed    bool // the job file gives no name, so the table is named after its topics
 }
 
 func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Client, opts *option.Values) (*table, error) {
@@ -79,10 +80,15 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
 		return nil, err
 	}
-	if t.schema.Table() == "" {
+	if t.unnamed = t.schema.Table() == ""; t.unnamed {
 		t.schema = t.schema.Named(record.TablePath{Table: topic})
 	}
 	return t, nil
+}
+
+// reads reports whether a topic belongs to the table.
+func (t *table) reads(topic string) bool {
+	return slices.Contains(t.topics, topic) || t.pattern != nil && t.pattern.MatchString(topic)
 }
 
 // find returns the topics of the table. A job that runs leaves out those that are missing: they may be created anew.

@@ -1,0 +1,54 @@
+package kafka
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// matchSaved matches the tables to those of the checkpoint from which the job continues; blocks are their options. A table that is
+// named after its topics keeps its name when they change, because splits, ledgers and uncommitted work of sinks are saved under it.
+func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*option.Values) error {
+	if job.Saved == nil {
+		return nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	if err != nil {
+		return err
+	}
+	saved, err := knownOf(state)
+	if err != nil || saved == nil {
+		return err
+	}
+	for i, t := range s.tables {
+		if t.unnamed && saved[t.schema.Table()] == nil {
+			switch names := s.formerNames(t, saved); len(names) {
+			case 0:
+			case 1:
+				t.schema = t.schema.Named(record.TablePath{Table: names[0]})
+			default:
+				return blocks[i].Problem("topic", "a block of its own for each of them", "the checkpoint has these topics in several tables: %q", names)
+			}
+		}
+		topics := saved[t.schema.Table()]
+		isNew := func(topic string) bool { _, ok := topics[topic]; return !ok }
+		if !s.streaming && (topics == nil || slices.ContainsFunc(t.topics, isNew)) {
+			return blocks[i].Problem("topic", "the topics that the job started with", "a BATCH job cannot read other topics after a restore")
+		}
+	}
+	return nil
+}
+
+// formerNames returns the saved tables that have topics of t and are no longer in the job.
+func (s *source) formerNames(t *table, saved known) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(saved)) {
+		if s.find(name) == nil && slices.ContainsFunc(slices.Collect(maps.Keys(saved[name])), t.reads) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
