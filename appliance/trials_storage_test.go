@@ -86,6 +86,9 @@ func fileSource(format string) trial {
 			jobs = append(jobs, strings.Replace(jobs[0], read, read+"\n"+more, 1), strings.Replace(jobs[1], read, read+"\n"+more, 1))
 		}
 	}
+	if format == "text" || format == "csv" { // for null_format_in_strings
+		jobs = append(jobs, strings.Replace(jobs[0], read, read+"\nnull_format = NULL", 1), strings.Replace(jobs[1], read, read+"\nnull_format = NULL", 1))
+	}
 	if strings.Contains("text csv json excel xml", format) {
 		for _, other := range []string{"name = boolean", "name = double"} { // how values are written matters to the error
 			jobs = append(jobs, strings.Replace(jobs[0], "name = string", other, 1), strings.Replace(jobs[1], "name = string", other, 1))

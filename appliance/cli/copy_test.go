@@ -59,3 +59,23 @@ func TestInitFromData(t *testing.T) {
 	b.run("check", b.file("job.conf", r.out), "--sample", "1").check(t, 0, []string{"1 | Osaka"}, nil)
 	b.run("init", "Jdbc", "Console", "--from", people).check(t, 2, nil, []string{"source LocalFile"})
 }
+
+func TestCopyKeepsFractionsOfSeconds(t *testing.T) {
+	b := newBench(t)
+	in := b.file("in.jsonl", `{"at":"2026-01-31T10:00:00.123456","clock":"11:00:00.000001"}`+"\n"+`{"at":"2026-01-31T12:00:00","clock":"13:00:00"}`)
+	for _, name := range []string{"out.csv", "out.tsv", "out.txt", "out.jsonl", "out.xml"} {
+		out := filepath.Join(b.dir, name)
+		b.run("copy", in, out, "-q").check(t, 0, nil, nil)
+		text, err := os.ReadFile(out)
+		if s := string(text); err != nil || !strings.Contains(s, "10:00:00.123456") || !strings.Contains(s, "11:00:00.000001") || strings.Contains(s, "12:00:00.") || strings.Contains(s, "13:00:00.") {
+			t.Errorf("%s: %s, %v", name, text, err)
+		}
+	}
+}
+
+func TestCopyDecidesNullMarkersPerColumn(t *testing.T) {
+	b := newBench(t)
+	in := b.file("in.csv", "id,score,country\n1,5,NA\n2,NA,DE\n3,7,\n")
+	const want = `{"id":1,"score":5,"country":"NA"}` + "\n" + `{"id":2,"score":null,"country":"DE"}` + "\n" + `{"id":3,"score":7,"country":null}`
+	b.run("copy", in, "-", "--format", "json").check(t, 0, []string{want}, []string{`"NA" is read as null in column score`})
+}

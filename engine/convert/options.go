@@ -11,8 +11,15 @@ var (
 	dateFormats     = []string{"yyyy-MM-dd", "yyyy.MM.dd", "yyyy/MM/dd"}
 	dateTimeFormats = []string{"yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd HH:mm:ss.SSSSSS", "yyyy.MM.dd HH:mm:ss", "yyyy/MM/dd HH:mm:ss",
 		"yyyyMMddHHmmss", "yyyy-MM-dd'T'HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss.SSS", "yyyy-MM-dd'T'HH:mm:ss.SSSSSS",
-		"yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS"}
-	timeFormats = []string{"HH:mm:ss", "HH:mm:ss.SSS"}
+		"yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS", ExactDateTime}
+	timeFormats = []string{"HH:mm:ss", "HH:mm:ss.SSS", ExactTime}
+)
+
+// ExactDateTime and ExactTime are the values of datetime_format and time_format that write as many fractional digits as a value has.
+// Java reserves #, so they are not valid as Java patterns.
+const (
+	ExactDateTime = "yyyy-MM-dd HH:mm:ss.#"
+	ExactTime     = "HH:mm:ss.#"
 )
 
 // The options for dates and times are the same in all formats that write text. A format without a default of its own
@@ -21,9 +28,9 @@ var (
 	DateFormatOption = option.Option{Key: "date_format", Type: option.String, Default: dateFormats[0], Choices: dateFormats,
 		Doc: "How to write DATE."}
 	DateTimeFormatOption = option.Option{Key: "datetime_format", Type: option.String, Default: dateTimeFormats[0], Choices: dateTimeFormats,
-		Doc: "How to write TIMESTAMP. Fraction digits that the pattern has no place for are left out. json and xml: ISO 8601 by default."}
+		Doc: "How to write TIMESTAMP. Fraction digits that the pattern has no place for are left out; the format that ends in `.#` keeps all of them. json and xml: ISO 8601 by default."}
 	TimeFormatOption = option.Option{Key: "time_format", Type: option.String, Default: timeFormats[0], Choices: timeFormats,
-		Doc: "How to write TIME. Fraction digits that the pattern has no place for are left out. json and xml: all digits by default."}
+		Doc: "How to write TIME. Fraction digits that the pattern has no place for are left out; the format that ends in `.#` keeps all of them. json and xml: all digits by default."}
 )
 
 // FormatOptions returns these three options, for sinks.

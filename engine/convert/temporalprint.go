@@ -27,7 +27,7 @@ const (
 	DateTimeT3                              // yyyy-MM-dd'T'HH:mm:ss.SSS
 	DateTimeT6                              // yyyy-MM-dd'T'HH:mm:ss.SSSSSS
 	DateTimeT9                              // yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS
-	DateTimeDashShort                       // yyyy-MM-dd HH:mm:ss with as many fractional digits as needed; not available as an option
+	DateTimeDashShort                       // yyyy-MM-dd HH:mm:ss with as many fractional digits as needed
 )
 
 // TimeFormat is a time_format of SeaTunnel.
@@ -38,6 +38,7 @@ const (
 	TimeISO    TimeFormat = iota // HH:mm:ss with as many fractional digits as needed
 	TimeSecond                   // HH:mm:ss
 	TimeMilli                    // HH:mm:ss.SSS
+	timeExact                    // the same as TimeISO, chosen by ExactTime
 )
 
 // minimal means as many fractional digits as needed.
@@ -71,7 +72,7 @@ func appendDate(dst []byte, days int64, sep byte) []byte {
 
 // AppendTime formats nanoseconds since midnight.
 func AppendTime(dst []byte, nanos int64, f TimeFormat) []byte {
-	return appendClock(dst, nanos, ':', [...]byte{minimal, 0, 3}[f])
+	return appendClock(dst, nanos, ':', [...]byte{TimeISO: minimal, TimeSecond: 0, TimeMilli: 3, timeExact: minimal}[f])
 }
 
 func appendClock(dst []byte, nanos int64, sep, fraction byte) []byte {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
 	"seikan/engine/format/excel"
 	"seikan/engine/job"
 	"seikan/engine/record"
@@ -129,6 +130,10 @@ func (j Job) sink() (sink *conf.Field, flatten bool, err error) {
 	set("file_format_type", kind.format)
 	if kind.delimiter != "" {
 		set("field_delimiter", kind.delimiter)
+	}
+	if kind.format == "csv" || kind.format == "text" { // their defaults drop fractions of seconds
+		set(convert.DateTimeFormatOption.Key, convert.ExactDateTime)
+		set(convert.TimeFormatOption.Key, convert.ExactTime)
 	}
 	if kind.format == "csv" {
 		set("enable_header_write", true)

@@ -21,7 +21,7 @@ func TestJobFile(t *testing.T) {
 			"query=\"selectid,who.nameaswho_name,who.`order`aswho_order,nfromorders\"", `url="jdbc:sqlite:shop.db"`, `table="orders"`, `primary_keys=["id"]`}},
 		{"out/a.csv.gz", nil, []string{`who.name`, `path="out"`, `file_name_expression="a"`, `compress_codec="gzip"`, `filename_extension=".csv.gz"`}},
 		{"a.parquet", nil, []string{`n="array<bigint>"`, `path="."`, `file_format_type="parquet"`}},
-		{"out/", nil, []string{`path="out/"file_format_type="csv"enable_header_write=true}`}},
+		{"out/", nil, []string{`path="out/"file_format_type="csv"`, `enable_header_write=true}`}},
 	} {
 		sight, err := draft.Look(t.Context(), from, 1<<20)
 		if err != nil {

@@ -64,6 +64,7 @@ func TestOptionsOfFiles(t *testing.T) {
 		"track.xml": {`<gpx xmlns="x" version="1.1"><trk><name>t</name><trkseg><trkpt lat="1.5" lon="2.5"/><trkpt lat="1.6" lon="2.6"/></trkseg></trk></gpx>`,
 			`file_format_type="xml" xml_row_tag="trkpt" xml_use_attr_format=true schema{fields{lat="double" lon="double"}}`},
 		"one.xml":     {`<all><row><id>7</id><name>x</name></row></all>`, `file_format_type="xml" xml_row_tag="row" xml_use_attr_format=false schema{fields{id="bigint" name="string"}}`},
+		"marked.xml":  {`<all><row><n>7</n><m>1</m></row><row><n>NA</n><m>2</m></row></all>`, `file_format_type="xml" xml_row_tag="row" xml_use_attr_format=false schema{fields{n="string" m="bigint"}}`},
 		"syslog.txt":  {"<34>Oct 11 su failed\n<35>Oct 12 su failed\n", `file_format_type="text"`},
 		"answer.json": {`{"total":2,"data":[{"id":"07"},{"id":"08"}]}`, `file_format_type="json" schema{fields{id="string"}}`},
 	} {

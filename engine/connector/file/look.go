@@ -337,11 +337,25 @@ func (c Connector) types(ctx context.Context, job plugin.Job, spec *option.Spec,
 		return err
 	}
 	var spelling infer.Spelling
+	var marked []string // columns in which a text stands for null
 	for i := range columns {
 		t := columns[i].Type()
+		if t.Null != "" && s.Format == "xml" { // it has no null_format
+			t = infer.Type{Type: record.Of(record.String), Doubt: fmt.Sprintf("it has the value %q", t.Null)}
+		}
 		if s.Columns[i].Type = spelling.Take(t); t.Doubt != "" {
 			s.Notes = append(s.Notes, fmt.Sprintf("Column %s is read as text, because %s.", s.Columns[i].Name, t.Doubt))
 		}
+		if t.Null != "" && s.Columns[i].Type.Kind != record.String {
+			marked = append(marked, s.Columns[i].Name)
+		}
+	}
+	if len(marked) > 0 {
+		where := "column " + marked[0]
+		if len(marked) > 1 {
+			where += fmt.Sprintf(" and %d more", len(marked)-1)
+		}
+		s.Notes = append(s.Notes, fmt.Sprintf("%q is read as null in %s. In columns of type string it stays text.", spelling.Null, where))
 	}
 	for _, o := range spelling.Options() {
 		s.Block.Set(o.Key, conf.Pos{}, o.Value)

@@ -16,16 +16,17 @@ import (
 
 // builder builds batches from grids.
 type builder struct {
-	schema  *record.Schema
-	charset *Charset
-	null    []byte // text that is null without quotes, or nil
-	nulls   bool   // such a text was found
-	escapes bool   // a row with such a text also has \\ or \t
-	grid    *Grid
-	columns []column
-	cells   []int // index of the cell for each column
-	rows    int   // rows so far, including rejected ones, without those in the grid
-	dropped []int // rejected rows
+	schema   *record.Schema
+	charset  *Charset
+	null     []byte // text that is null without quotes, or nil
+	nullable []int  // the cells in which it is null
+	nulls    bool   // such a text was found
+	escapes  bool   // a row with such a text also has \\ or \t
+	grid     *Grid
+	columns  []column
+	cells    []int // index of the cell for each column
+	rows     int   // rows so far, including rejected ones, without those in the grid
+	dropped  []int // rejected rows
 }
 
 // builder returns a builder for the rows of a file with the given layout. f is nil for messages.
@@ -38,6 +39,9 @@ func (s *Source) builder(schema *record.Schema, l *Layout, f plugin.File) (*buil
 		}
 		if i = l.Fields[i]; i >= 0 {
 			b.columns = append(b.columns, newColumn(c.Name, c.Type, l.Rules, s.Values))
+			if c.Type.Kind != record.String || !s.keepsStrings {
+				b.nullable = append(b.nullable, i)
+			}
 		} else {
 			same, err := newConstant(c, f)
 			if err != nil {
@@ -55,7 +59,7 @@ func (s *Source) builder(schema *record.Schema, l *Layout, f plugin.File) (*buil
 func (b *builder) add(data []byte) []int {
 	k := &block{Grid: b.grid, data: data, null: b.null, valid: true}
 	if len(b.null) > 0 && bytes.Contains(data, b.null) {
-		b.nulls = b.grid.clear(data, b.null) || b.nulls
+		b.nulls = b.grid.clear(data, b.null, b.nullable) || b.nulls
 		b.escapes = b.escapes || bytes.Contains(data, []byte(`\\`)) || bytes.Contains(data, []byte(`\t`))
 	}
 	if b.charset.recodes() {

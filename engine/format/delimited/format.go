@@ -25,7 +25,7 @@ var (
 
 // ReadOptions returns the options of csv and text sources.
 func ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, Encoding)
+	return append(convert.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, NullInStrings, Encoding)
 }
 
 // WriteOptions returns the options of csv and text sinks.

@@ -8,6 +8,10 @@ import (
 var NullFormat = option.Option{Key: "null_format", Type: option.String, Example: "NULL",
 	Doc: "csv and text: a value without quotes that is null, such as NULL or NA. Empty values are always null. When it is not set, `\\N` is null."}
 
+// NullInStrings is the option that says whether NullFormat applies to columns of type string.
+var NullInStrings = option.Option{Key: "null_format_in_strings", Type: option.Bool, Default: true,
+	Doc: "csv and text: whether `null_format` also applies to columns of type string. With false, NA is null among numbers and dates, and stays text in a column of country codes."}
+
 // HiveNull is how Hive, MySQL and PostgreSQL write null.
 const HiveNull = `\N`
 
@@ -17,16 +21,16 @@ const nullText = `values \N are read as null; set null_format = "\\N"`
 
 // FindNulls makes values null that are written as the job says, or as \N.
 func (s *Source) FindNulls(opts *option.Values) {
-	s.guessed = !opts.Given(NullFormat.Key)
+	s.guessed, s.keepsStrings = !opts.Given(NullFormat.Key), !opts.Bool(NullInStrings.Key)
 	if s.Null = []byte(opts.String(NullFormat.Key)); s.guessed {
 		s.Null = []byte(HiveNull)
 	}
 }
 
-// clear makes all cells without quotes null that consist of a text. It reports whether there were any.
-func (g *Grid) clear(data, null []byte) bool {
+// clear makes the cells of some columns null that have no quotes and consist of a text. It reports whether there were any.
+func (g *Grid) clear(data, null []byte, columns []int) bool {
 	found := false
-	for c := range g.Columns {
+	for _, c := range columns {
 		for i, cell := range g.Cells[c*g.Max:][:g.Rows] {
 			if cell.N == uint32(len(null)) && string(data[cell.From:cell.From+cell.N]) == string(null) {
 				g.Cells[c*g.Max+i] = Cell{}

@@ -35,9 +35,10 @@ type Source struct {
 	// Look changes the layout of a file after a look at its start. It may be nil.
 	Look func(ctx context.Context, h Head, l *Layout) error
 
-	guessed bool // Null is not set in the job
-	maxRow  int  // other than MaxRow, for tests
-	warned  plugin.Once
+	guessed      bool // Null is not set in the job
+	keepsStrings bool // Null does not apply to columns of type string
+	maxRow       int  // other than MaxRow, for tests
+	warned       plugin.Once
 }
 
 // Schema implements plugin.FileReading. It looks at the first file, to report problems before the job starts.

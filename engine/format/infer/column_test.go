@@ -101,7 +101,7 @@ func TestColumnsShareOneSpelling(t *testing.T) {
 			t.Errorf("%+v becomes %v", c.column, got)
 		}
 	}
-	if o := s.Options(); len(o) != 2 || o[0].Key != "date_format" || o[1].Value.Text != "NA" {
+	if o := s.Options(); len(o) != 3 || o[0].Key != "date_format" || o[1].Value.Text != "NA" || o[2].Key != "null_format_in_strings" {
 		t.Errorf("%+v", s)
 	}
 }

@@ -48,5 +48,8 @@ func (s *Spelling) Options() []*conf.Field {
 			out = append(out, conf.Entry(o[0], o[1]))
 		}
 	}
+	if s.Null != "" { // in a column of texts, the marker may be a value: NA is also Namibia
+		out = append(out, conf.Entry("null_format_in_strings", false))
+	}
 	return out
 }
