@@ -28,6 +28,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 	alone := map[string][]string{
 		"engine/clock":            nil,
 		"engine/outage":           nil,
+		"engine/secret":           nil,
 		"engine/spelling":         nil,
 		"engine/workbook":         nil,
 		"engine/java/regex":       nil,
@@ -74,7 +75,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 			if strings.HasPrefix(name, "appliance/testbed/") && strings.HasSuffix(rel, "_test.go") {
 				continue // tests anywhere may use the test bed
 			}
-			if name == "engine/clock" || name == "engine/outage" || name == "engine/spelling" || name == "engine/workbook" {
+			if name == "engine/clock" || name == "engine/outage" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {
 				continue // they import nothing: every package may use them
 			}
 			if !contains(allowed, to) {

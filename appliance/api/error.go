@@ -13,6 +13,7 @@ import (
 	"seikan/db/raft"
 	"seikan/db/state"
 	"seikan/engine/master"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 	"seikan/web/rest"
 )
@@ -80,15 +81,16 @@ func EncodeError(err error) (ErrorBody, int) {
 	if reason := raft.ReasonOf(err); reason != "" { // what was asked for does not matter
 		return ErrorBody{"no_leader", reason}, http.StatusServiceUnavailable
 	}
+	message := secret.Mask(err.Error())
 	for _, known := range knownErrors {
 		if errors.Is(err, known.err) {
-			return ErrorBody{known.code, err.Error()}, known.status
+			return ErrorBody{known.code, message}, known.status
 		}
 	}
 	if s, ok := status.FromError(errors.Unwrap(err)); ok && (s.Code() == codes.Unavailable || s.Code() == codes.DeadlineExceeded) {
-		return ErrorBody{"no_master", err.Error()}, http.StatusServiceUnavailable
+		return ErrorBody{"no_master", message}, http.StatusServiceUnavailable
 	}
-	return ErrorBody{"failed", err.Error()}, http.StatusInternalServerError
+	return ErrorBody{"failed", message}, http.StatusInternalServerError
 }
 
 // decodeError returns the error in a response.

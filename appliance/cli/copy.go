@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/draft"
 	"seikan/engine/job"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
@@ -126,7 +127,7 @@ func (r *copyRequest) name(from, to draft.Place) string {
 		if absolute, err := filepath.Abs(p.Path); err == nil && p.IsLocal() {
 			return absolute
 		}
-		return text
+		return secret.Mask(text)
 	}
 	return "copy " + where(from, r.source) + " to " + where(to, r.target)
 }
@@ -156,8 +157,7 @@ func (r *copyRequest) show(t *terminal, j draft.Job, from draft.Place) (int, err
 	if err != nil {
 		return exitUsage, err
 	}
-	_, err = t.out.Write(text)
-	return exitOK, err
+	return exitOK, t.printJobFile(string(text))
 }
 
 // deliver runs the job. What goes to standard output, or replaces a file, is complete before it appears there.

@@ -50,7 +50,11 @@ func initCommand(t *terminal) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return writeJobFile(t.out, specs, known)
+			var text strings.Builder
+			if err := writeJobFile(&text, specs, known); err != nil {
+				return err
+			}
+			return t.printJobFile(text.String())
 		},
 	}
 	c.Flags().StringArrayVarP(&transforms, "transform", "t", nil, "`NAME` of a transform between source and sink (repeatable)")

@@ -15,11 +15,13 @@ import (
 
 	"seikan/appliance/alert"
 	"seikan/appliance/local"
+	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/schedule"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
@@ -104,7 +106,7 @@ func (r scheduleRequest) create(ctx context.Context, t *terminal, output string)
 	if err != nil {
 		return coded{exitUsage, err}
 	}
-	run := scheduledRun{Name: r.name, Variables: r.variables}
+	run := scheduledRun{Name: secret.Mask(r.name), Variables: r.variables}
 	for to, path := range map[*string]string{&run.File: r.file, &run.Dir: ".", &run.Environment: r.environment} {
 		if path != "" {
 			if *to, err = filepath.Abs(path); err != nil {
@@ -127,8 +129,15 @@ func (r scheduleRequest) create(ctx context.Context, t *terminal, output string)
 	if err != nil {
 		return err
 	}
-	if err := withSchedules(ctx, t, func(jobs *state.Jobs) error {
-		return jobs.SaveSchedule(ctx, state.Schedule{Name: name, Times: r.times, Zone: r.zone, Job: string(text), Alert: r.alert})
+	scrubSchedules(ctx, t)
+	if err := withState(ctx, t, func(l *local.State) (err error) {
+		if name, err = schedules.StoredName(ctx, l.Jobs, name); err != nil {
+			return err
+		}
+		if err := l.MaskName(ctx, r.name); err != nil {
+			return err
+		}
+		return l.Jobs.SaveSchedule(ctx, state.Schedule{Name: name, Times: r.times, Zone: r.zone, Job: string(text), Alert: r.alert})
 	}); err != nil {
 		return err
 	}
@@ -214,7 +223,7 @@ func (s scheduledRun) check(t *terminal, start time.Time) (string, error) {
 	}
 	given, _ := job.ParseVariables(s.Variables) // they are valid
 	for _, v := range file.Variables {
-		if _, ok := given[v.Name]; ok && v.Secret {
+		if value, ok := given[v.Name]; ok && (v.Secret || submit.HasPassword(file, value)) {
 			return "", coded{exitConfig, fmt.Errorf("the variable %s is a secret, which is not stored with a schedule: write ${file:PATH} or ${env:NAME} in the job file instead", v.Name)}
 		}
 	}

@@ -33,6 +33,7 @@ func (p *schedulePlace) list(ctx context.Context, t *terminal, output string) er
 	if p.cluster() {
 		err = ask(ctx, t, *p.place, "schedule.list", api.Empty{}, &views)
 	} else {
+		scrubSchedules(ctx, t)
 		err = withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
 			views, err = schedules.List(ctx, jobs)
 			return err

@@ -78,6 +78,10 @@ func scheduleSubcommands(t *terminal, p *schedulePlace, output *string) []*cobra
 
 // withSchedules opens the state of this user's jobs.
 func withSchedules(ctx context.Context, t *terminal, f func(*state.Jobs) error) error {
+	return withState(ctx, t, func(l *local.State) error { return f(l.Jobs) })
+}
+
+func withState(ctx context.Context, t *terminal, f func(*local.State) error) error {
 	dir, err := local.StateDir()
 	if err != nil {
 		return err
@@ -86,7 +90,7 @@ func withSchedules(ctx context.Context, t *terminal, f func(*state.Jobs) error) 
 	if err != nil {
 		return err
 	}
-	return errors.Join(f(l.Jobs), l.Close())
+	return errors.Join(f(l), l.Close())
 }
 
 // scheduledAs returns the name under which a job is scheduled, from its name or its file.
@@ -99,12 +103,16 @@ func scheduledAs(ctx context.Context, jobs *state.Jobs, job string) (string, err
 	if err != nil {
 		return "", err
 	}
+	name, err := schedules.StoredName(ctx, jobs, job)
+	if err != nil {
+		return "", err
+	}
 	var found []string
 	for _, s := range all {
 		var run scheduledRun
 		switch {
-		case s.Name == job:
-			return job, nil
+		case s.Name == name:
+			return name, nil
 		case json.Unmarshal([]byte(s.Job), &run) == nil && run.File == path:
 			found = append(found, s.Name)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
@@ -165,6 +166,7 @@ func compatShade(t *terminal, path, action string) int {
 		t.show(err, nil)
 		return exitFailed
 	}
-	runRequest{compat: true}.log(t).Info(strings.ToUpper(action[:1]) + action[1:] + "ed config: \n" + b.String())
+	// SeaTunnel prints the result as a log record.
+	runRequest{compat: true}.log(t).InfoContext(secret.Verbatim(context.Background()), strings.ToUpper(action[:1])+action[1:]+"ed config: \n"+b.String())
 	return exitOK
 }

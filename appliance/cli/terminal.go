@@ -14,6 +14,7 @@ import (
 
 	"seikan/appliance/unit"
 	"seikan/engine/conf"
+	"seikan/engine/secret"
 )
 
 // terminal has the streams of a command. While progress bars are shown, output to a screen appears above
@@ -30,7 +31,8 @@ type terminal struct {
 	onInterrupt atomic.Pointer[func()]
 }
 
-// stream is one of a terminal's two outputs. Each Write is atomic.
+// stream is one of a terminal's two outputs. Each Write is atomic. Passwords are masked in the error output; the standard
+// output also carries data.
 type stream struct {
 	t       *terminal
 	w       io.Writer
@@ -51,6 +53,16 @@ func isScreen(w io.Writer) bool {
 }
 
 func (s *stream) Write(p []byte) (int, error) {
+	if s != s.t.err {
+		return s.write(p)
+	}
+	if _, err := s.write([]byte(secret.Mask(string(p)))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+func (s *stream) write(p []byte) (int, error) {
 	s.t.mu.Lock()
 	defer s.t.mu.Unlock()
 	if s.screen && s.t.above != nil {
@@ -61,6 +73,20 @@ func (s *stream) Write(p []byte) (int, error) {
 		return len(p), err
 	}
 	return s.w.Write(p)
+}
+
+// printJobFile prints a job file that a command has drafted. It is masked on a screen; in a file or a pipe it must be able to run.
+func (t *terminal) printJobFile(text string) error {
+	switch masked := secret.Mask(text); {
+	case masked == text:
+	case t.out.screen:
+		text = masked
+		fmt.Fprintln(t.err, "note: passwords are masked on a terminal; redirect the output to get a job file that runs")
+	default:
+		fmt.Fprintln(t.err, "note: the job file contains a password; keep it private, or replace the password with a variable")
+	}
+	_, err := io.WriteString(t.out, text)
+	return err
 }
 
 // bars reports whether progress bars can be drawn, which needs a terminal with a movable cursor.

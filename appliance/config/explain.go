@@ -9,6 +9,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/option"
+	"seikan/engine/secret"
 )
 
 // Setting is one effective setting and where its value came from.
@@ -171,6 +172,7 @@ func show(key, value string) string {
 	if value != "" && (secretStorageKey(key) || slices.ContainsFunc(secretWords, func(w string) bool { return strings.Contains(lower, w) })) {
 		return job.Masked
 	}
+	value = secret.Mask(value)
 	if strings.Contains(value, "://") && strings.Contains(value, "@") {
 		u, err := url.Parse(value)
 		if err != nil {

@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+
+	"seikan/engine/secret"
 )
 
 // Layout is the format of log lines.
@@ -22,7 +24,7 @@ const (
 )
 
 // Handler formats records like SeaTunnel's log4j configuration. The attributes pipeline, subtask, and action
-// appear as thread and logger; others follow the message.
+// appear as thread and logger; others follow the message. Passwords in both are masked, see secret.Verbatim.
 type Handler struct {
 	Level  slog.Leveler
 	Layout Layout
@@ -38,7 +40,10 @@ type Handler struct {
 func (h *Handler) Enabled(_ context.Context, l slog.Level) bool { return l >= h.Level.Level() }
 
 // Handle implements slog.Handler.
-func (h *Handler) Handle(_ context.Context, r slog.Record) error {
+func (h *Handler) Handle(ctx context.Context, r slog.Record) error {
+	if !secret.IsVerbatim(ctx) {
+		r.Message = secret.Mask(r.Message)
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %-5s %s- %s%s", r.Time.Format("2006-01-02 15:04:05,000"), r.Level, h.origin(), r.Message, h.attrs)
 	job := h.job
@@ -80,7 +85,7 @@ func (h *Handler) origin() string {
 }
 
 func writeAttr(b *strings.Builder, a slog.Attr) {
-	v := a.Value.Resolve().String()
+	v := secret.Mask(a.Value.Resolve().String())
 	if strings.ContainsAny(v, " \t\n\"") {
 		v = fmt.Sprintf("%q", v)
 	}

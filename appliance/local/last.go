@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -17,6 +19,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/delivered"
 	"seikan/engine/plan"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
@@ -39,6 +42,7 @@ func (l *State) Variables(ctx context.Context, jobID string) (map[string]string,
 	if err := json.Unmarshal([]byte(e.Detail), &out); err != nil {
 		return nil, fmt.Errorf("read the variables of job %s: %w", jobID, err)
 	}
+	maps.DeleteFunc(out, func(_, value string) bool { return strings.Contains(value, secret.Masked) })
 	return out, nil
 }
 

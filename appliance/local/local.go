@@ -17,7 +17,6 @@ import (
 	"seikan/db/local"
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
-	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/master"
 	"seikan/engine/plan"
@@ -74,6 +73,9 @@ func Open(ctx context.Context, dir string, log *slog.Logger) (*State, error) {
 		Master: &master.Local{Jobs: jobs, Blobs: checkpoints, Log: log, Interval: 10 * time.Second, Timeout: time.Minute, Retained: 3}}
 	if err := l.Reap(ctx); err != nil {
 		return nil, errors.Join(err, l.Close())
+	}
+	if err := l.scrub(ctx); err != nil {
+		log.Warn("the state may still contain passwords that an earlier release stored", "error", err)
 	}
 	old := history.Retention{Jobs: jobs, Blobs: checkpoints, Log: log, Now: time.Now, Policy: localHistory}
 	if err := old.Pass(ctx); err != nil {
@@ -152,6 +154,9 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	if err = l.MaskName(ctx, j.GivenName()); err != nil {
+		return nil, nil, nil, err
+	}
 	if err = checkTags(j.Env); err != nil {
 		return nil, nil, nil, err
 	}
@@ -191,7 +196,7 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 
 // record stores the job with its secrets masked. A restore reads them from the job file again.
 func (l *State) record(ctx context.Context, j *submit.Job) (state.Job, error) {
-	next, err := j.Row(fmt.Sprintf("local:%d", os.Getpid()), func(root *conf.Node) (*conf.Node, error) { return submit.Redact(root), nil })
+	next, err := j.Row(fmt.Sprintf("local:%d", os.Getpid()), redact)
 	if err != nil {
 		return state.Job{}, err
 	}

@@ -85,6 +85,7 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 	wg.Go(func() { l.uploads.backUp(ctx) })
 	wg.Go(func() { l.storages.keepStorages(ctx) })
 	l.keepHistory(ctx, &wg)
+	wg.Go(func() { besides(ctx, l.Log, "removing stored passwords", l.scrubState) })
 	wg.Go(func() { l.schedules(ctx, l.Master.Jobs) })
 	if l.Config.EarlyDeathProof {
 		wg.Go(func() { l.quorum.ProveDeaths(ctx) })

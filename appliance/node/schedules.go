@@ -15,6 +15,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/clock"
 	"seikan/engine/conf"
+	"seikan/engine/delivered"
 	"seikan/engine/job"
 	"seikan/engine/schedule"
 	"seikan/engine/submit"
@@ -25,14 +26,22 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 	all["schedule.save"] = to(s.jobAPI.saveSchedule)
 	all["schedule.list"] = to(func(ctx context.Context, _ api.Empty) ([]schedules.View, error) { return schedules.List(ctx, s.jobs) })
 	all["schedule.pause"] = to(func(ctx context.Context, q api.ScheduleRequest) (v schedules.View, err error) {
-		row, err := schedules.Pause(ctx, s.jobs, q.Name, q.Pause)
+		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
+		if err != nil {
+			return v, err
+		}
+		row, err := schedules.Pause(ctx, s.jobs, name, q.Pause)
 		if err != nil {
 			return v, err
 		}
 		return schedules.Show(ctx, s.jobs, row)
 	})
 	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (api.Empty, error) {
-		return api.Empty{}, s.jobs.RemoveSchedule(ctx, q.Name)
+		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
+		if err != nil {
+			return api.Empty{}, err
+		}
+		return api.Empty{}, s.jobs.RemoveSchedule(ctx, name)
 	})
 }
 
@@ -68,6 +77,12 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 	name := j.Identity().String()
 	if name == "" {
 		return v, invalid(errors.New("a scheduled job needs a name: env { job.name = … }"))
+	}
+	if name, err = schedules.StoredName(ctx, a.jobs, name); err != nil {
+		return v, err
+	}
+	if _, err := delivered.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil {
+		return v, err
 	}
 	by, _ := state.ActorOf(ctx)
 	row, err := j.Row(by.Name, a.keys.Seal)

@@ -24,6 +24,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
 	"seikan/engine/conf"
+	"seikan/engine/delivered"
 	"seikan/engine/fault"
 	"seikan/engine/master"
 	"seikan/engine/plan"
@@ -106,6 +107,9 @@ func (a *jobAPI) submit(ctx context.Context, j *submit.Job) (row state.Job, err 
 	by, _ := state.ActorOf(ctx)
 	next, err := j.Row(by.Name, a.keys.Seal)
 	if err != nil {
+		return row, err
+	}
+	if _, err := delivered.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil { // the list may have outlived the runs that the master renames
 		return row, err
 	}
 	if !j.GeneratedID {

@@ -10,6 +10,7 @@ import (
 	"seikan/appliance/alert"
 	"seikan/db/state"
 	"seikan/engine/schedule"
+	"seikan/engine/secret"
 )
 
 // View is a scheduled job for users.
@@ -40,7 +41,7 @@ func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
 
 // Show returns a scheduled job with its next start and the outcome of the last one.
 func Show(ctx context.Context, jobs *state.Jobs, s state.Schedule) (View, error) {
-	v := View{Job: s.Name, Times: s.Times, Timezone: s.Zone, Paused: s.Paused, LastID: s.JobID, Skipped: s.Skipped}
+	v := View{Job: secret.Mask(s.Name), Times: s.Times, Timezone: s.Zone, Paused: s.Paused, LastID: s.JobID, Skipped: s.Skipped}
 	times, err := schedule.Parse(s.Times, s.Zone)
 	if err != nil {
 		return v, fmt.Errorf("schedule of %s: %w", s.Name, err)
@@ -54,7 +55,7 @@ func Show(ctx context.Context, jobs *state.Jobs, s state.Schedule) (View, error)
 		v.Last = &last
 	}
 	status, problem, err := Outcome(ctx, jobs, s)
-	v.Status, v.Error = string(status), problem
+	v.Status, v.Error = string(status), secret.Mask(problem)
 	return v, err
 }
 
@@ -113,6 +114,7 @@ func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func
 }
 
 func messageOf(s state.Schedule, status state.Status, problem, where string) alert.Message {
+	s.Name, problem = secret.Mask(s.Name), secret.Mask(problem)
 	m := alert.Message{Job: s.Name, ID: s.JobID, Status: string(status), Error: problem, Start: s.Started}
 	switch status {
 	case state.Finished, state.SavepointDone:

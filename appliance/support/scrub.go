@@ -9,9 +9,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"seikan/engine/secret"
 )
 
-const masked = "******"
+const masked = secret.Masked
 
 // Scrubber masks secrets in texts: known ones, and everything that looks like one.
 type Scrubber struct{ secrets []string }
@@ -48,23 +50,23 @@ func asJSON(text string, html bool) string {
 	return quoted[1 : len(quoted)-1]
 }
 
-// suspects are patterns of secrets, and what replaces them.
+// suspects are patterns of secrets, and what replaces them. They go further than secret.Mask, because a bundle leaves the site.
 var suspects = []struct {
 	pattern *regexp.Regexp
 	left    string
 }{
 	{regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*PRIVATE KEY-----|$)`), masked},
 	{regexp.MustCompile(`(?i)\b(bearer|basic)\s+[a-z0-9._~+/=-]{4,}`), "$1 " + masked},
-	{regexp.MustCompile(`(?i)([a-z][a-z0-9+.-]*://)[^\s"'@/]*:[^\s"']*@`), "$1" + masked + "@"},
 	{regexp.MustCompile(`(?i)([a-z0-9._-]*(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|session[._-]?key|credential|authorization|license[._-]?key)[a-z0-9._-]*` +
 		`(?:\\*["'])?\s*[:=]\s*)(\\+"(?:[^"\\]|\\[^"])*\\+"|"(?:[^"\\]|\\.)*"|'[^'\n]*'|[^\s,;&}\])"']+)`), "$1" + masked},
 }
 
 // Text returns a text with its secrets masked.
 func (s *Scrubber) Text(text string) string {
-	for _, secret := range s.secrets {
-		text = strings.ReplaceAll(text, secret, masked)
+	for _, known := range s.secrets {
+		text = strings.ReplaceAll(text, known, masked)
 	}
+	text = secret.Mask(text)
 	for _, u := range suspects {
 		text = u.pattern.ReplaceAllString(text, u.left)
 	}

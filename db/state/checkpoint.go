@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/secret"
 )
 
 // Kind is the type of a checkpoint, as SeaTunnel spells it.
@@ -166,7 +167,7 @@ func (j *Jobs) AbortCheckpoint(ctx context.Context, k Key, reason string) error 
 		}
 		return append(pending(k),
 			db.S("UPDATE checkpoint SET status = 'ABORTED', error = ? WHERE job_id = ? AND pipeline_id = ? AND id = ?",
-				reason, k.JobID, k.PipelineID, k.ID)), nil
+				secret.Mask(reason), k.JobID, k.PipelineID, k.ID)), nil
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/secret"
 )
 
 // Event is something that happened to a job. Changes of the status, the desired state and the owner
@@ -45,6 +46,9 @@ func (j *Jobs) event(jobID, kind, message, detail string) db.Statement {
 }
 
 func eventAt(at time.Time, jobID, kind, message, detail string) db.Statement {
+	if kind != FileKind { // the path identifies the job
+		message, detail = secret.Mask(message), secret.Mask(detail)
+	}
 	return db.S(`INSERT INTO event(job_id, run_no, at_ms, kind, message, detail)
 		VALUES (?, COALESCE((SELECT run_no FROM job WHERE id = ?), 0), ?, ?, ?, ?)`,
 		jobID, jobID, at.UnixMilli(), kind, message, detail)

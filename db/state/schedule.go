@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/secret"
 )
 
 // Schedule starts a job at certain times.
@@ -156,7 +157,7 @@ func (j *Jobs) Running(ctx context.Context, id, name string) (string, error) {
 func (s *Schedule) update() db.Statement {
 	s.version++
 	return db.S("UPDATE schedule SET paused = ?, done_ms = ?, start_ms = ?, job_id = ?, problem = ?, skipped = ?, alerted = ?, version = ? WHERE name = ?",
-		truth(s.Paused), s.Done.UnixMilli(), ms(s.Started), s.JobID, s.Problem, s.Skipped, truth(s.Alerted), s.version, s.Name)
+		truth(s.Paused), s.Done.UnixMilli(), ms(s.Started), s.JobID, secret.Mask(s.Problem), s.Skipped, truth(s.Alerted), s.version, s.Name)
 }
 
 // truth is a bool as it is stored.

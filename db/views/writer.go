@@ -12,6 +12,8 @@ import (
 
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
+
+	"seikan/engine/secret"
 )
 
 //go:embed tables_v1.sql
@@ -116,6 +118,9 @@ func open(path, engine string) (*Writer, error) {
 	}
 	if err == nil {
 		err = w.findOld(context.Background())
+	}
+	if err == nil {
+		err = w.scrub(context.Background())
 	}
 	if err != nil {
 		_ = w.db.Close()
@@ -232,7 +237,13 @@ func (w *Writer) prepare(ctx context.Context, query string) (*sql.Stmt, error) {
 	return s, err
 }
 
+// exec runs a statement. It masks passwords in all arguments, because nodes of earlier releases report them in clear.
 func (w *Writer) exec(ctx context.Context, query string, args ...any) error {
+	for i, a := range args {
+		if text, ok := a.(string); ok && secret.Contains(text) {
+			args[i] = secret.Mask(text)
+		}
+	}
 	s, err := w.prepare(ctx, query)
 	if err == nil {
 		_, err = s.ExecContext(ctx, args...)

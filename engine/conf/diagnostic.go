@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"seikan/engine/secret"
 )
 
 // Diagnostic is one problem in a file: what is wrong, where, what was expected and how to fix it.
@@ -69,7 +71,7 @@ func (ps Diagnostics) Err() error {
 
 // Add appends a problem. It shortens the texts, which may quote the file.
 func (ps *Diagnostics) Add(p Diagnostic) {
-	p.Message, p.Label, p.Help = shorten(p.Message), shorten(p.Label), shorten(p.Help)
+	p.Message, p.Label, p.Help = shorten(secret.Mask(p.Message)), shorten(secret.Mask(p.Label)), shorten(secret.Mask(p.Help))
 	*ps = append(*ps, p)
 }
 

@@ -47,7 +47,7 @@ func ParsePlace(text string) (Place, error) {
 		return p, nil
 	}
 	if slices.ContainsFunc(jdbcurl.Prefixes(), func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }) {
-		return serverPlace(url), nil
+		return serverPlace(url), jdbcurl.CheckPassword(url)
 	}
 	if scheme, rest, ok := strings.Cut(text, "://"); ok {
 		if bucket, path, _ := strings.Cut(rest, "/"); bucket != "" && (scheme == "s3" || scheme == "s3a") {

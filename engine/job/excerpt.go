@@ -1,22 +1,32 @@
 package job
 
 import (
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"seikan/engine/conf"
+	"seikan/engine/secret"
 )
 
 // Excerpts returns a function like TextOf for error messages, which print the line with the problem: the secrets that Redact
-// masks are asterisks, as many as they have characters. A file with a syntax error is returned as it is, because its options
-// are unknown.
+// masks are asterisks, as many as they have characters. In a file with a syntax error, whose options are unknown, only what
+// secret.Find recognizes is masked.
 func (f *File) Excerpts(sensitive func(plugin, key string) bool) func(name string) []byte {
 	return func(name string) []byte {
 		text := f.TextOf(name)
-		if text == nil || f.Root == nil {
-			return text
+		if text == nil {
+			return nil
 		}
 		lines := strings.Split(string(text), "\n")
-		eachSecret(f.Root, "", "", sensitive, func(e *conf.Field) { maskValue(lines, name, e.Value) })
+		if f.Root != nil {
+			eachSecret(f.Root, "", "", sensitive, func(e *conf.Field) { maskValue(lines, name, e.Value) })
+		}
+		for i, line := range lines {
+			for _, s := range slices.Backward(secret.Find(line)) {
+				lines[i] = lines[i][:s.Start] + strings.Repeat("*", utf8.RuneCountInString(line[s.Start:s.End])) + lines[i][s.End:]
+			}
+		}
 		return []byte(strings.Join(lines, "\n"))
 	}
 }

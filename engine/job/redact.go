@@ -6,21 +6,45 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
+	"seikan/engine/secret"
 )
 
 // Masked replaces a secret value.
-const Masked = "******"
+const Masked = secret.Masked
 
 // Redact returns a copy of v, a configuration or a part of one, in which the values of password, username, auth and
 // token are masked, in any case and at any depth. sensitive reports further options to mask. It gets the plugin whose
 // block contains the option ("" outside of plugins) and the option's key, with the parts of a nested key joined by
-// dots. It may be nil.
+// dots. It may be nil. In other values, such as URLs, only the passwords are masked.
 func Redact(v *conf.Node, sensitive func(plugin, key string) bool) *conf.Node {
 	out := v.Clone()
 	if out != nil {
 		eachSecret(out, "", "", sensitive, func(e *conf.Field) { e.Value = conf.TextAt(e.Value.Pos, Masked) })
+		maskTexts(out)
 	}
 	return out
+}
+
+func maskTexts(v *conf.Node) {
+	if v.Kind == conf.String {
+		if masked := secret.Mask(v.Text); masked != v.Text {
+			v.Text, v.Quoted = masked, true
+		}
+	}
+	for _, e := range v.Fields {
+		maskTexts(e.Value)
+	}
+	for _, item := range v.Items {
+		maskTexts(item)
+	}
+}
+
+// within returns the plugin and the path of the options inside e, whose own are given.
+func within(e *conf.Field, plugin, path string) (string, string) {
+	if plugin == "" && strings.HasSuffix(path, "dirty.sink.") { // dirty.sink { Name { … } }
+		return e.Key, ""
+	}
+	return plugin, path + e.Key + "."
 }
 
 // eachSecret calls found for each option below v that holds a secret.
@@ -34,7 +58,8 @@ func eachSecret(v *conf.Node, plugin, path string, sensitive func(plugin, key st
 			found(e)
 			continue
 		}
-		eachSecret(e.Value, plugin, key+".", sensitive, found)
+		inPlugin, inPath := within(e, plugin, path)
+		eachSecret(e.Value, inPlugin, inPath, sensitive, found)
 	}
 	for _, item := range v.Items {
 		eachSecret(item, plugin, path, sensitive, found)

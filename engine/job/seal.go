@@ -7,9 +7,11 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/secret"
 )
 
 // sealed is the prefix of a value that can only be read with the cluster key. The nonce and the AES-256-GCM
@@ -37,23 +39,85 @@ func NewSealer(key []byte) (*Sealer, error) {
 	return &Sealer{aead}, nil
 }
 
-// Seal returns a copy of v in which the values of sensitive options are sealed.
+// previews is the section of a stored job that has the masked form of each value that is sealed because of a password
+// inside it, such as a URL, so that the job can be shown without the key. Earlier releases ignore the section.
+const previews = "sealed_previews"
+
+// previewKey returns the key of a sealed value in previews: its nonce.
+func previewKey(text string) string {
+	rest := strings.TrimPrefix(text, sealed)
+	return rest[:min(len(rest), 16)]
+}
+
+// Seal returns a copy of a job's configuration in which the values of sensitive options are sealed, and those with a password
+// inside. sensitive is as for Redact. The job's name is masked instead. Values that are sealed already stay as they are.
+//
+// Texts that are items of a list are not sealed, because earlier releases would not open them.
 func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*conf.Node, error) {
-	return s.change(v, func(plugin, key, text string) (string, error) {
-		if !sensitive(plugin, key) || strings.HasPrefix(text, sealed) || text == "" {
+	out := v.Clone()
+	var shown []*conf.Field
+	err := changeIn(out, "", "", func(plugin, path string, e *conf.Field) (string, error) {
+		text, key := e.Value.Text, path+e.Key
+		switch {
+		case strings.HasPrefix(text, sealed), text == "", e.Value.Kind == conf.Null, path == previews+".":
+			return text, nil
+		case key == "env.job.name" && secret.Contains(text):
+			return secret.Mask(text), nil
+		}
+		name := strings.ToLower(e.Key)
+		whole := sensitive(plugin, e.Key) || sensitive(plugin, key) || name != "username" && slices.Contains(shaded, name) ||
+			textHolds(e.Value, plugin, key+".", sensitive)
+		// A schedule fills in its start in the stored text, which it cannot do in a sealed value.
+		if !whole && (!secret.Contains(text) || strings.Contains(text, "${"+RunDate+"}") || strings.Contains(text, "${"+RunTime+"}")) {
 			return text, nil
 		}
 		nonce := make([]byte, s.aead.NonceSize())
 		if _, err := rand.Read(nonce); err != nil {
 			return "", err
 		}
-		return sealed + base64.StdEncoding.EncodeToString(s.aead.Seal(nonce, nonce, []byte(text), []byte(key))), nil
+		closed := sealed + base64.StdEncoding.EncodeToString(s.aead.Seal(nonce, nonce, []byte(text), []byte(e.Key)))
+		if !whole {
+			shown = append(shown, conf.Entry(previewKey(closed), secret.Mask(text)))
+		}
+		return closed, nil
+	})
+	if len(shown) > 0 {
+		all := cutPreviews(out)
+		all.Fields = append(all.Fields, shown...)
+		out.Fields = append(out.Fields, conf.Entry(previews, all))
+	}
+	return out, err
+}
+
+// cutPreviews removes the section previews from a configuration and returns it, or an empty one.
+func cutPreviews(root *conf.Node) *conf.Node {
+	e := root.Get(previews)
+	if e == nil {
+		return &conf.Node{Kind: conf.Object}
+	}
+	root.Fields = slices.DeleteFunc(root.Fields, func(other *conf.Field) bool { return other == e })
+	return e.Value
+}
+
+// preview replaces the sealed values that have a masked form by that form.
+func preview(root *conf.Node) error {
+	shown := cutPreviews(root)
+	return changeIn(root, "", "", func(_, _ string, e *conf.Field) (string, error) {
+		if strings.HasPrefix(e.Value.Text, sealed) {
+			if masked := shown.Get(previewKey(e.Value.Text)); masked != nil {
+				return masked.Value.Text, nil
+			}
+		}
+		return e.Value.Text, nil
 	})
 }
 
 // Open returns a copy of v in which sealed values are readable again.
 func (s *Sealer) Open(v *conf.Node) (*conf.Node, error) {
-	return s.change(v, func(_, key, text string) (string, error) {
+	out := v.Clone()
+	cutPreviews(out)
+	return out, changeIn(out, "", "", func(_, _ string, e *conf.Field) (string, error) {
+		key, text := e.Key, e.Value.Text
 		rest, is := strings.CutPrefix(text, sealed)
 		if !is {
 			return text, nil
@@ -71,31 +135,28 @@ func (s *Sealer) Open(v *conf.Node) (*conf.Node, error) {
 	})
 }
 
-func (s *Sealer) change(v *conf.Node, f func(plugin, key, text string) (string, error)) (*conf.Node, error) {
-	out := v.Clone()
-	return out, changeIn(out, "", f)
-}
-
-func changeIn(v *conf.Node, plugin string, f func(plugin, key, text string) (string, error)) error {
+// changeIn gives each option below v that has a scalar value the text that f returns. path leads to it from its plugin.
+func changeIn(v *conf.Node, plugin, path string, f func(plugin, path string, e *conf.Field) (string, error)) error {
 	if v == nil {
 		return nil
 	}
 	if name := v.Get(pluginName); name != nil && name.Value.Scalar() {
-		plugin = name.Value.Text
+		plugin, path = name.Value.Text, ""
 	}
 	for _, i := range v.Items {
-		if err := changeIn(i, plugin, f); err != nil {
+		if err := changeIn(i, plugin, path, f); err != nil {
 			return err
 		}
 	}
 	for _, e := range v.Fields {
 		if !e.Value.Scalar() {
-			if err := changeIn(e.Value, plugin, f); err != nil {
+			inPlugin, inPath := within(e, plugin, path)
+			if err := changeIn(e.Value, inPlugin, inPath, f); err != nil {
 				return err
 			}
 			continue
 		}
-		text, err := f(plugin, e.Key, e.Value.Text)
+		text, err := f(plugin, path, e)
 		if err != nil {
 			return err
 		}

@@ -39,3 +39,36 @@ func TestSealedValuesCanOnlyBeOpenedWithTheirKey(t *testing.T) {
 		t.Fatalf("opened with another key: %v", err)
 	}
 }
+
+func TestPasswordsInsideValuesAreSealed(t *testing.T) {
+	t.Parallel()
+	file, err := Parse("job.conf", []byte(`env { dirty.sink { S3File { secret_key = s3cret } } }
+source { Kafka { kafka.config { sasl.jaas.config = s3cret } } }
+sink { Jdbc { url = "jdbc:x://h?password=s3cret" } }`), Options{Raw: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sensitive := func(plugin, key string) bool {
+		return plugin == "Kafka" && key == "kafka.config.sasl.jaas.config" || plugin == "S3File" && key == "secret_key"
+	}
+	s, err := NewSealer([]byte("key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, err := s.Seal(file.Root, sensitive)
+	text := conf.JSON(root)
+	if err != nil || bytes.Contains(text, []byte("s3cret")) {
+		t.Fatalf("stored (%v): %s", err, text)
+	}
+	if again, err := s.Seal(root, sensitive); err != nil || !bytes.Equal(conf.JSON(again), text) {
+		t.Errorf("sealed again (%v): %s", err, conf.JSON(again))
+	}
+	opened, err := Stored("job.json", text, s.Open)
+	if err != nil || !bytes.Equal(conf.JSON(opened.Root), conf.JSON(file.Root)) {
+		t.Errorf("opened (%v): %s", err, conf.JSON(opened.Root))
+	}
+	shown, err := Stored("job.json", text, nil)
+	if err != nil || !bytes.Equal(conf.JSON(Redact(shown.Root, sensitive)), conf.JSON(Redact(file.Root, sensitive))) {
+		t.Errorf("shown without the key (%v): %s", err, conf.JSON(shown.Root))
+	}
+}

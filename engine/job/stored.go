@@ -7,11 +7,15 @@ import (
 )
 
 // Stored reads the text of a job as it was recorded on submission, with variables filled in and encrypted options
-// decoded. open decrypts sealed values; nil leaves them sealed.
+// decoded. open decrypts sealed values; if it is nil, values such as URLs have their passwords masked, and the others
+// stay sealed.
 func Stored(name string, text []byte, open func(*conf.Node) (*conf.Node, error)) (*File, error) {
 	f, err := Parse(name, text, Options{Raw: true})
-	if err != nil || open == nil {
+	if err != nil {
 		return f, err
+	}
+	if open == nil {
+		return f, preview(f.Root)
 	}
 	root, err := open(f.Root)
 	if err != nil {

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"seikan/engine/conf"
+	"seikan/engine/job"
 	"seikan/engine/option"
+	"seikan/engine/plugin"
 )
 
 // EnvSpec describes the env block.
@@ -105,13 +107,13 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 // Tags returns the tags that a worker must have to run the job.
 func (e Env) Tags() map[string]string { return e.tags }
 
-// Options returns the entries of the env block as text.
+// Options returns the entries of the env block as text, with secrets masked.
 func (e Env) Options() map[string]string {
 	out := map[string]string{}
 	if e.Raw == nil {
 		return out
 	}
-	for _, f := range e.Raw.Fields {
+	for _, f := range job.Redact(e.Raw, plugin.Sensitive).Fields {
 		if f.Value.Scalar() {
 			out[f.Key] = f.Value.Text
 		} else {

@@ -1,10 +1,12 @@
 package submit
 
 import (
+	"slices"
 	"strings"
 
 	"seikan/engine/conf"
 	"seikan/engine/job"
+	"seikan/engine/secret"
 )
 
 // Identity is what the runs of the same job have in common: its name or, without one, the path of its file. One of
@@ -19,12 +21,15 @@ func (j *Job) Identity() Identity {
 	return Identity{File: j.Path}
 }
 
+// GivenName returns the name of the job before Name masks it. Earlier releases stored it like this.
+func (j *Job) GivenName() string { return givenName(j.Name, j.Env.JobName) }
+
 // String is for messages.
 func (i Identity) String() string { return i.Name + i.File }
 
 // OpenVariables splits the variables of a run into those that may be shown and stored, and the names of those that
 // are part of a secret in the job file.
-func OpenVariables(file *job.File, given map[string]string) (open map[string]string, secret []string) {
+func OpenVariables(file *job.File, given map[string]string) (open map[string]string, closed []string) {
 	open = map[string]string{}
 	var secrets []string
 	if file.Root != nil {
@@ -35,15 +40,26 @@ func OpenVariables(file *job.File, given map[string]string) (open map[string]str
 		if value == "" {
 			continue
 		}
-		for _, s := range secrets {
-			if strings.Contains(s, value) {
-				delete(open, name)
-				secret = append(secret, name)
-				break
-			}
+		if slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(s, value) }) || HasPassword(file, value) {
+			delete(open, name)
+			closed = append(closed, name)
 		}
 	}
-	return open, secret
+	return open, closed
+}
+
+// HasPassword reports whether the value of a variable contains a password, or supplies the one inside a URL or another text
+// of the job file.
+func HasPassword(file *job.File, value string) bool {
+	var all []string
+	if file.Root != nil {
+		texts(file.Root, &all)
+	}
+	return secret.Contains(value) || slices.ContainsFunc(all, func(text string) bool {
+		return strings.Contains(text, value) && slices.ContainsFunc(secret.Find(text), func(s secret.Span) bool {
+			return strings.Contains(value, text[s.Start:s.End])
+		})
+	})
 }
 
 // hidden collects the values that are masked in shown. A user name is no secret by itself.

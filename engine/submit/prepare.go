@@ -45,7 +45,7 @@ func FromFile(r Request, file *job.File) (*Job, error) {
 
 // FromStored returns the request to restore a job with its stored text.
 func FromStored(r Request, row state.Job) (*Job, error) {
-	file, err := ParseStored(row, nil)
+	file, err := ParseStored(row, func(root *conf.Node) (*conf.Node, error) { return root, nil }) // it is stored again as it is
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func FromStored(r Request, row state.Job) (*Job, error) {
 	return FromFile(r, file)
 }
 
-// ParseStored reads the text of a recorded job. open decrypts sealed values; nil leaves them sealed.
+// ParseStored reads the text of a recorded job. open decrypts sealed values; nil is for showing the job, see job.Stored.
 func ParseStored(row state.Job, open func(*conf.Node) (*conf.Node, error)) (*job.File, error) {
 	file, err := job.Stored("job."+row.TextFormat, []byte(row.Text), open)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"seikan/db/state"
+	"seikan/engine/secret"
 )
 
 // ErrInvalid marks errors in the job itself.
@@ -48,8 +49,10 @@ const DefaultName = state.DefaultName
 func Unnamed(name string) bool { return name == "" || name == DefaultName }
 
 // Name returns the job's name. The flag -n takes precedence over env.job.name unless it is empty or one of the
-// default names.
-func Name(flag, env string) string {
+// default names. Passwords in it are masked, so names that differ only in a password are those of the same job.
+func Name(flag, env string) string { return secret.Mask(givenName(flag, env)) }
+
+func givenName(flag, env string) string {
 	if flag == "" || flag == "SeaTunnel" || flag == DefaultName {
 		return env
 	}

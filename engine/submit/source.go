@@ -3,13 +3,16 @@ package submit
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/conf"
 	"seikan/engine/job"
+	"seikan/engine/secret"
 )
 
 // source returns the job's file as its author wrote it, with secrets masked.
@@ -25,24 +28,6 @@ func (j *Job) source() state.Source {
 // named are options that look like secrets, whatever plugin they belong to, also in comments.
 const named = `[\w.-]*(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|credential|authorization)[\w.-]*|auth|username`
 
-// userInURL is a user with a password in a URL, and secretInURL a parameter.
-var (
-	userInURL   = regexp.MustCompile(`(?i)([a-z][a-z0-9+.-]*://)[^\s"'@/]*:[^\s"']*@`)
-	secretInURL = regexp.MustCompile(`(?i)([?&;](?:` + named + `)=)([^&;\s"']+)`)
-)
-
-// hideInURL masks the secrets in URLs.
-func hideInURL(text string) string {
-	text = userInURL.ReplaceAllString(text, "${1}"+job.Masked+"@")
-	return secretInURL.ReplaceAllStringFunc(text, func(found string) string {
-		m := secretInURL.FindStringSubmatch(found)
-		if strings.HasPrefix(m[2], "${") {
-			return found // a variable
-		}
-		return m[1] + job.Masked
-	})
-}
-
 // HideSecrets masks the secrets of a part of a configuration in a text about it, such as an error.
 func HideSecrets(text string, about *conf.Node) string { return maskText(text, about) }
 
@@ -50,7 +35,16 @@ func HideSecrets(text string, about *conf.Node) string { return maskText(text, a
 // use and maskText returns "".
 func maskText(text string, root *conf.Node) string {
 	keys, secrets := map[string]bool{}, []string{}
-	findSecrets(root, Redact(root), keys, &secrets)
+	partly := map[string]string{}
+	findSecrets(root, Redact(root), keys, &secrets, partly)
+	// Values with a password inside must come out exactly as Redact shows them, or Unmask would take them for edited. They
+	// are set aside, so that the replacements below cannot change them.
+	var aside []string
+	for _, value := range slices.SortedFunc(maps.Keys(partly), func(a, b string) int { return cmp.Compare(len(b), len(a)) }) {
+		mark := "\x00" + strconv.Itoa(len(aside)) + "\x00"
+		text = strings.ReplaceAll(text, strconv.Quote(value), `"`+mark+`"`)
+		aside = append(aside, `"`+mark+`"`, strconv.Quote(partly[value]))
+	}
 	slices.SortFunc(secrets, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // one may be part of another
 	for _, s := range secrets {
 		quoted, err := json.Marshal(s)
@@ -63,13 +57,15 @@ func maskText(text string, root *conf.Node) string {
 	for k := range keys {
 		names += "|" + regexp.QuoteMeta(k)
 	}
-	option, err := regexp.Compile(`(?i)((?:^|[\s{,;"'])(?:` + names + `)["']?[ \t]*[:=][ \t]*)("""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;{}\[\]"'#]+)`)
+	option, err := regexp.Compile(`(?i)((?:^|[\s{,;"'])(?:` + names + `)["']?[ \t]*[:=][ \t]*)("""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;{}\[\]"'#]+)|"(?:[^"\\\n]|\\.)*"`)
 	if err != nil {
 		return ""
 	}
 	text = option.ReplaceAllStringFunc(text, func(found string) string {
 		m := option.FindStringSubmatch(found)
 		switch value := m[2]; {
+		case value == "":
+			return found // a quoted text, which has no options: secret.Mask masks it without breaking its quotes
 		case strings.HasPrefix(value, "${"), strings.HasPrefix(value, `"${`):
 			return found // a variable; its value is not here
 		case strings.HasPrefix(value, "'"):
@@ -78,7 +74,7 @@ func maskText(text string, root *conf.Node) string {
 			return m[1] + `"` + job.Masked + `"`
 		}
 	})
-	text = hideInURL(text)
+	text = secret.Mask(strings.NewReplacer(aside...).Replace(text))
 	for _, s := range secrets {
 		if strings.Contains(text, s) {
 			return ""
@@ -91,8 +87,12 @@ func maskText(text string, root *conf.Node) string {
 // are masked after the names of their options.
 const shortest = 5
 
-// findSecrets collects the names of options that are masked, and their values.
-func findSecrets(v, shown *conf.Node, keys map[string]bool, secrets *[]string) {
+// findSecrets collects the names of options that are masked, and their values. partly gets the masked form of each value
+// that has a password inside.
+func findSecrets(v, shown *conf.Node, keys map[string]bool, secrets *[]string, partly map[string]string) {
+	if v.Scalar() && v.Text != shown.Text {
+		partly[v.Text] = shown.Text
+	}
 	for i, f := range v.Fields {
 		other := shown.Fields[i].Value
 		if f.Key == "schema" || f.Key == "fields" || f.Key == "columns" { // names and types of columns
@@ -105,10 +105,10 @@ func findSecrets(v, shown *conf.Node, keys map[string]bool, secrets *[]string) {
 			}
 			continue
 		}
-		findSecrets(f.Value, other, keys, secrets)
+		findSecrets(f.Value, other, keys, secrets, partly)
 	}
 	for i, item := range v.Items {
-		findSecrets(item, shown.Items[i], keys, secrets)
+		findSecrets(item, shown.Items[i], keys, secrets, partly)
 	}
 }
 

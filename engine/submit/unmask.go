@@ -2,11 +2,13 @@ package submit
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/option"
+	"seikan/engine/secret"
 )
 
 // Unmask gives masked values of an edited file the values that they have in before, the file that was shown masked. It
@@ -135,9 +137,16 @@ func equal(now, old *conf.Node) bool {
 	return true
 }
 
+// maskedUser is a user with a masked password in a URL. In the files that earlier releases kept, the user is masked, too.
+var maskedUser = regexp.MustCompile(`://[^\s/:]*:\*{6}@`)
+
 // isMask reports whether v is what people see of old.
 func isMask(v, old *conf.Node) bool {
-	return v.Text == job.Masked || strings.Contains(v.Text, job.Masked) && old.Scalar() && hideInURL(old.Text) == v.Text
+	if v.Text == job.Masked {
+		return true
+	}
+	shown := secret.Mask(old.Text)
+	return old.Scalar() && shown != old.Text && (v.Text == shown || v.Text == maskedUser.ReplaceAllString(shown, "://"+job.Masked+"@"))
 }
 
 // unmasker replaces what is masked in a block.

@@ -27,7 +27,7 @@ sink { Jdbc { password = three }
  Jdbc { password = four } }`)
 	edited := parsed(t, `env {}
 source { Http { headers { token = "******" }, urls = [ "http://******@c/" ] }
- Jdbc { url = "jdbc:x://******@h/d", password = "******", query = new } }
+ Jdbc { url = "jdbc:x://me:******@h/d", password = "******", query = new } }
 sink { Console {}
  Jdbc { password = "******" }
  Jdbc { password = changed } }`)
@@ -75,6 +75,22 @@ sink { Jdbc { url = "jdbc:a:1", password = one }
 			if c.problem != "" && strings.Contains(got, secret) {
 				t.Errorf("%s: %q is in %s", c.name, secret, got)
 			}
+		}
+	}
+}
+
+func TestShownFilesCanBeSubmittedAgain(t *testing.T) {
+	t.Parallel()
+	const text = `env {}
+transform { Sql { query = "select 'M username=\"me\" password=\"s3cret\";' " "from t" } }
+source { Jdbc { url = "jdbc:x://me:s3@c#ret@h/d?user=me&sslpassword=s3cret", properties { sslpassword = s3cret } } }
+sink { Jdbc { url = "jdbc:x://h;username=me;password=s3cret;a=b", query = "call f('M required password=\"s3cret\";')" } }`
+	before := parsed(t, text)
+	kept := (&Job{Request: Request{Text: text, Format: "hocon"}, File: before}).source().Text
+	for _, shown := range []string{kept, Shown(before)} {
+		edited := parsed(t, shown)
+		if problems := Unmask(edited, before); strings.Contains(shown, "s3") || len(problems) > 0 || string(conf.JSON(edited.Root)) != string(conf.JSON(before.Root)) {
+			t.Errorf("%s\nbecame %s: %v", shown, conf.JSON(edited.Root), problems)
 		}
 	}
 }

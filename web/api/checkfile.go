@@ -16,6 +16,7 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
@@ -127,7 +128,7 @@ func (a *API) checkJobFile(c *Call) error {
 	}
 	if file != nil && file.Env != nil {
 		if f := file.Env.Get("job.name"); f != nil && f.Value.Scalar() {
-			out.JobName = f.Value.Text
+			out.JobName = secret.Mask(f.Value.Text)
 		}
 	}
 	out.translate(c.say)
@@ -135,7 +136,7 @@ func (a *API) checkJobFile(c *Call) error {
 }
 
 func problemOf(p conf.Diagnostic) JobProblem {
-	out := JobProblem{Code: p.Code, Warning: p.Warning, Line: max(p.Pos.Line, 1), Column: max(p.Pos.Col, 1), Message: p.Message, Expected: p.Label, Help: p.Help,
+	out := JobProblem{Code: p.Code, Warning: p.Warning, Line: max(p.Pos.Line, 1), Column: max(p.Pos.Col, 1), Message: secret.Mask(p.Message), Expected: p.Label, Help: p.Help,
 		Plugin: p.Plugin, Option: p.Option}
 	if strings.HasPrefix(p.Help, "seikan connectors") {
 		out.Help = "" // a command; plugin and code lead to the same list

@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"seikan/engine/clock"
+	"seikan/engine/secret"
 )
 
 // Config configures the API. The zero Config suits tests and small machines.
@@ -152,9 +153,9 @@ func Fail(c echo.Context, v Version, err error) error {
 		Status  string  `json:"status"`
 		Message *string `json:"message"`
 		Detail  string  `json:"detail,omitempty"`
-	}{Status: "fail", Detail: f.Detail}
-	if f.Message != "" {
-		body.Message = &f.Message
+	}{Status: "fail", Detail: secret.Mask(f.Detail)}
+	if message := secret.Mask(f.Message); message != "" {
+		body.Message = &message
 	}
 	text, err := encode(body)
 	if err != nil {

@@ -153,7 +153,6 @@ func (a *API) submit(ctx context.Context, text []byte, format Format, r submit.R
 	if err != nil {
 		return submitted{}, invalid(err, format)
 	}
-	j.Name = submit.Name(j.Name, j.Env.JobName)
 	if r.ID != "" {
 		if found, err := a.taken(ctx, r); found != nil || err != nil {
 			return deref(found), err
@@ -173,7 +172,7 @@ func (a *API) submit(ctx context.Context, text []byte, format Format, r submit.R
 	case err != nil:
 		return submitted{}, err
 	}
-	return submitted{id, j.Name}, a.initialised(ctx, id)
+	return submitted{id, submit.Name(j.Name, j.Env.JobName)}, a.initialised(ctx, id)
 }
 
 // invalid is the answer to a job with mistakes in it.

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/secret"
 )
 
 // The import in appliance/builtin.go runs init, which makes the sink known to job files.
@@ -92,6 +93,7 @@ func (w *writer) Write(ctx context.Context, b *record.Batch) error {
 		w.rows += int64(b.Rows())
 		return nil
 	}
+	ctx = secret.Verbatim(ctx) // the log is the target of this sink
 	for row := range b.Rows() {
 		w.rows++
 		if w.print {

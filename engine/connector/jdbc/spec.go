@@ -20,7 +20,7 @@ var connectionOptions = []option.Option{
 	{Key: "driver", Group: option.Connection, Doc: "Java driver class. The URL decides which database it is; another driver causes a warning.", Example: "org.sqlite.JDBC"},
 	{Key: "user", Group: option.Connection, Main: true, Aliases: []string{"username"}, Doc: "User name."},
 	{Key: "password", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password."},
-	{Key: "properties", Group: option.Connection, Type: option.Map, Doc: "Driver properties, as in the URL. SQLite: pragmas such as cache_size or foreign_keys."},
+	{Key: "properties", Group: option.Connection, Type: option.Map, Secrets: []string{"password"}, Doc: "Driver properties, as in the URL. SQLite: pragmas such as cache_size or foreign_keys."},
 	{Key: "connection_check_timeout_sec", Group: option.Connection, Type: option.Int, Default: int64(30), Min: 1, Max: 86400, Doc: "Seconds to wait for a connection. SQLite: for a lock, by default 60."},
 	{Key: "compatible_mode", Group: option.Connection, Aliases: []string{"dialect"}, AnyName: true, Doc: "Name of the database if `url` is that of another one: a URL of MySQL also leads to TiDB, OceanBase, Doris and StarRocks, and one of PostgreSQL to CockroachDB, Greenplum, openGauss, Kingbase and Redshift.", Example: "StarRocks"},
 	{Key: "use_kerberos", Group: option.Connection, Type: option.Bool, Default: false, Doc: "Hive only.", NoEffect: "Hive is not supported."},

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"seikan/engine/secret"
 )
 
 // Host is a server.
@@ -90,6 +92,9 @@ func Parse(text string, properties map[string]string) (*Target, bool, error) {
 	if !ok {
 		return nil, false, nil
 	}
+	if err := CheckPassword(text); err != nil {
+		return nil, true, err
+	}
 	t := &Target{Product: s.product, TinyIsBit: true}
 	rest := text[len(s.prefix):]
 	address, query, _ := strings.Cut(rest, "?")
@@ -111,6 +116,17 @@ func Parse(text string, properties map[string]string) (*Target, bool, error) {
 		return nil, true, err
 	}
 	return t, true, nil
+}
+
+// CheckPassword returns an error if the password before the host has a character that ends the address. Parts of it would be
+// taken for the host or the database, and appear in messages.
+func CheckPassword(url string) error {
+	for _, s := range secret.Find(url) {
+		if strings.HasPrefix(url[s.End:], "@") && strings.ContainsAny(url[s.Start:s.End], "/?") {
+			return bad("url", "write / as %2F and ? as %3F in a password, and @ as %40 after the host", "the password in the URL contains / or ?")
+		}
+	}
+	return nil
 }
 
 // address reads //user:password@host:port,host:port/database. PostgreSQL also takes the database alone.

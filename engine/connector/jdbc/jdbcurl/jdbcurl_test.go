@@ -78,6 +78,7 @@ func TestMistakes(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"jdbc:mysql:db":                                 "names no host",
+		"jdbc:mysql://u:secret/x@h/d":                   "contains / or ?",
 		"jdbc:mysql://u:secret@h:99999/d":               `"99999" is no port`,
 		"jdbc:mysql://u:secret%@h/d":                    "invalid escape",
 		"jdbc:mysql://address=(host=a)(port=1)/d":       "write host:port",
