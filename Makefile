@@ -6,21 +6,19 @@ LDFLAGS := -s -w -X seikan/appliance/cli.Version=$(VERSION) -X seikan/appliance/
 TAGS    := osusergo,netgo,sqlite_omit_load_extension
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 OUT     ?= build/airports
-FUZZTIME ?= 500x
-# Simulations begin at another seed with each commit; one that fails prints how it is replayed.
-export SEIKAN_SIM_FROM ?= $(shell printf '%d' "0x$$(git rev-parse --short=12 HEAD 2>/dev/null || echo 0)")
+FUZZTIME ?= 30s
 
 # All builds and tests compile with the same flags, also those of packaging/build.sh and appliance/testbed: what one
 # of them has compiled, the others find in Go's cache. make lint runs go vet, so tests don't.
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
-# AGAIN is set by .ci/run, see .ci/again.
-TEST := $(AGAIN) go test -vet=off -timeout 20m -tags $(TAGS)
-# What make test leaves out; .ci/run runs all of them.
-OTHER_TESTS := processes-test servers-test sql-clients-test browser-test faults fuzz packages-test
+# appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
+STAGE := go run ./appliance/testbed/stage
+# What make test leaves out: make NAME-test runs one, .ci/run all.
+STAGES := race databases cdc kafka files models releases sqlclients processes faults browser packages
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
-.PHONY: help build home run test other-tests processes-test servers-test sql-clients-test check lint comments fuzz faults soak bench generate parts parts-stop console console-check console-lint browser-test browser-ready quick-start-images console-bench clean
+.PHONY: help build home run test stages $(STAGES:=-test) check lint comments fuzz soak bench generate parts parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
 	go build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
@@ -37,29 +35,28 @@ run: build ## move real data: airports.csv into Parquet files and an SQLite data
 	  -i data=packaging/home/examples/data -i out=$(OUT) && \
 	echo && echo "The result is in $(OUT):" && find $(OUT) -type f ! -name '*-wal' ! -name '*-shm' | sort | sed 's/^/  /'
 
-# Many tests wait for nodes, so more run at a time than there are processors.
-test: build ## tests that need only Go (about 5 minutes); lists the other ones at its end
-	SEIKAN_SERVERS=none $(TEST) -parallel 4 $$(go list ./... | grep -v '/appliance/testbed$$')
-	@printf '\nAll passed. These tests have targets of their own:\n'
-	@grep -hE "^($$(echo $(OTHER_TESTS) | tr ' ' '|')):.*## " $(MAKEFILE_LIST) | $(DESCRIBE)
+test: ## tests that need only Go (about 5 minutes); lists the other ones at its end
+	@$(STAGE) unit $(TESTFLAGS)
+	@printf '\nAll passed. These tests have targets of their own; most need root on Debian 12:\n'
+	@grep -hE '^[a-z]+-test:.*## ' $(MAKEFILE_LIST) | $(DESCRIBE)
 
-other-tests:
-	@echo $(OTHER_TESTS)
+stages:
+	@echo $(STAGES)
 
-processes-test: ## real processes, killed and restored, on the storage servers that run (about 5 minutes)
-	$(TEST) -count=1 -parallel 6 ./appliance/testbed
+race-test: ## the engine's concurrent packages with the race detector
+databases-test: ## Jdbc, copy and verify on PostgreSQL, MySQL and MariaDB
+cdc-test: ## change data capture from them
+kafka-test: ## Kafka and a schema registry
+files-test: ## files, checkpoints and backups on S3, OSS, HDFS, Swift, FTP and SFTP
+models-test: ## the LLM and Embedding transforms on llama.cpp
+releases-test: ## what the releases stored and offered still works
+sqlclients-test: ## rqlite's clients, psql, DuckDB and others query a node's history
+processes-test: ## jobs and clusters of real processes, killed and restored
+faults-test: ## clusters in network namespaces, under every fault once
+$(filter-out browser-test packages-test,$(STAGES:=-test)):
+	@$(STAGE) $(@:-test=) $(TESTFLAGS)
 
-# make test has run all other tests of these packages.
-NEEDS_SERVER := grep -rlE --include='*_test.go' 'parts\.(Env|Own)\('
-servers-test: parts ## storage on real HDFS, S3, OSS and Swift servers, real databases, brokers and language models; it starts them (root, Debian 12)
-	$(TEST) -count=1 -p 3 $$($(NEEDS_SERVER) db engine packaging storage | xargs -n1 dirname | sort -u | sed 's|^|./|')
-	files=$$($(NEEDS_SERVER) appliance web | grep -v ^appliance/testbed/); \
-	$(TEST) -count=1 -p 3 -run "^($$(grep -ho '^func Test[A-Za-z0-9]*' $$files | cut -c6- | paste -sd '|'))$$" $$(dirname $$files | sort -u | sed 's|^|./|')
-
-sql-clients-test: ## rqlite's clients, psql, DuckDB and others query a node's history (root, Debian 12; about 2 minutes)
-	clients=$$(appliance/testbed/parts/sqlclients.sh) && eval "$$clients" && $(TEST),sqlclients -count=1 -parallel 8 ./appliance/testbed/sqlclients
-
-parts: ## start the servers that tests need (root, Debian 12)
+parts: ## start all servers and leave them running, for go test -tags STAGE (root, Debian 12)
 	@appliance/testbed/parts/all.sh start >/dev/null
 	@echo "the servers are running; make parts-stop ends them" >&2
 
@@ -67,13 +64,13 @@ parts-stop: ## end what make parts started
 	@appliance/testbed/parts/all.sh stop
 
 check: lint ## make lint and the quick tests: what every commit must pass
-	$(TEST) -short ./...
+	@$(STAGE) unit -short
 
 lint: ## gofmt, go mod tidy, go vet, staticcheck; of the web console: tsc, eslint, unit tests
 	@bad=$$(gofmt -l $$(git ls-files -co --exclude-standard '*.go')); [ -z "$$bad" ] || { echo "not gofmt-ed:"; echo "$$bad"; exit 1; }
 	@go mod tidy -diff || { echo "go.mod is not tidy: run go mod tidy"; exit 1; }
-	go vet -tags $(TAGS),faults,sqlclients ./...
-	go run $(STATICCHECK) -tags $(TAGS),faults,sqlclients ./...
+	go vet -tags $(TAGS),$$($(STAGE) -tags) ./...
+	go run $(STATICCHECK) -tags $(TAGS),$$($(STAGE) -tags) ./...
 	@if command -v node >/dev/null; then $(MAKE) --no-print-directory console-lint; else echo "Node is not installed: the web console is not checked"; fi
 	@[ "$$(web/console/sources.sh)" = "$$(cat web/console/dist/sources.sha256 2>/dev/null)" ] || \
 	  echo "warning: web/console/dist is not built from the current sources (make console)" >&2
@@ -84,7 +81,7 @@ comments: ## list exported names without a doc comment
 # One program for all fuzz targets of a package. Mutations are guided by the coverage of Seikan's own packages:
 # go test -fuzz would compile every dependency once more for it, which takes 8 minutes of CPU time. Inputs are not minimized,
 # which would use up the count.
-fuzz: ## every fuzz target for FUZZTIME (a count or a time; default 500x)
+fuzz: ## every fuzz target with new inputs, for FUZZTIME each (a count or a time); make test runs the stored ones
 	@set -e; mkdir -p build/fuzz; found=$$(go env GOCACHE)/fuzz/seikan; \
 	for p in $$(git ls-files -co --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz' | xargs -n1 dirname | sort -u); do \
 	  go test -c -vet=off -tags $(TAGS) -gcflags=seikan/...=-d=libfuzzer -o build/fuzz/test ./$$p; \
@@ -93,15 +90,8 @@ fuzz: ## every fuzz target for FUZZTIME (a count or a time; default 500x)
 	    (cd $$p && $(CURDIR)/build/fuzz/test -test.run '^$$' -test.fuzz "^$$f$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 0x -test.fuzzcachedir $$found/$$p) || \
 	      { echo "--- FAIL: $$p $$f, with the input"; git ls-files -o $$p/testdata/fuzz/$$f | xargs -r cat; exit 1; }; done; done
 
-faults: ## clusters in network namespaces, under every fault once (root; about 4 minutes)
-	$(TEST),faults -count=1 -parallel 6 -shuffle $$((16#$$(git rev-parse --short=8 HEAD 2>/dev/null || echo 1))) ./appliance/testbed/faults
-
-soak: ## the large counts, see web/docs/reliability.md
-	SEIKAN_SOAK=1 go test -tags $(TAGS) -count=1 -timeout 240m -v ./appliance/testbed
-	SEIKAN_SOAK=1 SEIKAN_SIM_SEEDS=60000 go test -tags $(TAGS) -count=1 -timeout 60m ./engine/checkpoint ./engine/master ./engine/task
-	SEIKAN_SOAK=1 go test -tags $(TAGS),faults -count=1 -timeout 120m -parallel 6 ./appliance/testbed/faults
-	SEIKAN_SOAK=1 $(MAKE) servers-test TEST='$(TEST) -timeout 240m'
-	SEIKAN_SOAK=1 $(MAKE) browser-test
+soak: ## all stages with new seeds, large counts and more server versions, then make fuzz (hours)
+	SEIKAN_SOAK=1 $(MAKE) --keep-going test $(STAGES:=-test) fuzz TESTFLAGS=-count=1
 
 bench: build ## the table of figures, beside DuckDB (installed into build/bench), then a cluster's (root)
 	go run ./appliance/testbed/bench
@@ -137,7 +127,7 @@ console-check: web/console/node_modules/.package-lock.json ## build the web cons
 	  { echo "web/console/dist is not built from the current sources: run make console and commit the result"; exit 1; }
 
 # Both use the console that is built into the program.
-browser-test: browser-ready ## the web console in Chromium, with a real cluster (about 8 minutes; root installs Chromium)
+browser-test: browser-ready ## the web console in Chromium, with a real cluster (root installs Chromium)
 	$(BROWSER) $(CONSOLE) browser-test
 
 console-bench: browser-ready ## the web console's figures in web/docs/performance.md
@@ -187,7 +177,7 @@ packages-ready: ## make ahead of time what packages-test links, calls and boots
 	@set -e; for a in $(ARCHS); do $(DISTDO) static $$a; done
 
 packages-test: ## packages and units in machines with a systemd (root, Debian 12)
-	SEIKAN_PACKAGING=1 $(AGAIN) go test -tags $(TAGS) -count=1 -timeout 30m -parallel 6 -v ./packaging/test
+	@SEIKAN_PACKAGING=1 $(STAGE) packages -count=1 $(TESTFLAGS)
 
 clean: ## remove what the targets above made
 	rm -rf bin build

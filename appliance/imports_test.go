@@ -72,8 +72,8 @@ func TestImportsFollowTheArrows(t *testing.T) {
 				continue
 			}
 			to, _, _ := strings.Cut(name, "/")
-			if strings.HasPrefix(name, "appliance/testbed/") && strings.HasSuffix(rel, "_test.go") {
-				continue // tests anywhere may use the test bed
+			if strings.HasPrefix(name, "appliance/testbed/") && (strings.HasSuffix(rel, "_test.go") || strings.HasSuffix(filepath.Dir(rel), "test")) {
+				continue // tests anywhere, and packages that only tests import, may use the test bed
 			}
 			if name == "engine/clock" || name == "engine/outage" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {
 				continue // they import nothing: every package may use them

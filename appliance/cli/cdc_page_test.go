@@ -1,3 +1,5 @@
+//go:build cdc
+
 package cli_test
 
 import (
@@ -9,9 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 var fileName = regexp.MustCompile("as `([^`]+)`:$")
@@ -95,7 +98,7 @@ func TestTheFirstLiveCopy(t *testing.T) {
 						t.Logf("%s prints\n%s", command, out)
 					}
 				})
-				plugintest.Wait(t, command+" prints\n"+want, func() bool {
+				wait.Arrived(t, command+" prints\n"+want, func() bool {
 					var err error
 					out, err = shell(command)
 					return err == nil && shows(out, want)

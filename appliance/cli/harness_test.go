@@ -2,7 +2,6 @@ package cli_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed"
 )
@@ -166,19 +167,17 @@ func (p *process) signal(s os.Signal) {
 // waitFor polls until something is so.
 func (p *process) waitFor(what string, so func() bool) {
 	p.b.t.Helper()
-	ctx, cancel := context.WithTimeout(p.b.t.Context(), patience)
-	defer cancel()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for !so() {
+	wait.NoError(p.b.t, "there is "+what, func() error {
+		if so() {
+			return nil
+		}
 		select {
 		case err := <-p.ended:
 			p.b.t.Fatalf("%v ended (%v) before %s\n%s%s", p.cmd.Args, err, what, p.out.String(), p.err.String())
-		case <-ctx.Done():
-			p.b.t.Fatalf("no %s\n%s%s", what, p.out.String(), p.err.String())
-		case <-tick.C:
+		default:
 		}
-	}
+		return fmt.Errorf("the output is\n%s%s", p.out.String(), p.err.String())
+	})
 }
 
 // waitPublished waits until files were committed.

@@ -1,3 +1,5 @@
+//go:build cdc
+
 package cli_test
 
 import (
@@ -8,10 +10,11 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 // TestSIGTERMKeepsTheReplicationSlot copies a table within one database. A row that is deleted while the job is stopped must be
@@ -56,7 +59,7 @@ sink { Jdbc { url = %[1]q, user = %[2]q, password = %[3]q, generate_sink_sql = t
 		p.signal(syscall.SIGTERM)
 		r := p.wait()
 		r.check(t, 6, nil, []string{"replication slot " + name, " --restore "})
-		plugintest.Wait(t, "the slot is kept", returns(slots, "1"))
+		wait.For(t, "the slot is kept", returns(slots, "1"))
 		return r
 	}
 

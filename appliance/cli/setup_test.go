@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/support/supporttest"
 	"seikan/appliance/testbed"
@@ -84,31 +87,27 @@ func TestSetupAsksOnATerminal(t *testing.T) {
 	go func() { _, _ = io.Copy(&screen, person) }() // EIO when nobody holds the other side any more
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
-	deadline := time.After(patience)
 	seen := 0
 	for _, step := range []struct{ ask, answer string }{
 		{"role of this node", ""}, {"cluster name", "mine"}, {"members", "10.0.0.7,10.0.0.8,10.0.0.9"}, {"port of the node", "x"}, {"expected a number", "5900"},
 		{"port of the console", ""}, {"how many nodes may fail", "1"}, {"who may use HTTP", ""}, {"where to store checkpoints", "oss"}, {"oss.bucket", "oss://b"},
 		{"fs.oss.endpoint", "oss.example.com"}, {"fs.oss.accessKeyId", "id"}, {"fs.oss.accessKeySecret", "unseen-s3cret"},
 	} {
-		for !strings.Contains(screen.String()[seen:], step.ask) {
-			select {
-			case <-deadline:
-				t.Fatalf("it does not ask for %q\n%s", step.ask, screen.String())
-			case <-ended:
-				t.Fatalf("it ended before it asked for %q\n%s", step.ask, screen.String())
-			case <-time.After(5 * time.Millisecond):
-			}
+		prompt := func(text string) {
+			wait.NoError(t, fmt.Sprintf("setup prints %q", text), func() error {
+				if strings.Contains(screen.String()[seen:], text) {
+					return nil
+				}
+				if len(ended) > 0 {
+					t.Fatalf("setup ended before it printed %q\n%s", text, screen.String())
+				}
+				return errors.New(screen.String())
+			})
 		}
+		prompt(step.ask)
 		seen += strings.Index(screen.String()[seen:], step.ask) + len(step.ask)
 		if step.ask == "fs.oss.accessKeySecret" { // what is typed before the terminal is silent would be seen
-			for !strings.Contains(screen.String()[seen:], "]: ") {
-				select {
-				case <-deadline:
-					t.Fatal(screen.String())
-				case <-time.After(5 * time.Millisecond):
-				}
-			}
+			prompt("]: ")
 		}
 		if _, err := io.WriteString(person, step.answer+"\n"); err != nil {
 			t.Fatal(err)
@@ -119,7 +118,7 @@ func TestSetupAsksOnATerminal(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, screen.String())
 		}
-	case <-deadline:
+	case <-time.After(wait.Timeout):
 		t.Fatalf("it does not end\n%s", screen.String())
 	}
 	for name, want := range map[string]string{"hazelcast.yaml": "cluster-name: mine", "seatunnel.yaml": "fs.oss.accessKeySecret: unseen-s3cret", "hazelcast-client.yaml": "- 10.0.0.9:5900"} {

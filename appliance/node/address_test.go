@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/config"
 )
 
@@ -37,7 +39,7 @@ func TestNodesNeedCertificatesForTheirNamesAlone(t *testing.T) {
 				all = append(all, s)
 			}
 			for _, s := range all {
-				eventually(t, "it serves", func() bool { return s.Ready(t.Context()) && s.sees(2) && len(s.gossip.Members()) == 2 })
+				wait.For(t, "it serves", func() bool { return s.Ready(t.Context()) && s.sees(2) && len(s.gossip.Members()) == 2 })
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -9,54 +8,17 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/testlog"
 
 	"seikan/appliance/config"
 	blobs "seikan/storage/local"
 )
 
-// heard captures a log for a test.
-type heard struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (l *heard) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *heard) has(parts ...string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for line := range strings.Lines(l.text.String()) {
-		all := true
-		for _, part := range parts {
-			all = all && strings.Contains(line, part)
-		}
-		if all {
-			return true
-		}
-	}
-	return false
-}
-
-func (l *heard) wait(t *testing.T, parts ...string) {
-	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); !l.has(parts...); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			t.Fatalf("the log has no line with %q:\n%s", parts, l.text.String())
-		}
-	}
-}
-
 // startNode starts a separate node on loopback with the given member list.
-func startNode(t *testing.T, port int, members []string, change func(*config.Config)) (*Server, *heard, error) {
+func startNode(t *testing.T, port int, members []string, change func(*config.Config)) (*Server, *testlog.Log, error) {
 	t.Helper()
 	dir := t.TempDir()
 	cfg := &config.Config{Role: config.Hybrid, ClusterName: "test", BackupCount: 1, Slots: config.Slots{Dynamic: true}, Lease: 4 * time.Second, VoterReplace: time.Minute,
@@ -76,7 +38,7 @@ func startNode(t *testing.T, port int, members []string, change func(*config.Con
 	if err != nil {
 		t.Fatal(err)
 	}
-	log := &heard{}
+	log := testlog.New()
 	s, err := Start(t.Context(), StartOptions{Config: cfg, Blobs: store, Version: "test", Log: slog.New(slog.NewTextHandler(log, nil)), Fatal: func(err error) { t.Error(err) }})
 	if err == nil {
 		t.Cleanup(func() { s.Stop(context.Background()) })
@@ -150,12 +112,12 @@ func TestDifferentMemberListsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logB.wait(t, "formed a new cluster")
+	logB.Wait(t, "formed a new cluster")
 	a, logA, err := startNode(t, ports[0], []string{loopback(ports[0])}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	logA.wait(t, "formed a new cluster")
+	logA.Wait(t, "formed a new cluster")
 	before := a.Disk.ClusterID()
 	a.Stop(t.Context())
 	a, logA, err = startNode(t, ports[0], []string{loopback(ports[0]), loopback(ports[1])}, func(c *config.Config) {
@@ -164,8 +126,8 @@ func TestDifferentMemberListsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logA.wait(t, "nodes in the member list belong to another cluster", loopback(ports[1]), "cluster keys")
-	logB.wait(t, "rejected", "cluster keys")
+	logA.Wait(t, "nodes in the member list belong to another cluster", loopback(ports[1]), "cluster keys")
+	logB.Wait(t, "rejected", "cluster keys")
 	if a.Disk.ClusterID() != before || b.Disk.ClusterID() == before {
 		t.Errorf("clusters are %s and %s", a.Disk.ClusterID(), b.Disk.ClusterID())
 	}
@@ -182,8 +144,8 @@ func TestDifferentBackupCountsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first.wait(t, "backup-count differs", "here=1", "there=2", loopback(ports[1]))
-	second.wait(t, "backup-count differs", "here=2", "there=1", loopback(ports[0]))
+	first.Wait(t, "backup-count differs", "here=1", "there=2", loopback(ports[1]))
+	second.Wait(t, "backup-count differs", "here=2", "there=1", loopback(ports[0]))
 }
 
 // Names that cannot be resolved are logged, and the node keeps waiting.
@@ -193,7 +155,7 @@ func TestANameThatDoesNotResolveIsWaitedForByName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log.wait(t, "not in a cluster yet", "nobody.invalid:5801", "seikan cluster bootstrap")
+	log.Wait(t, "not in a cluster yet", "nobody.invalid:5801", "seikan cluster bootstrap")
 	if s.Disk.ClusterID() != "" {
 		t.Error("it is in a cluster")
 	}
@@ -211,8 +173,8 @@ func TestDifferentClusterNamesAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, log := range []*heard{first, second} {
-		log.wait(t, "not in a cluster yet", "cluster-name in hazelcast.yaml")
-		log.wait(t, "rejected", "cluster-name in hazelcast.yaml")
+	for _, log := range []*testlog.Log{first, second} {
+		log.Wait(t, "not in a cluster yet", "cluster-name in hazelcast.yaml")
+		log.Wait(t, "rejected", "cluster-name in hazelcast.yaml")
 	}
 }

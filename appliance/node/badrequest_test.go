@@ -41,7 +41,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if done = c.ended(done.ID, 20*time.Second); done.Status != state.Finished {
+	if done = c.ended(done.ID); done.Status != state.Finished {
 		t.Fatalf("job is %s: %s", done.Status, done.Error)
 	}
 	for name, q := range map[string]struct {
@@ -134,7 +134,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if last = c.ended(last.ID, 20*time.Second); last.Status != state.Finished {
+	if last = c.ended(last.ID); last.Status != state.Finished {
 		t.Errorf("after all this a job is %s: %s", last.Status, last.Error)
 	}
 }

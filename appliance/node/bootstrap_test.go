@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/cluster"
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
@@ -97,7 +99,7 @@ func TestInterruptedFormationStartsOver(t *testing.T) {
 	if err := l.start(); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("the restored state cannot be settled", func() bool { return strings.Contains(l.log.String(), "connection refused") && l.node.Raft.IsLeader() })
+	wait.For(l.t, "the restored state cannot be settled", func() bool { return strings.Contains(l.log.String(), "connection refused") && l.node.Raft.IsLeader() })
 	if l.node.Ready(t.Context()) || l.node.Disk.ClusterID() != "" {
 		t.Error("a cluster is formed though its state is not settled")
 	}
@@ -237,7 +239,7 @@ func TestNodeRefreshesItsOwnCopy(t *testing.T) {
 	if err := l.start(); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("the restored state cannot be settled", func() bool {
+	wait.For(l.t, "the restored state cannot be settled", func() bool {
 		return strings.Contains(l.log.String(), "not in a cluster yet") && l.node.Raft.IsLeader()
 	})
 	if l.node.bootstrap.Staged() {
@@ -276,7 +278,7 @@ func TestRestoreIsRejectedWhileTheClusterRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	copied.wait("it names the cluster that lives", func() bool {
+	wait.For(copied.t, "it names the cluster that lives", func() bool {
 		why := copied.node.WaitingFor.Load()
 		return why != nil && strings.Contains(*why, l.node.Addr()) && strings.Contains(*why, "member list")
 	})
@@ -284,7 +286,7 @@ func TestRestoreIsRejectedWhileTheClusterRuns(t *testing.T) {
 		t.Error("there are two clusters with one past")
 	}
 	l.stop()
-	copied.wait("the cluster is restored", func() bool { return copied.node.Ready(t.Context()) })
+	wait.For(copied.t, "the cluster is restored", func() bool { return copied.node.Ready(t.Context()) })
 	if !copied.knows("1") {
 		t.Error("the job is gone")
 	}
@@ -301,7 +303,7 @@ func TestTheBackupOfAnotherClusterIsRefused(t *testing.T) {
 	if err := l.start(); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("the other cluster's backup is refused", func() bool {
+	wait.For(l.t, "the other cluster's backup is refused", func() bool {
 		return l.node.WaitingFor.Load() != nil && strings.Contains(*l.node.WaitingFor.Load(), "clusterName")
 	})
 	if why := *l.node.WaitingFor.Load(); !strings.Contains(why, `"test"`) || !strings.Contains(why, `"another"`) || l.node.Disk.ClusterID() != "" {
@@ -345,7 +347,7 @@ func TestARestoreIsPreparedForANodeWithoutACluster(t *testing.T) {
 	if got := other.incarnation(); !other.knows("1") || got.RestoredFrom != i.Name {
 		t.Errorf("the prepared cluster is %+v, job known: %v", got, other.knows("1"))
 	}
-	other.wait("what was prepared is removed", func() bool {
+	wait.For(other.t, "what was prepared is removed", func() bool {
 		_, err := os.Stat(filepath.Join(other.stateDir(), "restore"))
 		return errors.Is(err, fs.ErrNotExist)
 	})

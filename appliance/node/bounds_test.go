@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
@@ -98,7 +100,7 @@ func TestHeapIsWrittenNearTheLimit(t *testing.T) {
 func TestFullStateRefusesSubmitsAndSaysWhatToDo(t *testing.T) {
 	c := startCluster(t, 1, func(cfg *config.Config) { cfg.State = config.StateSize{Max: 1} })
 	s := c.nodes[0]
-	c.wait("the size is known", 20*time.Second, func() bool { return s.figures.size.bytes.Load() > 0 })
+	wait.For(c.t, "the size is known", func() bool { return s.figures.size.bytes.Load() > 0 })
 	const text = `{"env":{},"source":[{"plugin_name":"FakeSource","schema":{"fields":{"id":"bigint"}}}],
 		"sink":[{"plugin_name":"Assert","rules":{"row_rules":[{"rule_type":"MIN_ROW","rule_value":1}]}}]}`
 	j, err := submit.Parse(submit.Request{Text: text, Format: "json"})
@@ -113,7 +115,7 @@ func TestFullStateRefusesSubmitsAndSaysWhatToDo(t *testing.T) {
 	if _, err := s.jobs.CreateJob(t.Context(), state.Submit{ID: "1", Name: "n", Mode: "BATCH", Text: `{"env":{}}`, TextFormat: "json"}, "op"); err != nil {
 		t.Fatal(err)
 	}
-	c.ended("1", 20*time.Second)
+	c.ended("1")
 	if _, err := s.jobAPI.Submit(t.Context(), submit.Request{ID: "1", Restore: true}); errors.Is(err, api.ErrStateFull) {
 		t.Errorf("a job that was stopped cannot be restored: %v", err)
 	}

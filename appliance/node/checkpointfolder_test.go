@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db/durable"
 )
 
@@ -15,7 +17,7 @@ import (
 func TestANodeWaitsForItsCheckpointFolder(t *testing.T) {
 	l := newLoner(t)
 	l.serve()
-	l.wait("the folder has an identity", func() bool { return l.node.folder.current().identity != "" })
+	wait.For(l.t, "the folder has an identity", func() bool { return l.node.folder.current().identity != "" })
 	l.submit("1")
 	l.stop()
 	root, away, record := filepath.Join(l.dir, "checkpoints"), filepath.Join(l.dir, "away"), filepath.Join(l.stateDir(), folderFile)
@@ -32,17 +34,17 @@ func TestANodeWaitsForItsCheckpointFolder(t *testing.T) {
 	l.blobs = l.store("checkpoints")
 	l.serve()
 	const why = "nothing is mounted at " + "/mnt/of this test"
-	l.wait("the node waits", func() bool { return strings.Contains(l.node.folder.current().waits, why) })
+	wait.For(l.t, "the node waits", func() bool { return strings.Contains(l.node.folder.current().waits, why) })
 	if h := l.node.Health(t.Context()); !h.Ready || !strings.Contains(h.Doing, why) {
 		t.Errorf("it says %+v", h)
 	}
-	l.wait("the cluster's status names the reason", func() bool {
+	wait.For(l.t, "the cluster's status names the reason", func() bool {
 		s, err := l.node.clusterAPI.Status(t.Context())
 		return err == nil && strings.Contains(strings.Join(s.Warnings, "\n"), why)
 	})
 	if err := errors.Join(os.RemoveAll(root), os.Rename(away, root)); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("the node takes jobs", func() bool { return l.node.folder.current().waits == "" })
+	wait.For(l.t, "the node takes jobs", func() bool { return l.node.folder.current().waits == "" })
 	l.submit("2")
 }

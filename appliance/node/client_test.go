@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/testlog"
+
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 )
@@ -17,7 +19,7 @@ import (
 func TestWaitingClientShowsTheReason(t *testing.T) {
 	t.Parallel()
 	port := freePorts(t, 1)[0]
-	log := &heard{}
+	log := testlog.New()
 	c, err := api.NewClient(&config.Config{Client: config.ClientSettings{ConnectTimeout: -time.Millisecond, Members: []config.Member{{Host: "127.0.0.1", Port: port}}}},
 		slog.New(slog.NewTextHandler(log, nil)))
 	if err != nil {
@@ -29,7 +31,7 @@ func TestWaitingClientShowsTheReason(t *testing.T) {
 		_, err := c.Connect(ctx)
 		ended <- err
 	}()
-	log.wait(t, "level=WARN", loopback(port), "connection refused")
+	log.Wait(t, "level=WARN", loopback(port), "connection refused")
 	interrupt()
 	if err := <-ended; !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "connection refused") {
 		t.Errorf("interrupted: %v", err)

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
 	"seikan/web"
@@ -47,7 +48,7 @@ func TestComparisonsStayInTheHistory(t *testing.T) {
 func (c *consoleTest) comparisons(id string, n int) (out consoleapi.Comparisons) {
 	c.t.Helper()
 	get := route("GET", "/jobs/{job}/comparisons")
-	c.wait(fmt.Sprintf("%d comparisons", n), 30*time.Second, func() bool {
+	wait.For(c.t, fmt.Sprintf("%d comparisons", n), func() bool {
 		out = consoleapi.Comparisons{}
 		text := c.call(get, "/jobs/"+id+"/comparisons", "", 200)
 		if err := json.Unmarshal([]byte(text), &out); err != nil {

@@ -4,7 +4,8 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/web"
 	consoleapi "seikan/web/api"
@@ -29,7 +30,7 @@ func TestAnAdminChangesNodesInTheConsole(t *testing.T) {
 	}
 	shows := func(path, text string) {
 		t.Helper()
-		c.wait("the node is shown with "+text, 20*time.Second, func() bool {
+		wait.For(c.t, "the node is shown with "+text, func() bool {
 			return strings.Contains(c.call(web.APIRoute{Method: "GET", Path: "/nodes/{node}"}, path, "", 200), text)
 		})
 	}
@@ -47,7 +48,7 @@ func TestAnAdminChangesNodesInTheConsole(t *testing.T) {
 	}
 	act(path, "resume", 204)
 	shows(path, `"state":"online"`)
-	c.wait("the node can lead", 20*time.Second, func() bool {
+	wait.For(c.t, "the node can lead", func() bool {
 		effect := c.call(web.APIRoute{Method: "GET", Path: "/nodes/{node}/effect"}, path+"/effect?action=make_master", "", 200)
 		return strings.Contains(effect, `"allowed":true`)
 	})
@@ -60,7 +61,7 @@ func TestAnAdminChangesNodesInTheConsole(t *testing.T) {
 	c.nodes[other] = nil
 	shows(last, `"state":"offline"`)
 	act(last, "remove", 204)
-	c.wait("the events name who did it", 20*time.Second, func() bool {
+	wait.For(c.t, "the events name who did it", func() bool {
 		events := c.call(web.APIRoute{Method: "GET", Path: "/events"}, "/events?limit=100", "", 200)
 		for _, action := range []string{"tags_changed", "node_drained", "node_resumed", "leadership_transferred", "node_removed"} {
 			if !strings.Contains(events, `"event_type":"`+action+`"`) {

@@ -8,7 +8,8 @@ import (
 	"net/http/cookiejar"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
@@ -70,7 +71,7 @@ func (c *consoleTest) submit(text string, until state.Status) string {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	c.wait("the job is "+string(until), 30*time.Second, func() bool {
+	wait.For(c.t, "the job is "+string(until), func() bool {
 		row, err := c.nodes[0].jobs.Job(c.t.Context(), j.ID)
 		return err == nil && row.Status == until
 	})

@@ -4,7 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
 	"seikan/db/state"
@@ -48,17 +49,17 @@ func TestADrainedNodeIsLeftWithoutARowReadTwice(t *testing.T) {
 		return 0
 	})
 	for _, s := range nodes[:2] {
-		c.wait("the pipeline runs", 20*time.Second, func() bool {
+		wait.For(c.t, "the pipeline runs", func() bool {
 			rows, err := s.Jobs().Pipelines(ctx, job.ID)
 			return err == nil && slices.ContainsFunc(rows, func(p state.Pipeline) bool { return p.ID == 1 && p.Status == state.PipelineRunning })
 		})
 		if _, err := s.placement.drainNode(ctx, api.NodeRequest{Node: s.Addr(), On: true}); err != nil {
 			t.Fatal(err)
 		}
-		c.wait("no task is on the drained node, nor is it the master", 20*time.Second, func() bool {
+		wait.For(c.t, "no task is on the drained node, nor is it the master", func() bool {
 			return tasksOn(s.Addr()) == 0 && !s.Raft.IsLeader() && c.nodes[0].MasterAddr() != ""
 		})
-		c.wait("the node knows its master, which refuses", 20*time.Second, func() bool {
+		wait.For(c.t, "the node knows its master, which refuses", func() bool {
 			_, err := nodes[2].clusterAPI.transfer(ctx, api.NodeRequest{Node: s.Addr()})
 			if err == nil {
 				t.Error("leadership is handed to a drained node")
@@ -66,7 +67,7 @@ func TestADrainedNodeIsLeftWithoutARowReadTwice(t *testing.T) {
 			return err == nil || strings.Contains(err.Error(), "is drained")
 		})
 	}
-	if j := c.ended(job.ID, 40*time.Second); j.Status != state.Finished || !strings.Contains(j.Metrics, `"SourceReceivedCount#fake":6000`) {
+	if j := c.ended(job.ID); j.Status != state.Finished || !strings.Contains(j.Metrics, `"SourceReceivedCount#fake":6000`) {
 		t.Errorf("job is %s: %s %s", j.Status, j.Error, j.Metrics)
 	}
 	events, err := c.nodes[2].Jobs().Events(ctx, job.ID, 0, 1000)

@@ -6,7 +6,8 @@ import (
 	"net/http/httptest"
 	"sync"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/config"
 	"seikan/appliance/history"
@@ -38,9 +39,9 @@ func TestTasksOfAJobAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.ended(j.ID, 20*time.Second)
+	c.ended(j.ID)
 	seen := map[any]int{}
-	c.wait("every kind of event is posted", 20*time.Second, func() bool {
+	wait.For(c.t, "every kind of event is posted", func() bool {
 		if err := rep.Report(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/config"
 )
 
@@ -22,7 +24,7 @@ func TestANodeThatGetsItsKeyBackIsAmongTheOthers(t *testing.T) {
 		nodes = append(nodes, s)
 	}
 	for _, s := range nodes {
-		eventually(t, "all are ready", func() bool { return s.Ready(t.Context()) && s.sees(2) })
+		wait.For(t, "all are ready", func() bool { return s.Ready(t.Context()) && s.sees(2) })
 	}
 	master := slices.IndexFunc(nodes, func(s *Server) bool { return s.Raft.IsLeader() })
 	if master < 0 {
@@ -39,5 +41,5 @@ func TestANodeThatGetsItsKeyBackIsAmongTheOthers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is among the members", func() bool { return len(other.gossip.Members()) == 2 && len(nodes[master].gossip.Members()) == 2 })
+	wait.For(t, "it is among the members", func() bool { return len(other.gossip.Members()) == 2 && len(nodes[master].gossip.Members()) == 2 })
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // within is how long a loop may take to answer in tests: long enough for a busy machine.
@@ -22,13 +24,9 @@ func TestWatchdogNamesTheStuckLoop(t *testing.T) {
 	}
 	held, free := make(chan struct{}), make(chan struct{})
 	p.worker.ask = func() error { close(held); <-free; return nil }
-	err := p.Check(10 * time.Millisecond)
-	for end := time.Now().Add(within); time.Now().Before(end) && !strings.Contains(fmt.Sprint(err), "the worker hangs"); {
-		err = p.Check(10 * time.Millisecond) // on a busy machine, Raft or the master may time out first
-	}
-	if err == nil || !strings.Contains(err.Error(), "the worker hangs") {
-		t.Fatalf("a worker that does not answer: %v", err)
-	}
+	wait.For(t, "the check names the worker", func() bool { // on a busy machine, Raft or the master may time out first
+		return strings.Contains(fmt.Sprint(p.Check(10*time.Millisecond)), "the worker hangs")
+	})
 	<-held
 	p.worker.ask = func() error { t.Error("asked again while a question is under way"); return nil }
 	if err := p.Check(10 * time.Millisecond); err == nil {
@@ -80,7 +78,7 @@ func TestASlowDiskIsGivenTimeWhileANodeStarts(t *testing.T) {
 func TestAStepOfTheMasterThatDoesNotEndIsNoticed(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 1)
-	c.wait("the node is the master", within, func() bool { _, leads := c.nodes[0].Master.SinceLastStep(); return leads })
+	wait.For(c.t, "the node is the master", func() bool { _, leads := c.nodes[0].Master.SinceLastStep(); return leads })
 	if ago, _ := c.nodes[0].Master.SinceLastStep(); ago > within {
 		t.Errorf("the step got on %s ago", ago)
 	}
@@ -96,14 +94,14 @@ func TestHealthNamesWhoIsWaitedFor(t *testing.T) {
 	c.start(0)
 	t.Cleanup(func() { c.nodes[0].Stop(context.Background()) })
 	silent := "127.0.0.1:" + strconv.Itoa(c.ports[1])
-	c.wait("it says who is missing", within, func() bool { return strings.Contains(c.nodes[0].Health(t.Context()).Doing, silent) })
+	wait.For(c.t, "it says who is missing", func() bool { return strings.Contains(c.nodes[0].Health(t.Context()).Doing, silent) })
 	if h := c.nodes[0].Health(t.Context()); h.Ready {
 		t.Errorf("ready without a cluster: %+v", h)
 	}
 	c.start(1)
 	t.Cleanup(func() { c.nodes[1].Stop(context.Background()) })
 	c.waitReady(2)
-	c.wait("it is ready", within, func() bool { return c.nodes[0].Health(t.Context()).Ready })
+	wait.For(c.t, "it is ready", func() bool { return c.nodes[0].Health(t.Context()).Ready })
 	if h := c.nodes[0].Health(t.Context()); !strings.Contains(h.Doing, "master") {
 		t.Errorf("%+v", h)
 	}

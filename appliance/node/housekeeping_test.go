@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
 	"seikan/engine/checkpoint"
 	"seikan/storage"
@@ -53,7 +55,7 @@ func TestTheMasterKeepsTheStoragesClean(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() { k.run(ctx); close(ended) }()
-	l.wait("the dead manifest is gone", func() bool { return !there(dead) && store.times.Load() > 2 })
+	wait.For(l.t, "the dead manifest is gone", func() bool { return !there(dead) && store.times.Load() > 2 })
 	cancel()
 	<-ended
 	if !there(unknown) {

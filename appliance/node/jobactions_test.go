@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
 	"seikan/engine/job"
@@ -44,7 +45,7 @@ func (c *consoleTest) act(id, body string, until state.Status) string {
 
 func (c *consoleTest) reaches(id string, until state.Status) {
 	c.t.Helper()
-	c.wait("job "+id+" is "+string(until), 30*time.Second, func() bool {
+	wait.For(c.t, "job "+id+" is "+string(until), func() bool {
 		row, err := c.nodes[0].jobs.Job(c.t.Context(), id)
 		return err == nil && row.Status == until
 	})
@@ -97,7 +98,7 @@ func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
 		source { FakeSource { row.num = 1000000, split.num = 100000, split.read-interval = 10, schema { fields { id = bigint } } } }
 		sink { LocalFile { path = "`+t.TempDir()+`", file_format_type = text } }`, state.Running)
 	checkpoints := func(n int) func() bool { return func() bool { return len(c.completed(id)) >= n } }
-	c.wait("checkpoints", 30*time.Second, checkpoints(3))
+	wait.For(c.t, "checkpoints", checkpoints(3))
 
 	c.expect(id, "restore", fmt.Sprintf("State has changed: choose the checkpoint to restore job %s from: it is RUNNING.", id))
 	c.expect(id, "rerun", "The job is still RUNNING. Stop it before you rerun it.")
@@ -119,7 +120,7 @@ func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
 	if row, err := c.nodes[0].jobs.Job(t.Context(), id); err != nil || row.RestoredFrom == "" {
 		t.Errorf("restored from %q, %v", row.RestoredFrom, err)
 	}
-	c.wait("a checkpoint after the restore", 30*time.Second, func() bool { return c.completed(id)[0] > kept[0] })
+	wait.For(c.t, "a checkpoint after the restore", func() bool { return c.completed(id)[0] > kept[0] })
 	if now := c.completed(id); slices.Contains(now, kept[0]) || slices.Contains(now, kept[1]) {
 		t.Errorf("%v are still there: %v", kept[:2], now)
 	}
@@ -132,12 +133,12 @@ func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
 
 	// Canceling leaves only savepoints.
 	savepoint := c.completed(id)[0]
-	c.wait("a checkpoint after the restore", 30*time.Second, func() bool { return c.completed(id)[0] > savepoint })
+	wait.For(c.t, "a checkpoint after the restore", func() bool { return c.completed(id)[0] > savepoint })
 	if got, _ := c.effect(id, "cancel"); !strings.HasPrefix(got, "written_until_checkpoint ") || !strings.HasSuffix(got, " position_lost savepoint_remains") {
 		t.Errorf("canceling: %s", got)
 	}
 	c.act(id, `{"action":"cancel"}`, state.Canceled)
-	c.wait("the checkpoints are deleted", 30*time.Second, func() bool { return slices.Equal(c.completed(id), []int64{savepoint}) })
+	wait.For(c.t, "the checkpoints are deleted", func() bool { return slices.Equal(c.completed(id), []int64{savepoint}) })
 	c.expect(id, "restore", "reads_from_savepoint rows_repeated")
 
 	var did []string

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
@@ -63,7 +64,7 @@ func TestLogsOfAJobAreCollectedFromAllNodes(t *testing.T) {
 		if again, err := s.logAPI.jobLogs(t.Context(), api.LogRequest{ID: "77", From: a.Next}); err != nil || len(again.Lines) != 0 {
 			t.Errorf("what was read comes again: %+v (%v)", again, err)
 		}
-		c.wait("all nodes have heard of each other", 20*time.Second, func() bool { return len(s.gossip.Members()) == 3 })
+		wait.For(c.t, "all nodes have heard of each other", func() bool { return len(s.gossip.Members()) == 3 })
 		v2, v1 := get(t, "http://"+s.HTTPAddr+"/logs/77?format=json"), get(t, "http://"+s.Addr()+rest.V1Prefix+"/logs/77?format=json")
 		if n := strings.Count(v2, `"logName":"job-77.log"`); n != 3 {
 			t.Errorf("node %d lists %s", i, v2)

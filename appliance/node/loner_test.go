@@ -1,15 +1,16 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/testlog"
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
@@ -28,16 +29,8 @@ type loner struct {
 	backups storage.Store
 	minFree int64
 	node    *Server
-	log     lines
+	log     testlog.Log
 }
-
-type lines struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lines) Write(p []byte) (int, error) { l.mu.Lock(); defer l.mu.Unlock(); return l.b.Write(p) }
-func (l *lines) String() string              { l.mu.Lock(); defer l.mu.Unlock(); return l.b.String() }
 
 func newLoner(t *testing.T) *loner {
 	l := &loner{t: t, dir: t.TempDir(), port: freePorts(t, 1)[0], name: "test"}
@@ -85,25 +78,12 @@ func (l *loner) stop() {
 	}
 }
 
-func (l *loner) wait(what string, ok func() bool) {
-	l.t.Helper()
-	look, late := time.NewTicker(5*time.Millisecond), time.After(30*time.Second)
-	defer look.Stop()
-	for !ok() {
-		select {
-		case <-look.C:
-		case <-late:
-			l.t.Fatalf("waited in vain until %s\n%s", what, l.log.String())
-		}
-	}
-}
-
 func (l *loner) serve() {
 	l.t.Helper()
 	if err := l.start(); err != nil {
 		l.t.Fatal(err)
 	}
-	l.wait("the node serves", func() bool { return l.node.Ready(l.t.Context()) })
+	wait.For(l.t, "the node serves", func() bool { return l.node.Ready(l.t.Context()) })
 }
 
 // loseDisk stops the node and deletes its disk. It also deletes the last heartbeat, which would delay the next
@@ -128,7 +108,7 @@ func (l *loner) submit(id string) {
 
 func (l *loner) ended(id string) {
 	l.t.Helper()
-	l.wait("job "+id+" is finished", func() bool {
+	wait.For(l.t, "job "+id+" is finished", func() bool {
 		j, err := l.node.jobs.Job(l.t.Context(), id)
 		return err == nil && j.Status == state.Finished
 	})
@@ -147,7 +127,7 @@ func (l *loner) knows(id string) bool {
 func (l *loner) backUp() string {
 	l.t.Helper()
 	var b api.BackupStatus
-	l.wait("there is a backup", func() (ok bool) {
+	wait.For(l.t, "there is a backup", func() (ok bool) {
 		var err error
 		b, err = l.node.uploads.backUpNow(l.t.Context(), api.Empty{})
 		return err == nil

@@ -6,7 +6,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
@@ -25,15 +26,6 @@ func command(t *testing.T, s *Server, method, node string) {
 	}
 }
 
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); !is(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("in vain: %s", what)
-		}
-	}
-}
-
 func (s *Server) sees(nodes int) bool {
 	members, err := s.Raft.Members()
 	return err == nil && len(members) == nodes
@@ -49,15 +41,15 @@ func TestBootstrapRemoveAndReturn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log.wait(t, "not in a cluster yet", loopback(ports[1]), "seikan cluster bootstrap")
+	log.Wait(t, "not in a cluster yet", loopback(ports[1]), "seikan cluster bootstrap")
 	command(t, a, "cluster.bootstrap", "")
-	eventually(t, "it forms a cluster", func() bool { return a.Ready(t.Context()) })
+	wait.For(t, "it forms a cluster", func() bool { return a.Ready(t.Context()) })
 
 	b, _, err := startNode(t, ports[1], members, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the other one joins", func() bool { return b.Ready(t.Context()) && a.sees(2) })
+	wait.For(t, "the other one joins", func() bool { return b.Ready(t.Context()) && a.sees(2) })
 	if a.Disk.ClusterID() != b.Disk.ClusterID() {
 		t.Fatal("there are two clusters")
 	}
@@ -83,7 +75,7 @@ func TestBootstrapRemoveAndReturn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is back", func() bool { return a.sees(2) && b.Ready(t.Context()) })
+	wait.For(t, "it is back", func() bool { return a.sees(2) && b.Ready(t.Context()) })
 	if b.Raft.ID() != id {
 		t.Error("it came back under another id")
 	}
@@ -96,18 +88,18 @@ func TestNodeLearnsWhichClusterToJoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a cluster of one is there", func() bool { return a.Ready(t.Context()) })
+	wait.For(t, "a cluster of one is there", func() bool { return a.Ready(t.Context()) })
 	b, log, err := startNode(t, ports[1], []string{"127.0.0.1:1"}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	log.wait(t, "not in a cluster yet", "its own member list")
+	log.Wait(t, "not in a cluster yet", "its own member list")
 	command(t, b, "cluster.join", loopback(ports[0]))
-	eventually(t, "it has joined", func() bool { return b.Ready(t.Context()) && a.sees(2) })
+	wait.For(t, "it has joined", func() bool { return b.Ready(t.Context()) && a.sees(2) })
 	if a.Disk.ClusterID() != b.Disk.ClusterID() {
 		t.Error("there are two clusters")
 	}
-	eventually(t, "they gossip", func() bool { return len(a.gossip.Members()) == 2 && len(b.gossip.Members()) == 2 })
+	wait.For(t, "they gossip", func() bool { return len(a.gossip.Members()) == 2 && len(b.gossip.Members()) == 2 })
 }
 
 // A worker never votes, even if a third voter is wanted.
@@ -130,7 +122,7 @@ func TestAWorkerNeverVotes(t *testing.T) {
 		all = append(all, s)
 	}
 	for _, s := range all {
-		eventually(t, "it is ready", func() bool { return s.Ready(t.Context()) && s.sees(3) && len(s.gossip.Members()) == 3 })
+		wait.For(t, "it is ready", func() bool { return s.Ready(t.Context()) && s.sees(3) && len(s.gossip.Members()) == 3 })
 	}
 	if n := cluster.Voters(all[0].Raft); n != 1 {
 		t.Errorf("%d nodes vote", n)

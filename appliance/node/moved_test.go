@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
 	"seikan/db/raft"
@@ -33,7 +35,7 @@ func TestClusterSurvivesNewAddressesOfAllNodes(t *testing.T) {
 			all[i], disks[i] = s, at(s.Config.StateDir, s.Config.ClusterKeyFile)
 		}
 		for _, s := range all {
-			eventually(t, "it serves", func() bool {
+			wait.For(t, "it serves", func() bool {
 				return s.Ready(t.Context()) && s.sees(3) && cluster.Voters(s.Raft) == 3 && len(s.gossip.Members()) == 3
 			})
 		}
@@ -48,7 +50,7 @@ func TestClusterSurvivesNewAddressesOfAllNodes(t *testing.T) {
 		if s.Disk.ClusterID() != id {
 			t.Errorf("%s is in cluster %s, and was in %s", s.Addr(), s.Disk.ClusterID(), id)
 		}
-		eventually(t, "the cluster knows all new addresses", func() bool {
+		wait.For(t, "the cluster knows all new addresses", func() bool {
 			members, err := s.Raft.Members()
 			return err == nil && !slices.ContainsFunc(members, func(m raft.Member) bool {
 				return !slices.ContainsFunc(all[:], func(s *Server) bool { return s.Raft.ID() == m.ID && s.Addr() == m.Addr })
@@ -64,7 +66,7 @@ func TestACopyOfALoneNodeDoesNotStart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it serves", func() bool { return a.Ready(t.Context()) })
+	wait.For(t, "it serves", func() bool { return a.Ready(t.Context()) })
 	a.Stop(context.Background())
 	copied := t.TempDir()
 	if err := os.CopyFS(copied, os.DirFS(a.Config.StateDir)); err != nil {

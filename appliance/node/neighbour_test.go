@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/engine/checkpoint"
 	"seikan/engine/submit"
 )
@@ -31,7 +33,7 @@ func TestSharedCheckpointNamespaceIsReported(t *testing.T) {
 	}
 	second.blobs, second.name = first.blobs, "other"
 	second.serve()
-	second.wait("it is told of the other one", func() bool {
+	wait.For(second.t, "it is told of the other one", func() bool {
 		return strings.Contains(second.log.String(), "plugin-config.namespace") && strings.Contains(second.log.String(), m.Owner.Cluster)
 	})
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -38,7 +40,7 @@ func TestPostgresClientsReadTheHistoryOfANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = c.Close(t.Context()) }()
-	eventually(t, "the history has the node", func() bool {
+	wait.For(t, "the history has the node", func() bool {
 		var nodes int
 		var notYet *pgconn.PgError
 		if err := c.QueryRow(t.Context(), "SELECT count(*) FROM nodes").Scan(&nodes); err != nil && (!errors.As(err, &notYet) || notYet.Code != "57P03") {

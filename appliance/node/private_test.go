@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"seikan/db/state"
 	_ "seikan/engine/connector/console"
@@ -41,7 +40,7 @@ sink { Jdbc { url = "jdbc:sqlite:` + own + `/x.db", driver = "org.sqlite.JDBC", 
 		t.Run(name, func(t *testing.T) {
 			j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: "env { parallelism = 1 }\n" + text})
 			if err == nil {
-				j = c.ended(j.ID, 20*time.Second)
+				j = c.ended(j.ID)
 				err = fmt.Errorf("%s: %s", j.Status, j.Error)
 			}
 			if j.Status == state.Finished || !strings.Contains(err.Error(), "jobs must not reach") {

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"seikan/db/state"
 	"seikan/engine/submit"
@@ -31,7 +30,7 @@ func TestAFailedJobSaysWhatIsInItsTarget(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	j = c.ended(j.ID, 30*time.Second)
+	j = c.ended(j.ID)
 	if j.Status != state.Failed || !strings.Contains(j.Error, `"x" is not a valid INT`) || !strings.Contains(j.Error, "already in the target. Resume job "+j.ID) {
 		t.Errorf("job is %s: %s", j.Status, j.Error)
 	}

@@ -6,7 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/testlog"
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
@@ -28,7 +30,7 @@ func (c *testCluster) configOf(i int) *config.Config {
 // error, does not reuse numbers, and rejects the lost nodes with their old disks.
 func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	c := startCluster(t, 3)
-	log := &heard{}
+	log := testlog.New()
 	c.also = slog.NewTextHandler(log, nil)
 	j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `
 		env { parallelism = 1 }
@@ -37,7 +39,7 @@ func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.ended(j.ID, 20*time.Second)
+	c.ended(j.ID)
 	old := c.nodes[0].Disk.ClusterID()
 	epoch, err := c.nodes[0].Jobs().Epoch(t.Context())
 	if err != nil {
@@ -67,9 +69,9 @@ func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	}
 
 	c.start(0)
-	c.wait("the surviving node serves", 30*time.Second, func() bool { return c.nodes[0].Ready(t.Context()) })
-	log.wait(t, "THIS CLUSTER WAS RECOVERED FROM ONE DISK", old)
-	c.wait("it begins a new incarnation", 30*time.Second, func() bool {
+	wait.For(c.t, "the surviving node serves", func() bool { return c.nodes[0].Ready(t.Context()) })
+	log.Wait(t, "THIS CLUSTER WAS RECOVERED FROM ONE DISK", old)
+	wait.For(c.t, "it begins a new incarnation", func() bool {
 		now, err := c.nodes[0].Jobs().Epoch(t.Context())
 		i, err2 := c.nodes[0].Jobs().Incarnation(t.Context())
 		return err == nil && err2 == nil && now > epoch+1000 && i.Settled && i.ID == c.nodes[0].Disk.ClusterID() && strings.Contains(i.RestoredFrom, old)
@@ -82,12 +84,12 @@ func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	}
 
 	c.start(2) // with an empty disk
-	c.wait("the node with an empty disk has joined", 30*time.Second, func() bool { return c.nodes[2].Disk.ClusterID() == c.nodes[0].Disk.ClusterID() })
+	wait.For(c.t, "the node with an empty disk has joined", func() bool { return c.nodes[2].Disk.ClusterID() == c.nodes[0].Disk.ClusterID() })
 	if err := os.CopyFS(lost, os.DirFS(kept)); err != nil {
 		t.Fatal(err)
 	}
 	c.start(1) // with its old disk
-	c.wait("the lost node stops", 30*time.Second, func() bool { return c.outdated.Load() != nil })
+	wait.For(c.t, "the lost node stops", func() bool { return c.outdated.Load() != nil })
 	if err := *c.outdated.Load(); !strings.Contains(err.Error(), c.nodes[0].Disk.ClusterID()) || !strings.Contains(err.Error(), filepath.Join(lost, "raft")) {
 		t.Error(err)
 	}
@@ -133,12 +135,12 @@ func (c *testCluster) startAlone(i int) {
 func TestALostNodeThatListsOnlyItselfDoesNotRunItsJobs(t *testing.T) {
 	c, lost, recovered := lostOfTwo(t)
 	c.startAlone(recovered)
-	c.wait("the recovered node serves", 30*time.Second, func() bool { return c.nodes[recovered].Ready(t.Context()) })
-	log := &heard{}
+	wait.For(c.t, "the recovered node serves", func() bool { return c.nodes[recovered].Ready(t.Context()) })
+	log := testlog.New()
 	c.also = slog.NewTextHandler(log, nil)
 	c.startAlone(lost)
-	c.wait("the lost node stops", 30*time.Second, func() bool { return c.outdated.Load() != nil })
-	if log.has("this node is the master") {
+	wait.For(c.t, "the lost node stops", func() bool { return c.outdated.Load() != nil })
+	if log.Has("this node is the master") {
 		t.Error("it was master before that")
 	}
 }
@@ -147,7 +149,7 @@ func TestALostNodeThatListsOnlyItselfDoesNotRunItsJobs(t *testing.T) {
 func TestALostNodeStopsWhenItReachesTheRecoveredOne(t *testing.T) {
 	c, lost, recovered := lostOfTwo(t)
 	c.startAlone(lost)
-	c.wait("the lost node serves", 30*time.Second, func() bool { return c.nodes[lost].Ready(t.Context()) })
+	wait.For(c.t, "the lost node serves", func() bool { return c.nodes[lost].Ready(t.Context()) })
 	c.startAlone(recovered)
-	c.wait("the lost node stops", 30*time.Second, func() bool { return c.outdated.Load() != nil })
+	wait.For(c.t, "the lost node stops", func() bool { return c.outdated.Load() != nil })
 }

@@ -19,6 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/config"
 	"seikan/appliance/joblog"
 	blobs "seikan/storage/local"
@@ -103,7 +105,7 @@ func (r *reloaded) status(path string) int {
 func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 	t.Parallel()
 	s := startReloaded(t, files{members: "127.0.0.1"})
-	s.waitFor("it is ready", func() bool { return s.Health(t.Context()).Ready })
+	wait.For(s.t, "it is ready", func() bool { return s.Health(t.Context()).Ready })
 	if s.status("/x/overview") != http.StatusNotFound || s.Log.Enabled(t.Context(), slog.LevelDebug) {
 		t.Fatal("it is configured already")
 	}
@@ -151,16 +153,11 @@ func TestReloadSeesAChangedSecret(t *testing.T) {
 func TestAWaitingNodeLooksForTheMembersOfAReloadedList(t *testing.T) {
 	t.Parallel()
 	s := startReloaded(t, files{members: "127.0.0.1, 192.0.2.7"})
-	s.waitFor("it waits for the one that is silent", func() bool { return strings.Contains(s.Health(t.Context()).Doing, "192.0.2.7") })
+	wait.For(s.t, "it waits for the one that is silent", func() bool { return strings.Contains(s.Health(t.Context()).Doing, "192.0.2.7") })
 	if _, err := s.Reload(t.Context(), s.load(files{members: "127.0.0.1"})); err != nil {
 		t.Fatal(err)
 	}
-	s.waitFor("it is ready", func() bool { return s.Health(t.Context()).Ready })
-}
-
-func (r *reloaded) waitFor(what string, ok func() bool) {
-	r.t.Helper()
-	(&testCluster{t: r.t}).wait(what, within, ok)
+	wait.For(s.t, "it is ready", func() bool { return s.Health(t.Context()).Ready })
 }
 
 // writeCertificate creates a new certificate for the same names.
@@ -227,5 +224,5 @@ func TestReloadShowsARenewedCertificate(t *testing.T) {
 	if _, err := s.Reload(t.Context(), s.load(changed)); err == nil || s.Log.Enabled(t.Context(), slog.LevelDebug) || shown().Cmp(renewed) != 0 {
 		t.Errorf("a key that cannot be read: %v", err)
 	}
-	s.waitFor("it is ready", func() bool { return s.Health(t.Context()).Ready })
+	wait.For(s.t, "it is ready", func() bool { return s.Health(t.Context()).Ready })
 }

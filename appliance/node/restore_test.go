@@ -4,7 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
 	"seikan/engine/submit"
@@ -28,11 +29,11 @@ sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 0 } ] 
 			return err == nil && row.Status == want
 		}
 	}
-	c.wait("the job runs", 30*time.Second, status(state.Running))
+	wait.For(c.t, "the job runs", status(state.Running))
 	if _, err := s.jobAPI.SetDesired(t.Context(), j.ID, state.WantSavepoint); err != nil {
 		t.Fatal(err)
 	}
-	c.wait("the savepoint is there", 30*time.Second, status(state.SavepointDone))
+	wait.For(c.t, "the savepoint is there", status(state.SavepointDone))
 	other := strings.Replace(text, "FakeSource { row.num = 5, split.read-interval = 100,", "LocalFile { path = /tmp, file_format_type = json,", 1)
 	changed := submit.Request{Text: other, Format: "hocon", ID: j.ID, Restore: true}
 	if _, err := s.jobAPI.Submit(t.Context(), changed); !errors.Is(err, submit.ErrInvalid) || !strings.Contains(err.Error(), "source 1 was FakeSource and is LocalFile") {

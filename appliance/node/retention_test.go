@@ -22,7 +22,7 @@ func TestHistoryLeavesACluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.ended(j.ID, 20*time.Second)
+	c.ended(j.ID)
 	for _, s := range c.nodes {
 		if err := s.leader.retention().Pass(t.Context()); (err == nil) != s.Raft.IsLeader() {
 			t.Errorf("leader %v: %v", s.Raft.IsLeader(), err)

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/alert"
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
@@ -68,7 +70,7 @@ func TestTheMasterStartsScheduledJobs(t *testing.T) {
 		}
 		return ""
 	}
-	c.wait("both jobs have run", 40*time.Second, func() bool { return outcome("nightly") == "FINISHED" && outcome("broken") == "FAILED" })
+	wait.For(c.t, "both jobs have run", func() bool { return outcome("nightly") == "FINISHED" && outcome("broken") == "FAILED" })
 	if files, err := filepath.Glob(out + "/" + planned + "/*"); err != nil || len(files) != 1 {
 		t.Errorf("%d files of %s, %v", len(files), planned, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
 	"seikan/db/backup"
 	"seikan/db/state"
@@ -56,7 +58,7 @@ func TestJobsSealedWithAnotherKeyWaitAndTheNodeSaysSo(t *testing.T) {
 	l.backups = nil
 	l.serve()
 	l.submitSealed("1")
-	l.wait("the job runs", l.runs)
+	wait.For(l.t, "the job runs", l.runs)
 	if k, err := l.node.keys.Status(t.Context(), api.Empty{}); err != nil || k.Warning() != "" {
 		t.Errorf("of the right key: %+v, %v", k, err)
 	}
@@ -69,7 +71,7 @@ func TestJobsSealedWithAnotherKeyWaitAndTheNodeSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.serve()
-	l.wait("the job says what it waits for", func() bool {
+	wait.For(l.t, "the job says what it waits for", func() bool {
 		p, err := l.node.jobAPI.Progress(t.Context(), api.JobRequest{ID: "1"})
 		return err == nil && strings.Contains(p.Waiting, "a different cluster key") && strings.Contains(p.Waiting, l.keyFile())
 	})
@@ -95,7 +97,7 @@ func TestJobsSealedWithAnotherKeyWaitAndTheNodeSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.serve()
-	l.wait("the job runs again", l.runs)
+	wait.For(l.t, "the job runs again", l.runs)
 }
 
 // An encrypted backup waits for the cluster key and names its file. No new key is created in the meantime.
@@ -112,7 +114,7 @@ func TestARestoreWaitsForTheKey(t *testing.T) {
 	if err := l.start(); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("it names the key file", func() bool {
+	wait.For(l.t, "it names the key file", func() bool {
 		return l.node.WaitingFor.Load() != nil && strings.Contains(*l.node.WaitingFor.Load(), l.keyFile())
 	})
 	if _, err := os.Stat(l.keyFile()); !errors.Is(err, fs.ErrNotExist) {
@@ -121,7 +123,7 @@ func TestARestoreWaitsForTheKey(t *testing.T) {
 	if err := os.Rename(hidden, l.keyFile()); err != nil {
 		t.Fatal(err)
 	}
-	l.wait("the cluster is restored", func() bool { return l.node.Ready(t.Context()) })
+	wait.For(l.t, "the cluster is restored", func() bool { return l.node.Ready(t.Context()) })
 	if !l.knows("1") {
 		t.Error("the job is gone")
 	}
@@ -140,7 +142,7 @@ func TestSealedJobsWaitForTheKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		l.serve()
-		l.wait(name+": the job says what it waits for", func() bool {
+		wait.For(l.t, name+": the job says what it waits for", func() bool {
 			p, err := l.node.jobAPI.Progress(t.Context(), api.JobRequest{ID: "1"})
 			return err == nil && strings.Contains(p.Waiting, l.keyFile())
 		})
@@ -163,9 +165,9 @@ func TestSealedJobsWaitForTheKey(t *testing.T) {
 		if err := os.Rename(hidden, l.keyFile()); err != nil {
 			t.Fatal(err)
 		}
-		l.wait(name+": the job runs", l.runs)
+		wait.For(l.t, name+": the job runs", l.runs)
 	}
-	l.wait("the job runs", l.runs)
+	wait.For(l.t, "the job runs", l.runs)
 	l.stop()
 	waits("disk kept")
 

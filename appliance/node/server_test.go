@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
 	"seikan/appliance/testbed/ports"
@@ -118,20 +120,9 @@ func (c *testCluster) start(i int) {
 	c.nodes[i] = s
 }
 
-func (c *testCluster) wait(what string, within time.Duration, ok func() bool) {
-	c.t.Helper()
-	deadline := time.Now().Add(within)
-	for !ok() {
-		if time.Now().After(deadline) {
-			c.t.Fatalf("waited %v in vain: %s", within, what)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-}
-
 func (c *testCluster) waitReady(n int) {
 	c.t.Helper()
-	c.wait("all nodes are ready and report", 20*time.Second, func() bool {
+	wait.For(c.t, "all nodes are ready and report", func() bool {
 		for _, s := range c.nodes {
 			if s == nil {
 				continue
@@ -145,10 +136,10 @@ func (c *testCluster) waitReady(n int) {
 	})
 }
 
-func (c *testCluster) ended(id string, within time.Duration) state.Job {
+func (c *testCluster) ended(id string) state.Job {
 	c.t.Helper()
 	var j state.Job
-	c.wait("job "+id+" ends", within, func() bool {
+	wait.For(c.t, "job "+id+" ends", func() bool {
 		for _, s := range c.nodes {
 			if s == nil {
 				continue
@@ -176,7 +167,7 @@ func TestAJobRunsOnACluster(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if j = c.ended(j.ID, 20*time.Second); j.Status != state.Finished {
+			if j = c.ended(j.ID); j.Status != state.Finished {
 				t.Fatalf("job is %s: %s", j.Status, j.Error)
 			}
 			t.Logf("submit to FINISHED: %v; %s", time.Since(began), j.Metrics)

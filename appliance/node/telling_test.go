@@ -2,7 +2,8 @@ package node
 
 import (
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
 	"seikan/engine/rpc"
@@ -43,7 +44,7 @@ func TestTheMasterKnowsOfANodeWhatWasAnswered(t *testing.T) {
 	if _, err := c.nodes[0].placement.drainNode(ctx, api.NodeRequest{Node: node.Addr(), On: true}); err != nil {
 		t.Fatal(err)
 	}
-	c.wait("the node is drained", 20*time.Second, func() bool { return known().Draining })
+	wait.For(c.t, "the node is drained", func() bool { return known().Draining })
 	if _, err := c.nodes[0].placement.drainNode(ctx, api.NodeRequest{Node: node.Addr()}); err != nil || known().Draining {
 		t.Errorf("the node takes tasks again, and the master thinks it is drained (%v)", err)
 	}

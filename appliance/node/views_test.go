@@ -14,7 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/config"
 	"seikan/db/views"
@@ -167,7 +168,7 @@ func TestHistoryHasTheNumbersOfTheRESTAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.ended(j.ID, 20*time.Second)
+	c.ended(j.ID)
 	shown := map[string][]float64{}
 	read := func(from, text string) {
 		var value any
@@ -183,7 +184,7 @@ func TestHistoryHasTheNumbersOfTheRESTAPI(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer func() { _ = db.Close() }()
-		c.wait("the run, its tasks and its checkpoint are in the history", time.Minute, func() bool {
+		wait.For(c.t, "the run, its tasks and its checkpoint are in the history", func() bool {
 			var ended int
 			err := db.QueryRowContext(t.Context(), `SELECT count(*) FROM tasks JOIN job_runs USING (run_id)
 				WHERE job_runs.job_id = ? AND job_runs.status = 'FINISHED' AND tasks.status = 'FINISHED' AND checkpoint_ok = 1`, j.ID).Scan(&ended)

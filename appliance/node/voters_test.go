@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/cluster"
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
@@ -67,7 +69,7 @@ func TestRestartedFounderStillWaitsForVoters(t *testing.T) {
 	}
 	others := []*mux.Mux{mute(t, c.ports[1], members), mute(t, c.ports[2], members)}
 	c.start(0)
-	c.wait("the cluster is formed", 20*time.Second, func() bool { return c.nodes[0].Disk.ClusterID() != "" })
+	wait.For(c.t, "the cluster is formed", func() bool { return c.nodes[0].Disk.ClusterID() != "" })
 	for range 2 {
 		if why := c.nodes[0].Raft.RefusalReason(); !strings.Contains(why, "until 3 nodes have a vote") || c.nodes[0].Ready(t.Context()) {
 			t.Errorf("work is accepted: %q", why)
@@ -88,7 +90,7 @@ func TestRestartedFounderStillWaitsForVoters(t *testing.T) {
 		}
 	})
 	c.waitReady(3)
-	c.wait("the founder's disk says so", 5*time.Second, func() bool {
+	wait.For(c.t, "the founder's disk says so", func() bool {
 		disk, err := cluster.ReadMembership(c.nodes[0].Config.StateDir)
 		return err == nil && disk.PlannedVoters() == 0 && disk.ClusterID() == c.nodes[1].Disk.ClusterID()
 	})
@@ -113,10 +115,10 @@ func TestAPlannedStopOfOneOfTwoNodesHandsOverTheVote(t *testing.T) {
 		first = 1
 	}
 	other := c.nodes[1-first]
-	c.wait("the first node has heard of the other", 20*time.Second, func() bool { return len(c.nodes[first].gossip.Members()) == 2 })
+	wait.For(c.t, "the first node has heard of the other", func() bool { return len(c.nodes[first].gossip.Members()) == 2 })
 	c.nodes[first].Stop(t.Context())
 	c.nodes[first] = nil
-	c.wait("the other node leads", 10*time.Second, func() bool { return other.Raft.IsLeader() && other.Ready(t.Context()) })
+	wait.For(c.t, "the other node leads", func() bool { return other.Raft.IsLeader() && other.Ready(t.Context()) })
 	if ids := c.voters(); len(ids) != 1 || ids[0] != other.Raft.ID() {
 		t.Errorf("the voters are %v", ids)
 	}
@@ -143,12 +145,12 @@ func TestAWitnessGivesUpLeadership(t *testing.T) {
 		}
 	})
 	c.waitReady(2) // of the three, two run jobs
-	c.wait("all vote", 20*time.Second, func() bool { return len(c.voters()) == 3 })
+	wait.For(c.t, "all vote", func() bool { return len(c.voters()) == 3 })
 	leads := func() bool {
 		leader, _ := c.nodes[0].Raft.Leader()
 		return leader != "" && leader != c.nodes[0].Raft.ID()
 	}
-	c.wait("another node leads", 20*time.Second, leads)
+	wait.For(c.t, "another node leads", leads)
 	for _, s := range c.nodes[1:] {
 		if s.Raft.IsLeader() {
 			if err := s.Raft.Stepdown(c.nodes[0].Raft.ID()); err != nil {
@@ -156,7 +158,7 @@ func TestAWitnessGivesUpLeadership(t *testing.T) {
 			}
 		}
 	}
-	c.wait("the witness gives leadership back", 20*time.Second, leads)
+	wait.For(c.t, "the witness gives leadership back", leads)
 }
 
 // A lost voter is replaced after the configured delay, and joins again when it is back.
@@ -172,12 +174,12 @@ func TestALostVoterIsReplacedAndJoinsAgain(t *testing.T) {
 	id := c.nodes[lost].Raft.ID()
 	c.nodes[lost].close() // without draining
 	c.nodes[lost] = nil
-	c.wait("the fourth node votes in its place", 30*time.Second, func() bool {
+	wait.For(c.t, "the fourth node votes in its place", func() bool {
 		ids := c.voters()
 		return len(ids) == 3 && !strings.Contains(fmt.Sprint(ids), id)
 	})
 	c.start(lost)
-	c.wait("the lost node is a member again", 30*time.Second, func() bool {
+	wait.For(c.t, "the lost node is a member again", func() bool {
 		members, err := c.nodes[(lost+1)%4].Raft.Members()
 		if err != nil {
 			return false

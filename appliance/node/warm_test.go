@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"modernc.org/sqlite"
 
@@ -56,7 +55,7 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if j = c.ended(j.ID, 20*time.Second); j.Status != state.Finished {
+				if j = c.ended(j.ID); j.Status != state.Finished {
 					t.Fatalf("job is %s: %s", j.Status, j.Error)
 				}
 			}

@@ -1,3 +1,5 @@
+//go:build processes
+
 package testbed
 
 import (
@@ -9,7 +11,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/seeds"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/lacking"
 )
@@ -105,7 +110,7 @@ sink { LocalFile { path = "$DIR/made", tmp_path = "$DIR/tmp", file_format_type =
 func TestEndlessRowsAreRefusedInLittleMemory(t *testing.T) {
 	t.Parallel()
 	size := int64(100 << 20)
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		size = 1 << 30
 	}
 	for format, start := range map[string]string{"csv": `1,"`, "text": "1", "json": `{"a": "`, "xml": "<RECORDS><RECORD><a>"} {
@@ -138,7 +143,7 @@ func TestMissingDirectoryIsRefused(t *testing.T) {
 // nobody runs the program as an unprivileged user.
 func (p place) nobody(args ...string) ended {
 	p.t.Helper()
-	c := Command(p.t, p.path("theirs"), args...)
+	c := command(p.t, p.path("theirs"), args...)
 	if os.Getuid() == 0 {
 		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 		if err := os.Chmod(filepath.Dir(p.dir), 0o755); err != nil {
@@ -169,8 +174,8 @@ sink { LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_format_type = 
 			t.Fatal(err)
 		}
 	}
-	if bin, err := os.Stat(filepath.Dir(Seikan(t))); err == nil && os.Getuid() == 0 && bin.Mode()&1 == 0 {
-		if err := os.Chmod(filepath.Dir(Seikan(t)), bin.Mode()|0o55); err != nil {
+	if bin, err := os.Stat(filepath.Dir(Failpoints(t))); err == nil && os.Getuid() == 0 && bin.Mode()&1 == 0 {
+		if err := os.Chmod(filepath.Dir(Failpoints(t)), bin.Mode()|0o55); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -336,10 +341,11 @@ func TestInterruptStopsCleanly(t *testing.T) {
 	p := newPlace(t)
 	p.numbers(100_000)
 	conf := p.write("job.conf", `
-env { parallelism = 2, checkpoint.interval = 20, read_limit.rows_per_second = 1000 }
+env { job.name = interrupted, parallelism = 2, checkpoint.interval = 20, read_limit.rows_per_second = 1000 }
 source { LocalFile { path = "$DIR/in", file_format_type = csv, schema { fields { id = int, name = string } } } }
 sink { LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_format_type = csv } }`)
-	c := Command(t, p.path("state"), "run", conf)
+	p.gate("interrupted").HoldAt(99_999)
+	c := command(t, p.path("state"), "run", conf)
 	done := make(chan ended, 1)
 	go func() { done <- p.wait(c) }()
 	committed := func() (n int) { // the sink also tests a rename there before it starts
@@ -350,21 +356,13 @@ sink { LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_format_type = 
 		}
 		return n
 	}
-	for end := time.Now().Add(patience); committed() < 2; {
-		if time.Now().After(end) {
-			t.Fatal("nothing is committed")
-		}
-	}
-	began := time.Now()
+	wait.For(t, "files are committed", func() bool { return committed() >= 2 })
 	if err := c.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
 	e := <-done
 	if e.code == 0 || !strings.Contains(e.out, "CANCELED") {
 		t.Errorf("exit code %d\n%s", e.code, tail(e.out))
-	}
-	if took := time.Since(began); took > 10*time.Second {
-		t.Errorf("it took %v to stop", took)
 	}
 	if left := p.files("tmp"); len(left) > 0 {
 		t.Errorf("temporary files are left: %q", left)

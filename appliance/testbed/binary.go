@@ -1,5 +1,5 @@
-// Package testbed builds the program and runs it in tests: single jobs, clusters of processes, and real servers
-// for storages. Start with run_test.go for local jobs, and cluster_test.go for clusters.
+// Package testbed is the harness for tests that run the program: it builds it (binary.go), starts clusters of
+// processes (cluster.go), and holds jobs at a known row (gate.go).
 package testbed
 
 import (
@@ -67,7 +67,7 @@ func Seikan(t testing.TB) string {
 	return bin
 }
 
-// Failpoints returns the path of the program with failpoints, which is built once per test binary.
+// Failpoints returns the path of the program with failpoints and gates, which is built once per test binary.
 func Failpoints(t testing.TB) string {
 	t.Helper()
 	bin, err := withFailpoints()

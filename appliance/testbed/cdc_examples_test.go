@@ -1,3 +1,5 @@
+//go:build kafka
+
 package testbed
 
 import (
@@ -9,8 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 var slotOption = regexp.MustCompile(`slot.name = ".*"`)
@@ -75,10 +78,10 @@ func TestCDCExamples(t *testing.T) {
 					args = append(args, "-i", name+"="+value)
 				}
 			}
-			start(t, Command(t, place.path("state"), args...))
-			plugintest.Wait(t, "the rows arrive", func() bool { return strings.Contains(content(), "first") })
+			start(t, command(t, place.path("state"), args...))
+			wait.Arrived(t, "the rows arrive", func() bool { return strings.Contains(content(), "first") })
 			from.run("UPDATE customers SET name = 'second' WHERE id = 1", "UPDATE orders SET item = 'second' WHERE id = 1")
-			plugintest.Wait(t, "the change arrives", func() bool { return strings.Contains(content(), "second") })
+			wait.Arrived(t, "the change arrives", func() bool { return strings.Contains(content(), "second") })
 		})
 	}
 }

@@ -1,11 +1,14 @@
+//go:build cdc
+
 package testbed
 
 import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 // TestALiveCopySurvivesARestartOfItsSource kills the server whose tables are copied, twice. The job must not lose its place in the log.
@@ -20,7 +23,7 @@ func TestALiveCopySurvivesARestartOfItsSource(t *testing.T) {
 				w := newWorkload(t, from, seed)
 				w.start()
 				c := newLiveCopy(t, from.source(""), to.sink(", create_index = false"), seed)
-				plugintest.Wait(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
+				wait.For(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
 				for range 2 {
 					<-time.After(time.Duration(c.random.IntN(3000)) * time.Millisecond)
 					c.note("restart %s", part)

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -94,16 +96,10 @@ func (s *site) drop() {
 		s.run("DROP DATABASE " + s.name)
 		return
 	}
-	for end := time.Now().Add(patience); ; { // until the server notices that its client is gone
+	wait.NoError(s.t, "the server notices that the slot's client is gone", func() error {
 		_, err := s.db.Exec("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = $1", s.name)
-		if err == nil {
-			break
-		}
-		if time.Now().After(end) {
-			s.t.Errorf("drop slot %s: %v", s.name, err)
-			break
-		}
-	}
+		return err
+	})
 	s.run("DROP PUBLICATION IF EXISTS "+s.name, "DROP SCHEMA "+s.name+" CASCADE")
 }
 

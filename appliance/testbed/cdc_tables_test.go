@@ -1,3 +1,5 @@
+//go:build cdc
+
 package testbed
 
 import (
@@ -9,8 +11,9 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db/state"
-	"seikan/engine/plugin/plugintest"
 	"seikan/engine/submit"
 )
 
@@ -37,15 +40,14 @@ func TestAClusterCopiesTablesThatAreCreatedLater(t *testing.T) {
 	live(t, "later", func(t *testing.T, name string, seed uint64) {
 		from, to := newSite(t, "postgres", name+"_from"), newSite(t, "postgres", name+"_to")
 		from.run("CREATE TABLE first (id int PRIMARY KEY)", "INSERT INTO first VALUES (1)")
-		c := startProcesses(t, 3)
-		c.startAll()
-		client := c.client()
+		c := StartCluster(t, 3, quick())
+		client := c.Client()
 		text := fmt.Sprintf("env { job.mode = STREAMING, parallelism = 2, job.retry.times = 0 }\nsource { %s }\nsink { %s }", from.matching(), to.sink(", create_index = false"))
 		if _, err := client.Submit(t.Context(), submit.Request{Text: text, Format: "hocon", ID: "7", Op: "7"}); err != nil {
 			t.Fatal(err)
 		}
 		while := func(what string, done func() bool) {
-			c.wait(what, func() bool {
+			wait.Arrived(t, what, func() bool {
 				if job, err := client.Job(t.Context(), "7"); err == nil && job.Status.Ended() {
 					t.Fatalf("the job has ended %s: %s", job.Status, job.Error)
 				}
@@ -58,12 +60,12 @@ func TestAClusterCopiesTablesThatAreCreatedLater(t *testing.T) {
 		w.start()
 		while("the new tables are copied", func() bool { rows, err := to.rows("orders"); return err == nil && len(rows) > 0 })
 		w.finish()
-		while("the copy is equal", func() bool { return from.difference(to) == "" })
+		wait.Equal(t, "the copy", func() string { return from.difference(to) })
 
 		if _, err := client.SetDesired(t.Context(), "7", state.WantCancel); err != nil {
 			t.Fatal(err)
 		}
-		c.wait("the job is canceled", func() bool { return c.job("7") == string(state.Canceled) })
+		c.WaitStatus("7", "CANCELED")
 		if n := from.slots(); n != 0 {
 			t.Errorf("%d slots are left", n)
 		}
@@ -116,10 +118,10 @@ func TestATableThatLosesColumnsWhileItIsCopied(t *testing.T) {
 			t.Parallel()
 			name := fmt.Sprintf("loses_%s_%t_%d", c.part, c.stopped, os.Getpid())
 			from, to := newSite(t, c.part, name+"_from"), newSite(t, "postgres", name+"_to")
-			seed := drawSeed(t)
+			const seed = 1
 			newWorkload(t, from, seed)
 			job := newLiveCopy(t, from.source(", schema-changes.enabled = true"), to.sink(""), seed)
-			plugintest.Wait(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
+			wait.For(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
 			if c.stopped {
 				job.end()
 			}

@@ -2,41 +2,36 @@ package testbed
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
-// copies are the pairs of systems between which tests copy a table while something fails.
-var copies = map[string]struct {
+// pair is two systems between which tests copy a table while something fails.
+type pair struct {
+	name     string
 	from, to func(t *testing.T, name string) *shelf
 	options  string // of the sink
-}{
-	"PostgreSQL to PostgreSQL":    {postgresShelf, postgresShelf, ""},
-	"MySQL to PostgreSQL":         {mysqlShelf, postgresShelf, ""},
-	"PostgreSQL to MySQL":         {postgresShelf, mysqlShelf, ""},
-	"CSV to PgBouncer":            {fileShelf, bouncerShelf, ""},
-	"PostgreSQL to Parquet":       {postgresShelf, fileShelf, ""},
-	"Kafka to Kafka":              {kafkaShelf, kafkaShelf, ""},
-	"Kafka changes to PostgreSQL": {changeShelf, postgresShelf, ", enable_upsert = true, primary_keys = [a, b]"},
-	"PostgreSQL to Kafka":         {postgresShelf, kafkaShelf, ""},
-	"Kafka to Parquet":            {kafkaShelf, fileShelf, ""},
-	"MySQL replaced":              {mysqlShelf, mysqlShelf, ", data_save_mode = DROP_DATA"},
 }
 
-// someCopies returns the names of half of copies, chosen by chance, or all of them with SEIKAN_SOAK.
-func someCopies(random *rand.Rand) []string {
-	names := slices.Sorted(maps.Keys(copies))
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		return names
-	}
-	random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-	return names[:len(names)/2]
-}
+// Copies between databases and files. The first one stands for the guarantee of a sink with a ledger.
+var databasePairs = seeds.Plus([]pair{
+	{"PostgreSQL to MySQL", postgresShelf, mysqlShelf, ""},
+	{"MySQL to PostgreSQL", mysqlShelf, postgresShelf, ""},
+	{"CSV to PgBouncer", fileShelf, bouncerShelf, ""},
+	{"PostgreSQL to Parquet", postgresShelf, fileShelf, ""},
+	{"MySQL replaced", mysqlShelf, mysqlShelf, ", data_save_mode = DROP_DATA"},
+}, pair{"PostgreSQL to PostgreSQL", postgresShelf, postgresShelf, ""})
+
+// Copies from and to Kafka. The first one stands for the guarantee of a sink with transactions.
+var kafkaPairs = seeds.Plus([]pair{
+	{"Kafka to Kafka", kafkaShelf, kafkaShelf, ""},
+	{"Kafka changes to PostgreSQL", changeShelf, postgresShelf, ", enable_upsert = true, primary_keys = [a, b]"},
+}, pair{"PostgreSQL to Kafka", postgresShelf, kafkaShelf, ""}, pair{"Kafka to Parquet", kafkaShelf, fileShelf, ""})
 
 // copyJob reads ranges that are larger than what is read between two checkpoints.
 const copyJob = `
@@ -51,11 +46,10 @@ type copying struct {
 	text     string // of the job file, with the variable parallelism
 }
 
-// newCopying prepares one of copies, which reads that many rows per second.
-func newCopying(t *testing.T, which, name string, rate int) copying {
+// newCopying prepares a copy that reads that many rows per second.
+func newCopying(t *testing.T, p pair, name string, rate int) copying {
 	t.Helper()
-	c := copies[which]
-	return copyBetween(c.from(t, name+"_from"), c.to(t, name+"_to"), rate, c.options)
+	return copyBetween(p.from(t, name+"_from"), p.to(t, name+"_to"), rate, p.options)
 }
 
 func copyBetween(from, to *shelf, rate int, options string) copying {
@@ -96,42 +90,40 @@ func (c copying) check(t *testing.T, label string) {
 	}
 }
 
-// TestAKilledCopyHasEveryRowOnce kills the process at random moments and restores the job with another parallelism. The targets
+// killCopies kills the process of each copy at random moments and restores the job with another parallelism. The targets
 // have no key that could hide a repeated row. (P1, P2)
-func TestAKilledCopyHasEveryRowOnce(t *testing.T) {
+func killCopies(t *testing.T, pairs []pair) {
 	t.Parallel()
-	rounds := 1
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		rounds = 100
-	}
-	seed := drawSeed(t)
-	for number, which := range someCopies(rand.New(rand.NewPCG(seed, 3))) {
-		name := fmt.Sprintf("kill%d_%d", os.Getpid(), number)
-		t.Run(which, func(t *testing.T) {
+	for number, p := range pairs {
+		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
-			random := rand.New(rand.NewPCG(seed, 2))
-			one := func(t *testing.T, label string) {
-				c := newCopying(t, which, name, 20_000)
+			seeds.Each(t, 1, 100, func(t *testing.T, seed uint64) {
+				random, place := rand.New(rand.NewPCG(seed, uint64(number))), newPlace(t)
+				c := newCopying(t, p, uniqueName("kill"), 20_000)
 				defer c.drop()
-				dir := t.TempDir()
-				conf := filepath.Join(dir, "job.conf")
-				if err := os.WriteFile(conf, []byte(c.text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-				killAndRestore(t, dir, conf, random, 1500, label, func() []string {
+				gate := place.gate("copy")
+				gate.HoldAt(lastCopyKey)
+				killAndRestore(t, place.dir, place.write("job.conf", c.text), gate, random, 1500, func() []string {
 					return []string{"-i", fmt.Sprint("parallelism=", 1+random.IntN(4))}
 				})
-				c.check(t, label)
-			}
-			for round := range rounds {
-				t.Run(fmt.Sprint("round ", round), func(t *testing.T) { one(t, fmt.Sprintf("SEIKAN_SEED=%x round %d", seed, round)) })
-			}
+				c.check(t, "after the kills")
+			})
 		})
 	}
 }
 
+var namesGiven atomic.Int64
+
+// uniqueName returns a name for a schema, database or topic that no other test uses.
+func uniqueName(prefix string) string {
+	return fmt.Sprintf("%s%d_%d", prefix, os.Getpid(), namesGiven.Add(1))
+}
+
 // copyRows is the number of rows of a copy.
 const copyRows = 40_000
+
+// lastCopyKey is the first column of the last row, by which a gate holds a copy.
+const lastCopyKey = (copyRows - 1) / 3
 
 // copyRow returns a row as CSV: two columns that are the key, a decimal number, a time, and a text that may be null.
 func copyRow(i int) string {

@@ -1,3 +1,5 @@
+//go:build files
+
 package testbed
 
 import (
@@ -50,7 +52,7 @@ func TestFileExamples(t *testing.T) {
 				place.copy("put.conf", fmt.Sprintf("LocalFile { path = %q, file_format_type = binary }", filepath.Join(data, "airports.csv")), strings.Replace(f.sink(f.e[a.address], "in"), "= csv", "= binary", 1))
 			}
 			for range 2 {
-				run := Command(t, place.path("state"), args...)
+				run := command(t, place.path("state"), args...)
 				run.Env = append(run.Env, "S3_ACCESS_KEY="+f.e["S3_ACCESS_KEY"], "S3_SECRET_KEY="+f.e["S3_SECRET_KEY"])
 				if e := place.wait(run); e.code != 0 {
 					t.Fatal(tail(e.out))

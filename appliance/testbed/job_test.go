@@ -1,3 +1,5 @@
+//go:build processes
+
 package testbed
 
 import (
@@ -9,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // count runs a query for a number on an SQLite file.
@@ -186,18 +190,15 @@ func TestStreamingJobStopsWithASavepointAndResumes(t *testing.T) {
 	p.numbers(rows)
 	const id = "871234567890123457"
 	text := `
-env { job.mode = STREAMING, parallelism = %d, checkpoint.interval = 50 %s }
+env { job.name = stream, job.mode = STREAMING, parallelism = %d, checkpoint.interval = 50 %s }
 source { LocalFile { path = "$DIR/in", file_format_type = csv, schema { table = t, fields { id = int, name = string } } } }
 sink { LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_format_type = csv } }`
 	conf := p.write("job.conf", fmt.Sprintf(text, 1, ", read_limit.rows_per_second = 500"))
-	c := Command(t, p.path("state"), "run", conf, "--job-id", id)
+	p.gate("stream").HoldAt(rows - 1)
+	c := command(t, p.path("state"), "run", conf, "--job-id", id)
 	done := make(chan ended, 1)
 	go func() { done <- p.wait(c) }()
-	for end := time.Now().Add(patience); len(p.files("out")) < 3; {
-		if time.Now().After(end) {
-			t.Fatal("nothing is committed")
-		}
-	}
+	wait.For(t, "files are committed", func() bool { return len(p.files("out")) >= 3 })
 	if e := p.seikan("jobs", "savepoint", id); e.code != 0 {
 		t.Fatalf("asking for a savepoint: exit code %d\n%s", e.code, e.out)
 	}

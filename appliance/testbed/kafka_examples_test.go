@@ -1,3 +1,5 @@
+//go:build kafka
+
 package testbed
 
 import (
@@ -7,12 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 // TestKafkaExamples runs the jobs of examples/kafka on topics and tables that have the names in them, with a suffix.
@@ -74,7 +77,7 @@ func TestKafkaExamples(t *testing.T) {
 				args = append(args, "-i", name+"="+value)
 			}
 		}
-		return start(t, Command(t, place.path("state"), args...)), place
+		return start(t, command(t, place.path("state"), args...)), place
 	}
 	messages := func(topic string) int64 {
 		ends, err := admin.ListCommittedOffsets(t.Context(), topic+suffix)
@@ -89,19 +92,19 @@ func TestKafkaExamples(t *testing.T) {
 	run("changes-to-postgres.conf")
 	run("copy-topic.conf")
 	job, place := run("topic-to-parquet.conf")
-	job.finish(patience)
+	job.finish()
 	files, err := filepath.Glob(place.path("out/parquet/*.parquet"))
 	if err != nil || len(files) == 0 {
 		t.Errorf("no Parquet files: %v", err)
 	}
-	plugintest.Wait(t, "the changes are in the table", func() bool {
+	wait.Arrived(t, "the changes are in the table", func() bool {
 		var rows string
 		err := db.QueryRow(t.Context(), "SELECT string_agg(id || name || city, ' ') FROM "+schema+".customers").Scan(&rows)
 		return err == nil && rows == "1AnaFaro"
 	})
-	plugintest.Wait(t, "the topic is copied", func() bool { return messages("orders_copy") >= 2 })
+	wait.Arrived(t, "the topic is copied", func() bool { return messages("orders_copy") >= 2 })
 	job, _ = run("postgres-to-topic.conf")
-	job.finish(patience)
+	job.finish()
 	if n := messages("customers"); n < 1 {
 		t.Errorf("%d messages from the table", n)
 	}

@@ -1,3 +1,5 @@
+//go:build files
+
 package testbed
 
 import (
@@ -34,7 +36,7 @@ sink { S3File { bucket = "s3a://%s", fs.s3a.endpoint = %q, path = %q, file_forma
 		{[]string{"look", place + "missing"}, folder + "missing", true},
 		{[]string{"copy", place, place}, "does not write to it", true},
 	} {
-		command := Command(t, filepath.Join(dir, "state"), c.args...)
+		command := command(t, filepath.Join(dir, "state"), c.args...)
 		command.Env = append(command.Env, "AWS_ACCESS_KEY_ID="+e["S3_ACCESS_KEY"], "AWS_SECRET_ACCESS_KEY="+e["S3_SECRET_KEY"], "AWS_ENDPOINT_URL_S3="+e["S3_ENDPOINT"])
 		if out, err := command.CombinedOutput(); (err != nil) != c.fails || !strings.Contains(string(out), c.want) {
 			t.Errorf("%q: %v, expected %q in:\n%s", c.args, err, c.want, out)

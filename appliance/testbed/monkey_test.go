@@ -1,18 +1,19 @@
+//go:build processes
+
 package testbed
 
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
-	"seikan/appliance/config"
 	"seikan/storage/open"
 )
 
@@ -20,10 +21,9 @@ import (
 // jobs. It deletes disks only where the product promises to survive that: one of three while the others are
 // intact, or all if there is a backup.
 type monkey struct {
-	*processes
+	*Cluster
 	random  *rand.Rand
 	client  *api.Client
-	alone   []*api.Client // one per node, which contacts only that node
 	jobs    []numberedJob
 	rows    []int // row counts of the jobs at the last check
 	cluster string
@@ -39,26 +39,17 @@ type monkey struct {
 // jobs run. After each round all nodes run again and must vote in one cluster, the same as before unless all
 // disks were lost, and the jobs must continue. At the end no row may be missing or duplicated. (P1, P2)
 func TestClusterSurvivesRandomFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes most of a minute")
-	}
 	t.Parallel()
-	rounds := 4 // one of each kind
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		rounds = 120
-	}
-	seed := drawSeed(t)
-	t.Logf("SEIKAN_SEED=%x", seed)
+	seeds.Each(t, 1, 10, monkeyRounds)
+}
+
+func monkeyRounds(t *testing.T, seed uint64) {
+	rounds := seeds.Count(4, 12) // there are four kinds
 	keys, folder := storageKeys(t, open.Local)
-	c := clusterOf(t, 3, keys, folder, "monkey", true)
-	for i := range c.nodes {
-		c.hasten(i)
-	}
-	c.startAll()
-	m := &monkey{processes: c, random: rand.New(rand.NewPCG(seed, 3)), client: c.client(), ending: make([]bool, 3), paused: make([]bool, 3), folder: folder}
-	for i := range c.nodes {
-		m.alone = append(m.alone, c.clientOf(i))
-	}
+	o := withBackups(keys, folder, "monkey")
+	o.Lease, o.Seikan = 2*time.Second, []string{"drain-seconds: 5"}
+	c := StartCluster(t, 3, o)
+	m := &monkey{Cluster: c, random: rand.New(rand.NewPCG(seed, 3)), client: c.Client(), ending: make([]bool, 3), paused: make([]bool, 3), folder: folder}
 	m.jobs = c.numbered(m.client, 3, "job.retry.interval.seconds = 0") // otherwise the delay grows with each lost node
 	m.rows = make([]int, len(m.jobs))
 	m.settle()
@@ -75,31 +66,6 @@ func TestClusterSurvivesRandomFaults(t *testing.T) {
 		t.Logf("round %d, %v: %s", round, time.Since(m.began).Round(100*time.Millisecond), strings.Join(m.did, ", "))
 	}
 	c.finish(m.client, m.jobs)
-}
-
-// hasten shortens the timeouts for nodes that do not respond, and for a stop.
-func (c *processes) hasten(i int) {
-	c.t.Helper()
-	path := filepath.Join(c.home(i), "config", "seatunnel.yaml")
-	text, err := os.ReadFile(path)
-	if err == nil {
-		err = os.WriteFile(path, []byte(strings.Replace(string(text), "seikan: {", "seikan: { lease-ms: 2000, drain-seconds: 5,", 1)), 0o600)
-	}
-	if err != nil {
-		c.t.Fatal(err)
-	}
-}
-
-// clientOf returns a client that contacts only one node.
-func (c *processes) clientOf(i int) *api.Client {
-	c.t.Helper()
-	cfg, problems := config.Load(config.Options{Role: config.Client, Home: c.home(i)})
-	if err := problems.Err(); err != nil {
-		c.t.Fatal(err)
-	}
-	cfg.Client.Members = []config.Member{{Host: "127.0.0.1", Port: c.ports[i]}}
-	cfg.Client.ConnectTimeout = time.Millisecond
-	return newClient(c.t, cfg)
 }
 
 // The kinds of rounds.
@@ -125,7 +91,7 @@ func (m *monkey) removes() {
 	m.order(gone, "remove")
 	if m.random.IntN(2) == 0 {
 		m.note("wipe %d", gone)
-		m.wipe(gone)
+		m.Nodes[gone].Wipe()
 	}
 	m.strikes(1 + m.random.IntN(4))
 }
@@ -139,7 +105,7 @@ func (m *monkey) losesAll() {
 	m.cluster = ""
 	for range 1 + m.random.IntN(2) {
 		for range 1 + m.random.IntN(3) {
-			for i := range m.nodes {
+			for i := range m.Nodes {
 				m.begin(i)
 			}
 			m.pause()
@@ -148,8 +114,8 @@ func (m *monkey) losesAll() {
 		if m.random.IntN(3) == 0 {
 			m.endAll()
 			m.note("take all disks again")
-			for i := range m.nodes {
-				m.wipe(i)
+			for i := range m.Nodes {
+				m.Nodes[i].Wipe()
 			}
 			longDead(m.t, m.folder)
 		}
@@ -160,7 +126,7 @@ func (m *monkey) losesAll() {
 func (m *monkey) strikes(n int) {
 	for range n {
 		m.pause()
-		i := m.random.IntN(len(m.nodes))
+		i := m.random.IntN(len(m.Nodes))
 		switch k := m.random.IntN(16); {
 		case k < 4:
 			m.end(i)
@@ -169,7 +135,7 @@ func (m *monkey) strikes(n int) {
 		case k < 9:
 			m.endAll()
 		case k < 10:
-			for i := range m.nodes {
+			for i := range m.Nodes {
 				m.begin(i)
 			}
 		case k < 12:
@@ -196,15 +162,15 @@ func (m *monkey) note(format string, args ...any) {
 
 func (m *monkey) end(i int) {
 	m.noneFailed()
-	if m.nodes[i] != nil {
+	if m.Nodes[i].Running() {
 		m.note("kill %d", i)
-		m.kill(i)
 	}
+	m.Nodes[i].Kill()
 	m.ending[i], m.paused[i] = false, false
 }
 
 func (m *monkey) endAll() {
-	for i := range m.nodes {
+	for i := range m.Nodes {
 		m.end(i)
 	}
 }
@@ -212,25 +178,21 @@ func (m *monkey) endAll() {
 // begin starts a node if it is not running.
 func (m *monkey) begin(i int) {
 	m.noneFailed()
-	if m.nodes[i] != nil && m.ending[i] {
-		select {
-		case <-m.ended[i]:
-			m.end(i)
-		default:
-		}
+	if m.ending[i] && !m.Nodes[i].Running() {
+		m.end(i)
 	}
-	if m.nodes[i] == nil {
+	if !m.Nodes[i].Running() {
 		m.note("start %d", i)
-		m.start(i)
+		m.Nodes[i].Start()
 	}
 }
 
 func (m *monkey) signal(i int, s syscall.Signal) {
-	if m.nodes[i] == nil || s == syscall.SIGTERM && m.ending[i] { // a second SIGTERM would end it immediately, like SIGKILL
+	if !m.Nodes[i].Running() || s == syscall.SIGTERM && m.ending[i] { // a second SIGTERM would end it immediately, like SIGKILL
 		return
 	}
 	m.note("%v %d", s, i)
-	_ = m.nodes[i].Process.Signal(s) // it may have ended, which noneFailed detects
+	m.Nodes[i].Signal(s)
 	switch s {
 	case syscall.SIGTERM:
 		m.ending[i] = true
@@ -245,7 +207,7 @@ func (m *monkey) takeDisk(i int) {
 	}
 	m.end(i)
 	m.note("wipe %d", i)
-	m.wipe(i)
+	m.Nodes[i].Wipe()
 	m.spared = true
 }
 
@@ -253,19 +215,21 @@ func (m *monkey) takeDisk(i int) {
 // state of the cluster; the round must succeed anyway.
 func (m *monkey) order(about int, command string) {
 	m.note("%s %d", command, about)
-	_, _ = m.ask((about+1)%len(m.nodes), "seikan", "cluster", command, fmt.Sprintf("127.0.0.1:%d", m.ports[about]))
+	cmd := m.Nodes[(about+1)%len(m.Nodes)].Home.Command("seikan", "cluster", command, m.Nodes[about].Addr)
+	m.check(cmd.Start())
+	defer time.AfterFunc(5*time.Second, func() { _ = cmd.Process.Kill() }).Stop() // the node may be dead or paused
+	_ = cmd.Wait()
 }
 
 // noneFailed fails the test if a process has ended by itself.
 func (m *monkey) noneFailed() {
 	m.t.Helper()
-	for i, n := range m.nodes {
-		why := m.endedByItself(i)
-		switch {
-		case why == "":
-		case m.ending[i] && (n.ProcessState.Success() || !n.ProcessState.Exited()): // the signal may arrive before the handler is installed
+	for i, n := range m.Nodes {
+		switch exit := n.Exit(); {
+		case exit == nil:
+		case m.ending[i] && (exit.Success() || !exit.Exited()): // the signal may arrive before the handler is installed
 		default:
-			m.fail("node %d %s", i, why)
+			m.fail("node %d has ended by itself: %v", i, exit)
 		}
 	}
 }
@@ -273,7 +237,6 @@ func (m *monkey) noneFailed() {
 func (m *monkey) fail(format string, args ...any) {
 	m.t.Helper()
 	m.t.Logf("in this round: %s", strings.Join(m.did, ", "))
-	m.tell()
 	m.t.Fatalf(format, args...)
 }
 
@@ -285,21 +248,21 @@ func (m *monkey) settle() {
 			m.t.Logf("in this round: %s", strings.Join(m.did, ", "))
 		}
 	}()
-	for i := range m.nodes {
+	for i := range m.Nodes {
 		if m.paused[i] {
 			m.signal(i, syscall.SIGCONT)
 		}
 	}
-	for i := range m.nodes {
+	for i := range m.Nodes {
 		if m.ending[i] {
-			m.wait(fmt.Sprintf("node %d, told to stop, ends", i), func() bool { return m.endedByItself(i) != "" })
+			m.Nodes[i].WaitExit()
 		}
 		m.begin(i)
 	}
-	m.wait("all nodes vote in one cluster", m.whole)
+	wait.NoError(m.t, "all nodes vote in one cluster", m.healthy)
 	m.waitMoving(m.client, m.jobs)
 	for i, j := range m.jobs {
-		m.wait("job "+j.id+" writes more rows", func() bool {
+		wait.For(m.t, "job "+j.id+" writes more rows", func() bool {
 			m.noneFailed()
 			n := j.rows(m.t)
 			more := n > m.rows[i]
@@ -309,35 +272,18 @@ func (m *monkey) settle() {
 	}
 }
 
-// whole reports whether every node is ready in the same cluster, and exactly these three vote.
-func (m *monkey) whole() bool {
+// healthy returns nil if the cluster is healthy. It fails the test if there are two clusters, or another one than before.
+func (m *monkey) healthy() error {
 	m.noneFailed()
-	var ids []string
-	for _, client := range m.alone {
-		var a api.About
-		if err := client.Ask(m.t.Context(), "about", struct{}{}, &a); err != nil || !a.Ready || len(a.Members) != len(m.nodes) {
-			return false
+	for _, n := range m.Nodes {
+		a, err := n.About()
+		switch {
+		case err != nil || !a.Ready:
+			return fmt.Errorf("node %d is not ready: %v", n.Index, err)
+		case m.cluster != "" && a.ClusterID != m.cluster:
+			m.fail("node %d is in the cluster %s, not %s", n.Index, a.ClusterID, m.cluster)
 		}
-		if !slices.Contains(ids, a.ClusterID) {
-			ids = append(ids, a.ClusterID)
-		}
+		m.cluster = a.ClusterID
 	}
-	if len(ids) > 1 {
-		m.fail("there are the clusters %q", ids)
-	}
-	if m.cluster != "" && ids[0] != m.cluster {
-		m.fail("the cluster was %s and is %s", m.cluster, ids[0])
-	}
-	var s api.ClusterStatus
-	if err := m.alone[0].Ask(m.t.Context(), "cluster.status", struct{}{}, &s); err != nil {
-		return false
-	}
-	vote := 0
-	for _, n := range s.Nodes {
-		if n.Voter && n.Reachable && n.Heard > 0 && n.Heard < time.Second {
-			vote++
-		}
-	}
-	m.cluster = ids[0]
-	return vote == len(m.nodes) && len(s.Nodes) == vote
+	return m.Healthy()
 }

@@ -1,3 +1,5 @@
+//go:build processes
+
 package testbed
 
 import (
@@ -84,9 +86,6 @@ const fileInbox = `LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_fo
 // TestAKillNeitherLosesNorRepeatsAFile kills a job that reads only new files at each durable step of its end, and then runs it
 // again, as cron would. (P1, P2)
 func TestAKillNeitherLosesNorRepeatsAFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs the program with failpoints")
-	}
 	t.Parallel()
 	bin := Failpoints(t)
 	for _, point := range fault.DeliveredPoints {
@@ -114,7 +113,7 @@ func TestAKillNeitherLosesNorRepeatsAFile(t *testing.T) {
 // TestRunsAtTheSameTimeShareNewFiles starts a job several times at once while files arrive.
 func TestRunsAtTheSameTimeShareNewFiles(t *testing.T) {
 	t.Parallel()
-	bin := Seikan(t)
+	bin := Failpoints(t)
 	i := newInbox(t, fileInbox)
 	for range 3 {
 		i.arrive(5)

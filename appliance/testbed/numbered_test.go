@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/rpc"
@@ -31,9 +33,9 @@ const (
 )
 
 // numbered submits n jobs. env are additional lines for their env block.
-func (c *processes) numbered(client *api.Client, n int, env ...string) []numberedJob {
+func (c *Cluster) numbered(client *api.Client, n int, env ...string) []numberedJob {
 	c.t.Helper()
-	in := filepath.Join(c.dir, "in")
+	in := filepath.Join(c.Dir, "in")
 	if err := os.MkdirAll(in, 0o700); err != nil {
 		c.t.Fatal(err)
 	}
@@ -46,7 +48,7 @@ func (c *processes) numbered(client *api.Client, n int, env ...string) []numbere
 	}
 	var jobs []numberedJob
 	for i := range n {
-		j := numberedJob{id: fmt.Sprint(5000 + i), dir: filepath.Join(c.dir, fmt.Sprint("job-", i)), to: fileTarget()}
+		j := numberedJob{id: fmt.Sprint(5000 + i), dir: filepath.Join(c.Dir, fmt.Sprint("job-", i)), to: fileTarget()}
 		if i%2 == 1 {
 			j.to = sqliteTarget()
 		}
@@ -86,16 +88,16 @@ func moving(ctx context.Context, client *api.Client) (jobs map[string]bool, err 
 	return head, nil
 }
 
-func (c *processes) waitMoving(client *api.Client, jobs []numberedJob) {
+func (c *Cluster) waitMoving(client *api.Client, jobs []numberedJob) {
 	c.t.Helper()
-	c.wait(fmt.Sprintf("all %d jobs run", len(jobs)), func() bool {
+	wait.For(c.t, fmt.Sprintf("all %d jobs run", len(jobs)), func() bool {
 		m, err := moving(c.t.Context(), client)
 		return err == nil && len(m) == len(jobs)
 	})
 }
 
 // rows returns the number of rows in a job's target. They must be the first ones, each exactly once.
-func (j numberedJob) rows(t *testing.T) (n int) {
+func (j numberedJob) rows(t testing.TB) (n int) {
 	t.Helper()
 	seen := map[int]int{}
 	j.to.read(t, j.dir, func(id, sum int) {
@@ -119,11 +121,11 @@ func (j numberedJob) rows(t *testing.T) (n int) {
 
 // finish lets the jobs run for a while and stops them with a savepoint, which commits all rows read so far. The
 // target must have exactly these.
-func (c *processes) finish(client *api.Client, jobs []numberedJob) {
+func (c *Cluster) finish(client *api.Client, jobs []numberedJob) {
 	c.t.Helper()
 	for _, j := range jobs {
 		before := j.rows(c.t)
-		c.wait("job "+j.id+" writes rows again", func() bool { return j.rows(c.t) > before })
+		wait.For(c.t, "job "+j.id+" writes rows again", func() bool { return j.rows(c.t) > before })
 	}
 	for _, j := range jobs {
 		if _, err := client.SetDesired(c.t.Context(), j.id, state.WantSavepoint); err != nil {
@@ -132,7 +134,7 @@ func (c *processes) finish(client *api.Client, jobs []numberedJob) {
 	}
 	for _, j := range jobs {
 		var row state.Job
-		c.wait("job "+j.id+" has its savepoint", func() (ended bool) {
+		wait.For(c.t, "job "+j.id+" has its savepoint", func() (ended bool) {
 			var err error
 			row, err = client.Job(c.t.Context(), j.id)
 			return err == nil && row.Status.Ended()
@@ -145,19 +147,19 @@ func (c *processes) finish(client *api.Client, jobs []numberedJob) {
 			c.t.Errorf("job %s: the target holds %d rows, the job counts %d", j.id, n, written)
 		}
 	}
-	if out := c.must(0, "seikan", "checkpoint", "verify", "-m", "cluster"); !strings.Contains(out, " 0 bad") || strings.Contains(out, "\n0 good") {
+	if out := c.Nodes[0].Run("seikan", "checkpoint", "verify", "-m", "cluster"); !strings.Contains(out, " 0 bad") || strings.Contains(out, "\n0 good") {
 		c.t.Errorf("checkpoints after the recovery: %s", out)
 	}
 	var list []struct{ Checkpoint, Kind string }
-	out := c.must(0, "seikan", "checkpoint", "list", jobs[0].id, "-m", "cluster", "-o", "json")
+	out := c.Nodes[0].Run("seikan", "checkpoint", "list", jobs[0].id, "-m", "cluster", "-o", "json")
 	if err := json.Unmarshal([]byte(out), &list); err != nil || len(list) == 0 || list[0].Kind != "savepoint" {
 		c.t.Fatalf("checkpoint list: %v, %s", err, out)
 	}
-	if out := c.must(0, "seikan", "checkpoint", "show", list[0].Checkpoint, "-m", "cluster"); !strings.Contains(out, "left to read") {
+	if out := c.Nodes[0].Run("seikan", "checkpoint", "show", list[0].Checkpoint, "-m", "cluster"); !strings.Contains(out, "left to read") {
 		c.t.Errorf("checkpoint show: %s", out)
 	}
-	if out, err := c.call(0, "seikan", "checkpoint", "delete", list[0].Checkpoint, "-m", "cluster"); err == nil || !strings.Contains(out, "--force") {
+	if out, err := c.Nodes[0].Try("seikan", "checkpoint", "delete", list[0].Checkpoint, "-m", "cluster"); err == nil || !strings.Contains(out, "--force") {
 		c.t.Errorf("the newest savepoint is deleted: %v, %s", err, out)
 	}
-	c.must(0, "seikan", "checkpoint", "delete", list[0].Checkpoint, "-m", "cluster", "--force")
+	c.Nodes[0].Run("seikan", "checkpoint", "delete", list[0].Checkpoint, "-m", "cluster", "--force")
 }

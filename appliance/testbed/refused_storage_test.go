@@ -1,3 +1,5 @@
+//go:build files
+
 package testbed
 
 import (
@@ -9,11 +11,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/clock"
 	"seikan/appliance/testbed/lacking"
@@ -69,57 +71,6 @@ func TestAStorageThatCannotBeUsedIsRefusedAtStart(t *testing.T) {
 	}
 }
 
-// refused starts a node, which must exit, and returns its output.
-func refused(t *testing.T, keys map[string]string) string {
-	t.Helper()
-	return refusedBy(t, keys, (*exec.Cmd).Start)
-}
-
-func refusedBy(t *testing.T, keys map[string]string, start func(*exec.Cmd) error) string {
-	t.Helper()
-	c := startProcesses(t, 1)
-	c.keepCheckpointsAt(keys)
-	c.startBy(0, start)
-	c.wait("the node ends", func() bool {
-		select {
-		case <-c.ended[0]:
-			return true
-		default:
-			return false
-		}
-	})
-	code := c.nodes[0].ProcessState.ExitCode()
-	c.nodes[0] = nil
-	out := c.logs[0].String()
-	if code <= 0 || strings.Contains(out, "panic") {
-		t.Errorf("it ends with %d:\n%s", code, out)
-	}
-	_, said, _ := strings.Cut(out, "cannot be used")
-	t.Log(strings.TrimSpace(said))
-	return out
-}
-
-// TestAReadOnlyFolderIsRefusedAtStart uses a read-only mount, since root ignores file permissions.
-func TestAReadOnlyFolderIsRefusedAtStart(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", syscall.MS_RDONLY, ""); err != nil {
-		lacking.Skip(t, "no file system can be mounted: %v", err)
-	}
-	t.Cleanup(func() {
-		if err := syscall.Unmount(dir, 0); err != nil {
-			t.Error(err)
-		}
-	})
-	for name, namespace := range map[string]string{"the folder": dir, "a folder in it": dir + "/checkpoint"} {
-		t.Run(name, func(t *testing.T) {
-			if out := refused(t, map[string]string{"storage.type": "hdfs", "fs.defaultFS": "file:///", "namespace": namespace}); !strings.Contains(out, "read-only file system") || !strings.Contains(out, namespace) {
-				t.Error(out)
-			}
-		})
-	}
-}
-
 // TestAWrongClockIsWarnedOfAndSignaturesHold: MinIO and the OSS server reject signatures that are an hour off.
 // Their SDKs take the server's time from the response and sign again. The node must run, and say which clock to
 // correct.
@@ -134,21 +85,20 @@ func TestAWrongClockIsWarnedOfAndSignaturesHold(t *testing.T) {
 				t.Parallel()
 				keys, folder := storageKeys(t, kind)
 				keys["namespace"] = folder
-				c := startProcesses(t, 1)
-				c.keepCheckpointsAt(keys)
-				c.startBy(0, func(cmd *exec.Cmd) error { return clock.Start(cmd, ahead) })
-				c.waitWhole()
+				c := NewCluster(t, 1, checkpointsAt(keys))
+				c.Nodes[0].StartWith(func(cmd *exec.Cmd) error { return clock.Start(cmd, ahead) })
+				c.WaitHealthy()
 				warned := 0
 				for _, by := range []time.Duration{-time.Second, 0, time.Second} { // servers may return the time in whole seconds
-					warned += c.logged("WARN", "the clock of this machine differs from that of the storage", fmt.Sprintf("ahead=%s", ahead+by))
+					warned += c.Logged("WARN", "the clock of this machine differs from that of the storage", fmt.Sprintf("ahead=%s", ahead+by))
 				}
 				if warned != 1 {
-					t.Errorf("%d words of the clock:\n%s", warned, c.logs[0])
+					t.Errorf("%d words of the clock:\n%s", warned, c.Nodes[0].Log())
 				}
-				c.must(0, "seatunnel.sh", "-c", c.file("endless.conf", endless), "--async", "--set-job-id", "4711")
-				c.wait("the job runs", func() bool { return c.job("4711") == "RUNNING" })
+				c.Nodes[0].Run("seatunnel.sh", "-c", c.file("endless.conf", endless), "--async", "--set-job-id", "4711")
+				c.WaitStatus("4711", "RUNNING")
 				c.complete("4711", 2)
-				if n := c.logged("checkpoint failed"); n > 0 {
+				if n := c.Logged("checkpoint failed"); n > 0 {
 					t.Errorf("%d checkpoints failed", n)
 				}
 			})
@@ -174,11 +124,9 @@ func TestAStorageThatDoesNotAnswerIsWarnedOfAtStart(t *testing.T) {
 			t.Parallel()
 			keys, folder := storageKeys(t, c.kind)
 			keys["namespace"], keys[c.key] = folder, c.value
-			p := startProcesses(t, 1)
-			p.keepCheckpointsAt(keys)
-			p.startAll()
-			if p.logged("WARN", "is not available", c.key, c.says) == 0 {
-				t.Errorf("want %q and %q in\n%s", c.key, c.says, p.logs[0])
+			p := StartCluster(t, 1, checkpointsAt(keys))
+			if p.Logged("WARN", "is not available", c.key, c.says) == 0 {
+				t.Errorf("want %q and %q in\n%s", c.key, c.says, p.Nodes[0].Log())
 			}
 		})
 	}
@@ -187,9 +135,6 @@ func TestAStorageThatDoesNotAnswerIsWarnedOfAtStart(t *testing.T) {
 // TestKerberosIsRefusedAtStart uses its own realm. The node gets tickets from the keytab, so they cannot be
 // expired at startup, but the principal or keytab can be wrong.
 func TestKerberosIsRefusedAtStart(t *testing.T) {
-	if testing.Short() || !slices.Contains(someOf(2), open.HDFS) {
-		t.Skip("by turns")
-	}
 	t.Parallel()
 	s := parts.Own(t, open.HDFS, "HDFS_KERBEROS=1")
 	given, folder := keysOf(open.HDFS, s.Env)
@@ -228,10 +173,9 @@ func TestKerberosIsRefusedAtStart(t *testing.T) {
 				return clock.Start(cmd, c.ahead)
 			}
 			if c.what == "no ticket" { // the NameNode rejects the request or closes the connection, which may be temporary
-				n := startProcesses(t, 1)
-				n.keepCheckpointsAt(keys)
-				n.startBy(0, start)
-				n.wait("the keys are named", func() bool { return n.logged(c.says...) > 0 })
+				n := NewCluster(t, 1, checkpointsAt(keys))
+				n.Nodes[0].StartWith(start)
+				wait.For(n.t, "the keys are named", func() bool { return n.Logged(c.says...) > 0 })
 				return
 			}
 			out := refusedBy(t, keys, start)

@@ -2,12 +2,11 @@ package testbed
 
 import (
 	"encoding/json"
-	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/parts"
 	"seikan/storage"
@@ -39,7 +38,7 @@ func remoteOf(t *testing.T, kind string) remote {
 }
 
 // open returns the same storage without the link.
-func (r remote) open(t *testing.T) storage.Store {
+func (r remote) open(t testing.TB) storage.Store {
 	t.Helper()
 	keys := map[string]string{}
 	for k, v := range r.keys {
@@ -48,7 +47,7 @@ func (r remote) open(t *testing.T) storage.Store {
 	return openStore(t, keys)
 }
 
-func openStore(t *testing.T, keys map[string]string) storage.Store {
+func openStore(t testing.TB, keys map[string]string) storage.Store {
 	t.Helper()
 	settings, errs := open.Parse("hdfs", keys)
 	if errs != nil {
@@ -62,32 +61,11 @@ func openStore(t *testing.T, keys map[string]string) storage.Store {
 	return s
 }
 
-// keepCheckpointsAt changes the configuration of every node to a storage with the given plugin-config.
-func (c *processes) keepCheckpointsAt(given map[string]string) {
-	c.t.Helper()
-	var keys strings.Builder
-	for k, v := range given {
-		fmt.Fprintf(&keys, "          %q: %q\n", k, v)
-	}
-	for i := range c.nodes {
-		text := fmt.Sprintf(`seatunnel:
-  engine:
-    http: { enable-http: false }
-    checkpoint:
-      interval: 200
-      timeout: 2000
-      storage:
-        type: hdfs
-        max-retained: 5
-        plugin-config:
-%s  seikan:
-    lease-ms: 2000
-    cluster-key-file: %s
-`, &keys, filepath.Join(c.dir, "seikan-cluster.key"))
-		if err := os.WriteFile(filepath.Join(c.home(i), "config", "seatunnel.yaml"), []byte(text), 0o600); err != nil {
-			c.t.Fatal(err)
-		}
-	}
+// checkpointsAt returns the options for a cluster whose checkpoint storage has the given plugin-config.
+func checkpointsAt(keys map[string]string) Options {
+	o := quick()
+	o.Checkpoints, o.Timeout, o.Retained = keys, 2*time.Second, 5
+	return o
 }
 
 // seen is a job with its checkpoints, newest first.
@@ -100,17 +78,18 @@ type seen struct {
 	}
 }
 
-func (c *processes) look(id string) (j seen) {
-	for i, n := range c.nodes {
-		if n == nil {
-			continue
-		}
-		out, err := c.command(i, "seikan", "job", "show", id, "-o", "json").Output()
-		if err == nil && json.Unmarshal(out, &j) == nil {
-			return j
-		}
-	}
-	return j
+// look returns what seikan job show prints.
+func (c *Cluster) look(id string) seen {
+	c.t.Helper()
+	return Answer(c, func() (seen, error) {
+		return first(c, nil, func(n *Node) (j seen, err error) {
+			out, err := n.Home.Command("seikan", "job", "show", id, "-o", "json").Output()
+			if err == nil {
+				err = json.Unmarshal(out, &j)
+			}
+			return j, err
+		})
+	})
 }
 
 // newest returns the highest number of a completed checkpoint.
@@ -124,20 +103,8 @@ func (j seen) newest() int64 {
 }
 
 // complete waits until the given number of further checkpoints are complete.
-func (c *processes) complete(id string, more int64) {
+func (c *Cluster) complete(id string, more int64) {
 	c.t.Helper()
 	from := c.look(id).newest()
-	c.wait("checkpoints are complete", func() bool { return c.look(id).newest() >= from+more })
-}
-
-// logged counts the lines in the nodes' logs that have all the words.
-func (c *processes) logged(words ...string) (n int) {
-	for _, l := range c.logs {
-		for line := range strings.Lines(l.String()) {
-			if !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(line, w) }) {
-				n++
-			}
-		}
-	}
-	return n
+	wait.For(c.t, "checkpoints are complete", func() bool { return c.look(id).newest() >= from+more })
 }

@@ -1,3 +1,5 @@
+//go:build databases
+
 package testbed
 
 import (
@@ -7,10 +9,11 @@ import (
 	"path/filepath"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin/plugintest"
 )
 
 const largeJob = `
@@ -46,7 +49,7 @@ func TestAJobKilledNearItsEndReadsLittleAgain(t *testing.T) {
 	}
 	until := func(what, query string) {
 		t.Helper()
-		plugintest.Wait(t, what, func() bool { return number(query) > 0 })
+		wait.For(t, what, func() bool { return number(query) > 0 })
 	}
 	run("CREATE SCHEMA %s")
 	defer run("DROP SCHEMA %s CASCADE")
@@ -60,7 +63,7 @@ func TestAJobKilledNearItsEndReadsLittleAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	const id = "871234567890123456"
-	first := Command(t, filepath.Join(dir, "state"), "run", conf, "--job-id", id)
+	first := command(t, filepath.Join(dir, "state"), "run", conf, "--job-id", id)
 	if err := first.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +78,7 @@ func TestAJobKilledNearItsEndReadsLittleAgain(t *testing.T) {
 	until("the readers to be gone", gone)
 	run(fmt.Sprintf("INSERT INTO %%s.source VALUES (%d, 'new')", 10*rows))
 	before := number(read)
-	if out, err := Command(t, filepath.Join(dir, "state"), "run", conf, "--restore", id).CombinedOutput(); err != nil {
+	if out, err := command(t, filepath.Join(dir, "state"), "run", conf, "--restore", id).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	until("the readers to be gone", gone)

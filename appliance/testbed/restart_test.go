@@ -1,3 +1,5 @@
+//go:build processes
+
 package testbed
 
 import (
@@ -12,6 +14,10 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/lacking"
 	"seikan/db/local"
@@ -197,10 +203,11 @@ func TestDamagedCheckpointIsPassedOverLoudly(t *testing.T) {
 	const rows, id = 4000, "871234567890123458"
 	p.numbers(rows)
 	text := `
-env { checkpoint.interval = 20 %s }
+env { job.name = damaged, checkpoint.interval = 20 %s }
 source { LocalFile { path = "$DIR/in", file_format_type = csv, schema { table = t, fields { id = int, name = string } } } }
 sink { Jdbc { url = "jdbc:sqlite:$DIR/x.db", driver = "org.sqlite.JDBC", generate_sink_sql = true, database = main, table = t, enable_upsert = false, is_exactly_once = true } }`
-	c := Command(t, p.path("state"), "run", p.write("job.conf", fmt.Sprintf(text, ", read_limit.rows_per_second = 500")), "--job-id", id)
+	p.gate("damaged").HoldAt(rows - 1)
+	c := command(t, p.path("state"), "run", p.write("job.conf", fmt.Sprintf(text, ", read_limit.rows_per_second = 500")), "--job-id", id)
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -214,14 +221,7 @@ sink { Jdbc { url = "jdbc:sqlite:$DIR/x.db", driver = "org.sqlite.JDBC", generat
 		_ = db.QueryRow(`SELECT coalesce(max(id), 0), count(*) FROM checkpoint WHERE status = 'COMPLETED'`).Scan(&newest, &n)
 		return newest, n
 	}
-	for end := time.Now().Add(patience); ; {
-		if newest, n := completed(); n >= 2 && newest > 20 {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("there are no checkpoints")
-		}
-	}
+	wait.For(t, "there are checkpoints", func() bool { newest, n := completed(); return n >= 2 && newest > 20 })
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -275,7 +275,7 @@ func TestManyJobsLeaveNothingBehind(t *testing.T) {
 	one(0)
 	before, routines := open(), runtime.NumGoroutine()
 	count := 50
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		count = 1000
 	}
 	for i := range count {

@@ -13,12 +13,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // place is the directory of a test, with job files, data, and the state of local mode.
 type place struct {
-	t   *testing.T
+	t   testing.TB
 	dir string
 }
 
@@ -49,12 +50,21 @@ type ended struct {
 	peak int64 // peak resident memory in bytes
 }
 
-const patience = 2 * time.Minute
+// command returns a command that runs the program with failpoints and gates, with its own state directory.
+func command(t testing.TB, state string, args ...string) *exec.Cmd {
+	t.Helper()
+	c := exec.Command(Failpoints(t), args...)
+	c.Env = append(os.Environ(), "SEIKAN_STATE_DIR="+state, "SEIKAN_GATES="+filepath.Join(filepath.Dir(state), "gates"))
+	return c
+}
+
+// gate returns the gate of the jobs with a job.name that run in p.
+func (p place) gate(job string) Gate { return NewGate(p.t, p.path("gates"), job) }
 
 // seikan runs the program in p and waits for it.
 func (p place) seikan(args ...string) ended {
 	p.t.Helper()
-	return p.wait(Command(p.t, p.path("state"), args...))
+	return p.wait(command(p.t, p.path("state"), args...))
 }
 
 func (p place) wait(c *exec.Cmd) ended {
@@ -66,7 +76,7 @@ func (p place) wait(c *exec.Cmd) ended {
 		p.t.Fatal(err)
 	}
 	inherited := ownPeak()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { _ = c.Process.Kill() }) // it may have just ended
 	err := c.Wait()

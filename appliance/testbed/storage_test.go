@@ -1,3 +1,5 @@
+//go:build files
+
 package testbed
 
 import (
@@ -10,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/api"
 	"seikan/engine/checkpoint"
 	"seikan/storage"
@@ -20,17 +24,12 @@ import (
 // network to it, while ledger jobs run. Warnings name the storage, rows keep flowing, and at the end every row
 // is there exactly once. Then it kills nodes, whose jobs can resume only from that storage. (P1, P2, P5)
 func TestCheckpointsAreLateWhileTheirStorageIsAwayAndNothingElseIs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes minutes")
-	}
 	t.Parallel()
-	for _, kind := range someOf(2) {
+	for _, kind := range storages(open.S3) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			r := remoteOf(t, kind)
-			c := startProcesses(t, 3)
-			c.keepCheckpointsAt(r.keys)
-			c.startAll()
+			c := StartCluster(t, 3, checkpointsAt(r.keys))
 			c.rideOut(r, "4714", "while its server is dead", r.server.Kill, r.server.Start)
 			c.rideOut(r, "4715", "while the network is cut", r.link.cut, r.link.heal)
 			c.loseNodes(r, "4716")
@@ -38,62 +37,54 @@ func TestCheckpointsAreLateWhileTheirStorageIsAwayAndNothingElseIs(t *testing.T)
 	}
 }
 
-// ledgerAt starts the ledger job in its own folder at the given rate, and waits for its first checkpoints.
-// rowsPerFile splits the input into files, unless it is 0. end waits for the job and checks its rows.
-func (c *processes) ledgerAt(id string, rate, rowsPerFile int) (end func(what string)) {
+// ledgerAt starts the ledger job in its own folder, and waits for its first checkpoints. rowsPerFile splits the input into files,
+// unless it is 0. end releases the job, waits for it and checks its rows.
+func (c *Cluster) ledgerAt(id string, rowsPerFile int) (gate Gate, end func(what string)) {
 	c.t.Helper()
-	here := *c
-	here.dir = filepath.Join(c.dir, id)
-	if err := os.Mkdir(here.dir, 0o700); err != nil {
-		c.t.Fatal(err)
-	}
-	to := fileTarget()
-	conf := here.ledger(to, rate)
+	dir, to := filepath.Join(c.Dir, id), fileTarget()
+	conf, gate := c.ledger(dir, to, "checkpoint.tolerable-failures = 100000")
 	if rowsPerFile > 0 {
-		splitInput(c.t, filepath.Join(here.dir, "in"), rowsPerFile)
+		splitInput(c.t, filepath.Join(dir, "in"), rowsPerFile)
 	}
-	text, err := os.ReadFile(conf)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	here.file("ledger.conf", strings.Replace(string(text), "env {", "env { checkpoint.tolerable-failures = 100000,", 1))
-	c.must(0, "seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
-	c.wait("the job runs", func() bool { return c.job(id) == "RUNNING" })
+	c.Nodes[0].Run("seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
+	c.WaitStatus(id, "RUNNING")
 	c.complete(id, 2)
-	return func(what string) {
+	return gate, func(what string) {
 		c.t.Helper()
-		c.wait("the job ends", func() bool { return c.job(id) == "FINISHED" })
-		count(c.t, to, here.dir, what)
+		gate.Release()
+		c.WaitStatus(id, "FINISHED")
+		count(c.t, to, dir, what)
 	}
 }
 
 // rideOut causes an outage of the checkpoint storage while the ledger job runs.
-func (c *processes) rideOut(r remote, id, when string, begin, heal func()) {
+func (c *Cluster) rideOut(r remote, id, when string, begin, heal func()) {
 	c.t.Helper()
-	end := c.ledgerAt(id, 1500, 0)
+	gate, end := c.ledgerAt(id, 0)
 	begin()
 	words := []string{"WARN", "checkpoint failed", r.put + id + "/"}
-	before := c.logged(words...) // one may have been in progress
-	c.wait("warnings name the storage "+when, func() bool { return c.logged(words...) >= before+2 })
+	before := c.Logged(words...) // one may have been in progress
+	wait.For(c.t, "warnings name the storage "+when, func() bool { return c.Logged(words...) >= before+2 })
 	now := c.look(id)
-	c.wait("rows go on "+when, func() bool { return c.look(id).Read > now.Read })
+	gate.HoldAt(ledgerRows - 1)
+	wait.For(c.t, "rows go on "+when, func() bool { return c.look(id).Read > now.Read })
 	if after := c.look(id); after.newest() != now.newest() {
 		c.t.Errorf("checkpoint %d is complete %s", after.newest(), when)
 	}
 	heal()
 	end(when)
-	if n := c.logged("pipeline failed"); n > 0 {
+	if n := c.Logged("pipeline failed"); n > 0 {
 		c.t.Errorf("the pipeline was restarted %d times", n)
 	}
 }
 
 // loseNodes kills the node that runs the ledger job, then the master. The checkpoints are too large for the
 // rows of the state, so the job must be restored from the storage.
-func (c *processes) loseNodes(r remote, id string) {
+func (c *Cluster) loseNodes(r remote, id string) {
 	c.t.Helper()
-	end := c.ledgerAt(id, 600, 100) // so slow that it still runs when the second node is killed on a busy machine
+	_, end := c.ledgerAt(id, 100)
 	blobs := r.open(c.t)
-	c.wait("the state is large", func() bool {
+	wait.For(c.t, "the state is large", func() bool {
 		page, err := blobs.List(c.t.Context(), "seikan/"+id+"/", "", 1000)
 		return err == nil && slices.ContainsFunc(page.Objects, func(o storage.Info) bool { return o.Size > checkpoint.InlineLimit })
 	})
@@ -101,18 +92,18 @@ func (c *processes) loseNodes(r remote, id string) {
 		what string
 		fits func(api.NodeStatus) bool
 	}{
-		{"a node with the tasks", func(n api.NodeStatus) bool { return n.SlotsUsed > 0 }},
-		{"a master", func(n api.NodeStatus) bool { return n.Master }},
+		{"a node with the tasks", hasTasks},
+		{"a master", isMaster},
 	} {
 		c.complete(id, 1)
-		i := c.find(kill.what, kill.fits)
-		c.kill(i)
+		n := c.WaitNode(kill.what, kill.fits)
+		n.Kill()
 		c.complete(id, 1)
-		c.start(i)
-		c.waitWhole()
+		n.Start()
+		c.WaitHealthy()
 	}
 	end("nodes are killed")
-	if n := c.logged("checkpoint is damaged"); n > 0 {
+	if n := c.Logged("checkpoint is damaged"); n > 0 {
 		c.t.Errorf("%d times a checkpoint could not be used", n)
 	}
 }
@@ -134,15 +125,13 @@ func manifests(t *testing.T, blobs storage.Store, id string) []checkpoint.Object
 func TestASlowStorageIsNoOutage(t *testing.T) {
 	t.Parallel()
 	r := remoteOf(t, open.S3)
-	c := startProcesses(t, 1)
-	c.keepCheckpointsAt(r.keys)
-	c.startAll()
-	end := c.ledgerAt("4714", 1500, 0)
+	c := StartCluster(t, 1, checkpointsAt(r.keys))
+	_, end := c.ledgerAt("4714", 0)
 	for _, p := range []pace{late(500 * time.Millisecond), thin(50 << 10)} {
 		r.link.slow(p)
 		c.complete("4714", 2)
 	}
-	if n := c.logged("WARN", "checkpoint failed"); n > 0 {
+	if n := c.Logged("WARN", "checkpoint failed"); n > 0 {
 		t.Errorf("%d checkpoints failed on a storage that answers in half a second", n)
 	}
 	r.link.heal()
@@ -156,9 +145,7 @@ func TestASlowStorageIsNoOutage(t *testing.T) {
 func TestOnlyTheConfiguredNumberOfFailedCheckpointsStopsAJob(t *testing.T) {
 	t.Parallel()
 	r := remoteOf(t, open.S3)
-	c := startProcesses(t, 1)
-	c.keepCheckpointsAt(r.keys)
-	c.startAll()
+	c := StartCluster(t, 1, checkpointsAt(r.keys))
 	for _, f := range []struct {
 		id    string
 		begin func()
@@ -167,11 +154,11 @@ func TestOnlyTheConfiguredNumberOfFailedCheckpointsStopsAJob(t *testing.T) {
 		{"4717", r.server.Kill},
 	} {
 		r.link.heal()
-		c.must(0, "seatunnel.sh", "-c", c.file("endless.conf", strings.Replace(endless, "job.retry.times = 20", "job.retry.times = 0", 1)), "--async", "--set-job-id", f.id)
-		c.wait("the job runs", func() bool { return c.job(f.id) == "RUNNING" })
+		c.Nodes[0].Run("seatunnel.sh", "-c", c.file("endless.conf", strings.Replace(endless, "job.retry.times = 20", "job.retry.times = 0", 1)), "--async", "--set-job-id", f.id)
+		c.WaitStatus(f.id, "RUNNING")
 		c.complete(f.id, 1)
 		f.begin()
-		c.wait("the job fails", func() bool { return c.job(f.id) == "FAILED" })
+		c.WaitStatus(f.id, "FAILED")
 		j := c.look(f.id)
 		if want := "4 checkpoints failed in a row"; !strings.Contains(j.Error, want) || !strings.Contains(j.Error, r.put) {
 			t.Errorf("the job says %q, want %q and %q", j.Error, want, r.put)
@@ -194,41 +181,40 @@ func TestOnlyTheConfiguredNumberOfFailedCheckpointsStopsAJob(t *testing.T) {
 func TestADeletedManifestIsPassedOver(t *testing.T) {
 	t.Parallel()
 	r := remoteOf(t, open.S3)
-	c := startProcesses(t, 1)
-	c.keepCheckpointsAt(r.keys)
-	c.startAll()
+	c := StartCluster(t, 1, checkpointsAt(r.keys))
 	to := sqliteTarget()
-	conf := c.ledger(to, 1500)
-	splitInput(t, filepath.Join(c.dir, "in"), 100) // so many splits that the manifest does not fit into the checkpoint's row
+	conf, gate := c.ledger(c.Dir, to)
+	splitInput(t, filepath.Join(c.Dir, "in"), 100) // so many splits that the manifest does not fit into the checkpoint's row
 	const id = "4716"
-	c.must(0, "seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
-	c.wait("the job runs", func() bool { return c.job(id) == "RUNNING" })
+	c.Nodes[0].Run("seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
+	c.WaitStatus(id, "RUNNING")
 	blobs := r.open(t)
-	c.wait("manifests are large", func() bool {
+	wait.For(c.t, "manifests are large", func() bool {
 		all := manifests(t, blobs, id)
 		return len(all) >= 4 && min(all[0].Size, all[1].Size, all[2].Size) > checkpoint.InlineLimit
 	})
-	c.kill(0)
+	c.Nodes[0].Kill()
 	all := manifests(t, blobs, id)
 	for _, m := range all[:2] { // the newest may not be recorded yet, but the second is
 		if err := blobs.Delete(t.Context(), m.Name); err != nil {
 			t.Fatal(err)
 		}
 	}
-	c.start(0)
-	c.wait("the job ends", func() bool { return c.job(id) == "FINISHED" })
-	count(t, to, c.dir, "a manifest is deleted")
-	if c.logged("checkpoint is damaged", all[1].Name) == 0 {
+	gate.Release()
+	c.Nodes[0].Start()
+	c.WaitStatus(id, "FINISHED")
+	count(t, to, c.Dir, "a manifest is deleted")
+	if c.Logged("checkpoint is damaged", all[1].Name) == 0 {
 		t.Errorf("no message names %s", all[1].Name)
 	}
-	if c.logged("restoring from an older checkpoint", fmt.Sprintf("checkpoint=%d", all[2].Checkpoint)) == 0 {
+	if c.Logged("restoring from an older checkpoint", fmt.Sprintf("checkpoint=%d", all[2].Checkpoint)) == 0 {
 		t.Error("no message says that an older checkpoint is taken")
 	}
 }
 
 // splitInput splits the input of the ledger job into files with the given number of rows. Long names that do
 // not compress make the state large.
-func splitInput(t *testing.T, dir string, rows int) {
+func splitInput(t testing.TB, dir string, rows int) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.csv"))
 	if err != nil {

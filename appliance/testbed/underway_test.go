@@ -1,22 +1,26 @@
 package testbed
 
 import (
+	"fmt"
 	"os/exec"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/testlog"
+	"seikan/appliance/testbed/wait"
 )
 
 // underway is a job that runs beside the test.
 type underway struct {
 	t     *testing.T
-	out   *synced
+	out   *testlog.Log
 	ended chan error
+	cmd   *exec.Cmd
 }
 
 // start starts a job. It is killed at the end of the test, which shows its output if it fails.
 func start(t *testing.T, job *exec.Cmd) underway {
 	t.Helper()
-	u := underway{t, new(synced), make(chan error, 1)}
+	u := underway{t, testlog.New(), make(chan error, 1), job}
 	job.Stdout, job.Stderr = u.out, u.out
 	if err := job.Start(); err != nil {
 		t.Fatal(err)
@@ -31,25 +35,23 @@ func start(t *testing.T, job *exec.Cmd) underway {
 	return u
 }
 
+// kill ends the process with SIGKILL, and waits until it is gone.
+func (u underway) kill() {
+	_ = u.cmd.Process.Kill() // it may have just ended
+	<-u.ended
+}
+
 // arrived waits until the target of a copy has that many rows.
 func (u underway) arrived(to *shelf, rows int) {
 	u.t.Helper()
-	for end := time.Now().Add(patience); len(to.rows()) < rows; {
-		if time.Now().After(end) {
-			u.t.Fatalf("%d rows do not arrive", rows)
-		}
-	}
+	wait.For(u.t, fmt.Sprintf("%d rows arrive", rows), func() bool { return len(to.rows()) >= rows })
 }
 
 // finish waits until the job has ended without an error.
-func (u underway) finish(within time.Duration) {
+func (u underway) finish() {
 	u.t.Helper()
-	select {
-	case err := <-u.ended:
-		if err != nil {
-			u.t.Fatal(err)
-		}
-	case <-time.After(within):
-		u.t.Fatal("the job does not end")
+	wait.For(u.t, "the job ends", func() bool { return len(u.ended) > 0 })
+	if err := <-u.ended; err != nil {
+		u.t.Fatal(err)
 	}
 }

@@ -1,11 +1,14 @@
+//go:build processes
+
 package testbed
 
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/lacking"
 )
@@ -13,36 +16,14 @@ import (
 // TestAWitnessIsSmall measures the resident memory of a witness in a cluster that runs a job. The manual promises that it is
 // less than 60 MB.
 func TestAWitnessIsSmall(t *testing.T) {
-	c := startProcesses(t, 3)
-	h := c.homeOf(2)
-	h.Seikan, h.Bin = append(h.Seikan, "witness: true"), inSmallPages(t, h.Bin)
-	if err := os.RemoveAll(h.Dir); err != nil {
-		t.Fatal(err)
-	}
-	if err := h.Write(); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(filepath.Join(h.Dir, "config/hazelcast.yaml"), filepath.Join(h.Dir, "config/hazelcast-master.yaml")); err != nil {
-		t.Fatal(err)
-	}
-	c.start(0)
-	c.start(1)
-	c.startBy(2, func(cmd *exec.Cmd) error {
-		cmd.Args = append(cmd.Args, "-r", "master")
-		return cmd.Start()
-	})
-	c.wait("all vote", func() bool {
-		s, _ := c.status()
-		voters := 0
-		for _, n := range s.Nodes {
-			if n.Voter && n.Reachable {
-				voters++
-			}
-		}
-		return voters == 3
-	})
+	c := NewCluster(t, 3, quick())
+	h := &c.Nodes[2].Home
+	h.Role, h.Seikan, h.Bin = "master", append(h.Seikan, "witness: true"), inSmallPages(t, h.Bin)
+	c.check(os.RemoveAll(h.Dir))
+	c.check(h.Write())
+	c.StartAll()
 	resident := func() int {
-		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", c.nodes[2].Process.Pid))
+		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", c.Nodes[2].PID()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,8 +33,8 @@ func TestAWitnessIsSmall(t *testing.T) {
 		}
 		return pages * os.Getpagesize()
 	}
-	c.wait("the witness needs less than 60 MB", func() bool { return resident() < 60_000_000 })
-	c.must(0, "seatunnel.sh", "-c", c.file("job.conf", "env { job.mode = BATCH }\nsource { FakeSource { row.num = 100, schema { fields { a = int } } } }\nsink { Console {} }\n"))
+	wait.For(c.t, "the witness needs less than 60 MB", func() bool { return resident() < 60_000_000 })
+	c.Nodes[0].Run("seatunnel.sh", "-c", c.file("job.conf", "env { job.mode = BATCH }\nsource { FakeSource { row.num = 100, schema { fields { a = int } } } }\nsink { Console {} }\n"))
 	if n := resident(); n > 60_000_000 {
 		t.Errorf("after a job it needs %d bytes", n)
 	} else {

@@ -7,7 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/db/query"
 )
@@ -87,13 +88,8 @@ func TestWorkersEndWithTheirNode(t *testing.T) {
 	worker := id()
 	_ = node.Process.Kill()
 	_ = node.Wait()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	wait.For(t, "the worker ends", func() bool {
 		state, err := os.ReadFile("/proc/" + worker + "/stat")
-		if err != nil || bytes.Contains(state, []byte(") Z ")) { // gone, or nobody has asked how it ended
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("the worker still runs")
-		}
-	}
+		return err != nil || bytes.Contains(state, []byte(") Z ")) // gone, or nobody has asked how it ended
+	})
 }

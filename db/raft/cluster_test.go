@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 	"seikan/db/dbtest"
 	"seikan/migrations"
@@ -70,7 +72,7 @@ func TestLeaderStoreWritesOnlyOnTheLeader(t *testing.T) {
 			t.Errorf("node %s sees %d rows", n.ID(), got)
 		}
 	}
-	until(t, "a follower's own copy has it", func() bool {
+	wait.For(t, "a follower's own copy has it", func() bool {
 		rows, err := nodes[1].LeaderStore().Query(db.Stale(soon(t)), db.S("SELECT count(*) FROM op"))
 		return err == nil && rows.Values[0][0] == int64(1)
 	})
@@ -91,7 +93,7 @@ func TestDeposedLeaderCannotWrite(t *testing.T) {
 			t.Fatal("the new leader was not told")
 		}
 	}
-	until(t, "the old leader knows", func() bool { return !nodes[0].IsLeader() })
+	wait.For(t, "the old leader knows", func() bool { return !nodes[0].IsLeader() })
 	if res, err := nodes[0].LeaderStore().Write(soon(t), op("a")); res.Outcome != db.Refused || !errors.Is(err, ErrNotLeader) {
 		t.Errorf("write is %v: %v", res.Outcome, err)
 	}
@@ -110,9 +112,9 @@ func TestWriteWithoutMajorityIsUnknown(t *testing.T) {
 	if res.Outcome != db.Unknown || err == nil {
 		t.Errorf("write without a majority is %v: %v", res.Outcome, err)
 	}
-	until(t, "the leader gives up", func() bool { return !nodes[0].IsLeader() })
+	wait.For(t, "the leader gives up", func() bool { return !nodes[0].IsLeader() })
 	tries, refused := 0, ""
-	until(t, "a write without a leader is refused", func() bool {
+	wait.For(t, "a write without a leader is refused", func() bool {
 		ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 		defer cancel()
 		tries++
@@ -188,7 +190,7 @@ func TestStaleConnectionsDoNotMakeWritesUnknown(t *testing.T) {
 	nodes[0].kill()
 	nodes[0] = nodes[0].again(t)
 	var leader *testNode // found without nodes[1]
-	until(t, "there is a leader", func() bool {
+	wait.For(t, "there is a leader", func() bool {
 		for _, n := range nodes {
 			if n.IsLeader() && n.schema.schemaReady() {
 				leader = n
@@ -197,9 +199,9 @@ func TestStaleConnectionsDoNotMakeWritesUnknown(t *testing.T) {
 		return leader != nil
 	})
 	if leader != nodes[0] {
-		until(t, "the old leader takes over", func() bool { return leader.Stepdown(nodes[0].ID()) == nil })
+		wait.For(t, "the old leader takes over", func() bool { return leader.Stepdown(nodes[0].ID()) == nil })
 	}
-	until(t, "the old leader leads again", func() bool { id, _ := nodes[1].Leader(); return id == nodes[0].ID() && nodes[0].IsLeader() })
+	wait.For(t, "the old leader leads again", func() bool { id, _ := nodes[1].Leader(); return id == nodes[0].ID() && nodes[0].IsLeader() })
 	if res, err := nodes[1].Forwarding().Write(soon(t), op("b")); err != nil {
 		t.Errorf("write is %v: %v", res.Outcome, err)
 	}
@@ -230,7 +232,7 @@ func TestNewerSchemaIsReported(t *testing.T) {
 		t.Errorf("an older follower says %v", err)
 	}
 	_ = first.Stepdown(member.ID())
-	until(t, "the newer program leads again", func() bool { return first.IsLeader() && !member.IsLeader() })
+	wait.For(t, "the newer program leads again", func() bool { return first.IsLeader() && !member.IsLeader() })
 	first.ready(t)
 	write(t, first.LeaderStore(), op("a"))
 

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 )
 
 func TestOnlyReplicatedStateIsDiscarded(t *testing.T) {
@@ -81,8 +83,8 @@ func TestDamagedNodeRejoinsByItself(t *testing.T) {
 			nodes := three(t)
 			write(t, nodes[0].LeaderStore(), op("a"))
 			n := nodes[2]
-			until(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
-			until(t, "there is a snapshot", func() bool { return n.Snapshot() == nil })
+			wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
+			wait.For(t, "there is a snapshot", func() bool { return n.Snapshot() == nil })
 			if err := n.stop(); err != nil {
 				t.Fatal(err)
 			}
@@ -93,7 +95,7 @@ func TestDamagedNodeRejoinsByItself(t *testing.T) {
 			if back.ID() == n.ID() {
 				t.Error("a node that has forgotten its promises keeps its id")
 			}
-			until(t, "the old id is gone and the new one votes", func() bool {
+			wait.For(t, "the old id is gone and the new one votes", func() bool {
 				members, err := nodes[0].Members()
 				voters := 0
 				for _, m := range members {
@@ -124,7 +126,7 @@ func TestNodeWithMissingStoreTakesNewID(t *testing.T) {
 	t.Parallel()
 	nodes := three(t)
 	n := nodes[2]
-	until(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
+	wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
 	if err := n.stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +140,7 @@ func TestNodeWithMissingStoreTakesNewID(t *testing.T) {
 	awaitMember(t, nodes[0], back.ID(), func(m Member) bool { return m.Voter })
 
 	only := single(t)
-	until(t, "the members are kept", func() bool { m, _ := recallMembers(only.cfg.Dir); return len(m) == 1 })
+	wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(only.cfg.Dir); return len(m) == 1 })
 	if err := only.stop(); err != nil {
 		t.Fatal(err)
 	}

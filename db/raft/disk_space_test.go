@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"golang.org/x/sys/unix"
 
 	"seikan/appliance/testbed/lacking"
@@ -66,7 +68,7 @@ func TestWritesStopWhileDiskSpaceIsLow(t *testing.T) {
 	})
 	write(t, n.LeaderStore(), op("a"))
 	free.Store(10 << 20)
-	until(t, "it is seen", n.disk.low.Load)
+	wait.For(t, "it is seen", n.disk.low.Load)
 	res, err := n.LeaderStore().Write(soon(t), op("b"))
 	if res.Outcome != db.Refused || !errors.Is(err, ErrDiskLow) {
 		t.Errorf("write is %v: %v", res.Outcome, err)
@@ -75,7 +77,7 @@ func TestWritesStopWhileDiskSpaceIsLow(t *testing.T) {
 		t.Errorf("%d rows", got)
 	}
 	free.Store(100 << 20)
-	until(t, "it is seen", func() bool { return !n.disk.low.Load() })
+	wait.For(t, "it is seen", func() bool { return !n.disk.low.Load() })
 	write(t, n.LeaderStore(), op("b"))
 	free.Store(1 << 20)
 	select {
@@ -186,14 +188,14 @@ func TestRealDiskWatchOnASmallFileSystem(t *testing.T) {
 	if err := os.WriteFile(filler, make([]byte, 22<<20), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "writes are refused", func() bool {
+	wait.For(t, "writes are refused", func() bool {
 		_, err := n.LeaderStore().Write(soon(t), op(fmt.Sprint("x", n.disk.low.Load())))
 		return errors.Is(err, ErrDiskLow)
 	})
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "writes are accepted again", func() bool {
+	wait.For(t, "writes are accepted again", func() bool {
 		_, err := n.LeaderStore().Write(soon(t), op("y"))
 		return err == nil
 	})

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // disk takes a configurable time for an fsync.
@@ -74,7 +76,7 @@ func TestDisksAreMeasuredAgainWithoutLeader(t *testing.T) {
 	// Alone it finds no leader, and measures by itself.
 	nodes[2].kill()
 	disks[1].take(100 * time.Millisecond)
-	until(t, "the disk is measured", func() bool { return nodes[1].election() == 1500*time.Millisecond })
+	wait.For(t, "the disk is measured", func() bool { return nodes[1].election() == 1500*time.Millisecond })
 }
 
 func TestDiskMeasurementLeavesNoFiles(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 )
 
@@ -254,7 +256,7 @@ func TestWriteWaitsForLeaderThatIsReelected(t *testing.T) {
 	asking := nodes[2]
 	leads := func(n *testNode) {
 		t.Helper()
-		until(t, "the leader is known", func() bool { id, _ := asking.Leader(); return id == n.ID() })
+		wait.For(t, "the leader is known", func() bool { id, _ := asking.Leader(); return id == n.ID() })
 	}
 	leads(nodes[0])
 	answer := make(chan string)

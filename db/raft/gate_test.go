@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // tlsPair is a self-signed identity of 127.0.0.1.
@@ -103,7 +105,7 @@ func TestNothingIsSentOnDeadConnection(t *testing.T) {
 				t.Errorf("a living connection: %v", err)
 			}
 			_ = other.Close() // TLS leaves a notice unread
-			until(t, "the end has come through", func() bool { return checkIdle(conn.(*tracked).Conn) != nil })
+			wait.For(t, "the end has come through", func() bool { return checkIdle(conn.(*tracked).Conn) != nil })
 			if n, err := conn.Write([]byte("q")); err == nil || n != 0 {
 				t.Errorf("%d bytes are sent on a dead connection (%v)", n, err)
 			}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 )
 
@@ -26,7 +28,7 @@ func TestStaleReadsOnlyWithoutLeader(t *testing.T) {
 	}
 	nodes[1].kill()
 	nodes[2].kill()
-	until(t, "the leader gives up", func() bool { return !alone.IsLeader() })
+	wait.For(t, "the leader gives up", func() bool { return !alone.IsLeader() })
 	var nobody *db.Unavailable
 	if _, err := s.Query(soon(t), count); !errors.As(err, &nobody) || !errors.Is(err, ErrNotLeader) {
 		t.Errorf("a query that must be of the present ends with: %v", err)

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 	"seikan/db/dbtest"
 )
@@ -40,7 +42,7 @@ func TestSwapsAreLinearizableUnderLeaderKills(t *testing.T) {
 		}
 		leader := leaderOf(t, nodes)
 		before := number(t, leader.Forwarding(), "SELECT v FROM register")
-		until(t, "some swaps are done", func() bool {
+		wait.For(t, "some swaps are done", func() bool {
 			rows, err := leader.Forwarding().Query(db.Stale(soon(t)), db.S("SELECT v FROM register"))
 			return err != nil || rows.Values[0][0].(int64) > before+20 || len(finished) > 0
 		})

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/rqlite/rqlite/v8/command/proto"
 )
 
@@ -77,7 +79,7 @@ func TestNonVoterFollowsAndCanBePromoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	worker.ready(t)
-	until(t, "the promoted node leads", worker.IsLeader)
+	wait.For(t, "the promoted node leads", worker.IsLeader)
 	if err := worker.SetVoter(soon(t), worker.ID(), false); err == nil {
 		t.Error("the leader loses its vote")
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/rqlite/rqlite/v8/cluster"
 	"github.com/rqlite/rqlite/v8/tcp"
 
@@ -155,23 +157,10 @@ func three(t testing.TB) []*testNode {
 	return nodes
 }
 
-// until waits until a condition is true.
-func until(t testing.TB, what string, is func() bool) {
-	t.Helper()
-	ctx := soon(t)
-	for !is() {
-		select {
-		case <-ctx.Done():
-			t.Fatalf("still waiting until %s", what)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}
-
 func leaderOf(t testing.TB, nodes []*testNode) *testNode {
 	t.Helper()
 	var leader *testNode
-	until(t, "there is a leader that is ready", func() bool {
+	wait.For(t, "there is a leader that is ready", func() bool {
 		for _, n := range nodes {
 			if ready, _ := n.Ready(context.Background()); ready && n.IsLeader() {
 				leader = n

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/rqlite/rqlite/v8/command/proto"
 	_ "modernc.org/sqlite"
 
@@ -210,7 +212,7 @@ func TestBackupStandsAloneAndCanBeRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	joined.ready(t)
-	until(t, "the restored rows are on the other node", func() bool {
+	wait.For(t, "the restored rows are on the other node", func() bool {
 		r, err := joined.LeaderStore().Query(db.Stale(context.Background()), db.S("SELECT count(*) FROM op"))
 		return err == nil && r.Values[0][0] == int64(5)
 	})

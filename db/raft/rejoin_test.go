@@ -9,13 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 )
 
 // awaitMember waits until a node knows another member as wanted.
 func awaitMember(t *testing.T, at *testNode, id string, wanted func(Member) bool) {
 	t.Helper()
-	until(t, "the members of "+at.ID()+" are as they should be", func() bool {
+	wait.For(t, "the members of "+at.ID()+" are as they should be", func() bool {
 		members, err := at.Members()
 		if err != nil {
 			return false
@@ -119,7 +121,7 @@ func TestVoterThatBecomesWorkerTransfersLeadership(t *testing.T) {
 		t.Fatal("a worker leads")
 	}
 	_ = leader.Stepdown(nodes[0].ID()) // an error means that it has transferred leadership again
-	until(t, "another node leads", func() bool {
+	wait.For(t, "another node leads", func() bool {
 		id, _ := nodes[0].Leader()
 		return id != "" && id != nodes[0].ID()
 	})

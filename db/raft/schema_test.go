@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 	"seikan/migrations"
 )
@@ -37,7 +39,7 @@ func joinAsLeader(t *testing.T, n, leader *testNode) {
 	if err := leader.Stepdown(n.ID()); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the new node leads", n.IsLeader)
+	wait.For(t, "the new node leads", n.IsLeader)
 	n.ready(t)
 }
 
@@ -61,7 +63,7 @@ func TestSchemaWaitsForOlderPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	old = old.again(t, newer)
-	until(t, "the schema is raised when every program knows it", func() bool {
+	wait.For(t, "the schema is raised when every program knows it", func() bool {
 		schema, err := db.SchemaOf(soon(t), n.Forwarding())
 		return err == nil && schema == db.Schema{Version: now + 1, ReadableFrom: now + 1}
 	})
@@ -91,7 +93,7 @@ func TestReelectedOlderProgramDoesNotWriteToNewerSchema(t *testing.T) {
 	if err := db.Migrate(soon(t), &view{exec: n.executor, migrating: true}, 0, n.cfg.Migrations); err != nil { // as if the old node were offline
 		t.Fatal(err)
 	}
-	until(t, "the older program leads again and refuses to write", func() bool {
+	wait.For(t, "the older program leads again and refuses to write", func() bool {
 		_ = n.Stepdown(old.ID()) // repeated: it transfers leadership back
 		_, err := old.execute(executeRequest([]db.Statement{op("a")}), false)
 		if err == nil {

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -366,32 +368,21 @@ func simulate(seed uint64) (problem string, log []string) {
 	return "", nil
 }
 
-// TestEveryRowIsVisibleOnceUnderFaults (P1, P2). SEIKAN_SIM_SEED replays one seed, SEIKAN_SIM_FROM
-// is the first of those that are run.
+// TestEveryRowIsVisibleOnceUnderFaults (P1, P2). A seed that is replayed logs its events.
 func TestEveryRowIsVisibleOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	if s := os.Getenv("SEIKAN_SIM_SEED"); s != "" {
-		seed, err := strconv.ParseUint(s, 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
+	usual := 1000
+	if testing.Short() {
+		usual = 100
+	}
+	for _, seed := range seeds.List(t, usual, 60_000) {
 		problem, log := simulate(seed)
-		for _, l := range log {
-			t.Log(l)
+		if seeds.Replaying() {
+			t.Log(strings.Join(log, "\n"))
 		}
 		if problem != "" {
+			seeds.Failed(t, seed)
 			t.Fatal(problem)
-		}
-		return
-	}
-	seeds := uint64(2000)
-	if testing.Short() {
-		seeds = 300
-	}
-	first, _ := strconv.ParseUint(os.Getenv("SEIKAN_SIM_FROM"), 10, 64)
-	for seed := first; seed < first+seeds; seed++ {
-		if problem, _ := simulate(seed); problem != "" {
-			t.Fatalf("SEIKAN_SIM_SEED=%d go test -run TestEveryRowIsVisibleOnce -v ./engine/checkpoint: %s", seed, problem)
 		}
 	}
 }

@@ -1,6 +1,9 @@
 // Package fault names the places where a test may kill the process: before and after every durable step.
-// Without the build tag failpoints a Point costs nothing.
+// A test may also hold a job at a row, with a Gate. Without the build tag failpoints, both cost nothing.
 package fault
+
+// Released is the row of a Gate that lets all rows pass at once.
+const Released = -1
 
 // Points are the failpoints of a job in local mode, in the order in which a checkpoint passes them.
 var Points = []string{

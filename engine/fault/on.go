@@ -4,6 +4,7 @@ package fault
 
 import (
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -35,4 +36,19 @@ func Point(name string) {
 	}
 	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	select {} // the signal is on its way
+}
+
+// gates is SEIKAN_GATES: a directory with a file for each job that has a gate, named after the job.
+var gates = os.Getenv("SEIKAN_GATES")
+
+// Gate returns the number of the row before which a test holds the job with a name, or Released. ok is false if the job has no gate.
+func Gate(job string) (row int64, ok bool) {
+	if gates == "" {
+		return 0, false
+	}
+	text, err := os.ReadFile(filepath.Join(gates, job))
+	if err == nil {
+		row, err = strconv.ParseInt(string(text), 10, 64)
+	}
+	return row, err == nil
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/db"
 	states "seikan/db/local"
 	"seikan/db/state"
@@ -49,7 +51,7 @@ func TestUnresponsiveStoreDoesNotFailPlanning(t *testing.T) {
 	}
 	store.fails.Store(2)
 	c.leads(t)
-	eventually(t, "the job fails", func() bool {
+	wait.For(t, "the job fails", func() bool {
 		jobs, _, err := c.Jobs.Jobs(t.Context(), state.Filter{}, "", 1)
 		if err != nil || len(jobs) != 1 {
 			t.Fatal(err, jobs)
@@ -80,7 +82,7 @@ func TestMasterSurvivesUnreadableRows(t *testing.T) {
 	}
 	c.leads(t)
 	for _, id := range []string{"broken", "none"} {
-		eventually(t, "job "+id+" fails", func() bool {
+		wait.For(t, "job "+id+" fails", func() bool {
 			j, err := c.Jobs.Job(t.Context(), id)
 			return err == nil && j.Status == state.Failed && strings.Contains(j.Error, "plan summary")
 		})
@@ -124,7 +126,7 @@ func TestPlanningIsLimited(t *testing.T) {
 		}
 		return n, late
 	}
-	eventually(t, "all but the last wait for their plans", func() bool {
+	wait.For(t, "all but the last wait for their plans", func() bool {
 		n, late := queued()
 		if begun.Load() > plansAtOnce {
 			t.Fatalf("%d plans at once", begun.Load())
@@ -132,7 +134,7 @@ func TestPlanningIsLimited(t *testing.T) {
 		return n == jobs-plansAtOnce && !late && begun.Load() == plansAtOnce
 	})
 	close(gate)
-	eventually(t, "all are planned", func() bool {
+	wait.For(t, "all are planned", func() bool {
 		counts, err := c.Jobs.Count(t.Context())
 		return err == nil && counts[state.Failed] == jobs
 	})

@@ -3,27 +3,24 @@ package master
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
 	"seikan/engine/rpc"
 )
 
-// TestAThousandNodesRunThousandsOfJobs at once, without faults but with a change of the master; logged is what the store has to
-// write. With SEIKAN_SOAK, there are 10,000 jobs, which takes a minute of one core.
-func TestAThousandNodesRunThousandsOfJobs(t *testing.T) {
+// TestManyNodesRunManyJobs at once, without faults but with a change of the master; logged is what the store has to
+// write. A soak test has 1,000 nodes and 10,000 jobs, which takes minutes.
+func TestManyNodesRunManyJobs(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("not in short runs")
 	}
-	const nodes = 1000
-	jobs := 2000
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		jobs = 10_000
-	}
+	nodes, jobs := seeds.Count(200, 1000), seeds.Count(400, 10_000)
 	w := &world{random: rand.New(rand.NewPCG(1, 11)), store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{},
 		calm: true, slow: 40, lease: 8 * time.Second, live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}}}
 	w.raft.leader = -1

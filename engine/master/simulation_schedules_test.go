@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
+
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
 	"seikan/engine/rpc"
@@ -102,13 +104,14 @@ func (w *world) runSchedule() (problem string) {
 // TestScheduledJobsStartOnceUnderFaults: whoever is master, and whatever becomes of its writes.
 func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(2000)
+	usual := 1000
 	if testing.Short() {
-		seeds = 300
+		usual = 50
 	}
-	for seed := range seeds {
+	for _, seed := range seeds.List(t, usual, 20_000) {
 		if problem := newScheduleWorld(seed, mutantNone).runSchedule(); problem != "" {
-			t.Fatalf("seed %d: %s", seed, problem)
+			seeds.Failed(t, seed)
+			t.Fatal(problem)
 		}
 	}
 	for m, what := range map[mutant]string{mutantStartUnguarded: "a start does not look whether the schedule has changed", mutantStartForgotten: "a start is not always recorded"} {

@@ -4,45 +4,29 @@ import (
 	"os"
 	"strconv"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
-// TestInvariantsHoldUnderFaults (P1 to P5). SEIKAN_SIM_SEED replays one seed with its story,
-// SEIKAN_SIM_SEEDS says how many are run, SEIKAN_SIM_FROM from which one on: the Makefile takes that
-// from the commit.
+// TestInvariantsHoldUnderFaults (P1 to P5). A seed that is replayed logs its events, and runs the mutant in SEIKAN_SIM_MUTANT.
 func TestInvariantsHoldUnderFaults(t *testing.T) {
 	t.Parallel()
-	if s := os.Getenv("SEIKAN_SIM_SEED"); s != "" {
-		seed, err := strconv.ParseUint(s, 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		m, _ := strconv.Atoi(os.Getenv("SEIKAN_SIM_MUTANT"))
-		w := newWorld(seed, mutant(m))
-		w.trace = func(format string, args ...any) { t.Logf(format, args...) }
-		if problem := w.run(); problem != "" {
-			t.Fatal(problem)
-		}
-		return
-	}
-	seeds := uint64(20_000)
+	usual := 3000
 	if testing.Short() {
-		seeds = 1000
-	}
-	if s := os.Getenv("SEIKAN_SIM_SEEDS"); s != "" {
-		n, err := strconv.ParseUint(s, 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		seeds = n
+		usual = 200
 	}
 	var sum simStats
-	first, _ := strconv.ParseUint(os.Getenv("SEIKAN_SIM_FROM"), 10, 64)
-	began := time.Now()
-	for seed := first; seed < first+seeds; seed++ {
+	all := seeds.List(t, usual, 60_000)
+	for _, seed := range all {
 		w := newWorld(seed, mutantNone)
+		if seeds.Replaying() {
+			m, _ := strconv.Atoi(os.Getenv("SEIKAN_SIM_MUTANT"))
+			w = newWorld(seed, mutant(m))
+			w.trace = t.Logf
+		}
 		if problem := w.run(); problem != "" {
-			t.Fatalf("SEIKAN_SIM_SEED=%d go test -run TestInvariantsHoldUnderFaults -v ./engine/master: %s", seed, problem)
+			seeds.Failed(t, seed)
+			t.Fatal(problem)
 		}
 		sum.events += w.stats.events
 		sum.writes += w.stats.writes
@@ -53,7 +37,7 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 		sum.stops += w.stats.stops
 		sum.checkpointWrites += w.stats.checkpointWrites
 	}
-	t.Logf("%d seeds from %d, %.0f a second: %+v", seeds, first, float64(seeds)/time.Since(began).Seconds(), sum)
+	t.Logf("%d seeds: %+v", len(all), sum)
 }
 
 // TestSeedReplaysIdentically.

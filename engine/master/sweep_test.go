@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	states "seikan/db/local"
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
@@ -64,17 +66,6 @@ func (c *Cluster) leads(t *testing.T) {
 			t.Error(err)
 		}
 	})
-}
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain: %s", what)
-		}
-		time.Sleep(2 * time.Millisecond)
-	}
 }
 
 // The master that ended the job may have died before deleting them. Those of a FAILED job are kept, and so are
@@ -135,7 +126,7 @@ func TestNextMasterDeletesCheckpointsOfEndedJobs(t *testing.T) {
 		t.Fatalf("%d manifests", n)
 	}
 	c.leads(t)
-	eventually(t, "the ended job's checkpoints are deleted", func() bool {
+	wait.For(t, "the ended job's checkpoints are deleted", func() bool {
 		rows, err := c.Jobs.Checkpoints(ctx, "done", 10)
 		return err == nil && len(rows) == 1
 	})
@@ -162,5 +153,5 @@ func TestMasterLogsExecutionInfo(t *testing.T) {
 		}
 	}
 	c.leads(t)
-	eventually(t, "the counts are logged", func() bool { return strings.Contains(log.String(), "runningJobs=1 pendingJobs=0") })
+	wait.For(t, "the counts are logged", func() bool { return strings.Contains(log.String(), "runningJobs=1 pendingJobs=0") })
 }

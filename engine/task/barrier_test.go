@@ -4,15 +4,14 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -47,21 +46,10 @@ func (c *crash) arm(after int) {
 // counters are what the targets have. (P1, P2)
 func TestCrashAnywhereGivesEveryRowOnce(t *testing.T) {
 	t.Parallel()
-	seeds := 30
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		seeds = 1000
-	}
-	first := rand.Uint64() % 1e9
-	if s, err := strconv.ParseUint(os.Getenv("SEIKAN_SEED"), 10, 64); err == nil {
-		first, seeds = s, 1
-	}
-	for i := range seeds {
-		seed := first + uint64(i)
-		t.Run(fmt.Sprint("SEIKAN_SEED=", seed), func(t *testing.T) {
-			t.Parallel()
-			crashes(t, rand.New(rand.NewPCG(seed, 0)))
-		})
-	}
+	seeds.Each(t, 30, 1000, func(t *testing.T, seed uint64) {
+		t.Parallel()
+		crashes(t, rand.New(rand.NewPCG(seed, 0)))
+	})
 }
 
 func crashes(t *testing.T, random *rand.Rand) {

@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
@@ -191,28 +192,20 @@ func (c *copying) run() []string {
 	return c.wrong
 }
 
-// seeds returns how many runs to make: n, or many with SEIKAN_SOAK.
-func seeds(n uint64) uint64 {
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		return 100 * n
-	}
-	return n
-}
-
 // TestCopyIsEqual: whatever happens, the target has the rows of the source at the end, and each change has arrived once where the
 // target can tell.
 func TestCopyIsEqual(t *testing.T) {
 	t.Parallel()
 	for _, g := range []plugin.Guarantee{plugin.Idempotent, plugin.TwoPhaseCommit, plugin.Ledger} {
-		for seed := range seeds(6) {
-			t.Run(fmt.Sprint(g, "/", seed), func(t *testing.T) {
+		t.Run(fmt.Sprint(g), func(t *testing.T) {
+			seeds.Each(t, 6, 600, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {
 					if wrong := newCopying(t, seed, g).run(); len(wrong) > 0 {
 						t.Errorf("%d problems, such as %s", len(wrong), wrong[0])
 					}
 				})
 			})
-		}
+		})
 	}
 }
 
@@ -220,8 +213,8 @@ func TestCopyIsEqual(t *testing.T) {
 func TestTargetKeepsItsColumns(t *testing.T) {
 	t.Parallel()
 	for _, g := range []plugin.Guarantee{plugin.Idempotent, plugin.Ledger} {
-		for seed := range seeds(3) {
-			t.Run(fmt.Sprint(g, "/", seed), func(t *testing.T) {
+		t.Run(fmt.Sprint(g), func(t *testing.T) {
+			seeds.Each(t, 3, 300, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {
 					c := newCopying(t, seed, g)
 					c.policy = cdc.Discard
@@ -230,7 +223,7 @@ func TestTargetKeepsItsColumns(t *testing.T) {
 					}
 				})
 			})
-		}
+		})
 	}
 }
 

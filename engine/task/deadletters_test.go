@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
+
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/option"
@@ -126,50 +128,46 @@ func TestDeadLettersDoNotWaitForTheRowsBudget(t *testing.T) {
 func TestDeadLettersAndTheirBudgetSurviveCrashes(t *testing.T) {
 	t.Parallel()
 	bad := func(id int64) bool { return id%3 == 0 }
-	first := rand.Uint64() % 1e9
-	for i := range uint64(15) {
-		seed := first + i
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			t.Parallel()
-			random := rand.New(rand.NewPCG(seed, 0))
-			var c crash
-			source := &fakeSource{schema: table("t"), rounds: splits(2, 300), bad: bad, traits: plugin.SourceTraits{Stored: true, Replayable: true}}
-			source.poll = func(context.Context, string, int64) (record.Event, error) { return record.Event{}, c.step() }
-			slow, quick := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit)
-			hook := func(context.Context, *fakeWriter) error { return c.step() }
-			slow.write, slow.prepare, quick.write = hook, hook, hook
-			p := newPipeline(t, source, 2, slow, quick)
-			letters := p.dirty(plan.Dirty{MaxCount: 200}) // there are just as many
-			p.interval = time.Millisecond
-			p.rows.recorded = func(int64) error { return c.step() }
-			shared := &BadRows{Budget: p.plan.Env.Dirty} // lives as long as the process
-			for {
-				c.arm(0)
-				if p.attempt < 8 {
-					c.arm(5 + random.IntN(60))
-				}
-				a := p.next()
-				a.bad = shared
-				ctx, cancel := context.WithTimeout(t.Context(), patience)
-				kind, err := a.Run(ctx)
-				cancel()
-				if err == nil && kind == record.CompletedPoint {
-					if n := Sum(a.Map(), "DirtyCount"); n != 200 {
-						t.Errorf("%d bad rows are counted, and there are 200", n)
-					}
-					if n := Sum(a.Map(), "SourceReceivedCount"); n != 400 {
-						t.Errorf("%d good rows are counted, and there are 400", n)
-					}
-					break
-				}
-				if !errors.Is(err, errTest) && !strings.Contains(err.Error(), errTest.Error()) {
-					t.Fatal(err)
-				}
+	seeds.Each(t, 15, 500, func(t *testing.T, seed uint64) {
+		t.Parallel()
+		random := rand.New(rand.NewPCG(seed, 0))
+		var c crash
+		source := &fakeSource{schema: table("t"), rounds: splits(2, 300), bad: bad, traits: plugin.SourceTraits{Stored: true, Replayable: true}}
+		source.poll = func(context.Context, string, int64) (record.Event, error) { return record.Event{}, c.step() }
+		slow, quick := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit)
+		hook := func(context.Context, *fakeWriter) error { return c.step() }
+		slow.write, slow.prepare, quick.write = hook, hook, hook
+		p := newPipeline(t, source, 2, slow, quick)
+		letters := p.dirty(plan.Dirty{MaxCount: 200}) // there are just as many
+		p.interval = time.Millisecond
+		p.rows.recorded = func(int64) error { return c.step() }
+		shared := &BadRows{Budget: p.plan.Env.Dirty} // lives as long as the process
+		for {
+			c.arm(0)
+			if p.attempt < 8 {
+				c.arm(5 + random.IntN(60))
 			}
-			good := func(id int64) bool { return !bad(id) }
-			wantRows(t, "slow", slow.rows(), []int{300, 300}, good)
-			wantRows(t, "quick", quick.rows(), []int{300, 300}, good)
-			wantRows(t, "dead letters", letters.rows(), []int{300, 300}, bad)
-		})
-	}
+			a := p.next()
+			a.bad = shared
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			kind, err := a.Run(ctx)
+			cancel()
+			if err == nil && kind == record.CompletedPoint {
+				if n := Sum(a.Map(), "DirtyCount"); n != 200 {
+					t.Errorf("%d bad rows are counted, and there are 200", n)
+				}
+				if n := Sum(a.Map(), "SourceReceivedCount"); n != 400 {
+					t.Errorf("%d good rows are counted, and there are 400", n)
+				}
+				break
+			}
+			if !errors.Is(err, errTest) && !strings.Contains(err.Error(), errTest.Error()) {
+				t.Fatal(err)
+			}
+		}
+		good := func(id int64) bool { return !bad(id) }
+		wantRows(t, "slow", slow.rows(), []int{300, 300}, good)
+		wantRows(t, "quick", quick.rows(), []int{300, 300}, good)
+		wantRows(t, "dead letters", letters.rows(), []int{300, 300}, bad)
+	})
 }

@@ -170,7 +170,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 // processBatch counts, transforms and pushes one batch, then advances the split's position.
 func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	if n := b.Rows(); n > 0 {
-		if err := c.throttle(ctx, int64(n), b.Bytes); err != nil {
+		if err := c.admit(ctx, b); err != nil {
 			b.Release()
 			return err
 		}

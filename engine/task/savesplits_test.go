@@ -6,8 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
@@ -20,7 +21,7 @@ func TestSplitsAreSavedBeforeALedgerNeedsThem(t *testing.T) {
 	sink := newSink(plugin.Ledger)
 	source.poll = func(_ context.Context, _ string, at int64) (record.Event, error) {
 		if at == 50 {
-			plugintest.Wait(t, "the sink has rows", func() bool {
+			wait.For(t, "the sink has rows", func() bool {
 				sink.mu.Lock()
 				defer sink.mu.Unlock()
 				return len(sink.visible) > 0

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // TestTwoBuildsAreTheSameBytes builds in another directory, zone, language and umask, and compares
@@ -21,7 +23,7 @@ func TestTwoBuildsAreTheSameBytes(t *testing.T) {
 	run(t, root, nil, "sh", "-c", "tar -c --anchored --exclude=./build --exclude=./.git --exclude=./bin . | tar -x -C "+other)
 	dist := filepath.Join(other, "dist")
 	env := []string{"DIST=" + dist, "TZ=Asia/Kolkata", "LC_ALL=C", "HOME=" + other, "GOCACHE=" + goEnv(t, "GOCACHE"), "GOMODCACHE=" + goEnv(t, "GOMODCACHE"), "GOPATH=" + goEnv(t, "GOPATH")}
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		env = append(env, "GOCACHE="+t.TempDir())
 	}
 	for _, kind := range []string{"static", "sbom", "deb", "rpm", "tarball"} {

@@ -115,7 +115,7 @@ func TestInstancesFormACluster(t *testing.T) {
 func voters(m machine, addrs ...string) {
 	m.t.Helper()
 	for _, a := range addrs {
-		m.wait("seikan cluster status 2>&1 | grep '"+a+" '", "yes", time.Minute)
+		m.wait("seikan cluster status 2>&1 | grep '"+a+" '", "yes")
 	}
 }
 
@@ -194,7 +194,7 @@ func TestThreeHostsAsTheManualSays(t *testing.T) {
 	has(t, on["n1"].sh("seatunnel.sh -c $SEATUNNEL_HOME/examples/fake.conf 2>&1"), "FINISHED")
 	turnOnTLS(t, on)
 	on["n1"].part("stop") // a host is gone
-	on["n2"].wait("seatunnel.sh -c $SEATUNNEL_HOME/examples/fake.conf 2>&1", "FINISHED", time.Minute)
+	on["n2"].wait("seatunnel.sh -c $SEATUNNEL_HOME/examples/fake.conf 2>&1", "FINISHED")
 }
 
 // TestMasterAndWorkersOnHostsOfTheirOwn follows the page on three machines, loses workers and reboots the master while
@@ -220,7 +220,7 @@ func TestMasterAndWorkersOnHostsOfTheirOwn(t *testing.T) {
 	}
 
 	w1.sh("systemctl kill -s KILL --kill-who=main seikan-worker")
-	w1.wait("systemctl show seikan-worker -p NRestarts", "NRestarts=1\n", time.Minute)
+	w1.wait("systemctl show seikan-worker -p NRestarts", "NRestarts=1\n")
 	w1.ready("seikan-worker")
 	l.runs()
 	w2.part("stop") // its tasks go on at the other
@@ -254,7 +254,7 @@ sed -i '$a\  seikan: {tls: {cert: tls/client.crt, key: tls/client.key, ca: tls/c
 		m.sh("systemctl restart --no-block seikan")
 	}
 	for _, m := range on {
-		m.wait("seikan cluster status 2>&1 | grep -c 'online.* yes '", "3\n", time.Minute)
+		m.wait("seikan cluster status 2>&1 | grep -c 'online.* yes '", "3\n")
 		m.ready("seikan")
 		has(t, m.sh("su - ann -c 'seatunnel.sh -c $SEATUNNEL_HOME/examples/fake.conf' 2>&1"), "FINISHED")
 		has(t, m.sh("seikan doctor --problems-only"), " 0 problems")

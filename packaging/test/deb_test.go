@@ -138,7 +138,7 @@ func command(t *testing.T, path string) string {
 func (l *life) reload() {
 	pid := l.pid()
 	l.sh("cp -a /etc/seikan/seatunnel.yaml /root/ && sed -i 's/min-free-bytes: 32m/&\\n    logs: {level: debug}/; s/backup-count: 1/backup-count: 2/' /etc/seikan/seatunnel.yaml && systemctl reload seikan")
-	l.wait("journalctl -u seikan", "configuration reloaded", 20*time.Second)
+	l.wait("journalctl -u seikan", "configuration reloaded")
 	has(l.t, l.sh("journalctl -u seikan | grep -A1 'configuration reloaded'"), "seatunnel.seikan.logs.level", "need a restart", "seatunnel.engine.backup-count")
 	l.sh("sed -i 's/backup-count: 2/backup-count: many/' /etc/seikan/seatunnel.yaml")
 	if out, err := l.try("systemctl reload seikan"); err == nil {
@@ -225,10 +225,10 @@ done`)
 	homes := "for p in $(pgrep -x seikan) $(pgrep -f 'seatunnel-cluste[r]'); do readlink /proc/$p/exe; done | sort -u"
 	has(l.t, l.sh(homes), "/opt/home1/", "/opt/home2/", "/usr/bin/seikan")
 	l.sh("SEATUNNEL_HOME=/opt/home1 /opt/home1/bin/stop-seatunnel-cluster.sh")
-	l.wait("("+homes+") | grep -c /opt/home1/", "0", time.Minute)
+	l.wait("("+homes+") | grep -c /opt/home1/", "0")
 	has(l.t, l.sh(homes), "/opt/home2/", "/usr/bin/seikan")
 	l.sh("SEATUNNEL_HOME=/opt/home2 /opt/home2/bin/stop-seatunnel-cluster.sh")
-	l.wait("("+homes+") | grep -c /opt/home2/", "0", time.Minute)
+	l.wait("("+homes+") | grep -c /opt/home2/", "0")
 	l.ready("seikan")
 }
 
@@ -248,7 +248,7 @@ func (l *life) hang() {
 // restarted waits until systemd has started the node once more, and the job runs again.
 func (l *life) restarted() {
 	l.restarts++
-	l.wait("systemctl show seikan -p NRestarts", fmt.Sprintf("NRestarts=%d\n", l.restarts), time.Minute)
+	l.wait("systemctl show seikan -p NRestarts", fmt.Sprintf("NRestarts=%d\n", l.restarts))
 	l.ready("seikan")
 	l.ledger.runs()
 }
@@ -257,8 +257,8 @@ func (l *life) restarted() {
 // is no room, and serves by itself when there is.
 func (l *life) fullDisk() {
 	l.disk.part("fill")
-	l.wait("journalctl -u seikan", "free up disk space", time.Minute)
-	l.wait("systemctl show seikan -p ActiveState", "activating", time.Minute)
+	l.wait("journalctl -u seikan", "free up disk space")
+	l.wait("systemctl show seikan -p ActiveState", "activating")
 	l.disk.part("free")
 	l.ready("seikan")
 	l.ledger.runs()

@@ -7,7 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // machine is a Debian with a systemd of its own.
@@ -95,18 +96,23 @@ func (m machine) dump() string {
 }
 
 // wait waits until what a script prints contains the words.
-func (m machine) wait(script, words string, within time.Duration) {
+func (m machine) wait(script, words string) {
 	m.t.Helper()
-	for deadline := time.Now().Add(within); ; time.Sleep(200 * time.Millisecond) {
-		out, _ := m.try(script)
-		if strings.Contains(out, words) {
-			return
+	wait.NoError(m.t, fmt.Sprintf("%s prints %q", script, words), func() error {
+		if out, _ := m.try(script); !strings.Contains(out, words) {
+			return unexpectedOutput{m, out}
 		}
-		if time.Now().After(deadline) {
-			m.t.Fatalf("%s: no %q within %s:\n%s\n%s", script, words, within, out, m.dump())
-		}
-	}
+		return nil
+	})
 }
+
+// unexpectedOutput is the output of a script. It gets the machine's logs only when it is printed, because that is slow.
+type unexpectedOutput struct {
+	m   machine
+	out string
+}
+
+func (u unexpectedOutput) Error() string { return u.out + "\n" + u.m.dump() }
 
 // has checks that a text contains words.
 func has(t *testing.T, text string, words ...string) {
@@ -127,7 +133,7 @@ func (m machine) get(port int, path string) string {
 // ready waits until a unit is active and its node says that it serves.
 func (m machine) ready(unit string) {
 	m.t.Helper()
-	m.wait("systemctl is-active -q "+unit+" && systemctl show -p StatusText "+unit, "StatusText=ready", time.Minute)
+	m.wait("systemctl is-active -q "+unit+" && systemctl show -p StatusText "+unit, "StatusText=ready")
 }
 
 // quiet: up to here nodes were started and stopped as usual, and none says that something is wrong,
@@ -166,21 +172,21 @@ END`, file, rate, ledgerRows/2, ledgerRows/400, name, name))
 	m.sh("seatunnel.sh --async -n ledger --set-job-id " + l.id + " -c " + l.conf(300))
 	l.runs()
 	m.sh("seatunnel.sh -n reference -c " + conf("reference", 1_000_000))
-	m.wait("ls /srv/ledger", "csv", time.Minute) // something is committed
+	m.wait("ls /srv/ledger", "csv") // something is committed
 	return l
 }
 
 // runs waits until the job runs.
 func (l ledger) runs() {
 	l.m.t.Helper()
-	l.m.wait("seatunnel.sh -l | grep "+l.id, "RUNNING", time.Minute)
+	l.m.wait("seatunnel.sh -l | grep "+l.id, "RUNNING")
 }
 
 // exact ends the job at full speed and compares every row.
 func (l ledger) exact() {
 	l.m.t.Helper()
 	l.m.sh("seatunnel.sh -s " + l.id)
-	l.m.wait("seatunnel.sh -l | grep "+l.id, "SAVEPOINT_DONE", time.Minute)
+	l.m.wait("seatunnel.sh -l | grep "+l.id, "SAVEPOINT_DONE")
 	l.m.sh("seatunnel.sh -r " + l.id + " -c " + l.conf(1_000_000))
 	sum := func(dir string) string {
 		return l.m.sh("find " + dir + ` -name '*.csv' -exec sed -e '$a\' {} + | sort | sha256sum`)

@@ -121,7 +121,7 @@ func TestDebianElevenRunsANode(t *testing.T) {
 	}
 	l := m.startLedger()
 	m.sh("systemctl kill -s KILL --kill-who=main seikan")
-	m.wait("systemctl show seikan -p NRestarts", "NRestarts=1\n", time.Minute)
+	m.wait("systemctl show seikan -p NRestarts", "NRestarts=1\n")
 	m.ready("seikan")
 	l.runs()
 	l.exact()

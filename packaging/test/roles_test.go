@@ -40,11 +40,11 @@ func TestMasterAndWorkerShareAHost(t *testing.T) {
 	}
 
 	m.sh("systemctl kill -s KILL --kill-who=main seikan-worker") // it is restarted and resumes its tasks
-	m.wait("systemctl show seikan-worker -p NRestarts", "NRestarts=1\n", time.Minute)
+	m.wait("systemctl show seikan-worker -p NRestarts", "NRestarts=1\n")
 	m.ready("seikan-worker")
 	l.runs()
 	m.sh("systemctl kill -s KILL --kill-who=main seikan-master")
-	m.wait("systemctl show seikan-master -p NRestarts", "NRestarts=1\n", time.Minute)
+	m.wait("systemctl show seikan-master -p NRestarts", "NRestarts=1\n")
 	m.ready("seikan-master")
 	l.runs()
 	m.sh("systemctl restart seikan-worker") // a stop drains

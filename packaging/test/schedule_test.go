@@ -3,7 +3,6 @@ package test
 import (
 	"runtime"
 	"testing"
-	"time"
 )
 
 // TestTimersStartScheduledJobs for root and for another user, whose systemd this machine has to be told to start. It waits for the
@@ -25,10 +24,10 @@ source { FakeSource { row.num = 3, schema { fields { id = bigint } } } }
 sink { LocalFile { path = "out/${run_date}", file_format_type = csv } }
 END
 sed 's,good,bad,; s,out/,/dev/null/,' /root/good.conf >/home/ann/bad.conf`)
-	m.wait("ann systemctl --user show --property=UnitPath", "/home/ann", 30*time.Second)
+	m.wait("ann systemctl --user show --property=UnitPath", "/home/ann")
 	m.sh(`seikan schedule good.conf "* * * * *"`)
 	has(t, m.sh(`ann seikan schedule bad.conf "* * * * *" --on-failure 'cat >>alerts' 2>&1`), "job bad is scheduled", "loginctl enable-linger")
-	m.wait("seikan schedule", "FINISHED", 90*time.Second)
-	m.wait("cat /home/ann/alerts", "Seikan job bad on schedule failed: ", 90*time.Second)
+	m.wait("seikan schedule", "FINISHED")
+	m.wait("cat /home/ann/alerts", "Seikan job bad on schedule failed: ")
 	m.sh(`ls out/$(date +%F)/*.csv && seikan schedule remove good && ann seikan schedule remove bad && test -z "$(systemctl list-timers --all --no-legend 'seikan-schedule*')"`)
 }

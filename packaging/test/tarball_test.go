@@ -3,7 +3,6 @@ package test
 import (
 	"strings"
 	"testing"
-	"time"
 )
 
 // TestTarballLifecycle installs, upgrades and removes without a package manager, and finds
@@ -61,14 +60,14 @@ func (m machine) ordinaryUser(home string) {
 sed -i 's/port: 5801/port: 5901/' hazelcast.yaml && sed -i 's/localhost:5801/localhost:5901/' hazelcast-client.yaml`)
 	joe("one/bin/seatunnel-cluster.sh -d; two/bin/seatunnel-cluster.sh -d")
 	for _, name := range []string{"one", "two"} {
-		m.wait("su - joe -c '"+name+"/bin/seatunnel.sh -c "+name+"/examples/fake.conf' 2>&1", "FINISHED", time.Minute)
+		m.wait("su - joe -c '"+name+"/bin/seatunnel.sh -c "+name+"/examples/fake.conf' 2>&1", "FINISHED")
 	}
 	runs := "for p in $(pgrep -u joe -f 'seatunnel-cluste[r]|seikan'); do readlink /proc/$p/exe; done | sort -u"
 	has(m.t, m.sh(runs), "/home/joe/one/bin/seikan", "/home/joe/two/bin/seikan")
 	joe("one/bin/stop-seatunnel-cluster.sh")
-	m.wait("("+runs+") | grep -c /one/ || true", "0\n", time.Minute)
+	m.wait("("+runs+") | grep -c /one/ || true", "0\n")
 	has(m.t, m.sh(runs), "/home/joe/two/bin/seikan")
 	has(m.t, joe("two/bin/seatunnel.sh -l"), "FINISHED")
 	joe("two/bin/stop-seatunnel-cluster.sh")
-	m.wait("pgrep -u joe -c -f seikan || true", "0\n", time.Minute)
+	m.wait("pgrep -u joe -c -f seikan || true", "0\n")
 }

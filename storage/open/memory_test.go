@@ -1,3 +1,5 @@
+//go:build files
+
 package open
 
 import (
@@ -11,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // While an object is written or read that is many times as large, so much may be in use, and so much
@@ -25,7 +29,7 @@ func TestLargeObjectsStreamInBoundedMemory(t *testing.T) { // not parallel: it m
 		t.Skip("moves 256 MiB to and from each store")
 	}
 	size, kinds := int64(256<<20), Kinds
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		size = 10 << 30
 		if some := os.Getenv("SEIKAN_LARGE"); some != "" {
 			kinds = strings.Split(some, ",")

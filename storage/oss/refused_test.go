@@ -1,3 +1,5 @@
+//go:build files
+
 package oss
 
 import (
@@ -23,14 +25,6 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"another web server":   {Change: map[string]string{keyEndpoint: empty}, Words: []string{keyEndpoint, "is an OSS server"}},
 		"wrong region":         {Change: map[string]string{keyRegion: "mars-north-1"}, Words: []string{keyRegion}},
 	}, func(t *testing.T, change map[string]string) storage.Store { return connect(t, change) }, "not-the-secret", standIn(t)[keySecret])
-}
-
-// The codes that the stand-in does not return, as OSS documents them.
-func TestErrorCodesHaveHints(t *testing.T) {
-	t.Parallel()
-	storagetest.CheckErrorCodes(t, map[string]string{"RequestTimeTooSkewed": "clock", "SecurityTokenExpired": keyToken, "AccessDenied": keyAccess, "InvalidBucketName": keyBucket}, func(t *testing.T, server string) storage.Store {
-		return openAt(t, map[string]string{keyBucket: "bucket", keyEndpoint: server, keyAccess: "a", keySecret: "s"}, "")
-	})
 }
 
 func TestServerKilledDuringPut(t *testing.T) {

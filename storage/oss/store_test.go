@@ -1,3 +1,5 @@
+//go:build files
+
 package oss
 
 import (
@@ -23,20 +25,6 @@ func connect(t testing.TB, change map[string]string) *Store {
 	return openAt(t, keys, storagetest.Folder())
 }
 
-// openAt opens a store with only these keys.
-func openAt(t testing.TB, keys map[string]string, folder string) *Store {
-	t.Helper()
-	c, v := Parse(keys, folder)
-	for _, err := range v.Errors() {
-		t.Fatal(err)
-	}
-	s, err := Open(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
 func TestConformanceBySignature(t *testing.T) {
 	t.Parallel()
 	standIn(t)
@@ -52,12 +40,5 @@ func TestWriteSurvivesLostResponse(t *testing.T) {
 	t.Parallel()
 	storagetest.LostResponses(t, standIn(t)[keyEndpoint], storagetest.EndsUpload, func(t *testing.T, proxy string) storage.Store {
 		return connect(t, map[string]string{keyEndpoint: proxy})
-	})
-}
-
-func TestWrongResponsesAreRejected(t *testing.T) {
-	t.Parallel()
-	storagetest.WrongResponses(t, func(t *testing.T, server string) storage.Store {
-		return openAt(t, map[string]string{keyBucket: "bucket", keyEndpoint: server, keyAccess: "a", keySecret: "s", keyRegion: "r"}, "")
 	})
 }

@@ -1,3 +1,5 @@
+//go:build files
+
 package s3
 
 import (

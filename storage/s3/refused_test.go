@@ -1,3 +1,5 @@
+//go:build files
+
 package s3
 
 import (
@@ -25,16 +27,6 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"another web server": {Change: map[string]string{keyEndpoint: empty}, Words: []string{keyEndpoint, "is an S3 server"}},
 		"wrong region":       {Change: map[string]string{keyRegion: "mars-north-1"}, Words: []string{keyRegion}},
 	}, func(t *testing.T, change map[string]string) storage.Store { return connect(t, change) }, "not-the-secret", minio(t)[keySecret])
-}
-
-// The codes that MinIO does not return here, as S3 documents them.
-func TestErrorCodesHaveHints(t *testing.T) {
-	t.Parallel()
-	storagetest.CheckErrorCodes(t, map[string]string{
-		"RequestTimeTooSkewed": "clock", "ExpiredToken": keyToken, "PermanentRedirect": keyRegion, "AuthorizationHeaderMalformed": keyRegion, "AccessDenied": keyAccess, "QuotaExceeded": "full",
-	}, func(t *testing.T, server string) storage.Store {
-		return openAt(t, map[string]string{keyBucket: "b", keyEndpoint: server, keyAccess: "a", keySecret: "s"}, "")
-	})
 }
 
 func TestServerKilledDuringPut(t *testing.T) {

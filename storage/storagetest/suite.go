@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/storage"
 )
@@ -25,7 +26,7 @@ func run(t *testing.T, small bool, open func(t *testing.T) storage.Store) {
 	switch {
 	case small:
 		objects, size = 300, 6<<20+12345
-	case os.Getenv("SEIKAN_SOAK") != "":
+	case seeds.Soak():
 		objects = 10_000
 	}
 	for _, c := range []struct {

@@ -1,3 +1,5 @@
+//go:build files
+
 package swift
 
 import (
@@ -28,20 +30,6 @@ func offline(t testing.TB, change map[string]string) *Store {
 	keys := openStack(t)
 	maps.Copy(keys, change)
 	return openAt(t, keys, "folder/inside")
-}
-
-// openAt opens a store with only these keys.
-func openAt(t testing.TB, keys map[string]string, folder string) *Store {
-	t.Helper()
-	c, v := Parse(keys, folder)
-	for _, err := range v.Errors() {
-		t.Fatal(err)
-	}
-	s, err := Open(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
 }
 
 // connect returns a store and creates its container.
@@ -77,13 +65,6 @@ func TestWriteSurvivesLostResponse(t *testing.T) {
 	}
 	storagetest.LostResponses(t, server, last, func(t *testing.T, proxy string) storage.Store {
 		return connect(t, map[string]string{keyAuthURL: proxy + "/auth/v1.0"})
-	})
-}
-
-func TestWrongResponsesAreRejected(t *testing.T) {
-	t.Parallel()
-	storagetest.WrongResponses(t, func(t *testing.T, server string) storage.Store {
-		return openAt(t, map[string]string{keyContainer: "c", keyAuthURL: server + "/auth/v1.0", keyUser: "u", keyKey: "k"}, "")
 	})
 }
 

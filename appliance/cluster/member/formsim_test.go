@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // world simulates a few machines. Their nodes start, ask each other and receive answers late or never, decide,
@@ -377,30 +377,17 @@ func (w *world) formed() bool {
 	})
 }
 
-// formSeeds returns the range of seeds. SEIKAN_FORM_SEED selects a single one.
-func formSeeds(t *testing.T, n uint64) (from, to uint64) {
-	t.Helper()
-	text := os.Getenv("SEIKAN_FORM_SEED")
-	if text == "" {
-		return 0, n
-	}
-	seed, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return seed, seed + 1
-}
-
 // With all these faults, no two nodes that list each other each form a cluster, no backup is restored over live
 // data, and clusters with different names stay apart. Without obstacles, the nodes do form a cluster.
 func TestFormationKeepsClustersAndDataApart(t *testing.T) {
 	t.Parallel()
-	from, to := formSeeds(t, 10000)
+	all := seeds.List(t, 10_000, 100_000)
 	ended := 0
-	for seed := from; seed < to; seed++ {
+	for _, seed := range all {
 		broken, trace, w := simulate(seed, soundForm)
 		if broken != "" {
-			t.Fatalf("seed %d (SEIKAN_FORM_SEED=%d): %s\n%s", seed, seed, broken, strings.Join(trace, "\n"))
+			seeds.Failed(t, seed)
+			t.Fatalf("%s\n%s", broken, strings.Join(trace, "\n"))
 		}
 		if w.ends {
 			if ended++; !w.formed() {
@@ -408,8 +395,8 @@ func TestFormationKeepsClustersAndDataApart(t *testing.T) {
 			}
 		}
 	}
-	if to-from > 1 && ended < 2500 {
-		t.Errorf("only %d of %d seeds were to end with one cluster", ended, to-from)
+	if !seeds.Replaying() && ended < len(all)/4 {
+		t.Errorf("only %d of %d seeds were to end with one cluster", ended, len(all))
 	}
 }
 

@@ -12,13 +12,16 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
 )
 
 // Benchmarks of a cluster whose nodes all run on this machine: `make bench`. Each iteration runs once;
 // -benchtime 5x returns the mean of five.
 
 // product returns the options for a cluster with the default lease.
-func product() Options {
+func product() testbed.Options {
 	o := shared()
 	o.Lease = 8 * time.Second
 	return o
@@ -29,41 +32,26 @@ func since(b *testing.B, name string, total time.Duration) {
 	b.ReportMetric(float64(total.Microseconds())/1000/float64(b.N), name+"-ms")
 }
 
-// answers waits until a node's REST API responds.
-func (n *Node) answers(b *testing.B) {
-	b.Helper()
-	for deadline := time.Now().Add(30 * time.Second); n.request(b.Context(), http.MethodGet, "8080", "/overview", "", nil) != nil; time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			b.Fatal("the REST API does not answer")
-		}
-	}
-}
-
 // BenchmarkStart measures the time from the start of a node with an empty disk until REST responds, until the
 // node accepts jobs, and until the first row of the first job is written.
 func BenchmarkStart(b *testing.B) {
 	for name, nodes := range map[string]int{"alone": 1, "joining": 3} {
 		b.Run(name, func(b *testing.B) {
-			c := Start(b, nodes, product())
-			c.WaitVoters(nodes)
+			c := testbed.StartCluster(b, nodes, product())
 			master := c.WaitMaster()
 			n := append(c.Others(master), master)[0]
 			var rest, ready, row time.Duration
 			for b.Loop() {
 				began := time.Now()
-				n.Replace()
-				n.answers(b)
+				n.Wipe()
+				n.Start()
+				spin(b, "REST responds", func() bool { return n.REST(http.MethodGet, "/overview", "", nil) == nil })
 				rest += time.Since(began)
-				c.WaitReady()
+				spin(b, "the node is ready", func() bool { a, _ := n.About(); return a.Ready })
 				ready += time.Since(began)
-				said := c.said()
-				c.Submit(n, Spread(1, 1000, 1))
-				for c.said() == said {
-					if time.Since(began) > time.Minute {
-						b.Fatal("no row is written")
-					}
-					time.Sleep(time.Millisecond)
-				}
+				said := printed(c.Nodes...)
+				c.Submit(n, spreadText(2, 1000, 1))
+				spin(b, "a row is written", func() bool { return printed(c.Nodes...) > said })
 				row += time.Since(began)
 			}
 			since(b, "rest", rest)
@@ -73,21 +61,12 @@ func BenchmarkStart(b *testing.B) {
 	}
 }
 
-// said returns the number of rows in the output of all nodes.
-func (c *Cluster) said() (rows int) {
-	for _, n := range c.Nodes {
-		rows += n.Said()
-	}
-	return rows
-}
-
 // BenchmarkIdle measures the resource usage of an idle node for 30 seconds.
 func BenchmarkIdle(b *testing.B) {
-	c := Start(b, 3, product())
-	c.WaitVoters(3)
+	c := testbed.StartCluster(b, 3, product())
 	const long = 30
-	usage := func(n *Node) (cpu, memory float64) {
-		v, err := n.Metrics(b.Context(), "process_cpu_seconds_total", "process_resident_memory_bytes")
+	usage := func(n *testbed.Node) (cpu, memory float64) {
+		v, err := n.Metrics("process_cpu_seconds_total", "process_resident_memory_bytes")
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -116,15 +95,14 @@ func BenchmarkIdle(b *testing.B) {
 func BenchmarkOneRow(b *testing.B) {
 	for _, nodes := range []int{1, 3} {
 		b.Run(fmt.Sprintf("nodes=%d", nodes), func(b *testing.B) {
-			c := Start(b, nodes, product())
-			c.WaitVoters(nodes)
+			c := testbed.StartCluster(b, nodes, product())
 			var took time.Duration
 			once := func() {
 				began := time.Now()
 				id := c.Submit(c.Nodes[0], oneRow)
-				for j := (Job{}); j.Status != "FINISHED"; time.Sleep(2 * time.Millisecond) {
+				for j := (testbed.Job{}); j.Status != "FINISHED"; time.Sleep(2 * time.Millisecond) {
 					var err error
-					if j, err = c.Nodes[0].Job(b.Context(), id); err != nil || j.Status == "FAILED" {
+					if j, err = c.Nodes[0].Job(id); err != nil || j.Status == "FAILED" {
 						b.Fatal(err, j)
 					}
 				}
@@ -149,30 +127,29 @@ const longRows = 60_000
 // BenchmarkMasterGone measures, after the loss of the master, the longest time without a row of a job without
 // tasks on it, and the time until there is a new master.
 func BenchmarkMasterGone(b *testing.B) {
-	for name, fault := range map[string]func(*Cluster, *Node){
-		"killed":      func(_ *Cluster, n *Node) { n.Kill9() },
-		"paused":      func(_ *Cluster, n *Node) { n.Pause() },
-		"cut off":     func(c *Cluster, n *Node) { c.Partition(n) },
-		"transferred": func(c *Cluster, n *Node) { c.Lead(c.Others(n)[0]) },
+	for name, fault := range map[string]func(*testbed.Cluster, *testbed.Node){
+		"killed":      func(_ *testbed.Cluster, n *testbed.Node) { n.Kill() },
+		"paused":      func(_ *testbed.Cluster, n *testbed.Node) { n.Pause() },
+		"cut off":     func(c *testbed.Cluster, n *testbed.Node) { c.Partition(n) },
+		"transferred": func(c *testbed.Cluster, n *testbed.Node) { c.Lead(c.Others(n)[0]) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			var gap, usual, next time.Duration
 			for b.Loop() {
-				c := Start(b, 3, product())
-				c.WaitVoters(3)
-				free, reader := roles(c, c.WaitTasks(c.Submit(c.Nodes[0], Spread(longRows, 2000, 1)), 2))
+				c := testbed.StartCluster(b, 3, product())
+				free, reader := roles(c, c.WaitTasks(c.Submit(c.Nodes[0], spreadText(longRows, 2000, 1)), 2))
 				c.Lead(free)
-				enough := watch(b, "nothing is wrong", reader.Said)
-				c.WaitMore(reader, 4000, longRows)
+				enough := watch(b, reader)
+				waitPrinted(b, reader, min(printed(reader)+4000, longRows))
 				usual += enough()
-				enough = watch(b, "master "+name, reader.Said)
+				enough = watch(b, reader)
 				began := time.Now()
 				fault(c, free)
 				if name != "transferred" {
 					c.WaitMaster(c.Others(free)...)
 				}
 				next += time.Since(began)
-				c.WaitMore(reader, 4000, longRows)
+				waitPrinted(b, reader, min(printed(reader)+4000, longRows))
 				gap += enough()
 				c.Close()
 			}
@@ -203,22 +180,17 @@ func one(path, query string) (n int, err error) {
 // BenchmarkNodeGone measures the time from the loss of the node with the tasks until a checkpoint elsewhere
 // commits new rows, and the number of writes to the state store.
 func BenchmarkNodeGone(b *testing.B) {
-	for name, fault := range map[string]func(*Cluster, *Node){
-		"killed":  func(_ *Cluster, n *Node) { n.Kill9() },
-		"paused":  func(_ *Cluster, n *Node) { n.Pause() },
-		"cut off": func(c *Cluster, n *Node) { c.Partition(n) },
-	} {
+	for name, fault := range nodeFaults {
 		b.Run(name, func(b *testing.B) {
 			var took time.Duration
 			var writes, checkpoints int
 			for b.Loop() {
-				c := Start(b, 3, product())
-				c.WaitVoters(3)
+				c := testbed.StartCluster(b, 3, product())
 				id := c.Submit(c.Nodes[0], movable)
 				free, reader := roles(c, c.WaitTasks(id, 2))
 				c.Lead(free)
 				stored := func(query string) int {
-					n, err := one(free.store(b), query)
+					n, err := one(storePath(b, free), query)
 					if err != nil {
 						b.Fatal(err)
 					}
@@ -226,7 +198,7 @@ func BenchmarkNodeGone(b *testing.B) {
 				}
 				begun := func() int { return stored("SELECT last_checkpoint FROM pipeline WHERE id = 1 AND job_id = " + id) }
 				reach := func(n int) {
-					c.Wait(fmt.Sprintf("checkpoint %d", n), time.Minute, func(context.Context) error {
+					wait.NoError(b, fmt.Sprintf("checkpoint %d", n), func() error {
 						if k := begun(); k < n {
 							return fmt.Errorf("it is %d", k)
 						}
@@ -240,7 +212,7 @@ func BenchmarkNodeGone(b *testing.B) {
 				writes, checkpoints = writes+stored("SELECT max(seq) FROM op")-before, checkpoints+steady
 				began := time.Now()
 				fault(c, reader)
-				c.Wait("a checkpoint of another attempt", time.Minute, func(context.Context) error {
+				wait.NoError(b, "a checkpoint of another attempt", func() error {
 					if stored("SELECT count(*) FROM checkpoint WHERE status = 'COMPLETED' AND attempt > 1 AND job_id = "+id) == 0 {
 						return errors.New("there is none")
 					}
@@ -255,10 +227,10 @@ func BenchmarkNodeGone(b *testing.B) {
 	}
 }
 
-// store returns the path of a node's replica of the state store.
-func (n *Node) store(b *testing.B) (path string) {
+// storePath returns the path of a node's replica of the state store.
+func storePath(b *testing.B, n *testbed.Node) (path string) {
 	b.Helper()
-	err := filepath.WalkDir(filepath.Join(n.dir, "state"), func(p string, e os.DirEntry, err error) error {
+	err := filepath.WalkDir(n.Path("state"), func(p string, e os.DirEntry, err error) error {
 		if err == nil && e.Name() == "db.sqlite" {
 			path = p
 		}
@@ -268,4 +240,34 @@ func (n *Node) store(b *testing.B) (path string) {
 		b.Fatal(err)
 	}
 	return path
+}
+
+// spin polls much more often than the package wait, so that the pauses do not distort a measurement.
+func spin(b *testing.B, what string, condition func() bool) {
+	b.Helper()
+	for began := time.Now(); !condition(); time.Sleep(time.Millisecond) {
+		if time.Since(began) > wait.Timeout {
+			b.Fatal(wait.TimedOut, what)
+		}
+	}
+}
+
+// watch observes the rows that a node prints until the returned function is called, which returns the longest time without a new one.
+func watch(b *testing.B, n *testbed.Node) (stop func() time.Duration) {
+	ctx, cancel := context.WithCancel(b.Context())
+	longest := make(chan time.Duration, 1)
+	go func() {
+		var most time.Duration
+		for last, at := printed(n), time.Now(); ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+			if rows := printed(n); rows != last {
+				last, at = rows, time.Now()
+			}
+			most = max(most, time.Since(at))
+		}
+		longest <- most
+	}()
+	return func() time.Duration {
+		cancel()
+		return <-longest
+	}
 }

@@ -3,9 +3,13 @@
 package faults
 
 import (
+	"fmt"
 	"runtime"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/lacking"
 )
@@ -17,21 +21,20 @@ func TestAWrongClockTouchesNothing(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		lacking.Skip(t, "a clock can be shifted on amd64 only")
 	}
-	for name, choose := range map[string]func(*scene) *Node{
-		"master": func(s *scene) *Node { return s.master },
-		"worker": func(s *scene) *Node { return s.home },
+	for name, choose := range map[string]func(*scene) *testbed.Node{
+		"master": func(s *scene) *testbed.Node { return s.master },
+		"worker": func(s *scene) *testbed.Node { return s.home },
 	} {
 		for jump, ahead := range map[string]time.Duration{"an hour ahead": time.Hour, "a day behind": -24 * time.Hour} {
 			t.Run(name+"/"+jump, func(t *testing.T) {
-				under(t, 3, calm(), loud(SQLite()), func(s *scene) {
+				under(t, 3, calm(), loud(sqliteTarget()), func(s *scene) {
 					s.apart()
 					n := choose(s)
-					n.Shift(ahead)
-					s.WaitClock(n, ahead)
+					n.ShiftClock(ahead)
+					s.waitClock(n, ahead)
 					s.more()
 					s.lead(s.Others(s.master, s.home)[0])
-					s.more()
-					n.Shift(0)
+					n.ShiftClock(0)
 					s.more()
 					s.undisturbed()
 				})
@@ -46,13 +49,13 @@ func TestRestartUsesTheNewestCheckpointDespiteWrongClocks(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		lacking.Skip(t, "a clock can be shifted on amd64 only")
 	}
-	under(t, 3, shared(), ledger(Files()), func(s *scene) {
-		s.home.Shift(time.Hour)
+	under(t, 3, shared(), ledger(fileTarget()), func(s *scene) {
+		s.home.ShiftClock(time.Hour)
 		s.more()
-		s.home.Shift(0)
+		s.home.ShiftClock(0)
 		s.more()
 		s.more()
-		s.home.Kill9()
+		s.home.Kill()
 		s.home.Start()
 		s.more()
 	})
@@ -63,14 +66,26 @@ func TestAClusterOfWrongClocksRunsJobs(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		lacking.Skip(t, "a clock can be shifted on amd64 only")
 	}
-	under(t, 3, shared(), ledger(Files()), func(s *scene) {
+	under(t, 3, shared(), ledger(fileTarget()), func(s *scene) {
 		for i, n := range s.Nodes {
-			n.Shift(time.Duration(i-1) * 24 * time.Hour)
+			n.ShiftClock(time.Duration(i-1) * 24 * time.Hour)
 		}
 		s.together()
-		s.home.Kill9()
+		s.home.Kill()
 		s.home.Start()
-		s.home.Shift(48 * time.Hour)
+		s.home.ShiftClock(48 * time.Hour)
 		s.more()
+	})
+}
+
+// waitClock waits until a node's clock is ahead of the test's by about the given time.
+func (s *scene) waitClock(n *testbed.Node, ahead time.Duration) {
+	s.t.Helper()
+	wait.NoError(s.t, fmt.Sprintf("the clock of node %d is %v ahead", n.Index, ahead), func() error {
+		v, err := n.Metrics("cluster_time")
+		if off := time.Until(time.UnixMilli(int64(v["cluster_time"]))) - ahead; err == nil && off.Abs() > time.Minute {
+			err = fmt.Errorf("the clock is %v off", off)
+		}
+		return err
 	})
 }

@@ -28,16 +28,16 @@ func TestACutNetworkTouchesNoTaskElsewhere(t *testing.T) {
 		"leader to follower": func(s *scene) {
 			s.OneWay(s.master, s.Others(s.master, s.home)[0])
 			s.more()
-			s.hold(3 * Lease)
+			s.hold(3 * shortLease)
 		},
 		"follower to leader": func(s *scene) {
 			s.OneWay(s.Others(s.master, s.home)[0], s.master)
 			s.more()
-			s.hold(3 * Lease)
+			s.hold(3 * shortLease)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			under(t, 3, calm(), loud(SQLite()), func(s *scene) {
+			under(t, 3, calm(), loud(sqliteTarget()), func(s *scene) {
 				s.apart()
 				cut(s)
 				s.Heal()
@@ -61,10 +61,10 @@ func TestACutNetworkSplitsNothing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			under(t, 3, shared(), ledger(SQLite()), func(s *scene) {
+			under(t, 3, shared(), ledger(sqliteTarget()), func(s *scene) {
 				s.apart()
 				cut(s)
-				s.hold(5 * Lease)
+				s.hold(5 * shortLease)
 				s.Heal()
 				s.more()
 			})

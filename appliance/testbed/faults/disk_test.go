@@ -5,26 +5,28 @@ package faults
 import (
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed"
 )
 
 // TestAFullDiskStopsItsNodeAlone fills the state disk of a node: the node exits with an error that says why,
 // the others keep running, and the node comes back once there is space again.
 func TestAFullDiskStopsItsNodeAlone(t *testing.T) {
 	t.Parallel()
-	for name, choose := range map[string]func(*scene) *Node{
-		"master":   func(s *scene) *Node { return s.master },
-		"follower": func(s *scene) *Node { return s.Others(s.master, s.home)[0] },
-		"worker":   func(s *scene) *Node { return s.home },
+	for name, choose := range map[string]func(*scene) *testbed.Node{
+		"master":   func(s *scene) *testbed.Node { return s.master },
+		"follower": func(s *scene) *testbed.Node { return s.Others(s.master, s.home)[0] },
+		"worker":   func(s *scene) *testbed.Node { return s.home },
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := calm()
 			o.StateMiB = 64
-			under(t, 3, o, loud(Files()), func(s *scene) {
+			under(t, 3, o, loud(fileTarget()), func(s *scene) {
 				s.apart()
 				n := choose(s)
 				n.FillDisk()
-				s.WaitEnded(n)
-				s.WaitSaid(n, "disk")
+				n.WaitExit()
+				n.WaitLogged("disk")
 				s.WaitMaster(s.Others(n)...)
 				if n != s.home {
 					s.more()
@@ -43,17 +45,21 @@ func TestAFullDiskStopsItsNodeAlone(t *testing.T) {
 // TestASlowDiskIsWaitedFor gives nodes disks with slow syncs: operations take longer, but nothing is lost.
 func TestASlowDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	for name, choose := range map[string]func(*scene) ([]*Node, time.Duration){
-		"follower": func(s *scene) ([]*Node, time.Duration) { return s.Others(s.master, s.home)[:1], 200 * time.Millisecond },
-		"worker":   func(s *scene) ([]*Node, time.Duration) { return []*Node{s.home}, 200 * time.Millisecond },
-		"all":      func(s *scene) ([]*Node, time.Duration) { return s.Nodes, 20 * time.Millisecond },
+	for name, choose := range map[string]func(*scene) ([]*testbed.Node, time.Duration){
+		"follower": func(s *scene) ([]*testbed.Node, time.Duration) {
+			return s.Others(s.master, s.home)[:1], 200 * time.Millisecond
+		},
+		"worker": func(s *scene) ([]*testbed.Node, time.Duration) {
+			return []*testbed.Node{s.home}, 200 * time.Millisecond
+		},
+		"all": func(s *scene) ([]*testbed.Node, time.Duration) { return s.Nodes, 20 * time.Millisecond },
 	} {
 		t.Run(name, func(t *testing.T) {
-			under(t, 3, shared(), ledger(Files()), func(s *scene) {
+			under(t, 3, shared(), ledger(fileTarget()), func(s *scene) {
 				s.apart()
 				slow, sync := choose(s)
 				for _, n := range slow {
-					n.Kill9()
+					n.Kill()
 					n.Sync = sync
 				}
 				for _, n := range slow {
@@ -71,7 +77,8 @@ func TestASlowDiskIsWaitedFor(t *testing.T) {
 func TestSlowDisksEverywhereElectAMaster(t *testing.T) {
 	t.Parallel()
 	const sync = 200 * time.Millisecond
-	l := Ledger{Rows: 15_000, Rate: 2500, Target: Files(), Every: 2 * time.Second}
+	l := ledger(fileTarget())
+	l.Every = 2 * time.Second
 	for name, later := range map[string]bool{"from the start": false, "later": true} {
 		t.Run(name, func(t *testing.T) {
 			o := calm()
@@ -85,7 +92,7 @@ func TestSlowDisksEverywhereElectAMaster(t *testing.T) {
 						n.SlowDown(sync)
 					}
 				}
-				s.master.Kill9()
+				s.master.Kill()
 				s.measure("master killed, all disks slow, new master", func() { s.master = s.WaitMaster(s.Others(s.master)...) })
 				s.more()
 			})

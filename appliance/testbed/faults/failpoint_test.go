@@ -3,17 +3,17 @@
 package faults
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"golang.org/x/sys/unix"
 
@@ -66,15 +66,14 @@ func TestANodeMayDieAtEveryDurableStep(t *testing.T) {
 	for k := range clusters {
 		t.Run(fmt.Sprint(k), func(t *testing.T) {
 			t.Parallel()
-			need(t)
 			o := calm()
-			o.Programs, o.Retained = []string{testbed.Failpoints(t)}, 1
-			c := Start(t, 3, o)
-			Ledger{Rows: stepRows}.Write(t, c.Nodes[0].Data)
+			o.Retained = 1
+			c := testbed.StartCluster(t, 3, o)
+			ledgerJob{Rows: stepRows}.Write(t, c.Nodes[0].Data)
 			for i := k; i < len(points); i += clusters {
 				for n, who := range parts(points[i]) {
 					d := death{points[i], who}
-					if !t.Run(fmt.Sprintf("%s/%s", d.point, d.who), func(t *testing.T) { d.play(t, c, 3*i+n) }) {
+					if !c.Subtest(t, fmt.Sprintf("%s/%s", d.point, d.who), func(t *testing.T) { d.play(t, c, 3*i+n) }) {
 						return
 					}
 				}
@@ -85,21 +84,23 @@ func TestANodeMayDieAtEveryDurableStep(t *testing.T) {
 
 const stepRows = 3000
 
-func (d death) play(t *testing.T, c *Cluster, i int) {
-	c.WaitVoters(3)
-	ctx := t.Context()
-	l := Ledger{Rows: stepRows, Rate: 2000, Target: Files(), Dir: fmt.Sprintf("death-%d", i), Every: 100 * time.Millisecond}
+func (d death) play(t *testing.T, c *testbed.Cluster, i int) {
+	c.WaitHealthy()
+	l := ledgerJob{Rows: stepRows, Rate: 2000, Target: fileTarget(), Dir: fmt.Sprintf("death-%d", i), Every: 100 * time.Millisecond}
 	step := d.point[:strings.LastIndexByte(d.point, '.')]
 	if d.who == both && step != "recover" && step != "acknowledge" { // SQLite: there is nothing to commit or acknowledge after the checkpoint
-		l.Target = SQLite()
+		l.Target = sqliteTarget()
 	}
+	gate := c.Gate("ledger")
+	gate.HoldAt(stepRows) // beyond the last row
 	switch step {
-	case "recover", "epoch", "abort", "checkpoints.drop": // the job must still be running, with more checkpoints than it retains
-		l.Rate = 500
+	case "recover", "epoch", "abort", "job.desired", "checkpoints.drop":
+		if step != "checkpoints.drop" || d.who != master { // the master drops checkpoints when the job has ended
+			l.Rate = 500
+			gate.HoldAt(stepRows - fileRows)
+		}
 	case "acknowledge": // this happens only after the last checkpoint, unless an earlier one has all rows
 		l.Every = time.Hour
-	case "job.desired":
-		l.Rate = 300
 	}
 	if err := os.Mkdir(filepath.Join(c.Nodes[0].Data, l.Dir), 0o755); err != nil {
 		t.Fatal(err)
@@ -111,14 +112,14 @@ func (d death) play(t *testing.T, c *Cluster, i int) {
 	}
 	id := fmt.Sprint(1000 + i)
 	stored := filepath.Join(c.Nodes[0].Data, "checkpoint/seikan", id)
-	submit := func(at *Node) (answered bool) { return at.SubmitAs(ctx, id, l.Text()) == nil }
+	submit := func(at *testbed.Node) (answered bool) { return at.Submit(id, l.Text()) == nil }
 	dies := l.Place
 	if d.who == master {
 		dies = leader
 	}
 	asked, answered := c.Others(dies)[0], false
 	saves := func() { // rows are committed, so more checkpoints follow
-		c.Wait("rows are committed", time.Minute, func(context.Context) error {
+		wait.NoError(t, "rows are committed", func() error {
 			n, err := l.Committed(c.Nodes[0].Data)
 			if err == nil && n == 0 {
 				err = fmt.Errorf("none are")
@@ -136,7 +137,7 @@ func (d death) play(t *testing.T, c *Cluster, i int) {
 		answered = submit(asked)
 		saves()
 		dies.Arm(d.point)
-		if dies.Save(ctx, id) == nil {
+		if dies.Savepoint(id) == nil {
 			t.Error("it is answered")
 		}
 	case "epoch": // when the node becomes master
@@ -146,25 +147,24 @@ func (d death) play(t *testing.T, c *Cluster, i int) {
 			dies = c.Others(leader, l.Place)[0]
 		}
 		dies.Arm(d.point)
-		takesOver(c, dies)
+		takesOver(t, c, dies)
 	case "recover": // when the job resumes
 		answered = submit(asked)
 		saves()
 		dies.Arm(d.point)
-		dies.Kill9()
+		dies.Kill()
 		dies.Start()
 	case "abort": // when the storage rejects the manifest
 		answered = submit(asked)
 		saves()
-		c.Wait("a manifest is stored", time.Minute, func(context.Context) error { _, err := os.Stat(stored); return err })
+		wait.NoError(t, "a manifest is stored", func() error { _, err := os.Stat(stored); return err })
 		dies.Arm(d.point)
 		aside(t, stored)
 	default:
 		dies.Arm(d.point)
 		answered = submit(asked)
 	}
-	c.WaitEnded(dies)
-	tally.kills.Add(1)
+	dies.WaitExit()
 	if step == "abort" {
 		back(t, stored)
 	}
@@ -172,8 +172,8 @@ func (d death) play(t *testing.T, c *Cluster, i int) {
 	c.WaitMaster(others...)
 	dies.Start()
 	var known error
-	c.Wait("whether the job is known", time.Minute, func(ctx context.Context) error {
-		if _, known = others[0].Job(ctx, id); errors.Is(known, errUnknownJob) {
+	wait.NoError(t, "whether the job is known", func() error {
+		if _, known = others[0].Job(id); errors.Is(known, testbed.ErrUnknownJob) {
 			return nil
 		}
 		return known
@@ -186,31 +186,35 @@ func (d death) play(t *testing.T, c *Cluster, i int) {
 	}
 	if step == "job.desired" {
 		if d.point == "job.desired.before" {
-			if err := others[0].Save(ctx, id); err != nil { // also a retry
+			if err := others[0].Savepoint(id); err != nil { // also a retry
 				t.Fatal(err)
 			}
 		}
-		c.WaitStatus(id, "SAVEPOINT_DONE", time.Minute, others...)
-		l.Rate = 2000
-		if err := others[0].Resume(ctx, id, l.Text()); err != nil {
+		c.WaitStatus(id, "SAVEPOINT_DONE", others...)
+		if err := others[0].Restore(id, l.Text()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l.Count(t, c.Nodes[0].Data, c.WaitStatus(id, "FINISHED", time.Minute, others...))
-	c.Wait("no manifest stays but of savepoints", time.Minute, func(context.Context) error { return swept(stored, step == "job.desired") })
+	gate.Release()
+	l.Count(t, c.Nodes[0].Data, c.WaitStatus(id, "FINISHED", others...))
+	wait.NoError(t, "no manifest stays but of savepoints", func() error { return swept(stored, step == "job.desired") })
 }
 
 // takesOver transfers leadership to a node until it has died.
-func takesOver(c *Cluster, dies *Node) {
-	c.t.Helper()
-	a := answer(c, dies.About)
-	c.Wait("it becomes master and dies", time.Minute, func(ctx context.Context) error {
-		select {
-		case <-dies.ended:
-			return nil
-		default:
-			return errors.Join(errors.New("it runs"), c.WaitMaster(c.Others(dies)...).Transfer(ctx, a.Node))
+func takesOver(t *testing.T, c *testbed.Cluster, dies *testbed.Node) {
+	t.Helper()
+	a := testbed.Answer(c, dies.About)
+	wait.NoError(t, "it becomes master and dies", func() error {
+		s, err := c.Status(c.Others(dies)...)
+		for _, m := range s.Nodes {
+			if m.Master && dies.Running() {
+				err = c.NodeAt(m.Addr).Transfer(a.Node)
+			}
 		}
+		if dies.Running() {
+			return errors.Join(errors.New("the node runs"), err)
+		}
+		return nil
 	})
 }
 
@@ -247,14 +251,4 @@ func swept(folder string, saved bool) error {
 		err = fmt.Errorf("these are there: %q", left)
 	}
 	return err
-}
-
-// Save stops a job with a savepoint.
-func (n *Node) Save(ctx context.Context, id string) error {
-	return n.request(ctx, http.MethodPost, "8080", "/stop-job", fmt.Sprintf(`{"jobId":%s,"isStopWithSavePoint":true}`, id), nil)
-}
-
-// Resume restores a job.
-func (n *Node) Resume(ctx context.Context, id, text string) error {
-	return n.request(ctx, http.MethodPost, "8080", "/submit-job?format=hocon&isStartWithSavePoint=true&jobId="+id, text, nil)
 }

@@ -14,7 +14,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/netns"
+	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed"
 )
@@ -75,30 +77,30 @@ export PATH=$PATH:$SEATUNNEL_HOME/bin
 // guideHost is a host on which an administrator follows the guide. It has a home directory and an /etc/hosts of its own.
 type guideHost struct {
 	t         *testing.T
-	host      *space
+	host      *netns.Host
 	dir, home string
 }
 
 // guideHosts returns three hosts with the configuration of the guide, up to section 6, and one for clients.
 func guideHosts(t *testing.T) (hosts []*guideHost) {
 	t.Helper()
-	need(t)
-	network, err := newNetwork()
+	netns.Require(t)
+	network, err := netns.NewNetwork()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(network.close)
+	t.Cleanup(network.Close)
 	shared := t.TempDir()
 	names := "127.0.0.1 localhost\n"
 	for i := range 3 {
-		names += fmt.Sprintf("%s hostname%d\n", address(i), i+1)
+		names += fmt.Sprintf("%s hostname%d\n", netns.Address(i), i+1)
 	}
 	for range 4 {
 		dir := t.TempDir()
 		h := &guideHost{t: t, dir: dir, home: filepath.Join(dir, "seatunnel")}
 		h.write("hosts", names)
-		if h.host, err = newSpace(`mount --bind "$1/hosts" /etc/hosts`, dir); err == nil {
-			err = network.connect(h.host)
+		if h.host, err = netns.NewHost(`mount --bind "$1/hosts" /etc/hosts`, dir); err == nil {
+			err = network.Connect(h.host)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -109,7 +111,7 @@ func guideHosts(t *testing.T) (hosts []*guideHost) {
 	if err := os.CopyFS(first.home, os.DirFS("../../../packaging/home")); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Symlink(testbed.Seikan(t), filepath.Join(first.home, "bin/seikan")); err != nil {
+	if err := os.Symlink(testbed.Failpoints(t), filepath.Join(first.home, "bin/seikan")); err != nil {
 		t.Fatal(err)
 	}
 	first.write("seatunnel/config/seatunnel.yaml", guideEngine+fmt.Sprintf(guideOthers, shared))
@@ -145,7 +147,7 @@ func (h *guideHost) run(script string) string {
 }
 
 func (h *guideHost) try(script string) (string, error) {
-	c := h.host.command("sh", "-ec", `. "$HOME/seatunnel.sh"; cd "$SEATUNNEL_HOME"; `+script)
+	c := h.host.Command("sh", "-ec", `. "$HOME/seatunnel.sh"; cd "$SEATUNNEL_HOME"; `+script)
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.dir}
 	out, err := c.CombinedOutput()
 	return string(out), err
@@ -159,7 +161,7 @@ func (h *guideHost) log() string {
 // eventually repeats a script until its output has some words.
 func (h *guideHost) eventually(script, words string) {
 	h.t.Helper()
-	waitFor(h.t, fmt.Sprintf("%q in the output of %s", words, script), time.Minute, func(context.Context) error {
+	wait.NoError(h.t, fmt.Sprintf("%s prints %q", script, words), func() error {
 		if out, _ := h.try(script); !strings.Contains(out, words) {
 			return fmt.Errorf("%s\n%s", out, h.log())
 		}
@@ -170,7 +172,7 @@ func (h *guideHost) eventually(script, words string) {
 // get sends a request to hostname1 from this host.
 func (h *guideHost) get(path string) (string, error) {
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, network, _ string) (conn net.Conn, err error) {
-		return h.host.dial(ctx, network, address(0)+":8080")
+		return h.host.Dial(ctx, network, netns.Address(0)+":8080")
 	}}}
 	r, err := c.Get("http://hostname1:8080" + path)
 	if err != nil {
@@ -219,7 +221,7 @@ func TestDeploymentGuide(t *testing.T) {
 		t.Errorf("hostname1 says %s", said[0])
 	}
 	for i := 1; i < 3; i++ {
-		for _, want := range []string{"add `- " + address(i) + "` to member-list in hazelcast.yaml on " + address(0), "copy its seikan-cluster.key to the configuration directory"} {
+		for _, want := range []string{"add `- " + netns.Address(i) + "` to member-list in hazelcast.yaml on " + netns.Address(0), "copy its seikan-cluster.key to the configuration directory"} {
 			if !strings.Contains(said[i], want) {
 				t.Errorf("hostname%d does not say %q:\n%s", i+1, want, said[i])
 			}
@@ -233,11 +235,11 @@ func TestDeploymentGuide(t *testing.T) {
 	}
 
 	first.run("cp config/seikan-cluster.key " + filepath.Join(second.home, "config"))
-	first.run(`sed -i 's/^\( *\)- hostname1$/&\n\1- ` + address(2) + `/' config/hazelcast.yaml
+	first.run(`sed -i 's/^\( *\)- hostname1$/&\n\1- ` + netns.Address(2) + `/' config/hazelcast.yaml
 ./bin/stop-seatunnel-cluster.sh
 ./bin/seatunnel-cluster.sh -d`)
-	first.eventually("seikan cluster status", address(1)+":5801")
-	first.eventually("seikan cluster status", address(2)+":5801")
+	first.eventually("seikan cluster status", netns.Address(1)+":5801")
+	first.eventually("seikan cluster status", netns.Address(2)+":5801")
 
 	// Section 8: a client has a copy of the home.
 	client.receive(first)
@@ -260,7 +262,7 @@ func TestDeploymentGuide(t *testing.T) {
 func TestCopiesOfAHomeFormACluster(t *testing.T) {
 	t.Parallel()
 	hosts := guideHosts(t)[:3]
-	hosts[0].write("seatunnel/config/seikan-cluster.key", clusterKey)
+	hosts[0].write("seatunnel/config/seikan-cluster.key", testbed.ClusterKey)
 	hosts[1].receive(hosts[0])
 	hosts[2].receive(hosts[0])
 	for i, said := range start(hosts) {
@@ -269,6 +271,6 @@ func TestCopiesOfAHomeFormACluster(t *testing.T) {
 		}
 	}
 	for i := range hosts {
-		hosts[0].eventually("seikan cluster status", []string{"hostname1", address(1), address(2)}[i]+":5801")
+		hosts[0].eventually("seikan cluster status", []string{"hostname1", netns.Address(1), netns.Address(2)}[i]+":5801")
 	}
 }

@@ -2,53 +2,53 @@
 
 package faults
 
-import "testing"
+import (
+	"testing"
 
-// places are combinations of data directories and transport security.
-var places = map[string]Options{
-	"shared directory": {BackupCount: 1, SharedDir: true},
-	"own directories":  {BackupCount: 1},
-	"mutual TLS":       {BackupCount: 1, SharedDir: true, TLS: true},
+	"seikan/appliance/testbed"
+)
+
+// inEachSetup runs a test with a shared data directory, with private ones, and with mutual TLS.
+func inEachSetup(t *testing.T, base testbed.Options, test func(*testing.T, testbed.Options)) {
+	t.Parallel()
+	private, tls := base, base
+	private.PrivateData, tls.TLS = true, true
+	for name, o := range map[string]testbed.Options{"shared directory": base, "own directories": private, "mutual TLS": tls} {
+		t.Run(name, func(t *testing.T) { test(t, o) })
+	}
 }
 
 func TestAKilledWorkerLosesAndDoublesNothing(t *testing.T) {
-	t.Parallel()
-	for name, o := range places {
-		t.Run(name, func(t *testing.T) {
-			under(t, 3, o, ledger(SQLite()), func(s *scene) {
-				s.apart()
-				s.measure("node with tasks killed and started, new committed rows", func() {
-					s.home.Kill9()
-					s.home.Start()
-					s.more()
-				})
+	inEachSetup(t, shared(), func(t *testing.T, o testbed.Options) {
+		under(t, 3, o, ledger(sqliteTarget()), func(s *scene) {
+			s.apart()
+			s.measure("node with tasks killed and started, new committed rows", func() {
+				s.home.Kill()
+				s.home.Start()
+				s.more()
 			})
 		})
-	}
+	})
 }
 
 func TestAKilledMasterTouchesNoTask(t *testing.T) {
-	t.Parallel()
-	for name, o := range places {
-		t.Run(name, func(t *testing.T) {
-			o.Lease = LongLease
-			under(t, 3, o, loud(Files()), func(s *scene) {
-				s.apart()
-				old := s.master
-				s.succeed("master killed", old.Kill9)
-				s.more()
-				old.Start()
-				s.undisturbed()
-			})
+	inEachSetup(t, calm(), func(t *testing.T, o testbed.Options) {
+		under(t, 3, o, loud(fileTarget()), func(s *scene) {
+			s.apart()
+			old := s.master
+			s.succeed("master killed", old.Kill)
+			s.more()
+			old.Start()
+			s.undisturbed()
 		})
-	}
+	})
 }
 
 func TestAKilledMasterWithTheTasksLosesAndDoublesNothing(t *testing.T) {
-	under(t, 3, shared(), ledger(SQLite()), func(s *scene) {
+	under(t, 3, shared(), ledger(sqliteTarget()), func(s *scene) {
 		s.together()
 		s.measure("master with tasks killed and started, new committed rows", func() {
-			s.home.Kill9()
+			s.home.Kill()
 			s.master = s.WaitMaster(s.Others(s.home)...)
 			s.home.Start()
 			s.more()
@@ -57,33 +57,26 @@ func TestAKilledMasterWithTheTasksLosesAndDoublesNothing(t *testing.T) {
 }
 
 func TestAllKilledCarryOnByThemselves(t *testing.T) {
-	t.Parallel()
-	for name, o := range places {
-		t.Run(name, func(t *testing.T) {
-			under(t, 3, o, ledger(Files()), func(s *scene) {
-				s.measure("all killed and started, new committed rows", func() {
-					for _, n := range s.Nodes {
-						n.Kill9()
-					}
-					for _, n := range s.Nodes {
-						n.Start()
-					}
-					s.more()
-				})
+	inEachSetup(t, shared(), func(t *testing.T, o testbed.Options) {
+		under(t, 3, o, ledger(fileTarget()), func(s *scene) {
+			s.measure("all killed and started, new committed rows", func() {
+				s.KillAll()
+				s.StartAll()
+				s.more()
 			})
 		})
-	}
+	})
 }
 
 func TestTwoOfFiveMayFail(t *testing.T) {
 	o := calm()
 	o.BackupCount = 2
-	under(t, 5, o, loud(SQLite()), func(s *scene) {
+	under(t, 5, o, loud(sqliteTarget()), func(s *scene) {
 		s.apart()
 		old, voter := s.master, s.Others(s.master, s.home)[0]
 		s.succeed("master and a voter of five killed", func() {
-			old.Kill9()
-			voter.Kill9()
+			old.Kill()
+			voter.Kill()
 		}, voter)
 		s.more()
 		s.undisturbed()
@@ -94,20 +87,16 @@ func TestTwoOfFiveMayFail(t *testing.T) {
 func TestEachOfFiveMayFail(t *testing.T) {
 	o := shared()
 	o.BackupCount = 2
-	under(t, 5, o, ledger(Files()), func(s *scene) {
+	under(t, 5, o, ledger(fileTarget()), func(s *scene) {
 		s.apart()
 		old := s.master
-		old.Kill9()
+		old.Kill()
 		s.master = s.WaitMaster(s.Others(old)...)
-		s.home.Kill9()
+		s.home.Kill()
 		s.home.Start()
 		s.more()
-		for _, n := range s.Nodes {
-			n.Kill9()
-		}
-		for _, n := range s.Nodes {
-			n.Start()
-		}
+		s.KillAll()
+		s.StartAll()
 		s.more()
 	})
 }

@@ -6,16 +6,18 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // TestResumedNodeDoesNotDuplicateRows pauses nodes for shorter and longer than the lease. A node that resumes must
 // not do what another one may be doing by then. (P3)
 func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 	t.Parallel()
-	for _, leases := range []float64{0.5, 3, 20} {
-		long := time.Duration(leases * float64(Lease))
+	for _, leases := range []float64{0.5, 3, float64(seeds.Count(8, 20))} {
+		long := time.Duration(leases * float64(shortLease))
 		t.Run(fmt.Sprintf("worker/%v", long), func(t *testing.T) {
-			under(t, 3, shared(), ledger(SQLite()), func(s *scene) {
+			under(t, 3, shared(), ledger(sqliteTarget()), func(s *scene) {
 				s.apart()
 				s.home.Pause()
 				s.hold(long)
@@ -24,16 +26,14 @@ func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 			})
 		})
 		t.Run(fmt.Sprintf("master/%v", long), func(t *testing.T) {
-			l := loud(Files())
-			if long > 10*Lease {
-				l.Rate /= 3 // so that the job is still running when the old master is back
-			}
-			under(t, 3, calm(), l, func(s *scene) {
+			under(t, 3, calm(), loud(fileTarget()), func(s *scene) {
 				s.apart()
 				old := s.master
-				if long < Lease { // too short for an election
+				if long < shortLease { // too short for an election
 					old.Pause()
-					s.WaitMore(s.home, 1, s.ledger.Rows)
+					rows := printed(s.home)
+					s.allow(rows)
+					waitPrinted(s.t, s.home, rows+1)
 				} else {
 					s.succeed("master paused", old.Pause)
 				}
@@ -44,7 +44,7 @@ func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 			})
 		})
 		t.Run(fmt.Sprintf("master with the tasks/%v", long), func(t *testing.T) {
-			under(t, 3, shared(), ledger(Files()), func(s *scene) {
+			under(t, 3, shared(), ledger(fileTarget()), func(s *scene) {
 				s.together()
 				s.home.Pause()
 				s.hold(long)
@@ -52,14 +52,5 @@ func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 				s.more()
 			})
 		})
-	}
-}
-
-// hold keeps a fault for the given time.
-func (s *scene) hold(long time.Duration) {
-	s.t.Helper()
-	select {
-	case <-time.After(long):
-	case <-s.t.Context().Done():
 	}
 }

@@ -3,9 +3,10 @@
 package faults
 
 import (
-	"os"
 	"regexp"
 	"testing"
+
+	"seikan/appliance/testbed"
 )
 
 // alarm matches log lines that may page someone.
@@ -16,14 +17,12 @@ var alarm = regexp.MustCompile(`(?m)^\[[^\]]*\] \S+ \S+ (WARN|ERROR) .*$`)
 // node.
 func TestOrdinaryStartsAndStopsAlarmNobody(t *testing.T) {
 	t.Parallel()
-	c := Start(t, 3, calm())
-	c.WaitVoters(3)
-	again := func(n *Node) {
+	c := testbed.StartCluster(t, 3, calm())
+	again := func(n *testbed.Node) {
 		n.Stop()
 		c.WaitMaster(c.Others(n)...)
 		n.Start()
-		c.WaitReady()
-		c.waitWhole(t)
+		c.WaitHealthy()
 	}
 	again(c.Others(c.WaitMaster())[0])
 	again(c.WaitMaster())
@@ -31,11 +30,7 @@ func TestOrdinaryStartsAndStopsAlarmNobody(t *testing.T) {
 		n.Stop()
 	}
 	for _, n := range c.Nodes {
-		text, err := os.ReadFile(n.log())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, line := range alarm.FindAllString(string(text), -1) {
+		for _, line := range alarm.FindAllString(n.Log(), -1) {
 			t.Errorf("node %d: %s", n.Index, line)
 		}
 	}

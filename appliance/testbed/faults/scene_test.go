@@ -3,114 +3,140 @@
 package faults
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
-	"strconv"
-	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
+	"seikan/engine/rpc"
 )
 
-// scene is a cluster that is running a ledger job.
-type scene struct {
-	*Cluster
-	t      *testing.T
-	ledger Ledger
-	id     string
-	home   *Node // runs the job's tasks
-	master *Node
-	random *rand.Rand
+func TestMain(m *testing.M) {
+	code := testbed.Main(m)
+	fmt.Printf("measured: %d processes killed, %d paused, %d networks cut; of %d rows %d are missing and %d doubled\n", testbed.Injected.Kills.Load(),
+		testbed.Injected.Pauses.Load(), testbed.Injected.Partitions.Load(), totals.rows.Load(), totals.missing.Load(), totals.doubled.Load())
+	os.Exit(code)
 }
 
-// chosen returns the seed for the times of faults: SEIKAN_SEED, or the commit ID.
-var chosen = sync.OnceValues(func() (uint64, error) {
-	text := os.Getenv("SEIKAN_SEED")
-	if text == "" {
-		out, err := exec.Command("git", "rev-parse", "HEAD").Output()
-		if err != nil || len(out) < 16 {
-			return rand.Uint64(), nil // not in a repository
-		}
-		text = string(out[:16])
-	}
-	n, err := strconv.ParseUint(text, 16, 64)
-	if err != nil {
-		return 0, fmt.Errorf("SEIKAN_SEED %q is not a hexadecimal number", text)
-	}
-	return n, nil
-})
+const (
+	// shortLease is the shortest possible lease, so that it expires during a test. An election takes longer, so it suits
+	// tests in which tasks may stop.
+	shortLease = time.Second
+	// longLease is longer than an election even if the machine runs six clusters, like the default of 8 s on a less busy
+	// machine: a change of the master does not affect tasks. (P4)
+	longLease = 20 * time.Second
+)
 
-// soak is how often each scene runs with SEIKAN_SOAK: more than 300 kills, 60 pauses, and 60 partitions in
+// shared returns the options for a cluster whose nodes share their data directory.
+func shared() testbed.Options {
+	return testbed.Options{Isolated: true, Lease: shortLease, Timeout: 30 * time.Second, Retained: 3, Seikan: []string{"min-free-bytes: 8m", "voter-replace-seconds: 5"}}
+}
+
+// calm returns the options for a cluster in which a change of the master must not affect tasks.
+func calm() testbed.Options {
+	o := shared()
+	o.Lease = longLease
+	return o
+}
+
+func ledger(to Target) ledgerJob { return ledgerJob{Rows: 30_000, Rate: 500, Target: to} }
+
+// loud returns a ledger that prints rows before they are committed.
+func loud(to Target) ledgerJob {
+	l := ledger(to)
+	l.Loud = true
+	return l
+}
+
+// headroom is how many rows a scene lets pass at a time: they flow for three seconds.
+const headroom = 3000
+
+// scene is a cluster that is running a ledger job. The job's gate keeps it from ending before the faults have.
+type scene struct {
+	*testbed.Cluster
+	t      *testing.T
+	ledger ledgerJob
+	id     string
+	home   *testbed.Node // runs the job's tasks
+	master *testbed.Node
+	random *rand.Rand
+	held   int // the row of the gate
+}
+
+// soakRounds is how often each scene runs in a soak test: more than 300 kills, 60 pauses, and 60 partitions in
 // total. TestMain prints the exact numbers.
-const soak = 12
+const soakRounds = 12
 
-// under runs a ledger job, injects a fault while it runs, and checks the ledger when the job is FINISHED. With
-// SEIKAN_SOAK it repeats this many times.
-func under(t *testing.T, n int, o Options, l Ledger, fault func(*scene)) {
+// under runs a ledger job, injects a fault while it runs, and checks the ledger when the job is FINISHED.
+func under(t *testing.T, n int, o testbed.Options, l ledgerJob, fault func(*scene)) {
 	t.Helper()
 	t.Parallel()
-	rounds := 1
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		rounds = soak
-	}
-	s, err := chosen()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for round := range rounds {
-		t.Run(fmt.Sprintf("SEIKAN_SEED=%x,%d", s, round), func(t *testing.T) {
-			play(t, n, o, l, rand.New(rand.NewPCG(s, uint64(round))), fault)
-		})
-	}
-}
-
-func play(t *testing.T, n int, o Options, l Ledger, random *rand.Rand, fault func(*scene)) {
-	t.Helper()
-	c := Start(t, n, o)
-	if n > 1 {
-		c.WaitVoters(min(n, 2*o.BackupCount+1))
-	}
-	for _, n := range c.Nodes {
-		l.Write(t, n.Data)
-	}
-	s := &scene{Cluster: c, t: t, ledger: l, random: random}
-	s.id = c.Submit(c.Nodes[random.IntN(n)], l.Text())
-	for home := range c.WaitTasks(s.id, 3) {
-		s.home = home
-	}
-	s.master = c.WaitMaster()
-	s.waitRows(l.Rows * (5 + random.IntN(30)) / 100)
-	fault(s)
-	j := c.WaitStatus(s.id, "FINISHED", 2*time.Minute)
-	l.Count(t, s.home.Data, j)
-}
-
-// waitRows waits until the target has n rows.
-func (s *scene) waitRows(n int) {
-	s.t.Helper()
-	s.Wait(fmt.Sprintf("%d rows are committed", n), time.Minute, func(context.Context) error {
-		rows, err := s.ledger.Committed(s.home.Data)
-		if err == nil && rows < n {
-			err = fmt.Errorf("%d are", rows)
+	seeds.Each(t, 1, soakRounds, func(t *testing.T, seed uint64) {
+		s := &scene{Cluster: testbed.StartCluster(t, n, o), t: t, ledger: l, random: rand.New(rand.NewPCG(seed, 0))}
+		for _, n := range s.Nodes {
+			if o.PrivateData || n.Index == 0 {
+				l.Write(t, n.Data)
+			}
 		}
-		return err
+		first := 1 + s.random.IntN(2*l.Rate)
+		s.allow(first)
+		s.id = s.Submit(s.Nodes[s.random.IntN(n)], l.Text())
+		for home := range s.WaitTasks(s.id, 3) {
+			s.home = home
+		}
+		s.master = s.WaitMaster()
+		s.waitCommitted(first)
+		fault(s)
+		l.Count(t, s.home.Data, s.finish())
 	})
 }
 
-// more waits until more rows are committed, unless all are.
+// allow moves the gate so that headroom rows may follow the given one.
+func (s *scene) allow(row int) {
+	s.t.Helper()
+	if s.held = max(s.held, row+headroom); s.held >= s.ledger.Rows {
+		s.t.Fatalf("the scene needs more than the ledger's %d rows", s.ledger.Rows)
+	}
+	s.Gate("ledger").HoldAt(s.held)
+}
+
+// finish releases the job and waits until it is FINISHED.
+func (s *scene) finish() testbed.Job {
+	s.t.Helper()
+	s.Gate("ledger").Release()
+	return s.WaitStatus(s.id, "FINISHED")
+}
+
+func (s *scene) committed() int {
+	s.t.Helper()
+	return testbed.Answer(s.Cluster, func() (int, error) { return s.ledger.Committed(s.home.Data) })
+}
+
+// waitCommitted waits until the target has n rows.
+func (s *scene) waitCommitted(n int) {
+	s.t.Helper()
+	wait.For(s.t, fmt.Sprintf("%d rows are committed", n), func() bool { return s.committed() >= n })
+}
+
+// more waits until more rows are committed. The job is still moving rows afterwards.
 func (s *scene) more() {
 	s.t.Helper()
-	rows, err := s.ledger.Committed(s.home.Data)
-	if err != nil {
-		s.t.Fatal(err)
+	rows := s.committed()
+	s.allow(rows)
+	s.waitCommitted(rows + 1)
+}
+
+// hold keeps a fault for the given time.
+func (s *scene) hold(long time.Duration) {
+	select {
+	case <-time.After(long):
+	case <-s.t.Context().Done():
 	}
-	if rows == s.ledger.Rows {
-		s.t.Log("the job was done before the faults were")
-		return
-	}
-	s.waitRows(rows + 1)
 }
 
 // measure logs how long something took.
@@ -123,18 +149,16 @@ func (s *scene) measure(what string, do func()) {
 
 // succeed removes the master and waits until all other nodes, except those in away, agree on a new one. Rows
 // must keep flowing on the node with the tasks in the meantime. (P4)
-func (s *scene) succeed(what string, fault func(), away ...*Node) {
+func (s *scene) succeed(what string, fault func(), away ...*testbed.Node) {
 	s.t.Helper()
 	left := s.Others(append(away, s.master)...)
-	enough := watch(s.t, what, s.home.Said)
 	fault()
-	rows := s.home.Said()
+	rows := printed(s.home)
+	s.allow(rows)
 	s.measure(what+", new master", func() { s.master = s.WaitMaster(left...) })
-	if s.home.Said() == rows && rows < s.ledger.Rows {
-		s.t.Errorf("%s: no row passed before there was another", what)
+	if printed(s.home) == rows {
+		s.t.Errorf("%s: no row passed during the election", what)
 	}
-	s.WaitMore(s.home, 1, s.ledger.Rows)
-	enough()
 }
 
 // apart moves leadership, if necessary, to a node without tasks.
@@ -153,55 +177,50 @@ func (s *scene) together() {
 	}
 }
 
-func (s *scene) lead(n *Node) {
+// lead transfers leadership, and makes sure that the next fault hits a job that is moving rows.
+func (s *scene) lead(n *testbed.Node) {
 	s.t.Helper()
 	s.Lead(n)
 	s.master = n
+	s.more()
 }
 
-// undisturbed checks that no part of the job was started a second time. (P4)
+// undisturbed lets the job finish, and checks that no part of it was started a second time. (P4)
 func (s *scene) undisturbed() {
 	s.t.Helper()
-	s.WaitStatus(s.id, "FINISHED", 2*time.Minute)
-	s.Wait("a node tells the attempts", time.Minute, func(ctx context.Context) (err error) {
-		for _, n := range s.Nodes { // some may be offline
-			var attempts []int64
-			if attempts, err = n.Attempts(ctx, s.id); err != nil {
-				continue
+	s.finish()
+	firstAttempt(s.t, s.id, s.Nodes)
+}
+
+// firstAttempt checks that a job has had only one attempt. Some of the nodes may be offline.
+func firstAttempt(t *testing.T, id string, asked []*testbed.Node) {
+	t.Helper()
+	var attempts []int64
+	wait.NoError(t, "a node reports the attempts", func() (err error) {
+		for _, n := range asked {
+			if attempts, err = n.Attempts(id); err == nil {
+				break
 			}
-			if len(attempts) != 1 || attempts[0] != 1 {
-				s.t.Errorf("the attempts of the pipelines are %v: its tasks were touched", attempts)
-			}
-			return nil
 		}
 		return err
 	})
+	if len(attempts) != 1 || attempts[0] != 1 {
+		t.Errorf("the attempts of the pipelines are %v: the tasks were restarted", attempts)
+	}
 }
 
-// watch observes a growing number of rows until the returned function is called, which logs and returns the
-// longest time without a new row.
-func watch(t testing.TB, what string, rows func() int) (enough func() time.Duration) {
-	ctx, cancel := context.WithCancel(t.Context())
-	longest := make(chan time.Duration, 1)
-	go func() {
-		tick := time.NewTicker(5 * time.Millisecond)
-		defer tick.Stop()
-		var most time.Duration
-		last, at := rows(), time.Now()
-		for ctx.Err() == nil {
-			<-tick.C
-			if n := rows(); n != last {
-				last, at = n, time.Now()
+// waitMoved waits until one of the asked nodes reports that a later attempt of a job runs on another node than from.
+func waitMoved(t *testing.T, c *testbed.Cluster, id string, from *testbed.Node, asked []*testbed.Node) {
+	t.Helper()
+	wait.NoError(t, "the tasks run elsewhere", func() error {
+		s, err := c.Status(asked...)
+		for _, m := range s.Nodes {
+			for _, task := range m.Tasks {
+				if task.JobID == id && task.Attempt%1000 > 1 && task.State == rpc.Running && task.Role != rpc.Coordinator && c.NodeAt(m.Addr) != from {
+					return nil
+				}
 			}
-			most = max(most, time.Since(at))
 		}
-		longest <- most
-	}()
-	return func() time.Duration {
-		t.Helper()
-		cancel()
-		most := <-longest
-		t.Logf("measured: %s, longest time without a row: %d ms", what, most.Milliseconds())
-		return most
-	}
+		return errors.Join(fmt.Errorf("the nodes are %+v", s.Nodes), err)
+	})
 }

@@ -5,35 +5,32 @@ package faults
 import (
 	"slices"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed"
 )
 
 // TestMastersRunNoTasksAndWorkersDoNotVote kills a master and a worker of a cluster with separate roles. The
 // job must finish with all rows.
 func TestMastersRunNoTasksAndWorkersDoNotVote(t *testing.T) {
-	t.Parallel()
 	o := shared()
 	o.Masters = 3
-	c := Start(t, 5, o)
-	c.WaitVoters(3)
-	masters, workers := c.Nodes[:3], c.Nodes[3:]
-	id := c.Submit(workers[0], Spread(spreadRows, 1500, 2))
-	at := c.WaitTasks(id, 3)
-	for n := range at {
+	s := startSpread(t, 5, o, 2)
+	masters, workers := s.Nodes[:3], s.Nodes[3:]
+	for n := range s.tasks {
 		if !slices.Contains(workers, n) {
 			t.Errorf("tasks run on node %d, a master", n.Index)
 		}
 	}
-	for _, m := range answer(c, workers[0].Status).Nodes {
-		if slices.ContainsFunc(workers, func(n *Node) bool { return m.Addr == address(n.Index)+":5801" }) && m.Voter {
+	for _, m := range testbed.Answer(s.Cluster, workers[0].Status).Nodes {
+		if slices.Contains(workers, s.NodeAt(m.Addr)) && m.Voter {
 			t.Errorf("%s votes, a worker", m.Addr)
 		}
 	}
-	master := c.WaitMaster(masters...)
-	master.Kill9()
-	left := c.Others(master, workers[0], workers[1])
-	c.WaitMaster(left...)
-	workers[1].Kill9()
-	c.Wait("the tasks run on the other worker", 30*time.Second, running(c, id, workers[1], append(left, workers[0])))
-	exact(t, c.WaitStatus(id, "FINISHED", 2*time.Minute, append(left, workers[0])...))
+	master := s.WaitMaster(masters...)
+	master.Kill()
+	s.WaitMaster(s.Others(master, workers[0], workers[1])...)
+	workers[1].Kill()
+	left := s.Others(master, workers[1])
+	waitMoved(t, s.Cluster, s.id, workers[1], left)
+	s.finish(left)
 }

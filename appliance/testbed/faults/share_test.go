@@ -4,7 +4,6 @@ package faults
 
 import (
 	"testing"
-	"time"
 )
 
 // TestJobOnASharedDirectoryMovesToAnotherNode kills, disconnects, or pauses the node that works on local files.
@@ -12,16 +11,16 @@ import (
 func TestJobOnASharedDirectoryMovesToAnotherNode(t *testing.T) {
 	t.Parallel()
 	for name, fault := range map[string]struct{ do, undo func(*scene) }{
-		"killed":  {func(s *scene) { s.home.Kill9() }, func(s *scene) { s.home.Start() }},
+		"killed":  {func(s *scene) { s.home.Kill() }, func(s *scene) { s.home.Start() }},
 		"cut off": {func(s *scene) { s.Partition(s.home) }, func(s *scene) { s.Heal() }},
 		"paused":  {func(s *scene) { s.home.Pause() }, func(s *scene) { s.home.Continue() }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			under(t, 3, shared(), ledger(Files()), func(s *scene) {
+			under(t, 3, shared(), ledger(fileTarget()), func(s *scene) {
 				left := s.Others(s.home)
 				s.measure("node of a shared directory "+name+", its tasks run elsewhere", func() {
 					fault.do(s)
-					s.Wait("the tasks run elsewhere", 30*time.Second, running(s.Cluster, s.id, s.home, left))
+					waitMoved(s.t, s.Cluster, s.id, s.home, left)
 				})
 				s.more()
 				fault.undo(s)

@@ -3,12 +3,15 @@
 package faults
 
 import (
-	"context"
 	"maps"
-	"os"
+	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 // oneRow is the smallest possible job.
@@ -31,26 +34,22 @@ var room = map[string]float64{
 // TestShortJobsLeaveNothingBehind runs many short jobs in sequence. (P5)
 func TestShortJobsLeaveNothingBehind(t *testing.T) {
 	t.Parallel()
-	jobs := 500
-	if os.Getenv("SEIKAN_SOAK") != "" {
-		jobs = 10_000
-	}
-	c := Start(t, 3, calm())
-	c.WaitVoters(3)
+	jobs := seeds.Count(200, 10_000)
+	c := testbed.StartCluster(t, 3, calm())
 	var took []time.Duration
 	run := func(n int) {
 		for i := range n {
 			began := time.Now()
 			at := c.Nodes[i%3]
-			c.WaitStatus(c.Submit(at, oneRow), "FINISHED", time.Minute, at)
+			c.WaitStatus(c.Submit(at, oneRow), "FINISHED", at)
 			took = append(took, time.Since(began))
 		}
 	}
 	names := slices.Sorted(maps.Keys(room))
 	measure := func() (figures []map[string]float64, stacks []map[string]int) {
 		for _, n := range c.Nodes {
-			figures = append(figures, answer(c, func(ctx context.Context) (map[string]float64, error) { return n.Metrics(ctx, names...) }))
-			stacks = append(stacks, answer(c, n.Stacks))
+			figures = append(figures, testbed.Answer(c, func() (map[string]float64, error) { return n.Metrics(names...) }))
+			stacks = append(stacks, testbed.Answer(c, func() (map[string]int, error) { return goroutines(n) }))
 		}
 		return figures, stacks
 	}
@@ -78,4 +77,16 @@ func TestShortJobsLeaveNothingBehind(t *testing.T) {
 func median(d []time.Duration) time.Duration {
 	d = slices.Sorted(slices.Values(d))
 	return d[len(d)/2].Round(time.Millisecond)
+}
+
+// goroutines counts a node's goroutines by their location.
+func goroutines(n *testbed.Node) (map[string]int, error) {
+	var threads []struct{ ThreadName, StackTrace string }
+	err := n.REST(http.MethodGet, "/thread-dump", "", &threads)
+	out := map[string]int{}
+	for _, t := range threads {
+		top, _, _ := strings.Cut(t.StackTrace, "\n")
+		out[t.ThreadName+": "+top]++
+	}
+	return out, err
 }

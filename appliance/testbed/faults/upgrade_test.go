@@ -3,21 +3,20 @@
 package faults
 
 import (
-	"bytes"
-	"context"
-	"errors"
-	"os"
 	"testing"
-	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/netns"
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 )
 
-// released is the commit of the release to upgrade from. ancient is an older one with the previous schema of
-// the state store.
+// The commits to upgrade from.
 const (
-	released = "031d948"
-	ancient  = "a5a11f9"
+	firstRelease = "031d948"
+	lastRelease  = "001bff20"
+	// olderSchema is an unreleased commit that cannot read today's schema of the state store, as both releases can.
+	olderSchema = "a5a11f9"
 )
 
 // Indexes of the programs below.
@@ -26,109 +25,108 @@ const (
 	newProgram
 )
 
-// programs returns the options for a cluster whose nodes start with the given program.
-func programs(t *testing.T, first int) Options {
+// upgradeFrom returns the options for a cluster whose nodes can run a commit or the current program, and start with first.
+func upgradeFrom(t *testing.T, commit string, first int) testbed.Options {
 	t.Helper()
-	return upgradeFrom(t, released, first)
-}
-
-// upgradeFrom is programs with a different old release.
-func upgradeFrom(t *testing.T, commit string, first int) Options {
-	t.Helper()
-	need(t)
+	netns.Require(t)
+	if commit == olderSchema && !seeds.Soak() {
+		t.Skip("builds a third program: make soak")
+	}
 	o := calm()
-	o.Programs, o.Program = []string{testbed.At(t, commit), testbed.Seikan(t)}, first
+	o.Programs, o.Program = []string{testbed.At(t, commit), testbed.Failpoints(t)}, first
 	return o
 }
 
-// becomes stops a node gracefully and starts it with another program.
-func (s *scene) becomes(n *Node, program int) {
+// becomes stops a node gracefully, starts it with another program, and waits until the job commits more rows.
+func (s *scene) becomes(n *testbed.Node, program int) {
 	s.t.Helper()
 	n.Stop()
 	n.Program = program
 	n.Start()
-	s.WaitReady()
-	s.WaitMaster()
+	s.WaitHealthy()
+	s.more()
 }
 
-// TestNodesAreUpgradedOneByOne upgrades one node after the other from the release while a job runs, and
+// upgrading is under for a cluster with old programs, which have no gates. The job is so slow that it would take five minutes,
+// and is restored with a higher read limit after the upgrade.
+func upgrading(t *testing.T, commit string, to Target, upgrade func(*scene)) {
+	l := ledger(to)
+	l.Rate, l.SkipCounters = 50, true
+	under(t, 3, upgradeFrom(t, commit, oldProgram), l, func(s *scene) {
+		upgrade(s)
+		if err := s.home.Savepoint(s.id); err != nil {
+			s.t.Fatal(err)
+		}
+		s.WaitStatus(s.id, "SAVEPOINT_DONE")
+		fast := l
+		fast.Rate = l.Rows
+		if err := s.home.Restore(s.id, fast.Text()); err != nil {
+			s.t.Fatal(err)
+		}
+	})
+}
+
+// TestNodesAreUpgradedOneByOne upgrades one node after the other from each release while a job runs, and
 // downgrades one in between.
 func TestNodesAreUpgradedOneByOne(t *testing.T) {
-	under(t, 3, programs(t, oldProgram), upgraded(Files()), func(s *scene) {
-		third := s.Others(s.home)[1]
-		s.becomes(s.Others(s.home)[0], newProgram)
-		s.more()
-		s.becomes(third, newProgram)
-		s.more()
-		s.becomes(third, oldProgram) // two versions, either may lead
-		s.more()
-		s.becomes(s.home, newProgram)
-		s.more()
-		s.becomes(third, newProgram)
-		s.more()
-	})
-}
-
-// TestTheSchemaFollowsTheOldestProgram upgrades from a release with an older schema: the schema must change
-// once no node of the old version is left.
-func TestTheSchemaFollowsTheOldestProgram(t *testing.T) {
-	under(t, 3, upgradeFrom(t, ancient, oldProgram), upgraded(Files()), func(s *scene) {
-		last := s.Others(s.home)[1]
-		s.becomes(s.Others(s.home)[0], newProgram)
-		s.becomes(s.home, newProgram)
-		s.more()
-		if raised(s) == nil {
-			s.t.Error("the schema was raised beside an old program")
-		}
-		s.becomes(last, newProgram)
-		s.more()
-		s.Wait("the schema is raised", time.Minute, func(context.Context) error { return raised(s) })
-		s.more()
-	})
-}
-
-// raised returns nil if a node has logged that it upgraded the schema.
-func raised(s *scene) error {
-	for _, n := range s.Nodes {
-		text, err := os.ReadFile(n.log())
-		if err != nil {
-			return err
-		}
-		if bytes.Contains(text, []byte("migrated the schema of the state store")) || bytes.Contains(text, []byte("schema of the state store was raised")) {
-			return nil
-		}
+	t.Parallel()
+	for _, release := range []string{firstRelease, lastRelease} {
+		t.Run(release, func(t *testing.T) {
+			upgrading(t, release, fileTarget(), func(s *scene) {
+				third := s.Others(s.home)[1]
+				s.becomes(s.Others(s.home)[0], newProgram)
+				s.becomes(third, newProgram)
+				s.becomes(third, oldProgram) // two versions, either may lead
+				s.becomes(s.home, newProgram)
+				s.becomes(third, newProgram)
+			})
+		})
 	}
-	return errors.New("nobody says so")
 }
-
-// upgraded returns a job that runs for the whole upgrade.
-func upgraded(to Target) Ledger { l := ledger(to); l.Rate, l.SkipCounters = 600, true; return l }
 
 // TestUpgradeCanBeRolledBack upgrades all nodes but one, and then downgrades each of them.
 func TestUpgradeCanBeRolledBack(t *testing.T) {
-	under(t, 3, programs(t, oldProgram), upgraded(SQLite()), func(s *scene) {
-		changed := []*Node{s.home, s.Others(s.home)[0]}
+	upgrading(t, lastRelease, sqliteTarget(), func(s *scene) {
+		changed := []*testbed.Node{s.home, s.Others(s.home)[0]}
 		for _, program := range []int{newProgram, oldProgram} {
 			for _, n := range changed {
 				s.becomes(n, program)
-				s.more()
 			}
 		}
+	})
+}
+
+// TestTheSchemaFollowsTheOldestProgram upgrades from a program with an older schema: the schema must change
+// once no node of the old version is left.
+func TestTheSchemaFollowsTheOldestProgram(t *testing.T) {
+	upgrading(t, olderSchema, fileTarget(), func(s *scene) {
+		migrated := func() bool {
+			return s.Logged("migrated the schema of the state store")+s.Logged("schema of the state store was raised") > 0
+		}
+		last := s.Others(s.home)[1]
+		s.becomes(s.Others(s.home)[0], newProgram)
+		s.becomes(s.home, newProgram)
+		if migrated() {
+			s.t.Error("the schema was migrated beside an old program")
+		}
+		s.becomes(last, newProgram)
+		wait.For(s.t, "the schema is migrated", migrated)
+		s.more()
 	})
 }
 
 // TestOldNodeCannotDamageANewerStore adds a node of an old version that does not support the current schema: it
 // never becomes ready, and the other nodes are not affected.
 func TestOldNodeCannotDamageANewerStore(t *testing.T) {
-	under(t, 3, upgradeFrom(t, ancient, newProgram), loud(Files()), func(s *scene) {
+	under(t, 3, upgradeFrom(t, olderSchema, newProgram), loud(fileTarget()), func(s *scene) {
 		s.apart()
 		n := s.Others(s.master, s.home)[0]
-		a := answer(s.Cluster, n.About)
+		a := testbed.Answer(s.Cluster, n.About)
 		n.Stop()
 		n.Program = oldProgram
 		n.Start()
 		s.more()
-		if err := s.master.Transfer(s.t.Context(), a.Node); err != nil {
+		if err := s.master.Transfer(a.Node); err != nil {
 			s.t.Log(err)
 		}
 		s.more()

@@ -1,5 +1,5 @@
-// Package parts finds and starts the real servers that tests use. Each has a start script in this folder. Start
-// with running.go.
+// Package parts finds and starts the real servers that tests use. Each has a start script in this folder. Tests get a
+// shared server from Env, and a private one from Own.
 package parts
 
 import (
@@ -11,35 +11,26 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"seikan/appliance/testbed/lacking"
 )
 
-// Env returns the variables that the start script of a part exports, from the environment or from the server
-// that `make parts` started. Without a server, it skips the test, or fails it in CI. It always skips tests with
-// -short, and with SEIKAN_SERVERS=none, which `make test` sets; `make servers-test` runs them.
+// Env returns the variables that the start script of a part exports: of the server that the stage has started, or else of the
+// one that `make parts` has. Without a server, the test fails. Its file must have the build tag of a stage with that server.
 func Env(t testing.TB, part string, variables ...string) map[string]string {
 	t.Helper()
-	if os.Getenv("SEIKAN_SERVERS") == "none" {
-		t.Skipf("needs the server %s: make servers-test", part)
-	}
 	values := map[string]string{}
 	for _, name := range variables {
-		values[name] = os.Getenv(name)
-		if values[name] == "" {
+		if values[name] = os.Getenv(name); values[name] == "" && os.Getenv(StageVariable) == "" {
 			values[name] = running(part)[name]
 		}
-		if values[name] != "" {
-			continue
+		if values[name] == "" {
+			t.Fatalf("the server %s is not running (%s is not set): run the test in a stage that has it (appliance/testbed/stage), or make parts", part, name)
 		}
-		const how = "the server %s is not running: make parts (%s is not set)"
-		if testing.Short() {
-			t.Skipf(how, part, name)
-		}
-		lacking.Skip(t, how, part, name)
 	}
 	return values
 }
+
+// StageVariable is set to the name of the stage that runs the tests. Tests then use only the servers of that stage.
+const StageVariable = "SEIKAN_STAGE"
 
 // Start starts the shared server of a part, if it does not run yet, and returns the variables that its script exports.
 func Start(part string) (map[string]string, error) {

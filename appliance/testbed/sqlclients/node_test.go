@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/ports"
 	"seikan/db/views"
@@ -100,18 +102,16 @@ func (n *node) begin(t testing.TB) {
 	if err := n.process.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+	wait.NoError(t, "the node is ready", func() error {
 		if answer, err := http.Get(n.url + "/-/ready"); err == nil {
 			_ = answer.Body.Close()
 			if answer.StatusCode == http.StatusOK {
-				break
+				return nil
 			}
 		}
-		if time.Now().After(deadline) {
-			text, _ := os.ReadFile(n.log)
-			t.Fatalf("the node is not ready after a minute:\n%s", text)
-		}
-	}
+		text, _ := os.ReadFile(n.log)
+		return fmt.Errorf("its log is\n%s", text)
+	})
 	n.signIn(t)
 }
 

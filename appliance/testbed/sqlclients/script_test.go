@@ -32,7 +32,7 @@ func tool(t testing.TB, variable string) string {
 	t.Helper()
 	path := os.Getenv(variable)
 	if path == "" {
-		t.Fatalf("%s is not set: make sql-clients-test", variable)
+		t.Fatalf("%s is not set: make sqlclients-test", variable)
 	}
 	return path
 }

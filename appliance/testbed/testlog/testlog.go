@@ -3,33 +3,29 @@ package testlog
 
 import (
 	"bytes"
+	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
-)
 
-// patience is how long a line may take before the test fails.
-const patience = 30 * time.Second
+	"seikan/appliance/testbed/wait"
+)
 
 // Log is a log. Use it as the output of a handler of log/slog.
 type Log struct {
 	mu   sync.Mutex
 	text bytes.Buffer
-	more chan struct{} // closed by the next Write
 }
 
 // New returns an empty Log.
-func New() *Log { return &Log{more: make(chan struct{})} }
+func New() *Log { return new(Log) }
 
 // Write implements io.Writer.
 func (l *Log) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.text.Write(p)
-	close(l.more)
-	l.more = make(chan struct{})
-	return len(p), nil
+	return l.text.Write(p)
 }
 
 // String returns what was logged.
@@ -42,24 +38,20 @@ func (l *Log) String() string {
 // Wait waits until a line of the log has all parts.
 func (l *Log) Wait(t testing.TB, parts ...string) {
 	t.Helper()
-	end := time.After(patience)
-	for {
-		l.mu.Lock()
-		text, more := l.text.String(), l.more
-		l.mu.Unlock()
-		for line := range strings.Lines(text) {
-			all := true
-			for _, part := range parts {
-				all = all && strings.Contains(line, part)
-			}
-			if all {
-				return
-			}
+	wait.NoError(t, fmt.Sprintf("the log has a line with %q", parts), func() error {
+		if l.Has(parts...) {
+			return nil
 		}
-		select {
-		case <-more:
-		case <-end:
-			t.Fatalf("the log has no line with %q:\n%s", parts, text)
+		return fmt.Errorf("the log is\n%s", l)
+	})
+}
+
+// Has reports whether a line of the log has all parts.
+func (l *Log) Has(parts ...string) bool {
+	for line := range strings.Lines(l.String()) {
+		if !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+			return true
 		}
 	}
+	return false
 }

@@ -12,7 +12,7 @@ import (
 const Timeout = 2 * time.Minute
 
 // TimedOut begins the message of a wait that has failed. CI may run a test again if that is its only failure, so
-// do not wait for data to be equal with For or NoError: use Equal.
+// do not wait for data to be equal with For or NoError: use Equal or Arrived.
 const TimedOut = "timed out waiting until"
 
 // The pause between two polls grows with the time already spent, so that short waits are quick and long ones cheap.
@@ -37,7 +37,10 @@ func For(t testing.TB, what string, condition func() bool) {
 // NoError polls until check returns nil. After Timeout, it ends the test with what and the last error.
 func NoError(t testing.TB, what string, check func() error) {
 	t.Helper()
-	if err := Poll(check); err != nil {
+	switch err := Poll(check); {
+	case err != nil && t.Failed(): // the earlier failure must not be hidden by a rerun
+		t.Fatalf("%s: %v", what, err)
+	case err != nil:
 		t.Fatalf("%s %s: %v", TimedOut, what, err)
 	}
 }
@@ -54,6 +57,17 @@ func Equal(t testing.TB, what string, difference func() string) {
 	if err != nil {
 		t.Fatalf("%s: the data differs: %v", what, err)
 	}
+}
+
+// Arrived is Equal for a condition that says whether the expected data is there.
+func Arrived(t testing.TB, what string, there func() bool) {
+	t.Helper()
+	Equal(t, what, func() string {
+		if there() {
+			return ""
+		}
+		return "it has not arrived"
+	})
 }
 
 // Poll calls check until it returns nil or Timeout has passed, and returns the last result. It is for code that has no test to fail.

@@ -3,12 +3,13 @@ package file_test
 import (
 	"context"
 	"fmt"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/filetest"
@@ -42,7 +43,7 @@ func (m many) Files(_ context.Context, dir string, do func(file.Info) error) err
 func TestManyFiles(t *testing.T) {
 	const most = 30 // bytes for a file
 	sys := many{files: 50_000}
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		sys.files = 1_000_000
 	}
 	c := filetest.Case{Connector: file.Connector{Name: "Many", Open: func(context.Context, plugin.Job, *option.Values) (file.System, error) { return sys, nil }}}

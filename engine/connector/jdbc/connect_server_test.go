@@ -1,3 +1,5 @@
+//go:build databases
+
 package jdbc
 
 import (
@@ -59,17 +61,6 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 			_, err = try(t, "source", fmt.Sprintf("url = %q, user = parts, password = parts-secret", address[:strings.LastIndexByte(address, '/')]+"/nosuchdb"), "", nil)
 			wantError(t, err, "nosuchdb", "the option url names the database")
 		})
-	}
-}
-
-func TestNobodyAnswers(t *testing.T) {
-	t.Parallel()
-	for _, url := range []string{"jdbc:postgresql://127.0.0.1:1/shop", "jdbc:mysql://127.0.0.1:1/shop"} {
-		_, err := try(t, "source", fmt.Sprintf("url = %q, user = u, password = hunter22", url), "", nil)
-		wantError(t, err, url, "connection refused")
-		if text := err.Error(); strings.Contains(text, "\n") || strings.Count(text, "refused") > 1 || strings.Contains(text, "hunter22") {
-			t.Errorf("the error is %q", text)
-		}
 	}
 }
 

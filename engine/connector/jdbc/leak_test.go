@@ -5,7 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -89,13 +90,7 @@ func TestNothingStaysOpenAfterAFailure(t *testing.T) {
 			if err := run(t, path); (err == nil) != strings.HasPrefix(name, "a reader") {
 				t.Fatalf("the case is wrong: %v", err)
 			}
-			deadline := time.Now().Add(10 * time.Second) // the statement of a closed reader ends in the background
-			for handles(t, path) > 0 {
-				if time.Now().After(deadline) {
-					t.Fatalf("%d files are open still", handles(t, path))
-				}
-				time.Sleep(time.Millisecond)
-			}
+			wait.For(t, "all files are closed", func() bool { return handles(t, path) == 0 }) // a closed reader's statement ends in the background
 		})
 	}
 }

@@ -1,3 +1,5 @@
+//go:build databases
+
 package jdbc
 
 import (
@@ -7,6 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -169,7 +173,7 @@ func TestADeadlockIsRepeated(t *testing.T) {
 			written <- write(t, defaultSink(t, db, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), batch(t, in, "+I|1|new", "+I|2|new", "+I|3|new"))
 		}()
 		watcher := pool(t, db)
-		plugintest.Wait(t, "the writer waits for a lock", func() bool {
+		wait.For(t, "the writer waits for a lock", func() bool {
 			var n int
 			if err := watcher.QueryRow(waiting).Scan(&n); err != nil {
 				t.Fatal(err)

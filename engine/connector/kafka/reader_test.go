@@ -1,3 +1,5 @@
+//go:build kafka
+
 package kafka
 
 import (
@@ -7,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -152,10 +156,6 @@ func wantRows(t *testing.T, got []string, want ...int) {
 
 var streaming = plugin.Job{Streaming: true}
 
-func options(topic, more string) string {
-	return schemaN + "start_mode = earliest, topic = \"" + topic + "\"\n" + more
-}
-
 func TestNewPartitionsAndTopicsAreReadFromTheirFirstMessage(t *testing.T) {
 	t.Parallel()
 	b := shared(t)
@@ -171,7 +171,7 @@ func TestNewPartitionsAndTopicsAreReadFromTheirFirstMessage(t *testing.T) {
 	if _, err := b.admin.UpdatePartitions(t.Context(), 2, topic); err != nil {
 		t.Fatal(err)
 	}
-	plugintest.Wait(t, "the new partition", func() bool {
+	wait.For(t, "the new partition", func() bool {
 		return connect(t, b.address).client.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Partition: 1, Value: []byte(`{"n": 20}`)}).FirstErr() == nil
 	})
 	b.send(topic, 0, numbered(3, 3)...)
@@ -199,7 +199,7 @@ func TestATopicThatIsCreatedAnew(t *testing.T) {
 		if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
 			t.Fatal(err)
 		}
-		plugintest.Wait(t, "the topic is created anew", func() bool {
+		wait.For(t, "the topic is created anew", func() bool {
 			answer, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
 			return err == nil && answer.Err == nil
 		})

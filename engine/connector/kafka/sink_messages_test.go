@@ -1,3 +1,5 @@
+//go:build kafka
+
 package kafka
 
 import (
@@ -9,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -17,15 +21,6 @@ import (
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
-
-// orders has a column for each part of a message.
-var orders = (&record.Schema{Path: record.TablePath{Table: "orders"}, Columns: []record.Column{
-	{Name: "id", Type: record.Of(record.BigInt)},
-	{Name: "region", Type: record.Of(record.String)},
-	{Name: "headers", Type: record.MapOf(record.Of(record.String), record.Of(record.String))},
-	{Name: "at", Type: record.Of(record.Timestamp)},
-	{Name: "partition", Type: record.Of(record.Int)},
-}}).Freeze()
 
 // batch makes rows of JSON objects.
 func batch(t *testing.T, rows ...string) *record.Batch {
@@ -213,7 +208,7 @@ func TestTooLargeMessagesAreRejected(t *testing.T) {
 	if _, err := kadm.NewClient(g.client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "max.message.bytes", Value: &limit}}, g.topic); err != nil {
 		t.Fatal(err)
 	}
-	plugintest.Wait(t, "the limit", func() bool { return maxBytes(t.Context(), g.client, g.topic) == 20000 })
+	wait.For(t, "the limit", func() bool { return maxBytes(t.Context(), g.client, g.topic) == 20000 })
 	var rows []string
 	for _, n := range []int{10, 19_000, 20_000, 19_700, 12, 30_000, 11_000} {
 		rows = append(rows, fmt.Sprintf(`{"region": "%s"}`, strings.Repeat("x", n)))
@@ -226,26 +221,5 @@ func TestTooLargeMessagesAreRejected(t *testing.T) {
 	}
 	if n := len(g.messages(g.topic)); n != 10 {
 		t.Errorf("%d messages", n)
-	}
-}
-
-func TestWrongSinkOptionsAreNamed(t *testing.T) {
-	t.Parallel()
-	g := &target{t: t, broker: "127.0.0.1:1", topic: "t"}
-	for options, problem := range map[string]string{
-		`topic = "${regoin}"`:                "has no column \"regoin\"",
-		`topic = "a-${region}"`:              "can only be the whole topic",
-		`topic = "a b"`:                      "cannot have the name",
-		`partition_key_fields = [x]`:         "has no column \"x\"",
-		`message_columns { key = x }`:        "has no column \"x\"",
-		`message_columns { headers = id }`:   "cannot be the headers",
-		`message_columns { partition = at }`: "cannot be the partition",
-		`tombstones = true`:                  "a tombstone deletes a key",
-		`assign_partitions = [""]`:           "every message contains an empty text",
-		"partition_key_fields = [id]\nmessage_columns { key = region }": "excludes partition_key_fields",
-	} {
-		if _, err := g.tryTo(orders, options); err == nil || !strings.Contains(err.Error(), problem) {
-			t.Errorf("%s: %v", options, err)
-		}
 	}
 }

@@ -1,3 +1,5 @@
+//go:build kafka
+
 package kafka
 
 import (
@@ -7,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -14,26 +18,6 @@ import (
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
-
-// right is a right on the topic of a test, or on the transactional IDs or groups with its name as prefix.
-type right struct {
-	operation kmsg.ACLOperation
-	on        string
-}
-
-func (r right) String() string { return fmt.Sprint(r.operation, " on ", r.on) }
-
-// acl returns the rights of the user without any others.
-func (r right) acl(e map[string]string, name string) *kadm.ACLBuilder {
-	b := kadm.NewACLs().Allow("User:" + e["KAFKA_GUEST"]).AllowHosts("*").Operations(r.operation)
-	switch r.on {
-	case "topic":
-		return b.Topics(name).ResourcePatternType(kadm.ACLPatternLiteral)
-	case "group":
-		return b.Groups(name).ResourcePatternType(kadm.ACLPatternPrefixed)
-	}
-	return b.TransactionalIDs(name).ResourcePatternType(kadm.ACLPatternPrefixed)
-}
 
 // The sink works with exactly these rights, and names the one that is missing.
 func TestRightsOfTheSink(t *testing.T) {
@@ -67,16 +51,16 @@ func TestRightsOfTheSink(t *testing.T) {
 				change(r, true)
 				t.Cleanup(func() { change(r, false) })
 			}
-			plugintest.Wait(t, "the rights", func() bool { return try() == nil })
+			wait.For(t, "the rights", func() bool { return try() == nil })
 			for _, r := range rights {
 				change(r, false)
 				var err error
-				plugintest.Wait(t, "the loss of "+r.String(), func() bool { err = try(); return err != nil })
+				wait.For(t, "the loss of "+r.String(), func() bool { err = try(); return err != nil })
 				if !plugin.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the right "+strings.ToLower(r.String())) {
 					t.Errorf("without %s: %v", r, err)
 				}
 				change(r, true)
-				plugintest.Wait(t, "the right", func() bool { return try() == nil })
+				wait.For(t, "the right", func() bool { return try() == nil })
 			}
 		})
 	}

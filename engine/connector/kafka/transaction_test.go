@@ -1,14 +1,14 @@
+//go:build kafka
+
 package kafka
 
 import (
 	"errors"
-	"io"
-	"net"
 	"slices"
-	"syscall"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kerr"
+	"seikan/appliance/testbed/wait"
+
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/engine/plugin"
@@ -199,7 +199,7 @@ func TestATransactionDoesNotWaitForRows(t *testing.T) {
 	g := newTarget(t, 1)
 	w := g.attempt(t, 1).start().writer(0)
 	write(t, w, "s", 0, 5)
-	plugintest.Wait(t, "the rows", func() bool { return len(g.names(t)) == 5 })
+	wait.Arrived(t, "the rows", func() bool { return len(g.names(t)) == 5 })
 	if n := w.Buffered(); n != 0 {
 		t.Errorf("%d rows are still counted as not written", n)
 	}
@@ -232,21 +232,5 @@ func TestAFinishedJobLeavesNoGroups(t *testing.T) {
 	}
 	if n := groups(); n != 0 {
 		t.Errorf("%d groups are left", n)
-	}
-}
-
-func TestRequestsWaitForARestartingBroker(t *testing.T) {
-	t.Parallel()
-	answers := []error{&net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}, &kgo.ErrFirstReadEOF{}, io.EOF, kerr.NotCoordinator, kerr.ConcurrentTransactions, nil, kerr.ProducerFenced}
-	next := func() error {
-		err := answers[0]
-		answers = answers[1:]
-		return err
-	}
-	if err := repeated(t.Context(), next); err != nil || len(answers) != 1 {
-		t.Errorf("%v, and %d answers were not asked for", err, len(answers))
-	}
-	if err := repeated(t.Context(), next); !errors.Is(err, kerr.ProducerFenced) {
-		t.Errorf("a fenced writer can still write: %v", err)
 	}
 }

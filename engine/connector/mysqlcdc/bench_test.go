@@ -1,3 +1,5 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
@@ -6,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/record"
@@ -22,7 +26,7 @@ func BenchmarkLog(b *testing.B) {
 			s := newServer(b, server, `CREATE TABLE t (id int PRIMARY KEY, part int, line int, quantity decimal(15,2), price decimal(15,2), discount decimal(15,2), tax decimal(15,2),
  flag char(1), status char(1), shipped date, committed date, received datetime(6), instruct char(25), mode char(10), comment varchar(44), at timestamp(3) NULL)`)
 			doublings := 5
-			if os.Getenv("SEIKAN_SOAK") != "" {
+			if seeds.Soak() {
 				doublings = 11
 			}
 			const columns = "part + 1, line, quantity, price, discount, tax, flag, status, shipped, committed, received, instruct, mode, comment, at"

@@ -1,3 +1,5 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
@@ -56,10 +58,11 @@ func TestEachChangeComesOnce(t *testing.T) {
 				db := s.open(s.name)
 				t.Cleanup(func() { _ = db.Close() })
 				changing.Go(func() {
+					random := rand.New(rand.NewPCG(uint64(w), 1))
 					for n := 0; !stop.Load(); n++ {
-						id, to := rand.IntN(2*rows), rand.IntN(2*rows)
+						id, to := random.IntN(2*rows), random.IntN(2*rows)
 						// Errors of duplicate keys and of deadlocks are part of the workload.
-						switch rand.IntN(6) {
+						switch random.IntN(6) {
 						case 0:
 							_, _ = db.Exec("INSERT INTO t VALUES (?, ?)", id, fmt.Sprint("new ", w, n))
 						case 1:

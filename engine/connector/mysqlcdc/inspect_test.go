@@ -1,3 +1,5 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
@@ -47,8 +49,8 @@ func TestACheckNamesSettingsOfTheServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			own := parts.Own(t, "mysql56", "MYSQL56_ARGS="+c.arguments)
-			s := databaseOn(t, "MYSQL56", own.Env, "CREATE TABLE t (id int PRIMARY KEY)")
+			own := parts.Own(t, "mysql", "MYSQL_ARGS="+c.arguments)
+			s := databaseOn(t, "MYSQL", own.Env, "CREATE TABLE t (id int PRIMARY KEY)")
 			_, err := cdctest.New(t, plugin.Job{Streaming: true, Parallelism: 1}, "MySQL-CDC", s.block("table-names = [t]"))
 			cdctest.WantError(t, err, c.want...)
 		})

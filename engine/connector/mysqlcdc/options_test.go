@@ -1,9 +1,13 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin/pathguard"
@@ -39,7 +43,7 @@ func TestOptions(t *testing.T) {
 		return func(t *testing.T) {
 			r := s.follow(one+", "+from+", "+options, nil)
 			same(t, options, r.Rows(len(want))[:len(want)], want...)
-			plugintest.Wait(t, "the source ends", func() bool {
+			wait.For(t, "the source ends", func() bool {
 				if _, err := r.Step(); err != nil {
 					t.Fatal(err)
 				}
@@ -78,7 +82,7 @@ func TestOptions(t *testing.T) {
 		},
 		"startup.mode": func(t *testing.T) {
 			r := s.follow(one+", startup.mode = latest", nil)
-			plugintest.Wait(t, "the log is open", func() bool { _, err := r.Step(); return err != nil || len(r.Checkpoint().Splits) > 0 })
+			wait.For(t, "the log is open", func() bool { _, err := r.Step(); return err != nil || len(r.Checkpoint().Splits) > 0 })
 			s.exec("INSERT INTO u VALUES (7)", "DELETE FROM u WHERE id = 7", "INSERT INTO t VALUES (11, 'new')", "DELETE FROM t WHERE id = 11")
 			same(t, "latest", r.Rows(2), "+I|11|new", "-D|11|new")
 			r.Stop()

@@ -1,3 +1,5 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
@@ -8,9 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/cdc/cdctest"
-	"seikan/engine/plugin/plugintest"
 )
 
 // TestTheLogContinuesAfterACrash kills the server, and then takes away what the job has not read.
@@ -25,7 +28,7 @@ func TestTheLogContinuesAfterACrash(t *testing.T) {
 	same(t, "compressed", r.Rows(1), "+I|2|"+long)
 	own.Kill()
 	own.Start()
-	plugintest.Wait(t, "the server is back", func() bool { return s.db.Ping() == nil })
+	wait.For(t, "the server is back", func() bool { return s.db.Ping() == nil })
 	s.exec("INSERT INTO t VALUES (3, 'c')")
 	same(t, "after the crash", r.Rows(1), "+I|3|c")
 	saved := r.Checkpoint()
@@ -50,7 +53,7 @@ func TestALostConnectionIsRestored(t *testing.T) {
 		for i := range 3 {
 			s.exec(fmt.Sprintf("INSERT INTO t VALUES (%d)", 2*i+1))
 			same(t, "before", r.Rows(1), fmt.Sprintf("+I|%d", 2*i+1))
-			plugintest.Wait(t, "a connection to the log is cut", func() bool { // there is none between two sections
+			wait.For(t, "a connection to the log is cut", func() bool { // there is none between two sections
 				rows, err := r.Step()
 				if err != nil || len(rows) > 0 {
 					t.Fatalf("%q, %v", rows, err)
@@ -118,7 +121,7 @@ func (s *server) warns(text string, statements ...string) {
 		s.t.Fatal(err)
 	}
 	defer l.Close()
-	plugintest.Wait(s.t, "a warning", func() bool {
+	wait.For(s.t, "a warning", func() bool {
 		if _, err := l.Next(s.t.Context(), time.Second); err != nil {
 			s.t.Fatal(err)
 		}
@@ -190,7 +193,7 @@ func TestAFailover(t *testing.T) {
 			r.Rows(1)
 			behind := r.Checkpoint()
 			s.exec("INSERT INTO t VALUES (3)")
-			plugintest.Wait(t, "the replica has all rows", func() bool {
+			wait.For(t, "the replica has all rows", func() bool {
 				return replica.db.QueryRow("SELECT id FROM "+s.name+".t WHERE id = 3").Scan(new(int)) == nil
 			})
 			replica.exec("STOP REPLICA")
@@ -225,7 +228,7 @@ func (s *server) purge() {
 	db := s.database()
 	s.exec("FLUSH BINARY LOGS")
 	file, _ := s.position()
-	plugintest.Wait(s.t, "the old files are gone", func() bool {
+	wait.For(s.t, "the old files are gone", func() bool {
 		s.exec("PURGE BINARY LOGS TO '" + file + "'")
 		files, err := db.files(s.t.Context())
 		return err == nil && len(files) == 1

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
+
 	_ "github.com/go-sql-driver/mysql"
 
 	"seikan/appliance/testbed/parts"
@@ -30,7 +32,7 @@ type server struct {
 }
 
 // products are the parts with the servers to test.
-var products = []string{"mariadb", "mysql", "mysql56"}
+var products = seeds.Plus([]string{"mariadb", "mysql"}, "mysql56")
 
 func everywhere(t *testing.T, test func(t *testing.T, s *server)) {
 	cdctest.Everywhere(t, products, newServer, test)

@@ -1,11 +1,14 @@
+//go:build cdc
+
 package mysqlcdc
 
 import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
@@ -42,7 +45,7 @@ func TestOnlyItsEndCommitsATransaction(t *testing.T) {
 				t.Fatal(err)
 			}
 			rows := 0
-			plugintest.Wait(t, "a position behind a row", func() bool {
+			wait.For(t, "a position behind a row", func() bool {
 				for {
 					e, err := l.Next(t.Context(), 100*time.Millisecond)
 					switch {

@@ -1,3 +1,5 @@
+//go:build cdc
+
 package postgrescdc
 
 import (

@@ -1,14 +1,16 @@
+//go:build cdc
+
 package postgrescdc
 
 import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/plugintest"
 )
 
 // TestAServerChanges needs a server of its own: it is killed, and its settings change.
@@ -67,7 +69,7 @@ func TestAFailover(t *testing.T) {
 	r := s.follow(one, nil)
 	r.Rows(1)
 	var saved *cdctest.Saved
-	plugintest.Wait(t, "the standby has the slot", func() bool { // it takes one that has moved past what the standby has cleaned up
+	wait.For(t, "the standby has the slot", func() bool { // it takes one that has moved past what the standby has cleaned up
 		s.exec("SELECT pg_log_standby_snapshot()")
 		if _, err := r.Step(); err != nil {
 			t.Fatal(err)
@@ -84,7 +86,7 @@ func TestAFailover(t *testing.T) {
 	unsynced.Stop()
 
 	s.exec("INSERT INTO t VALUES (-1)")
-	plugintest.Wait(t, "the standby has all rows", func() bool { return len(other.rows("SELECT 1 FROM t WHERE id = -1")) > 0 })
+	wait.For(t, "the standby has all rows", func() bool { return len(other.rows("SELECT 1 FROM t WHERE id = -1")) > 0 })
 	primary.Kill()
 	defer func() { // for the cleanup of the database
 		standby.Kill()
@@ -95,5 +97,3 @@ func TestAFailover(t *testing.T) {
 	err := cdctest.Start(t, "Postgres-CDC", strings.Replace(late, s.address, other.address, 1), lost).Err()
 	cdctest.WantError(t, err, "does not exist any more", "failover", "copies the tables anew")
 }
-
-var _ cdc.Database = (*database)(nil)

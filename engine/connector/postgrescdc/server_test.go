@@ -9,6 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
+
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/appliance/testbed/parts"
@@ -16,7 +20,6 @@ import (
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/plugintest"
 )
 
 var databases atomic.Int64
@@ -30,7 +33,7 @@ type server struct {
 }
 
 // versions are the parts with the versions to test.
-var versions = []string{"postgres", "postgres17", "postgres18"}
+var versions = seeds.Plus([]string{"postgres", "postgres18"}, "postgres17")
 
 func everywhere(t *testing.T, test func(t *testing.T, s *server)) {
 	cdctest.Everywhere(t, versions, newServer, test)
@@ -56,7 +59,7 @@ func databaseOn(t testing.TB, key string, env map[string]string, statements ...s
 		}
 		const slots = "SELECT count(pg_terminate_backend(active_pid)) FROM pg_replication_slots WHERE database = '%[1]s'"
 		run(t, main, fmt.Sprintf(slots, s.name))
-		plugintest.Wait(t, "no slot is in use", func() bool {
+		wait.For(t, "no slot is in use", func() bool {
 			return run(t, main, fmt.Sprintf("SELECT count(*) FROM pg_replication_slots WHERE database = '%s' AND active", s.name))[0] == "0"
 		})
 		run(t, main, fmt.Sprintf("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE database = '%s'", s.name))

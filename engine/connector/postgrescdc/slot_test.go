@@ -1,3 +1,5 @@
+//go:build cdc
+
 package postgrescdc
 
 import (
@@ -6,11 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/plugintest"
 )
 
 // occupy reads the slot in place of a job.
@@ -84,7 +87,7 @@ func TestASlotThatIsStillBeingCreated(t *testing.T) {
 		results := lost.Exec(t.Context(), "SELECT pg_create_logical_replication_slot('"+s.name+"', 'pgoutput')")
 		other := s.connect(s.name)
 		defer func() { _ = other.Close(context.Background()) }()
-		plugintest.Wait(t, "the slot is being created", func() bool {
+		wait.For(t, "the slot is being created", func() bool {
 			return run(t, other, "SELECT count(*) FROM pg_replication_slots WHERE active AND slot_name = '"+s.name+"'")[0] == "1"
 		})
 		go func() {

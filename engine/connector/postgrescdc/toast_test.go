@@ -1,3 +1,5 @@
+//go:build cdc
+
 package postgrescdc
 
 import (
@@ -11,10 +13,11 @@ import (
 	"sync"
 	"testing"
 
+	"seikan/appliance/testbed/wait"
+
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/plugintest"
 )
 
 // documents creates a table whose long bodies are TOAST values.
@@ -64,7 +67,7 @@ func TestTOASTOfACommitThatIsNotYetVisible(t *testing.T) {
 	commit := writer.Exec(t.Context(), `SET synchronous_commit = on; BEGIN; INSERT INTO t VALUES (2, 'new', repeat('y', 9000));
 UPDATE t SET body = repeat('z', 9000) WHERE id = 1; UPDATE t SET state = 'ready' WHERE id = 1; UPDATE t SET state = 'ready' WHERE id = 2; COMMIT`)
 	var got []string
-	plugintest.Wait(t, "the job waits for the commit, or has passed it on", func() bool {
+	wait.For(t, "the job waits for the commit, or has passed it on", func() bool {
 		rows, err := r.Step()
 		if err != nil {
 			t.Fatal(err)
@@ -86,7 +89,7 @@ UPDATE t SET body = repeat('z', 9000) WHERE id = 1; UPDATE t SET state = 'ready'
 		t.Fatal(err)
 	}
 	catalog := &session{db: s.database(), conn: s.conn}
-	plugintest.Wait(t, "the setting is in effect", func() bool { return s.rows("SHOW synchronous_standby_names")[0] == "*" })
+	wait.For(t, "the setting is in effect", func() bool { return s.rows("SHOW synchronous_standby_names")[0] == "*" })
 	cdctest.WantError(t, catalog.awaitVisible(t.Context(), []missing{{xid: uint32(xid)}}), "may be waiting for this job")
 }
 

@@ -1,10 +1,10 @@
+//go:build kafka
+
 package avro
 
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -148,15 +148,4 @@ func TestDebeziumEvents(t *testing.T) {
 		`+I {"id":1,"at":"1970-01-01T00:00:01"}`,
 		"-U {\"id\":1,\"at\":\"1970-01-01T00:00:01\"}\n+U {\"id\":2,\"at\":\"1970-01-01T00:00:02\"}",
 		`-D {"id":2,"at":"1970-01-01T00:00:02"}`, ``, `+U {"id":3`, `TRUNCATE`, `a change event with op = "d" has before: false`)
-}
-
-func TestRegistryThatDoesNotAnswer(t *testing.T) {
-	t.Parallel()
-	broken := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
-	defer broken.Close()
-	options := formattest.Options(t, Messages{}.ReadOptions(), fmt.Sprintf("schema_registry_url = %q", broken.URL))
-	_, err := Messages{}.Reading(t.Context(), plugin.Job{}, options, formattest.Schema(t, "id int"), "t")
-	if err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "the schema registry at "+broken.URL+" does not answer") {
-		t.Errorf("error %v", err)
-	}
 }

@@ -11,7 +11,8 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 60_000 } },
-    retry: process.env.CI ? 1 : 0, // a key can be pressed before a starved page is ready for it; the report names such tests
+    // Only Playwright's own timeouts get a second run, which .ci/run reports. A failed expectation never does.
+    retry: { count: process.env.SEIKAN_RERUNS ? 1 : 0, condition: /Timeout \d+ms exceeded/ },
     reporters: ['verbose'],
   },
 })

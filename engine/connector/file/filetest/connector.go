@@ -7,11 +7,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/file"
@@ -42,7 +43,7 @@ func (c Case) connected(t testing.TB) Case {
 // turn reports whether a connector gets a numbered case. On servers, each gets a third, unless SEIKAN_SOAK is set. The second letters of
 // their names are such that each third is tested on a file server and on an object store.
 func (c Case) turn(number int) bool {
-	return c.Connector.NodeBound != "" || os.Getenv("SEIKAN_SOAK") != "" || number%3 == int(c.Connector.Name[1])%3
+	return c.Connector.NodeBound != "" || seeds.Soak() || number%3 == int(c.Connector.Name[1])%3
 }
 
 // Folder is a Dir for servers, at the root of their files.

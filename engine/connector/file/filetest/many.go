@@ -3,8 +3,9 @@ package filetest
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
+
+	"seikan/appliance/testbed/seeds"
 
 	"golang.org/x/sync/errgroup"
 
@@ -14,7 +15,7 @@ import (
 // manyFiles lists a directory that servers return in several parts: of 1000 names at most in HDFS and S3, of 100 in OpenSSH.
 func manyFiles(p place) {
 	count := 1_100
-	if os.Getenv("SEIKAN_SOAK") != "" {
+	if seeds.Soak() {
 		count = 100_000
 	}
 	want := make([]string, count)

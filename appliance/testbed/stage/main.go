@@ -1,0 +1,101 @@
+// Stage runs one stage of the Go tests: it starts the stage's servers on private ports, runs its tests, and removes the servers.
+//
+//	stage NAME [go test flags]   run a stage; a -run flag replaces the selection by build tag
+//	stage -install               install the servers of all stages
+//	stage -tags                  print the build tags of all stages
+//
+// If SEIKAN_RERUNS names a file, a test whose only failure is a timeout or a server that did not start runs once more, and is
+// added to that file. The duration of each test is in build/tests/NAME.tsv.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := dispatch(ctx, os.Args[1:])
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "stage:", err)
+		os.Exit(1)
+	}
+}
+
+func dispatch(ctx context.Context, args []string) error {
+	names := slices.Sorted(maps.Keys(stages))
+	switch {
+	case slices.Equal(args, []string{"-install"}):
+		return install()
+	case slices.Equal(args, []string{"-tags"}):
+		fmt.Println(strings.Join(slices.DeleteFunc(names, func(name string) bool { return stages[name].packages != nil }), ","))
+		return nil
+	case len(args) == 0 || !slices.Contains(names, args[0]):
+		return fmt.Errorf("name one of the stages %s", strings.Join(names, ", "))
+	}
+	return run(ctx, args[0], args[1:])
+}
+
+// needs returns the servers of a stage.
+func (s stage) needs() []string {
+	if seeds.Soak() {
+		return slices.Concat(s.servers, s.versions)
+	}
+	return s.servers
+}
+
+func install() error {
+	var all []string
+	for _, s := range stages {
+		all = append(all, s.needs()...)
+	}
+	slices.Sort(all)
+	servers, err := parts.NewSupervisor(slices.Compact(all), "HDFS_KERBEROS=1")
+	if err != nil {
+		return err
+	}
+	_, err = servers.Run("install")
+	return errors.Join(err, servers.Close())
+}
+
+func run(ctx context.Context, name string, flags []string) (err error) {
+	s := stages[name]
+	invocations, err := s.plan(name)
+	if err != nil {
+		return err
+	}
+	servers, err := parts.NewSupervisor(s.needs())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, servers.Close()) }()
+	if err = servers.Start(); err != nil && rerunLog != "" {
+		fmt.Println(err)
+		err = errors.Join(noteRerun("the servers of the stage "+name), servers.Start())
+	}
+	if err != nil {
+		return err
+	}
+	env := append(os.Environ(), parts.StageVariable+"="+name)
+	for variable, value := range servers.Env {
+		env = append(env, variable+"="+value)
+	}
+	var all results
+	for _, in := range invocations {
+		in.flags, in.env = slices.Concat(in.flags, flags), env
+		r, runErr := in.runAndRerun(ctx)
+		all, err = append(all, r...), errors.Join(err, runErr)
+	}
+	return errors.Join(err, all.summarize(name))
+}

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// buildTags are those of the Makefile, so that the build cache is shared.
+const buildTags = "osusergo,netgo,sqlite_omit_load_extension"
+
+// raceFlags leave SQLite uninstrumented: it is C translated to Go, and ten times slower otherwise.
+var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-race=false -d=checkptr=0"}
+
+// plan returns the go test commands of a stage: one with the race detector and one without, unless either has no packages.
+func (s stage) plan(name string) (out []invocation, err error) {
+	flags := []string{"-tags=" + buildTags, "-p=3", "-parallel=4"}
+	packages := s.packages
+	if packages == nil {
+		var tests []string
+		if packages, tests, err = tagged(name); err != nil {
+			return nil, err
+		}
+		flags = append(flags, "-tags="+buildTags+","+name, "-count=1", "-run=^("+strings.Join(tests, "|")+")$")
+	}
+	plain, raced := invocation{flags: slices.Concat(flags, s.flags)}, invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
+	for _, p := range packages {
+		path := strings.Replace(p, "./", "seikan/", 1)
+		if slices.ContainsFunc(s.raced, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
+			raced.packages = append(raced.packages, p)
+		} else {
+			plain.packages = append(plain.packages, p)
+		}
+	}
+	return slices.DeleteFunc([]invocation{raced, plain}, func(in invocation) bool { return in.packages == nil }), nil
+}
+
+// tagged returns the tests that are compiled only with a build tag, and their packages.
+func tagged(tag string) (packages, tests []string, err error) {
+	without, err := testFiles(buildTags)
+	if err != nil {
+		return nil, nil, err
+	}
+	with, err := testFiles(buildTags + "," + tag)
+	if err != nil {
+		return nil, nil, err
+	}
+	for file, pkg := range with {
+		if without[file] != "" {
+			continue
+		}
+		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, d := range parsed.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Name.Name != "TestMain" && (strings.HasPrefix(f.Name.Name, "Test") || strings.HasPrefix(f.Name.Name, "Fuzz")) {
+				packages, tests = append(packages, pkg), append(tests, f.Name.Name)
+			}
+		}
+	}
+	if tests == nil {
+		return nil, nil, fmt.Errorf("no test has the build tag %s", tag)
+	}
+	slices.Sort(packages)
+	slices.Sort(tests)
+	return slices.Compact(packages), slices.Compact(tests), nil
+}
+
+// testFiles returns the import path of the package of each test file that is compiled with some build tags.
+func testFiles(tags string) (map[string]string, error) {
+	list := exec.Command("go", "list", "-find", "-tags="+tags, "-f", `{{.ImportPath}}	{{.Dir}}	{{join .TestGoFiles " "}} {{join .XTestGoFiles " "}}`, "./...")
+	list.Stderr = os.Stderr
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	files := map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Split(line, "\t")
+		for name := range strings.FieldsSeq(fields[2]) {
+			files[filepath.Join(fields[1], name)] = fields[0]
+		}
+	}
+	return files, nil
+}

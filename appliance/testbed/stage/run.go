@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"syscall"
+
+	"seikan/appliance/testbed/seeds"
+)
+
+// rerunLog is the file that lists what was run again; "": nothing is.
+var rerunLog = os.Getenv("SEIKAN_RERUNS")
+
+// invocation is one go test command.
+type invocation struct {
+	flags, packages, env []string
+}
+
+// run prints the result of each package and the output of failed tests. err is not nil if go test has failed.
+func (in invocation) run(ctx context.Context) (results, error) {
+	timeout := fmt.Sprintf("-timeout=%dm", seeds.Count(20, 300))
+	c := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json", "-vet=off", timeout}, in.flags, in.packages)...)
+	c.Env, c.Stderr = in.env, os.Stderr
+	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) } // with the nodes that tests have started
+	events, err := c.StdoutPipe()
+	if err == nil {
+		err = c.Start()
+	}
+	if err != nil {
+		return nil, err
+	}
+	r, err := read(events, os.Stdout)
+	if waitErr := c.Wait(); waitErr != nil {
+		err = errors.Join(err, fmt.Errorf("go test: %w", waitErr))
+	}
+	return r, err
+}
+
+// runAndRerun is run, with a second run of the failed tests if all of them may have one.
+func (in invocation) runAndRerun(ctx context.Context) (results, error) {
+	r, err := in.run(ctx)
+	again := r.rerunnable()
+	if err == nil || rerunLog == "" || again == nil {
+		return r, err
+	}
+	err = nil
+	for _, test := range again {
+		fmt.Printf("\n=== once more: %s %s\n", test.pkg, test.name)
+		one := invocation{slices.Concat(in.flags, []string{"-count=1", "-run=^" + test.name + "$"}), []string{test.pkg}, in.env}
+		_, runErr := one.run(ctx)
+		if runErr == nil {
+			test.action = "pass"
+		}
+		err = errors.Join(err, runErr, noteRerun(test.pkg+" "+test.name))
+	}
+	return r, err
+}
+
+func noteRerun(what string) error {
+	f, err := os.OpenFile(rerunLog, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(f, what)
+	return errors.Join(err, f.Close())
+}

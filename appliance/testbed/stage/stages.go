@@ -1,0 +1,34 @@
+package main
+
+// stage is a group of Go tests that run together, with the servers that they need.
+type stage struct {
+	// packages are tested as a whole. If there are none, the stage runs the tests whose files have its name as a build tag.
+	packages []string
+	// raced are the prefixes of the packages that run with the race detector.
+	raced []string
+	// servers are parts of appliance/testbed/parts. versions are additional ones for a soak test.
+	servers, versions []string
+	flags             []string // of go test
+}
+
+// connectors have the sources and sinks, whose readers and writers run concurrently.
+var connectors = []string{"seikan/engine/connector/"}
+
+// stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
+var stages = map[string]stage{
+	"unit": {packages: []string{"./..."}, flags: []string{"-parallel=4"}},
+	"race": {raced: []string{"seikan/"}, flags: []string{"-short"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
+		"./engine/plugin/connpool", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
+
+	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "pgbouncer", "toxiproxy"}, raced: connectors},
+	"cdc":       {servers: []string{"postgres", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"postgres17", "mysql56"}, raced: connectors},
+	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
+	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors},
+	"models":    {servers: []string{"models"}},
+
+	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
+	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
+	"processes":  {flags: []string{"-parallel=6"}},
+	"faults":     {flags: []string{"-parallel=6"}},
+	"packages":   {packages: []string{"./packaging/test"}, flags: []string{"-parallel=6"}},
+}

@@ -1,0 +1,108 @@
+package kafka
+
+import (
+	"fmt"
+	"net"
+	"strings"
+	"syscall"
+	"testing"
+
+	"seikan/engine/plugin"
+)
+
+func opens(t *testing.T, address, config string) error {
+	t.Helper()
+	c, warnings, err := connectionWith(t, "source", fmt.Sprintf("bootstrap.servers = %q\nkafka.config { %s }", address, config))
+	if err != nil {
+		return err
+	}
+	if len(warnings) > 0 {
+		t.Errorf("%s: %q", config, warnings)
+	}
+	client, err := c.open(t.Context())
+	if err == nil {
+		client.Close()
+	}
+	return err
+}
+
+// permanently fails the test unless err is permanent, has the texts, and is one line without the password.
+func permanently(t *testing.T, err error, texts ...string) {
+	t.Helper()
+	if err == nil || !plugin.IsPermanent(err) {
+		t.Errorf("not a permanent error: %v", err)
+		return
+	}
+	for _, text := range append(texts, "") {
+		if !strings.Contains(err.Error(), text) {
+			t.Errorf("%v\nlacks %q", err, text)
+		}
+	}
+	if strings.Contains(err.Error(), "hunter22") || strings.Contains(err.Error(), "\n") {
+		t.Errorf("has a secret or several lines: %v", err)
+	}
+}
+
+// closedPort returns a loopback address that belongs to the test and refuses connections.
+func closedPort(t *testing.T) string {
+	t.Helper()
+	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = syscall.Close(socket) })
+	if err := syscall.Bind(socket, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil { // and no Listen
+		t.Fatal(err)
+	}
+	name, err := syscall.Getsockname(socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("127.0.0.1:%d", name.(*syscall.SockaddrInet4).Port)
+}
+
+func TestNobodyAnswers(t *testing.T) {
+	t.Parallel()
+	one, other := closedPort(t), closedPort(t)
+	err := opens(t, one+","+other, "")
+	for _, want := range []string{"bootstrap.servers", one + " refuses connections", other + " refuses connections"} {
+		if err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v lacks %q", err, want)
+		}
+	}
+}
+
+// A proxy whose broker is down accepts connections and closes them. For a running job, that is an outage.
+func TestConnectionsAreClosedAtOnce(t *testing.T) {
+	t.Parallel()
+	proxy, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	go func() {
+		for {
+			conn, err := proxy.Accept()
+			if err != nil {
+				return
+			}
+			_, _ = conn.Read(make([]byte, 4096)) // unread data would reset the connection
+			_ = conn.Close()
+		}
+	}()
+	c, _, err := connectionWith(t, "source", fmt.Sprintf("bootstrap.servers = %q", proxy.Addr()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := c.client()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	closed := client.Ping(t.Context())
+	permanently(t, c.failed(connecting, closed), "security.protocol")
+	c.answered.Store(true)
+	if err := c.failed(connecting, closed); plugin.IsPermanent(err) || !strings.Contains(err.Error(), "may be restarting") || strings.Contains(err.Error(), "TLS") {
+		t.Errorf("in a running job: %v", err)
+	}
+}

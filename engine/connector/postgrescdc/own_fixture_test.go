@@ -1,0 +1,7 @@
+package postgrescdc
+
+import (
+	"seikan/engine/connector/cdc"
+)
+
+var _ cdc.Database = (*database)(nil)
