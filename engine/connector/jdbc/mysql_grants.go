@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -36,6 +38,47 @@ func (d mysqlDialect) mayHide(ctx context.Context, conn *sql.Conn, path record.T
 		grants = append(grants, grant)
 	}
 	return !seesDependents(grants, cmp.Or(path.Database, path.Schema, d.target.Database)), failed(d, rows.Err(), show)
+}
+
+// clearAlone deletes the rows of a table that may have hidden triggers and foreign keys, without deleting or updating rows of
+// other tables: the user cannot know that they depend on it. The caller rolls back after an error.
+func (d mysqlDialect) clearAlone(ctx context.Context, conn *sql.Conn, s *sink) error {
+	if s.runLog != nil {
+		s.runLog.Warn("the user cannot see whether triggers or foreign keys depend on the table, so its rows are replaced without checking foreign keys "+
+			"that refer to them; grant TRIGGER on the database and REFERENCES on *.*", "table", s.target.String())
+	}
+	before, err := d.modifications(ctx, conn)
+	if err != nil {
+		return err
+	}
+	if err := s.run(ctx, conn, "SET foreign_key_checks = 0", "DELETE FROM "+d.table(s.target), "SET foreign_key_checks = 1"); err != nil {
+		return err
+	}
+	after, err := d.modifications(ctx, conn)
+	if err == nil && after > before+1 {
+		err = plugin.Permanent(fmt.Errorf("table %s has a DELETE trigger that changes other rows, and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
+			"so that only rows that are gone are deleted", s.target))
+	}
+	return err
+}
+
+// modifications returns how many DELETE, UPDATE and REPLACE statements the session has run, including those of triggers.
+func (d mysqlDialect) modifications(ctx context.Context, conn *sql.Conn) (sum int64, err error) {
+	const show = "SHOW SESSION STATUS WHERE variable_name IN ('Com_delete', 'Com_delete_multi', 'Com_update', 'Com_update_multi', 'Com_replace', 'Com_replace_select')"
+	rows, err := conn.QueryContext(ctx, show)
+	if err != nil {
+		return 0, failed(d, err, show)
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var name string
+		var count int64
+		if err := rows.Scan(&name, &count); err != nil {
+			return 0, failed(d, err, show)
+		}
+		sum += count
+	}
+	return sum, failed(d, rows.Err(), show)
 }
 
 // mysqlGrant matches a grant on all databases or on one. It captures the privileges and the database.

@@ -88,13 +88,13 @@ func (d mysqlDialect) replaceTable(ctx context.Context, conn *sql.Conn, s *sink,
 		recreate := s.schemaMode == recreateSchema
 		switch {
 		case owner == job: // another sink of the job has replaced the old rows since these were staged
-			return d.exchange(ctx, conn, s, job, more, d.move)
+			return d.exchange(ctx, conn, s, job, more, nil, d.move)
 		case recreate && references:
 			return plugin.Permanent(fmt.Errorf("table %s cannot be created anew, because foreign keys of other tables refer to it; use data_save_mode = %s alone", s.target, dropData))
 		case !recreate && (triggers || references):
-			return d.exchange(ctx, conn, s, job, more, d.rowsOf)
+			return d.exchange(ctx, conn, s, job, more, nil, d.rowsOf)
 		case !recreate && hidden:
-			return d.exchange(ctx, conn, s, job, more, d.reload)
+			return d.exchange(ctx, conn, s, job, more, d.clearAlone, d.move)
 		case owner != "": // another job must notice that its rows are gone
 			if err := inTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return s.unmark(ctx, conn) }); err != nil {
 				return err
@@ -127,8 +127,8 @@ func (d mysqlDialect) watched(ctx context.Context, conn *sql.Conn, path record.T
 }
 
 // exchange moves the staged rows to the table while no other session can use either. The marker that it writes with them tells a
-// repetition that they are there.
-func (d mysqlDialect) exchange(ctx context.Context, conn *sql.Conn, s *sink, job string, more bool,
+// repetition that they are there. clear, unless it is nil, runs first in the same transaction.
+func (d mysqlDialect) exchange(ctx context.Context, conn *sql.Conn, s *sink, job string, more bool, clear func(context.Context, *sql.Conn, *sink) error,
 	statements func(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error)) error {
 	staging := s.staging(job).target
 	list, err := statements(ctx, conn, staging, s.target)
@@ -138,6 +138,9 @@ func (d mysqlDialect) exchange(ctx context.Context, conn *sql.Conn, s *sink, job
 	from := d.table(staging)
 	drop := list[len(list)-1]
 	err = s.run(ctx, conn, createMarkers(d), "SET autocommit = 0", fmt.Sprintf("LOCK TABLES %s WRITE, %s WRITE, %s WRITE", d.table(s.target), from, d.quote(markers)))
+	if err == nil && clear != nil {
+		err = clear(ctx, conn, s)
+	}
 	if err == nil {
 		err = s.run(ctx, conn, list[:len(list)-1]...)
 	}
@@ -184,25 +187,6 @@ func (d mysqlDialect) rowsOf(ctx context.Context, conn *sql.Conn, from, to recor
 	}
 	insert := fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM (SELECT %s FROM %s) seikan", d.table(to), strings.Join(into, ", "), strings.Join(renamed, ", "), d.table(from))
 	return []string{d.deleteMissing(from, to, keys[0]), insert + d.upsert(keys[0], others), move[1]}, nil
-}
-
-// reload returns the statements that replace all rows of a table without visible triggers and foreign keys. Unlike rowsOf, they work
-// wherever a swap does: without the privilege UPDATE, and if unique values move between rows. Hidden foreign keys act on the rows
-// that are gone, and not on those that are inserted again.
-func (d mysqlDialect) reload(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
-	move, err := d.move(ctx, conn, from, to)
-	if err != nil {
-		return nil, err
-	}
-	info, err := d.describe(ctx, conn, to)
-	if err != nil {
-		return nil, err
-	}
-	remove := []string{"DELETE FROM " + d.table(to)}
-	if info != nil && len(keysOf(info.schema)) > 0 {
-		remove = []string{d.deleteMissing(from, to, keysOf(info.schema)[0]), "SET foreign_key_checks = 0", remove[0], "SET foreign_key_checks = 1"}
-	}
-	return append(remove, move...), nil
 }
 
 // deleteMissing returns the statement that deletes the rows of to whose key is not in from.

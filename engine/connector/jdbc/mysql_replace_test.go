@@ -3,6 +3,7 @@
 package jdbc
 
 import (
+	"strings"
 	"testing"
 
 	"seikan/engine/plugin/plugintest"
@@ -48,10 +49,27 @@ func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
 					return
 				}
 				wantRows(t, rows(t, other, "SELECT referenced_table_name FROM information_schema.referential_constraints WHERE constraint_schema = DATABASE()"), "t")
-				wantRows(t, rows(t, other, "SELECT id FROM child"), "1")
+				children := []string{"1", "100"} // the job deletes nothing that its user cannot know of
+				if c.global == "REFERENCES" {
+					children = children[:1]
+				}
+				wantRows(t, rows(t, other, "SELECT id FROM child ORDER BY id"), children...)
 			})
 		}
 	}
+}
+
+func TestAHiddenTriggerDeletesNoRowsOfOtherTables(t *testing.T) {
+	t.Parallel()
+	db := mysqlServer(t, "mysql", "CREATE TABLE t (id int PRIMARY KEY, name varchar(20))", "INSERT INTO t VALUES (1, 'old')", "CREATE TABLE other (id int)",
+		"INSERT INTO other VALUES (1)", "CREATE TRIGGER w AFTER DELETE ON t FOR EACH ROW DELETE FROM other WHERE id = old.id")
+	schema, user := schemaOf("id int", "name string"), mysqlAs(t, db, "SELECT, INSERT, CREATE, ALTER, DROP, DELETE, LOCK TABLES")
+	err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...))
+	if err == nil || !strings.Contains(err.Error(), "grant TRIGGER") {
+		t.Errorf("got %v, want a request for the privilege", err)
+	}
+	wantRows(t, rows(t, db, "SELECT id, name FROM t"), "1|old")
+	wantRows(t, rows(t, db, "SELECT id FROM other"), "1")
 }
 
 // What other sessions have attached to a table must outlive its rows.

@@ -57,6 +57,7 @@ type sink struct {
 
 	tables []string     // of the whole input
 	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
+	runLog *slog.Logger // for warnings outside of a task; may be nil
 
 	schemaMode, dataMode, customSQL string
 	index                           bool
@@ -93,6 +94,7 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 	if s.dataMode != customProcessing {
 		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+customProcessing)
 	}
+	s.runLog = job.Log
 	if job.ID == "" && job.Log != nil {
 		s.log = job.Log
 		return s, s.check(ctx, job.Log)
