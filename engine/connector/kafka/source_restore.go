@@ -35,6 +35,11 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 			}
 		}
 		topics := saved[t.schema.Table()]
+		for _, topic := range slices.Sorted(maps.Keys(topics)) {
+			if !t.reads(topic) && job.Log != nil {
+				job.Log.Warn("the job file no longer names a topic, but the restored job goes on reading it; to leave it out, start a new job", "topic", topic)
+			}
+		}
 		isNew := func(topic string) bool { _, ok := topics[topic]; return !ok }
 		if !s.streaming && (topics == nil || slices.ContainsFunc(t.topics, isNew)) {
 			return blocks[i].Problem("topic", "the topics that the job started with", "a BATCH job cannot read other topics after a restore")

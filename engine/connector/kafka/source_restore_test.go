@@ -4,8 +4,11 @@ package kafka
 
 import (
 	"context"
+	"log/slog"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/testlog"
 
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -80,5 +83,20 @@ func TestARestoredBatchJob(t *testing.T) {
 	_, err := b.open(restored(plugin.Job{}, later), options(topic+","+b.topic(1), ""))
 	if err == nil || !strings.Contains(err.Error(), "cannot read other topics after a restore") {
 		t.Errorf("restore with one more topic: %v", err)
+	}
+}
+
+func TestRestoreWithOneTopicLessWarns(t *testing.T) {
+	t.Parallel()
+	b := shared(t)
+	kept, removed := b.topic(1), b.topic(1)
+	b.send(removed, 0, numbered(1, 1)...)
+	first := begin(t, b.source(streaming, options(kept+","+removed, "")), plugintest.Task(t, 1), nil)
+	first.until(1)
+	job, log := restored(streaming, first.state()), testlog.New()
+	job.Log = slog.New(slog.NewTextHandler(log, nil))
+	b.source(job, options(kept, ""))
+	if !log.Has("WARN", "goes on reading", "topic="+removed) || log.Has("topic="+kept) {
+		t.Errorf("the log is %q", log)
 	}
 }
