@@ -29,11 +29,11 @@ func (w *Writer) scrub(ctx context.Context) error {
 	if done, err := w.Mark(ctx, markScrubbed); done > 0 || err != nil {
 		return err
 	}
-	runs, err := w.number(ctx, "SELECT count(*) FROM run")
+	rows, err := w.number(ctx, "SELECT EXISTS (SELECT 1 FROM run) + EXISTS (SELECT 1 FROM event)")
 	if err != nil {
 		return err
 	}
-	if runs > 0 {
+	if rows > 0 {
 		if err := w.write(ctx, func() error { return w.maskRows(ctx) }); err != nil {
 			return err
 		}

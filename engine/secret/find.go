@@ -13,6 +13,7 @@ type Span struct{ Start, End int }
 //
 //	postgres://ann:PASSWORD@host/db              also with @ : / ? # in it
 //	jdbc:oracle:thin:ann/PASSWORD@host
+//	ann:PASSWORD@tcp(host)/db
 //	?password=PASSWORD  ;pwd=PASSWORD            parameters, forms and connection strings; see names
 //	password="PASSWORD"  "password": "PASSWORD"  JAAS, SQL and JSON
 //
@@ -30,6 +31,8 @@ func Find(text string) []Span {
 			s = inAuthority(text, i+len("://"))
 		default:
 			if m := oracleUser.FindStringSubmatchIndex(text[i:]); m != nil {
+				s = Span{i + m[2], i + m[3]}
+			} else if m := goMySQLUser.FindStringSubmatchIndex(text[i:]); m != nil {
 				s = Span{i + m[2], i + m[3]}
 			}
 		}
@@ -58,6 +61,8 @@ var (
 	// variable is a reference without a default, perhaps between the quoted parts of a HOCON value.
 	variable   = regexp.MustCompile(`^"?\$\{(?:[^:}]+|(?:env|file):[^}]+)\}`)
 	oracleUser = regexp.MustCompile(`^:thin:[^\s/@:]+/(\S+)@`)
+	// goMySQLUser is the password in a data source name of Go's MySQL driver.
+	goMySQLUser = regexp.MustCompile(`^:([^\s:]+)@(?:tcp|unix)\(`)
 	// port is what follows the colon after a host.
 	port = regexp.MustCompile(`^(?:\d{1,5}|"?\$\{[^}]*\}"?)(?:[/?#;,\s"')\]]|$)`)
 	// parameter is the start of a parameter.

@@ -13,6 +13,7 @@ var masks = []string{
 	"postgres://:«12ab»@[::1]:5432/db",
 	"a://u:«one»@h,b://u:«two»@i",
 	`parse "postgres://ann:«p\"w»@h/db": invalid port`,
+	"open ann:«p@w»@tcp(h:3306)/db: not found",
 	"jdbc:oracle:thin:scott/«tiger»@//host:1521/db",
 	"jdbc:postgresql://h:5432/db?user=ann@azure&password=«p@/#;&!»&sslpassword=«two»&ssl=true",
 	"jdbc:mysql://h/db?user=a&amp;password1=«pw»&amp;x=1",
