@@ -7,7 +7,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -36,8 +38,32 @@ func Main(m *testing.M) (code int) {
 	return code
 }
 
-// compile builds the program from a source tree; "" means this one.
+// compile builds the program from a source tree, "" for this one, and returns the path of a private copy. The original stays in
+// the tree's build/, so that the next test package does not link it again.
 func compile(tree, name, tags string) (string, error) {
+	find := exec.Command("go", "list", "-m", "-f", "{{.Dir}}")
+	find.Dir = tree
+	root, err := find.Output()
+	if err != nil {
+		return "", fmt.Errorf("find the module: %w", err)
+	}
+	kept := filepath.Join(strings.TrimSpace(string(root)), "build", "testbed", name)
+	if err := os.MkdirAll(filepath.Dir(kept), 0o755); err != nil {
+		return "", err
+	}
+	lock, err := os.Create(kept + ".lock")
+	if err != nil {
+		return "", err
+	}
+	defer lock.Close()
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil { // test packages run at the same time
+		return "", err
+	}
+	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", kept, "seikan/appliance")
+	c.Dir = tree
+	if out, err := c.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build %s: %w\n%s", name, err, out)
+	}
 	dir, err := os.MkdirTemp("", "seikan-testbed-")
 	if err != nil {
 		return "", err
@@ -45,13 +71,11 @@ func compile(tree, name, tags string) (string, error) {
 	built.Lock()
 	built.dirs = append(built.dirs, dir)
 	built.Unlock()
-	bin := filepath.Join(dir, name)
-	c := exec.Command("go", "build", "-trimpath", "-tags", tags, "-o", bin, "seikan/appliance")
-	c.Dir = tree
-	if out, err := c.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", name, err, out)
+	// Another process copies it: a child forked while this one had the file open for writing would make it fail with ETXTBSY.
+	if out, err := exec.Command("cp", kept, dir).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("copy %s: %w\n%s", name, err, out)
 	}
-	return bin, nil
+	return filepath.Join(dir, name), nil
 }
 
 // Seikan returns the path of the program, which is built once per test binary. SEIKAN_BIN overrides it.

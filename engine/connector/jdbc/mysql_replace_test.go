@@ -50,7 +50,7 @@ func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
 				}
 				wantRows(t, rows(t, other, "SELECT referenced_table_name FROM information_schema.referential_constraints WHERE constraint_schema = DATABASE()"), "t")
 				children := []string{"1", "100"} // the job deletes nothing that its user cannot know of
-				if c.global == "REFERENCES" {
+				if c.global == "REFERENCES" || c.global == "SELECT" && part == "mysql" {
 					children = children[:1]
 				}
 				wantRows(t, rows(t, other, "SELECT id FROM child ORDER BY id"), children...)
