@@ -17,6 +17,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 
 	"seikan/appliance/testbed/parts"
@@ -91,11 +92,12 @@ func run(ctx context.Context, name string, flags []string) (err error) {
 	for variable, value := range servers.Env {
 		env = append(env, variable+"="+value)
 	}
-	var all results
-	for _, in := range invocations {
+	ran, errs := make([]results, len(invocations)), make([]error, len(invocations))
+	var running sync.WaitGroup
+	for i, in := range invocations {
 		in.flags, in.env = slices.Concat(in.flags, flags), env
-		r, runErr := in.runAndRerun(ctx)
-		all, err = append(all, r...), errors.Join(err, runErr)
+		running.Go(func() { ran[i], errs[i] = in.runAndRerun(ctx) })
 	}
-	return errors.Join(err, all.summarize(name))
+	running.Wait()
+	return errors.Join(errors.Join(errs...), slices.Concat(ran...).summarize(name))
 }

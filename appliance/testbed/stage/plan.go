@@ -15,12 +15,12 @@ import (
 // buildTags are those of the Makefile, so that the build cache is shared.
 const buildTags = "osusergo,netgo,sqlite_omit_load_extension"
 
-// raceFlags leave SQLite uninstrumented: it is C translated to Go, and ten times slower otherwise.
-var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-race=false -d=checkptr=0"}
+// raceFlags turn off the pointer checks that -race adds, which make SQLite, C translated to Go, several times slower.
+var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-d=checkptr=0"}
 
 // plan returns the go test commands of a stage: one with the race detector and one without, unless either has no packages.
 func (s stage) plan(name string) (out []invocation, err error) {
-	flags := []string{"-tags=" + buildTags, "-p=3", "-parallel=4"}
+	flags := []string{"-tags=" + buildTags, "-p=2", "-parallel=4"}
 	packages := s.packages
 	if packages == nil {
 		var tests []string

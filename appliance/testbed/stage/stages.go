@@ -16,7 +16,7 @@ var connectors = []string{"seikan/engine/connector/"}
 
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
 var stages = map[string]stage{
-	"unit": {packages: []string{"./..."}, flags: []string{"-parallel=4"}},
+	"unit": {packages: []string{"./..."}, flags: []string{"-p=3"}},
 	"race": {raced: []string{"seikan/"}, flags: []string{"-short"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
 		"./engine/plugin/connpool", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
