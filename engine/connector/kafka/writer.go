@@ -23,11 +23,12 @@ const (
 
 // writer writes messages. While the broker stores them, it encodes the next ones.
 type writer struct {
-	encoding
-	client *kgo.Client
-	failed atomic.Pointer[error] // the first error of a message
-	stored atomic.Int64          // number of messages that Kafka has
-	closed chan struct{}
+	encoding   // replaced by a schema change, so only the task's goroutine may use it
+	connection *connection
+	client     *kgo.Client
+	failed     atomic.Pointer[error] // the first error of a message
+	stored     atomic.Int64          // number of messages that Kafka has
+	closed     chan struct{}
 }
 
 // Writer implements plugin.Sink.
@@ -43,7 +44,7 @@ func (s *sink) plainWriter(ctx context.Context, task plugin.Task, more ...kgo.Op
 	if err != nil {
 		return nil, err
 	}
-	w := &writer{encoding: e, closed: make(chan struct{})}
+	w := &writer{encoding: e, connection: s.c, closed: make(chan struct{})}
 	w.client, err = s.c.open(ctx, append(more, kgo.MaxBufferedBytes(bufferedBytes), kgo.MaxBufferedRecords(1<<20), kgo.UnknownTopicRetries(20),
 		kgo.RecordPartitioner(s.partitioner), kgo.ProducerBatchMaxBytesFn(s.topics.batchBytes))...)
 	if err != nil {
@@ -58,7 +59,7 @@ func (s *sink) plainWriter(ctx context.Context, task plugin.Task, more ...kgo.Op
 // which a column may set.
 func (w *writer) watch() {
 	const looks = 4
-	limit := cmp.Or(w.s.c.deliveryTimeout, deliverWithin)
+	limit := cmp.Or(w.connection.deliveryTimeout, deliverWithin)
 	look := time.NewTicker(limit / looks)
 	defer look.Stop()
 	for last, idle := int64(0), 0; idle < looks; idle++ {
@@ -98,7 +99,7 @@ func (w *writer) acknowledged(r *kgo.Record, err error) {
 		w.stored.Add(1)
 		return
 	}
-	w.fail(w.s.c.failed(writeTopic(r.Topic), err))
+	w.fail(w.connection.failed(writeTopic(r.Topic), err))
 }
 
 func (w *writer) fail(err error) { w.failed.CompareAndSwap(nil, &err) }

@@ -72,7 +72,7 @@ func (w *transactionWriter) producer(ctx context.Context) (transaction, error) {
 		return err
 	})
 	if err != nil {
-		return transaction{}, w.s.c.failed(useTransaction(w.id), err)
+		return transaction{}, w.connection.failed(useTransaction(w.id), err)
 	}
 	current := transaction{w.id, id, epoch}
 	if current != w.checked {
@@ -223,7 +223,7 @@ func (w *transactionWriter) store(ctx context.Context) error {
 		return err
 	}
 	if err := w.client.EndTransaction(ctx, kgo.TryCommit); err != nil {
-		return w.s.c.failed(useTransaction(w.id), err)
+		return w.connection.failed(useTransaction(w.id), err)
 	}
 	w.open, w.due, w.rows = false, false, 0
 	return nil
@@ -247,7 +247,7 @@ func (w *transactionWriter) explain(ctx context.Context, err error) error {
 	if _, newer := w.positions.check(ctx); newer != nil {
 		return newer
 	}
-	return fmt.Errorf("%w: Kafka has ended the transaction because it was open for more than %s, or a stopped worker has started again; the job continues after the last committed position", err, w.s.c.transactionsWithin())
+	return fmt.Errorf("%w: Kafka has ended the transaction because it was open for more than %s, or a stopped worker has started again; the job continues after the last committed position", err, w.connection.transactionsWithin())
 }
 
 // Prepare implements plugin.Writer.
