@@ -4,7 +4,6 @@ package ftpfile
 
 import (
 	"os"
-	osuser "os/user"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,11 +15,7 @@ import (
 
 func TestAMissingEntryDoesNotHideLaterOnes(t *testing.T) { // not parallel, see pauses
 	options := server(t)
-	account, err := osuser.Lookup(parts.Env(t, "ftp", "FTP_USER")["FTP_USER"])
-	if err != nil {
-		t.Fatal(err)
-	}
-	root := account.HomeDir // FTP cannot create links
+	root := parts.Env(t, "ftp", "FTP_ROOT")["FTP_ROOT"] // FTP cannot create links
 	pause := pauses(t)
 	s := filetest.Open(t, connector, options).(*System)
 	s.exact = true
