@@ -47,7 +47,7 @@ func (c *Cluster) ledger(dir string, to target, env ...string) (conf string, gat
 	in := filepath.Join(dir, "in")
 	c.check(os.MkdirAll(in, 0o700))
 	writeInput(c.t, in)
-	env = append(env, "checkpoint.interval = 200, job.retry.times = 100, job.retry.interval.seconds = 0, read_limit.rows_per_second = 500")
+	env = append(env, "checkpoint.interval = 200, job.retry.times = 100, job.retry.interval.seconds = 0, read_limit.rows_per_second = 1500")
 	text := strings.Replace(fmt.Sprintf(ledgerJob, in, to.sink(dir)), "checkpoint.interval = 60, read_limit.rows_per_second = 20000", strings.Join(env, ", "), 1)
 	conf, gate = filepath.Join(dir, "ledger.conf"), c.Gate("ledger")
 	c.check(os.WriteFile(conf, []byte(text), 0o600))

@@ -45,6 +45,7 @@ func (c *Cluster) ledgerAt(id string, rowsPerFile int) (gate Gate, end func(what
 	conf, gate := c.ledger(dir, to, "checkpoint.tolerable-failures = 100000")
 	if rowsPerFile > 0 {
 		splitInput(c.t, filepath.Join(dir, "in"), rowsPerFile)
+		gate.HoldAt(ledgerRows - 1) // the files are read in no order
 	}
 	c.Nodes[0].Run("seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
 	c.WaitStatus(id, "RUNNING")
@@ -185,6 +186,7 @@ func TestADeletedManifestIsPassedOver(t *testing.T) {
 	to := sqliteTarget()
 	conf, gate := c.ledger(c.Dir, to)
 	splitInput(t, filepath.Join(c.Dir, "in"), 100) // so many splits that the manifest does not fit into the checkpoint's row
+	gate.HoldAt(ledgerRows - 1)
 	const id = "4716"
 	c.Nodes[0].Run("seatunnel.sh", "-c", conf, "--async", "--set-job-id", id)
 	c.WaitStatus(id, "RUNNING")

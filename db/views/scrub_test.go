@@ -1,12 +1,12 @@
 package views
 
 import (
-	"bytes"
 	"database/sql"
 	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -32,7 +32,7 @@ func TestAHistoryWithoutRunsIsScrubbed(t *testing.T) {
 	if err := errors.Join(err, db.Close(), Scrub(path)); err != nil {
 		t.Fatal(err)
 	}
-	if text, err := os.ReadFile(path); err != nil || bytes.Contains(text, []byte("marker")) || !bytes.Contains(text, []byte("schedule_saved")) {
+	if text, err := os.ReadFile(path); err != nil || strings.Contains(string(text), "marker") || !strings.Contains(string(text), "schedule_saved") {
 		t.Errorf("the file has the password or lacks the event; error %v", err)
 	}
 }

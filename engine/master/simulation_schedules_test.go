@@ -108,7 +108,8 @@ func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	if testing.Short() {
 		usual = 50
 	}
-	for _, seed := range seeds.List(t, usual, 20_000) {
+	all := seeds.List(t, usual, 20_000)
+	for _, seed := range all {
 		if problem := newScheduleWorld(seed, mutantNone).runSchedule(); problem != "" {
 			seeds.Failed(t, seed)
 			t.Fatal(problem)
