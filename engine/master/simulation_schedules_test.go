@@ -108,8 +108,7 @@ func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	if testing.Short() {
 		usual = 50
 	}
-	all := seeds.List(t, usual, 20_000)
-	for _, seed := range all {
+	for _, seed := range seeds.List(t, usual, 20_000) {
 		if problem := newScheduleWorld(seed, mutantNone).runSchedule(); problem != "" {
 			seeds.Failed(t, seed)
 			t.Fatal(problem)
@@ -117,7 +116,7 @@ func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	}
 	for m, what := range map[mutant]string{mutantStartUnguarded: "a start does not look whether the schedule has changed", mutantStartForgotten: "a start is not always recorded"} {
 		found := false
-		for seed := uint64(0); seed < seeds && !found; seed++ {
+		for seed := uint64(0); seed < 2000 && !found; seed++ {
 			found = newScheduleWorld(seed, m).runSchedule() != ""
 		}
 		if !found {
