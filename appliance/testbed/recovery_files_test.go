@@ -14,12 +14,12 @@ import (
 // Disaster recovery: every node is killed and loses its disk. Only the configuration and the storage with
 // checkpoints and backups are left.
 
-// storages returns the kind of storage on which a test usually runs, or all kinds with a server in a soak test.
-func storages(usual string) []string {
+// storages returns the kinds of storage on which a test usually runs, or all kinds with a server in a soak test.
+func storages(usual ...string) []string {
 	if seeds.Soak() {
 		return slices.DeleteFunc(slices.Clone(open.Kinds), func(k string) bool { return k == open.Local })
 	}
-	return []string{usual}
+	return usual
 }
 
 func TestAllDisksLostWithBackupsOnAServer(t *testing.T) {
@@ -30,8 +30,11 @@ func TestAllDisksLostWithBackupsOnAServer(t *testing.T) {
 }
 
 func TestABackupOnAServerIsRestoredIntoAClusterOfAnotherSize(t *testing.T) {
+	if !seeds.Soak() {
+		t.Skip("repeats the local test on each storage: make soak")
+	}
 	t.Parallel()
-	for _, kind := range storages(open.Swift) {
+	for _, kind := range storages() {
 		t.Run(kind, func(t *testing.T) { resize(t, kind) })
 	}
 }

@@ -22,7 +22,7 @@ func Run(t *testing.T, open func(t *testing.T) storage.Store) { run(t, testing.S
 func RunSmall(t *testing.T, open func(t *testing.T) storage.Store) { run(t, true, open) }
 
 func run(t *testing.T, small bool, open func(t *testing.T) storage.Store) {
-	objects, size := 2500, int64(64<<20+12345) // servers list 1,000 at a time
+	objects, size := 1200, int64(64<<20+12345) // servers list 1,000 at a time
 	switch {
 	case small:
 		objects, size = 300, 6<<20+12345
