@@ -49,8 +49,8 @@ func (c *Subtask) interrupt() {
 }
 
 func (r *sinkRunner) interrupt() {
-	for _, w := range r.writers {
-		interrupt(w.writer)
+	for i := range r.writers { // not a copy: the runner may be changing its schema
+		interrupt(r.writers[i].writer)
 	}
 }
 

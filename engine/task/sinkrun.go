@@ -279,9 +279,11 @@ func (r *sinkRunner) held(w *tableWriter, checkpoint int64) map[string]int64 {
 	return out
 }
 
+// resumes reports whether a writer keeps positions. It runs on the reader's goroutine, so it must not copy a tableWriter, whose
+// schema the runner changes.
 func (r *sinkRunner) resumes() bool {
-	for _, w := range r.writers {
-		if w.ledger != nil {
+	for i := range r.writers {
+		if r.writers[i].ledger != nil {
 			return true
 		}
 	}
