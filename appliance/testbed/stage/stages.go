@@ -17,7 +17,9 @@ var connectors = []string{"seikan/engine/connector/"}
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
 var stages = map[string]stage{
 	"unit": {packages: []string{"./..."}, flags: []string{"-p=3"}},
-	"race": {raced: []string{"seikan/"}, flags: []string{"-short"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
+	// With several processors, the race runtime of Go 1.26 can crash in a synctest bubble. One is enough to find races, because
+	// the detector orders accesses by synchronization and not by time.
+	"race": {raced: []string{"seikan/"}, flags: []string{"-short", "-cpu=1"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
 		"./engine/plugin/connpool", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "pgbouncer", "toxiproxy"}, raced: connectors},
