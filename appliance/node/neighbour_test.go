@@ -33,7 +33,7 @@ func TestSharedCheckpointNamespaceIsReported(t *testing.T) {
 	}
 	second.blobs, second.name = first.blobs, "other"
 	second.serve()
-	wait.For(second.t, "it is told of the other one", func() bool {
+	wait.For(second.t, "the node reports the other cluster", func() bool {
 		return strings.Contains(second.log.String(), "plugin-config.namespace") && strings.Contains(second.log.String(), m.Owner.Cluster)
 	})
 

@@ -7,7 +7,7 @@ import (
 
 var versionField = regexp.MustCompile(`"version":(\d+)`)
 
-// repeated compares what a target that is only added to has of a table with the source. A state that a row has must be there once,
+// repeated compares the rows of a table in an append-only target with the source. A state that a row has must be there once,
 // and one that it had twice: when it came and when it went. It returns "" if that is so.
 func (s *site) repeated(table string, text []byte) string {
 	rows, err := s.db.Query("SELECT version FROM " + table)

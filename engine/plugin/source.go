@@ -148,7 +148,7 @@ type Reader interface {
 	Close() error
 }
 
-// CheckpointListener is a Reader that is told of completed checkpoints once the sinks have committed them, to commit consumer
+// CheckpointListener is a Reader that is notified of completed checkpoints once the sinks have committed them, to commit consumer
 // offsets or acknowledge messages.
 type CheckpointListener interface {
 	// CheckpointComplete gets the splits with their positions in the checkpoint, including those that have been read to their end

@@ -11,7 +11,7 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// TestLiveCopyContinues lets the previous release begin a live copy, because a replication slot or a position in a
+// TestLiveCopyContinues lets the previous release start a CDC job, because a replication slot or a position in a
 // binary log cannot be stored as a sample.
 func TestLiveCopyContinues(t *testing.T) {
 	t.Parallel()

@@ -37,7 +37,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 		topics := saved[t.schema.Table()]
 		for _, topic := range slices.Sorted(maps.Keys(topics)) {
 			if !t.reads(topic) && job.Log != nil {
-				job.Log.Warn("the job file no longer names a topic, but the restored job goes on reading it; to leave it out, start a new job", "topic", topic)
+				job.Log.Warn("the job file no longer names a topic, but the restored job still reads it; to leave it out, start a new job", "topic", topic)
 			}
 		}
 		isNew := func(topic string) bool { _, ok := topics[topic]; return !ok }

@@ -96,7 +96,7 @@ func TestRestoreWithOneTopicLessWarns(t *testing.T) {
 	job, log := restored(streaming, first.state()), testlog.New()
 	job.Log = slog.New(slog.NewTextHandler(log, nil))
 	b.source(job, options(kept, ""))
-	if !log.Has("WARN", "goes on reading", "topic="+removed) || log.Has("topic="+kept) {
+	if !log.Has("WARN", "still reads", "topic="+removed) || log.Has("topic="+kept) {
 		t.Errorf("the log is %q", log)
 	}
 }
