@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"net/http"
+	"net/url"
+	"strings"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -48,6 +50,16 @@ func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte)
 	if err == nil && out.ETag == nil {
 		err = errForeign
 	}
+	return err
+}
+
+// CopyObject implements transfer.Copier.
+func (u uploader) CopyObject(ctx context.Context, from, to string) error {
+	// Stores disagree on whether a plus sign in the source is a space, so both are escaped.
+	source := strings.NewReplacer("+", "%20", "%2F", "/").Replace(url.QueryEscape(u.s.c.Bucket + "/" + from))
+	in := &awss3.CopyObjectInput{Bucket: &u.s.c.Bucket, Key: &to, CopySource: &source}
+	in.ServerSideEncryption, in.SSEKMSKeyId = u.encryption()
+	_, err := u.s.client.CopyObject(ctx, in)
 	return err
 }
 
@@ -126,4 +138,6 @@ func (uploader) IsTaken(err error) bool {
 }
 
 // IsNoUpload implements transfer.Client.
-func (uploader) IsNoUpload(err error) bool { return codeOf(err) == "NoSuchUpload" }
+func (uploader) IsNoUpload(err error) bool {
+	return codeOf(err) == "NoSuchUpload" || codeOf(err) == "InvalidPart"
+}

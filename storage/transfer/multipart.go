@@ -42,8 +42,14 @@ type Client interface {
 	Writer(ctx context.Context, key string) (string, error)
 	// IsTaken reports whether an error means that another object has the key, or may have it soon.
 	IsTaken(err error) bool
-	// IsNoUpload reports whether an error means that the upload does not exist.
+	// IsNoUpload reports whether an error means that the upload, or one of its parts, does not exist.
 	IsNoUpload(err error) bool
+}
+
+// Copier is a Client whose store copies objects without sending them to the client.
+type Copier interface {
+	// CopyObject copies an object of at most 5 GB to another key, replacing what is there.
+	CopyObject(ctx context.Context, from, to string) error
 }
 
 // Multipart returns the Bucket.Object of a store with this client.
@@ -96,9 +102,13 @@ func (m *multipart) Abort(ctx context.Context) error {
 }
 
 // Publish makes the object of an upload visible, whose parts have these ETags. It may be repeated.
+// A request that has been sent is not canceled, because MinIO destroys an upload whose client disconnects meanwhile.
 func Publish(ctx context.Context, c Client, t Target, id string, etags []string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	m := &multipart{client: c, target: t, id: id}
-	return request(ctx, func(ctx context.Context) error {
+	return request(context.WithoutCancel(ctx), func(ctx context.Context) error {
 		return m.publish(ctx, func() error { return c.CompleteUpload(ctx, t, id, etags) })
 	})
 }

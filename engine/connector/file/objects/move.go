@@ -17,10 +17,25 @@ func (s *System) Rename(ctx context.Context, from, to string) error {
 	if found, err := s.publish(ctx, from, to); found || err != nil {
 		return err
 	}
-	if err := s.copy(ctx, from, transfer.Target{Key: key(to), Writer: rand.Text()}); err != nil {
+	if err := s.overwrite(ctx, from, to); err != nil {
 		return err
 	}
 	return s.wrap(s.bucket.Delete(ctx, key(from)))
+}
+
+// overwrite copies a file, inside the store if it is small and the store can do that.
+func (s *System) overwrite(ctx context.Context, from, to string) error {
+	info, err := s.bucket.Stat(ctx, key(from))
+	if err != nil {
+		return s.wrap(err)
+	}
+	copier, ok := s.bucket.Client().(transfer.Copier)
+	if !ok || info.Size >= firstPart {
+		return s.copy(ctx, from, transfer.Target{Key: key(to), Writer: rand.Text()})
+	}
+	ctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
+	defer cancel()
+	return s.wrap(s.bucket.Fail(ctx, "put", key(to), copier.CopyObject(ctx, key(from), key(to))))
 }
 
 // movedSuffix ends the name of an object that remembers where a file is being moved to.

@@ -21,6 +21,9 @@ import (
 // An object store cannot rename. A staged file is a multipart upload to its final key, of which all parts are written but
 // which is not complete. A small object at the path of the staged file remembers it. Rename completes the upload, which
 // takes the same time for any size, and RemoveAll aborts it, so that a late Rename of an old attempt has no effect.
+//
+// A file smaller than one part is an ordinary object at its staged path, if the store can copy it. An interrupted copy can be
+// repeated, while MinIO destroys an upload whose client dies at the moment of completing it.
 
 // stagedSuffix ends the names of the objects that remember uploads.
 const stagedSuffix = ".seikan-upload"
@@ -35,7 +38,9 @@ type pending struct {
 
 // Stage implements file.Stager.
 func (s *System) Stage(ctx context.Context, path, final string) (file.Handle, error) {
-	return s.upload(ctx, key(final), key(path)+stagedSuffix), nil
+	u := s.upload(ctx, key(final))
+	u.staged = key(path) + stagedSuffix
+	return u, nil
 }
 
 // remember writes the object for a staged file.
@@ -78,7 +83,7 @@ func (s *System) publish(ctx context.Context, from, to string) (found bool, err 
 	client := s.bucket.Client()
 	err = transfer.Publish(ctx, client, transfer.Target{Key: p.Key, Writer: p.Writer}, p.Upload, p.Parts)
 	if client.IsNoUpload(err) {
-		return true, plugin.Permanent(fmt.Errorf("publish %s: its upload was aborted, so its rows are lost; check whether a lifecycle rule of the bucket aborts uploads too early: %w", to, err))
+		return true, plugin.Permanent(fmt.Errorf("publish %s: the store no longer has its upload, so its rows are missing from the target; run the job again from the start, and check whether a lifecycle rule of the bucket aborts uploads too early: %w", to, err))
 	}
 	if err != nil {
 		return true, s.wrap(s.bucket.Fail(ctx, "put", p.Key, err))

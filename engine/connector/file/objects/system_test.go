@@ -3,9 +3,14 @@
 package objects
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/file"
@@ -46,4 +51,36 @@ func TestSystem(t *testing.T) {
 		sys := New(minio(t), "minio", strings.NewReplacer())
 		return sys, folder(t, sys)
 	})
+}
+
+// MinIO destroys an upload whose client disconnects while it is completed. A commit that is interrupted at any moment must be repeatable.
+func TestAnInterruptedRenameCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	sys := New(minio(t), "minio", strings.NewReplacer())
+	dir := folder(t, sys)
+	for size, step := range map[int]time.Duration{100: 50 * time.Microsecond, firstPart + 1: 800 * time.Microsecond} {
+		content := bytes.Repeat([]byte("x"), size)
+		for delay := step; delay < 8*time.Millisecond; delay += step {
+			name := fmt.Sprint(size, "-", int64(delay))
+			from, to := dir+"/tmp/"+name, dir+"/out/"+name
+			h, err := sys.Stage(ctx, from, to)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = h.Write(content)
+			if err = errors.Join(err, h.Sync(), h.Close()); err != nil {
+				t.Fatal(err)
+			}
+			short, cancel := context.WithTimeout(ctx, delay)
+			_ = sys.Rename(short, from, to)
+			cancel()
+			if err := sys.Rename(ctx, from, to); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				t.Fatalf("%d bytes, interrupted after %v: %v", size, delay, err)
+			}
+			if info, err := sys.Stat(ctx, to); err != nil || info.Size != int64(size) {
+				t.Fatalf("%d bytes, interrupted after %v: %+v, %v", size, delay, info, err)
+			}
+		}
+	}
 }

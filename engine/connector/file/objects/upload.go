@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -42,15 +43,15 @@ type upload struct {
 // free has buffers of firstPart bytes.
 var free = sync.Pool{New: func() any { b := make([]byte, 0, firstPart); return &b }}
 
-func (s *System) upload(ctx context.Context, key, staged string) *upload {
-	u := &upload{sys: s, ctx: ctx, target: transfer.Target{Key: key, Writer: rand.Text()}, staged: staged}
+func (s *System) upload(ctx context.Context, key string) *upload {
+	u := &upload{sys: s, ctx: ctx, target: transfer.Target{Key: key, Writer: rand.Text()}}
 	u.sends, u.gctx = errgroup.WithContext(ctx)
 	return u
 }
 
 // Create implements file.System.
 func (s *System) Create(ctx context.Context, path string) (file.Handle, error) {
-	return s.upload(ctx, key(path), ""), nil
+	return s.upload(ctx, key(path)), nil
 }
 
 func (u *upload) partSize() int { return firstPart << (u.parts / sameSize) }
@@ -141,6 +142,9 @@ func (u *upload) finish() error {
 	client := u.sys.bucket.Client()
 	if u.parts == 0 && u.staged == "" {
 		return u.fail(client.PutObject(u.ctx, u.target, u.body))
+	}
+	if _, copies := client.(transfer.Copier); copies && u.parts == 0 {
+		return u.fail(client.PutObject(u.ctx, transfer.Target{Key: strings.TrimSuffix(u.staged, stagedSuffix)}, u.body))
 	}
 	if len(u.body) > 0 || u.parts == 0 {
 		if err := u.send(); err != nil {
