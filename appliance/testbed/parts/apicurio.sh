@@ -19,7 +19,7 @@ unpack() {
 URL=http://127.0.0.1:$PORT/apis/ccompat/v7
 part_start() {
   need_ports "$PORT"
-  part_spawn registry - java -Xmx"${APICURIO_HEAP:-192m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+  part_spawn registry - java -Xmx"${APICURIO_HEAP:-192m}" $BRIEF_JVM \
     -Dquarkus.http.host=127.0.0.1 -Dquarkus.http.port="$PORT" -jar "$HOME_DIR/apicurio-registry-app-$V-runner.jar"
   part_wait registry 120 curl -fsS "$URL/subjects"
 }

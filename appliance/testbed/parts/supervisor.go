@@ -51,7 +51,7 @@ func NewSupervisor(parts []string, settings ...string) (*Supervisor, error) {
 		upper := strings.ToUpper(part)
 		s.env = append(s.env, upper+"_PORT="+strconv.Itoa(free[0]), upper+"_DATA="+filepath.Join(root, part))
 	}
-	s.env = append(s.env, settings...)
+	s.env = slices.Concat(s.env, []string{"PARTS_DISPOSABLE=1"}, settings)
 	return s, nil
 }
 
