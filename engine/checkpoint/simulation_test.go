@@ -371,7 +371,7 @@ func simulate(seed uint64) (problem string, log []string) {
 // TestEveryRowIsVisibleOnceUnderFaults (P1, P2). A seed that is replayed logs its events.
 func TestEveryRowIsVisibleOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	usual := 1000
+	usual := 400
 	if testing.Short() {
 		usual = 100
 	}

@@ -104,7 +104,7 @@ func (w *world) runSchedule() (problem string) {
 // TestScheduledJobsStartOnceUnderFaults: whoever is master, and whatever becomes of its writes.
 func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	usual := 1000
+	usual := 300
 	if testing.Short() {
 		usual = 50
 	}

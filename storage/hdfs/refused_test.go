@@ -4,12 +4,14 @@ package hdfs
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed/parts"
 	"seikan/storage"
@@ -45,18 +47,18 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 	}
 }
 
-func TestServerKilledDuringPut(t *testing.T) { // not parallel: a server takes 400 MiB
+func TestServerKilledDuringPut(t *testing.T) {
+	t.Parallel()
 	hadoop(t)
-	server := parts.Own(t, "hdfs")
+	server := parts.Own(t, "hdfs", "HDFS_REPORT_MS=500")
+	t.Run("the next block waits for the block report", func(t *testing.T) { lateBlockReports(t, keysOf(server.Env)) })
 	storagetest.KilledServer(t, server, func(t *testing.T) storage.Store {
 		return open(t, keysOf(server.Env), "killed")
 	})
 }
 
-// A NameNode that does not know the replicas of a block yet refuses the next one.
-func TestNextBlockWaitsForBlockReport(t *testing.T) { // not parallel: a server takes 400 MiB
-	hadoop(t)
-	keys := keysOf(parts.Own(t, "hdfs", "HDFS_REPORT_MS=500").Env)
+// lateBlockReports writes several blocks. A NameNode that does not know the replicas of a block yet refuses the next one.
+func lateBlockReports(t *testing.T, keys map[string]string) {
 	keys[keyBlockSize] = "1048576"
 	s := open(t, keys, "late")
 	want := bytes.Repeat([]byte("0123456789abcdef"), 3<<16+1)
@@ -73,7 +75,8 @@ func TestNextBlockWaitsForBlockReport(t *testing.T) { // not parallel: a server 
 	}
 }
 
-func TestNameNodeFailover(t *testing.T) { // not parallel: a server takes 400 MiB
+func TestNameNodeFailover(t *testing.T) {
+	t.Parallel()
 	hadoop(t)
 	server := parts.Own(t, "hdfs", "HDFS_HA=1")
 	s := open(t, keysOf(server.Env), "failover")
@@ -98,17 +101,21 @@ func TestNameNodeFailover(t *testing.T) { // not parallel: a server takes 400 Mi
 	}
 }
 
-func TestKerberos(t *testing.T) { // not parallel: a server takes 400 MiB
+func TestKerberos(t *testing.T) {
+	t.Parallel()
 	hadoop(t)
-	server := parts.Own(t, "hdfs", "HDFS_KERBEROS=1", "HDFS_TICKET_LIFE=8 seconds")
+	const ticketLife = 8 * time.Second
+	server := parts.Own(t, "hdfs", "HDFS_KERBEROS=1", fmt.Sprintf("HDFS_TICKET_LIFE=%.0f seconds", ticketLife.Seconds()))
 	keys := keysOf(server.Env)
 	t.Run("conformance", func(t *testing.T) {
 		storagetest.RunSmall(t, func(t *testing.T) storage.Store { return open(t, keys, storagetest.Folder()) })
 	})
 	t.Run("a ticket that ran out", func(t *testing.T) {
 		s := open(t, keys, "renewed")
+		expired := time.After(ticketLife)
 		server.Kill()
-		server.Start() // takes longer than a ticket lives, and needs a new connection
+		server.Start() // the store needs a new connection
+		<-expired
 		if _, err := s.Put(t.Context(), "a", strings.NewReader("x")); err != nil {
 			t.Error(err)
 		}

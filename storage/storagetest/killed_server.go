@@ -14,13 +14,13 @@ type Server interface {
 	Start() // restarts it with its data
 }
 
-// KilledServer kills the server during a Put, of a new and of an existing name, and checks the
+// KilledServer kills the server during two Puts, of a new and of an existing name, and checks the
 // objects afterwards. open returns a store without objects that uses the server.
 func KilledServer(t *testing.T, server Server, open func(t *testing.T) storage.Store) {
 	s := open(t)
 	put(t, s, "old", "content")
-	for _, name := range []string{"old", "new"} {
-		source := io.MultiReader(io.LimitReader(&noise{}, 40<<20), &calling{do: server.Kill}, io.LimitReader(&noise{}, 40<<20))
+	interrupted := func(name string, halfway func()) {
+		source := io.MultiReader(io.LimitReader(&noise{}, 40<<20), &calling{do: halfway}, io.LimitReader(&noise{}, 40<<20))
 		_, err := s.Put(t.Context(), name, source)
 		var e *storage.Error
 		if !errors.As(err, &e) || e.Op != "put" || e.Hint == "" {
@@ -28,15 +28,20 @@ func KilledServer(t *testing.T, server Server, open func(t *testing.T) storage.S
 		} else {
 			t.Log(err)
 		}
-		_ = s.Close()
-		server.Start()
-		s = open(t)
-		if got := get(t, s, "old", 0, -1); got != "content" {
-			t.Errorf("the old object has %d bytes", len(got))
-		}
-		if got := names(t, s, "", 10); len(got) != 1 || got[0] != "old" {
-			t.Errorf("objects are %q", got)
-		}
+	}
+	killed := false
+	interrupted("old", func() { interrupted("new", func() { server.Kill(); killed = true }) })
+	if !killed {
+		t.Fatal("a Put failed before the server was killed")
+	}
+	_ = s.Close()
+	server.Start()
+	s = open(t)
+	if got := get(t, s, "old", 0, -1); got != "content" {
+		t.Errorf("the old object has %d bytes", len(got))
+	}
+	if got := names(t, s, "", 10); len(got) != 1 || got[0] != "old" {
+		t.Errorf("objects are %q", got)
 	}
 	put(t, s, "new", "after")
 	if err := s.Close(); err != nil {

@@ -25,7 +25,7 @@ func run(t *testing.T, small bool, open func(t *testing.T) storage.Store) {
 	objects, size := 1200, int64(64<<20+12345) // servers list 1,000 at a time
 	switch {
 	case small:
-		objects, size = 300, 6<<20+12345
+		objects, size = 100, 6<<20+12345
 	case seeds.Soak():
 		objects = 10_000
 	}

@@ -32,7 +32,7 @@ func (s stage) plan(name string) (out []invocation, err error) {
 	plain, raced := invocation{flags: slices.Concat(flags, s.flags)}, invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
 	for _, p := range packages {
 		path := strings.Replace(p, "./", "seikan/", 1)
-		if slices.ContainsFunc(s.raced, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
+		if !slices.Contains(s.unraced, path) && slices.ContainsFunc(s.raced, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
 			raced.packages = append(raced.packages, p)
 		} else {
 			plain.packages = append(plain.packages, p)

@@ -6,6 +6,8 @@ type stage struct {
 	packages []string
 	// raced are the prefixes of the packages that run with the race detector.
 	raced []string
+	// unraced are exceptions to raced: packages whose concurrent code runs with the detector in another package.
+	unraced []string
 	// servers are parts of appliance/testbed/parts. versions are additional ones for a soak test.
 	servers, versions []string
 	flags             []string // of go test
@@ -13,6 +15,9 @@ type stage struct {
 
 // connectors have the sources and sinks, whose readers and writers run concurrently.
 var connectors = []string{"seikan/engine/connector/"}
+
+// objectStores are the connectors that share engine/connector/file/objects with S3File.
+var objectStores = []string{"seikan/engine/connector/cosfile", "seikan/engine/connector/obsfile", "seikan/engine/connector/ossfile"}
 
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
 var stages = map[string]stage{
@@ -25,7 +30,7 @@ var stages = map[string]stage{
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "pgbouncer", "toxiproxy"}, raced: connectors},
 	"cdc":       {servers: []string{"postgres", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"postgres17", "mysql56"}, raced: connectors},
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
-	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors},
+	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores},
 	"models":    {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},

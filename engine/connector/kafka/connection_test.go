@@ -4,6 +4,7 @@ package kafka
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -172,33 +173,45 @@ func TestBrokerAwayOrBehindAWrongAddress(t *testing.T) {
 		}
 	}
 	text := fmt.Sprintf("bootstrap.servers = %q", server.Env["KAFKA_ADDR"])
-	server.Kill()
-	c, _, err := connectionWith(t, "source", text)
+	fresh, _, err := connectionWith(t, "source", text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.open(t.Context()); err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers") {
-		t.Errorf("without the broker: %v", err)
-	}
-	server.Start()
-	client, err := c.open(t.Context())
+	answered, _, err := connectionWith(t, "source", text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	client.Close()
-	server.Kill() // a broker that has answered is waited for, also in the first attempt of a job in local mode
-	opened := make(chan error, 1)
-	go func() {
+	reach := func(c *connection) error {
 		client, err := c.open(t.Context())
 		if err == nil {
 			client.Close()
 		}
-		opened <- err
-	}()
+		return err
+	}
+	if err := reach(answered); err != nil {
+		t.Fatal(err)
+	}
+	b := connect(t, server.Env["KAFKA_ADDR"])
+	topic := b.topic(2)
+	b.send(topic, 0, numbered(1, 3)...)
+	r := begin(t, b.source(streaming, options(topic, "")), plugintest.Task(t, 1), nil)
+	r.until(3)
+
+	server.Kill()
+	if err := r.step(); err != nil {
+		t.Fatal(err)
+	}
+	if err := reach(fresh); err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers") {
+		t.Errorf("without the broker: %v", err)
+	}
+	opened := make(chan error, 1) // a broker that has answered is waited for, also in the first attempt of a job in local mode
+	go func() { opened <- reach(answered) }()
 	server.Start()
-	if err := <-opened; err != nil {
+	if err := errors.Join(<-opened, reach(fresh)); err != nil {
 		t.Errorf("after a restart: %v", err)
 	}
+	b.send(topic, 1, numbered(4, 6)...)
+	wantRows(t, r.until(6), 1, 2, 3, 4, 5, 6)
 }
 
 func TestFormsListTopics(t *testing.T) {

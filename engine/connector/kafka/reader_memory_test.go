@@ -17,7 +17,7 @@ func TestMessagesInMemoryAreLimited(t *testing.T) {
 	t.Parallel()
 	b := shared(t)
 	topic := b.topic(8)
-	records := make([]*kgo.Record, 40_000)
+	records := make([]*kgo.Record, 16_000) // four times the limit
 	for i := range records {
 		records[i] = &kgo.Record{Topic: topic, Partition: int32(i % 8), Value: []byte(`{"n": 1, "text": "` + strings.Repeat("x", 1000) + `"}`)}
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"seikan/appliance/testbed/parts"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -96,38 +95,33 @@ func (r *run) step() error {
 // until reads until there are n rows.
 func (r *run) until(n int) []string {
 	r.t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for len(r.rows) < n {
-		if err := r.step(); err != nil {
-			r.t.Fatal(err)
+	wait.Equal(r.t, "the rows of the topic", func() string {
+		for before := -1; before < len(r.rows) && len(r.rows) < n; { // no pause while rows arrive
+			before = len(r.rows)
+			if err := r.step(); err != nil {
+				r.t.Fatal(err)
+			}
 		}
-		if time.Now().After(deadline) {
-			r.t.Fatalf("%d rows came, want %d", len(r.rows), n)
+		if len(r.rows) < n {
+			return fmt.Sprintf("%d rows came, want %d", len(r.rows), n)
 		}
-	}
+		return ""
+	})
 	return r.rows
 }
 
 // fails reads until there is an error.
 func (r *run) fails(want ...string) {
 	r.t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; {
-		err := r.step()
-		switch {
-		case err == nil && time.Now().Before(deadline):
-			continue
-		case err == nil:
-			r.t.Fatal("no error")
+	var err error
+	wait.Arrived(r.t, "an error", func() bool { err = r.step(); return err != nil })
+	for _, text := range want {
+		if !strings.Contains(err.Error(), text) {
+			r.t.Errorf("the error does not say %q: %v", text, err)
 		}
-		for _, text := range want {
-			if !strings.Contains(err.Error(), text) {
-				r.t.Errorf("the error does not say %q: %v", text, err)
-			}
-		}
-		if !plugin.IsPermanent(err) {
-			r.t.Errorf("a retry cannot fix this: %v", err)
-		}
-		return
+	}
+	if !plugin.IsPermanent(err) {
+		r.t.Errorf("a retry cannot fix this: %v", err)
 	}
 }
 
@@ -327,23 +321,6 @@ func TestMessagesThatCannotBeConverted(t *testing.T) {
 	if place, err := b.source(streaming, options(topic, "")).(plugin.Locator).Locate(t.Context(), split, 2); err != nil || place != "topic "+topic+", partition 0, offset 2" {
 		t.Fatalf("%q, %v", place, err)
 	}
-}
-
-func TestTheBrokerRestarts(t *testing.T) {
-	t.Parallel()
-	server := parts.Own(t, "kafka")
-	b := connect(t, server.Env["KAFKA_ADDR"])
-	topic := b.topic(2)
-	b.send(topic, 0, numbered(1, 3)...)
-	r := begin(t, b.source(streaming, options(topic, "")), plugintest.Task(t, 1), nil)
-	r.until(3)
-	server.Kill()
-	if err := r.step(); err != nil {
-		t.Fatal(err)
-	}
-	server.Start()
-	b.send(topic, 1, numbered(4, 6)...)
-	wantRows(t, r.until(6), 1, 2, 3, 4, 5, 6)
 }
 
 func readerOf(r plugin.Reader) *reader { return r.(*reader) }

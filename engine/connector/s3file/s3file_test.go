@@ -18,5 +18,5 @@ func options(t testing.TB) string {
 
 func TestConformance(t *testing.T) {
 	t.Parallel()
-	filetest.Connector(t, filetest.Case{Connector: connector, Options: options(t), Dir: filetest.Folder})
+	filetest.Connector(t, filetest.Case{Connector: connector, Options: options(t), Dir: filetest.Folder, StandsFor: []string{"CosFile", "ObsFile"}})
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/wait"
 )
 
 // NewTables creates and drops tables while a job runs. block has a table-pattern for the names that begin with "found_".
@@ -19,7 +21,7 @@ func NewTables(t *testing.T, name, block string, exec func(statements ...string)
 	replan := func(tables int, want ...string) {
 		t.Helper()
 		var got []string
-		for end := time.Now().Add(time.Minute); !r.Outdated; {
+		for end := time.Now().Add(wait.Timeout); !r.Outdated; {
 			rows, err := r.Step()
 			if got = append(got, rows...); err != nil || time.Now().After(end) {
 				t.Fatalf("the source does not want a new plan: %v", err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/wait"
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -104,7 +105,7 @@ func (r *Run) Stop() {
 // Rows returns the next n rows as text, see plugintest.Rows.
 func (r *Run) Rows(n int) (out []string) {
 	r.t.Helper()
-	deadline := time.Now().Add(time.Minute)
+	deadline := time.Now().Add(wait.Timeout)
 	for len(out) < n {
 		if time.Now().After(deadline) {
 			r.t.Fatalf("%d rows came, not %d: %q", len(out), n, out)

@@ -29,6 +29,8 @@ type Case struct {
 	Options string
 	// Dir returns a new directory for a test, without files. It is written to in parallel.
 	Dir func(t testing.TB) string
+	// StandsFor names connectors with the same file system that run only Variant. This one takes their share of the suite.
+	StandsFor []string
 
 	reading file.System
 }
@@ -43,7 +45,8 @@ func (c Case) connected(t testing.TB) Case {
 // turn reports whether a connector gets a numbered case. On servers, each gets a third, unless SEIKAN_SOAK is set. The second letters of
 // their names are such that each third is tested on a file server and on an object store.
 func (c Case) turn(number int) bool {
-	return c.Connector.NodeBound != "" || seeds.Soak() || number%3 == int(c.Connector.Name[1])%3
+	gets := func(name string) bool { return number%3 == int(name[1])%3 }
+	return c.Connector.NodeBound != "" || seeds.Soak() || gets(c.Connector.Name) || slices.ContainsFunc(c.StandsFor, gets)
 }
 
 // Folder is a Dir for servers, at the root of their files.
@@ -63,6 +66,18 @@ func Connector(t *testing.T, c Case) {
 			test(t, c)
 		})
 	}
+}
+
+// Variant tests a connector that differs from another one only in its options, see Case.StandsFor. A soak test runs the whole suite.
+func Variant(t *testing.T, c Case) {
+	if seeds.Soak() {
+		Connector(t, c)
+		return
+	}
+	c = c.connected(t)
+	Formats(t, c, "csv")
+	t.Run("Connect", func(t *testing.T) { connections(t, c) })
+	t.Run("Look", func(t *testing.T) { look(t, c) })
 }
 
 // parse parses a block with the options of the connection. $DIR stands for dir.
@@ -221,8 +236,11 @@ func sinks(t *testing.T, c Case) {
 
 func source(t *testing.T, c Case) {
 	dir := c.dir(t)
-	files, n := map[string]string{}, 0
-	for i := range 70 { // needs more than one Discover
+	files, n, count := map[string]string{}, 0, 6
+	if c.turn(0) {
+		count = 70 // needs more than one Discover
+	}
+	for i := range count {
 		var b strings.Builder
 		for range 40 {
 			n++
