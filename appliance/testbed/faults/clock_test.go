@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
-	"seikan/appliance/testbed/wait"
-
 	"seikan/appliance/testbed/lacking"
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 )
 
 // TestAWrongClockTouchesNothing lets the wall clock of the master or of the node with the tasks jump forward
@@ -21,25 +21,27 @@ func TestAWrongClockTouchesNothing(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		lacking.Skip(t, "a clock can be shifted on amd64 only")
 	}
-	for name, choose := range map[string]func(*scene) *testbed.Node{
-		"master": func(s *scene) *testbed.Node { return s.master },
-		"worker": func(s *scene) *testbed.Node { return s.home },
-	} {
-		for jump, ahead := range map[string]time.Duration{"an hour ahead": time.Hour, "a day behind": -24 * time.Hour} {
-			t.Run(name+"/"+jump, func(t *testing.T) {
-				under(t, 3, calm(), loud(sqliteTarget()), func(s *scene) {
-					s.apart()
-					n := choose(s)
-					n.ShiftClock(ahead)
-					s.waitClock(n, ahead)
-					s.more()
-					s.lead(s.Others(s.master, s.home)[0])
-					n.ShiftClock(0)
-					s.more()
-					s.undisturbed()
-				})
+	type jump struct {
+		who   part
+		ahead time.Duration
+	}
+	for _, j := range seeds.Plus([]jump{{master, time.Hour}, {worker, -24 * time.Hour}}, jump{master, -24 * time.Hour}, jump{worker, time.Hour}) {
+		t.Run(fmt.Sprintf("%s/%v", j.who, j.ahead), func(t *testing.T) {
+			under(t, 3, calm(), loud(sqliteTarget()), func(s *scene) {
+				s.apart()
+				n := s.home
+				if j.who == master {
+					n = s.master
+				}
+				n.ShiftClock(j.ahead)
+				s.waitClock(n, j.ahead)
+				s.more()
+				s.lead(s.Others(s.master, s.home)[0])
+				n.ShiftClock(0)
+				s.more()
+				s.undisturbed()
 			})
-		}
+		})
 	}
 }
 

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"seikan/appliance/testbed/wait"
-
 	"golang.org/x/sys/unix"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 	"seikan/engine/fault"
 )
 
@@ -50,8 +50,16 @@ func parts(point string) []part {
 	return []part{worker, both}
 }
 
+// inTurn returns the part whose turn it is at the ith failpoint, or all parts in a soak test.
+func inTurn(i int, all []part) []part {
+	if seeds.Soak() {
+		return all
+	}
+	return []part{all[i%len(all)]}
+}
+
 // TestANodeMayDieAtEveryDurableStep kills the node with a job's tasks at every failpoint of its work, and the
-// master at every failpoint of its own, with both roles on one node and on separate nodes. The cluster must
+// master at every failpoint of its own, in turn with both roles on one node and on separate nodes. The cluster must
 // keep running, the node must come back, every row must be there exactly once, and no checkpoints of the job
 // may be left. (P1, P2)
 func TestANodeMayDieAtEveryDurableStep(t *testing.T) {
@@ -71,7 +79,7 @@ func TestANodeMayDieAtEveryDurableStep(t *testing.T) {
 			c := testbed.StartCluster(t, 3, o)
 			ledgerJob{Rows: stepRows}.Write(t, c.Nodes[0].Data)
 			for i := k; i < len(points); i += clusters {
-				for n, who := range parts(points[i]) {
+				for n, who := range inTurn(i, parts(points[i])) {
 					d := death{points[i], who}
 					if !c.Subtest(t, fmt.Sprintf("%s/%s", d.point, d.who), func(t *testing.T) { d.play(t, c, 3*i+n) }) {
 						return

@@ -23,7 +23,7 @@ import (
 )
 
 // TestAMasterMayDieWhileHistoryLeaves kills the master at every failpoint at which expired runs move from the
-// state to the archive, with and without tasks on it. Each run must be archived exactly once, and the job's
+// state to the archive, in turn with and without tasks on it. Each run must be archived exactly once, and the job's
 // rows must be there exactly once. (P1, P5)
 func TestAMasterMayDieWhileHistoryLeaves(t *testing.T) {
 	t.Parallel()
@@ -32,8 +32,8 @@ func TestAMasterMayDieWhileHistoryLeaves(t *testing.T) {
 	c := testbed.StartCluster(t, 3, o)
 	ledgerJob{Rows: stepRows}.Write(t, c.Nodes[0].Data)
 	next := 1000
-	for _, point := range fault.HistoryPoints {
-		for _, who := range []part{master, both} {
+	for i, point := range fault.HistoryPoints {
+		for _, who := range inTurn(i, []part{master, both}) {
 			if !c.Subtest(t, fmt.Sprintf("%s/%s", point, who), func(t *testing.T) {
 				leader := c.WaitMaster()
 				dies := c.Others(leader)[0]

@@ -6,20 +6,30 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
-// inEachSetup runs a test with a shared data directory, with private ones, and with mutual TLS.
-func inEachSetup(t *testing.T, base testbed.Options, test func(*testing.T, testbed.Options)) {
+// The setups of a cluster.
+const (
+	sharedDirectory = "shared directory"
+	ownDirectories  = "own directories"
+	mutualTLS       = "mutual TLS"
+)
+
+// inSetup runs a test in one setup, and in all of them in a soak test.
+func inSetup(t *testing.T, usual string, base testbed.Options, test func(*testing.T, testbed.Options)) {
 	t.Parallel()
 	private, tls := base, base
 	private.PrivateData, tls.TLS = true, true
-	for name, o := range map[string]testbed.Options{"shared directory": base, "own directories": private, "mutual TLS": tls} {
-		t.Run(name, func(t *testing.T) { test(t, o) })
+	for name, o := range map[string]testbed.Options{sharedDirectory: base, ownDirectories: private, mutualTLS: tls} {
+		if name == usual || seeds.Soak() {
+			t.Run(name, func(t *testing.T) { test(t, o) })
+		}
 	}
 }
 
 func TestAKilledWorkerLosesAndDoublesNothing(t *testing.T) {
-	inEachSetup(t, shared(), func(t *testing.T, o testbed.Options) {
+	inSetup(t, ownDirectories, shared(), func(t *testing.T, o testbed.Options) {
 		under(t, 3, o, ledger(sqliteTarget()), func(s *scene) {
 			s.apart()
 			s.measure("node with tasks killed and started, new committed rows", func() {
@@ -32,7 +42,7 @@ func TestAKilledWorkerLosesAndDoublesNothing(t *testing.T) {
 }
 
 func TestAKilledMasterTouchesNoTask(t *testing.T) {
-	inEachSetup(t, calm(), func(t *testing.T, o testbed.Options) {
+	inSetup(t, mutualTLS, calm(), func(t *testing.T, o testbed.Options) {
 		under(t, 3, o, loud(fileTarget()), func(s *scene) {
 			s.apart()
 			old := s.master
@@ -57,7 +67,7 @@ func TestAKilledMasterWithTheTasksLosesAndDoublesNothing(t *testing.T) {
 }
 
 func TestAllKilledCarryOnByThemselves(t *testing.T) {
-	inEachSetup(t, shared(), func(t *testing.T, o testbed.Options) {
+	inSetup(t, ownDirectories, shared(), func(t *testing.T, o testbed.Options) {
 		under(t, 3, o, ledger(fileTarget()), func(s *scene) {
 			s.measure("all killed and started, new committed rows", func() {
 				s.KillAll()

@@ -14,7 +14,7 @@ import (
 // not do what another one may be doing by then. (P3)
 func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 	t.Parallel()
-	for _, leases := range []float64{0.5, 3, float64(seeds.Count(8, 20))} {
+	for _, leases := range seeds.Plus([]float64{0.5, 3}, 8, 20) {
 		long := time.Duration(leases * float64(shortLease))
 		t.Run(fmt.Sprintf("worker/%v", long), func(t *testing.T) {
 			under(t, 3, shared(), ledger(sqliteTarget()), func(s *scene) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/rpc"
 )
 
@@ -90,7 +91,7 @@ func TestTasksOfADeadNodeMoveToOtherNodes(t *testing.T) {
 // tasks. The job must stay in the same attempt, and rows must keep flowing. (P4)
 func TestAMasterOfOthersTasksMayGo(t *testing.T) {
 	t.Parallel()
-	for name, fault := range nodeFaults {
+	for _, name := range seeds.Plus([]string{"killed"}, "paused", "cut off") { // the ledger's tests have all three
 		t.Run(name, func(t *testing.T) {
 			s := startSpread(t, 3, calm(), 1)
 			free, reader := roles(s.Cluster, s.tasks)
@@ -98,7 +99,7 @@ func TestAMasterOfOthersTasksMayGo(t *testing.T) {
 			s.Lead(s.Others(free)[0])
 			s.Lead(free)
 			left := s.Others(free)
-			fault(s.Cluster, free)
+			nodeFaults[name](s.Cluster, free)
 			rows := printed(reader)
 			s.Gate("spread").HoldAt(2) // the job may have reached its gate, and may end from now on
 			s.WaitMaster(left...)
