@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/fault"
 )
 
@@ -20,7 +22,12 @@ func TestAKillAtEveryDurableStepLosesAndDoublesNothing(t *testing.T) {
 	bin := Failpoints(t)
 	for name, to := range map[string]target{"file": fileTarget(), "sqlite": sqliteTarget(), "file replaced": replaced(fileTarget()), "sqlite replaced": replaced(sqliteTarget())} {
 		for _, point := range fault.Points {
-			for _, nth := range []int{0, 2} {
+			passes := []int{0}
+			// Replacing differs from appending in the commit, so it gets the third pass only there.
+			if repeats(point) && (to.old == nil || strings.HasPrefix(point, "commit.")) || seeds.Soak() {
+				passes = append(passes, 2)
+			}
+			for _, nth := range passes {
 				t.Run(fmt.Sprintf("%s/%s:%d", name, point, nth), func(t *testing.T) {
 					t.Parallel()
 					failAt(t, bin, to, fmt.Sprintf("%s:%d", point, nth))
@@ -28,6 +35,12 @@ func TestAKillAtEveryDurableStepLosesAndDoublesNothing(t *testing.T) {
 			}
 		}
 	}
+}
+
+// repeats reports whether one run of a job may reach a failpoint three times.
+func repeats(point string) bool {
+	step := point[:strings.LastIndexByte(point, '.')]
+	return !slices.Contains([]string{"abort", "recover", "savemode", "job.finish", "checkpoints.giveup"}, step)
 }
 
 // replaced returns a target whose old rows the job replaces. Each of them would count as doubled.
