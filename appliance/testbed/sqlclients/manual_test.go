@@ -24,13 +24,13 @@ func TestManualShowsHowToConnect(t *testing.T) {
 	_, section, _ := strings.Cut(string(page), "\n## Connect\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	bin, dir := t.TempDir(), t.TempDir()
-	for name, program := range map[string]string{"seikan": filepath.Join(n.home.Dir, "bin", "seikan"), "rqlite": os.Getenv("SQLCLIENTS_RQLITE"),
+	for name, program := range map[string]string{"seikan": filepath.Join(n.Home.Dir, "bin", "seikan"), "rqlite": os.Getenv("SQLCLIENTS_RQLITE"),
 		"psql": os.Getenv("SQLCLIENTS_PSQL"), "sqlite3": os.Getenv("SQLCLIENTS_SQLITE3")} {
 		if err := os.Symlink(program, filepath.Join(bin, name)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	ports := strings.NewReplacer("8080", strconv.Itoa(n.port), "5432", strconv.Itoa(n.postgres))
+	ports := strings.NewReplacer("8080", strconv.Itoa(n.Home.HTTP), "5432", strconv.Itoa(n.postgres))
 	ran := 0
 	for _, found := range snippet.FindAllStringSubmatch(section, -1) {
 		code := found[2]

@@ -11,14 +11,10 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
-
-	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/ports"
@@ -28,98 +24,45 @@ import (
 
 // node is a running node with a history.
 type node struct {
-	home     testbed.Home
+	*testbed.Node
 	url      string // of the HTTP port
-	port     int    // the HTTP port
 	postgres int    // port for clients of PostgreSQL
 	token    string // API token of an analyst
 	known    *viewstest.History
 	history  *sql.DB // the node's own file, read directly
-	process  *exec.Cmd
-	log      string
 }
 
-// running is the node that all tests share.
-var running struct {
-	sync.Once
-	node *node
-}
-
-// start returns the node, and starts it for the first test.
+// start starts a node for a test.
 func start(t testing.TB) *node {
 	t.Helper()
-	running.Do(func() {
-		dir, err := os.MkdirTemp("", "sqlclients-")
-		if err != nil {
-			t.Fatal(err)
-		}
-		free, err := ports.Free(4)
-		if err != nil {
-			t.Fatal(err)
-		}
-		n := &node{port: free[1], postgres: free[3], url: fmt.Sprintf("http://127.0.0.1:%d", free[1]), log: filepath.Join(dir, "node.log")}
-		n.home = testbed.Home{Dir: dir, Shared: dir, Bin: testbed.Seikan(t), Cluster: "sqlclients", Ports: free[:1], Port: free[0], HTTP: n.port, Interval: 10_000,
-			Seikan: []string{fmt.Sprintf("sql: { postgres-port: %d, max-seconds: 4, max-queries: 50, max-queries-per-user: 50 }", n.postgres)}}
-		n.begin(t)
-		running.node = n
-	})
-	if running.node == nil {
-		t.Fatal("the node did not start, see the first test")
-	}
-	return running.node
-}
-
-// stop ends the node and deletes its files.
-func (n *node) stop() {
-	_ = n.process.Process.Kill() // it may have ended already
-	_ = n.process.Wait()
-	_ = n.history.Close()
-	_ = os.RemoveAll(n.home.Dir)
-}
-
-func (n *node) begin(t testing.TB) {
-	t.Helper()
-	if err := n.home.Write(); err != nil {
+	free, err := ports.Free(1)
+	if err != nil {
 		t.Fatal(err)
 	}
-	file := filepath.Join(n.home.Dir, "state", views.File)
+	c := testbed.NewCluster(t, 1, testbed.Options{Programs: []string{testbed.Seikan(t)},
+		Seikan: []string{fmt.Sprintf("sql: { postgres-port: %d, max-seconds: 4, max-queries: 50, max-queries-per-user: 50 }", free[0])}})
+	n := &node{Node: c.Nodes[0], postgres: free[0], url: fmt.Sprint("http://127.0.0.1:", c.Nodes[0].Home.HTTP)}
+	file := filepath.Join(n.Path("state"), views.File)
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	var err error
 	if n.known, err = viewstest.Write(file, viewstest.Small(time.Now())); err != nil {
 		t.Fatal(err)
 	}
 	if n.history, err = views.Open(file); err != nil {
 		t.Fatal(err)
 	}
-	log, err := os.Create(n.log)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.process = n.home.Command("seatunnel-cluster.sh")
-	n.process.Stdout, n.process.Stderr = log, log
-	if err := n.process.Start(); err != nil {
-		t.Fatal(err)
-	}
-	wait.NoError(t, "the node is ready", func() error {
-		if answer, err := http.Get(n.url + "/-/ready"); err == nil {
-			_ = answer.Body.Close()
-			if answer.StatusCode == http.StatusOK {
-				return nil
-			}
-		}
-		text, _ := os.ReadFile(n.log)
-		return fmt.Errorf("its log is\n%s", text)
-	})
+	t.Cleanup(func() { _ = n.history.Close() }) // it is only read
+	c.StartAll()
 	n.signIn(t)
+	return n
 }
 
 // signIn adds an analyst and creates an API token.
 func (n *node) signIn(t testing.TB) {
 	t.Helper()
 	const password = "correct horse battery"
-	add := n.home.Command("seikan", "user", "add", "ana", "--role", "analyst", "--at", fmt.Sprintf("127.0.0.1:%d", n.home.Port))
+	add := n.Home.Command("seikan", "user", "add", "ana", "--role", "analyst", "--at", n.Addr)
 	add.Stdin = strings.NewReader(password + "\n")
 	if out, err := add.CombinedOutput(); err != nil {
 		t.Fatalf("add a user: %v\n%s", err, out)

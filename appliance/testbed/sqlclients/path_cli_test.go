@@ -16,7 +16,7 @@ func init() {
 
 func askCLI(t testing.TB, n *node, query string, place ...string) answer {
 	t.Helper()
-	c := n.home.Command("seikan", append([]string{"sql", "-o", "csv", "--exact", "-c", query}, place...)...)
+	c := n.Home.Command("seikan", append([]string{"sql", "-o", "csv", "--exact", "-c", query}, place...)...)
 	c.Env = append(c.Env, "SEIKAN_TOKEN="+n.token)
 	var out, errs bytes.Buffer
 	c.Stdout, c.Stderr = &out, &errs

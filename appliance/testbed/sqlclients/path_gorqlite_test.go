@@ -15,12 +15,12 @@ func init() { paths = append(paths, path{name: "gorqlite", ask: each(askGorqlite
 // askGorqlite lets the client discover the cluster first.
 func askGorqlite(t testing.TB, n *node, query string) (out answer) {
 	t.Helper()
-	c, err := gorqlite.Open(fmt.Sprintf("http://ana:%s@127.0.0.1:%d/?level=strong", n.token, n.port))
+	c, err := gorqlite.Open(fmt.Sprintf("http://ana:%s@127.0.0.1:%d/?level=strong", n.token, n.Home.HTTP))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if leader, err := c.Leader(); err != nil || !strings.HasSuffix(leader, fmt.Sprint(":", n.port)) {
+	if leader, err := c.Leader(); err != nil || !strings.HasSuffix(leader, fmt.Sprint(":", n.Home.HTTP)) {
 		t.Errorf("the leader is %q, %v", leader, err)
 	}
 	result, err := c.QueryOne(query)

@@ -14,8 +14,8 @@ func init() { paths = append(paths, path{name: "rqlite", ask: askShell}) }
 func shell(t testing.TB, n *node, lines ...string) []string {
 	t.Helper()
 	in := strings.Join(lines, "\n") + "\n"
-	out := n.run(t, in, []string{"HOME=" + t.TempDir()}, tool(t, "SQLCLIENTS_RQLITE"), "-H", "127.0.0.1", "-p", fmt.Sprint(n.port), "-u", "ana:"+n.token)
-	return strings.Split(out, fmt.Sprintf("127.0.0.1:%d> ", n.port))
+	out := n.run(t, in, []string{"HOME=" + t.TempDir()}, tool(t, "SQLCLIENTS_RQLITE"), "-H", "127.0.0.1", "-p", fmt.Sprint(n.Home.HTTP), "-u", "ana:"+n.token)
+	return strings.Split(out, fmt.Sprintf("127.0.0.1:%d> ", n.Home.HTTP))
 }
 
 // askShell runs queries in rqlite's shell, which prints tables.

@@ -38,13 +38,7 @@ type answer struct {
 // paths are all ways to query the history.
 var paths []path
 
-func TestMain(m *testing.M) {
-	code := testbed.Main(m)
-	if running.node != nil {
-		running.node.stop()
-	}
-	os.Exit(code)
-}
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 
 // each makes path.ask of a function that runs one query.
 func each(ask func(t testing.TB, n *node, query string) answer) func(testing.TB, *node, []string) []answer {

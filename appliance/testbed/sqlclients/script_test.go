@@ -42,7 +42,7 @@ func (n *node) run(t testing.TB, in string, env []string, program string, args .
 	t.Helper()
 	var out, diag bytes.Buffer
 	c := exec.CommandContext(t.Context(), program, args...)
-	c.Env = append(append(os.Environ(), "SEIKAN_URL="+n.url, "SEIKAN_PORT="+strconv.Itoa(n.port), "SEIKAN_POSTGRES="+strconv.Itoa(n.postgres), "SEIKAN_TOKEN="+n.token), env...)
+	c.Env = append(append(os.Environ(), "SEIKAN_URL="+n.url, "SEIKAN_PORT="+strconv.Itoa(n.Home.HTTP), "SEIKAN_POSTGRES="+strconv.Itoa(n.postgres), "SEIKAN_TOKEN="+n.token), env...)
 	c.Stdin, c.Stdout, c.Stderr = bytes.NewBufferString(in), &out, &diag
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s %v: %v\n%s%s", program, args, err, diag.String(), out.String())
