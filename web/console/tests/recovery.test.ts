@@ -57,10 +57,12 @@ test('the event stream reconnects', async () => {
     const { page } = await open()
     await page.goto(`http://${target.hostname}:${port}/console/nodes`)
     const state = page.locator('.link-state')
+    const data = page.getByRole('link', { name: cluster.nodes[0]?.addr, exact: true }).first()
+    await data.waitFor() // the stream may be live before the page has loaded
     await state.getByText('Live', { exact: true }).waitFor()
     cut()
     await state.getByText('Reconnecting').waitFor()
-    await page.getByRole('link', { name: cluster.nodes[0]?.addr, exact: true }).first().waitFor() // data stays on screen
+    await data.waitFor() // it stays on screen
     await listen()
     await state.getByText('Live', { exact: true }).waitFor()
   } finally {

@@ -5,8 +5,11 @@ export default defineConfig({
   root: import.meta.dirname,
   test: {
     include: ['**/*.test.ts'],
+    // make packages-test runs the walk, on a node that the package has installed.
+    exclude: process.env.SEIKAN_SOAK ? [] : ['walk.test.ts'],
     globalSetup: './setup.ts',
     fileParallelism: false,
+    isolate: false, // loading Playwright takes a second
     // No test says how fast something is: in CI, the browser shares its cores with clusters and databases.
     testTimeout: 600_000,
     hookTimeout: 600_000,

@@ -3,4 +3,4 @@ import { defineConfig } from 'vitest/config'
 import browser from './vitest.config.ts'
 
 // The walk of a new user alone: it starts its own node.
-export default defineConfig({ ...browser, test: { ...browser.test, include: ['walk.test.ts'], globalSetup: [] } })
+export default defineConfig({ ...browser, test: { ...browser.test, include: ['walk.test.ts'], exclude: [], globalSetup: [] } })
