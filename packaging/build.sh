@@ -2,13 +2,14 @@
 # Builds what is handed out, into build/dist: bit for bit the same from the same commit. Called by make:
 #
 #   packaging/build.sh static ARCH    seikan-linux-ARCH, one static program
+#   packaging/build.sh compile ARCH   only its Go packages, into Go's cache
 #   packaging/build.sh sbom ARCH      what it is made of, and the licenses' texts
 #   packaging/build.sh deb|rpm|tarball ARCH
 #   packaging/build.sh sums           SHA256SUMS of all of it
 #
 # VERSION, COMMIT, MAINTAINER and DIST come from the environment. The default maintainer
 # has an address that looks like one, as dpkg and lintian ask, and that can never be anybody's: RFC 2606
-# reserves .invalid. Who hands packages out sets MAINTAINER="Name <address>".
+# reserves .invalid. Who hands packages out sets MAINTAINER="Name <address>". Tests set GZIP_LEVEL=1 to save time.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 umask 022
@@ -16,11 +17,12 @@ what=$1 arch=${2:-}
 dist=${DIST:-build/dist} tags=osusergo,netgo,sqlite_omit_load_extension
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
+: "${GZIP_LEVEL:=6}" # 9 takes three times as long for a hundredth less
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
 binary=$dist/seikan-linux-$arch name=seikan-$VERSION-linux-$arch stage=build/stage/$what-$VERSION-$arch
 mkdir -p "$dist"
 
-static() {
+go_for_arch() { # command argument...
   local cc=gcc
   if [ "$arch" != "$(go env GOHOSTARCH)" ]; then
     case $arch in
@@ -32,8 +34,11 @@ static() {
   fi
   # Everything that differs from machine to machine or day to day is left out. sqlite's load_extension
   # needs dlopen, which a static program does not have.
-  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch GOFLAGS= go build -trimpath -buildvcs=false \
-    -tags $tags \
+  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch GOFLAGS= go "$1" -trimpath -buildvcs=false -tags $tags "${@:2}"
+}
+
+static() {
+  go_for_arch build \
     -ldflags "-s -w -buildid= -linkmode external -extldflags '-static -Wl,--build-id=none' -X seikan/appliance/cli.Version=${VERSION%%+*} -X seikan/appliance/cli.Commit=$COMMIT" \
     -o "$binary" ./appliance
   ls -l "$binary"
@@ -54,7 +59,7 @@ stage() {
   done
   cp "$dist/$name.spdx.json" "$stage/sbom.spdx.json"
   gzip -9n <"$dist/$name.notices.txt" >"$stage/third-party-notices.txt.gz"
-  sed "s|build/stage/|$stage/|" packaging/nfpm.yaml >"$stage/nfpm.yaml"
+  sed "s|build/stage/|$stage/|; s|@GZIP_LEVEL@|$GZIP_LEVEL|" packaging/nfpm.yaml >"$stage/nfpm.yaml"
 }
 
 tools=${TOOLS:-$PWD/build/tools}
@@ -89,13 +94,14 @@ tarball() {
   install -m 0644 packaging/README-tarball.md "$top/README.md"
   cp LICENSE "$stage/sbom.spdx.json" "$stage/third-party-notices.txt.gz" "$top/"
   tar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner --mode=go+rX,go-w -C "$stage/tar" -c "seikan-$VERSION" |
-    gzip -n >"$dist/$name.tar.gz" # -9 takes three times as long for a hundredth less
+    gzip -n "-$GZIP_LEVEL" >"$dist/$name.tar.gz"
   ls -l "$dist/$name.tar.gz"
   rm -rf "$stage"
 }
 
 case $what in
   static) static ;;
+  compile) go_for_arch list -export -deps ./appliance >/dev/null ;;
   sbom) sbom ;;
   tools) tools ;;
   deb | rpm) package "$what" ;;

@@ -102,8 +102,8 @@ overrides:
   rpm:
     depends: [shadow-utils]
 deb:
-  compression: gzip:6 # Debian 11 has no zstd, xz takes a minute for a tenth less, gzip -9 three times as long for a hundredth
+  compression: gzip:@GZIP_LEVEL@ # Debian 11 has no zstd, xz takes a minute for a tenth less
 rpm:
-  compression: gzip:6 # RHEL 8 before 8.2 reads no zstd
+  compression: gzip:@GZIP_LEVEL@ # RHEL 8 before 8.2 reads no zstd
   group: Applications/Databases
   summary: Data integration engine that runs SeaTunnel job files

@@ -20,7 +20,7 @@ func TestTwoBuildsAreTheSameBytes(t *testing.T) {
 		build(t, kind, older)
 	}
 	other := t.TempDir()
-	run(t, root, nil, "sh", "-c", "tar -c --anchored --exclude=./build --exclude=./.git --exclude=./bin . | tar -x -C "+other)
+	run(t, root, nil, "sh", "-c", "tar -c --anchored --exclude=./build --exclude=./.git --exclude=./bin --exclude=./web/console/node_modules . | tar -x -C "+other)
 	dist := filepath.Join(other, "dist")
 	env := []string{"DIST=" + dist, "TZ=Asia/Kolkata", "LC_ALL=C", "HOME=" + other, "GOCACHE=" + goEnv(t, "GOCACHE"), "GOMODCACHE=" + goEnv(t, "GOMODCACHE"), "GOPATH=" + goEnv(t, "GOPATH")}
 	if seeds.Soak() {

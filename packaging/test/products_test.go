@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // The upgrade goes from one to the other.
@@ -75,11 +77,17 @@ func once(name string, do func()) {
 	step.Do(do)
 }
 
+// fullyCompressed reports whether the packages of a version are compressed like those of a release. The others get gzip's fastest level.
+func fullyCompressed(version string) bool { return version == newer || seeds.Soak() }
+
 // script runs packaging/build.sh for a version.
 func script(t *testing.T, from, version string, env []string, args ...string) {
 	t.Helper()
 	building <- struct{}{}
 	defer func() { <-building }()
+	if !fullyCompressed(version) {
+		env = append([]string{"GZIP_LEVEL=1"}, env...)
+	}
 	began := time.Now()
 	run(t, from, append([]string{"VERSION=" + version, "COMMIT=test", "SOURCE_DATE_EPOCH=1700000000", "DIST=" + distOf(version),
 		"TOOLS=" + abs(t, tools)}, env...), "packaging/build.sh", args...)
@@ -143,7 +151,7 @@ func buildFor(t *testing.T, kind, version, arch string) string {
 		t.Fatal(err)
 	}
 	t.Logf("%s: %.1f MiB", filepath.Base(found[0]), float64(info.Size())/(1<<20))
-	if info.Size() > 40<<20 {
+	if fullyCompressed(version) && info.Size() > 40<<20 {
 		t.Errorf("%s has %d bytes, want 40 MiB or less", found[0], info.Size())
 	}
 	return found[0]

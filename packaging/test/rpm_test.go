@@ -55,7 +55,8 @@ func TestPackagesHaveNoFaultsThatLintersKnow(t *testing.T) {
 	asked(t)
 	m := boot(t, "lint")
 	deb := m.put(build(t, "deb", older))
-	if out, err := m.try("lintian --allow-root --tag-display-limit 0 --fail-on error,warning " + deb); err != nil {
+	// Checking the spelling of the program's strings is slow, and its findings are below the level of a warning.
+	if out, err := m.try("lintian --allow-root --dont-check-part binaries/spelling --tag-display-limit 0 --fail-on error,warning " + deb); err != nil {
 		t.Errorf("lintian: %v\n%s", err, out)
 	}
 	m.put("../rpmlint.toml")
