@@ -18,7 +18,7 @@ STAGES := race databases cdc kafka files models releases sqlclients processes fa
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
-.PHONY: help build home run test stages $(STAGES:=-test) check lint comments fuzz soak bench generate parts parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
+.PHONY: help build home run test stages $(STAGES:=-test) check lint go-lint comments fuzz soak bench generate parts parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
 	go build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
@@ -67,13 +67,19 @@ check: lint ## make lint and the quick tests: what every commit must pass
 	@$(STAGE) unit -short
 
 lint: ## gofmt, go mod tidy, go vet, staticcheck; of the web console: tsc, eslint, unit tests
+	@command -v node >/dev/null && console=console-lint || echo "Node is not installed: the web console is not checked"; \
+	$(MAKE) --no-print-directory -j2 go-lint $$console
+	@[ "$$(web/console/sources.sh)" = "$$(cat web/console/dist/sources.sha256 2>/dev/null)" ] || \
+	  echo "warning: web/console/dist is not built from the current sources (make console)" >&2
+
+# The compiler and the analyzers spend much of their time collecting garbage.
+go-lint: export GOGC = 400
+go-lint: export GOMEMLIMIT = 3GiB
+go-lint:
 	@bad=$$(gofmt -l $$(git ls-files -co --exclude-standard '*.go')); [ -z "$$bad" ] || { echo "not gofmt-ed:"; echo "$$bad"; exit 1; }
 	@go mod tidy -diff || { echo "go.mod is not tidy: run go mod tidy"; exit 1; }
 	go vet -tags $(TAGS),$$($(STAGE) -tags) ./...
 	go run $(STATICCHECK) -tags $(TAGS),$$($(STAGE) -tags) ./...
-	@if command -v node >/dev/null; then $(MAKE) --no-print-directory console-lint; else echo "Node is not installed: the web console is not checked"; fi
-	@[ "$$(web/console/sources.sh)" = "$$(cat web/console/dist/sources.sha256 2>/dev/null)" ] || \
-	  echo "warning: web/console/dist is not built from the current sources (make console)" >&2
 
 comments: ## list exported names without a doc comment
 	@go test -tags $(TAGS) -count=1 appliance/comments_test.go | sed -n 's/^ *comments_test.go:[0-9]*: //p' | sort -V
@@ -113,6 +119,7 @@ web/console/node_modules/.package-lock.json: web/console/package-lock.json
 	@touch $@
 
 console: web/console/node_modules/.package-lock.json ## build the web console (Node 20.19 or newer)
+	$(CONSOLE) types
 	$(CONSOLE) build
 	web/console/sources.sh >web/console/dist/sources.sha256
 
@@ -174,7 +181,7 @@ packages-ready: ## make ahead of time what packages-test links, calls and boots
 	@$(DISTDO) tools
 	@SYSTEMD_EXTRA="rpm rpmlint lintian openssh-server openssh-client" appliance/testbed/parts/systemd.sh install
 	@SYSTEMD_SUITE=bullseye timeout -k 10 150 appliance/testbed/parts/systemd.sh install || echo "no mirror with Debian 11 is reached: its test is skipped" >&2
-	@set -e; for a in $(ARCHS); do $(DISTDO) static $$a; done
+	@set -e; for a in $(ARCHS); do $(DISTDO) compile $$a; done
 
 packages-test: ## packages and units in machines with a systemd (root, Debian 12)
 	@SEIKAN_PACKAGING=1 $(STAGE) packages -count=1 $(TESTFLAGS)

@@ -2,6 +2,9 @@ module seikan
 
 go 1.26.0
 
+// npm packages contain Go files.
+ignore ./web/console/node_modules
+
 require (
 	github.com/KimMachineGun/automemlimit v1.0.1
 	github.com/aliyun/alibabacloud-oss-go-sdk-v2 v1.6.1
