@@ -44,7 +44,8 @@ export async function worksByKeyboard(page: Page) {
   const count = await page.evaluate(controls => {
     const seen = new Set<Element>()
     const dim: string[] = []
-    Object.assign(window, { seen, dim })
+    const present = [...document.querySelectorAll(controls)] // a live page may add controls behind the focus at any time
+    Object.assign(window, { seen, dim, present })
     const shows = (e: Element) => parseFloat(getComputedStyle(e).outlineWidth) >= 2 && getComputedStyle(e).outlineStyle !== 'none'
     document.addEventListener('focusin', ({ target }) => {
       const e = target as HTMLElement
@@ -52,19 +53,19 @@ export async function worksByKeyboard(page: Page) {
       seen.add(e)
     })
     if (document.activeElement instanceof HTMLElement) document.activeElement.blur()
-    return document.querySelectorAll(controls).length
+    return present.length
   }, controls)
   const walk = async () => {
     for (let i = 0; i < count + 3; i++) await page.keyboard.press('Tab')
-    return page.evaluate(controls => {
-      const { seen, dim } = window as unknown as { seen: Set<Element>; dim: string[] }
+    return page.evaluate(() => {
+      const { seen, dim, present } = window as unknown as { seen: Set<Element>; dim: string[]; present: HTMLElement[] }
       const groups = '[role="tablist"], [role="menu"], [data-rove], .canvas'
       const reached = new Set([...seen].map(e => e.closest(groups)).filter(Boolean))
-      const missed = [...document.querySelectorAll<HTMLElement>(controls)].filter(
+      const missed = present.filter(
         e => e.checkVisibility({ visibilityProperty: true }) && !e.matches(':disabled, [type="hidden"]') && !e.closest('[inert], [aria-hidden="true"]') && !seen.has(e) && !reached.has(e.closest(groups)),
       )
       return { missed: missed.map(e => e.outerHTML.slice(0, 160)).slice(0, 5), dim: dim.slice(0, 5) }
-    }, controls)
+    })
   }
   let { missed, dim } = await walk()
   if (missed.length) ({ missed, dim } = await walk()) // an open page changes, so a control may have moved behind the focus
