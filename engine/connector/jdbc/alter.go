@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -16,7 +17,7 @@ import (
 func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
 	if w.s.own != nil {
 		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a statement of the job's own cannot follow; use generate_sink_sql, or start the job again with another query",
-			w.s.input.Table(), change.Statement))
+			w.s.Input.Table(), change.Statement))
 	}
 	if err := w.flush(ctx); err != nil {
 		return err
@@ -25,7 +26,7 @@ func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) 
 		return w.follow(change)
 	}
 	if g := w.stager; g != nil { // the staged rows have the old columns
-		err := inTransaction(ctx, w.rollbackCtx, w.conn, w.s.d, func(ctx context.Context) error {
+		err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) error {
 			return errors.Join(w.choose(ctx), g.table.publish(ctx, w.conn, w.task.JobID, true), w.writeTo(g.table))
 		})
 		if err != nil {
@@ -67,18 +68,18 @@ func (w *writer) follow(change *record.SchemaChange) error {
 // with returns the sink for the table after a change. Other writers still use s.
 func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	out := *s
-	out.input, out.columns, out.keys, out.computed = change.After, nil, nil, nil
+	out.Input, out.Columns, out.Keys, out.Computed = change.After, nil, nil, nil
 	all := make([]int, len(change.After.Columns))
 	for i, c := range change.After.Columns {
-		out.columns, all[i] = append(out.columns, cased(c.Name, s.ide)), i
+		out.Columns, all[i] = append(out.Columns, cased(c.Name, s.ide)), i
 	}
-	for _, k := range s.computed {
-		if i := change.After.Index(s.input.Columns[k].Name); i >= 0 {
-			out.computed = append(out.computed, i)
+	for _, k := range s.Computed {
+		if i := change.After.Index(s.Input.Columns[k].Name); i >= 0 {
+			out.Computed = append(out.Computed, i)
 		}
 	}
-	for _, k := range s.keys {
-		name := s.input.Columns[k].Name
+	for _, k := range s.Keys {
+		name := s.Input.Columns[k].Name
 		for _, c := range change.Changes {
 			if c.Kind == record.RenameColumn && c.OldName == name {
 				name = c.Column.Name
@@ -87,16 +88,16 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 		}
 		i := change.After.Index(name)
 		if i < 0 {
-			return nil, plugin.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.input.Table(), change.Statement))
+			return nil, plugin.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
 		}
-		out.keys = append(out.keys, i)
+		out.Keys = append(out.Keys, i)
 	}
 	return &out, out.supports(all)
 }
 
 // alter applies changes to the target. If it fails, another writer may have been faster.
 func (w *writer) alter(ctx context.Context, changes []record.ColumnChange) error {
-	if !w.s.d.transactionalDDL() {
+	if !w.s.Dialect.TransactionalDDL() {
 		for i := range changes {
 			if err := w.alterTogether(ctx, changes[i:i+1]); err != nil && !w.altered(ctx, changes[i:i+1]) {
 				return err
@@ -104,7 +105,7 @@ func (w *writer) alter(ctx context.Context, changes []record.ColumnChange) error
 		}
 		return nil
 	}
-	err := inTransaction(ctx, w.rollbackCtx, w.conn, w.s.d, func(ctx context.Context) error { return w.alterTogether(ctx, changes) })
+	err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) error { return w.alterTogether(ctx, changes) })
 	if err != nil && w.altered(ctx, changes) {
 		return nil
 	}
@@ -136,18 +137,18 @@ func (w *writer) altered(ctx context.Context, changes []record.ColumnChange) boo
 
 // alterations returns the statements for a change that the target does not have yet.
 func (w *writer) alterations(ctx context.Context, c record.ColumnChange) ([]string, error) {
-	info, err := w.s.d.describe(ctx, w.conn, w.s.target)
+	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil {
 		return nil, err
 	}
 	if info == nil {
-		return nil, plugin.Permanent(fmt.Errorf("table %s no longer exists", w.s.target))
+		return nil, plugin.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
 	}
 	known, err := w.s.collations(ctx, w.conn)
 	if err != nil {
 		return nil, err
 	}
-	statements, err := w.s.alterations(info.schema, c, known)
+	statements, err := w.s.alterations(info.Schema, c, known)
 	if err != nil {
 		return nil, plugin.Permanent(err)
 	}

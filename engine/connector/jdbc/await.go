@@ -4,18 +4,17 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"io"
 	"net"
 	"sync"
 	"syscall"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 // await is connect for a running job: within the same timeout, it waits for a server that is being restarted or has no free
 // connection. Otherwise, a restart would take several of the job's retries.
-func await(ctx context.Context, d dialect, c connection) (*lease, *sql.Conn, error) {
+func await(ctx context.Context, d dialect.Dialect, c connection) (*lease, *sql.Conn, error) {
 	c.patient = true
 	return connect(ctx, d, c)
 }
@@ -28,7 +27,7 @@ var answered sync.Map
 
 // absent reports whether nothing listens at an address that has never answered: it is more likely wrong than restarting.
 func (b *database) absent(err error) bool {
-	_, known := answered.Load(b.c.shown())
+	_, known := answered.Load(b.c.Shown())
 	return !known && (errors.Is(err, syscall.ECONNREFUSED) || errors.As(err, new(*net.DNSError)))
 }
 
@@ -38,13 +37,13 @@ func (b *database) session(ctx context.Context, patient bool) (*sql.Conn, error)
 	for pause := maxPause / 16; ; pause = min(2*pause, maxPause) {
 		conn, err := b.Conn(ctx)
 		if err == nil {
-			answered.Store(b.c.shown(), true)
+			answered.Store(b.c.Shown(), true)
 			return conn, nil
 		}
 		if failed == nil || ctx.Err() == nil { // at the timeout, the error before it says more
 			failed = err
 		}
-		if !patient || b.d.classify(err) != transient || b.absent(err) {
+		if !patient || b.d.Classify(err) != dialect.Transient || b.absent(err) {
 			return nil, failed
 		}
 		select {
@@ -53,14 +52,4 @@ func (b *database) session(ctx context.Context, patient bool) (*sql.Conn, error)
 		case <-time.After(pause):
 		}
 	}
-}
-
-// lostHint returns what an error of a driver means if the connection is gone, or "".
-func lostHint(err error) string {
-	for _, e := range []error{mysql.ErrInvalidConn, errLost, io.EOF, io.ErrUnexpectedEOF, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
-		if errors.Is(err, e) {
-			return "the connection to the server is lost"
-		}
-	}
-	return ""
 }

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 // TestOnlyATaskWaitsForItsServer connects to a port that closes each connection, as a server does while it starts.
 func TestOnlyATaskWaitsForItsServer(t *testing.T) {
 	t.Parallel()
-	for name, connect := range map[string]func(context.Context, dialect, connection) (*lease, *sql.Conn, error){"Plan": connect, "Task": await} {
+	for name, connect := range map[string]func(context.Context, dialect.Dialect, connection) (*lease, *sql.Conn, error){"Plan": connect, "Task": await} {
 		for _, scheme := range []string{"postgresql", "mysql"} {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {

@@ -7,40 +7,16 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// lastOfEach keeps only the last of several rows with the same key, at the position of the first.
-func lastOfEach(b *record.Batch, keys, rows []int) []int {
-	if len(rows) < 2 {
-		return rows
-	}
-	key := keyer(b, keys)
-	place := make(map[string]int, len(rows))
-	out := rows[:0]
-	var buf []byte
-	for _, row := range rows {
-		var whole bool
-		if buf, whole = key(buf[:0], row); !whole {
-			out = append(out, row)
-			continue
-		}
-		if at, seen := place[string(buf)]; seen {
-			out[at] = row
-			continue
-		}
-		place[string(buf)] = len(out)
-		out = append(out, row)
-	}
-	return out
-}
-
 // cells returns the functions that get the values of some columns.
-func (w *writer) cells(b *record.Batch, columns []int) ([]cell, error) {
-	out := make([]cell, len(columns))
+func (w *writer) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
+	out := make([]dialect.Cell, len(columns))
 	for i, c := range columns {
-		bind, err := w.s.d.binder(b.Schema.Columns[c].Type)
+		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
 		if err != nil {
 			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
 		}
@@ -55,7 +31,7 @@ type binding struct {
 	b       *record.Batch
 	columns []int
 	data    []arrow.Array
-	cells   []cell
+	cells   []dialect.Cell
 	used    []int
 }
 
@@ -91,9 +67,9 @@ var errNullKey = errors.New("the key is null")
 
 func (k *binding) row(p *prepared, at, row int) error {
 	if k.w.s.notNull {
-		for _, c := range k.w.s.keys {
+		for _, c := range k.w.s.Keys {
 			if k.b.Data.Column(c).IsNull(row) {
-				return fmt.Errorf("column %s: %w", k.w.s.columns[c], errNullKey)
+				return fmt.Errorf("column %s: %w", k.w.s.Columns[c], errNullKey)
 			}
 		}
 	}
@@ -105,7 +81,7 @@ func (k *binding) row(p *prepared, at, row int) error {
 		}
 		v, err := cell(row)
 		if err != nil {
-			return fmt.Errorf("column %s: %w", k.w.s.columns[k.columns[i]], err)
+			return fmt.Errorf("column %s: %w", k.w.s.Columns[k.columns[i]], err)
 		}
 		args[i].Value = v
 	}
@@ -134,11 +110,11 @@ func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
 
 // refused rejects a row if the database did not accept it. Any other error is returned.
 func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) error {
-	cause := failed(k.w.s.d, err, p.text)
+	cause := dialect.Failed(k.w.s.Dialect, err, p.text)
 	if errors.Is(err, errAnotherWay) {
 		return err
 	}
-	if k.w.s.d.classify(err) != rejectedRow {
+	if k.w.s.Dialect.Classify(err) != dialect.RejectedRow {
 		return cause
 	}
 	k.refuse(row, cause)
@@ -151,9 +127,9 @@ func (w *writer) refuse(b *record.Batch, row int, err error) {
 	if w.fold.on && w.setApart(b, row) {
 		return
 	}
-	if w.fold.kept && w.s.d.duplicate(err) {
+	if w.fold.kept && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
 	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
-		Table: w.s.input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 }

@@ -33,7 +33,7 @@ func TestBadRowsOfACopyAreSetAside(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			db := postgres(t, "CREATE TABLE t (id int PRIMARY KEY, name "+c.column+")")
+			db := postgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, name "+c.column+")")
 			task, bad := tolerant(t)
 			in, lines := schema, many(100, rejected)
 			if name == "Text" {
@@ -70,7 +70,7 @@ func TestCopyMixedWithOtherChanges(t *testing.T) {
 	t.Parallel()
 	schema := schemaOf("id int", "name string")
 	schema.PrimaryKey = &record.PrimaryKey{Columns: []string{"id"}}
-	db := postgres(t)
+	db := postgresDB(t)
 	s := mustSink(t, db, schema, generated)
 	var second []string
 	for i := range 30 {

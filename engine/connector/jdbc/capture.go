@@ -9,7 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -47,25 +49,20 @@ type Connection struct{ connection }
 
 // CaptureConnection checks the options of a connection. It does not connect.
 func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
-	c := connection{pool: job.Connections, patient: job.Started, url: o.URL, user: o.User, password: o.Password, properties: o.Properties, timeout: o.Timeout, waits: true}
+	c := connection{pool: job.Connections, patient: job.Started, user: o.User, password: o.Password,
+		Endpoint: dialect.Endpoint{URL: o.URL, Properties: o.Properties, Timeout: o.Timeout, Waits: true}}
 	if err := c.resolve(); err != nil {
 		return nil, err
 	}
-	if c.target == nil {
-		return nil, fmt.Errorf("no database at %q", c.shown())
+	if c.Target == nil {
+		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
 	return &Connection{c}, nil
 }
 
-// Target is the server and the database.
-func (c *Connection) Target() *jdbcurl.Target { return c.target }
-
-// Shown returns the URL without parts that may contain a password.
-func (c *Connection) Shown() string { return c.shown() }
-
 // Do runs f with a session of the database. It waits for a server that is restarting if the job is running.
 func (c *Connection) Do(ctx context.Context, f func(ctx context.Context, conn *sql.Conn) error) error {
-	d := servers[c.target.Product](c.target)
+	d := serverDialect(c.Target)
 	db, conn, err := connect(ctx, d, c.connection)
 	if err != nil {
 		return err
@@ -76,10 +73,10 @@ func (c *Connection) Do(ctx context.Context, f func(ctx context.Context, conn *s
 
 // Tables returns the names of all tables that are no views; in PostgreSQL with their schemas, whatever the search path is.
 func (c *Connection) Tables(ctx context.Context) (names []string, err error) {
-	d := servers[c.target.Product](c.target)
-	query := d.tables()
-	if _, ok := d.(postgresDialect); ok {
-		query = pgTables("n.nspname || '.' || c.relname")
+	d := serverDialect(c.Target)
+	query := d.Tables()
+	if c.Target.Product == jdbcurl.PostgreSQL {
+		query = postgres.QualifiedTables
 	}
 	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		names, err = listedTables(ctx, conn, d, query)
@@ -88,29 +85,41 @@ func (c *Connection) Tables(ctx context.Context) (names []string, err error) {
 	return names, err
 }
 
+// Describe returns a table as it is at the moment, or nil if it does not exist.
+func (c *Connection) Describe(ctx context.Context, path record.TablePath) (s *record.Schema, err error) {
+	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		info, err := serverDialect(c.Target).Describe(ctx, conn, path)
+		if info != nil {
+			s = info.Schema
+		}
+		return err
+	})
+	return s, err
+}
+
 // Probe returns what the connection leads to, for somebody who is filling in a form. option takes the names of tables.
 func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.Connection, error) {
 	found := plugin.Connection{Option: option}
-	d := servers[c.target.Product](c.target)
+	d := serverDialect(c.Target)
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		names, err := storedTables(ctx, conn, d)
 		if err != nil {
 			return err
 		}
 		found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.Wanted(name, search) }))
-		return scan(ctx, conn, d, d.version(), func(row []any) { found.System = system(d.name(), fmt.Sprint(row[0])) })
+		return dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = system(d.Name(), fmt.Sprint(row[0])) })
 	})
 	return found, err
 }
 
 // Failed explains an error of the database, and marks it as permanent if another attempt cannot help. statement may be empty.
 func (c *Connection) Failed(err error, statement string) error {
-	return failed(servers[c.target.Product](c.target), err, statement)
+	return dialect.Failed(serverDialect(c.Target), err, statement)
 }
 
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {
-	d := servers[c.target.Product](c.target)
+	d := serverDialect(c.Target)
 	s := &source{d: d, c: c.connection, begin: o.Begin, how: splitting{low: 0.05, high: 100, threshold: 1000, rate: 1000, size: o.RangeRows, given: o.RangeRows > 0, parallelism: int64(max(job.Parallelism, 1))}}
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		for _, wanted := range o.Tables {
@@ -140,7 +149,7 @@ func (c *Capture) Fresh(ctx context.Context, name string) (plugin.Source, error)
 	return &s, err
 }
 
-func capturedTable(ctx context.Context, conn *sql.Conn, d dialect, wanted CapturedTable, unlogged bool) (*table, error) {
+func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, unlogged bool) (*table, error) {
 	t := &table{path: wanted.Path}
 	if err := t.fromCatalog(ctx, conn, d); err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -28,24 +29,24 @@ func connector(write bool) plugin.Connect {
 		if err := c.check(d, job.Log); err != nil {
 			return found, blame(opts, "url", err)
 		}
-		if file := d.file(c); write && file != "" {
+		if file := d.File(c.Endpoint); write && file != "" {
 			if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) { // the job creates it, not this test
-				if why := d.unreachable(c); why != "" {
+				if why := d.Unreachable(c.Endpoint); why != "" {
 					return found, opts.Problem("url", "", "%s", why)
 				}
-				found.System = d.name() + " (new file)"
+				found.System = d.Name() + " (new file)"
 				return found, nil
 			}
 		}
 		var names []string
-		c.write, c.probe, c.pool = false, true, nil
+		c.Write, c.Probe, c.pool = false, true, nil
 		db, conn, err := connect(ctx, d, c)
 		if err != nil {
 			return found, blame(opts, "url", err)
 		}
-		err = scan(ctx, conn, d, d.version(), func(row []any) { found.System = system(d.name(), fmt.Sprint(row[0])) })
+		err = dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = system(d.Name(), fmt.Sprint(row[0])) })
 		if err == nil {
-			err = scan(ctx, conn, d, d.tables(), func(row []any) {
+			err = dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) {
 				if name, _ := row[0].(string); plugin.Wanted(name, search) {
 					names = append(names, name)
 				}

@@ -67,7 +67,7 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 // A preview reads a few rows: it neither counts nor sorts the others, of which row 5000 is an error here.
 func TestPreviewsReadNoMoreThanNeeded(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, append(pgSeries("t", "id int PRIMARY KEY, v int", 9000, "i, 9000 - i"), "CREATE VIEW risky AS SELECT * FROM t WHERE 1 / (id - 5000) IS NOT NULL")...)
+	db := postgresDB(t, append(pgSeries("t", "id int PRIMARY KEY, v int", 9000, "i, 9000 - i"), "CREATE VIEW risky AS SELECT * FROM t WHERE 1 / (id - 5000) IS NOT NULL")...)
 	for _, text := range []string{`query = "select * from risky"`, `query = "select id, v from t where 1 / (id - 5000) is not null"` + "\npartition_column = v\npartition_num = 1", "table_path = risky", "table_path = t"} {
 		s := mustSource(t, db, text)
 		task := plugintest.Task(t, 1)

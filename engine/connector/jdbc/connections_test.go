@@ -11,6 +11,7 @@ import (
 
 	"modernc.org/sqlite"
 
+	sqlitefile "seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/plugintest"
@@ -226,7 +227,7 @@ func TestSessionStateStaysWithItsJob(t *testing.T) {
 	}
 	state := func() (temporary int, foreignKeys string) {
 		c := sink(writeT).c
-		db, conn, err := connect(t.Context(), sqliteDialect{}, c)
+		db, conn, err := connect(t.Context(), sqlitefile.New(), c)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin/connpool"
 )
 
@@ -18,7 +19,7 @@ import (
 // tables, settings) must not affect others: see release.
 type database struct {
 	*sql.DB
-	d    dialect
+	d    dialect.Dialect
 	c    connection
 	busy chan struct{} // has a place for each connection that may read at a time; nil for any
 	file os.FileInfo   // the file when it was opened; nil for servers and files that do not exist yet
@@ -30,10 +31,10 @@ type lease = connpool.Lease[*database]
 const idleSessions = 4
 
 // lease opens a database, or shares one that is already open on the node. It may connect later.
-func (c connection) lease(ctx context.Context, d dialect) (*lease, error) {
-	parts := []string{d.name(), c.url, c.user, c.password, fmt.Sprint(c.write, c.waits, c.timeout, c.readers)}
-	for _, k := range slices.Sorted(maps.Keys(c.properties)) {
-		parts = append(parts, k, c.properties[k])
+func (c connection) lease(ctx context.Context, d dialect.Dialect) (*lease, error) {
+	parts := []string{d.Name(), c.URL, c.user, c.password, fmt.Sprint(c.Write, c.Waits, c.Timeout, c.readers)}
+	for _, k := range slices.Sorted(maps.Keys(c.Properties)) {
+		parts = append(parts, k, c.Properties[k])
 	}
 	return connpool.Open(ctx, c.pool, connpool.KeyOf("Jdbc", parts...), func(context.Context) (*database, error) {
 		b := &database{d: d, c: c}
@@ -42,7 +43,7 @@ func (c connection) lease(ctx context.Context, d dialect) (*lease, error) {
 			b.busy = make(chan struct{}, c.readers)
 		}
 		var err error
-		if b.DB, err = d.open(c); err != nil {
+		if b.DB, err = d.Open(c.Endpoint); err != nil {
 			return nil, err
 		}
 		if c.pool != nil {
@@ -68,7 +69,7 @@ func (b *database) turn(ctx context.Context) (func(), error) {
 
 // stat returns information about the database's file, or nil if there is none.
 func (b *database) stat() (os.FileInfo, error) {
-	if file := b.d.file(b.c); file != "" {
+	if file := b.d.File(b.c.Endpoint); file != "" {
 		return os.Stat(file)
 	}
 	return nil, nil
@@ -78,7 +79,7 @@ func (b *database) stat() (os.FileInfo, error) {
 func (b *database) same() error {
 	now, err := b.stat()
 	if err == nil && now != nil && (b.file == nil || !os.SameFile(b.file, now)) {
-		err = fmt.Errorf("%s was replaced since it was opened", b.c.shown())
+		err = fmt.Errorf("%s was replaced since it was opened", b.c.Shown())
 	}
 	return err
 }
@@ -89,7 +90,7 @@ func (b *database) Wake(ctx context.Context) error {
 		return err
 	}
 	b.SetMaxIdleConns(idleSessions)
-	ctx, cancel := context.WithTimeout(ctx, b.c.timeout)
+	ctx, cancel := context.WithTimeout(ctx, b.c.Timeout)
 	defer cancel()
 	return b.PingContext(ctx)
 }
@@ -102,7 +103,7 @@ func (b *database) Rest(ctx context.Context) error {
 	if err := b.same(); err != nil {
 		return err
 	}
-	return b.d.rest(ctx, b.DB)
+	return b.d.Rest(ctx, b.DB)
 }
 
 // release returns a connection to the pool. If it is not clean, because it failed or ran the job's own SQL, it is

@@ -16,7 +16,7 @@ import (
 func TestALostWriterBlocksNobody(t *testing.T) {
 	t.Parallel()
 	for server, create := range map[string]func(t *testing.T) string{
-		"postgres": func(t *testing.T) string { return postgres(t) },
+		"postgres": func(t *testing.T) string { return postgresDB(t) },
 		"mysql":    func(t *testing.T) string { return mysqlServer(t, "mysql") },
 		"mariadb":  func(t *testing.T) string { return mysqlServer(t, "mariadb") },
 	} {
@@ -94,6 +94,6 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 // TestServersEndWhatIsLeftOpen compares settings of a writer's session.
 func TestServersEndWhatIsLeftOpen(t *testing.T) {
 	t.Parallel()
-	wantRows(t, rows(t, postgres(t), "SELECT current_setting('idle_in_transaction_session_timeout'), current_setting('tcp_keepalives_idle')"), "1min|30")
+	wantRows(t, rows(t, postgresDB(t), "SELECT current_setting('idle_in_transaction_session_timeout'), current_setting('tcp_keepalives_idle')"), "1min|30")
 	wantRows(t, rows(t, mysqlServer(t, "mariadb"), "SELECT @@idle_write_transaction_timeout"), "60")
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -14,8 +15,8 @@ import (
 // filler builds batches from the rows of a query.
 type filler struct {
 	s      *splitReader
-	reader rowReader
-	keeper keyKeeper // nil if the reader is none
+	reader dialect.RowReader
+	keeper dialect.KeyKeeper // nil if the reader is none
 	rows   int
 	bytes  int
 	drop   []int // invalid rows of the batch
@@ -28,9 +29,9 @@ type filler struct {
 	same   int64
 }
 
-func (s *splitReader) newFiller(reader rowReader) *filler {
+func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 	f := &filler{s: s, reader: reader, at: s.split.At, last: make([]driver.Value, len(s.order)), kept: make([][]byte, len(s.order))}
-	f.keeper, _ = reader.(keyKeeper)
+	f.keeper, _ = reader.(dialect.KeyKeeper)
 	var p place
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
@@ -41,10 +42,10 @@ func (s *splitReader) newFiller(reader rowReader) *filler {
 	return f
 }
 
-func (f *filler) key(i int) driver.Value { return f.reader.key(f.s.order[i].index) }
+func (f *filler) key(i int) driver.Value { return f.reader.Key(f.s.order[i].index) }
 
 func (f *filler) add() {
-	size, wrong := f.reader.add()
+	size, wrong := f.reader.Add()
 	f.bytes += size
 	if f.moved() {
 		f.same = 0
@@ -72,7 +73,7 @@ func (f *filler) moved() bool {
 		return moved
 	}
 	for i, last := range f.kept {
-		v := f.keeper.keep(f.s.order[i].index, f.spare)
+		v := f.keeper.Keep(f.s.order[i].index, f.spare)
 		if f.rows > 0 && ((v == nil) != (last == nil) || !bytes.Equal(v, last)) {
 			moved = true
 		}
@@ -91,7 +92,7 @@ func (f *filler) text() []byte {
 		if i > 0 {
 			out = append(out, ", "...)
 		}
-		out = fmt.Appendf(out, "%s = %s", c.Name, f.reader.text(i))
+		out = fmt.Appendf(out, "%s = %s", c.Name, f.reader.Text(i))
 	}
 	return out
 }
@@ -100,11 +101,11 @@ func (f *filler) text() []byte {
 func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, error) {
 	if f.newer {
 		for i, v := range f.kept {
-			f.last[i] = f.keeper.kept(f.s.order[i].index, v)
+			f.last[i] = f.keeper.Kept(f.s.order[i].index, v)
 		}
 		f.newer = false
 	}
-	b := record.NewBatch(f.s.t.schema, f.reader.batch())
+	b := record.NewBatch(f.s.t.schema, f.reader.Batch())
 	b.From = f.at
 	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
 	if len(f.last) > 0 {

@@ -2,13 +2,10 @@ package jdbc
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"slices"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
@@ -32,20 +29,20 @@ func (f *folding) reset() {
 
 // folds reports whether the transaction has changes that can be folded.
 func (w *writer) folds() bool {
-	return w.s.own == nil && w.s.upserts() && !w.fold.never && slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
+	return w.s.own == nil && w.s.Upserts() && !w.fold.never && slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
 		return slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert })
 	})
 }
 
 // lastStates returns the last row of each key in the order in which they came: those to delete, and those to write.
-func (w *writer) lastStates() (deletes, upserts []piece) {
+func (w *writer) lastStates() (deletes, upserts []dialect.Piece) {
 	if w.fold.seen == nil {
 		w.fold.seen, w.fold.apart = map[string]struct{}{}, map[string]struct{}{}
 	}
 	clear(w.fold.seen)
 	var buf []byte
 	for _, b := range slices.Backward(w.pending) {
-		key := keyer(b, w.s.keys)
+		key := dialect.Keyer(b, w.s.Keys)
 		var gone, there []int
 		for row := b.Rows() - 1; row >= 0; row-- {
 			kind := b.Kind(row)
@@ -77,12 +74,12 @@ func (w *writer) lastStates() (deletes, upserts []piece) {
 	return deletes, upserts
 }
 
-func prepend(pieces []piece, b *record.Batch, rows []int) []piece {
+func prepend(pieces []dialect.Piece, b *record.Batch, rows []int) []dialect.Piece {
 	if len(rows) == 0 {
 		return pieces
 	}
 	slices.Reverse(rows)
-	return append(pieces, piece{b, rows})
+	return append(pieces, dialect.Piece{Batch: b, Rows: rows})
 }
 
 // writeFolded writes the last row of each key: first the deletes, since a row that moved to another key is deleted under the old one,
@@ -101,7 +98,7 @@ func (w *writer) writeFolded(ctx context.Context) error {
 	defer func() { w.fold.on = false }()
 	if w.fold.refill {
 		if err := w.remove(ctx, upserts); err != nil {
-			if w.s.d.classify(err) == lasting { // such as a missing privilege
+			if w.s.Dialect.Classify(err) == dialect.Permanent { // such as a missing privilege
 				w.fold.refill, w.fold.kept = false, true
 				return errors.Join(errAnotherWay, err)
 			}
@@ -133,7 +130,7 @@ func (w *writer) writeFolded(ctx context.Context) error {
 
 // setApart marks the key of a row that was refused. It returns false if the row has none.
 func (w *writer) setApart(b *record.Batch, row int) bool {
-	key, whole := keyer(b, w.s.keys)(nil, row)
+	key, whole := dialect.Keyer(b, w.s.Keys)(nil, row)
 	if whole {
 		w.fold.apart[string(key)] = struct{}{}
 	}
@@ -143,8 +140,8 @@ func (w *writer) setApart(b *record.Batch, row int) bool {
 // exactKeys reports whether the target takes only equal keys for equal. Texts may be equal although their letter case or trailing
 // blanks differ, and numbers and times may be rounded.
 func (w *writer) exactKeys() bool {
-	return w.s.d.begin() == "" || !slices.ContainsFunc(w.s.keys, func(k int) bool {
-		switch w.s.input.Columns[k].Type.Kind {
+	return w.s.Dialect.Begin() == "" || !slices.ContainsFunc(w.s.Keys, func(k int) bool {
+		switch w.s.Input.Columns[k].Type.Kind {
 		case record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Date:
 			return false
 		}
@@ -159,7 +156,7 @@ func (w *writer) writeApart(ctx context.Context) error {
 	}
 	var buf []byte
 	for _, b := range w.pending {
-		key := keyer(b, w.s.keys)
+		key := dialect.Keyer(b, w.s.Keys)
 		for row := range b.Rows() {
 			var whole bool
 			buf, whole = key(buf[:0], row)
@@ -172,7 +169,7 @@ func (w *writer) writeApart(ctx context.Context) error {
 			}
 			var err error
 			if v == put {
-				w.inserts = append(w.inserts, piece{b, []int{row}})
+				w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: []int{row}})
 				err = w.insert(ctx)
 			} else {
 				err = w.writeRun(ctx, b, v, []int{row})
@@ -183,39 +180,4 @@ func (w *writer) writeApart(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// keyer returns a function that appends the key of a row, in a form that differs for different keys. It returns false if a part of the
-// key is null; such a key equals no other.
-func keyer(b *record.Batch, keys []int) func(dst []byte, row int) ([]byte, bool) {
-	parts := make([]func(dst []byte, row int) []byte, len(keys))
-	columns := make([]arrow.Array, len(keys))
-	for i, k := range keys {
-		columns[i] = b.Data.Column(k)
-		parts[i] = keyPart(columns[i])
-	}
-	return func(dst []byte, row int) ([]byte, bool) {
-		for i, part := range parts {
-			if columns[i].IsNull(row) {
-				return dst, false
-			}
-			dst = part(dst, row)
-		}
-		return dst, true
-	}
-}
-
-func keyPart(column arrow.Array) func(dst []byte, row int) []byte {
-	text := column.ValueStr
-	if c, ok := column.(*array.String); ok {
-		text = c.Value
-	} else if t, ok := column.DataType().(arrow.FixedWidthDataType); ok && t.BitWidth()%8 == 0 && len(column.Data().Buffers()) == 2 {
-		size := t.BitWidth() / 8
-		values := column.Data().Buffers()[1].Bytes()[column.Data().Offset()*size:]
-		return func(dst []byte, row int) []byte { return append(dst, values[row*size:(row+1)*size]...) }
-	}
-	return func(dst []byte, row int) []byte {
-		v := text(row)
-		return append(binary.AppendUvarint(dst, uint64(len(v))), v...)
-	}
 }

@@ -32,7 +32,7 @@ func BenchmarkChanges(b *testing.B) {
 			b.Run(name, func(b *testing.B) {
 				db, sessions := "", "SELECT pg_backend_pid()"
 				if part == "postgres" {
-					db = postgres(b)
+					db = postgresDB(b)
 				} else {
 					db, sessions = mysqlServer(b, part), "SELECT tid FROM information_schema.processlist WHERE id = connection_id()"
 				}

@@ -11,7 +11,7 @@ import (
 // refills returns errAnotherWay if a row was refused because of a value that another row of the transaction may give away, as when two
 // rows exchange their e-mail addresses. No order of single changes can do that. So the rows are deleted first, and then inserted again.
 func (w *writer) refills(refused error) error {
-	if !w.fold.on || w.fold.refill || w.fold.kept || w.s.d.begin() == "" || !w.s.d.duplicate(refused) {
+	if !w.fold.on || w.fold.refill || w.fold.kept || w.s.Dialect.Begin() == "" || !w.s.Dialect.Duplicate(refused) {
 		return nil
 	}
 	w.fold.refill = true
@@ -24,17 +24,17 @@ const notExchanged = "if two rows exchanged this value, they must be deleted for
 // replaceable reports whether rows can be deleted and inserted again without a loss: no foreign key refers to them, and they have no
 // columns that the job does not write.
 func (w *writer) replaceable(ctx context.Context) (bool, error) {
-	info, err := w.s.d.describe(ctx, w.conn, w.s.target)
+	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil || info == nil {
 		return false, err
 	}
-	written := w.s.names(w.s.arguments(put))
-	if slices.ContainsFunc(info.schema.Columns, func(c record.Column) bool {
-		same := func(name string) bool { return w.s.d.sameName(name, c.Name) }
-		return !slices.ContainsFunc(written, same) && !slices.ContainsFunc(info.generated, same)
+	written := w.s.Names(w.s.arguments(put))
+	if slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool {
+		same := func(name string) bool { return w.s.Dialect.SameName(name, c.Name) }
+		return !slices.ContainsFunc(written, same) && !slices.ContainsFunc(info.Generated, same)
 	}) {
 		return false, nil
 	}
-	referenced, err := w.s.d.referenced(ctx, w.conn, w.s.target)
+	referenced, err := w.s.Dialect.Referenced(ctx, w.conn, w.s.Path)
 	return !referenced, err
 }

@@ -18,19 +18,19 @@ func (s *sink) Forecast(ctx context.Context) plugin.Forecast {
 		unknown.Deletes = append(unknown.Deletes, data.Name)
 	}
 	c := s.c
-	c.write, c.probe, c.pool = false, true, nil
-	if file := s.d.file(c); file != "" {
+	c.Write, c.Probe, c.pool = false, true, nil
+	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			return plugin.Forecast{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
 		}
 	}
-	db, conn, err := connect(ctx, s.d, c)
+	db, conn, err := connect(ctx, s.Dialect, c)
 	if err != nil {
 		return unknown
 	}
 	out := unknown
 	out.Creates = s.missing(func(path record.TablePath) bool {
-		info, e := s.d.describe(ctx, conn, path)
+		info, e := s.Dialect.Describe(ctx, conn, path)
 		err = errors.Join(err, e)
 		return info != nil || e != nil
 	})
@@ -45,8 +45,8 @@ func (s *sink) Forecast(ctx context.Context) plugin.Forecast {
 
 // missing returns the names of the tables that the job needs and creates.
 func (s *sink) missing(exists func(record.TablePath) bool) (names []string) {
-	if s.own == nil && (s.schemaMode == recreateSchema || s.schemaMode == createWhenNotExist) && !exists(s.target) {
-		names = append(names, s.target.Table)
+	if s.own == nil && (s.schemaMode == recreateSchema || s.schemaMode == createWhenNotExist) && !exists(s.Path) {
+		names = append(names, s.Path.Table)
 	}
 	if s.ledger != "" && !exists(record.TablePath{Table: s.ledger}) {
 		names = append(names, s.ledger)
@@ -56,9 +56,9 @@ func (s *sink) missing(exists func(record.TablePath) bool) (names []string) {
 
 // empty reports whether the target has no rows, or does not exist.
 func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
-	if info, err := s.d.describe(ctx, conn, s.target); err != nil || info == nil {
+	if info, err := s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
 		return err == nil
 	}
 	var one int
-	return errors.Is(conn.QueryRowContext(ctx, "SELECT 1 FROM "+s.d.table(s.target)).Scan(&one), sql.ErrNoRows)
+	return errors.Is(conn.QueryRowContext(ctx, "SELECT 1 FROM "+s.Dialect.Table(s.Path)).Scan(&one), sql.ErrNoRows)
 }

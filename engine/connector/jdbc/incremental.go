@@ -135,12 +135,12 @@ func (s *stored) text() string {
 func (e *enumerator) greatest(ctx context.Context, t *table, low *stored) (driver.Value, error) {
 	d := e.s.d
 	p := planner{d: d, conn: e.conn, t: t}
-	column, from := "tmp."+d.quote(t.column.name), t.from
+	column, from := "tmp."+d.Quote(t.column.name), t.from
 	if low == nil {
-		return p.value(ctx, d.extreme(column, from, true))
+		return p.value(ctx, d.Extreme(column, from, true))
 	}
-	from = fmt.Sprintf("(SELECT %s FROM %s WHERE %s > %s) tmp", column, from, column, d.compared(1, t.columnOf(*t.column)))
-	return p.value(ctx, d.extreme(column, from, true), low.v)
+	from = fmt.Sprintf("(SELECT %s FROM %s WHERE %s > %s) tmp", column, from, column, d.Compared(1, t.columnOf(*t.column)))
+	return p.value(ctx, d.Extreme(column, from, true), low.v)
 }
 
 // moments are the notations of times and dates in which databases return them.

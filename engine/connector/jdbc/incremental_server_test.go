@@ -17,7 +17,7 @@ func TestEachRunReadsOnlyNewRows(t *testing.T) {
 			case "sqlite":
 				db = plain(t)
 			case "postgres":
-				db, zoned = postgres(t), "timestamptz"
+				db, zoned = postgresDB(t), "timestamptz"
 			default:
 				db = mysqlServer(t, part)
 			}

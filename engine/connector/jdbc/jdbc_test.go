@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"seikan/engine/conf"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -36,15 +38,15 @@ func urlOf(path string) string {
 
 func pool(t testing.TB, path string) *sql.DB {
 	t.Helper()
-	c := connection{url: urlOf(path), write: true, timeout: time.Minute}
+	c := connection{Endpoint: dialect.Endpoint{URL: urlOf(path), Write: true, Timeout: time.Minute}}
 	if err := c.resolve(); err != nil {
 		t.Fatal(err)
 	}
-	var d dialect = sqliteDialect{}
-	if c.target != nil {
-		d = servers[c.target.Product](c.target)
+	d := sqlite.New()
+	if c.Target != nil {
+		d = serverDialect(c.Target)
 	}
-	db, err := d.open(c)
+	db, err := d.Open(c.Endpoint)
 	if err != nil {
 		t.Fatal(err)
 	}

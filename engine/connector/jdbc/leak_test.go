@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/wait"
-
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )

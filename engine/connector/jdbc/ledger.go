@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -23,7 +24,7 @@ func LedgerDDL(opts *option.Values) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return d.ledgerDDL(opts.String("ledger_table")), nil
+	return d.LedgerDDL(opts.String("ledger_table")), nil
 }
 
 // LedgerDDL returns the same statement for a planned sink. `seikan check` prints it.
@@ -31,14 +32,14 @@ func (s *sink) LedgerDDL() string {
 	if !s.required {
 		return ""
 	}
-	return s.d.ledgerDDL(s.ledger)
+	return s.Dialect.LedgerDDL(s.ledger)
 }
 
 // ledger stores the positions of a writer in a table of the target database. Each row belongs to a run, pipeline,
 // sink, input table, writer replica and split. It has the attempt that may update it, so an update by an older
 // attempt matches no row.
 type ledger struct {
-	d       dialect
+	d       dialect.Dialect
 	name    string // not quoted
 	key     []any  // values of the key columns except split_id
 	attempt int64
@@ -49,11 +50,11 @@ type ledger struct {
 const ledgerKey = "run_id, pipeline, sink, table_name, replica, split_id"
 
 func newLedger(s *sink, task plugin.Task) *ledger {
-	run, action, table := task.RunID, task.Action, s.input.Table()
-	if _, restricted := s.d.(keyDeclarer); restricted { // see ledgerDDL
+	run, action, table := task.RunID, task.Action, s.Input.Table()
+	if _, restricted := s.Dialect.(dialect.KeyDeclarer); restricted { // see ledgerDDL
 		run, action, table = fitted(run, 60), fitted(action, 100), fitted(table, 150)
 	}
-	return &ledger{d: s.d, name: s.ledger, attempt: task.Attempt, dropped: s.d.file(s.c) != "", key: []any{run, int64(task.Pipeline), action, table, int64(task.Replica)}}
+	return &ledger{d: s.Dialect, name: s.ledger, attempt: task.Attempt, dropped: s.Dialect.File(s.c.Endpoint) != "", key: []any{run, int64(task.Pipeline), action, table, int64(task.Replica)}}
 }
 
 // fitted returns a text that is no longer than size, and still differs from others.
@@ -62,29 +63,29 @@ func fitted(text string, size int) string {
 		return text
 	}
 	hash := sha256.Sum256([]byte(text))
-	return fmt.Sprintf("%s…%x", shortened(text, size-20), hash[:8])
+	return fmt.Sprintf("%s…%x", dialect.Shortened(text, size-20), hash[:8])
 }
 
 // create creates the table if it does not exist.
 func (l *ledger) create(ctx context.Context, conn *sql.Conn) error {
 	var err error
-	if l.session, err = l.d.session(ctx, conn); err != nil {
+	if l.session, err = l.d.Session(ctx, conn); err != nil {
 		return fmt.Errorf("finding the id of the database session: %w", err)
 	}
-	info, err := l.d.describe(ctx, conn, record.TablePath{Table: l.name})
-	if err != nil || info != nil && info.schema.Index("written_rows") >= 0 {
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
+	if err != nil || info != nil && info.Schema.Index("written_rows") >= 0 {
 		return err
 	}
-	ddl := l.d.ledgerDDL(l.name)
+	ddl := l.d.LedgerDDL(l.name)
 	if info != nil { // created by an earlier version, which did not count written rows
-		ddl = "ALTER TABLE " + l.d.quote(l.name) + " ADD COLUMN written_rows INTEGER NOT NULL DEFAULT 0"
+		ddl = "ALTER TABLE " + l.d.Quote(l.name) + " ADD COLUMN written_rows INTEGER NOT NULL DEFAULT 0"
 	}
 	if _, err := conn.ExecContext(ctx, ddl); err != nil {
 		// Another writer may have been faster.
-		if info, again := l.d.describe(ctx, conn, record.TablePath{Table: l.name}); again == nil && info != nil && info.schema.Index("written_rows") >= 0 {
+		if info, again := l.d.Describe(ctx, conn, record.TablePath{Table: l.name}); again == nil && info != nil && info.Schema.Index("written_rows") >= 0 {
 			return nil
 		}
-		return failed(l.d, err, ddl)
+		return dialect.Failed(l.d, err, ddl)
 	}
 	return nil
 }
@@ -93,7 +94,7 @@ func (l *ledger) create(ctx context.Context, conn *sql.Conn) error {
 func (l *ledger) where(first int, split string) (string, []any) {
 	columns := strings.Split(ledgerKey, ", ")
 	for i, c := range columns {
-		columns[i] = c + " = " + l.d.parameter(first+i)
+		columns[i] = c + " = " + l.d.Parameter(first+i)
 	}
 	return strings.Join(columns, " AND "), append(append([]any{}, l.key...), split)
 }
@@ -101,7 +102,7 @@ func (l *ledger) where(first int, split string) (string, []any) {
 func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, args ...any) (int64, error) {
 	result, err := conn.ExecContext(ctx, statement, args...)
 	if err != nil {
-		return 0, failed(l.d, err, statement)
+		return 0, dialect.Failed(l.d, err, statement)
 	}
 	return result.RowsAffected()
 }
@@ -110,14 +111,14 @@ func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, arg
 // number of rows written up to there.
 func (l *ledger) take(ctx context.Context, conn *sql.Conn, split string) (at record.Position, rows int64, err error) {
 	if l.dropped {
-		if _, err := l.exec(ctx, conn, l.d.ledgerDDL(l.name)); err != nil {
+		if _, err := l.exec(ctx, conn, l.d.LedgerDDL(l.name)); err != nil {
 			return at, 0, err
 		}
 	}
-	table := l.d.quote(l.name)
+	table := l.d.Quote(l.name)
 	where, args := l.where(4, split)
 	statement := fmt.Sprintf("UPDATE %s SET attempt = %s, session = %s WHERE attempt <= %s AND %s",
-		table, l.d.parameter(1), l.d.parameter(2), l.d.parameter(3), where)
+		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), where)
 	n, err := l.exec(ctx, conn, statement, append([]any{l.attempt, l.session, l.attempt}, args...)...)
 	if err != nil {
 		return at, 0, err
@@ -130,36 +131,36 @@ func (l *ledger) take(ctx context.Context, conn *sql.Conn, split string) (at rec
 		case err == nil:
 			return at, 0, l.fenced(split, newer)
 		case err != sql.ErrNoRows:
-			return at, 0, failed(l.d, err, statement)
+			return at, 0, dialect.Failed(l.d, err, statement)
 		}
 		values := make([]string, len(args)+4)
 		for i := range values {
-			values[i] = l.d.parameter(i + 1)
+			values[i] = l.d.Parameter(i + 1)
 		}
 		statement = fmt.Sprintf("INSERT INTO %s (%s, position_rows, done, attempt, session) VALUES (%s)", table, ledgerKey, strings.Join(values, ", "))
 		_, err := l.exec(ctx, conn, statement, append(args, int64(0), int64(0), l.attempt, l.session)...)
-		if err != nil && l.d.classify(err) == rejectedRow { // another attempt has just inserted it
-			err = errors.Join(errRaced, err)
+		if err != nil && l.d.Classify(err) == dialect.RejectedRow { // another attempt has just inserted it
+			err = errors.Join(dialect.ErrRaced, err)
 		}
 		return at, 0, err
 	}
 	statement = "SELECT position_rows, token, done, written_rows FROM " + table + " WHERE " + where
 	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&at.Rows, &at.Token, &at.Done, &rows); err != nil {
-		return at, 0, failed(l.d, err, statement)
+		return at, 0, dialect.Failed(l.d, err, statement)
 	}
 	return at, rows, nil
 }
 
 // move stores a position and the number of rows written up to it, in the same transaction as these rows.
 func (l *ledger) move(ctx context.Context, conn *sql.Conn, split string, to record.Position, rows int64) error {
-	table := l.d.quote(l.name)
+	table := l.d.Quote(l.name)
 	where, args := l.where(7, split)
 	done := int64(0)
 	if to.Done {
 		done = 1
 	}
 	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, session = %s, written_rows = %s WHERE attempt = %s AND %s",
-		table, l.d.parameter(1), l.d.parameter(2), l.d.parameter(3), l.d.parameter(4), l.d.parameter(5), l.d.parameter(6), where)
+		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.d.Parameter(5), l.d.Parameter(6), where)
 	n, err := l.exec(ctx, conn, statement, append([]any{to.Rows, to.Token, done, l.session, rows, l.attempt}, args...)...)
 	if err != nil || n == 1 {
 		return err
@@ -168,7 +169,7 @@ func (l *ledger) move(ctx context.Context, conn *sql.Conn, split string, to reco
 	statement = "SELECT attempt FROM " + table + " WHERE " + where
 	var newer int64
 	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&newer); err != nil && err != sql.ErrNoRows {
-		return failed(l.d, err, statement)
+		return dialect.Failed(l.d, err, statement)
 	}
 	return l.fenced(split, newer)
 }
@@ -176,22 +177,22 @@ func (l *ledger) move(ctx context.Context, conn *sql.Conn, split string, to reco
 // savedModes reports whether the save modes were applied before the job started.
 func (l *ledger) savedModes(ctx context.Context, conn *sql.Conn) (done bool, err error) {
 	where, args := l.where(1, saveModeSplit)
-	statement := "SELECT done FROM " + l.d.quote(l.name) + " WHERE " + where
+	statement := "SELECT done FROM " + l.d.Quote(l.name) + " WHERE " + where
 	if err = conn.QueryRowContext(ctx, statement, args...).Scan(&done); errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
-	return done, failed(l.d, err, statement)
+	return done, dialect.Failed(l.d, err, statement)
 }
 
 // forget removes the positions of a sink whose rows were staged and dropped.
 func (l *ledger) forget(ctx context.Context, conn *sql.Conn) error {
-	info, err := l.d.describe(ctx, conn, record.TablePath{Table: l.name})
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
 	if err != nil || info == nil {
 		return err
 	}
 	// DELETE would need one more privilege.
 	_, err = l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET position_rows = 0, token = NULL, done = 0, written_rows = 0 WHERE run_id = %s AND pipeline = %s AND sink = %s AND table_name = %s",
-		l.d.quote(l.name), l.d.parameter(1), l.d.parameter(2), l.d.parameter(3), l.d.parameter(4)), l.key[:4]...)
+		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4)), l.key[:4]...)
 	return err
 }
 
@@ -219,7 +220,7 @@ type ledgerWriter struct {
 // Resume returns the position up to which the target has the rows of a split, and fences older attempts.
 func (w *ledgerWriter) Resume(ctx context.Context, split string) (at record.Position, found bool, err error) {
 	var rows int64
-	err = inTransaction(ctx, w.rollbackCtx, w.conn, w.s.d, func(ctx context.Context) (err error) {
+	err = dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) (err error) {
 		if err := w.begin(ctx); err != nil {
 			return err
 		}

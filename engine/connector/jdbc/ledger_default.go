@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -26,7 +27,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 	switch {
 	case s.required && s.retries > 0:
 		return opts.Problem("max_retries", "0", "must be 0 with is_exactly_once")
-	case s.required || job.Replayable && opts.Bool("is_exactly_once") && s.d.ledgerDDL(name) != "":
+	case s.required || job.Replayable && opts.Bool("is_exactly_once") && s.Dialect.LedgerDDL(name) != "":
 		s.ledger = name
 	}
 	return nil
@@ -34,7 +35,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 
 // Overwrites implements plugin.Guaranteed. Rows with a null key would be added again.
 func (s *sink) Overwrites() bool {
-	return s.own == nil && s.notNull && len(s.keys) > 0 && s.upsert && !s.insertOne
+	return s.own == nil && s.notNull && len(s.Keys) > 0 && s.Upsert && !s.InsertOnly
 }
 
 // askWithin limits the time for which a plan waits for the target.
@@ -42,7 +43,7 @@ const askWithin = 5 * time.Second
 
 // Guarantee implements plugin.Guaranteed.
 func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
-	if s.ledger != "" && !s.required && s.d.file(s.c) == "" {
+	if s.ledger != "" && !s.required && s.Dialect.File(s.c.Endpoint) == "" {
 		ctx, cancel := context.WithTimeout(ctx, askWithin)
 		defer cancel()
 		why, err := s.askLedger(ctx)
@@ -68,7 +69,7 @@ func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
 // askLedger connects and returns why the job may not keep a ledger. A wrong password is an error at once, because some servers
 // lock a user after a few tries; a server that does not answer now may do so later.
 func (s *sink) askLedger(ctx context.Context) (denied, err error) {
-	db, conn, err := connect(ctx, s.d, s.c)
+	db, conn, err := connect(ctx, s.Dialect, s.c)
 	if plugin.IsPermanent(err) {
 		return nil, err
 	}
@@ -83,23 +84,17 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	return denied, nil
 }
 
-// ledgerCreator is a dialect that can tell whether the user may create a table.
-type ledgerCreator interface {
-	// mayCreate fails with a lasting error if the user may not create and change the ledger table, which does not exist yet.
-	mayCreate(ctx context.Context, conn *sql.Conn, table string) error
-}
-
 // deniesLedger returns why the user of the job may not keep a ledger, or nil. It changes nothing.
 func (s *sink) deniesLedger(ctx context.Context, conn *sql.Conn) (denied, err error) {
-	info, err := s.d.describe(ctx, conn, record.TablePath{Table: s.ledger})
+	info, err := s.Dialect.Describe(ctx, conn, record.TablePath{Table: s.ledger})
 	if err == nil && info != nil {
-		table := s.d.quote(s.ledger)
-		err = s.run(ctx, conn, fmt.Sprintf("UPDATE %s SET attempt = attempt WHERE 1 = 0", table),
+		table := s.Dialect.Quote(s.ledger)
+		err = dialect.ExecAll(ctx, conn, s.Dialect, fmt.Sprintf("UPDATE %s SET attempt = attempt WHERE 1 = 0", table),
 			fmt.Sprintf("INSERT INTO %s SELECT * FROM %s WHERE 1 = 0", table, table))
-	} else if d, ok := s.d.(ledgerCreator); ok && err == nil {
-		err = d.mayCreate(ctx, conn, s.ledger)
+	} else if d, ok := s.Dialect.(dialect.LedgerCreator); ok && err == nil {
+		err = d.MayCreate(ctx, conn, s.ledger)
 	}
-	if err != nil && s.d.classify(err) == lasting {
+	if err != nil && s.Dialect.Classify(err) == dialect.Permanent {
 		return err, nil
 	}
 	return nil, err
@@ -110,7 +105,7 @@ func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task)
 	if s.ledger == "" {
 		return nil, nil, nil
 	}
-	if !s.required && s.d.file(s.c) == "" {
+	if !s.required && s.Dialect.File(s.c.Endpoint) == "" {
 		if denied, err = s.deniesLedger(ctx, conn); denied != nil || err != nil {
 			return nil, denied, err
 		}
@@ -119,7 +114,7 @@ func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task)
 	if err = l.create(ctx, conn); err == nil {
 		return l, nil, nil
 	}
-	if !s.required && s.d.classify(err) == lasting {
+	if !s.required && s.Dialect.Classify(err) == dialect.Permanent {
 		return nil, err, nil
 	}
 	return nil, nil, err

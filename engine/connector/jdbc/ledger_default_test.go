@@ -34,7 +34,7 @@ func TestAJobIsExactlyOnceIfItMayKeepALedger(t *testing.T) {
 	type target struct{ admin, job string }
 	restricted := func(grant string) func(t *testing.T) target {
 		return func(t *testing.T) target {
-			db := postgres(t, table)
+			db := postgresDB(t, table)
 			user := as(t, db, "writer")
 			schema := db[strings.LastIndexByte(db, '=')+1:]
 			exec(t, db, "GRANT INSERT, SELECT ON t TO "+schema+"_writer")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -16,14 +17,14 @@ func (s *sink) Finished(ctx context.Context, task plugin.Task) error {
 	if s.ledger == "" || s.required {
 		return nil
 	}
-	db, conn, err := connect(ctx, s.d, s.c)
+	db, conn, err := connect(ctx, s.Dialect, s.c)
 	if err != nil {
 		return err
 	}
-	err = inTransaction(ctx, context.WithoutCancel(ctx), conn, s.d, func(ctx context.Context) error {
+	err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error {
 		return newLedger(s, task).finish(ctx, conn)
 	})
-	if err != nil && s.d.classify(err) == lasting {
+	if err != nil && s.Dialect.Classify(err) == dialect.Permanent {
 		err = nil // the manual names no DELETE privilege
 	}
 	return errors.Join(err, release(conn, err == nil), db.Close())
@@ -31,20 +32,20 @@ func (s *sink) Finished(ctx context.Context, task plugin.Task) error {
 
 // finish deletes the rows of the job's table, inside a transaction.
 func (l *ledger) finish(ctx context.Context, conn *sql.Conn) error {
-	info, err := l.d.describe(ctx, conn, record.TablePath{Table: l.name})
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
 	if err != nil || info == nil {
 		return err
 	}
-	table := l.d.quote(l.name)
+	table := l.d.Quote(l.name)
 	_, err = l.exec(ctx, conn, fmt.Sprintf("DELETE FROM %s WHERE run_id = %s AND pipeline = %s AND sink = %s AND table_name = %s",
-		table, l.d.parameter(1), l.d.parameter(2), l.d.parameter(3), l.d.parameter(4)), l.key[:4]...)
+		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4)), l.key[:4]...)
 	if err != nil || !l.dropped {
 		return err
 	}
 	var used bool
 	ask := "SELECT EXISTS (SELECT 1 FROM " + table + ")"
 	if err := conn.QueryRowContext(ctx, ask).Scan(&used); err != nil || used {
-		return failed(l.d, err, ask)
+		return dialect.Failed(l.d, err, ask)
 	}
 	_, err = l.exec(ctx, conn, "DROP TABLE "+table)
 	return err

@@ -251,7 +251,7 @@ func TestEveryWriterHasItsOwnLedgerRows(t *testing.T) {
 	tasks := []plugin.Task{base, base, base, base, base}
 	tasks[1].Replica, tasks[2].Action, tasks[3].Pipeline, tasks[4].RunID = 1, "Sink[1]", 2, "another run"
 	exec(t, path, "CREATE TABLE t (id INT, name TEXT)")
-	s.(*sink).keys = nil
+	s.(*sink).Keys = nil
 	for _, task := range tasks {
 		if err := write(t, s, task, plugintest.Batch(plugintest.Schema(), "s", 0, 2)); err != nil {
 			t.Fatal(err)

@@ -9,15 +9,16 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 // data identifies a table for the plan.
-func (c connection) data(d dialect, table record.TablePath) plugin.Data {
-	within, schema := d.place(c), d.defaultSchema(c)
+func (c connection) data(d dialect.Dialect, table record.TablePath) plugin.Data {
+	within, schema := d.Place(c.Endpoint), d.DefaultSchema(c.Endpoint)
 	id := record.TablePath{Schema: schema, Table: table.Table}
-	if !d.schemaFirst() && table.Database != "" {
+	if !d.SchemaFirst() && table.Database != "" {
 		table.Schema = table.Database
 	}
 	if schema != "" && table.Schema != "" {
@@ -27,7 +28,7 @@ func (c connection) data(d dialect, table record.TablePath) plugin.Data {
 	if id.Schema == schema {
 		shown.Schema = ""
 	}
-	return plugin.Data{Name: "table " + shown.String() + " of " + c.shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
+	return plugin.Data{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
 }
 
 // Reads implements plugin.DataReader.
@@ -42,7 +43,7 @@ func (s *source) Reads(context.Context) []plugin.Data {
 // findUsed finds the stored tables behind the source's tables and queries, as far as the database tells.
 func (s *source) findUsed(ctx context.Context, conn *sql.Conn) {
 	for _, t := range s.tables {
-		names, err := s.d.used(ctx, conn, "SELECT * FROM "+t.from, false)
+		names, err := s.d.Used(ctx, conn, "SELECT * FROM "+t.from, false)
 		if (err != nil || len(names) == 0) && t.path.Table != "" {
 			names = []record.TablePath{t.path}
 		}
@@ -55,27 +56,27 @@ func (s *sink) Replaces(context.Context) []plugin.Data {
 	if s.own != nil || s.schemaMode != recreateSchema && s.dataMode != dropData {
 		return nil
 	}
-	return []plugin.Data{s.c.data(s.d, s.target)}
+	return []plugin.Data{s.c.data(s.Dialect, s.Path)}
 }
 
 // warn names the columns that change texts. A job does so when it prepares its tables, a check at once.
 func (s *sink) warn(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
-	targets := []record.TablePath{s.target}
+	targets := []record.TablePath{s.Path}
 	if s.own != nil {
 		var err error
-		if targets, err = s.d.used(ctx, conn, strings.Join(s.own.pieces, "NULL"), true); err != nil {
+		if targets, err = s.Dialect.Used(ctx, conn, strings.Join(s.own.pieces, "NULL"), true); err != nil {
 			return nil // the first row will show what is wrong with the statement
 		}
 	}
 	for _, path := range targets {
-		info, err := s.d.describe(ctx, conn, path)
+		info, err := s.Dialect.Describe(ctx, conn, path)
 		if err != nil || info == nil {
 			return err
 		}
-		for _, c := range info.schema.Columns {
-			i := slices.IndexFunc(s.columns, func(n string) bool { return strings.EqualFold(n, c.Name) })
-			if i >= 0 && s.input.Columns[i].Type.Kind == record.String && s.d.altersText(c) {
-				log.Warn(s.d.name()+" turns texts that look like numbers into numbers in this column, so that 007 becomes 7; declare it as text to keep them",
+		for _, c := range info.Schema.Columns {
+			i := slices.IndexFunc(s.Columns, func(n string) bool { return strings.EqualFold(n, c.Name) })
+			if i >= 0 && s.Input.Columns[i].Type.Kind == record.String && s.Dialect.AltersText(c) {
+				log.Warn(s.Dialect.Name()+" turns texts that look like numbers into numbers in this column, so that 007 becomes 7; declare it as text to keep them",
 					"table", path.Table, "column", c.Name, "declared", c.Source)
 			}
 		}
@@ -86,15 +87,15 @@ func (s *sink) warn(ctx context.Context, conn *sql.Conn, log *slog.Logger) error
 // check connects to the target of a job that is only checked, if it exists.
 func (s *sink) check(ctx context.Context, log *slog.Logger) error {
 	c := s.c
-	c.write, c.pool = false, nil
-	if file := s.d.file(c); file != "" {
+	c.Write, c.pool = false, nil
+	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); err != nil {
 			return nil
 		}
 	}
-	db, conn, err := connect(ctx, s.d, c)
+	db, conn, err := connect(ctx, s.Dialect, c)
 	if err != nil {
-		if c.target != nil && plugin.IsPermanent(err) {
+		if c.Target != nil && plugin.IsPermanent(err) {
 			return err
 		}
 		return nil // the job will say why

@@ -4,13 +4,14 @@ package jdbc
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"seikan/engine/record"
 )
 
-// loaded writes lines with a new writer, and returns it after its first transaction.
-func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...string) (*mysqlTable, []string) {
+// loaded writes lines with a new writer, and returns how many LOAD DATA and INSERT statements the server has counted.
+func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...string) (loads, inserts int, refused []string) {
 	t.Helper()
 	task, bad := tolerant(t)
 	s := mustSink(t, db, schema, text)
@@ -27,11 +28,15 @@ func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...strin
 	if _, err := w.Prepare(t.Context(), record.Barrier{Kind: record.CompletedPoint}); err != nil {
 		t.Fatal(err)
 	}
-	var refused []string
 	for _, row := range *bad {
 		refused = append(refused, string(row.Raw)+": "+row.Err.Error())
 	}
-	return w.(*writer).bulk.(*mysqlTable), refused
+	for name, count := range map[string]*int{"Com_load": &loads, "Com_insert": &inserts} {
+		if err := w.(*writer).conn.QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE '"+name+"'").Scan(&name, count); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return loads, inserts, refused
 }
 
 // TestMariaDBLoadsRows by LOAD DATA, and as usual where that would change or lose one. The server of MySQL does not allow it.
@@ -52,30 +57,26 @@ func TestMariaDBLoadsRows(t *testing.T) {
 	for name, c := range map[string]struct {
 		text    string
 		rows    map[int]string
-		strikes int
+		inserts bool // LOAD DATA is given up
 		refused int
 		before  []string
 	}{
-		"good rows":        {generated + "enable_upsert = false", odd, 0, 0, nil},
-		"a text too long":  {generated + "enable_upsert = false", map[int]string{2000: "+I|2000|far longer than all others|1|∅|true"}, 1, 1, nil},
-		"a key twice":      {generated + "enable_upsert = false", map[int]string{2000: "+I|1999|again|1|∅|true"}, 1, 1, nil},
-		"a key to replace": {generated + "primary_keys = [id]", nil, 1, 0, []string{"INSERT INTO t (id) VALUES (1999)"}},
+		"good rows":        {generated + "enable_upsert = false", odd, false, 0, nil},
+		"a text too long":  {generated + "enable_upsert = false", map[int]string{2000: "+I|2000|far longer than all others|1|∅|true"}, true, 1, nil},
+		"a key twice":      {generated + "enable_upsert = false", map[int]string{2000: "+I|1999|again|1|∅|true"}, true, 1, nil},
+		"a key to replace": {generated + "primary_keys = [id]", nil, true, 0, []string{"INSERT INTO t (id) VALUES (1999)"}},
 	} {
 		for _, part := range []string{"mariadb", "mysql"} {
 			t.Run(name+" "+part, func(t *testing.T) {
 				t.Parallel()
 				db := mysqlServer(t, part, append([]string{table}, c.before...)...)
-				got, refused := loaded(t, db, c.text, schema, lines(c.rows)...)
-				want := c.strikes
-				if part == "mysql" {
-					want = loadStrikes
-				}
-				if got.load.strikes < want || len(refused) != c.refused {
-					t.Errorf("%d strikes, refused %q", got.load.strikes, refused)
+				loads, inserts, refused := loaded(t, db, c.text, schema, lines(c.rows)...)
+				if part == "mariadb" && loads == 0 || inserts > 0 != (c.inserts || part == "mysql") || len(refused) != c.refused {
+					t.Errorf("%d LOAD DATA, %d INSERT, refused %q", loads, inserts, refused)
 				}
 				other := mysqlServer(t, part, append([]string{table}, c.before...)...) // by INSERT
-				for from := 0; from < 3000; from += loadRows / 2 {
-					loaded(t, other, c.text, schema, lines(c.rows)[from:from+loadRows/2]...)
+				for from := 0; from < 3000; from += 500 {
+					loaded(t, other, c.text, schema, lines(c.rows)[from:from+500]...)
 				}
 				const all = "SELECT id, HEX(name), amount, at, ok FROM t ORDER BY id"
 				wantRows(t, rows(t, db, all), rows(t, other, all)...)
@@ -85,7 +86,7 @@ func TestMariaDBLoadsRows(t *testing.T) {
 	t.Run("a column of bits", func(t *testing.T) {
 		t.Parallel()
 		in := schemaOf("id int", "ok boolean")
-		if got, _ := loaded(t, mysqlServer(t, "mariadb", "CREATE TABLE t (id int, ok bit(1))"), generated, in, "+I|1|true"); got != nil && got.load != nil {
+		if loads, _, _ := loaded(t, mysqlServer(t, "mariadb", "CREATE TABLE t (id int, ok bit(1))"), generated, in, slices.Repeat([]string{"+I|1|true"}, 3000)...); loads > 0 {
 			t.Error("bits have other texts in LOAD DATA")
 		}
 	})

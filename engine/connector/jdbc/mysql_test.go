@@ -167,7 +167,7 @@ func TestMySQLDoesNotReplaceAnotherRow(t *testing.T) {
 		if len(*bad) != 1 {
 			t.Fatalf("%d rows were refused", len(*bad))
 		}
-		wantError(t, (*bad)[0].Err, otherKey)
+		wantError(t, (*bad)[0].Err, "another row has the same value in a different unique key")
 	})
 }
 

@@ -3,7 +3,7 @@ package jdbc
 import (
 	"time"
 
-	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 const (
@@ -46,6 +46,6 @@ func (p pace) after(began, ended time.Time, plain bool) pace {
 
 // mayGrow reports whether the transaction that has just been written may be followed by a larger one.
 func (w *writer) mayGrow() bool {
-	t, ok := w.bulk.(*pgTable)
-	return ok && !t.merges && t.d.target.Product == jdbcurl.PostgreSQL && w.s.grows && !w.careful && !w.folds()
+	t, ok := w.bulk.(dialect.GrowingTable)
+	return ok && t.Grows() && w.s.grows && !w.careful && !w.folds()
 }

@@ -2,25 +2,18 @@ package jdbc
 
 import (
 	"context"
-	"database/sql"
 
-	"seikan/engine/record"
+	"seikan/engine/connector/jdbc/dialect"
 )
-
-// pager is a dialect that can read a table by the place of its rows.
-type pager interface {
-	// pages returns the size of a table, or 0 if it cannot be read in this way.
-	pages(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, error)
-}
 
 // byPages divides a table without a key. An update moves a row, so that is possible within a snapshot only.
 func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 	whole := []bounds{{}}
-	d, ok := p.d.(pager)
+	d, ok := p.d.(dialect.Pager)
 	if !ok || !p.shared || p.t.hasOwnQuery {
 		return whole, 0, nil
 	}
-	pages, err := d.pages(ctx, p.conn, p.t.path)
+	pages, err := d.Pages(ctx, p.conn, p.t.path)
 	if err != nil || pages == 0 {
 		return whole, 0, err
 	}
@@ -46,13 +39,13 @@ func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 
 // size is the number of rows for a split.
 func (p *planner) size(ctx context.Context, rows int64) (int64, error) {
-	if p.how.given || !p.d.typed() {
+	if p.how.given || !p.d.Typed() {
 		return p.how.size, nil
 	}
 	readers := max(p.how.parallelism, 1)
 	size := max(leastRange, rows/(rangesPerReader*readers))
-	if s, ok := p.d.(sampler); ok && p.t.column != nil && !p.t.hasOwnQuery && rows > size {
-		scattered, err := s.scattered(ctx, p.conn, p.t.path, p.t.column.name)
+	if s, ok := p.d.(dialect.Sampler); ok && p.t.column != nil && !p.t.hasOwnQuery && rows > size {
+		scattered, err := s.Scattered(ctx, p.conn, p.t.path, p.t.column.name)
 		if err != nil {
 			return 0, err
 		}

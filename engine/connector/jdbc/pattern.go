@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 )
 
@@ -18,7 +19,7 @@ type namedTable struct {
 }
 
 // namedTables replaces each pattern by the tables that match it, in alphabetical order.
-func namedTables(ctx context.Context, conn *sql.Conn, d dialect, c connection, blocks []*option.Values) ([]namedTable, error) {
+func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection, blocks []*option.Values) ([]namedTable, error) {
 	var out []namedTable
 	var all []string
 	for _, block := range blocks {
@@ -46,20 +47,20 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect, c connection, b
 			}
 		}
 		if found == len(out) {
-			return nil, block.Problem("table_path", "", "none of the %d tables in the %s database matches %s", len(all), d.name(), name)
+			return nil, block.Problem("table_path", "", "none of the %d tables in the %s database matches %s", len(all), d.Name(), name)
 		}
 	}
 	return out, nil
 }
 
 // storedTables returns the names of all tables that are no views.
-func storedTables(ctx context.Context, conn *sql.Conn, d dialect) ([]string, error) {
-	return listedTables(ctx, conn, d, d.tables())
+func storedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect) ([]string, error) {
+	return listedTables(ctx, conn, d, d.Tables())
 }
 
-func listedTables(ctx context.Context, conn *sql.Conn, d dialect, query string) ([]string, error) {
+func listedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, query string) ([]string, error) {
 	out := []string{}
-	err := scan(ctx, conn, d, query, func(row []any) {
+	err := dialect.Scan(ctx, conn, d, query, func(row []any) {
 		if view := len(row) > 1 && (row[1] == true || row[1] == int64(1)); !view {
 			out = append(out, fmt.Sprint(row[0]))
 		}
@@ -69,14 +70,14 @@ func listedTables(ctx context.Context, conn *sql.Conn, d dialect, query string) 
 }
 
 // fullNames returns the names by which a pattern may mean a table: alone, and after its schema and its database.
-func fullNames(d dialect, c connection, table string) []string {
+func fullNames(d dialect.Dialect, c connection, table string) []string {
 	out := []string{table}
-	if schema := d.defaultSchema(c); schema != "" && !strings.Contains(table, ".") {
+	if schema := d.DefaultSchema(c.Endpoint); schema != "" && !strings.Contains(table, ".") {
 		out = append(out, schema+"."+table)
 	}
-	if c.target != nil && c.target.Database != "" {
+	if c.Target != nil && c.Target.Database != "" {
 		for _, name := range out {
-			out = append(out, c.target.Database+"."+name)
+			out = append(out, c.Target.Database+"."+name)
 		}
 	}
 	return out

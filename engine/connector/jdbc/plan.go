@@ -5,10 +5,10 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"fmt"
-	"io"
 	"math"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -35,7 +35,7 @@ func splittingOf(opts *option.Values) splitting {
 
 // planner divides a table into splits.
 type planner struct {
-	d    dialect
+	d    dialect.Dialect
 	conn *sql.Conn
 	t    *table
 	how  splitting
@@ -51,7 +51,7 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 	if p.t.column == nil {
 		return p.byPages(ctx)
 	}
-	p.col = "tmp." + p.d.quote(p.t.column.name)
+	p.col = "tmp." + p.d.Quote(p.t.column.name)
 	rows, err := p.count(ctx)
 	if err != nil {
 		return nil, 0, err
@@ -114,14 +114,14 @@ func (p *planner) count(ctx context.Context) (int64, error) {
 		return 0, nil
 	}
 	if !p.t.counted {
-		if n, ok, err := p.d.estimate(ctx, p.conn, p.t.path); err != nil || ok {
+		if n, ok, err := p.d.Estimate(ctx, p.conn, p.t.path); err != nil || ok {
 			return n, err
 		}
 	}
 	var n int64
 	statement := "SELECT COUNT(*) FROM " + p.t.from
 	if err := p.conn.QueryRowContext(ctx, statement).Scan(&n); err != nil {
-		return 0, failed(p.d, err, statement)
+		return 0, dialect.Failed(p.d, err, statement)
 	}
 	return n, nil
 }
@@ -142,11 +142,11 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 		}
 	}
 	if bounded := low != nil || high != nil; bounded && p.t.column.typ.Kind.Numeric() {
-		minimum, err := p.value(ctx, p.d.extreme(p.col, p.t.from, false))
+		minimum, err := p.value(ctx, p.d.Extreme(p.col, p.t.from, false))
 		if err != nil {
 			return nil, nil, err
 		}
-		if _, text := minimum.(string); text && !p.d.typed() {
+		if _, text := minimum.(string); text && !p.d.Typed() {
 			return nil, nil, plugin.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; leave the bounds out and use where_condition", p.t.column.name))
 		}
 	}
@@ -155,7 +155,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 		into     *driver.Value
 	}{{false, &low}, {true, &high}} {
 		if *end.into == nil {
-			if *end.into, err = p.value(ctx, p.d.extreme(p.col, p.t.from, end.greatest)); err != nil {
+			if *end.into, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, end.greatest)); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -165,7 +165,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 
 // value returns the single value of a query, as stored.
 func (p *planner) value(ctx context.Context, statement string, args ...any) (out driver.Value, err error) {
-	err = eachRow(ctx, p.conn, p.d, statement, args, func(row []driver.Value) bool {
+	err = dialect.EachRow(ctx, p.conn, p.d, statement, args, func(row []driver.Value) bool {
 		out = row[0]
 		return false
 	})
@@ -178,14 +178,6 @@ const (
 	rangesPerReader = 16
 )
 
-// sampler is a dialect whose database knows how the values of a column are distributed.
-type sampler interface {
-	// quantiles returns values that divide the rows of a table evenly, in the order of the column, or none.
-	quantiles(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) ([]driver.Value, error)
-	// scattered reports whether rows with similar values are far apart, so that each range is spread over the whole table.
-	scattered(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) (bool, error)
-}
-
 // dynamic divides the table into ranges of about size rows.
 func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int64) ([]bounds, error) {
 	from, fok := number(low)
@@ -196,8 +188,8 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return p.even(low, high, int(math.Min(math.Ceil((to-from+1)/step), 1<<20)))
 		}
 	}
-	if s, ok := p.d.(sampler); ok && !p.t.hasOwnQuery {
-		values, err := s.quantiles(ctx, p.conn, p.t.path, p.t.column.name)
+	if s, ok := p.d.(dialect.Sampler); ok && !p.t.hasOwnQuery {
+		values, err := s.Quantiles(ctx, p.conn, p.t.path, p.t.column.name)
 		if err != nil {
 			return nil, err
 		}
@@ -273,7 +265,7 @@ func day(v driver.Value) (int64, bool) {
 		n, ok := convert.ParseDate([]byte(x))
 		return int64(n), ok
 	case time.Time:
-		return floorDiv(x.Unix(), 86400), true
+		return dialect.FloorDiv(x.Unix(), 86400), true
 	}
 	return 0, false
 }
@@ -296,8 +288,8 @@ func (p *planner) sampled(ctx context.Context, low, high driver.Value, parts int
 	n := int64(0)
 	c := p.t.columnOf(*p.t.column)
 	statement := fmt.Sprintf("SELECT %s FROM %s WHERE %s >= %s AND %s <= %s ORDER BY %s", p.col, p.t.from,
-		p.col, p.d.compared(1, c), p.col, p.d.compared(2, c), p.d.ascending(p.col, c, false))
-	err := eachRow(ctx, p.conn, p.d, statement, []any{low, high}, func(row []driver.Value) bool {
+		p.col, p.d.Compared(1, c), p.col, p.d.Compared(2, c), p.d.Ascending(p.col, c, false))
+	err := dialect.EachRow(ctx, p.conn, p.d, statement, []any{low, high}, func(row []driver.Value) bool {
 		if n++; n%rate == 0 && (len(sample) == 0 || !equal(sample[len(sample)-1], row[0])) {
 			sample = append(sample, row[0])
 		}
@@ -313,45 +305,4 @@ func (p *planner) sampled(ctx context.Context, low, high driver.Value, parts int
 		}
 	}
 	return ranges(cuts), nil
-}
-
-// eachRow calls f with the values of each row, as the driver gives them, until it returns false.
-func eachRow(ctx context.Context, conn *sql.Conn, d dialect, statement string, args []any, f func(row []driver.Value) bool) error {
-	rows, err := query(ctx, conn, d, statement, args)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	row := make([]driver.Value, len(rows.Columns()))
-	for {
-		switch err := rows.Next(row); {
-		case err == io.EOF:
-			return nil
-		case err != nil:
-			return failed(d, err, statement)
-		case !f(row):
-			return nil
-		}
-	}
-}
-
-// query runs a statement without database/sql, which would copy and convert every value. The rows must be closed
-// before the connection is used again.
-func query(ctx context.Context, conn *sql.Conn, d dialect, statement string, args []any) (rows driver.Rows, err error) {
-	named := make([]driver.NamedValue, len(args))
-	for i, a := range args {
-		named[i] = driver.NamedValue{Ordinal: i + 1, Value: a}
-	}
-	err = conn.Raw(func(c any) error {
-		q, ok := c.(driver.QueryerContext)
-		if !ok {
-			return fmt.Errorf("the driver of %s cannot run queries directly", d.name())
-		}
-		rows, err = q.QueryContext(ctx, statement, named)
-		return err
-	})
-	if err != nil {
-		return nil, failed(d, err, statement)
-	}
-	return rows, nil
 }

@@ -23,7 +23,7 @@ func as(t testing.TB, db, user string) string {
 
 func TestPostgresErrorsSayWhatToDo(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, "CREATE TABLE orders (id int PRIMARY KEY, name text)", "CREATE TABLE t (\"ID\" int PRIMARY KEY, name text)")
+	db := postgresDB(t, "CREATE TABLE orders (id int PRIMARY KEY, name text)", "CREATE TABLE t (\"ID\" int PRIMARY KEY, name text)")
 	wrong := regexp.MustCompile("password=[^&]*").ReplaceAllLiteralString(db, "password=s3cret")
 	_, err := openSource(t, wrong, "table_path = orders")
 	wantError(t, err, "password authentication failed", "check the options user and password")
@@ -63,7 +63,7 @@ func TestPostgresErrorsSayWhatToDo(t *testing.T) {
 
 func TestPostgresWithoutTemporaryTables(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, "CREATE TABLE t (id int PRIMARY KEY, name text)", "INSERT INTO t VALUES (3, 'old')", "CREATE DATABASE "+"x"+strings.ReplaceAll(t.Name(), "/", ""))
+	db := postgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, name text)", "INSERT INTO t VALUES (3, 'old')", "CREATE DATABASE "+"x"+strings.ReplaceAll(t.Name(), "/", ""))
 	name := strings.ToLower("x" + t.Name())
 	t.Cleanup(func() { exec(t, db, "DROP DATABASE "+name) })
 	other := strings.Replace(db, "/parts?", "/"+name+"?", 1)

@@ -28,7 +28,7 @@ func TestPostgresTablesKeepWhatIsAttachedToThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			db := postgres(t, "CREATE TABLE t (id int PRIMARY KEY, name text NOT NULL DEFAULT 'x')", "CREATE INDEX by_name ON t (name)", "COMMENT ON TABLE t IS 'ours'",
+			db := postgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, name text NOT NULL DEFAULT 'x')", "CREATE INDEX by_name ON t (name)", "COMMENT ON TABLE t IS 'ours'",
 				"INSERT INTO t (id, name) VALUES (1, 'old'), (100, 'gone')")
 			exec(t, db, c.also...)
 			const attached = `SELECT 'index ' || indexname || indexdef FROM pg_indexes WHERE schemaname = current_schema() UNION ALL
@@ -55,7 +55,7 @@ func TestPostgresTablesKeepWhatIsAttachedToThem(t *testing.T) {
 func TestARecreatedPostgresTableHasItsNames(t *testing.T) {
 	t.Parallel()
 	schema := schemaOf("id int", "name string")
-	db := postgres(t)
+	db := postgresDB(t)
 	long := "t" + strings.Repeat("_very_long", 6)
 	for range 2 {
 		text := "generate_sink_sql = true\n schema_save_mode = RECREATE_SCHEMA\n primary_keys = [id]\n table = " + long

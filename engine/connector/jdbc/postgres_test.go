@@ -26,7 +26,7 @@ func TestPostgresSink(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			plugintest.Sink(t, func(t *testing.T) plugintest.SinkCase {
-				db := postgres(t)
+				db := postgresDB(t)
 				if name == "Query" {
 					exec(t, db, "CREATE TABLE t (id BIGINT, name TEXT)")
 				}
@@ -58,7 +58,7 @@ func TestPostgresSource(t *testing.T) {
 	} {
 		all = append(all, s...)
 	}
-	db := postgres(t, all...)
+	db := postgresDB(t, all...)
 	for name, c := range map[string]struct {
 		text string
 		rows int
@@ -119,7 +119,7 @@ func copied(t *testing.T, from, source, to, sink string) []string {
 
 func TestPostgresToSQLiteAndBack(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, pgSeries("t", "id int PRIMARY KEY, name varchar(20), amount numeric(10,2), at timestamptz, raw bytea", 1000,
+	db := postgresDB(t, pgSeries("t", "id int PRIMARY KEY, name varchar(20), amount numeric(10,2), at timestamptz, raw bytea", 1000,
 		"i, 'n' || i, i / 8.0, to_timestamp(i), decode(md5(i::text), 'hex')")...)
 	want := read(t, db, "table_path = t")
 	if len(want) != 1000 {
@@ -135,7 +135,7 @@ func TestPostgresAppliesChangesByKey(t *testing.T) {
 	t.Parallel()
 	schema := schemaOf("id int", "name string")
 	schema.PrimaryKey = &record.PrimaryKey{Columns: []string{"id"}}
-	db := postgres(t)
+	db := postgresDB(t)
 	for _, text := range []string{generated, generated + "enable_upsert = false"} {
 		exec(t, db, "DROP TABLE IF EXISTS t")
 		err := write(t, mustSink(t, db, schema, text), plugintest.Task(t, 1),
@@ -150,7 +150,7 @@ func TestPostgresAppliesChangesByKey(t *testing.T) {
 func TestPostgresSetsBadRowsAside(t *testing.T) {
 	t.Parallel()
 	schema := schemaOf("id int", "name string")
-	db := postgres(t, "CREATE TABLE t (id int PRIMARY KEY, name varchar(3) NOT NULL)")
+	db := postgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, name varchar(3) NOT NULL)")
 	task, bad := tolerant(t)
 	err := write(t, mustSink(t, db, schema, generated+"enable_upsert = false"), task,
 		batch(t, schema, "+I|1|a", "+I|2|long", "+I|3|c", "+I|1|again", "+I|4|∅", "+I|5|a\x00b", "+I|6|f"))

@@ -28,7 +28,7 @@ var edges = []string{
 
 func TestPostgresKeepsEveryValue(t *testing.T) {
 	t.Parallel()
-	for name, server := range map[string]func(testing.TB, ...string) string{"15": postgres, "17": postgres17} {
+	for name, server := range map[string]func(testing.TB, ...string) string{"15": postgresDB, "17": postgres17} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			keepEveryValue(t, server(t, everyType))
@@ -57,7 +57,7 @@ func keepEveryValue(t *testing.T, db string) {
 
 func TestPostgresValuesWithoutCounterpartAreBadRows(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, "CREATE TABLE t (id int PRIMARY KEY, n numeric, d date, s timestamp)",
+	db := postgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, n numeric, d date, s timestamp)",
 		"INSERT INTO t VALUES (1, 'NaN', NULL, NULL), (2, 123456789012345678901234567890, NULL, NULL), (3, NULL, 'infinity', NULL), (4, NULL, NULL, '-infinity'), (5, 1, '2024-01-01', '2024-01-01')")
 	s := mustSource(t, db, "table_path = t")
 	task, bad := tolerant(t)

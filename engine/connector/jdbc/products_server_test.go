@@ -10,7 +10,9 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -34,7 +36,7 @@ func TestProductsWriteToPostgres(t *testing.T) {
 		t.Run(string(c.product)+c.text, func(t *testing.T) {
 			t.Parallel()
 			plugintest.Sink(t, func(t *testing.T) plugintest.SinkCase {
-				db := postgres(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)")
+				db := postgresDB(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)")
 				text := fmt.Sprintf("%scompatible_mode = %s\nprimary_keys = [id]\n%s", generated, c.product, c.text)
 				return plugintest.SinkCase{Guarantee: c.guarantee,
 					New:   func(t *testing.T) plugin.Sink { return mustSink(t, db, plugintest.Schema(), text) },
@@ -49,7 +51,7 @@ func TestRowsAreDeletedBeforeTheyAreInsertedAgain(t *testing.T) {
 	t.Parallel()
 	in := schemaOf("id int", "part string", "v int")
 	for _, product := range []jdbcurl.Product{jdbcurl.Greenplum, jdbcurl.Redshift} {
-		db := postgres(t, "CREATE TABLE t (id INT, part TEXT, v INT, PRIMARY KEY (id, part))", "INSERT INTO t SELECT i, 'a', 0 FROM generate_series(1, 900) i")
+		db := postgresDB(t, "CREATE TABLE t (id INT, part TEXT, v INT, PRIMARY KEY (id, part))", "INSERT INTO t SELECT i, 'a', 0 FROM generate_series(1, 900) i")
 		var lines []string
 		for i := range 1200 {
 			lines = append(lines, fmt.Sprintf("+I|%d|a|%d", i%1000, i))
@@ -66,7 +68,7 @@ func sum(from, to int) int { return (from + to) * (to - from + 1) / 2 }
 
 func TestProductsReadFromPostgres(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, `CREATE DOMAIN amount AS numeric(12,3)`,
+	db := postgresDB(t, `CREATE DOMAIN amount AS numeric(12,3)`,
 		`CREATE TABLE t (a int, "B c" varchar(20), c amount, d numeric(10,2) DEFAULT 1.5, e boolean, f date, g timestamp(3), h timestamptz, i float8, j float4, k bigint, l smallint, m time, PRIMARY KEY (a, "B c"), UNIQUE (k))`,
 		`COMMENT ON TABLE t IS 'about'`, `COMMENT ON COLUMN t.c IS 'money'`,
 		`INSERT INTO t SELECT i / 10, 'x' || i, i / 8.0, i / 4.0, i % 2 = 0, '2024-02-29'::date + i, '2024-02-29 01:02:03.456', '2024-02-29 01:02:03.456789+02', i / 3.0, i / 3.0, i, i, '23:59:59.5' FROM generate_series(1, 300) i`,
@@ -92,7 +94,7 @@ func TestProductsReadFromPostgres(t *testing.T) {
 
 // shown returns everything about a table but the name of the database.
 func shown(t *testing.T, s *record.Schema) string {
-	out, err := json.Marshal([]any{s.Columns, s.Comment, keysOf(s)})
+	out, err := json.Marshal([]any{s.Columns, s.Comment, dialect.KeysOf(s)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +104,7 @@ func shown(t *testing.T, s *record.Schema) string {
 // A split that continues reads the rest, also if the database cannot compare several columns at once.
 func TestColumnsAreComparedOneByOne(t *testing.T) {
 	t.Parallel()
-	db := postgres(t, pgSeries("t", "a int, b int, c int, PRIMARY KEY (a, b, c)", 900, "i / 50, i / 10 % 5, i % 10")...)
+	db := postgresDB(t, pgSeries("t", "a int, b int, c int, PRIMARY KEY (a, b, c)", 900, "i / 50, i / 10 % 5, i % 10")...)
 	plugintest.Source(t, plugintest.SourceCase{Rows: 900,
 		New: func(t *testing.T) plugin.Source {
 			return mustSource(t, db, "table_path = t\ncompatible_mode = redshift")
@@ -115,7 +117,9 @@ func TestRefusedRowsWithoutTransactions(t *testing.T) {
 	onMySQL(t, func(t *testing.T, db string) {
 		exec(t, db, "CREATE TABLE t (id INT, v VARCHAR(5) CHECK (v <> 'bad'))")
 		s := mustSink(t, db, in, generated).(*sink)
-		s.d = finalDialect{dorisDialect{newMySQLLike(s.c.target)}}
+		doris := *s.c.Target
+		doris.Product = jdbcurl.Doris
+		s.Dialect = finalDialect{mysql.New(&doris), s.Dialect}
 		task, bad := tolerant(t)
 		var lines []string
 		for i := range 300 {
@@ -136,10 +140,17 @@ func TestRefusedRowsWithoutTransactions(t *testing.T) {
 }
 
 // finalDialect writes to MySQL as if it had no transactions.
-type finalDialect struct{ dorisDialect }
+type finalDialect struct {
+	dialect.Dialect
+	real dialect.Dialect
+}
 
-func (d finalDialect) describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*tableInfo, error) {
-	return d.mysqlDialect.describe(ctx, conn, path)
+func (d finalDialect) Bulk(ctx context.Context, conn *sql.Conn, t *dialect.Target) (dialect.BulkTable, error) {
+	return d.Dialect.(dialect.BulkWriter).Bulk(ctx, conn, t)
+}
+
+func (d finalDialect) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
+	return d.real.Describe(ctx, conn, path)
 }
 
 func TestProductsReplaceTables(t *testing.T) {
@@ -154,7 +165,7 @@ func TestProductsReplaceTables(t *testing.T) {
 		{jdbcurl.Kingbase, "schema_save_mode = RECREATE_SCHEMA"},
 		{jdbcurl.Greenplum, "data_save_mode = DROP_DATA"},
 	} {
-		db := postgres(t, "CREATE TABLE t (id INT PRIMARY KEY, v TEXT)", "INSERT INTO t VALUES (1, 'old'), (2, 'old')")
+		db := postgresDB(t, "CREATE TABLE t (id INT PRIMARY KEY, v TEXT)", "INSERT INTO t VALUES (1, 'old'), (2, 'old')")
 		s := mustSink(t, db, in, fmt.Sprintf("%scompatible_mode = %s\nprimary_keys = [id]\n%s", generated, c.product, c.mode))
 		for _, v := range []string{"new", "newer"} {
 			if err := write(t, s, plugintest.Task(t, 1), batch(t, in, "+I|2|"+v, "+I|3|"+v)); err != nil {

@@ -9,7 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -96,8 +99,8 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 		{Name: "by_time", Kind: record.IndexKey, Columns: []record.KeyColumn{{Name: "at", Sort: "DESC"}}}}
 	const keyed = generated + "table = orders\nprimary_keys = [id, line]\n"
 	s := mustSink(t, url, in, mode+keyed).(*sink)
-	d := s.d
-	out := []part{{"session", cmpSettings(s.c)}, {"transaction", or(d.begin(), "none")}}
+	d := s.Dialect
+	out := []part{{"session", cmpSettings(s.c)}, {"transaction", or(d.Begin(), "none")}}
 
 	var types, keys []string
 	for _, name := range []string{"boolean", "tinyint", "smallint", "int", "bigint", "float", "double", "decimal(38,18)", "string", "bytes", "date", "time", "timestamp",
@@ -107,16 +110,16 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 			t.Fatal(err)
 		}
 		c := record.Column{Name: "c", Type: typ}
-		types = append(types, fmt.Sprintf("%-15s %s", name, declared(d.declare(c))))
-		if k, ok := d.(keyDeclarer); ok && typ.Elem == nil {
-			keys = append(keys, fmt.Sprintf("%-15s %s", name, declared(k.declareKey(c, "SQLite"))))
+		types = append(types, fmt.Sprintf("%-15s %s", name, declared(d.Declare(c))))
+		if k, ok := d.(dialect.KeyDeclarer); ok && typ.Elem == nil {
+			keys = append(keys, fmt.Sprintf("%-15s %s", name, declared(k.DeclareKey(c, "SQLite"))))
 		}
 	}
 	out = append(out, part{"types", strings.Join(types, "\n")}, part{"types of keys", or(strings.Join(keys, "\n"), "the same")})
 
-	var known collations
+	var known dialect.Collations
 	if s.collates() {
-		known = collations{}
+		known = dialect.Collations{}
 	}
 	create := func(s *sink) string {
 		list, err := s.createTable(known)
@@ -132,19 +135,19 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 	if s.deletesFirst() {
 		upsert = s.statement(remove, 2) + ";\n" + upsert
 	}
-	out = append(out, part{"upsert", upsert}, part{"delete", s.statement(remove, 1)}, part{"ledger", or(d.ledgerDDL("seikan_ledger"), "none")}, part{"tables", d.tables()})
+	out = append(out, part{"upsert", upsert}, part{"delete", s.statement(remove, 1)}, part{"ledger", or(d.LedgerDDL("seikan_ledger"), "none")}, part{"tables", d.Tables()})
 
 	if l, ok := d.(interface {
-		literal(t record.Type, backslashes bool) (mysqlLiteral, error)
+		Literal(t record.Type, backslashes bool) (mysql.Literal, error)
 	}); ok {
 		raw := batch(t, schemaOf("c bytes"), "+I|it's")
-		literal, err := l.literal(record.Of(record.Bytes), true)
+		literal, err := l.Literal(record.Of(record.Bytes), true)
 		if err != nil {
 			t.Fatal(err)
 		}
 		text, err := literal(nil, raw.Data.Column(0), 0)
 		raw.Release()
-		if _, none := d.declare(record.Column{Type: record.Of(record.Bytes)}); none != nil {
+		if _, none := d.Declare(record.Column{Type: record.Of(record.Bytes)}); none != nil {
 			text = []byte("none")
 		}
 		out = append(out, part{"bytes", declared(string(text), err)})
@@ -173,13 +176,13 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 		}
 		out = append(out, part{option, text})
 	}
-	return append(out, part{"read on", readOn(t, d, in)}, part{"ranges of text", d.hash("name", 10)})
+	return append(out, part{"read on", readOn(t, d, in)}, part{"ranges of text", d.Hash("name", 10)})
 }
 
 // readOn returns the SELECT that continues after a row.
-func readOn(t *testing.T, d dialect, in *record.Schema) string {
+func readOn(t *testing.T, d dialect.Dialect, in *record.Schema) string {
 	key := []orderColumn{{name: "id", typ: record.Of(record.String), index: 1}, {name: "line", typ: record.Of(record.Int), index: 0}}
-	table := &table{schema: in, from: d.table(record.TablePath{Table: "orders"}) + " tmp", key: key, unique: true, column: &key[0]}
+	table := &table{schema: in, from: d.Table(record.TablePath{Table: "orders"}) + " tmp", key: key, unique: true, column: &key[0]}
 	token, err := json.Marshal(place{Key: []stored{{"b7"}, {int64(3)}}, Same: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -207,8 +210,8 @@ func or(text, other string) string {
 }
 
 func cmpSettings(c connection) string {
-	if c.target.Product.MySQLProtocol() {
-		return strings.Join(mysqlSettings(c), ";\n")
+	if c.Target.Product.MySQLProtocol() {
+		return strings.Join(mysql.Settings(c.Endpoint), ";\n")
 	}
-	return or(pgOwnSettings[c.target.Product], pgSettings)
+	return postgres.Settings(c.Target.Product)
 }

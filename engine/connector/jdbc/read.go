@@ -14,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -177,19 +178,19 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 	}
 	columns := make([]string, 0, len(t.schema.Columns)+1)
 	for _, c := range t.schema.Columns {
-		columns = append(columns, d.selected("tmp."+d.quote(c.Name), c)+" AS "+d.quote(c.Name))
+		columns = append(columns, d.Selected("tmp."+d.Quote(c.Name), c)+" AS "+d.Quote(c.Name))
 	}
 	for i, o := range s.order {
 		if o.index < 0 {
 			s.order[i].index = len(columns)
-			columns = append(columns, "tmp."+d.quote(o.name))
+			columns = append(columns, "tmp."+d.Quote(o.name))
 		}
 	}
 	var conditions []string
 	if t.column != nil || b.Pages != nil {
 		column, c := "", record.Column{}
 		if t.column != nil {
-			column, c = "tmp."+d.quote(t.column.name), t.columnOf(*t.column)
+			column, c = "tmp."+d.Quote(t.column.name), t.columnOf(*t.column)
 		}
 		if cond, a := b.where(d, column, c, 1); cond != "" {
 			conditions, args = append(conditions, cond), append(args, a...)
@@ -208,16 +209,16 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 	}
 	var terms []string
 	for _, o := range s.order {
-		terms = append(terms, d.ascending("tmp."+d.quote(o.name), t.columnOf(o), false))
+		terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), false))
 	}
 	if len(terms) > 0 && !t.unique { // rows with equal order columns must also have a stable order
 		for _, o := range s.order {
 			if o.typ.Kind == record.String {
-				terms = append(terms, d.ascending("tmp."+d.quote(o.name), t.columnOf(o), true))
+				terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), true))
 			}
 		}
 		for _, c := range t.schema.Columns {
-			terms = append(terms, d.ascending("tmp."+d.quote(c.Name), c, c.Type.Kind == record.String))
+			terms = append(terms, d.Ascending("tmp."+d.Quote(c.Name), c, c.Type.Kind == record.String))
 		}
 	}
 	first := s.r.task.First
@@ -225,7 +226,7 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 		text += " ORDER BY " + strings.Join(terms, ", ")
 	}
 	if first > 0 {
-		text = d.first(text, int64(first)+spareRows)
+		text = d.First(text, int64(first)+spareRows)
 	}
 	return text, args, skip, nil
 }
@@ -248,7 +249,7 @@ func (s *splitReader) after(first int) (text string, args []any, skip passed, er
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
 	}
 	d := s.r.s.d
-	if _, ok := d.(columnwise); ok && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {
+	if _, ok := d.(dialect.Columnwise); ok && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {
 		skip.same = p.Same
 		for _, k := range p.Key {
 			skip.key = append(skip.key, k.v)
@@ -263,18 +264,18 @@ func (s *splitReader) after(first int) (text string, args []any, skip passed, er
 			return "", nil, byCount, nil
 		}
 		skip.key = append(skip.key, k.v)
-		left = append(left, "tmp."+d.quote(s.order[i].name))
+		left = append(left, "tmp."+d.Quote(s.order[i].name))
 		if i == 0 && len(p.Key) > 1 { // MySQL uses an index only for the comparison of a single column
-			alone = left[0] + " >= " + d.compared(first, s.t.columnOf(s.order[0])) + " AND "
+			alone = left[0] + " >= " + d.Compared(first, s.t.columnOf(s.order[0])) + " AND "
 			args = append(args, k.v)
 		}
-		right = append(right, d.compared(first+len(args), s.t.columnOf(s.order[i])))
+		right = append(right, d.Compared(first+len(args), s.t.columnOf(s.order[i])))
 		args = append(args, k.v)
 	}
 	skip.same = p.Same
-	if f, ok := d.(folder); ok && len(left) == 1 && s.order[0].typ.Kind == record.String && !s.t.unique {
+	if f, ok := d.(dialect.Collator); ok && len(left) == 1 && s.order[0].typ.Kind == record.String && !s.t.unique {
 		args = append(args, p.Key[0].v, p.Key[0].v)
-		return fmt.Sprintf("%s >= %s AND (%s > %s OR %s >= %s)", left[0], right[0], left[0], d.parameter(first+1), f.exact(left[0]), f.exact(d.parameter(first+2))), args, skip, nil
+		return fmt.Sprintf("%s >= %s AND (%s > %s OR %s >= %s)", left[0], right[0], left[0], d.Parameter(first+1), f.Exact(left[0]), f.Exact(d.Parameter(first+2))), args, skip, nil
 	}
 	if len(left) == 1 {
 		return left[0] + " >= " + right[0], args, skip, nil
@@ -289,11 +290,11 @@ const spareRows = 100
 func (s *splitReader) notBefore(key []driver.Value, first int) (text string, args []any) {
 	d := s.r.s.d
 	for i, v := range key {
-		column, c := "tmp."+d.quote(s.order[i].name), s.t.columnOf(s.order[i])
-		text += column + " >= " + d.compared(first+len(args), c)
+		column, c := "tmp."+d.Quote(s.order[i].name), s.t.columnOf(s.order[i])
+		text += column + " >= " + d.Compared(first+len(args), c)
 		args = append(args, v)
 		if i < len(key)-1 {
-			text += " AND (" + column + " > " + d.compared(first+len(args), c) + " OR "
+			text += " AND (" + column + " > " + d.Compared(first+len(args), c) + " OR "
 			args = append(args, v)
 		}
 	}
@@ -313,14 +314,14 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		return err
 	}
 	defer func() { err = errors.Join(err, end(err == nil && !s.t.hasOwnQuery)) }()
-	if p, ok := d.(postgresDialect); ok && s.t.column != nil && !s.t.hasOwnQuery && len(args) > 0 {
-		if err := p.preferIndex(ctx, conn, s.t.path, s.t.column.name); err != nil {
+	if p, ok := d.(dialect.IndexReader); ok && s.t.column != nil && !s.t.hasOwnQuery && len(args) > 0 {
+		if err := p.PreferIndex(ctx, conn, s.t.path, s.t.column.name); err != nil {
 			return err
 		}
 	}
 	builder := array.NewRecordBuilder(memory.DefaultAllocator, s.t.schema.Arrow())
 	defer builder.Release()
-	rows, err := d.readRows(ctx, conn, statement, args, s.t.schema, builder)
+	rows, err := d.ReadRows(ctx, conn, statement, args, s.t.schema, builder)
 	if err != nil {
 		return err
 	}
@@ -331,12 +332,12 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		switch err := rows.next(); {
+		switch err := rows.Next(); {
 		case err == io.EOF:
 			_, err := s.flush(ctx, f)
 			return err
 		case err != nil:
-			return failed(d, err, statement)
+			return dialect.Failed(d, err, statement)
 		}
 		if skip.covers(f.key) {
 			continue

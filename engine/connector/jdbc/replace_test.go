@@ -16,7 +16,7 @@ import (
 func onEach(t *testing.T, test func(t *testing.T, full func(t *testing.T) string)) {
 	t.Helper()
 	t.Parallel()
-	for name, create := range map[string]func(testing.TB, ...string) string{"SQLite": plain, "PostgreSQL": postgres, "PostgreSQL 17": postgres17,
+	for name, create := range map[string]func(testing.TB, ...string) string{"SQLite": plain, "PostgreSQL": postgresDB, "PostgreSQL 17": postgres17,
 		"MySQL":   func(t testing.TB, statements ...string) string { return mysqlServer(t, "mysql", statements...) },
 		"MariaDB": func(t testing.TB, statements ...string) string { return mysqlServer(t, "mariadb", statements...) }} {
 		t.Run(name, func(t *testing.T) {

@@ -2,13 +2,13 @@ package jdbc
 
 import (
 	"context"
-	"crypto/sha256"
 	"database/sql"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -32,7 +32,7 @@ const saveModeSplit = ""
 // PrepareTable applies the save modes. With a ledger, they are applied once per run, no matter how often it is
 // called, and never after a newer attempt has applied them.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	db, conn, err := await(ctx, s.d, s.c)
+	db, conn, err := await(ctx, s.Dialect, s.c)
 	if err != nil {
 		return err
 	}
@@ -53,21 +53,21 @@ func (s *sink) prepareTable(ctx context.Context, task plugin.Task, conn *sql.Con
 	if err != nil {
 		return err
 	}
-	if denied != nil && (len(s.tables) == 0 || s.tables[0] == s.input.Table()) { // once for all tables
+	if denied != nil && (len(s.tables) == 0 || s.tables[0] == s.Input.Table()) { // once for all tables
 		task.Log.Warn(repeatsWithoutLedger, "ledger", s.ledger, "reason", denied)
 	}
 	if l == nil || s.stages() {
-		if !s.d.transactionalDDL() {
+		if !s.Dialect.TransactionalDDL() {
 			for try := 1; ; try++ { // another sink may create the table at the same time
-				if err := s.saveModes(ctx, conn); err == nil || try == maxRaces || s.d.classify(err) != raced {
+				if err := s.saveModes(ctx, conn); err == nil || try == dialect.MaxRaces || s.Dialect.Classify(err) != dialect.Raced {
 					return err
 				}
 			}
 		}
-		return inTransaction(ctx, context.WithoutCancel(ctx), conn, s.d, func(ctx context.Context) error { return s.saveModes(ctx, conn) })
+		return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error { return s.saveModes(ctx, conn) })
 	}
-	if s.d.transactionalDDL() {
-		return inTransaction(ctx, context.WithoutCancel(ctx), conn, s.d, func(ctx context.Context) error {
+	if s.Dialect.TransactionalDDL() {
+		return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error {
 			return s.saveModesOnce(ctx, conn, l)
 		})
 	}
@@ -88,18 +88,18 @@ func (s *sink) saveModesOnce(ctx context.Context, conn *sql.Conn, l *ledger) err
 func (s *sink) saveModes(ctx context.Context, conn *sql.Conn) error {
 	exec := func(statement string) error {
 		if _, err := conn.ExecContext(ctx, statement); err != nil {
-			return failed(s.d, err, statement)
+			return dialect.Failed(s.Dialect, err, statement)
 		}
 		return nil
 	}
 	if s.own != nil {
 		return exec(s.customSQL)
 	}
-	if err := s.lock(ctx, conn, s.key(), false); err != nil {
+	if err := s.replacement("").Lock(ctx, conn, s.key(), false); err != nil {
 		return err
 	}
-	table := s.d.table(s.target)
-	info, err := s.d.describe(ctx, conn, s.target)
+	table := s.Dialect.Table(s.Path)
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn) error {
 	case errorWhenNotExist:
 		if !exists {
 			//lint:ignore ST1005 SeaTunnel's own words
-			return plugin.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s", s.target, createWhenNotExist))
+			return plugin.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s", s.Path, createWhenNotExist))
 		}
 	case ignoreSchema:
 		create = false
@@ -147,30 +147,24 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn) error {
 }
 
 func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) error, exists bool) error {
-	table := s.d.table(s.target)
+	table := s.Dialect.Table(s.Path)
 	switch {
 	case s.dataMode == customProcessing:
 		return exec(s.customSQL)
 	case s.dataMode == dropData && exists:
-		return exec(s.d.truncate(table))
+		return exec(s.Dialect.Truncate(table))
 	case s.dataMode == errorWhenDataExists && exists:
 		var one int
 		statement := "SELECT 1 FROM " + table
 		switch err := conn.QueryRowContext(ctx, statement).Scan(&one); {
 		case err == nil:
 			//lint:ignore ST1005 SeaTunnel's own words
-			return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.target, appendData, dropData))
+			return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
 		case !errors.Is(err, sql.ErrNoRows):
-			return failed(s.d, err, statement)
+			return dialect.Failed(s.Dialect, err, statement)
 		}
 	}
 	return nil
-}
-
-// commenter is a dialect that keeps comments.
-type commenter interface {
-	// comments returns the statements that describe a new table and its columns, by name.
-	comments(table, about string, columns [][2]string) []string
 }
 
 // createTableOn returns the statements that create the target table on this server.
@@ -180,64 +174,64 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 		return nil, err
 	}
 	out, err := s.createTable(known)
-	if _, own := s.d.(shaper); own {
+	if _, own := s.Dialect.(dialect.TableShaper); own {
 		return out, err
 	}
-	if d, ok := s.d.(keyDeclarer); ok && err == nil {
+	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && err == nil {
 		var suffix string
-		suffix, err = d.suffix(ctx, conn, s.target)
-		if out[0] += suffix; s.input.Comment != "" {
-			out[0] += d.comment(s.input.Comment, true)
+		suffix, err = d.Suffix(ctx, conn, s.Path)
+		if out[0] += suffix; s.Input.Comment != "" {
+			out[0] += d.Comment(s.Input.Comment, true)
 		}
 	}
 	return out, err
 }
 
 // createTable returns the statements that create the target table and its indexes.
-func (s *sink) createTable(known collations) ([]string, error) {
+func (s *sink) createTable(known dialect.Collations) ([]string, error) {
 	var lines []string
-	restricted, restricts := s.d.(keyDeclarer)
-	for i, c := range s.input.Columns {
+	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
+	for i, c := range s.Input.Columns {
 		typ, err := c.Sink, error(nil)
 		switch {
 		case typ != "":
 		case restricts && s.inKey(i):
-			typ, err = restricted.declareKey(c, s.input.Catalog)
+			typ, err = restricted.DeclareKey(c, s.Input.Catalog)
 		default:
-			typ, err = s.d.declare(s.native(c))
+			typ, err = s.Dialect.Declare(s.native(c))
 		}
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.target, err))
+			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
 		}
-		line := s.d.quote(s.columns[i]) + " " + typ
+		line := s.Dialect.Quote(s.Columns[i]) + " " + typ
 		if c.Sink == "" {
-			line += collate(typ, known.choose(c, s.inKey(i)))
+			line += dialect.Collate(typ, known.Choose(c, s.inKey(i)))
 		}
-		if c.NotNull || s.notNull && slices.Contains(s.keys, i) {
+		if c.NotNull || s.notNull && slices.Contains(s.Keys, i) {
 			line += " NOT NULL"
 		}
 		if restricts && c.Comment != "" {
-			line += restricted.comment(c.Comment, false)
+			line += restricted.Comment(c.Comment, false)
 		}
 		lines = append(lines, line)
 	}
-	keys := s.names(s.keys)
+	keys := s.Names(s.Keys)
 	if len(keys) > 0 {
 		kind := "UNIQUE ("
 		if s.notNull {
 			kind = "PRIMARY KEY ("
 		}
-		lines = append(lines, kind+strings.Join(quoteAll(s.d, keys), ", ")+")")
+		lines = append(lines, kind+strings.Join(dialect.QuoteAll(s.Dialect, keys), ", ")+")")
 	}
 	var after []string
-	for n, k := range s.input.Constraints {
+	for n, k := range s.Input.Constraints {
 		var names, columns []string
 		for _, c := range k.Columns {
-			if i := s.input.Index(c.Name); i >= 0 {
-				names = append(names, s.columns[i])
-				name := s.d.quote(s.columns[i])
+			if i := s.Input.Index(c.Name); i >= 0 {
+				names = append(names, s.Columns[i])
+				name := s.Dialect.Quote(s.Columns[i])
 				if restricts && !s.inKey(i) {
-					name = restricted.indexed(s.input.Columns[i], s.columns[i])
+					name = restricted.Indexed(s.Input.Columns[i], s.Columns[i])
 				}
 				columns = append(columns, name+sorted(c.Sort))
 			}
@@ -255,44 +249,35 @@ func (s *sink) createTable(known collations) ([]string, error) {
 		}
 		list := " (" + strings.Join(columns, ", ") + ")"
 		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
-			lines = append(lines, kind+s.d.quote(shortened(name, s.d.maxName()))+list)
+			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.MaxName()))+list)
 			continue
 		}
 		// Index names must be unique within a database.
-		after = append(after, "CREATE "+kind+s.d.quote(indexName(s.d, s.target.Table, name))+" ON "+s.d.table(s.target)+list)
+		after = append(after, "CREATE "+kind+s.Dialect.Quote(dialect.IndexName(s.Dialect, s.Path.Table, name))+" ON "+s.Dialect.Table(s.Path)+list)
 	}
-	if d, ok := s.d.(commenter); ok {
+	if d, ok := s.Dialect.(dialect.Commenter); ok {
 		var comments [][2]string
-		for i, c := range s.input.Columns {
+		for i, c := range s.Input.Columns {
 			if c.Comment != "" {
-				comments = append(comments, [2]string{s.columns[i], c.Comment})
+				comments = append(comments, [2]string{s.Columns[i], c.Comment})
 			}
 		}
-		after = append(after, d.comments(s.d.table(s.target), s.input.Comment, comments)...)
+		after = append(after, d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)...)
 	}
-	usual := append([]string{"CREATE TABLE " + s.d.table(s.target) + " (\n  " + strings.Join(lines, ",\n  ") + "\n)"}, after...)
-	if d, ok := s.d.(shaper); ok {
-		return d.shape(newTable{s.d.table(s.target), lines[:len(s.input.Columns)], s.keys, quoteAll(s.d, keys), s.input.Comment, usual}), nil
+	usual := append([]string{"CREATE TABLE " + s.Dialect.Table(s.Path) + " (\n  " + strings.Join(lines, ",\n  ") + "\n)"}, after...)
+	if d, ok := s.Dialect.(dialect.TableShaper); ok {
+		return d.Shape(dialect.NewTable{Name: s.Dialect.Table(s.Path), Columns: lines[:len(s.Input.Columns)], Key: s.Keys,
+			Keys: dialect.QuoteAll(s.Dialect, keys), Comment: s.Input.Comment, Usual: usual}), nil
 	}
 	return usual, nil
 }
 
 // inKey reports whether a column is in the key of the table that the sink creates, or in a unique index.
 func (s *sink) inKey(i int) bool {
-	_, own := s.d.(shaper)
-	return slices.Contains(s.keys, i) || s.index && !own && slices.ContainsFunc(s.input.Constraints, func(k record.ConstraintKey) bool {
-		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.input.Columns[i].Name })
+	_, own := s.Dialect.(dialect.TableShaper)
+	return slices.Contains(s.Keys, i) || s.index && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
 	})
-}
-
-// indexName returns a name for an index that a server does not have to cut.
-func indexName(d dialect, table, name string) string {
-	full := table + "_" + name
-	if limit := d.maxName(); limit > 0 && len(full) > limit {
-		hash := sha256.Sum256([]byte(full))
-		return fmt.Sprintf("%s_%x", shortened(full, limit-9), hash[:4])
-	}
-	return full
 }
 
 func sorted(sort string) string {
@@ -303,34 +288,34 @@ func sorted(sort string) string {
 }
 
 // fits checks that an existing table can store the rows.
-func (s *sink) fits(info *tableInfo) error {
+func (s *sink) fits(info *dialect.TableInfo) error {
 	var missing []string
 	other := false // the column exists in another case
-	for _, name := range s.columns {
-		if !slices.ContainsFunc(info.schema.Columns, func(c record.Column) bool { return s.d.sameName(c.Name, name) }) {
+	for _, name := range s.Columns {
+		if !slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, name) }) {
 			missing = append(missing, name)
-			other = other || slices.ContainsFunc(info.schema.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) })
+			other = other || slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) })
 		}
 	}
 	if other {
 		return fmt.Errorf("table %s has no column %s; it has %s. Names must have the same case: set field_ide, or rename the column in a transform",
-			s.target, strings.Join(missing, ", "), strings.Join(info.schema.Names(), ", "))
+			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
 	}
 	if len(missing) > 0 {
 		return fmt.Errorf("table %s has no column %s; it has %s. Add it, or leave it out in a transform",
-			s.target, strings.Join(missing, ", "), strings.Join(info.schema.Names(), ", "))
+			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
 	}
-	if len(s.keys) == 0 || !s.upsert || s.insertOne {
+	if len(s.Keys) == 0 || !s.Upsert || s.InsertOnly {
 		return nil
 	}
-	keys := fold(s.names(s.keys))
-	for _, k := range keysOf(info.schema) {
+	keys := fold(s.Names(s.Keys))
+	for _, k := range dialect.KeysOf(info.Schema) {
 		if slices.Equal(fold(k), keys) {
 			return nil
 		}
 	}
 	return fmt.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, name another in primary_keys, or set enable_upsert = false",
-		s.target, strings.Join(s.names(s.keys), ", "))
+		s.Path, strings.Join(s.Names(s.Keys), ", "))
 }
 
 // fold normalizes a list of columns for comparison, ignoring order and case.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -41,7 +42,7 @@ func (t *table) divideByNumber() {
 	if c := t.column; c != nil && c.index >= 0 && ordered(c.typ) {
 		return
 	}
-	for _, names := range keysOf(t.schema) {
+	for _, names := range dialect.KeysOf(t.schema) {
 		for _, n := range names {
 			if i := t.schema.Index(n); i >= 0 && ordered(t.schema.Columns[i].Type) {
 				t.column, t.nullable = &orderColumn{name: n, typ: t.schema.Columns[i].Type, index: i}, !t.schema.Columns[i].NotNull

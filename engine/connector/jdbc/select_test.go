@@ -19,7 +19,7 @@ func TestPartsOfATable(t *testing.T) {
 	for i := range 25 {
 		create = append(create, fmt.Sprintf("INSERT INTO t VALUES (%d, 'n%d', %d, '2024-12-%02d')", i*2, i, i, i+1))
 	}
-	copies := map[string]string{"PostgreSQL": postgres(t, create...), "MariaDB": mysqlServer(t, "mariadb", create...), "SQLite": plain(t, create...)}
+	copies := map[string]string{"PostgreSQL": postgresDB(t, create...), "MariaDB": mysqlServer(t, "mariadb", create...), "SQLite": plain(t, create...)}
 	for name, path := range copies {
 		source := mustSource(t, path, "table_path = t").(plugin.Selector)
 		divided := source.Divide(mustSource(t, path, "table_path = t").Tables()[0].Table(), 10)

@@ -12,8 +12,8 @@ import (
 
 var schemas atomic.Int64
 
-// postgres returns the URL of a new schema on a real server, in which it runs the statements.
-func postgres(t testing.TB, statements ...string) string {
+// postgresDB returns the URL of a new schema on a real server, in which it runs the statements.
+func postgresDB(t testing.TB, statements ...string) string {
 	t.Helper()
 	return postgresOf(t, "postgres", statements...)
 }

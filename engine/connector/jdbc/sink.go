@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -36,18 +37,12 @@ const freshRows = 16384
 
 // sink writes one table.
 type sink struct {
-	d     dialect
-	c     connection
-	input *record.Schema
+	dialect.Target
+	c connection
 
-	ide       string // case of table and column names
-	target    record.TablePath
-	columns   []string // names in the target, by input column
-	keys      []int    // input columns that are the key
-	notNull   bool     // rows with a null key are rejected
-	own       *userStatement
-	upsert    bool // if false, use INSERT and UPDATE
-	insertOne bool // write +U as INSERT, too
+	ide     string // case of table and column names
+	notNull bool   // rows with a null key are rejected
+	own     *userStatement
 
 	batchRows int
 	grows     bool // transactions may have more rows, see pace
@@ -65,7 +60,6 @@ type sink struct {
 	joins     bool   // another of these sinks replaces the old rows
 	sharing   int    // number of sinks of the job that write to the table, including this one; 0 if not known
 	stagedFor string // target is the staging table of this one
-	computed  []int  // input columns that the target computes itself
 }
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -76,7 +70,7 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 	if err := c.check(d, job.Log); err != nil {
 		return nil, blame(opts, "url", err)
 	}
-	s := &sink{d: d, c: c, input: input, upsert: opts.Bool("enable_upsert"), insertOne: opts.Bool("support_upsert_by_insert_only"),
+	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
 	if opts.Given("batch_size") {
@@ -105,8 +99,8 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 // choose determines the target, its key and the statement.
 func (s *sink) choose(opts *option.Values) error {
 	s.ide = opts.String("field_ide")
-	for _, name := range s.input.Names() {
-		s.columns = append(s.columns, cased(name, s.ide))
+	for _, name := range s.Input.Names() {
+		s.Columns = append(s.Columns, cased(name, s.ide))
 	}
 	if err := s.path(opts); err != nil {
 		return err
@@ -126,7 +120,7 @@ func (s *sink) choose(opts *option.Values) error {
 		}
 	}
 	var err error
-	if s.own, err = parseUserStatement(query, s.input); err != nil {
+	if s.own, err = parseUserStatement(query, s.Input); err != nil {
 		return opts.Problem("query", "", "%v", err)
 	}
 	return s.supports(s.own.columns)
@@ -135,17 +129,17 @@ func (s *sink) choose(opts *option.Values) error {
 func (s *sink) path(opts *option.Values) error {
 	name := opts.String("table")
 	if name == "" || strings.HasPrefix(name, "${table_name") {
-		name = s.input.Path.Table
+		name = s.Input.Path.Table
 	}
 	database := opts.String("database")
 	switch {
-	case !opts.Given("database") && s.c.target != nil && s.c.target.Database != "":
+	case !opts.Given("database") && s.c.Target != nil && s.c.Target.Database != "":
 		database = "" // that of the URL
 	case strings.HasPrefix(database, "${database_name"):
-		database = s.input.Path.Database
+		database = s.Input.Path.Database
 	}
-	if opts.Bool("generate_sink_sql") && s.c.elsewhere(s.d, database) {
-		return opts.Problem("database", "leave it out", "a connection to %s reaches only the database in its URL, %s, and not %s", s.d.name(), s.c.target.Database, database)
+	if opts.Bool("generate_sink_sql") && s.c.elsewhere(s.Dialect, database) {
+		return opts.Problem("database", "leave it out", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
 	}
 	schema, table, two := strings.Cut(name, ".")
 	if !two {
@@ -155,7 +149,7 @@ func (s *sink) path(opts *option.Values) error {
 		return opts.Problem("table", "", "no table is named, and the input has no name either")
 	}
 	table = opts.String("tablePrefix") + table + opts.String("tableSuffix")
-	s.target = record.TablePath{Database: database, Schema: schema, Table: cased(table, s.ide)}
+	s.Path = record.TablePath{Database: database, Schema: schema, Table: cased(table, s.ide)}
 	return nil
 }
 
@@ -174,25 +168,25 @@ func (s *sink) chooseKey(opts *option.Values) error {
 	switch {
 	case len(names) > 0 && !placeholder(names):
 		s.notNull = true
-	case s.input.PrimaryKey != nil:
-		names, s.notNull = s.input.PrimaryKey.Columns, true
+	case s.Input.PrimaryKey != nil:
+		names, s.notNull = s.Input.PrimaryKey.Columns, true
 	default:
 		names = nil
-		if keys := keysOf(s.input); len(keys) > 0 {
+		if keys := dialect.KeysOf(s.Input); len(keys) > 0 {
 			names = keys[0]
 		}
 	}
 	for _, n := range names {
-		i := slices.IndexFunc(s.input.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, n) })
-		if exact := s.input.Index(n); exact >= 0 {
+		i := slices.IndexFunc(s.Input.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, n) })
+		if exact := s.Input.Index(n); exact >= 0 {
 			i = exact
 		}
 		if i < 0 {
-			return opts.Problem("primary_keys", "one of "+strings.Join(s.input.Names(), ", "), "table %s has no column %q", s.input.Table(), n)
+			return opts.Problem("primary_keys", "one of "+strings.Join(s.Input.Names(), ", "), "table %s has no column %q", s.Input.Table(), n)
 		}
-		s.keys = append(s.keys, i)
+		s.Keys = append(s.Keys, i)
 	}
-	all := make([]int, len(s.input.Columns))
+	all := make([]int, len(s.Input.Columns))
 	for i := range all {
 		all[i] = i
 	}
@@ -202,19 +196,19 @@ func (s *sink) chooseKey(opts *option.Values) error {
 // supports checks that the database supports the types of the columns.
 func (s *sink) supports(columns []int) error {
 	for _, i := range columns {
-		if _, err := s.d.declare(s.input.Columns[i]); err != nil {
-			return plugin.Permanent(fmt.Errorf("table %s: %w", s.input.Table(), err))
+		if _, err := s.Dialect.Declare(s.Input.Columns[i]); err != nil {
+			return plugin.Permanent(fmt.Errorf("table %s: %w", s.Input.Table(), err))
 		}
 	}
-	if s.own == nil && len(columns) > s.d.maxParameters() {
-		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d a statement", s.input.Table(), len(columns), s.d.name(), s.d.maxParameters()))
+	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
+		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d a statement", s.Input.Table(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
 	}
 	return nil
 }
 
 // native returns a column without the type name of another kind of database.
 func (s *sink) native(c record.Column) record.Column {
-	if s.input.Catalog != s.d.name() {
+	if s.Input.Catalog != s.Dialect.Name() {
 		c.Source = ""
 	}
 	return c
@@ -228,7 +222,7 @@ func (s *sink) table() string {
 	if s.stagedFor != "" {
 		return s.stagedFor
 	}
-	return s.target.String()
+	return s.Path.String()
 }
 
 // writing returns the sink for the columns that the target lets a job set.
@@ -236,22 +230,22 @@ func (s *sink) writing(ctx context.Context, conn *sql.Conn) (*sink, error) {
 	if s.own != nil || s.schemaMode == recreateSchema {
 		return s, nil
 	}
-	info, err := s.d.describe(ctx, conn, s.target)
-	if err != nil || info == nil || len(info.generated) == 0 {
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if err != nil || info == nil || len(info.Generated) == 0 {
 		return s, err
 	}
 	out := *s
-	out.computed = nil
-	for i, name := range s.columns {
-		if slices.ContainsFunc(info.generated, func(g string) bool { return s.d.sameName(g, name) }) {
-			out.computed = append(out.computed, i)
+	out.Computed = nil
+	for i, name := range s.Columns {
+		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
+			out.Computed = append(out.Computed, i)
 		}
 	}
 	return &out, nil
 }
 
 func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	db, conn, err := await(ctx, s.d, s.c)
+	db, conn, err := await(ctx, s.Dialect, s.c)
 	if err != nil {
 		return nil, err
 	}
@@ -290,5 +284,5 @@ func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.Sta
 
 // NodeBound implements plugin.NodeBound.
 func (s *sink) NodeBound() plugin.NodeAffinity {
-	return plugin.NodeAffinity{Reason: s.d.nodeBound(s.c)}
+	return plugin.NodeAffinity{Reason: s.Dialect.NodeBound(s.c.Endpoint)}
 }

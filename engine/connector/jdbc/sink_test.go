@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -152,7 +153,7 @@ func TestOwnStatement(t *testing.T) {
 		exec(t, path, "CREATE TABLE t (id INT, v TEXT)")
 		if want == "" { // ::int is for other databases; it must not be taken for a parameter
 			o, err := parseUserStatement(query, in)
-			if err != nil || len(o.columns) != 2 || !strings.Contains(o.text(sqliteDialect{}), "::int") {
+			if err != nil || len(o.columns) != 2 || !strings.Contains(o.text(sqlite.New()), "::int") {
 				t.Errorf("%s: %v %v", query, o, err)
 			}
 			continue
@@ -299,7 +300,7 @@ func TestWritersOfOneFileTakeTurns(t *testing.T) {
 
 func TestInfinityIsStoredAndNaNRefused(t *testing.T) {
 	t.Parallel()
-	bind, err := sqliteDialect{}.binder(record.Of(record.Double))
+	bind, err := sqlite.New().Binder(record.Of(record.Double))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -346,22 +347,9 @@ func FuzzOwnStatement(f *testing.F) {
 		if len(o.pieces) != len(o.columns)+1 {
 			t.Fatalf("%d pieces around %d parameters", len(o.pieces), len(o.columns))
 		}
-		again, err := parseUserStatement(o.text(sqliteDialect{}), in)
+		again, err := parseUserStatement(o.text(sqlite.New()), in)
 		if len(o.columns) == 2 && (err != nil || len(again.columns) != 2) {
-			t.Fatalf("%q became %q: %v", query, o.text(sqliteDialect{}), err)
-		}
-	})
-}
-
-func FuzzSQLiteType(f *testing.F) {
-	for _, s := range []string{"", "INT", "DECIMAL(10,2)", "varchar (20)", "DOUBLE PRECISION", "timestamp(9) with time zone", "INT UNSIGNED", "DECIMAL(99,-1)", "(,)"} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, declared string) {
-		typ, _ := sqliteType(declared)
-		typ.Arrow() // panics for an invalid type
-		if typ.Kind == record.Decimal && (typ.Precision < 1 || typ.Precision > 38 || typ.Scale < 0 || typ.Scale > typ.Precision) {
-			t.Fatalf("%q is %s", declared, typ)
+			t.Fatalf("%q became %q: %v", query, o.text(sqlite.New()), err)
 		}
 	})
 }

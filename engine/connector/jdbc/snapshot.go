@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"sync"
 
-	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
@@ -19,30 +19,14 @@ type shared struct {
 	Attempt int64  `json:"attempt"`
 }
 
-// sharer is a dialect whose sessions can read from one snapshot.
-type sharer interface {
-	// gather keeps the readers waiting that start later. conn is the session of the enumerator.
-	gather(ctx context.Context, conn *sql.Conn, task plugin.Task) error
-	// share takes the snapshot. It lasts until conn is closed.
-	share(ctx context.Context, conn *sql.Conn, tables []string, task plugin.Task) (id string, err error)
-	// early reports whether readers join when they start, and keep their session. Others join for each split.
-	early() bool
-	// join lets a reader's session read from the snapshot until its transaction ends.
-	join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
-}
-
-// canShare reports a consistent_snapshot that the database does not have. Databases that only resemble PostgreSQL or MySQL have none.
-func canShare(d dialect, c connection, opts *option.Values, parallelism int) error {
-	var product jdbcurl.Product
-	if c.target != nil {
-		product = c.target.Product
-	}
-	how, ok := d.(sharer)
+// canShare reports a consistent_snapshot that the database does not have.
+func canShare(d dialect.Dialect, c connection, opts *option.Values, parallelism int) error {
+	how, ok := d.(dialect.SnapshotSharer)
 	switch {
-	case !ok || product != jdbcurl.PostgreSQL && product != jdbcurl.MySQL && product != jdbcurl.MariaDB:
-		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.name())
-	case how.early() && c.readers > 0 && c.readers < parallelism:
-		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs a connection of its own in %s", parallelism, d.name())
+	case !ok:
+		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
+	case how.Early() && c.readers > 0 && c.readers < parallelism:
+		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs a connection of its own in %s", parallelism, d.Name())
 	}
 	return nil
 }
@@ -76,13 +60,13 @@ type seat struct {
 	busy   sync.Mutex // held while a split is read
 }
 
-func (r *reader) takeSeat(ctx context.Context, d sharer) *seat {
+func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *seat {
 	out := &seat{ready: make(chan struct{})}
 	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		defer close(out.ready)
 		if out.conn, out.err = r.db.Resource.Conn(ctx); out.err == nil {
-			out.err = d.join(ctx, out.conn, "", r.task)
+			out.err = d.Join(ctx, out.conn, "", r.task)
 		}
 	}()
 	return out
@@ -113,10 +97,10 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 			return nil, nil, ctx.Err()
 		}
 	}
-	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.timeout)
+	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
 	defer cancel()
-	if conn, err = s.r.db.Resource.session(connecting, s.r.s.c.target != nil); err != nil {
-		return nil, nil, mark(s.r.s.d, err, "", "connecting to %s", s.r.s.c.shown())
+	if conn, err = s.r.db.Resource.session(connecting, s.r.s.c.Target != nil); err != nil {
+		return nil, nil, dialect.Annotate(s.r.s.d, err, "", "connecting to %s", s.r.s.c.Shown())
 	}
 	switch {
 	case s.r.s.begin != nil:
@@ -124,7 +108,7 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	case s.shared == nil:
 		return conn, func(clean bool) error { return release(conn, clean) }, nil
 	default:
-		err = s.r.s.d.(sharer).join(ctx, conn, s.shared.ID, s.r.task)
+		err = s.r.s.d.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.r.task)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, release(conn, false))

@@ -28,7 +28,7 @@ func TestAllReadersSeeOneSnapshot(t *testing.T) {
 			var db string
 			fill := mysqlSeries
 			if part == "postgres" {
-				db, fill = postgres(t), pgSeries
+				db, fill = postgresDB(t), pgSeries
 			} else {
 				db = mysqlServer(t, part)
 			}

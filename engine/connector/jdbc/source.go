@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 type source struct {
-	d      dialect
+	d      dialect.Dialect
 	c      connection
 	tables []*table
 	used   []record.TablePath // the stored tables that it reads
@@ -64,7 +65,7 @@ func (s *source) Tables() []*record.Schema {
 // Traits reports the source as Replayable if every table is read in a total order. A query without a key has no
 // order: sorting its whole result could cost more than reading it. A snapshot ends with the attempt, so nothing is read from it twice.
 func (s *source) Traits() plugin.SourceTraits {
-	out := plugin.SourceTraits{Replayable: true, Stored: true, Varies: true, NodeBound: plugin.NodeAffinity{Reason: s.d.nodeBound(s.c)}}
+	out := plugin.SourceTraits{Replayable: true, Stored: true, Varies: true, NodeBound: plugin.NodeAffinity{Reason: s.d.NodeBound(s.c.Endpoint)}}
 	for _, t := range s.tables {
 		out.OnlyNew = out.OnlyNew || t.onlyNew
 		if _, total := t.order(); !total && !s.snapshot {
@@ -127,7 +128,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		return nil, err
 	}
 	if s.snapshot {
-		if err := s.d.(sharer).gather(ctx, e.conn, task); err != nil {
+		if err := s.d.(dialect.SnapshotSharer).Gather(ctx, e.conn, task); err != nil {
 			return nil, errors.Join(err, e.Close())
 		}
 	}
@@ -145,10 +146,10 @@ func (e *enumerator) share(ctx context.Context) error {
 	var tables []string
 	for _, t := range e.s.tables {
 		if !t.hasOwnQuery {
-			tables = append(tables, e.s.d.table(t.path))
+			tables = append(tables, e.s.d.Table(t.path))
 		}
 	}
-	id, err := e.s.d.(sharer).share(ctx, e.conn, tables, e.task)
+	id, err := e.s.d.(dialect.SnapshotSharer).Share(ctx, e.conn, tables, e.task)
 	e.from = &shared{ID: id, Attempt: e.task.Attempt}
 	return err
 }
@@ -235,7 +236,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	}
 	r := &reader{s: s, task: task, db: db}
 	r.Reader = plugin.SequentialReader(r.open)
-	if d, ok := s.d.(sharer); ok && s.snapshot && d.early() {
+	if d, ok := s.d.(dialect.SnapshotSharer); ok && s.snapshot && d.Early() {
 		r.seat = r.takeSeat(ctx, d)
 	}
 	return r, nil

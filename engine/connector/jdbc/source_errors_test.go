@@ -36,7 +36,7 @@ func TestAnErrorOfASourceNamesTheOptionOrTheGrant(t *testing.T) {
 			user := fmt.Sprintf("reader%d", schemas.Add(1))
 			create, drop := "CREATE USER "+user+" IDENTIFIED BY 'pw'", "DROP USER "+user
 			if part == "postgres" {
-				db = postgres(t, pgSeries("orders", "id int PRIMARY KEY, v int, gone text", 900, "i, i, 'x'")...)
+				db = postgresDB(t, pgSeries("orders", "id int PRIMARY KEY, v int, gone text", 900, "i, i, 'x'")...)
 				create = "CREATE ROLE " + user + " LOGIN PASSWORD 'pw'"
 				drop = "DROP OWNED BY " + user + "; DROP ROLE " + user
 				grants = rows(t, db, "SELECT 'GRANT USAGE ON SCHEMA ' || current_schema() || ' TO "+user+"'")[0]

@@ -9,7 +9,7 @@ import (
 
 func TestTablesByPattern(t *testing.T) {
 	t.Parallel()
-	for _, create := range []func(testing.TB, ...string) string{plain, postgres} {
+	for _, create := range []func(testing.TB, ...string) string{plain, postgresDB} {
 		path := create(t, "CREATE TABLE order_2 (id int PRIMARY KEY)", "CREATE TABLE order_10 (id int PRIMARY KEY)", "CREATE TABLE orders (id int PRIMARY KEY)", "CREATE VIEW order_3 AS SELECT * FROM orders")
 		names := func(text string) string {
 			var out []string

@@ -1,5 +1,5 @@
 // Package jdbc is the Jdbc source and sink, which read and write tables of SQL databases. Everything specific to one
-// database is in its dialect, in a separate file.
+// database is in its dialect: see packages dialect, postgres, mysql and sqlite.
 package jdbc
 
 import (

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -102,11 +103,11 @@ func equal(a, b driver.Value) bool {
 }
 
 // where returns the condition for b on column c, or "" for all rows, and its arguments.
-func (b bounds) where(d dialect, column string, c record.Column, first int) (string, []any) {
+func (b bounds) where(d dialect.Dialect, column string, c record.Column, first int) (string, []any) {
 	var args []any
 	arg := func(s *stored) string {
 		args = append(args, s.v)
-		return d.compared(first+len(args)-1, c)
+		return d.Compared(first+len(args)-1, c)
 	}
 	var terms []string
 	if p := b.Pages; p != nil {
@@ -119,7 +120,7 @@ func (b bounds) where(d dialect, column string, c record.Column, first int) (str
 		terms = append(terms, column+" IS NULL")
 	}
 	if b.Parts > 0 {
-		terms = append(terms, fmt.Sprintf("%s = %d", d.hash(column, b.Parts), b.Part))
+		terms = append(terms, fmt.Sprintf("%s = %d", d.Hash(column, b.Parts), b.Part))
 	}
 	if b.In != nil {
 		in := make([]string, len(b.In))

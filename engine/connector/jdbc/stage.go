@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -50,17 +51,18 @@ func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, erro
 // choose sets the table for the rows of a transaction, inside it.
 func (w *writer) choose(ctx context.Context) error {
 	g := w.stager
-	if err := g.table.lock(ctx, w.conn, g.table.key(), true); err != nil {
+	r := g.table.replacement(w.task.JobID)
+	if err := r.Lock(ctx, w.conn, r.Key, true); err != nil {
 		return err
 	}
 	replaced := false
-	if d, ok := g.table.d.(publisher); ok {
+	if d, ok := g.table.Dialect.(dialect.Publisher); ok {
 		var err error
-		if replaced, err = d.hold(ctx, w.conn, g.table, w.task.JobID); err != nil {
+		if replaced, err = d.Hold(ctx, w.conn, r); err != nil {
 			return err
 		}
 	}
-	owner, err := g.table.owner(ctx, w.conn)
+	owner, err := r.Owner(ctx, w.conn)
 	if replaced {
 		owner = w.task.JobID
 	}
@@ -72,7 +74,7 @@ func (w *writer) choose(ctx context.Context) error {
 		return w.writeTo(g.table)
 	case g.direct:
 		return plugin.Permanent(fmt.Errorf("another job has replaced the rows of table %s since this job (%s) began to replace them, so this job adds nothing more; "+
-			"run one job at a time, and submit this one again if its data is the right one", g.table.target, w.task.JobID))
+			"run one job at a time, and submit this one again if its data is the right one", g.table.Path, w.task.JobID))
 	case !g.created:
 		if there, err := g.table.createStaging(ctx, w.conn, g.staging); err != nil || !there {
 			return errors.Join(err, w.writeTo(g.table)) // the first row will show that the table is missing
@@ -102,7 +104,7 @@ func (w *writer) prepared(ctx context.Context, barrier record.Barrier) (out plug
 	}
 	last := barrier.Kind == record.CompletedPoint && w.task.Subtask == 0 && w.task.Replica == 0
 	if last { // without rows, the old ones are replaced by nothing
-		if err := inTransaction(ctx, w.rollbackCtx, w.conn, w.s.d, w.choose); err != nil {
+		if err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, w.choose); err != nil {
 			w.failed = true
 			return out, err
 		}

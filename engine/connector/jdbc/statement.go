@@ -4,8 +4,9 @@ import (
 	"context"
 	"database/sql/driver"
 	"fmt"
-	"slices"
 	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 // verb is the kind of a statement.
@@ -28,7 +29,7 @@ func (s *sink) rowsPerStatement(v verb) []int {
 	if v == change || v == remove && !s.deletesFirst() || s.own != nil {
 		return []int{1}
 	}
-	maxRows := min(maxStatementRows, s.d.maxParameters()/len(s.columns), max(maxStatementParameters/len(s.columns), 1))
+	maxRows := min(maxStatementRows, s.Dialect.MaxParameters()/len(s.Columns), max(maxStatementParameters/len(s.Columns), 1))
 	var sizes []int
 	for n := maxRows; n > 1; n /= 8 {
 		sizes = append(sizes, n)
@@ -43,77 +44,55 @@ func (s *sink) arguments(v verb) []int {
 	}
 	switch v {
 	case change:
-		if others := s.others(); len(others) > 0 {
-			return append(others, s.keys...)
+		if others := s.Others(); len(others) > 0 {
+			return append(others, s.Keys...)
 		}
-		return append(append([]int{}, s.keys...), s.keys...)
+		return append(append([]int{}, s.Keys...), s.Keys...)
 	case remove:
-		return s.keys
+		return s.Keys
 	}
-	var out []int
-	for i := range s.columns {
-		if !slices.Contains(s.computed, i) {
-			out = append(out, i)
-		}
-	}
-	return out
+	return s.Stored()
 }
-
-// others returns the input columns that are not part of the key.
-func (s *sink) others() []int {
-	return slices.DeleteFunc(s.arguments(put), func(i int) bool { return slices.Contains(s.keys, i) })
-}
-
-func (s *sink) names(columns []int) []string {
-	out := make([]string, len(columns))
-	for i, c := range columns {
-		out[i] = s.columns[c]
-	}
-	return out
-}
-
-// upserts reports whether an INSERT replaces rows with the same key.
-func (s *sink) upserts() bool { return len(s.keys) > 0 && s.upsert && !s.insertOne }
 
 // deletesFirst reports whether rows with the same key must be deleted before an INSERT.
 func (s *sink) deletesFirst() bool {
-	return s.own == nil && s.upserts() && s.d.begin() != "" && s.d.upsert(s.names(s.keys), s.names(s.others())) == ""
+	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others())) == ""
 }
 
 // statement returns the text of a statement for n rows.
 func (s *sink) statement(v verb, n int) string {
 	if s.own != nil {
-		return s.own.text(s.d)
+		return s.own.text(s.Dialect)
 	}
 	next := 0
-	parameter := func() string { next++; return s.d.parameter(next) }
+	parameter := func() string { next++; return s.Dialect.Parameter(next) }
 	equals := func(columns []int, between string) string {
 		terms := make([]string, len(columns))
 		for i, c := range columns {
 			next++
-			terms[i] = s.d.quote(s.columns[c]) + " = " + s.d.compared(next, s.input.Columns[c])
+			terms[i] = s.Dialect.Quote(s.Columns[c]) + " = " + s.Dialect.Compared(next, s.Input.Columns[c])
 		}
 		return strings.Join(terms, between)
 	}
-	table := s.d.table(s.target)
+	table := s.Dialect.Table(s.Path)
 	switch v {
 	case change:
-		columns := s.others()
+		columns := s.Others()
 		if len(columns) == 0 {
-			columns = s.keys // there is nothing to update, but the statement must be valid
+			columns = s.Keys // there is nothing to update, but the statement must be valid
 		}
 		sets := equals(columns, ", ")
-		return "UPDATE " + table + " SET " + sets + " WHERE " + equals(s.keys, " AND ")
+		return "UPDATE " + table + " SET " + sets + " WHERE " + equals(s.Keys, " AND ")
 	case remove:
 		rows := make([]string, n)
 		for i := range rows {
-			rows[i] = equals(s.keys, " AND ")
+			rows[i] = equals(s.Keys, " AND ")
 		}
 		return "DELETE FROM " + table + " WHERE " + strings.Join(rows, " OR ")
 	}
 	var b strings.Builder
 	columns := s.arguments(put)
-	fmt.Fprintf(&b, "INSERT INTO %s (%s)%s VALUES ", table, strings.Join(quoteAll(s.d, s.names(columns)), ", "), s.d.overriding())
+	fmt.Fprintf(&b, "INSERT INTO %s (%s)%s VALUES ", table, strings.Join(dialect.QuoteAll(s.Dialect, s.Names(columns)), ", "), s.Dialect.Overriding())
 	for row := range n {
 		if row > 0 {
 			b.WriteString(", ")
@@ -128,8 +107,8 @@ func (s *sink) statement(v verb, n int) string {
 		}
 		b.WriteByte(')')
 	}
-	if s.upserts() {
-		b.WriteString(s.d.upsert(s.names(s.keys), s.names(s.others())))
+	if s.Upserts() {
+		b.WriteString(s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others())))
 	}
 	return b.String()
 }
@@ -160,18 +139,18 @@ func (w *writer) prepare(ctx context.Context, v verb, n int) (*prepared, error) 
 		return err
 	})
 	if err != nil {
-		return nil, failed(w.s.d, err, p.text)
+		return nil, dialect.Failed(w.s.Dialect, err, p.text)
 	}
 	w.statements[name] = p
 	return p, nil
 }
 
 // run executes p with its arguments. The error is that of the driver.
-func (p *prepared) run(ctx context.Context, d dialect) (driver.Result, error) {
+func (p *prepared) run(ctx context.Context, d dialect.Dialect) (driver.Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	ctx = d.running(ctx)
+	ctx = d.Running(ctx)
 	if e, ok := p.stmt.(driver.StmtExecContext); ok {
 		return e.ExecContext(ctx, p.args)
 	}

@@ -27,10 +27,10 @@ func (p *planner) stepwise(ctx context.Context, low, high driver.Value) ([]bound
 func (p *planner) step(ctx context.Context) ([]bounds, error) {
 	r := p.rest
 	c := p.t.columnOf(*p.t.column)
-	col := "tmp." + p.d.quote(p.t.column.name)
-	inner := p.d.first(fmt.Sprintf("SELECT %s AS c FROM %s WHERE %s > %s AND %s <= %s ORDER BY %s", col, p.t.from,
-		col, p.d.compared(1, c), col, p.d.compared(2, c), p.d.ascending(col, c, false)), r.Size)
-	next, err := p.value(ctx, p.d.extreme("s.c", "("+inner+") s", true), r.After.v, r.High.v)
+	col := "tmp." + p.d.Quote(p.t.column.name)
+	inner := p.d.First(fmt.Sprintf("SELECT %s AS c FROM %s WHERE %s > %s AND %s <= %s ORDER BY %s", col, p.t.from,
+		col, p.d.Compared(1, c), col, p.d.Compared(2, c), p.d.Ascending(col, c, false)), r.Size)
+	next, err := p.value(ctx, p.d.Extreme("s.c", "("+inner+") s", true), r.After.v, r.High.v)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -52,7 +53,7 @@ func splittable(t record.Type) bool {
 }
 
 // tablesOf returns the tables that a source block selects.
-func tablesOf(ctx context.Context, conn *sql.Conn, d dialect, c connection, opts *option.Values) ([]*table, error) {
+func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection, opts *option.Values) ([]*table, error) {
 	condition := strings.TrimSpace(opts.String("where_condition"))
 	if condition != "" && !strings.HasPrefix(strings.ToLower(condition), "where") {
 		return nil, opts.Problem("where_condition", "where id > 100", "must start with where")
@@ -80,7 +81,7 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect, c connection, opts
 			return nil, err
 		}
 		if c.elsewhere(d, t.path.Database) {
-			return nil, block.Problem("table_path", "", "%s is in database %s, but the URL names %s", n.name, t.path.Database, c.target.Database)
+			return nil, block.Problem("table_path", "", "%s is in database %s, but the URL names %s", n.name, t.path.Database, c.Target.Database)
 		}
 		t.fixed = single && block.Given("query") && block.Given("partition_column")
 		if !t.fixed {
@@ -96,8 +97,8 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect, c connection, opts
 	return out, nil
 }
 
-func tableOf(ctx context.Context, conn *sql.Conn, d dialect, opts, block *option.Values, name, condition string) (*table, error) {
-	path, err := record.ParseTablePath(name, d.schemaFirst())
+func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts, block *option.Values, name, condition string) (*table, error) {
+	path, err := record.ParseTablePath(name, d.SchemaFirst())
 	if err != nil {
 		return nil, block.Problem("table_path", "", "%v", err)
 	}
@@ -123,7 +124,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect, opts, block *option
 		if t.hidden() { // the query does not return hidden columns
 			t.key, t.unique = nil, false
 		}
-		if _, err := d.describeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp"); err != nil {
+		if _, err := d.DescribeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp"); err != nil {
 			return nil, blame(opts, "where_condition", fmt.Errorf("table %s: %w", t.schema.Table(), err))
 		}
 	}
@@ -142,50 +143,32 @@ func (t *table) columnOf(o orderColumn) record.Column {
 
 func (t *table) hidden() bool { return len(t.key) == 1 && t.key[0].index < 0 }
 
-func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect) error {
-	info, err := d.describe(ctx, conn, t.path)
+func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Dialect) error {
+	info, err := d.Describe(ctx, conn, t.path)
 	if err != nil {
 		return err
 	}
 	if info == nil {
 		var names []string
-		if err := scan(ctx, conn, d, d.tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {
+		if err := dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {
 			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near != "" {
-				return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.name(), near))
+				return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near))
 			}
 		}
-		return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.name()))
+		return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name()))
 	}
-	t.schema, t.from, t.generated = info.schema, d.table(t.path), info.generated
-	t.key = notNullKey(info.schema)
-	if t.unique = len(t.key) > 0; !t.unique && info.rowID != "" {
-		t.key, t.unique = []orderColumn{{name: info.rowID, typ: record.Of(record.BigInt), index: -1}}, true
+	t.schema, t.from, t.generated = info.Schema, d.Table(t.path), info.Generated
+	t.key = notNullKey(info.Schema)
+	if t.unique = len(t.key) > 0; !t.unique && info.RowID != "" {
+		t.key, t.unique = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}, true
 	}
 	return nil
-}
-
-// keysOf returns the columns of the primary key and of the unique keys of s.
-func keysOf(s *record.Schema) [][]string {
-	var keys [][]string
-	if s.PrimaryKey != nil {
-		keys = append(keys, s.PrimaryKey.Columns)
-	}
-	for _, k := range s.Constraints {
-		if k.Kind == record.UniqueKey {
-			var names []string
-			for _, c := range k.Columns {
-				names = append(names, c.Name)
-			}
-			keys = append(keys, names)
-		}
-	}
-	return keys
 }
 
 // notNullKey returns the columns of the first key of s that is never null.
 func notNullKey(s *record.Schema) []orderColumn {
 next:
-	for _, names := range keysOf(s) {
+	for _, names := range dialect.KeysOf(s) {
 		var out []orderColumn
 		for _, n := range names {
 			i := s.Index(n)
@@ -199,26 +182,26 @@ next:
 	return nil
 }
 
-func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect, query string) error {
+func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect, query string) error {
 	t.from = "(" + query + "\n)" // the newline is for queries that end in a comment
-	columns, err := d.describeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp")
+	columns, err := d.DescribeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp")
 	if err != nil {
 		return fmt.Errorf("looking at the columns of query: %w", err)
 	}
 	origin := map[record.TablePath]bool{}
-	t.schema = &record.Schema{Catalog: d.name(), Path: t.path}
+	t.schema = &record.Schema{Catalog: d.Name(), Path: t.path}
 	for _, c := range columns {
 		if t.schema.Index(c.Name) >= 0 {
 			return plugin.Permanent(fmt.Errorf("query has two columns called %s; give one of them another name with AS: %s", c.Name, query))
 		}
 		t.schema.Columns = append(t.schema.Columns, c.Column)
-		origin[c.table] = true
+		origin[c.Table] = true
 	}
 	for path := range origin {
 		if path.Table == "" {
 			continue
 		}
-		info, err := d.describe(ctx, conn, path)
+		info, err := d.Describe(ctx, conn, path)
 		if err != nil {
 			return err
 		}
@@ -226,7 +209,7 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect, query 
 			t.schema.Path.Table = path.Table
 		}
 		if info != nil && len(origin) == 1 {
-			t.inheritKey(info.schema, columns)
+			t.inheritKey(info.Schema, columns)
 		}
 	}
 	if t.schema.Path.Table == "" {
@@ -236,12 +219,12 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect, query 
 }
 
 // inheritKey sorts a query by the key of its only table. The key is not unique, because the query may repeat rows.
-func (t *table) inheritKey(of *record.Schema, columns []queryColumn) {
+func (t *table) inheritKey(of *record.Schema, columns []dialect.QueryColumn) {
 	wanted := notNullKey(of)
 	var key []orderColumn
 	for _, k := range wanted {
 		for i, c := range columns {
-			if c.column == k.name {
+			if c.Stored == k.name {
 				key = append(key, orderColumn{name: c.Name, typ: c.Type, index: i})
 				break
 			}
@@ -284,7 +267,7 @@ func (t *table) splitOn(block *option.Values) error {
 // chooseColumn splits the table by the first column of its keys that can be split.
 func (t *table) chooseColumn() {
 	candidates := t.key
-	for _, names := range keysOf(t.schema) {
+	for _, names := range dialect.KeysOf(t.schema) {
 		for _, n := range names {
 			if i := t.schema.Index(n); i >= 0 {
 				candidates = append(candidates, orderColumn{name: n, typ: t.schema.Columns[i].Type, index: i})

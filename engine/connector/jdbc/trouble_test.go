@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/wait"
-
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -95,7 +94,7 @@ func (l *line) serve(client net.Conn, address string) {
 func onServers(t *testing.T, test func(t *testing.T, db string)) {
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
-		test(t, postgres(t))
+		test(t, postgresDB(t))
 	})
 	onMySQL(t, test)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
@@ -83,11 +84,11 @@ func word(c byte) bool {
 }
 
 // text returns the statement with the placeholders of the dialect.
-func (o *userStatement) text(d dialect) string {
+func (o *userStatement) text(d dialect.Dialect) string {
 	var b strings.Builder
 	for i := range o.columns {
 		b.WriteString(o.pieces[i])
-		b.WriteString(d.parameter(i + 1))
+		b.WriteString(d.Parameter(i + 1))
 	}
 	b.WriteString(o.pieces[len(o.pieces)-1])
 	return b.String()

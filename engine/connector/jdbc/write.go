@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -31,8 +32,8 @@ type writer struct {
 
 	rejected []plugin.DirtyRow // rows rejected in the transaction
 	run      []int             // consecutive rows for the same kind of statement
-	inserts  []piece           // rows to insert, of several batches
-	bulk     bulkTable         // see bulkTable
+	inserts  []dialect.Piece   // rows to insert, of several batches
+	bulk     dialect.BulkTable // see bulkTable
 	bulkOf   *sink
 	all      []int // 0, 1, 2, …
 	warned   bool
@@ -105,7 +106,7 @@ func (w *writer) flush(ctx context.Context) error {
 	}
 	began := time.Now()
 	for try := 0; ; try++ {
-		err := inTransaction(ctx, w.rollbackCtx, w.conn, w.s.d, w.writeAll)
+		err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, w.writeAll)
 		if err == nil {
 			break
 		}
@@ -113,7 +114,7 @@ func (w *writer) flush(ctx context.Context) error {
 			try--
 			continue
 		}
-		if try >= w.s.retries || w.s.d.classify(err) != locked {
+		if try >= w.s.retries || w.s.Dialect.Classify(err) != dialect.Locked {
 			w.failed = true
 			if try > 0 {
 				return fmt.Errorf("writing table %s, %d times: %w", w.s.table(), try+1, err)
@@ -149,7 +150,7 @@ func (w *writer) begin(ctx context.Context) error {
 func (w *writer) writeAll(ctx context.Context) error {
 	w.rejected, w.inserts = nil, w.inserts[:0]
 	if w.bulk != nil {
-		w.bulk.begin()
+		w.bulk.Begin()
 	}
 	if err := w.begin(ctx); err != nil {
 		return err
@@ -159,7 +160,7 @@ func (w *writer) writeAll(ctx context.Context) error {
 			return err
 		}
 	}
-	if w.s.d.savepoints() {
+	if w.s.Dialect.Savepoints() {
 		if err := w.exec(ctx, "SAVEPOINT seikan_rows"); err != nil {
 			return err
 		}
@@ -194,7 +195,7 @@ func (w *writer) writePending(ctx context.Context) error {
 
 func (w *writer) exec(ctx context.Context, statement string) error {
 	_, err := w.conn.ExecContext(ctx, statement)
-	return failed(w.s.d, err, statement)
+	return dialect.Failed(w.s.Dialect, err, statement)
 }
 
 // errAnotherWay means that the transaction must be repeated. The writer has been told how: see writer.careful and folding.
@@ -208,7 +209,7 @@ func (w *writer) carefully(refused error) error {
 
 // savepoint prepares for a statement that may fail.
 func (w *writer) savepoint(ctx context.Context) error {
-	if !w.careful || !w.s.d.savepoints() {
+	if !w.careful || !w.s.Dialect.Savepoints() {
 		return nil
 	}
 	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
@@ -219,14 +220,14 @@ func (w *writer) attempt(ctx context.Context, p *prepared) error {
 	if err := w.savepoint(ctx); err != nil {
 		return err
 	}
-	_, err := p.run(ctx, w.s.d)
-	if err == nil || w.s.d.classify(err) != rejectedRow {
+	_, err := p.run(ctx, w.s.Dialect)
+	if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
 		return err
 	}
 	if again := w.refills(err); again != nil {
 		return again
 	}
-	if !w.careful && w.s.d.abortsOnError() {
+	if !w.careful && w.s.Dialect.AbortsOnError() {
 		return w.carefully(err)
 	}
 	return err
@@ -235,13 +236,13 @@ func (w *writer) attempt(ctx context.Context, p *prepared) error {
 // transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
 // it is not, and further statements would be committed one by one.
 func (w *writer) transactionOpen(ctx context.Context, cause error) error {
-	if !w.s.d.savepoints() {
-		if !w.s.d.abortsOnError() {
+	if !w.s.Dialect.Savepoints() {
+		if !w.s.Dialect.AbortsOnError() {
 			return nil
 		}
-		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be left out", cause, w.s.d.name())
+		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be left out", cause, w.s.Dialect.Name())
 	}
-	if w.s.d.abortsOnError() {
+	if w.s.Dialect.AbortsOnError() {
 		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
 	}
 	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {
@@ -253,7 +254,7 @@ func (w *writer) transactionOpen(ctx context.Context, cause error) error {
 // verbOf returns the kind of statement for row i of b, or false if the row is skipped.
 func (w *writer) verbOf(b *record.Batch, i int) (verb, bool) {
 	s := w.s
-	if len(s.keys) == 0 {
+	if len(s.Keys) == 0 {
 		if k := b.Kind(i); k != record.Insert && k != record.UpdateAfter && !w.warned {
 			w.warned = true
 			w.task.Log.Warn("the table has no key: every change is written as one more row", "table", s.table(), "kind", k.Short())
@@ -266,7 +267,7 @@ func (w *writer) verbOf(b *record.Batch, i int) (verb, bool) {
 	case record.Delete:
 		return remove, true
 	case record.UpdateAfter:
-		if !s.upsert && !s.insertOne {
+		if !s.Upsert && !s.InsertOnly {
 			return change, true
 		}
 	}
@@ -280,7 +281,7 @@ func (w *writer) writeBatch(ctx context.Context, b *record.Batch) error {
 			w.all = append(w.all, len(w.all))
 		}
 		if b.Rows() > 0 {
-			w.inserts = append(w.inserts, piece{b, w.all[:b.Rows():b.Rows()]})
+			w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: w.all[:b.Rows():b.Rows()]})
 		}
 		return nil
 	}
@@ -309,11 +310,11 @@ func (w *writer) endRun(ctx context.Context, b *record.Batch, v verb) error {
 		return nil
 	}
 	w.run = nil
-	if v == put && b.Kinds != nil && len(w.s.keys) > 0 && w.s.upsert && !w.s.insertOne {
-		rows = lastOfEach(b, w.s.keys, rows)
+	if v == put && b.Kinds != nil && len(w.s.Keys) > 0 && w.s.Upsert && !w.s.InsertOnly {
+		rows = dialect.LastOfEach(b, w.s.Keys, rows)
 	}
 	if v == put {
-		w.inserts = append(w.inserts, piece{b, rows})
+		w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: rows})
 		return nil
 	}
 	if err := w.insert(ctx); err != nil {
@@ -356,8 +357,8 @@ func (w *writer) writeRun(ctx context.Context, b *record.Batch, v verb, rows []i
 				}
 				continue
 			}
-			cause := failed(w.s.d, err, p.text)
-			if w.s.d.classify(err) != rejectedRow {
+			cause := dialect.Failed(w.s.Dialect, err, p.text)
+			if w.s.Dialect.Classify(err) != dialect.RejectedRow {
 				return cause
 			}
 			if err := w.transactionOpen(ctx, cause); err != nil {

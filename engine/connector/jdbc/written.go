@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -14,14 +15,14 @@ import (
 
 // Written implements plugin.Readable.
 func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
-	path, w, at := s.target, plugin.Written{Columns: slices.Clone(s.columns), Updates: len(s.keys) > 0 && s.upsert && !s.insertOne}, "table"
+	path, w, at := s.Path, plugin.Written{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}, "table"
 	if s.own != nil {
 		var ok bool
-		if path, w.Columns, w.Updates, ok = s.own.inserts(s.d, len(s.input.Columns)); !ok {
+		if path, w.Columns, w.Updates, ok = s.own.inserts(s.Dialect, len(s.Input.Columns)); !ok {
 			return w, opts.Problem("query", "insert into t (a, b) values (?, ?)", "cannot tell from the statement what it writes where")
 		}
 		at = "query"
-	} else if s.d.schemaFirst() || s.d.file(s.c) != "" { // the connection reaches only one database
+	} else if s.Dialect.SchemaFirst() || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database
 		path.Database = ""
 	}
 	w.Plugin, w.Place, w.Block = "Jdbc", "table "+path.String(), &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
@@ -33,8 +34,8 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 		}
 	}
 	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.String()))
-	for _, k := range s.keys {
-		w.Key = append(w.Key, s.input.Columns[k].Name)
+	for _, k := range s.Keys {
+		w.Key = append(w.Key, s.Input.Columns[k].Name)
 	}
 	return w, nil
 }
@@ -54,7 +55,7 @@ var insertInto = regexp.MustCompile(`(?is)^\s*(insert|insert\s+ignore|insert\s+o
 
 // inserts returns the table of a plain INSERT, the name in it of each of the input's columns, and whether later rows replace
 // earlier ones. ok is false for other statements.
-func (o *userStatement) inserts(d dialect, columns int) (table record.TablePath, names []string, updates, ok bool) {
+func (o *userStatement) inserts(d dialect.Dialect, columns int) (table record.TablePath, names []string, updates, ok bool) {
 	m := insertInto.FindStringSubmatch(o.pieces[0])
 	last := len(o.pieces) - 1
 	if m == nil || !strings.HasPrefix(strings.TrimSpace(o.pieces[last]), ")") {
@@ -72,7 +73,7 @@ func (o *userStatement) inserts(d dialect, columns int) (table record.TablePath,
 	for i, p := range parts {
 		parts[i] = plainName(d, p)
 	}
-	table, err := record.ParseTablePath(strings.Join(parts, "."), d.schemaFirst())
+	table, err := record.ParseTablePath(strings.Join(parts, "."), d.SchemaFirst())
 	how := strings.ToLower(m[1])
 	rest := strings.ToLower(o.pieces[last])
 	updates = strings.HasSuffix(how, "replace") || strings.Contains(rest, "on duplicate key update") || strings.Contains(rest, "do update")
@@ -80,12 +81,12 @@ func (o *userStatement) inserts(d dialect, columns int) (table record.TablePath,
 }
 
 // plainName returns a name in SQL without its quotes. Databases that distinguish cases fold names without quotes.
-func plainName(d dialect, text string) string {
+func plainName(d dialect.Dialect, text string) string {
 	text = strings.TrimSpace(text)
 	if name := strings.Trim(text, "`\"[]"); name != text {
 		return name
 	}
-	if !d.sameName("A", "a") {
+	if !d.SameName("A", "a") {
 		return strings.ToLower(text)
 	}
 	return text

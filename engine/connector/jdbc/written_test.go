@@ -4,23 +4,29 @@ import (
 	"fmt"
 	"testing"
 
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/record"
 )
 
 func TestTheTableOfAStatement(t *testing.T) {
+	mysqlSyntax := mysql.New(&jdbcurl.Target{Product: jdbcurl.MySQL})
 	t.Parallel()
 	input := &record.Schema{Columns: []record.Column{{Name: "id"}, {Name: "name"}}}
 	for _, c := range []struct {
-		d           dialect
+		d           dialect.Dialect
 		query, want string
 	}{
-		{mysqlDialect{}, "insert into Shop.Users(ID, `full name`) values(?,?)", "Shop.Users [ID full name] false"},
-		{postgresDialect{}, `INSERT INTO Users ("Id", Name) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET name = excluded.name`, "users [Id name] true"},
-		{sqliteDialect{}, "insert or replace into users (n) values (:name)", "users [ n] true"},
-		{mysqlDialect{}, "replace into users (id, name) values (?, ?)", "users [id name] true"},
-		{mysqlDialect{}, "insert into users (id, name) values (?, upper(?))", ""},
-		{mysqlDialect{}, "insert into users values (?, ?)", ""},
-		{mysqlDialect{}, "update users set name = :name where id = :id", ""},
+		{mysqlSyntax, "insert into Shop.Users(ID, `full name`) values(?,?)", "Shop.Users [ID full name] false"},
+		{postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL}), `INSERT INTO Users ("Id", Name) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET name = excluded.name`, "users [Id name] true"},
+		{sqlite.New(), "insert or replace into users (n) values (:name)", "users [ n] true"},
+		{mysqlSyntax, "replace into users (id, name) values (?, ?)", "users [id name] true"},
+		{mysqlSyntax, "insert into users (id, name) values (?, upper(?))", ""},
+		{mysqlSyntax, "insert into users values (?, ?)", ""},
+		{mysqlSyntax, "update users set name = :name where id = :id", ""},
 	} {
 		o, err := parseUserStatement(c.query, input)
 		if err != nil {

@@ -46,7 +46,7 @@ func BenchmarkLog(b *testing.B) {
 			}
 			s.exec("COMMIT")
 			db := s.database()
-			t, err := db.conn.MySQLTable(b.Context(), record.TablePath{Database: s.name, Table: "t"})
+			t, err := db.conn.Describe(b.Context(), record.TablePath{Database: s.name, Table: "t"})
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -3,6 +3,8 @@ package mysqlcdc
 import (
 	"strings"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+
 	"seikan/engine/record"
 )
 
@@ -223,7 +225,7 @@ func (db *database) defined(kind record.ChangeKind, old string, t tokens) (out c
 		}
 	}
 	c.Source = typ
-	c.Type, c.Length = db.conn.MySQLType(typ)
+	c.Type, c.Length = jdbcmysql.Type(db.conn.Target, typ)
 	out.Column = c
 	return out
 }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
@@ -29,9 +31,9 @@ type decoder struct {
 }
 
 func (l *log) newDecoder(t *table) (*decoder, error) {
-	d := &decoder{table: t, schema: t.schema, fast: make([]func([]byte) bool, len(t.schema.Columns)), zone: l.db.conn.Target().Zone, into: array.NewRecordBuilder(memory.DefaultAllocator, t.schema.Arrow())}
+	d := &decoder{table: t, schema: t.schema, fast: make([]func([]byte) bool, len(t.schema.Columns)), zone: l.db.conn.Target.Zone, into: array.NewRecordBuilder(memory.DefaultAllocator, t.schema.Arrow())}
 	var err error
-	if d.cells, err = l.db.conn.MySQLAppenders(t.schema, d.into); err != nil {
+	if d.cells, err = jdbcmysql.Appenders(l.db.conn.Target, t.schema, d.into); err != nil {
 		d.into.Release()
 		return nil, err
 	}

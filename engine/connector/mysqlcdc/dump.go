@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+
 	"github.com/go-mysql-org/go-mysql/client"
 	"github.com/go-mysql-org/go-mysql/mysql"
 )
@@ -34,10 +36,10 @@ type dump struct {
 
 // dial connects to the first server that answers.
 func (db *database) dial(ctx context.Context) (*client.Conn, error) {
-	t := db.conn.Target()
+	t := db.conn.Target
 	var failed error
 	for _, host := range t.Hosts {
-		encryption, err := db.conn.Encryption(host)
+		encryption, err := jdbcmysql.TLS(db.conn.Target.TLS, host.Name)
 		if err != nil {
 			return nil, err
 		}

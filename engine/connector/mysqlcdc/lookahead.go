@@ -26,7 +26,7 @@ func (db *database) correctMembers(ctx context.Context, at offset, tables []*rec
 		if !slices.ContainsFunc(t.Columns, enumerated) {
 			continue
 		}
-		known, err := db.conn.MySQLTable(ctx, t.Path)
+		known, err := db.conn.Describe(ctx, t.Path)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"time"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+
 	"github.com/go-mysql-org/go-mysql/mysql"
 
 	"seikan/engine/clock"
@@ -75,7 +77,7 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 		return before, err
 	}
 	gtids, err := d.decide(func(table int, key []any) ([]driver.Value, error) {
-		return db.conn.MySQLRow(ctx, conn, db.tables[table], key)
+		return jdbcmysql.Row(ctx, conn, db.conn.Target, db.tables[table], key)
 	})
 	if err != nil {
 		return before, err

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -76,7 +78,7 @@ func (t *table) changeTo(after *record.Schema) cdc.Event {
 
 // afterAlter returns a table as it is after ALTER TABLE. The catalog knows the columns best, as long as no later statement has changed them.
 func (db *database) afterAlter(ctx context.Context, t *record.Schema, st statement) (*record.Schema, []record.ColumnChange, error) {
-	known, err := db.conn.MySQLTable(ctx, t.Path)
+	known, err := db.conn.Describe(ctx, t.Path)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,7 +100,7 @@ func (db *database) afterAlter(ctx context.Context, t *record.Schema, st stateme
 
 // afterReplace returns a table as it is at a place in the log where a statement has created it, or given its name to another table.
 func (db *database) afterReplace(ctx context.Context, t *record.Schema, st statement, at offset) (*record.Schema, error) {
-	known, err := db.conn.MySQLTable(ctx, t.Path)
+	known, err := db.conn.Describe(ctx, t.Path)
 	if err != nil || known == nil {
 		return t, err
 	}
@@ -144,7 +146,7 @@ func (db *database) adapt(ctx context.Context, t *record.Schema, m *tableMap) (*
 	if same {
 		return nil, nil
 	}
-	known, err := db.conn.MySQLTable(ctx, t.Path)
+	known, err := db.conn.Describe(ctx, t.Path)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +163,7 @@ func (db *database) adapt(ctx context.Context, t *record.Schema, m *tableMap) (*
 		if columns[i].Name == "" {
 			source := m.columns[i].source()
 			columns[i] = record.Column{Name: name, Source: source}
-			columns[i].Type, columns[i].Length = db.conn.MySQLType(source)
+			columns[i].Type, columns[i].Length = jdbcmysql.Type(db.conn.Target, source)
 		}
 	}
 	return t.WithColumns(columns), nil

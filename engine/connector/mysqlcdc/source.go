@@ -19,14 +19,14 @@ import (
 func open(job plugin.Job, opts *option.Values, properties map[string]string) (*jdbc.Connection, jdbc.CaptureOptions, error) {
 	o := cdc.CaptureOptions(opts, properties)
 	c, err := jdbc.CaptureConnection(job, o)
-	if err == nil && c.Target().Product.MySQLProtocol() {
+	if err == nil && c.Target.Product.MySQLProtocol() {
 		return c, o, nil
 	}
 	const example = "jdbc:mysql://host:3306/database"
 	if err != nil {
 		return nil, o, opts.Problem("base-url", example, "%v", err)
 	}
-	return nil, o, opts.Problem("base-url", example, "%s is not MySQL", c.Target().Product)
+	return nil, o, opts.Problem("base-url", example, "%s is not MySQL", c.Target.Product)
 }
 
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
@@ -88,7 +88,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 // choose returns the tables of the job.
 func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbc.CaptureOptions) ([]jdbc.CapturedTable, error) {
 	databases, conn := opts.List("database-names"), db.conn
-	first := conn.Target().Database
+	first := conn.Target.Database
 	if len(databases) > 0 { // table-pattern is for all databases then
 		first = databases[0]
 		o.Properties = maps.Clone(o.Properties)

@@ -29,7 +29,7 @@ func TestOnlyItsEndCommitsATransaction(t *testing.T) {
 		}
 		s.exec("CREATE TABLE t (id int PRIMARY KEY)", "CREATE TABLE plain (id int) ENGINE = MyISAM")
 		db := s.database()
-		schema, err := db.conn.MySQLTable(t.Context(), record.TablePath{Database: s.name, Table: "t"})
+		schema, err := db.conn.Describe(t.Context(), record.TablePath{Database: s.name, Table: "t"})
 		if err != nil {
 			t.Fatal(err)
 		}

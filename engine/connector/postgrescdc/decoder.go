@@ -10,7 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/jdbc/pgbinary"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/record"
 )
 

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/jdbc/postgres"
+
 	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/option"
 	"seikan/engine/record"
 )
@@ -106,7 +107,7 @@ func (db *database) facts(ctx context.Context, conn *sql.Conn, t *record.Schema)
   coalesce((SELECT string_agg(a.attname, chr(10)) FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey)
     WHERE i.indrelid = c.oid AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END), ''),
   c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid), EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate),
-  coalesce((` + jdbc.PostgresRowsHidden + `), false)
+  coalesce((` + postgres.RowsHiddenQuery + `), false)
 FROM pg_class c WHERE c.oid = to_regclass($1)`
 	var columns string
 	if err := conn.QueryRowContext(ctx, ask, quoted(t.Path.Schema, t.Path.Table)).Scan(&f.root, &f.identity, &f.kind, &f.persistence, &f.readable, &f.large,

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/jdbc/pgbinary"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/record"
 )
 

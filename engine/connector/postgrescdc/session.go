@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/jdbc/postgres"
+
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/record"
 )
 
@@ -20,7 +21,7 @@ type session struct {
 }
 
 func (db *database) session(ctx context.Context) (*session, error) {
-	conn, err := db.conn.PostgresSession(ctx, nil)
+	conn, err := postgres.Session(ctx, db.conn.Endpoint, nil)
 	return &session{db: db, conn: conn}, err
 }
 
@@ -98,7 +99,7 @@ LEFT JOIN live a ON a.attname = c.name OR a.place = c.n AND a.total = cardinalit
 		v := r.Values()
 		c := column{sent: columns[len(out)].oid, oid: binary.BigEndian.Uint32(v[1]), text: string(v[3]) == "t"}
 		c.Name, c.Source, c.NotNull, c.Comment = columns[len(out)].name, string(v[0]), string(v[5]) == "t", string(v[7])
-		c.Type, c.Length = jdbc.PostgresType(c.oid, int32(binary.BigEndian.Uint32(v[2])))
+		c.Type, c.Length = postgres.Type(c.oid, int32(binary.BigEndian.Uint32(v[2])))
 		if c.number, _ = strconv.Atoi(string(v[4])); v[6] != nil {
 			c.Default = string(v[6])
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/jdbc/postgres"
+
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -27,7 +29,7 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn) (
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		conn, err := db.conn.PostgresSession(ctx, map[string]string{"replication": "database", "application_name": db.mark()})
+		conn, err := postgres.Session(ctx, db.conn.Endpoint, map[string]string{"replication": "database", "application_name": db.mark()})
 		if err != nil {
 			return nil, err
 		}

@@ -35,7 +35,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
-	if names := opts.List("database-names"); len(names) > 0 && !slices.Equal(names, []string{c.Target().Database}) {
+	if names := opts.List("database-names"); len(names) > 0 && !slices.Equal(names, []string{c.Target.Database}) {
 		if len(names) > 1 {
 			return nil, opts.Problem("database-names", "one database", "a job reads the log of one database; use a job for each of %s", strings.Join(names, ", "))
 		}
@@ -101,7 +101,7 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.Cap
 	schemas := opts.List("schema-name")
 	full := func(p record.TablePath) record.TablePath {
 		if p.Database == "" {
-			p.Database = db.conn.Target().Database
+			p.Database = db.conn.Target.Database
 		}
 		if p.Schema == "" {
 			if p.Schema = "public"; len(schemas) > 0 {
@@ -115,8 +115,8 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.Cap
 		return nil, err
 	}
 	for _, t := range tables {
-		if t.Path.Database != db.conn.Target().Database {
-			return nil, opts.Problem("table-names", "", "table %s is not in database %s, to which base-url and database-names lead", t.Path, db.conn.Target().Database)
+		if t.Path.Database != db.conn.Target.Database {
+			return nil, opts.Problem("table-names", "", "table %s is not in database %s, to which base-url and database-names lead", t.Path, db.conn.Target.Database)
 		}
 	}
 	if opts.Given("table-pattern") && len(schemas) > 0 {

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/jdbc/postgres"
+
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 )
 
@@ -50,7 +51,7 @@ func (s *session) awaitVisible(ctx context.Context, updates []missing) error {
 
 // checkAllRowsVisible fails if a row that the session does not find in a table may still exist.
 func (s *session) checkAllRowsVisible(ctx context.Context, table string) error {
-	row, err := s.row(ctx, "SELECT ("+jdbc.PostgresRowsHidden+"), current_user", table)
+	row, err := s.row(ctx, "SELECT ("+postgres.RowsHiddenQuery+"), current_user", table)
 	if err != nil || row[0] != "t" {
 		return err
 	}

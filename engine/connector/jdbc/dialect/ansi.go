@@ -1,0 +1,148 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+
+	"seikan/engine/option"
+	"seikan/engine/record"
+)
+
+// ANSI has the defaults of a Dialect, for a database on a server that follows the SQL standard. Dialects embed it. Its methods do not
+// call those of the embedding type, so a dialect that overrides Quote also overrides Table, and one that overrides Parameter also Compared.
+type ANSI struct{}
+
+// File is empty: the database is on a server.
+func (ANSI) File(Endpoint) string { return "" }
+
+// Rest keeps the idle connections.
+func (ANSI) Rest(context.Context, *sql.DB) error { return nil }
+
+// Unreachable knows no reason without trying.
+func (ANSI) Unreachable(Endpoint) string { return "" }
+
+// NodeBound is empty: every node reaches the server.
+func (ANSI) NodeBound(Endpoint) string { return "" }
+
+// Running lets a statement be canceled.
+func (ANSI) Running(ctx context.Context) context.Context { return ctx }
+
+// Quote uses double quotes.
+func (ANSI) Quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// SchemaFirst reads a name of two parts as schema.table.
+func (ANSI) SchemaFirst() bool { return true }
+
+// DefaultSchema is unknown.
+func (ANSI) DefaultSchema(Endpoint) string { return "" }
+
+// MaxName is unlimited.
+func (ANSI) MaxName() int { return 0 }
+
+// SameName compares exactly, since names are always quoted.
+func (ANSI) SameName(a, b string) bool { return a == b }
+
+// Parameter is a question mark.
+func (ANSI) Parameter(int) string { return "?" }
+
+// Compared is a question mark without a cast.
+func (ANSI) Compared(int, record.Column) string { return "?" }
+
+// MaxParameters is the limit of most protocols.
+func (ANSI) MaxParameters() int { return 65535 }
+
+// Selected reads the column as it is.
+func (ANSI) Selected(expr string, _ record.Column) string { return expr }
+
+// First uses LIMIT, which more databases have than FETCH FIRST.
+func (ANSI) First(query string, rows int64) string { return fmt.Sprintf("%s LIMIT %d", query, rows) }
+
+// Constant is a string literal.
+func (ANSI) Constant(value, _ string) string {
+	return "'" + strings.ReplaceAll(value, "'", "''") + "'"
+}
+
+// Overriding is empty: an INSERT may set generated keys.
+func (ANSI) Overriding() string { return "" }
+
+// Upsert is empty: rows are deleted before they are inserted again.
+func (ANSI) Upsert(_, _ []string) string { return "" }
+
+// Truncate uses TRUNCATE TABLE.
+func (ANSI) Truncate(table string) string { return "TRUNCATE TABLE " + table }
+
+// Begin uses START TRANSACTION.
+func (ANSI) Begin() string { return "START TRANSACTION" }
+
+// Savepoints is true.
+func (ANSI) Savepoints() bool { return true }
+
+// AbortsOnError is false: only the failed statement is undone.
+func (ANSI) AbortsOnError() bool { return false }
+
+// TransactionalDDL is false.
+func (ANSI) TransactionalDDL() bool { return false }
+
+// Guard takes no lock.
+func (ANSI) Guard(string, bool) string { return "" }
+
+// LedgerDDL is empty: the sink is at-least-once.
+func (ANSI) LedgerDDL(string) string { return "" }
+
+// Session does not identify the session.
+func (ANSI) Session(context.Context, *sql.Conn) (string, error) { return "", nil }
+
+// Typed is true.
+func (ANSI) Typed() bool { return true }
+
+// AltersText is false.
+func (ANSI) AltersText(record.Column) bool { return false }
+
+// Used finds no tables.
+func (ANSI) Used(context.Context, *sql.Conn, string, bool) ([]record.TablePath, error) {
+	return nil, nil
+}
+
+// Referenced assumes that foreign keys may refer to any table.
+func (ANSI) Referenced(context.Context, *sql.Conn, record.TablePath) (bool, error) {
+	return true, nil
+}
+
+// Estimate has no statistics, so rows are counted.
+func (ANSI) Estimate(context.Context, *sql.Conn, record.TablePath) (int64, bool, error) {
+	return 0, false, nil
+}
+
+// Duplicate recognizes no duplicate.
+func (ANSI) Duplicate(error) bool { return false }
+
+// Hint has no advice.
+func (ANSI) Hint(error, string) string { return "" }
+
+// Table omits the database, because a connection has only one.
+func (d ANSI) Table(path record.TablePath) string {
+	if path.Schema != "" {
+		return d.Quote(path.Schema) + "." + d.Quote(path.Table)
+	}
+	return d.Quote(path.Table)
+}
+
+// Extreme uses MIN and MAX.
+func (ANSI) Extreme(column, from string, greatest bool) string {
+	if greatest {
+		return "SELECT MAX(" + column + ") FROM " + from
+	}
+	return "SELECT MIN(" + column + ") FROM " + from
+}
+
+// Ignore marks the options of Java drivers and of other databases.
+func (ANSI) Ignore(opts *option.Values) {
+	for key, reason := range map[string]string{
+		"skip_analyze": "statistics are never refreshed", "fetch_size": "rows are always streamed", "decimal_type_narrowing": "it is for Oracle",
+		"support_upsert_by_query_primary_key_exist": "rows are upserted in any case",
+	} {
+		opts.Ignore(key, reason)
+	}
+}

@@ -1,0 +1,75 @@
+package dialect
+
+import (
+	"database/sql"
+
+	"seikan/engine/record"
+)
+
+// Indexes collects the keys and indexes of a table from the rows of a catalog, which has one for each column.
+type Indexes struct {
+	keys   []record.ConstraintKey
+	partly map[string]bool // those that are not on whole columns alone
+}
+
+// Add adds a column to the index name. It is null for an expression.
+func (x *Indexes) Add(name string, unique bool, column sql.NullString, desc bool) {
+	if len(x.keys) == 0 || x.keys[len(x.keys)-1].Name != name {
+		kind := record.IndexKey
+		if unique {
+			kind = record.UniqueKey
+		}
+		x.keys = append(x.keys, record.ConstraintKey{Name: name, Kind: kind})
+	}
+	if !column.Valid {
+		x.Skip(name)
+	}
+	c := record.KeyColumn{Name: column.String, Sort: "ASC"}
+	if desc {
+		c.Sort = "DESC"
+	}
+	k := &x.keys[len(x.keys)-1]
+	k.Columns = append(k.Columns, c)
+}
+
+// Skip leaves out an index.
+func (x *Indexes) Skip(name string) {
+	if x.partly == nil {
+		x.partly = map[string]bool{}
+	}
+	x.partly[name] = true
+}
+
+// Describe adds the indexes to a schema. primary is the name of the one that is the primary key, or "".
+func (x *Indexes) Describe(s *record.Schema, primary string) {
+	for _, k := range x.keys {
+		switch {
+		case x.partly[k.Name]:
+		case k.Name == primary:
+			s.PrimaryKey = &record.PrimaryKey{Name: k.Name}
+			for _, c := range k.Columns {
+				s.PrimaryKey.Columns = append(s.PrimaryKey.Columns, c.Name)
+			}
+		default:
+			s.Constraints = append(s.Constraints, k)
+		}
+	}
+}
+
+// KeysOf returns the columns of the primary key and of the unique keys of s.
+func KeysOf(s *record.Schema) [][]string {
+	var keys [][]string
+	if s.PrimaryKey != nil {
+		keys = append(keys, s.PrimaryKey.Columns)
+	}
+	for _, k := range s.Constraints {
+		if k.Kind == record.UniqueKey {
+			var names []string
+			for _, c := range k.Columns {
+				names = append(names, c.Name)
+			}
+			keys = append(keys, names)
+		}
+	}
+	return keys
+}

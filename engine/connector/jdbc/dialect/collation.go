@@ -1,0 +1,76 @@
+package dialect
+
+import (
+	"regexp"
+	"strings"
+
+	"seikan/engine/record"
+)
+
+// Collations is the set of collations that a target server has. It is nil if the sink declares none in this kind of database.
+type Collations map[string]bool
+
+// unicodePrefix matches the character set in the name of a collation. MariaDB lists its UCA 14 collations without it.
+var unicodePrefix = regexp.MustCompile(`^(utf8mb[34]|ucs2|utf16|utf32)_`)
+
+func (k Collations) has(name string) bool {
+	return k[name] || k[unicodePrefix.ReplaceAllString(name, "")]
+}
+
+// Exact returns the collation in which the fewest texts are equal. utf8mb4_bin ignores trailing spaces, but older servers have no other.
+func (k Collations) Exact() string {
+	for _, name := range []string{"utf8mb4_nopad_bin", "utf8mb4_0900_bin"} {
+		if k[name] {
+			return name
+		}
+	}
+	return "utf8mb4_bin"
+}
+
+// Choose returns the collation for a new column that gets the values of c, or "" for the default of the table. Values that differ in
+// the source must differ in a key of the target, or an upsert would merge their rows.
+func (k Collations) Choose(c record.Column, key bool) string {
+	source := sourceCollation(c)
+	switch {
+	case k == nil:
+		return ""
+	case k.has(source):
+		return source
+	case key, source != "" && !strings.HasSuffix(source, "_ci"):
+		return k.Exact()
+	}
+	return ""
+}
+
+// Change is choose for a column that exists with the collation old. The column never gets a character set with fewer characters.
+func (k Collations) Change(old string, c record.Column, key bool) string {
+	chosen, from, to := k.Choose(c, key), charsetOf(old), charsetOf(sourceCollation(c))
+	if k == nil || old == "" || to == from && chosen != "" || to != from && to == "utf8mb4" {
+		return chosen
+	}
+	return old
+}
+
+// sourceCollation is empty once a transform has dropped the source's type: its values may have characters that the source could not store.
+func sourceCollation(c record.Column) string {
+	if c.Source == "" {
+		return ""
+	}
+	return c.Collation
+}
+
+func charsetOf(collation string) string {
+	charset, _, _ := strings.Cut(collation, "_")
+	return charset
+}
+
+// collatable matches the types that have a collation.
+var collatable = regexp.MustCompile(`(?i)^((var)?char|(tiny|medium|long)?text|enum|set)\b`)
+
+// Collate returns the clause that follows a type in the definition of a column, or "".
+func Collate(typ, collation string) string {
+	if collation == "" || !collatable.MatchString(typ) {
+		return ""
+	}
+	return " CHARACTER SET " + charsetOf(collation) + " COLLATE " + collation
+}

@@ -1,0 +1,170 @@
+// Package dialect defines what the Jdbc connector needs from a database, with ANSI defaults and the helpers that dialects share.
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/option"
+	"seikan/engine/record"
+)
+
+// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open, Place, Ascending,
+// Hash, Version, Tables, Describe, DescribeQuery, Declare, Retype, ReadRows, Binder and Classify. What only some databases can do is in
+// the optional interfaces of capabilities.go and bulk.go.
+type Dialect interface {
+	Driver
+	Syntax
+	Transactions
+	Catalog
+	Types
+	Errors
+}
+
+// Driver connects to a database.
+type Driver interface {
+	// Name is the name of the database in messages and in record.Schema.Catalog.
+	Name() string
+	// Open returns a pool for reading or writing. It may connect later.
+	Open(c Endpoint) (*sql.DB, error)
+	// Place identifies the database and what contains it, see plugin.Data.
+	Place(c Endpoint) []string
+	// File is the path of the database's file, or "" for servers.
+	File(c Endpoint) string
+	// Rest prepares an unused pool for reuse. It fails if an open connection would affect others.
+	Rest(ctx context.Context, db *sql.DB) error
+	// Unreachable returns why a connection cannot succeed, or "" if that is not known without trying.
+	Unreachable(c Endpoint) string
+	// NodeBound returns why only one node can access the data, or "" for servers.
+	NodeBound(c Endpoint) string
+	// Running returns the context for a statement inside a transaction.
+	Running(ctx context.Context) context.Context
+	// Ignore marks the options that do not matter for this database.
+	Ignore(opts *option.Values)
+}
+
+// Syntax writes the parts of statements in which databases differ.
+type Syntax interface {
+	// Ascending returns an ORDER BY term for a column, with nulls first. If exact, it distinguishes all texts that differ.
+	Ascending(expr string, c record.Column, exact bool) string
+	// Hash returns an expression that maps a text to 0 … parts-1, and null to null.
+	Hash(expr string, parts int) string
+	// Quote returns a name as a quoted identifier.
+	Quote(name string) string
+	// Table returns the quoted name of a table for use in statements.
+	Table(path record.TablePath) string
+	// SchemaFirst reports whether a name of two parts is schema.table, and not database.table.
+	SchemaFirst() bool
+	// MaxName is the maximum length of a table's name in bytes, or 0.
+	MaxName() int
+	// SameName compares names of columns as the database does.
+	SameName(a, b string) bool
+	// Parameter returns the placeholder of argument n, counted from 1.
+	Parameter(n int) string
+	// Compared is Parameter for an argument that is compared with a column, which may need a CAST to compare exactly.
+	Compared(n int, c record.Column) string
+	// MaxParameters is the maximum number of arguments of a statement.
+	MaxParameters() int
+	// Selected returns the expression that reads a column as stored.
+	Selected(expr string, c record.Column) string
+	// Extreme returns the query for the least or greatest value of a column.
+	Extreme(column, from string, greatest bool) string
+	// First returns a query for the first rows of another one.
+	First(query string, rows int64) string
+	// Overriding returns what an INSERT needs before VALUES to set generated keys, or "".
+	Overriding() string
+	// Upsert returns the end of an INSERT that replaces rows with the same key, or "" if they must be deleted first. Without
+	// transactions, every INSERT replaces them.
+	Upsert(keys, others []string) string
+	// Truncate returns the statement that empties a table.
+	Truncate(table string) string
+}
+
+// Transactions describes what transactions can do, and how a sink keeps its ledger.
+type Transactions interface {
+	// Begin returns the statement that starts a write transaction, or "" if the database has none: each statement is final.
+	Begin() string
+	// Savepoints reports whether a part of a transaction can be rolled back.
+	Savepoints() bool
+	// AbortsOnError reports whether a transaction can only be rolled back after a failed statement.
+	AbortsOnError() bool
+	// TransactionalDDL reports whether CREATE and DROP can be rolled back.
+	TransactionalDDL() bool
+	// Guard returns the statement that takes a lock until the transaction ends, or "" if there is only one writer at a time.
+	Guard(key string, shared bool) string
+	// LedgerDDL returns the statement that creates the ledger, or "" if the database cannot keep one.
+	LedgerDDL(table string) string
+	// Session identifies the writing session, so that an operator or a later attempt can end it.
+	Session(ctx context.Context, conn *sql.Conn) (string, error)
+}
+
+// Catalog finds tables and their definitions.
+type Catalog interface {
+	// Version is the query for the version of the database, without its name.
+	Version() string
+	// Tables is the query for the names of all tables and views, as table_path and table take them, and whether it is a view.
+	Tables() string
+	// Describe returns the columns and keys of a table, or nil if it does not exist.
+	Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*TableInfo, error)
+	// DescribeQuery returns the columns of a query's result.
+	DescribeQuery(ctx context.Context, conn *sql.Conn, query string) ([]QueryColumn, error)
+	// DefaultSchema returns the schema of tables that are named without one, or "".
+	DefaultSchema(c Endpoint) string
+	// Used returns the tables that a statement reads or, with write, only those that it writes.
+	Used(ctx context.Context, conn *sql.Conn, statement string, write bool) ([]record.TablePath, error)
+	// Referenced reports whether foreign keys, also its own, may refer to a table.
+	Referenced(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
+	// Estimate returns the number of rows according to the database's statistics, or false if it has none.
+	Estimate(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, bool, error)
+}
+
+// Types maps column types and values to those of the database.
+type Types interface {
+	// Declare returns the type of a column for CREATE TABLE.
+	Declare(c record.Column) (string, error)
+	// Retype returns the statement that makes a column of a table, was, like c with a type from Declare, or "" if none is needed.
+	Retype(table string, was, c record.Column, typ string) string
+	// ReadRows runs a query. Its first columns are those of schema and go into the builders; those after them are hidden.
+	ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (RowReader, error)
+	// Binder returns the function that converts values of a column for the database.
+	Binder(t record.Type) (func(column arrow.Array) Cell, error)
+	// Constant returns a default value for a column of a type from Declare as SQL.
+	Constant(value, typ string) string
+	// Typed reports whether the values of a column always have its type.
+	Typed() bool
+	// AltersText reports whether a column of texts does not keep all of them.
+	AltersText(c record.Column) bool
+}
+
+// Errors interprets the errors of a driver.
+type Errors interface {
+	// Classify returns the kind of a database error.
+	Classify(err error) Failure
+	// Duplicate reports whether a row was refused because another one has the same value in a unique column.
+	Duplicate(err error) bool
+	// Hint returns what to do about an error, or "". statement is the one that failed, if any.
+	Hint(err error, statement string) string
+}
+
+// Cell returns the value of a column in one row.
+type Cell func(row int) (driver.Value, error)
+
+// TableInfo describes an existing table.
+type TableInfo struct {
+	Schema *record.Schema
+	// RowID is a hidden column that is unique and never null, or "".
+	RowID string
+	// Generated has the columns that the database computes itself.
+	Generated []string
+}
+
+// QueryColumn is a column of a query's result. Table and Stored name the stored column that it comes from, if known.
+type QueryColumn struct {
+	record.Column
+	Table  record.TablePath
+	Stored string
+}

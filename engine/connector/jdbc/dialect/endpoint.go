@@ -1,0 +1,52 @@
+package dialect
+
+import (
+	"fmt"
+	"log/slog"
+	"net/url"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/jdbc/jdbcurl"
+)
+
+// Endpoint is where a database is, and how its sessions are set up.
+type Endpoint struct {
+	URL        string
+	Properties map[string]string
+	Target     *jdbcurl.Target // what URL and Properties say together; nil for files
+	Timeout    time.Duration
+	Waits      bool         // Timeout is given, and not the default
+	Write      bool         // the sessions are for a sink
+	Probe      bool         // to read names only: nothing is changed, not even by properties
+	Log        *slog.Logger // for warnings about ignored properties; may be nil
+}
+
+// Shown returns the URL without parts that may contain a password.
+func (c Endpoint) Shown() string {
+	base, _, _ := strings.Cut(c.URL, "?")
+	if scheme, rest, ok := strings.Cut(base, "://"); ok {
+		if at := strings.LastIndexByte(rest, '@'); at >= 0 {
+			base = scheme + "://" + rest[at+1:]
+		}
+	}
+	return base
+}
+
+// Parameters returns the parameters of the URL and the properties, which take precedence.
+func (c Endpoint) Parameters() (map[string]string, error) {
+	out := map[string]string{}
+	if _, query, ok := strings.Cut(c.URL, "?"); ok {
+		values, err := url.ParseQuery(query)
+		if err != nil {
+			return nil, fmt.Errorf("parameters of %s: %w", c.Shown(), err)
+		}
+		for k := range values {
+			out[k] = values.Get(k)
+		}
+	}
+	for k, v := range c.Properties {
+		out[k] = v
+	}
+	return out, nil
+}

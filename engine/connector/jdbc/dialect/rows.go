@@ -1,0 +1,114 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"strconv"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// RowReader has the rows of a query. Only one row at a time is valid.
+type RowReader interface {
+	// Next moves to the next row. After the last one, it returns io.EOF.
+	Next() error
+	// Add collects the row for the next batch, and returns its size. A value that does not fit becomes null, and the error names
+	// the first one.
+	Add() (bytes int, err error)
+	// Batch returns the rows that were added since the last call.
+	Batch() arrow.RecordBatch
+	// Key returns a value to be stored in a position. It stays valid.
+	Key(column int) driver.Value
+	// Text returns a value for the report of a rejected row.
+	Text(column int) string
+	Close() error
+}
+
+// KeyKeeper is a rowReader that keeps keys without an allocation for each row.
+type KeyKeeper interface {
+	// Keep copies a value into buf. It returns nil for null.
+	Keep(column int, buf []byte) []byte
+	// Kept returns what key has returned for the row of v.
+	Kept(column int, v []byte) driver.Value
+}
+
+// ReadValues reads a query through the driver's values. reader returns the function that appends them to a builder.
+func ReadValues(ctx context.Context, conn *sql.Conn, d Dialect, statement string, args []any, schema *record.Schema, into *array.RecordBuilder,
+	reader func(t record.Type, b array.Builder) (func(v driver.Value) error, error)) (RowReader, error) {
+	r := &ValueReader{Schema: schema, Into: into}
+	for i, c := range schema.Columns {
+		cell, err := reader(c.Type, into.Field(i))
+		if err != nil {
+			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+		}
+		r.Cells = append(r.Cells, cell)
+	}
+	var err error
+	if r.Rows, err = query(ctx, conn, d, statement, args); err != nil {
+		return nil, err
+	}
+	r.Row = make([]driver.Value, len(r.Columns()))
+	return r, nil
+}
+
+// ValueReader reads the rows of a driver.
+type ValueReader struct {
+	driver.Rows
+	Schema *record.Schema
+	Into   *array.RecordBuilder
+	Row    []driver.Value
+	Cells  []func(driver.Value) error
+}
+
+// Next implements RowReader.
+func (r *ValueReader) Next() error { return r.Rows.Next(r.Row) }
+
+// Batch implements RowReader.
+func (r *ValueReader) Batch() arrow.RecordBatch { return r.Into.NewRecordBatch() }
+
+// Add implements RowReader.
+func (r *ValueReader) Add() (bytes int, wrong error) {
+	for i, cell := range r.Cells {
+		v := r.Row[i]
+		if err := cell(v); err != nil && wrong == nil {
+			wrong = fmt.Errorf("column %s: %w", r.Schema.Columns[i].Name, err)
+		}
+		switch x := v.(type) {
+		case string:
+			bytes += len(x)
+		case []byte:
+			bytes += len(x)
+		}
+		bytes += 8
+	}
+	return bytes, wrong
+}
+
+// Key implements RowReader.
+func (r *ValueReader) Key(column int) driver.Value {
+	v := r.Row[column]
+	if b, ok := v.([]byte); ok {
+		return append([]byte{}, b...) // drivers reuse their buffers
+	}
+	return v
+}
+
+// Text implements RowReader.
+func (r *ValueReader) Text(column int) string {
+	switch v := r.Row[column].(type) {
+	case string:
+		return strconv.Quote(v)
+	case []byte:
+		return fmt.Sprintf("x'%x'", v)
+	case nil:
+		return "null"
+	default:
+		return fmt.Sprint(v)
+	}
+}

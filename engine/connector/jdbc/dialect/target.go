@@ -1,0 +1,47 @@
+package dialect
+
+import (
+	"slices"
+
+	"seikan/engine/record"
+)
+
+// Target is a table that a sink writes, and how the input rows map to it.
+type Target struct {
+	Dialect    Dialect
+	Input      *record.Schema
+	Path       record.TablePath
+	Columns    []string // names in the table, by input column
+	Keys       []int    // input columns that are the key
+	Computed   []int    // input columns that the table computes itself
+	Upsert     bool     // if false, use INSERT and UPDATE
+	InsertOnly bool     // write +U as INSERT, too
+}
+
+// Stored returns the input columns that an INSERT sets.
+func (s *Target) Stored() []int {
+	var out []int
+	for i := range s.Columns {
+		if !slices.Contains(s.Computed, i) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// Others returns the input columns that are not part of the key.
+func (s *Target) Others() []int {
+	return slices.DeleteFunc(s.Stored(), func(i int) bool { return slices.Contains(s.Keys, i) })
+}
+
+// Names returns the names that input columns have in the table.
+func (s *Target) Names(columns []int) []string {
+	out := make([]string, len(columns))
+	for i, c := range columns {
+		out[i] = s.Columns[c]
+	}
+	return out
+}
+
+// Upserts reports whether an INSERT replaces rows with the same key.
+func (s *Target) Upserts() bool { return len(s.Keys) > 0 && s.Upsert && !s.InsertOnly }

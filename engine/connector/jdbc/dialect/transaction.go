@@ -1,0 +1,46 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+)
+
+// ErrRaced means that another session was faster, and that the transaction will find what it did if it is repeated.
+var ErrRaced = errors.New("another session was faster")
+
+// MaxRaces limits the repetitions of a transaction that loses every time.
+const MaxRaces = 10
+
+// InTransaction runs do between BEGIN and COMMIT, again if another session was faster. If it fails, it runs ROLLBACK with
+// the context rescue, because that is also required while the task is being stopped.
+func InTransaction(ctx, rescue context.Context, conn *sql.Conn, d Dialect, do func(ctx context.Context) error) error {
+	for try := 1; ; try++ {
+		err := transaction(ctx, rescue, conn, d, do)
+		if err == nil || try == MaxRaces || d.Begin() == "" || !errors.Is(err, ErrRaced) && d.Classify(err) != Raced {
+			return err
+		}
+	}
+}
+
+func transaction(ctx, rescue context.Context, conn *sql.Conn, d Dialect, do func(ctx context.Context) error) (err error) {
+	if d.Begin() == "" {
+		return do(ctx)
+	}
+	if _, err := conn.ExecContext(ctx, d.Begin()); err != nil {
+		return Failed(d, err, d.Begin())
+	}
+	defer func() {
+		if err != nil {
+			// Ignore the error: some failures have already rolled back the transaction.
+			_, _ = conn.ExecContext(rescue, "ROLLBACK")
+		}
+	}()
+	if err := do(ctx); err != nil {
+		return err
+	}
+	if _, err := conn.ExecContext(ctx, "COMMIT"); err != nil {
+		return Failed(d, err, "COMMIT")
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package mysql
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// Keyed excludes types whose literals may differ from the stored values.
+func (t *mysqlTable) Keyed() bool {
+	return !t.final && !slices.ContainsFunc(t.s.Keys, func(k int) bool {
+		switch t.s.Input.Columns[k].Type.Kind {
+		case record.Float, record.Double, record.Bytes:
+			return true
+		}
+		return false
+	})
+}
+
+func (t *mysqlTable) Remove(ctx context.Context, rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) error {
+	return t.byKey(rows, refuse, func(condition string) error {
+		return t.exec(ctx, "DELETE FROM "+t.d.Table(t.s.Path)+condition)
+	})
+}
+
+func (t *mysqlTable) Left(ctx context.Context, rows []dialect.Piece) (any bool, err error) {
+	return any, t.byKey(rows, func(*record.Batch, int, error) {}, func(condition string) error {
+		find := "SELECT EXISTS (SELECT 1 FROM " + t.d.Table(t.s.Path) + condition + ")"
+		if any {
+			return nil
+		}
+		return dialect.Failed(t.d, t.conn.QueryRowContext(ctx, find).Scan(&any), find)
+	})
+}
+
+// byKey calls do with the condition for the keys of some rows at a time.
+func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, row int, err error), do func(condition string) error) error {
+	names, literals := dialect.QuoteAll(t.d, t.s.Names(t.s.Keys)), make([]Literal, len(t.s.Keys))
+	for i, k := range t.s.Keys {
+		literals[i] = t.literals[slices.Index(t.columns, k)]
+	}
+	head := " WHERE (" + strings.Join(names, ",") + ") IN ("
+	buf, count := []byte(head), 0
+	send := func() error {
+		if count == 0 {
+			return nil
+		}
+		buf[len(buf)-1] = ')'
+		err := do(string(buf))
+		buf, count = buf[:len(head)], 0
+		return err
+	}
+	for _, p := range t.ordered(rows) {
+		for _, row := range p.Rows {
+			start := len(buf)
+			var err error
+			for i, literal := range literals {
+				buf = append(buf, "(,"[min(i, 1)])
+				if buf, err = literal(buf, p.Batch.Data.Column(t.s.Keys[i]), row); err != nil {
+					buf = buf[:start]
+					refuse(p.Batch, row, fmt.Errorf("column %s: %w", t.s.Columns[t.s.Keys[i]], err))
+					break
+				}
+			}
+			if err != nil {
+				continue
+			}
+			buf = append(buf, "),"...)
+			if count++; count == insertRows || len(buf) >= t.limit {
+				if err := send(); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return send()
+}

@@ -1,0 +1,140 @@
+package mysql
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"strings"
+
+	"github.com/go-sql-driver/mysql"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// dorisDialect is for Apache Doris. Its transactions cannot read, so here it has none: each INSERT is final, and replaces the rows
+// of a table with a unique key.
+type dorisDialect struct{ variant }
+
+func (dorisDialect) Begin() string                    { return "" }
+func (dorisDialect) Savepoints() bool                 { return false }
+func (dorisDialect) Upsert([]string, []string) string { return "" }
+func (dorisDialect) LedgerDDL(string) string          { return "" }
+func (dorisDialect) Columnwise()                      {}
+
+// Ascending and exact compare texts by their bytes, as Doris always does.
+func (dorisDialect) Ascending(expr string, _ record.Column, _ bool) string { return expr }
+func (dorisDialect) Exact(expr string) string                              { return expr }
+
+func (dorisDialect) Hash(expr string, parts int) string {
+	return fmt.Sprintf("(ABS(MURMUR_HASH3_32(%s)) %% %d)", expr, parts)
+}
+
+// Compared keeps to the 38 digits of a DECIMAL.
+func (dorisDialect) Compared(_ int, c record.Column) string {
+	if c.Type.Kind == record.Decimal {
+		return fmt.Sprintf("CAST(? AS DECIMAL(%d,%d))", c.Type.Precision, c.Type.Scale)
+	}
+	return "?"
+}
+
+// Describe adds the unique key, which is not among the indexes.
+func (d dorisDialect) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
+	info, err := d.family.Describe(ctx, conn, path)
+	if err != nil || info == nil {
+		return info, err
+	}
+	const list = "SELECT column_name FROM information_schema.columns WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ? AND column_key IN ('PRI', 'UNI') ORDER BY ordinal_position"
+	var key []string
+	err = dialect.EachRow(ctx, conn, d, list, d.named(path), func(row []driver.Value) bool {
+		key = append(key, fmt.Sprint(row[0]))
+		return true
+	})
+	if len(key) > 0 {
+		info.Schema.PrimaryKey = &record.PrimaryKey{Columns: key}
+	}
+	return info, err
+}
+
+func (d dorisDialect) Declare(c record.Column) (string, error) {
+	t := c.Type
+	switch t.Kind {
+	case record.Bytes:
+		return "", fmt.Errorf("column %s: %s has no type for %s; leave the column out or turn it into text in a transform", c.Name, d.Name(), t)
+	case record.String, record.Null, record.Array, record.Map, record.Row:
+		return "STRING", nil
+	case record.Time:
+		return "VARCHAR(20)", nil
+	case record.Boolean:
+		return "BOOLEAN", nil
+	case record.Timestamp, record.TimestampTZ:
+		if t.Scale > 0 && t.Scale < 6 {
+			return fmt.Sprintf("DATETIME(%d)", t.Scale), nil
+		}
+		return "DATETIME(6)", nil
+	}
+	c.Source = ""
+	return d.family.Declare(c)
+}
+
+// DeclareKey implements keyDeclarer. A key cannot be a STRING. The length of a VARCHAR is in bytes.
+func (d dorisDialect) DeclareKey(c record.Column, _ string) (string, error) {
+	switch c.Type.Kind {
+	case record.Float, record.Double:
+		return "", fmt.Errorf("column %s: %s has no keys of type %s; name other columns in primary_keys", c.Name, d.Name(), c.Type)
+	case record.String:
+		size := int64(65533)
+		if c.Length != nil && *c.Length > 0 {
+			size = min(*c.Length*4, size)
+		}
+		return fmt.Sprintf("VARCHAR(%d)", size), nil
+	}
+	return d.Declare(c)
+}
+
+// Shape implements shaper. The columns of the key come first.
+func (d dorisDialect) Shape(t dialect.NewTable) []string {
+	text := d.Keyed(t, "UNIQUE KEY")
+	if len(t.Keys) == 0 {
+		text += "\nDISTRIBUTED BY RANDOM"
+	}
+	return []string{text + " BUCKETS AUTO"}
+}
+
+// Keyed returns a CREATE TABLE whose key comes after the columns.
+func (d dorisDialect) Keyed(t dialect.NewTable, model string) string {
+	var lines []string
+	inKey := map[int]bool{}
+	for _, i := range t.Key {
+		inKey[i] = true
+		lines = append(lines, t.Columns[i])
+	}
+	for i, line := range t.Columns {
+		if !inKey[i] {
+			lines = append(lines, line)
+		}
+	}
+	text := "CREATE TABLE " + t.Name + " (\n  " + strings.Join(lines, ",\n  ") + "\n)"
+	key := strings.Join(t.Keys, ", ")
+	if key != "" {
+		text += "\n" + model + " (" + key + ")"
+	}
+	if t.Comment != "" {
+		text += "\n" + strings.TrimSpace(d.Comment(t.Comment, true))
+	}
+	if key != "" {
+		text += "\nDISTRIBUTED BY HASH (" + key + ")"
+	}
+	return text
+}
+
+var dorisOwn = mysqlOwn{kind: dorisKind, settings: []string{"SET time_zone = '+00:00'", "SET query_timeout = 86400"}, few: true}
+
+// dorisKind tells rows that do not fit from other errors.
+func dorisKind(e *mysql.MySQLError) (dialect.Failure, bool) {
+	if e.Number == 5025 || strings.Contains(e.Message, "filtered data") || strings.Contains(e.Message, "filtered rows") {
+		return dialect.RejectedRow, true
+	}
+	return dialect.Transient, strings.Contains(e.Message, "timeout") || strings.Contains(e.Message, "too many")
+}

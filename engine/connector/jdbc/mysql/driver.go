@@ -1,0 +1,270 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/plugin"
+)
+
+func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
+	out := &mysqlConnector{settings: Settings(c), plain: mysqlOwns[c.Target.Product].few}
+	if c.Write {
+		out.zone = c.Target.Zone
+	}
+	for _, h := range c.Target.Hosts {
+		config, err := mysqlConfig(c, h)
+		if err == nil {
+			var one driver.Connector
+			if one, err = mysql.NewConnector(config); err == nil {
+				out.hosts = append(out.hosts, one)
+				continue
+			}
+		}
+		return nil, plugin.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
+	}
+	return sql.OpenDB(out), nil
+}
+
+func mysqlConfig(c dialect.Endpoint, host jdbcurl.Host) (*mysql.Config, error) {
+	t := c.Target
+	config := mysql.NewConfig()
+	config.Net, config.Addr, config.DBName = "tcp", host.String(), t.Database
+	config.User, config.Passwd = t.User, t.Password
+	config.Timeout, config.ReadTimeout = cmp.Or(t.Connect, c.Timeout), t.Socket
+	config.Logger = &mysql.NopLogger{}
+	config.MaxAllowedPacket = 0     // that of the server
+	config.ClientFoundRows = true   // an UPDATE to equal values has found its row
+	config.InterpolateParams = true // saves a round trip for each statement
+	// A grouped column is known by this alone to be a truth value. Where values matter, it is read as a number: see selected.
+	err := config.Apply(mysql.TinyInt1IsBool(t.TinyIsBit))
+	if err != nil {
+		return nil, err
+	}
+	config.TLS, err = TLS(t.TLS, host.Name)
+	config.AllowFallbackToPlaintext = t.TLS.Mode == "prefer"
+	return config, err
+}
+
+// TLS returns how connections to a host are encrypted; nil for not at all.
+func TLS(t jdbcurl.TLS, host string) (*tls.Config, error) {
+	if t.Mode == "disable" {
+		return nil, nil
+	}
+	out := &tls.Config{ServerName: host, InsecureSkipVerify: t.Mode != "verify-full"}
+	if t.CA != "" {
+		pem, err := os.ReadFile(t.CA)
+		if err != nil {
+			return nil, err
+		}
+		out.RootCAs = x509.NewCertPool()
+		if !out.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("%s has no certificate in PEM format", t.CA)
+		}
+	}
+	if t.Cert != "" {
+		pair, err := tls.LoadX509KeyPair(t.Cert, cmp.Or(t.Key, t.Cert))
+		if err != nil {
+			return nil, err
+		}
+		out.Certificates = []tls.Certificate{pair}
+	}
+	if t.Mode == "verify-ca" { // everything but the name of the host
+		out.VerifyConnection = func(s tls.ConnectionState) error {
+			others := x509.NewCertPool()
+			for _, c := range s.PeerCertificates[1:] {
+				others.AddCert(c)
+			}
+			_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: out.RootCAs, Intermediates: others})
+			return err
+		}
+	}
+	return out, nil
+}
+
+// Settings returns the statements that set up a session. Comments with a version are code for some servers only.
+// mysqlSettings returns the statements with which a session begins.
+func Settings(c dialect.Endpoint) []string {
+	own := mysqlOwns[c.Target.Product]
+	if own.few {
+		return own.settings
+	}
+	// The server would cut off a reader that it has to wait for.
+	set := "SET character_set_client = utf8mb4, character_set_connection = utf8mb4, character_set_results = utf8mb4, time_zone = '+00:00', " +
+		"net_write_timeout = 86400, net_read_timeout = 86400 /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */"
+	if c.Write {
+		set += ", sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO') /*M!100300 , idle_write_transaction_timeout = 60 */"
+	}
+	// With REPEATABLE READ, writers would block each other, and not see that a newer attempt has taken over.
+	return append([]string{set, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"}, own.settings...)
+}
+
+// mysqlConnector connects to the first host that answers.
+type mysqlConnector struct {
+	hosts    []driver.Connector
+	settings []string
+	zone     *time.Location // in which a writer gives times; nil for UTC
+	plain    bool           // the server prepares no statements that write
+}
+
+func (c *mysqlConnector) Driver() driver.Driver { return &mysql.MySQLDriver{} }
+
+func (c *mysqlConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	var failed error
+	for _, host := range c.hosts {
+		conn, err := host.Connect(ctx)
+		if err == nil {
+			return c.prepare(ctx, conn)
+		}
+		if failed = err; errors.As(err, new(*mysql.MySQLError)) {
+			break
+		}
+	}
+	lasting := []error{mysql.ErrNoTLS, mysql.ErrCleartextPassword, mysql.ErrNativePassword, mysql.ErrOldPassword, mysql.ErrUnknownPlugin, mysql.ErrOldProtocol}
+	if slices.ContainsFunc(lasting, func(e error) bool { return errors.Is(failed, e) }) || dialect.WrongCertificate(failed) {
+		failed = dialect.SetupError{Err: failed}
+	}
+	return nil, failed
+}
+
+func (c *mysqlConnector) prepare(ctx context.Context, conn driver.Conn) (driver.Conn, error) {
+	session, ok := conn.(mysqlSession)
+	if !ok {
+		return nil, errors.Join(fmt.Errorf("the driver of MySQL has a connection of type %T", conn), conn.Close())
+	}
+	for _, statement := range c.settings {
+		if _, err := session.ExecContext(ctx, statement, nil); err != nil {
+			return nil, errors.Join(fmt.Errorf("%s: %w", statement, err), conn.Close())
+		}
+	}
+	if err := setZone(ctx, session, c.zone); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return &mysqlConn{session, c.plain}, nil
+}
+
+// setZone sets the zone of a session by its name or, if the server does not know it, by its offset.
+func setZone(ctx context.Context, session mysqlSession, zone *time.Location) error {
+	if zone == nil || zone == time.UTC {
+		return nil
+	}
+	_, err := session.ExecContext(ctx, "SET time_zone = '"+strings.ReplaceAll(zone.String(), "'", "")+"'", nil)
+	if err == nil {
+		return nil
+	}
+	now := time.Now().In(zone)
+	for year := 1992; year <= now.Year()+1; year++ {
+		_, winter := time.Date(year, 1, 1, 0, 0, 0, 0, zone).Zone()
+		_, summer := time.Date(year, 7, 1, 0, 0, 0, 0, zone).Zone()
+		if _, offset := now.Zone(); winter != offset || summer != offset {
+			return dialect.SetupError{Err: fmt.Errorf("serverTimezone is %s, which the server does not know; load the time zones into it with mysql_tzinfo_to_sql: %w", zone, err)}
+		}
+	}
+	_, err = session.ExecContext(ctx, "SET time_zone = '"+now.Format("-07:00")+"'", nil)
+	return err
+}
+
+// mysqlSession is what a connection of the driver can do.
+type mysqlSession interface {
+	driver.Conn
+	driver.ConnBeginTx
+	driver.ConnPrepareContext
+	driver.ExecerContext
+	driver.QueryerContext
+	driver.Pinger
+	driver.NamedValueChecker
+	driver.SessionResetter
+	driver.Validator
+}
+
+// mysqlConn returns values that can be kept, and tells texts from bytes.
+type mysqlConn struct {
+	mysqlSession
+	plain bool
+}
+
+func (c *mysqlConn) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
+	if c.plain {
+		return mysqlStatement{c, query}, nil
+	}
+	return c.mysqlSession.PrepareContext(ctx, query)
+}
+
+// mysqlStatement is a statement into which the driver writes the arguments.
+type mysqlStatement struct {
+	c     *mysqlConn
+	query string
+}
+
+func (mysqlStatement) Close() error  { return nil }
+func (mysqlStatement) NumInput() int { return -1 }
+
+func (mysqlStatement) Exec([]driver.Value) (driver.Result, error) {
+	return nil, errors.New("use ExecContext")
+}
+
+func (mysqlStatement) Query([]driver.Value) (driver.Rows, error) {
+	return nil, errors.New("use QueryContext")
+}
+
+func (s mysqlStatement) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	return s.c.ExecContext(ctx, s.query, args)
+}
+
+func (c *mysqlConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	rows, err := c.mysqlSession.QueryContext(ctx, query, args)
+	if err != nil {
+		return nil, err
+	}
+	out := &mysqlRows{mysqlResult: rows.(mysqlResult)}
+	for i := range rows.Columns() {
+		out.binary = append(out.binary, slices.Contains(mysqlBytes, out.ColumnTypeDatabaseTypeName(i)))
+	}
+	return out, nil
+}
+
+// mysqlBytes are the types of bytes, as the driver names them.
+var mysqlBytes = []string{"BIT", "BINARY", "VARBINARY", "TINYBLOB", "BLOB", "MEDIUMBLOB", "LONGBLOB", "GEOMETRY", "VECTOR"}
+
+type mysqlResult interface {
+	driver.Rows
+	driver.RowsColumnTypeDatabaseTypeName
+	driver.RowsColumnTypeNullable
+	driver.RowsColumnTypePrecisionScale
+}
+
+type mysqlRows struct {
+	mysqlResult
+	binary []bool
+}
+
+func (r *mysqlRows) Next(dest []driver.Value) error {
+	if err := r.mysqlResult.Next(dest); err != nil {
+		return err
+	}
+	for i, v := range dest {
+		switch x := v.(type) {
+		case []byte:
+			if dest[i] = string(x); r.binary[i] {
+				dest[i] = slices.Clone(x)
+			}
+		case float32:
+			dest[i] = float64(x)
+		}
+	}
+	return nil
+}

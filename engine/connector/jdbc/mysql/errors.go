@@ -1,0 +1,112 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-sql-driver/mysql"
+
+	"seikan/engine/connector/jdbc/dialect"
+)
+
+// The numbers of errors, see https://dev.mysql.com/doc/mysql-errors/8.4/en/server-error-reference.html and
+// https://mariadb.com/kb/en/mariadb-error-code-reference/.
+var (
+	mysqlRaced     = []uint16{1050, 1213, 1614, 3101} // 1050: another session has just created the table
+	mysqlLocked    = []uint16{1205, 3572}
+	mysqlTransient = []uint16{1021, 1037, 1038, 1040, 1041, 1047, 1053, 1077, 1078, 1079, 1080, 1114, 1135, 1152, 1158, 1159, 1160, 1161, 1180, 1184, 1189, 1190, 1203, 1206,
+		1290, 1317, 1792, 1836, 1927, 1969, 3024, 3032, 3100, 4031}
+	mysqlRejected = []uint16{1022, 1048, 1062, 1118, 1153, 1169, 1216, 1217, 1242, 1264, 1265, 1292, 1366, 1367, 1406, 1411, 1416, 1441, 1451, 1452, 1525, 1526, 1557, 1586, 1644, 1645,
+		1690, 1748, 1761, 1762, 3140, 3141, 3143, 3144, 3156, 3819, 3903, 3905, 4025, 4035, 4038}
+)
+
+func (d family) Classify(err error) dialect.Failure {
+	var e *mysql.MySQLError
+	if own := mysqlOwns[d.target.Product]; own.kind != nil && errors.As(err, &e) {
+		if kind, known := own.kind(e); known {
+			return kind
+		}
+	}
+	switch {
+	case errors.Is(err, mysql.ErrPktTooLarge):
+		return dialect.RejectedRow
+	case errors.As(err, new(dialect.SetupError)):
+		return dialect.Permanent
+	case !errors.As(err, &e):
+		return dialect.Transient
+	case slices.Contains(mysqlRaced, e.Number):
+		return dialect.Raced
+	case slices.Contains(mysqlLocked, e.Number):
+		return dialect.Locked
+	case slices.Contains(mysqlTransient, e.Number):
+		return dialect.Transient
+	case slices.Contains(mysqlRejected, e.Number):
+		return dialect.RejectedRow
+	}
+	return dialect.Permanent
+}
+
+func (family) Duplicate(err error) bool {
+	var e *mysql.MySQLError
+	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
+}
+
+// MayCreate implements ledgerCreator. The server checks privileges when it prepares a statement.
+func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
+	for _, statement := range []string{"CREATE TABLE " + d.Quote(table) + " (attempt BIGINT)", "UPDATE " + d.Quote(table) + " SET attempt = 0"} {
+		_, err := conn.ExecContext(ctx, "PREPARE seikan FROM '"+strings.ReplaceAll(statement, "'", "''")+"'")
+		var e *mysql.MySQLError
+		if err != nil && !(errors.As(err, &e) && slices.Contains([]uint16{1050, 1146, 1295}, e.Number)) { // it exists, does not exist yet, or the server cannot tell
+			return dialect.Failed(d, err, statement)
+		}
+	}
+	_, err := conn.ExecContext(ctx, "DEALLOCATE PREPARE seikan")
+	if errors.As(err, new(*mysql.MySQLError)) { // the last statement could not be prepared
+		err = nil
+	}
+	return err
+}
+
+// mysqlDenied finds what a user may not do: SELECT command denied to user 'u'@'h' for table 't'.
+var mysqlDenied = regexp.MustCompile(`^([A-Z, ]+) command denied to user '.*'@'.*' for table (.*)$`)
+
+func (family) Hint(err error, _ string) string {
+	var e *mysql.MySQLError
+	switch {
+	case errors.Is(err, mysql.ErrNoTLS):
+		return "the server does not encrypt connections; remove sslMode from the option url to connect without"
+	case errors.Is(err, mysql.ErrPktTooLarge):
+		return "the row is larger than max_allowed_packet of the server"
+	case !errors.As(err, &e):
+		return cmp.Or(dialect.CertificateHint(err), dialect.LostHint(err, mysql.ErrInvalidConn))
+	}
+	switch e.Number {
+	case 1045:
+		return "check the options user and password"
+	case 1044:
+		return "the user of the job has no privilege in this database; check the option url"
+	case 1049:
+		return "the option url names the database"
+	case 1142, 1143:
+		if m := mysqlDenied.FindStringSubmatch(e.Message); m != nil {
+			return fmt.Sprintf("the user of the job needs GRANT %s ON TABLE %s", m[1], m[2])
+		}
+	case 1227:
+		return "the user of the job needs that privilege"
+	case 1205, 3572:
+		return "another session holds the lock; SHOW PROCESSLIST and information_schema.INNODB_TRX show which"
+	case 1040, 1203:
+		return "the server allows no more connections; lower the job's parallelism or raise max_connections and max_user_connections"
+	case 1290, 1792, 1836:
+		return "the server is read-only; name the primary server in the option url"
+	case 1665:
+		return "set binlog_format = ROW or MIXED on the server"
+	}
+	return ""
+}

@@ -1,0 +1,261 @@
+package mysql
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unsafe"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/go-sql-driver/mysql"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+const (
+	insertRows  = 1000    // in a statement; more are not faster
+	insertBytes = 1 << 20 // likewise
+
+	finalRows  = 10000 // Doris and StarRocks take no more
+	finalBytes = 8 << 20
+)
+
+// mysqlTable writes to a table by INSERT statements with many rows, in its own text.
+type mysqlTable struct {
+	d        dialect.Dialect
+	s        *dialect.Target
+	conn     *sql.Conn
+	columns  []int // input columns
+	names    []string
+	literals []Literal
+	head     string // before the rows
+	tail     string // after them
+	limit    int    // bytes of a statement
+	most     int    // rows of a statement
+	final    bool   // there are no transactions
+	load     *mysqlLoad
+	buf      []byte
+}
+
+func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (dialect.BulkTable, error) {
+	const ask = "SELECT @@max_allowed_packet, @@sql_mode LIKE '%NO_BACKSLASH_ESCAPES%'"
+	var packet int
+	var plain bool
+	if err := conn.QueryRowContext(ctx, ask).Scan(&packet, &plain); err != nil {
+		return nil, dialect.Failed(d, err, ask)
+	}
+	t := &mysqlTable{d: s.Dialect, s: s, conn: conn, columns: s.Stored(), limit: min(insertBytes, packet/2), most: insertRows, final: s.Dialect.Begin() == ""}
+	if t.final { // each statement makes a new version of the table, so they should be few
+		t.limit, t.most = min(finalBytes, packet/2), finalRows
+	}
+	t.names = s.Names(t.columns)
+	for _, c := range t.columns {
+		literal, err := d.Literal(s.Input.Columns[c].Type, !plain)
+		if err != nil {
+			return nil, err
+		}
+		t.literals = append(t.literals, literal)
+	}
+	t.head = fmt.Sprintf("INSERT INTO %s (%s) VALUES ", d.Table(s.Path), strings.Join(dialect.QuoteAll(d, t.names), ", "))
+	if s.Upserts() {
+		t.tail = s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others()))
+	}
+	if _, itself := s.Dialect.(server); itself { // and not a product that only speaks like it
+		var err error
+		if t.load, err = d.loader(ctx, conn, s, t.columns); err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
+}
+
+func (*mysqlTable) Begin() {}
+
+// mysqlRow is a row in the buffer.
+type mysqlRow struct {
+	b     *record.Batch
+	row   int
+	count int // number among all rows
+	end   int // of its text in the buffer
+}
+
+func (t *mysqlTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) (int, error) {
+	if !t.final {
+		if err := t.exec(ctx, "SAVEPOINT seikan_bulk"); err != nil {
+			return -1, err
+		}
+	}
+	if t.load != nil && t.load.strikes < loadStrikes && dialect.CountRows(rows) >= loadRows {
+		if done, err := t.load.Put(ctx, t, rows); done || err != nil {
+			return -1, err
+		}
+	}
+	t.buf = append(t.buf[:0], t.head...)
+	var waiting []mysqlRow
+	send := func() (int, error) {
+		if t.final {
+			err := t.settle(ctx, waiting, 0, len(waiting), refuse)
+			waiting, t.buf = waiting[:0], t.buf[:len(t.head)]
+			return -1, err
+		}
+		bad, err := t.send(ctx, waiting)
+		waiting, t.buf = waiting[:0], t.buf[:len(t.head)]
+		if err != nil && t.d.Classify(err) == dialect.RejectedRow { // the rows before it are sent again
+			err = errors.Join(err, t.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_bulk"))
+		}
+		return bad, err
+	}
+	columns := make([]arrow.Array, len(t.columns))
+	for _, p := range t.ordered(rows) {
+		if t.final && t.s.Upserts() { // of rows with one key in a statement, any may win
+			if _, err := send(); err != nil {
+				return -1, err
+			}
+			p.Rows = dialect.LastOfEach(p.Batch, t.s.Keys, slices.Clone(p.Rows))
+		}
+		for i, c := range t.columns {
+			columns[i] = p.Batch.Data.Column(c)
+		}
+		for i, row := range p.Rows {
+			start := len(t.buf)
+			if err := t.print(columns, row); err != nil {
+				t.buf = t.buf[:start]
+				refuse(p.Batch, row, err)
+				continue
+			}
+			waiting = append(waiting, mysqlRow{p.Batch, row, p.first + i, len(t.buf)})
+			if len(waiting) == t.most || len(t.buf) >= t.limit {
+				if bad, err := send(); err != nil {
+					return bad, err
+				}
+			}
+		}
+	}
+	return send()
+}
+
+// print appends a row.
+func (t *mysqlTable) print(columns []arrow.Array, row int) error {
+	t.buf = append(t.buf, '(')
+	for i, literal := range t.literals {
+		if i > 0 {
+			t.buf = append(t.buf, ',')
+		}
+		if columns[i].IsNull(row) {
+			t.buf = append(t.buf, "NULL"...)
+			continue
+		}
+		var err error
+		if t.buf, err = literal(t.buf, columns[i], row); err != nil {
+			return fmt.Errorf("column %s: %w", t.names[i], err)
+		}
+	}
+	t.buf = append(t.buf, "),"...)
+	return nil
+}
+
+// send writes the rows in the buffer. If the server refuses one, it returns its number among all rows.
+func (t *mysqlTable) send(ctx context.Context, rows []mysqlRow) (int, error) {
+	if len(rows) == 0 {
+		return -1, nil
+	}
+	refused := t.insert(ctx, rows, 0, len(rows))
+	if refused == nil || t.d.Classify(refused) != dialect.RejectedRow {
+		return -1, refused
+	}
+	// Most errors name the row. It is tried alone, and otherwise found by halves.
+	from, to := 0, len(rows)
+	guess := rowOf(refused)
+	for to-from > 1 {
+		middle := (from + to) / 2
+		switch {
+		case guess > from && guess < to:
+			middle = guess
+		case guess == from:
+			middle = from + 1
+		}
+		err := t.insert(ctx, rows, from, middle)
+		switch {
+		case err == nil:
+			from = middle
+		case t.d.Classify(err) != dialect.RejectedRow:
+			return -1, err
+		default:
+			to, refused = middle, err
+		}
+	}
+	return rows[from].count, refused
+}
+
+// settle writes rows that stay, whatever happens to the others. Those that the server refuses are left out.
+func (t *mysqlTable) settle(ctx context.Context, rows []mysqlRow, from, to int, refuse func(b *record.Batch, row int, err error)) error {
+	if from == to {
+		return nil
+	}
+	err := t.insert(ctx, rows, from, to)
+	switch {
+	case err == nil || t.d.Classify(err) != dialect.RejectedRow:
+		return err
+	case to-from == 1:
+		refuse(rows[from].b, rows[from].row, err)
+		return nil
+	}
+	middle := (from + to) / 2
+	if err := t.settle(ctx, rows, from, middle, refuse); err != nil {
+		return err
+	}
+	return t.settle(ctx, rows, middle, to, refuse)
+}
+
+// mysqlAt finds the row in an error: Data too long for column 'name' at row 3.
+var mysqlAt = regexp.MustCompile(` at row (\d+)$`)
+
+func rowOf(err error) int {
+	var e *mysql.MySQLError
+	if errors.As(err, &e) {
+		if m := mysqlAt.FindStringSubmatch(e.Message); m != nil {
+			n, _ := strconv.Atoi(m[1])
+			return n - 1
+		}
+	}
+	return -1
+}
+
+// insert writes some of the rows in the buffer.
+func (t *mysqlTable) insert(ctx context.Context, rows []mysqlRow, from, to int) error {
+	start := len(t.head)
+	if from > 0 {
+		start = rows[from-1].end
+	}
+	text := t.buf[:rows[to-1].end-1] // without the last comma
+	if from > 0 {
+		text = append([]byte(t.head), text[start:]...)
+	}
+	if t.tail != "" {
+		if from == 0 && to == len(rows) {
+			text = append(text, t.tail...)
+		} else {
+			text = append(text[:len(text):len(text)], t.tail...)
+		}
+	}
+	return t.exec(ctx, unsafe.String(unsafe.SliceData(text), len(text)))
+}
+
+// exec runs a statement without arguments.
+func (t *mysqlTable) exec(ctx context.Context, statement string) error {
+	err := t.conn.Raw(func(c any) error {
+		_, err := c.(driver.ExecerContext).ExecContext(ctx, statement, nil)
+		return err
+	})
+	if err != nil && strings.HasPrefix(statement, t.head) { // without the values
+		statement = t.head + "…"
+	}
+	return dialect.Failed(t.d, err, statement)
+}

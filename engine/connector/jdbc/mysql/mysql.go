@@ -1,0 +1,176 @@
+// Package mysql is the Jdbc dialect of MySQL and MariaDB, and of TiDB, OceanBase, Doris and StarRocks.
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/record"
+)
+
+// New returns the dialect of MySQL or MariaDB, or of a database with their protocol.
+func New(t *jdbcurl.Target) dialect.Dialect {
+	switch like := newVariant(t); t.Product {
+	case jdbcurl.Doris:
+		return dorisDialect{like}
+	case jdbcurl.OceanBase:
+		return oceanbaseDialect{like}
+	case jdbcurl.StarRocks:
+		return starrocksDialect{dorisDialect{like}}
+	case jdbcurl.TiDB:
+		return tidbDialect{like}
+	}
+	return server{family{target: t}}
+}
+
+// server is MySQL or MariaDB itself. It has the capabilities that databases with the same protocol lack.
+type server struct{ family }
+
+// family is what MySQL shares with the databases that speak its protocol. It connects through go-sql-driver.
+type family struct {
+	dialect.ANSI
+	target *jdbcurl.Target
+}
+
+func (d family) Name() string { return string(d.target.Product) }
+
+func (family) Quote(name string) string {
+	return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+}
+
+// Table takes a schema as a database, because MySQL has only one of them.
+func (d family) Table(path record.TablePath) string {
+	if database := cmp.Or(path.Database, path.Schema); database != "" {
+		return d.Quote(database) + "." + d.Quote(path.Table)
+	}
+	return d.Quote(path.Table)
+}
+
+func (family) SchemaFirst() bool { return false }
+
+func (family) SameName(a, b string) bool { return strings.EqualFold(a, b) }
+
+func (family) DefaultSchema(c dialect.Endpoint) string { return c.Target.Database }
+
+// MaxName is the length in characters.
+func (family) MaxName() int { return 64 }
+
+// Compared gives the argument the type of the column. Otherwise, a decimal number and a text are compared as floating-point
+// numbers, and different ones would be equal.
+func (family) Compared(_ int, c record.Column) string {
+	switch {
+	case c.Type.Kind == record.Decimal && c.Type.Scale == 0:
+		return "CAST(? AS DECIMAL(65,0))"
+	case c.Type.Kind == record.Decimal:
+		return "CAST(? AS DECIMAL(65,30))"
+	case c.Type.Kind == record.Bytes && strings.HasPrefix(c.Source, "bit"):
+		return "CAST(CONV(HEX(?), 16, 10) AS UNSIGNED)"
+	}
+	return "?"
+}
+
+// Selected reads numbers that the server would round in a text, and truth values as numbers.
+func (family) Selected(expr string, c record.Column) string {
+	switch c.Type.Kind {
+	case record.Float:
+		return expr + " + 0e0"
+	case record.Boolean:
+		return expr + " + 0"
+	}
+	return expr
+}
+
+// Ascending sorts enumerations by their texts, as comparisons do. Nulls come first by themselves.
+func (d family) Ascending(expr string, c record.Column, exact bool) string {
+	if enumerated(c) {
+		expr = "CONCAT(" + expr + ")"
+	}
+	if exact && c.Type.Kind == record.String {
+		return d.Exact(expr)
+	}
+	return expr
+}
+
+// Exact implements folder.
+func (family) Exact(expr string) string {
+	return "CAST(CONVERT(" + expr + " USING utf8mb4) AS BINARY)"
+}
+
+func enumerated(c record.Column) bool {
+	return strings.HasPrefix(c.Source, "enum") || strings.HasPrefix(c.Source, "set")
+}
+
+func (family) Hash(expr string, parts int) string {
+	return fmt.Sprintf("(CRC32(%s) %% %d)", expr, parts)
+}
+
+// Upsert applies to every unique key of the table. If a row has the value of another row in a key that is not the sink's, it
+// must not replace that row, so the statement fails with a text that says why.
+func (d family) Upsert(keys, others []string) string {
+	key := d.Quote(keys[0])
+	same := make([]string, len(keys))
+	for i, k := range keys {
+		same[i] = fmt.Sprintf("%s <=> VALUES(%s)", d.Quote(k), d.Quote(k))
+	}
+	sets := []string{fmt.Sprintf("%s = IF(%s, %s, CAST('%s' AS SIGNED))", key, strings.Join(same, " AND "), key, otherKey)}
+	for _, c := range others {
+		sets = append(sets, d.Quote(c)+" = VALUES("+d.Quote(c)+")")
+	}
+	return " ON DUPLICATE KEY UPDATE " + strings.Join(sets, ", ")
+}
+
+const otherKey = "another row has the same value in a different unique key"
+
+// Constant makes an expression for long texts, which have no other defaults.
+func (family) Constant(value, typ string) string {
+	value = "'" + strings.NewReplacer("'", "''", `\`, `\\`).Replace(value) + "'"
+	if typ = strings.ToUpper(typ); strings.HasSuffix(typ, "TEXT") || typ == "JSON" {
+		return "(" + value + ")"
+	}
+	return value
+}
+
+// Retype repeats everything that belongs to the column, since it would be lost.
+func (d family) Retype(table string, _, c record.Column, typ string) string {
+	text := "ALTER TABLE " + table + " MODIFY COLUMN " + d.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
+	if c.NotNull {
+		text += " NOT NULL"
+	}
+	if value, ok := dialect.DefaultValue(c, typ); ok && c.Default != nil {
+		text += " DEFAULT " + d.Constant(value, typ)
+	}
+	if c.Comment != "" {
+		text += d.Comment(c.Comment, false)
+	}
+	return text
+}
+
+// Session returns the ID of the connection, as KILL takes it.
+func (d family) Session(ctx context.Context, conn *sql.Conn) (id string, err error) {
+	const ask = "SELECT CONNECTION_ID()"
+	return id, dialect.Failed(d, conn.QueryRowContext(ctx, ask).Scan(&id), ask)
+}
+
+// LedgerDDL keeps the key below the 3072 bytes of an index. IDs of splits may contain long paths.
+func (d family) LedgerDDL(table string) string {
+	return "CREATE TABLE IF NOT EXISTS " + d.Quote(table) + ` (
+  run_id VARCHAR(60) NOT NULL,
+  pipeline INT NOT NULL,
+  sink VARCHAR(100) NOT NULL,
+  table_name VARCHAR(150) NOT NULL,
+  replica INT NOT NULL,
+  split_id VARBINARY(1800) NOT NULL,
+  position_rows BIGINT NOT NULL,
+  token MEDIUMBLOB,
+  done TINYINT NOT NULL,
+  attempt BIGINT NOT NULL,
+  session VARCHAR(100),
+  written_rows BIGINT NOT NULL DEFAULT 0,
+  PRIMARY KEY (run_id, pipeline, sink, table_name, replica, split_id)
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`
+}

@@ -1,0 +1,235 @@
+package mysql
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"strconv"
+	"time"
+	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/decimal128"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/convert"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// mysqlReader has the rows of a query. Its texts are those of the driver's buffer.
+type mysqlReader struct{ dialect.ValueReader }
+
+func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
+	r := &mysqlReader{dialect.ValueReader{Schema: schema, Into: into}}
+	for i, c := range schema.Columns {
+		cell, err := d.reader(c, into.Field(i))
+		if err != nil {
+			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+		}
+		r.Cells = append(r.Cells, cell)
+	}
+	named := make([]driver.NamedValue, len(args))
+	for i, a := range args {
+		named[i] = driver.NamedValue{Ordinal: i + 1, Value: a}
+	}
+	err := conn.Raw(func(c any) (err error) {
+		r.Rows, err = c.(*mysqlConn).mysqlSession.QueryContext(ctx, statement, named)
+		return err
+	})
+	if err != nil {
+		return nil, dialect.Failed(d, err, statement)
+	}
+	r.Row = make([]driver.Value, len(r.Columns()))
+	return r, nil
+}
+
+// Key returns texts as such, because the server compares bytes in another way.
+func (r *mysqlReader) Key(column int) driver.Value {
+	switch v := r.Row[column].(type) {
+	case []byte:
+		if r.Schema.Columns[column].Type.Kind == record.Bytes {
+			return bytes.Clone(v)
+		}
+		return string(v)
+	case float32:
+		return float64(v)
+	default:
+		return v
+	}
+}
+
+func (r *mysqlReader) Text(column int) string {
+	if v, ok := r.Row[column].([]byte); ok && r.Schema.Columns[column].Type.Kind != record.Bytes {
+		return strconv.Quote(string(v))
+	}
+	return r.ValueReader.Text(column)
+}
+
+// reader returns the function that appends values of a column.
+func (d family) reader(c record.Column, builder array.Builder) (func(driver.Value) error, error) {
+	t := c.Type
+	other := func(v driver.Value) error {
+		builder.AppendNull()
+		switch x := v.(type) {
+		case nil:
+			return nil
+		case []byte:
+			return convert.Wrong(x, t, convert.Expected(t))
+		}
+		return convert.Wrong(fmt.Append(nil, v), t, convert.Expected(t))
+	}
+	switch b := builder.(type) {
+	case *array.Int64Builder:
+		return mysqlInts(t, other, func(n int64) { b.Append(n) }), nil
+	case *array.Int32Builder:
+		return mysqlInts(t, other, func(n int64) { b.Append(int32(n)) }), nil
+	case *array.Int16Builder:
+		return mysqlInts(t, other, func(n int64) { b.Append(int16(n)) }), nil
+	case *array.Int8Builder:
+		return mysqlInts(t, other, func(n int64) { b.Append(int8(n)) }), nil
+	case *array.BooleanBuilder:
+		return mysqlInts(record.Of(record.BigInt), other, func(n int64) { b.Append(n != 0) }), nil
+	case *array.Float64Builder:
+		return func(v driver.Value) error {
+			if f, ok := v.(float64); ok {
+				b.Append(f)
+				return nil
+			}
+			return other(v)
+		}, nil
+	case *array.Float32Builder:
+		return func(v driver.Value) error {
+			if f, ok := v.(float64); ok {
+				b.Append(float32(f))
+				return nil
+			}
+			return other(v)
+		}, nil
+	case *array.StringBuilder:
+		return func(v driver.Value) error {
+			switch x := v.(type) {
+			case []byte:
+				if utf8.Valid(x) {
+					b.BinaryBuilder.Append(x)
+					return nil
+				}
+			case int64:
+				b.Append(strconv.FormatInt(x, 10))
+				return nil
+			}
+			return other(v)
+		}, nil
+	case *array.BinaryBuilder:
+		return func(v driver.Value) error {
+			if x, ok := v.([]byte); ok {
+				b.Append(x)
+				return nil
+			}
+			return other(v)
+		}, nil
+	case *array.Decimal128Builder:
+		return func(v driver.Value) error {
+			switch x := v.(type) {
+			case []byte:
+				if n, ok := convert.ParseDecimal(x, t.Precision, t.Scale); ok {
+					b.Append(n)
+					return nil
+				}
+			case int64:
+				if t.Scale == 0 {
+					b.Append(decimal128.FromI64(x))
+					return nil
+				}
+			}
+			return other(v)
+		}, nil
+	case *array.Date32Builder:
+		return d.moments(c, builder, other, func(text []byte) bool {
+			n, ok := convert.ParseDate(text)
+			if ok {
+				b.Append(arrow.Date32(n))
+			}
+			return ok
+		}), nil
+	case *array.Time64Builder:
+		return d.moments(c, builder, other, func(text []byte) bool {
+			n, ok := convert.ParseTime(text)
+			if ok {
+				b.Append(arrow.Time64(n / 1e3))
+			}
+			return ok
+		}), nil
+	case *array.TimestampBuilder:
+		var zone *time.Location
+		if d.target != nil && t.Kind == record.Timestamp && mysqlStamp.MatchString(c.Source) {
+			zone = d.target.Zone
+		}
+		return d.moments(c, builder, other, func(text []byte) bool {
+			at, ok := convert.ParseDateTime(text)
+			if !ok {
+				return false
+			}
+			if zone != nil && zone != time.UTC {
+				_, offset := time.Unix(at.Seconds, 0).In(zone).Zone()
+				at.Seconds += int64(offset)
+			}
+			b.Append(arrow.Timestamp(at.Micros()))
+			return true
+		}), nil
+	}
+	return nil, fmt.Errorf("MySQL has no values of type %s", t)
+}
+
+func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) func(driver.Value) error {
+	low, high := convert.IntBounds(t.Kind)
+	return func(v driver.Value) error {
+		switch x := v.(type) {
+		case int64:
+			if x >= low && x <= high {
+				add(x)
+				return nil
+			}
+		case []byte: // an expression may be a decimal number
+			if n, ok := convert.ParseInt(x); ok && n >= low && n <= high {
+				add(n)
+				return nil
+			}
+		}
+		return other(v)
+	}
+}
+
+// moments reads dates and times. MySQL can store dates that do not exist, such as 0000-00-00 and 2026-02-00.
+func (d family) moments(c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
+	behavior := jdbcurl.ZeroIsUnset
+	if d.target != nil {
+		behavior = d.target.ZeroDates
+	}
+	return func(v driver.Value) error {
+		text, ok := v.([]byte)
+		if !ok {
+			return other(v)
+		}
+		if add(text) {
+			return nil
+		}
+		if len(text) < 10 || text[4] != '-' || !bytes.Equal(text[5:7], []byte("00")) && !bytes.Equal(text[8:10], []byte("00")) {
+			return other(v)
+		}
+		switch {
+		case behavior == jdbcurl.ZeroIsFirst:
+			add([]byte("0001-01-01 00:00:00"[:min(len(text), 19)]))
+			return nil
+		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull:
+			b.AppendNull()
+			return nil
+		}
+		b.AppendNull()
+		return fmt.Errorf("%s is no date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null", text)
+	}
+}

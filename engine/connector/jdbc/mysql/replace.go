@@ -1,0 +1,217 @@
+package mysql
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// In MySQL, CREATE, DROP and RENAME end the transaction. So the new rows replace the old ones by RENAME TABLE, which swaps two
+// tables at once. Until the job's marker is written, the old table under its new name shows that this is done. A table with
+// triggers or foreign keys keeps its place, and gets the rows in one transaction while other sessions are locked out. So does a table
+// that may have some which the catalog hides from the user.
+
+// past returns the name of the old table after it was replaced.
+func (d family) past(r dialect.Replacement) record.TablePath {
+	out := r.Staging
+	out.Table = strings.Replace(out.Table, "_seikan_new_", "_seikan_old_", 1)
+	return out
+}
+
+func (d family) exists(ctx context.Context, conn *sql.Conn, path record.TablePath) (found bool, err error) {
+	const find = "SELECT COUNT(*) > 0 FROM information_schema.tables WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ?"
+	return found, dialect.Failed(d, conn.QueryRowContext(ctx, find, d.named(path)...).Scan(&found), find)
+}
+
+// Hold implements publisher. A transaction keeps the tables that it has read from being renamed.
+func (d family) Hold(ctx context.Context, conn *sql.Conn, r dialect.Replacement) (bool, error) {
+	if err := dialect.ExecAll(ctx, conn, d, "SELECT 1 FROM "+d.Table(r.Table)+" LIMIT 0"); err != nil {
+		if there, unknown := d.exists(ctx, conn, r.Table); there || unknown != nil {
+			return false, err
+		}
+	}
+	return d.exists(ctx, conn, d.past(r))
+}
+
+// Publish implements publisher. It starts and ends inside a transaction, but what it does is not part of it.
+func (d family) Publish(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool) error {
+	if err := dialect.ExecAll(ctx, conn, d, "COMMIT"); err != nil {
+		return err
+	}
+	name := fmt.Sprintf("'seikan %x'", sha256.Sum256([]byte(r.Key)))[:50] + "'"
+	lock := "SELECT COALESCE(GET_LOCK(" + name + ", 3600), 0)"
+	var locked bool
+	if err := conn.QueryRowContext(ctx, lock).Scan(&locked); err != nil || !locked {
+		return errors.Join(errors.New("another job has been replacing the table for an hour"), dialect.Failed(d, err, lock))
+	}
+	err := d.replaceTable(ctx, conn, r, more)
+	if err != nil {
+		if there, unknown := d.exists(ctx, conn, record.TablePath{Table: dialect.Markers}); !there && unknown == nil { // another job has just dropped it
+			err = errors.Join(dialect.ErrRaced, err)
+		}
+	}
+	if failed := dialect.ExecAll(context.WithoutCancel(ctx), conn, d, "DO RELEASE_LOCK("+name+")", d.Begin()); err == nil {
+		err = failed
+	}
+	return err
+}
+
+func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool) error {
+	staging, past := r.Staging, d.past(r)
+	done, err := d.exists(ctx, conn, past)
+	if err != nil {
+		return err
+	}
+	if !done {
+		if there, err := d.exists(ctx, conn, staging); err != nil || !there {
+			return err
+		}
+		owner, err := r.Owner(ctx, conn)
+		if err != nil {
+			return err
+		}
+		triggers, references, err := d.watched(ctx, conn, r.Table)
+		if err != nil {
+			return err
+		}
+		hidden, err := d.mayHide(ctx, conn, r.Table)
+		if err != nil {
+			return err
+		}
+		recreate := r.Recreate
+		switch {
+		case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
+			return d.exchange(ctx, conn, r, more, nil, d.Move)
+		case recreate && references:
+			return plugin.Permanent(fmt.Errorf("table %s cannot be created anew, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
+		case !recreate && (triggers || references):
+			return d.exchange(ctx, conn, r, more, nil, d.rowsOf)
+		case !recreate && hidden:
+			return d.exchange(ctx, conn, r, more, d.clearAlone, d.Move)
+		case owner != "": // another job must notice that its rows are gone
+			if err := dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return r.Unmark(ctx, conn) }); err != nil {
+				return err
+			}
+		}
+		rename := fmt.Sprintf("RENAME TABLE %s TO %s, %s TO %s", d.Table(r.Table), d.Table(past), d.Table(staging), d.Table(r.Table))
+		if err := dialect.ExecAll(ctx, conn, d, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s LIKE %s", d.Table(r.Table), d.Table(staging)), rename); err != nil {
+			return err
+		}
+	}
+	if more {
+		if err := dialect.ExecAll(ctx, conn, d, dialect.CreateMarkers(d)); err != nil {
+			return err
+		}
+		if err := dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return r.Mark(ctx, conn, "") }); err != nil {
+			return err
+		}
+	}
+	return dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(past))
+}
+
+// watched reports whether a table has triggers or foreign keys, and whether foreign keys of other tables refer to it.
+func (d family) watched(ctx context.Context, conn *sql.Conn, path record.TablePath) (watched, referenced bool, err error) {
+	const find = `SELECT (SELECT COUNT(*) FROM information_schema.triggers WHERE event_object_schema = COALESCE(?, DATABASE()) AND event_object_table = ?) +
+  (SELECT COUNT(*) FROM information_schema.referential_constraints WHERE constraint_schema = COALESCE(?, DATABASE()) AND table_name = ?) > 0,
+  (SELECT COUNT(*) FROM information_schema.referential_constraints WHERE unique_constraint_schema = COALESCE(?, DATABASE()) AND referenced_table_name = ? AND table_name <> referenced_table_name) > 0`
+	table := d.named(path)
+	err = conn.QueryRowContext(ctx, find, slices.Concat(table, table, table)...).Scan(&watched, &referenced)
+	return watched, referenced, dialect.Failed(d, err, find)
+}
+
+// exchange moves the staged rows to the table while no other session can use either. The marker that it writes with them tells a
+// repetition that they are there. clear, unless it is nil, runs first in the same transaction.
+func (d family) exchange(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool, clear func(context.Context, *sql.Conn, dialect.Replacement) error,
+	statements func(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error)) error {
+	staging := r.Staging
+	list, err := statements(ctx, conn, staging, r.Table)
+	if err != nil {
+		return err
+	}
+	from := d.Table(staging)
+	drop := list[len(list)-1]
+	err = dialect.ExecAll(ctx, conn, d, dialect.CreateMarkers(d), "SET autocommit = 0", fmt.Sprintf("LOCK TABLES %s WRITE, %s WRITE, %s WRITE", d.Table(r.Table), from, d.Quote(dialect.Markers)))
+	if err == nil && clear != nil {
+		err = clear(ctx, conn, r)
+	}
+	if err == nil {
+		err = dialect.ExecAll(ctx, conn, d, list[:len(list)-1]...)
+	}
+	if err == nil {
+		err = errors.Join(r.Mark(ctx, conn, ""), dialect.ExecAll(ctx, conn, d, "DELETE FROM "+from))
+	}
+	end := "COMMIT"
+	if err != nil {
+		end = "ROLLBACK"
+	}
+	if err = errors.Join(err, dialect.ExecAll(context.WithoutCancel(ctx), conn, d, end, "UNLOCK TABLES", "SET autocommit = 1, foreign_key_checks = 1")); err != nil {
+		return err
+	}
+	if err := dialect.ExecAll(ctx, conn, d, drop); err != nil || more {
+		return err
+	}
+	return r.Unmark(ctx, conn)
+}
+
+// rowsOf returns the statements that replace all rows. Those to which foreign keys may refer are updated.
+func (d family) rowsOf(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
+	move, err := d.Move(ctx, conn, from, to)
+	if err != nil {
+		return nil, err
+	}
+	info, err := d.Describe(ctx, conn, to)
+	if err != nil || info == nil {
+		return nil, err
+	}
+	keys := dialect.KeysOf(info.Schema)
+	if len(keys) == 0 {
+		return append([]string{"DELETE FROM " + d.Table(to)}, move...), nil
+	}
+	var others []string
+	for _, c := range info.Schema.Names() {
+		if !slices.Contains(keys[0], c) && !slices.Contains(info.Generated, c) {
+			others = append(others, c)
+		}
+	}
+	// The columns get other names, so that those of the update are clear.
+	var into, renamed []string
+	for i, c := range append(slices.Clone(keys[0]), others...) {
+		into, renamed = append(into, d.Quote(c)), append(renamed, fmt.Sprintf("%s AS seikan_%d", d.Quote(c), i))
+	}
+	insert := fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM (SELECT %s FROM %s) seikan", d.Table(to), strings.Join(into, ", "), strings.Join(renamed, ", "), d.Table(from))
+	return []string{d.deleteMissing(from, to, keys[0]), insert + d.Upsert(keys[0], others), move[1]}, nil
+}
+
+// deleteMissing returns the statement that deletes the rows of to whose key is not in from.
+func (d family) deleteMissing(from, to record.TablePath, key []string) string {
+	same := make([]string, len(key))
+	for i, k := range key {
+		same[i] = fmt.Sprintf("%s.%s <=> %s.%s", d.Table(from), d.Quote(k), d.Table(to), d.Quote(k))
+	}
+	return fmt.Sprintf("DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s WHERE %s)", d.Table(to), d.Table(from), strings.Join(same, " AND "))
+}
+
+// Tidy implements publisher.
+func (d family) Tidy(ctx context.Context, conn *sql.Conn) error {
+	if there, err := d.exists(ctx, conn, record.TablePath{Table: dialect.Markers}); err != nil || !there {
+		return err
+	}
+	table := d.Quote(dialect.Markers)
+	if err := dialect.ExecAll(ctx, conn, d, "LOCK TABLES "+table+" WRITE"); err != nil {
+		return nil // it stays, empty
+	}
+	var used bool
+	err := conn.QueryRowContext(ctx, "SELECT COUNT(*) > 0 FROM "+table).Scan(&used)
+	if err == nil && !used {
+		err = dialect.ExecAll(ctx, conn, d, "DROP TABLE "+table)
+	}
+	return errors.Join(err, dialect.ExecAll(context.WithoutCancel(ctx), conn, d, "UNLOCK TABLES"))
+}

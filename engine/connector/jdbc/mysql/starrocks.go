@@ -1,0 +1,39 @@
+package mysql
+
+import (
+	"fmt"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// starrocksDialect is for StarRocks, which began as a copy of Doris.
+type starrocksDialect struct{ dorisDialect }
+
+func (d starrocksDialect) Declare(c record.Column) (string, error) {
+	switch c.Type.Kind {
+	case record.Bytes:
+		return "VARBINARY", nil
+	case record.Timestamp, record.TimestampTZ:
+		return "DATETIME", nil
+	case record.String, record.Null, record.Array, record.Map, record.Row: // STRING has only 65533 bytes
+		return "VARCHAR(1048576)", nil
+	}
+	return d.dorisDialect.Declare(c)
+}
+
+// DeclareKey implements keyDeclarer. All columns of a primary key have 128 bytes together.
+func (d starrocksDialect) DeclareKey(c record.Column, from string) (string, error) {
+	switch c.Type.Kind {
+	case record.Float, record.Double, record.Decimal, record.Bytes:
+		return "", fmt.Errorf("column %s: StarRocks has no keys of type %s; name other columns in primary_keys", c.Name, c.Type)
+	case record.String:
+		return d.dorisDialect.DeclareKey(c, from)
+	}
+	return d.Declare(c)
+}
+
+// Shape implements shaper. The server chooses the number of buckets.
+func (d starrocksDialect) Shape(t dialect.NewTable) []string {
+	return []string{d.Keyed(t, "PRIMARY KEY")}
+}

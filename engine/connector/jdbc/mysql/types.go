@@ -1,0 +1,202 @@
+package mysql
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/record"
+)
+
+// mysqlColumn is the type of a column as information_schema has it.
+type mysqlColumn struct {
+	kind             string // such as int
+	full             string // such as int unsigned
+	length           int64  // in characters or bytes
+	precision, scale int    // of numbers; those of times have a scale alone
+}
+
+var mysqlTypes = map[string]record.Kind{
+	"boolean": record.Boolean, "tinyint": record.TinyInt, "smallint": record.SmallInt, "mediumint": record.Int, "int": record.Int, "bigint": record.BigInt, "year": record.Int,
+	"float": record.Float, "double": record.Double, "date": record.Date, "time": record.Time, "datetime": record.Timestamp, "timestamp": record.TimestampTZ,
+	"bit": record.Bytes, "binary": record.Bytes, "varbinary": record.Bytes, "tinyblob": record.Bytes, "blob": record.Bytes, "mediumblob": record.Bytes,
+	"longblob": record.Bytes, "vector": record.Bytes, "geometry": record.Bytes, "point": record.Bytes, "linestring": record.Bytes, "polygon": record.Bytes,
+	"multipoint": record.Bytes, "multilinestring": record.Bytes, "multipolygon": record.Bytes, "geomcollection": record.Bytes, "geometrycollection": record.Bytes,
+}
+
+// typeOf returns the type of a column and its declared length. The target may be nil.
+func (c mysqlColumn) typeOf(t *jdbcurl.Target) (record.Type, *int64) {
+	kind, known := mysqlTypes[c.kind]
+	unsigned := strings.Contains(c.full, "unsigned")
+	switch {
+	case c.kind == "decimal" && c.precision <= 38:
+		return record.DecimalOf(c.precision, c.scale), nil
+	case c.kind == "decimal":
+		return record.DecimalOf(38, 18), nil
+	case !known: // texts, enumerations, JSON, and MariaDB's uuid and inet6
+		return record.Of(record.String), length(c.length)
+	case c.kind == "bit" && c.precision == 1, c.kind == "tinyint" && !unsigned && strings.HasPrefix(c.full, "tinyint(1)") && (t == nil || t.TinyIsBit):
+		return record.Of(record.Boolean), nil
+	case c.kind == "bigint" && unsigned:
+		return record.DecimalOf(20, 0), nil
+	case c.kind == "timestamp" && t != nil && t.Zone != nil:
+		kind = record.Timestamp
+	case kind == record.Bytes:
+		return record.Of(kind), length(c.length)
+	case unsigned && kind != record.Float && kind != record.Double && c.kind != "mediumint" && c.kind != "year":
+		kind++
+	}
+	out := record.Of(kind)
+	if kind.Temporal() && kind != record.Date && c.scale > 0 && c.scale < 6 {
+		out.Scale = c.scale
+	}
+	return out, nil
+}
+
+func length(n int64) *int64 {
+	if n <= 0 {
+		return nil
+	}
+	return &n
+}
+
+// mysqlDefault returns the default value of a column if it is a literal. MariaDB quotes texts, MySQL does not.
+func mysqlDefault(text, extra string, mariadb bool, t record.Type) any {
+	quoted := len(text) > 1 && text[0] == '\'' && text[len(text)-1] == '\''
+	switch {
+	case text == "" && mariadb, strings.Contains(extra, "DEFAULT_GENERATED"), mariadb && text == "NULL":
+		return nil
+	case t.Kind.Numeric() && !quoted:
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return n
+		}
+		return nil
+	case mariadb && quoted:
+		return strings.ReplaceAll(text[1:len(text)-1], "''", "'")
+	case mariadb, t.Kind != record.String && t.Kind != record.Date && t.Kind != record.Timestamp, strings.HasPrefix(text, "CURRENT_TIMESTAMP"):
+		return nil
+	}
+	return text
+}
+
+// mysqlStamp matches columns that came from a TIMESTAMP of MySQL, whose values fit into one again.
+var mysqlStamp = regexp.MustCompile(`^timestamp(\([0-6]\))?$`)
+
+// mysqlFull splits a type of information_schema, such as decimal(10,2) unsigned.
+var mysqlFull = regexp.MustCompile(`^([a-z0-9]+)(?:\((\d+)(?:,(\d+))?\))?( unsigned)?( zerofill)?$`)
+
+// Kept returns the type that a column had in another table of MySQL, if its values still have it.
+func (d family) Kept(c record.Column) (string, bool) {
+	if enumerated(c) && c.Type.Kind == record.String && strings.HasSuffix(c.Source, ")") {
+		return c.Source, true
+	}
+	m := mysqlFull.FindStringSubmatch(c.Source)
+	if m == nil || m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit"}, m[1]) {
+		return "", false
+	}
+	typ := mysqlColumn{kind: m[1], full: c.Source}
+	typ.precision, _ = strconv.Atoi(m[2])
+	if typ.scale, _ = strconv.Atoi(m[3]); mysqlTypes[m[1]].Temporal() {
+		typ.scale = typ.precision
+	}
+	was, _ := typ.typeOf(d.target)
+	return c.Source, was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale
+}
+
+func (d family) Declare(c record.Column) (string, error) {
+	t := c.Type
+	if typ, ok := d.Kept(c); ok {
+		return typ, nil
+	}
+	switch t.Kind {
+	case record.String, record.Null:
+		return mysqlText(c), nil
+	case record.Boolean:
+		return "TINYINT(1)", nil
+	case record.TinyInt:
+		return "TINYINT", nil
+	case record.SmallInt:
+		return "SMALLINT", nil
+	case record.Int:
+		return "INT", nil
+	case record.BigInt:
+		return "BIGINT", nil
+	case record.Float:
+		return "FLOAT", nil
+	case record.Double:
+		return "DOUBLE", nil
+	case record.Decimal:
+		if t.Scale > 30 {
+			return "", fmt.Errorf("column %s: MySQL keeps at most 30 digits after the decimal point, %s has %d; round it in a transform", c.Name, t, t.Scale)
+		}
+		return fmt.Sprintf("DECIMAL(%d,%d)", t.Precision, t.Scale), nil
+	case record.Bytes:
+		if c.Length != nil && *c.Length > 0 && *c.Length <= 4096 {
+			return fmt.Sprintf("VARBINARY(%d)", *c.Length), nil
+		}
+		return "LONGBLOB", nil
+	case record.Date:
+		return "DATE", nil
+	case record.Time, record.Timestamp, record.TimestampTZ:
+		name := "DATETIME"
+		if t.Kind == record.Time {
+			name = "TIME"
+		} else if t.Kind == record.TimestampTZ && mysqlStamp.MatchString(c.Source) {
+			name = "TIMESTAMP"
+		}
+		digits := 6
+		if t.Scale > 0 && t.Scale < 6 {
+			digits = t.Scale
+		}
+		return fmt.Sprintf("%s(%d)", name, digits), nil
+	case record.Array, record.Map, record.Row:
+		return "JSON", nil
+	}
+	return "", fmt.Errorf("column %s: MySQL has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
+}
+
+// mysqlText chooses by length, because a row has at most 65535 bytes without its TEXT columns.
+func mysqlText(c record.Column) string {
+	switch {
+	case c.Length == nil || *c.Length <= 0 || *c.Length > 4194303:
+		return "LONGTEXT"
+	case *c.Length <= 4096:
+		return fmt.Sprintf("VARCHAR(%d)", *c.Length)
+	case *c.Length <= 16383: // of four bytes
+		return "TEXT"
+	}
+	return "MEDIUMTEXT"
+}
+
+// maxMySQLKey is the length of texts in the keys of a created table. An index has at most 3072 bytes.
+const maxMySQLKey = 255
+
+// DeclareKey declares texts and bytes with a length.
+func (d family) DeclareKey(c record.Column, from string) (string, error) {
+	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes {
+		return d.Declare(c)
+	}
+	if _, ok := d.Kept(c); ok && c.Length != nil && *c.Length <= 768 && mysqlOrMariaDB(from) {
+		return d.Declare(c)
+	}
+	c.Source = ""
+	if n := int64(maxMySQLKey); c.Length == nil || *c.Length <= 0 || *c.Length > 768 {
+		c.Length = &n
+	}
+	return d.Declare(c)
+}
+
+func mysqlOrMariaDB(catalog string) bool {
+	return catalog == string(jdbcurl.MySQL) || catalog == string(jdbcurl.MariaDB)
+}
+
+// Indexed implements keyDeclarer. An index covers the start of long texts.
+func (d family) Indexed(c record.Column, name string) string {
+	if typ, err := d.Declare(c); err == nil && (strings.HasSuffix(strings.ToUpper(typ), "TEXT") || strings.HasSuffix(strings.ToUpper(typ), "BLOB") || c.Length != nil && *c.Length > 768) {
+		return fmt.Sprintf("%s(%d)", d.Quote(name), maxMySQLKey)
+	}
+	return d.Quote(name)
+}

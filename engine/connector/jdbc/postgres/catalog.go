@@ -1,0 +1,166 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+func (d family) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
+	// A domain has the values of its base type. Older servers have no generated columns.
+	const list = `SELECT a.attname, CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) ELSE format_type(a.atttypid, a.atttypmod) END,
+  CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END, CASE t.typtype WHEN 'd' THEN t.typtypmod ELSE a.atttypmod END,
+  a.attnotnull OR t.typnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
+  coalesce(row_to_json(a)->>'attgenerated', '') <> ''
+FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
+	rows, err := conn.QueryContext(ctx, list, d.Table(path))
+	if err != nil {
+		return nil, dialect.Failed(d, err, list)
+	}
+	defer rows.Close()
+	schema := &record.Schema{Catalog: d.Name(), Path: path}
+	info := &dialect.TableInfo{Schema: schema}
+	for rows.Next() {
+		var c record.Column
+		var value, comment, about sql.NullString
+		var generated bool
+		var oid uint32
+		var modifier int32
+		if err := rows.Scan(&c.Name, &c.Source, &oid, &modifier, &c.NotNull, &value, &comment, &about, &generated); err != nil {
+			return nil, dialect.Failed(d, err, list)
+		}
+		c.Type, c.Length = Type(oid, modifier)
+		c.Comment, schema.Comment = comment.String, about.String
+		if c.Default = pgDefault(value.String); generated {
+			c.Default = nil
+			info.Generated = append(info.Generated, c.Name)
+		}
+		schema.Columns = append(schema.Columns, c)
+	}
+	if err := rows.Err(); err != nil || len(schema.Columns) == 0 {
+		return nil, dialect.Failed(d, err, list)
+	}
+	return info, d.indexes(ctx, conn, schema)
+}
+
+// indexes adds the keys and indexes that are on columns alone.
+func (d family) indexes(ctx context.Context, conn *sql.Conn, s *record.Schema) error {
+	const list = `SELECT c.relname, i.indisprimary, i.indisunique, a.attname, i.indoption[k.n::int - 1] & 1 = 1
+FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam
+CROSS JOIN LATERAL unnest(i.indkey) WITH ORDINALITY k(att, n) LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.att
+WHERE i.indrelid = to_regclass($1) AND i.indpred IS NULL AND i.indisvalid AND m.amname = 'btree'
+  AND k.n <= coalesce((row_to_json(i)->>'indnkeyatts')::int, i.indnatts)
+ORDER BY i.indexrelid, k.n`
+	rows, err := conn.QueryContext(ctx, list, d.Table(s.Path))
+	if err != nil {
+		return dialect.Failed(d, err, list)
+	}
+	defer rows.Close()
+	var found dialect.Indexes
+	var primary string
+	for rows.Next() {
+		var name string
+		var column sql.NullString
+		var first, unique, desc bool
+		if err := rows.Scan(&name, &first, &unique, &column, &desc); err != nil {
+			return dialect.Failed(d, err, list)
+		}
+		if found.Add(name, unique, column, desc); first {
+			primary = name
+		}
+	}
+	found.Describe(s, primary)
+	return dialect.Failed(d, rows.Err(), list)
+}
+
+// fields returns the columns of a query's result as the server describes them.
+func (d family) fields(ctx context.Context, conn *sql.Conn, query string) (fields []pgconn.FieldDescription, err error) {
+	err = conn.Raw(func(c any) error {
+		conn := c.(*pgConn)
+		if err := conn.enter(ctx); err != nil {
+			return err
+		}
+		described, err := conn.PgConn.Prepare(ctx, "", query, nil)
+		if err == nil {
+			fields = described.Fields
+		}
+		return errors.Join(err, conn.leave())
+	})
+	return fields, dialect.Failed(d, err, query)
+}
+
+func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string) ([]dialect.QueryColumn, error) {
+	var types, modifiers, tables, attributes []string
+	fields, err := d.fields(ctx, conn, query)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range fields {
+		types, modifiers = append(types, fmt.Sprint(f.DataTypeOID)), append(modifiers, fmt.Sprint(f.TypeModifier))
+		tables, attributes = append(tables, fmt.Sprint(f.TableOID)), append(attributes, fmt.Sprint(f.TableAttributeNumber))
+	}
+	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), coalesce(a.attnotnull, false)
+FROM unnest($1::oid[], $2::int[], $3::oid[], $4::int[]) WITH ORDINALITY f(type, modifier, rel, att, n)
+LEFT JOIN pg_class c ON c.oid = f.rel LEFT JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a ON a.attrelid = f.rel AND a.attnum = f.att
+ORDER BY f.n`
+	array := func(values []string) string { return "{" + strings.Join(values, ",") + "}" }
+	rows, err := conn.QueryContext(ctx, look, array(types), array(modifiers), array(tables), array(attributes))
+	if err != nil {
+		return nil, dialect.Failed(d, err, look)
+	}
+	defer rows.Close()
+	var out []dialect.QueryColumn
+	for rows.Next() {
+		f := fields[len(out)]
+		c := dialect.QueryColumn{Column: record.Column{Name: f.Name}}
+		var stored bool // an outer join may return null for it
+		if err := rows.Scan(&c.Source, &c.Table.Schema, &c.Table.Table, &c.Stored, &stored); err != nil {
+			return nil, dialect.Failed(d, err, look)
+		}
+		c.Type, c.Length = Type(f.DataTypeOID, f.TypeModifier)
+		out = append(out, c)
+	}
+	return out, dialect.Failed(d, rows.Err(), look)
+}
+
+// Quantiles returns the bounds of the histogram that ANALYZE makes.
+func (d family) Quantiles(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) ([]driver.Value, error) {
+	const list = `SELECT unnest(s.histogram_bounds::text::text[]) FROM pg_stats s JOIN pg_namespace n ON n.nspname = s.schemaname
+JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = s.tablename WHERE c.oid = to_regclass($1) AND s.attname = $2 AND NOT s.inherited`
+	var out []driver.Value
+	err := dialect.EachRow(ctx, conn, d, list, []any{d.Table(path), column}, func(row []driver.Value) bool {
+		out = append(out, row[0])
+		return true
+	})
+	return out, err
+}
+
+func (d family) Scattered(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) (out bool, err error) {
+	const ask = `SELECT coalesce(bool_or(abs(s.correlation) < 0.5), false) FROM pg_stats s JOIN pg_namespace n ON n.nspname = s.schemaname
+JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = s.tablename WHERE c.oid = to_regclass($1) AND s.attname = $2 AND NOT s.inherited`
+	return out, dialect.Failed(d, conn.QueryRowContext(ctx, ask, d.Table(path), column).Scan(&out), ask)
+}
+
+// Estimate asks the planner, which also knows views, partitions, and how much a table has grown since the last ANALYZE.
+func (d family) Estimate(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, bool, error) {
+	statement := "EXPLAIN (FORMAT JSON) SELECT 1 FROM " + d.Table(path)
+	plan, err := d.explain(ctx, conn, statement)
+	if err != nil {
+		return 0, false, err
+	}
+	return int64(plan.Rows), true, nil
+}
+
+func (d family) Referenced(ctx context.Context, conn *sql.Conn, path record.TablePath) (any bool, err error) {
+	const ask = "SELECT count(*) > 0 FROM pg_constraint WHERE contype = 'f' AND confrelid = to_regclass($1)"
+	return any, dialect.Failed(d, conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&any), ask)
+}

@@ -1,0 +1,312 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/record"
+)
+
+// pgTable writes to a table by COPY. Rows that may replace others go through a temporary table, from the first time that a key
+// exists already: a first load does not pay for it.
+type pgTable struct {
+	*pgCopy
+	keys *pgCopy // for deletes; nil if a key cannot go through COPY
+	s    *dialect.Target
+
+	upserts  bool
+	merges   bool // through the temporary table
+	straight bool // there is no temporary table: rows with known keys are written by statements
+	repeated bool // keys may occur several times in a COPY
+	staging  string
+	used     map[string]bool // temporary tables that may have rows of this transaction
+}
+
+func (t *pgTable) Begin() { clear(t.used) }
+
+func (t *pgTable) Grows() bool { return !t.merges && t.d.target.Product == jdbcurl.PostgreSQL }
+
+// pgCopy sends some columns by COPY.
+type pgCopy struct {
+	d       family
+	conn    *sql.Conn
+	columns []int // input columns
+	names   string
+	encoder pgEncoder
+	options string // of COPY
+}
+
+// pgEncoder writes rows for COPY.
+type pgEncoder interface {
+	Bind(columns []arrow.Array)
+	Row(dst []byte, row int) ([]byte, error)
+}
+
+func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (dialect.BulkTable, error) {
+	// COPY refuses views and tables with row-level security, and ignores rules. The types are those below domains.
+	const list = `SELECT a.attname, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END, c.relkind IN ('r', 'p') AND NOT c.relhasrules AND NOT row_security_active(c.oid)
+FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid WHERE c.oid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped`
+	rows, err := conn.QueryContext(ctx, list, d.Table(s.Path))
+	if err != nil {
+		return nil, dialect.Failed(d, err, list)
+	}
+	defer rows.Close()
+	types := map[string]uint32{}
+	for rows.Next() {
+		var name string
+		var oid uint32
+		var possible bool
+		if err := rows.Scan(&name, &oid, &possible); err != nil {
+			return nil, dialect.Failed(d, err, list)
+		}
+		if !possible {
+			return nil, rows.Close()
+		}
+		types[name] = oid
+	}
+	if err := rows.Err(); err != nil {
+		return nil, dialect.Failed(d, err, list)
+	}
+	if t := d.copier(conn, s, types); t != nil {
+		return t, nil
+	}
+	return nil, nil
+}
+
+// copier returns nil if a value cannot go through COPY. types has the types of the table's columns.
+func (d family) copier(conn *sql.Conn, s *dialect.Target, types map[string]uint32) *pgTable {
+	columns := s.Stored()
+	c := d.newCopy(conn, s, columns, types)
+	if c == nil {
+		return nil
+	}
+	t := &pgTable{pgCopy: c, s: s, upserts: s.Upserts(), used: map[string]bool{}}
+	if t.upserts {
+		t.keys = d.newCopy(conn, s, s.Keys, types)
+	}
+	h := fnv.New64a() // sessions are shared, and the columns of a table may change
+	fmt.Fprint(h, d.Table(s.Path), c.names)
+	for _, i := range columns {
+		fmt.Fprint(h, types[s.Columns[i]], ",")
+	}
+	t.staging = fmt.Sprintf("seikan_%x", h.Sum64())
+	return t
+}
+
+func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types map[string]uint32) *pgCopy {
+	c := &pgCopy{d: d, conn: conn, columns: columns, names: strings.Join(dialect.QuoteAll(d, s.Names(columns)), ", ")}
+	var from []record.Type
+	var to []pgbinary.Target
+	for _, i := range columns {
+		oid, ok := types[s.Columns[i]]
+		if !ok {
+			return nil // the statement will say what is missing
+		}
+		from, to = append(from, s.Input.Columns[i].Type), append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
+	}
+	var err error
+	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil {
+		c.options = "FORMAT binary"
+		return c
+	}
+	if c.encoder, err = newPgText(d, from, to); err != nil {
+		return nil
+	}
+	c.options = "FORMAT text"
+	return c
+}
+
+func (t *pgTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) (int, error) {
+	if !t.merges {
+		bad, err := t.copy(ctx, t.d.Table(t.s.Path), rows, refuse)
+		switch {
+		case !t.upserts || pgCode(err) != "23505":
+		case t.straight:
+			err = errors.Join(dialect.ErrNoBulk, err)
+		default:
+			t.merges = true
+			err = errors.Join(dialect.ErrRaced, err)
+		}
+		return bad, err
+	}
+	if err := t.stage(ctx, t.staging, t.names); err != nil {
+		return -1, err
+	}
+	if bad, err := t.copy(ctx, "pg_temp."+t.staging, rows, refuse); err != nil {
+		return bad, err
+	}
+	keys := t.s.Names(t.s.Keys)
+	chosen := t.names
+	order := " ORDER BY " + t.sorted()
+	if t.repeated { // ctid is the order in which the rows came, since the table is always filled from its start
+		quoted := strings.Join(dialect.QuoteAll(t.d, keys), ", ")
+		chosen, order = "DISTINCT ON ("+quoted+") "+t.names, " ORDER BY "+quoted+", ctid DESC"
+	}
+	merge := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %s FROM %s%s%s", t.d.Table(t.s.Path), t.names, t.d.Overriding(), chosen, "pg_temp."+t.staging, order,
+		t.d.Upsert(keys, t.s.Names(t.s.Others())))
+	_, err := t.conn.ExecContext(ctx, merge)
+	if !t.repeated && pgCode(err) == "21000" { // a key occurs twice
+		t.repeated = true
+		return -1, errors.Join(dialect.ErrRaced, err)
+	}
+	return -1, dialect.Failed(t.d, err, merge)
+}
+
+// stage prepares an empty temporary table with some of the table's columns.
+func (t *pgTable) stage(ctx context.Context, name, columns string) error {
+	prepare := fmt.Sprintf("CREATE TEMPORARY TABLE IF NOT EXISTS %s ON COMMIT DELETE ROWS AS SELECT %s FROM %s WITH NO DATA", name, columns, t.d.Table(t.s.Path))
+	if t.used[name] {
+		prepare += "; TRUNCATE pg_temp." + name
+	}
+	if _, err := t.conn.ExecContext(ctx, prepare); err != nil {
+		if pgCode(err) == "42501" { // no TEMPORARY privilege
+			err = errors.Join(dialect.ErrNoBulk, err)
+		}
+		return dialect.Failed(t.d, err, prepare)
+	}
+	t.used[name] = true
+	return nil
+}
+
+// sorted returns the key's columns for ORDER BY. Writers that lock rows in one order do not wait for each other in a circle, and
+// neighbors in the index cost less.
+func (t *pgTable) sorted() string {
+	terms := make([]string, len(t.s.Keys))
+	for i, k := range t.s.Keys {
+		terms[i] = t.d.Ascending(t.d.Quote(t.s.Columns[k]), record.Column{Type: t.s.Input.Columns[k].Type, NotNull: true}, true)
+	}
+	return strings.Join(terms, ", ")
+}
+
+func pgCode(err error) string {
+	var e *pgconn.PgError
+	if errors.As(err, &e) {
+		return e.Code
+	}
+	return ""
+}
+
+// pgLine finds the line in the context of an error: COPY orders, line 1234, column name.
+var pgLine = regexp.MustCompile(`^COPY .*, line (\d+)`)
+
+func (c *pgCopy) copy(ctx context.Context, table string, rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) (int, error) {
+	statement := fmt.Sprintf("COPY %s (%s) FROM STDIN (%s)", table, c.names, c.options)
+	stream := &pgStream{c: c, rows: rows, refuse: refuse}
+	defer stream.stop()
+	if _, binary := c.encoder.(*pgbinary.Encoder); binary {
+		stream.buf, stream.trailer = append(stream.buf, pgbinary.Header...), pgbinary.Trailer
+	}
+	err := c.conn.Raw(func(session any) error {
+		conn := session.(*pgConn)
+		if conn.IsClosed() {
+			return errLost
+		}
+		_, err := conn.CopyFrom(ctx, stream, statement)
+		return err
+	})
+	if err == nil {
+		return -1, nil
+	}
+	bad := -1
+	var e *pgconn.PgError
+	if errors.As(err, &e) {
+		if m := pgLine.FindStringSubmatch(e.Where); m != nil {
+			bad, _ = strconv.Atoi(m[1])
+			bad = stream.at(bad - 1)
+		}
+	}
+	return bad, dialect.Failed(c.d, err, statement)
+}
+
+// pgStream is the data of a COPY, which it makes as the server takes it.
+type pgStream struct {
+	mu      sync.Mutex // pgconn may read on for a moment after it has lost the connection
+	stopped bool
+	c       *pgCopy
+	rows    []dialect.Piece
+	refuse  func(b *record.Batch, row int, err error)
+	buf     []byte
+	sent    int // bytes of buf
+	piece   int
+	row     int
+	left    []int // rows that were left out, by their number among all
+	count   int
+	trailer string
+}
+
+// pgChunk is the size at which the stream stops to make rows.
+const pgChunk = 64 << 10
+
+func (s *pgStream) stop() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stopped = true
+}
+
+func (s *pgStream) Read(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stopped {
+		return 0, io.ErrClosedPipe
+	}
+	if s.sent == len(s.buf) {
+		s.buf, s.sent = s.buf[:0], 0
+		s.fill()
+		if len(s.buf) == 0 {
+			return 0, io.EOF
+		}
+	}
+	n := copy(p, s.buf[s.sent:])
+	s.sent += n
+	return n, nil
+}
+
+func (s *pgStream) fill() {
+	for len(s.buf) < pgChunk {
+		if s.piece == len(s.rows) {
+			s.buf, s.trailer = append(s.buf, s.trailer...), ""
+			return
+		}
+		part := s.rows[s.piece]
+		if s.row == 0 {
+			columns := make([]arrow.Array, len(s.c.columns))
+			for i, c := range s.c.columns {
+				columns[i] = part.Batch.Data.Column(c)
+			}
+			s.c.encoder.Bind(columns)
+		}
+		var err error
+		if s.buf, err = s.c.encoder.Row(s.buf, part.Rows[s.row]); err != nil {
+			s.refuse(part.Batch, part.Rows[s.row], err)
+			s.left = append(s.left, s.count)
+		}
+		s.count++
+		if s.row++; s.row == len(part.Rows) {
+			s.piece, s.row = s.piece+1, 0
+		}
+	}
+}
+
+// at returns the number among all rows of a row that was sent.
+func (s *pgStream) at(sent int) int {
+	for _, l := range s.left {
+		if l <= sent {
+			sent++
+		}
+	}
+	return sent
+}

@@ -1,0 +1,288 @@
+package postgres
+
+import (
+	"bufio"
+	"context"
+	"database/sql/driver"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"seikan/engine/connector/jdbc/dialect"
+)
+
+// pgConnector makes connections for database/sql. Arguments and results are texts, which the server converts itself, so
+// any value can go into a column of any type. Statements have no name on the server and work behind PgBouncer.
+type pgConnector struct {
+	config   *pgconn.Config
+	settings string // statements that set up a session
+	bouncer  bool   // there may be a PgBouncer in between
+}
+
+// pgReadSize is how much is read from the network at once. By itself, pgconn makes a system call for each 8 KB of a result.
+const pgReadSize = 128 << 10
+
+func (c pgConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	config := c.config.Copy()
+	config.BuildFrontend = func(r io.Reader, w io.Writer) *pgproto3.Frontend {
+		return pgproto3.NewFrontend(bufio.NewReaderSize(r, pgReadSize), w)
+	}
+	conn, err := pgconn.ConnectConfig(ctx, config)
+	if err != nil {
+		err = pgConnectError{err}
+		if dialect.WrongCertificate(err) || len(c.config.Fallbacks) == 0 && strings.Contains(err.Error(), "server refused TLS connection") {
+			err = dialect.SetupError{Err: err}
+		}
+		return nil, err
+	}
+	out := &pgConn{PgConn: conn}
+	if err := out.setUp(ctx, c.settings, c.bouncer); err != nil {
+		return nil, errors.Join(err, out.Close())
+	}
+	return out, nil
+}
+
+// pgConnectError has the text of its error in one line: the answer of the server, if there was one. pgconn gives each address a line,
+// and two if it has tried to connect without encryption, too.
+type pgConnectError struct{ error }
+
+func (e pgConnectError) Unwrap() error { return e.error }
+
+func (e pgConnectError) Error() string {
+	var answer *pgconn.PgError
+	if errors.As(e.error, &answer) {
+		return answer.Error()
+	}
+	var lines []string
+	for line := range strings.Lines(e.error.Error()) {
+		if line = strings.TrimSpace(line); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, " ")
+}
+
+func (c pgConnector) Driver() driver.Driver { return pgDriver{} }
+
+type pgDriver struct{}
+
+func (pgDriver) Open(string) (driver.Conn, error) {
+	return nil, errors.New("PostgreSQL is opened by its connector")
+}
+
+type pgConn struct {
+	*pgconn.PgConn
+	temporary bool   // there may be temporary tables
+	local     string // settings for each transaction, see setUp; empty if the session has them
+	entered   bool
+}
+
+var errLost = errors.New("the connection to PostgreSQL is closed")
+
+func (c *pgConn) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	return c.PgConn.Close(ctx)
+}
+
+func (c *pgConn) Begin() (driver.Tx, error) { return nil, errors.New("transactions begin with BEGIN") }
+
+// ResetSession implements driver.SessionResetter.
+func (c *pgConn) ResetSession(ctx context.Context) error {
+	//lint:ignore SA1019 Ping would take a round trip each time
+	if !c.IsValid() || c.CheckConn() != nil {
+		return driver.ErrBadConn
+	}
+	if c.temporary && c.local == "" {
+		if _, err := c.Exec(ctx, "DISCARD TEMP").ReadAll(); err != nil {
+			return driver.ErrBadConn
+		}
+		c.temporary = false
+	}
+	return nil
+}
+
+// IsValid implements driver.Validator.
+func (c *pgConn) IsValid() bool { return !c.IsClosed() && c.TxStatus() == 'I' }
+
+// ExecContext runs a statement. Without arguments, it may be several.
+func (c *pgConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	if c.IsClosed() {
+		return nil, errLost
+	}
+	c.temporary = c.temporary || strings.HasPrefix(query, "CREATE TEMPORARY")
+	if len(args) == 0 {
+		results, err := c.Exec(ctx, c.withSettings(query)).ReadAll()
+		if err != nil || len(results) == 0 {
+			return driver.RowsAffected(0), err
+		}
+		return driver.RowsAffected(results[len(results)-1].CommandTag.RowsAffected()), nil
+	}
+	values, formats, err := pgArguments(args)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.enter(ctx); err != nil {
+		return nil, err
+	}
+	tag, err := pgResult{c.ExecParams(ctx, query, values, nil, formats, nil), c}.Close()
+	return driver.RowsAffected(tag.RowsAffected()), err
+}
+
+// QueryContext implements driver.QueryerContext.
+func (c *pgConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	if c.IsClosed() {
+		return nil, errLost
+	}
+	values, formats, err := pgArguments(args)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.enter(ctx); err != nil {
+		return nil, err
+	}
+	rows := &pgRows{reader: pgResult{c.ExecParams(ctx, query, values, nil, formats, nil), c}}
+	rows.fields = append(rows.fields, rows.reader.FieldDescriptions()...)
+	if len(rows.fields) == 0 { // it failed, or returns nothing
+		if _, err := rows.reader.Close(); err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
+}
+
+func (c *pgConn) Prepare(query string) (driver.Stmt, error) { return pgStatement{c, query}, nil }
+
+type pgStatement struct {
+	c     *pgConn
+	query string
+}
+
+func (pgStatement) Close() error  { return nil }
+func (pgStatement) NumInput() int { return -1 }
+
+func (pgStatement) Exec([]driver.Value) (driver.Result, error) {
+	return nil, errors.New("use ExecContext")
+}
+
+func (pgStatement) Query([]driver.Value) (driver.Rows, error) {
+	return nil, errors.New("use QueryContext")
+}
+
+func (s pgStatement) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	return s.c.ExecContext(ctx, s.query, args)
+}
+
+func (s pgStatement) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
+	return s.c.QueryContext(ctx, s.query, args)
+}
+
+// pgArguments returns the arguments as texts, and bytes as they are, in the binary format.
+func pgArguments(args []driver.NamedValue) (values [][]byte, formats []int16, err error) {
+	values, formats = make([][]byte, len(args)), make([]int16, len(args))
+	for i, a := range args {
+		switch x := a.Value.(type) {
+		case nil:
+		case string:
+			values[i] = []byte(x)
+		case []byte:
+			if x != nil {
+				values[i], formats[i] = x, 1
+			}
+		case int64:
+			values[i] = strconv.AppendInt(nil, x, 10)
+		case float64:
+			values[i] = strconv.AppendFloat(nil, x, 'g', -1, 64)
+		case bool:
+			values[i] = strconv.AppendBool(nil, x)
+		case time.Time:
+			values[i] = x.AppendFormat(nil, time.RFC3339Nano)
+		default:
+			return nil, nil, fmt.Errorf("argument %d is a %T", i+1, a.Value)
+		}
+	}
+	return values, formats, nil
+}
+
+// pgRows are the rows of a query.
+type pgRows struct {
+	reader pgResult
+	fields []pgconn.FieldDescription
+}
+
+func (r *pgRows) Columns() []string {
+	out := make([]string, len(r.fields))
+	for i, f := range r.fields {
+		out[i] = f.Name
+	}
+	return out
+}
+
+func (r *pgRows) Close() error {
+	_, err := r.reader.Close()
+	return err
+}
+
+func (r *pgRows) Next(dest []driver.Value) error {
+	if !r.reader.NextRow() {
+		if err := r.Close(); err != nil {
+			return err
+		}
+		return io.EOF
+	}
+	for i, v := range r.reader.Values() {
+		var err error
+		if dest[i], err = pgValue(r.fields[i].DataTypeOID, v); err != nil {
+			return fmt.Errorf("column %s: %w", r.fields[i].Name, err)
+		}
+	}
+	return nil
+}
+
+// Object IDs of types, see pg_type.dat.
+const (
+	pgBool    = 16
+	pgBytea   = 17
+	pgInt8    = 20
+	pgInt2    = 21
+	pgInt4    = 23
+	pgOID     = 26
+	pgFloat4  = 700
+	pgFloat8  = 701
+	pgChar    = 1042
+	pgVarchar = 1043
+	pgUUID    = 2950
+)
+
+// pgValue converts a text from the server. Types without a Go type of the same precision stay texts.
+func pgValue(oid uint32, text []byte) (driver.Value, error) {
+	if text == nil {
+		return nil, nil
+	}
+	switch oid {
+	case pgBool:
+		return string(text) == "t", nil
+	case pgInt2, pgInt4, pgInt8, pgOID:
+		return strconv.ParseInt(string(text), 10, 64)
+	case pgFloat4:
+		return strconv.ParseFloat(string(text), 32)
+	case pgFloat8:
+		return strconv.ParseFloat(string(text), 64)
+	case pgBytea:
+		if len(text) < 2 || text[0] != '\\' || text[1] != 'x' {
+			return nil, errors.New("the server does not send bytes as hexadecimal digits; remove bytea_output from the connection's options")
+		}
+		out := make([]byte, (len(text)-2)/2)
+		_, err := hex.Decode(out, text[2:])
+		return out, err
+	}
+	return string(text), nil
+}

@@ -1,0 +1,118 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/jdbc/dialect"
+)
+
+// Classify uses the classes of SQLSTATE, see https://www.postgresql.org/docs/current/errcodes-appendix.html.
+func (family) Classify(err error) dialect.Failure {
+	var e *pgconn.PgError
+	if errors.As(err, new(dialect.SetupError)) {
+		return dialect.Permanent
+	}
+	if !errors.As(err, &e) || len(e.Code) != 5 {
+		return dialect.Transient
+	}
+	switch e.Code {
+	case "40001", "40P01": // serialization failure, deadlock
+		return dialect.Raced
+	case "55P03": // lock not available
+		return dialect.Locked
+	case "25006", "57014": // a standby after a failover, canceled
+		return dialect.Transient
+	case "54000": // a row that is larger than a page or an index entry
+		return dialect.RejectedRow
+	}
+	switch e.Code[:2] {
+	case "21", "22", "23", "44": // a key twice in one statement, invalid data, constraints, check options of views
+		return dialect.RejectedRow
+	case "08", "40", "53", "57", "58", "XX": // connection, rollback, resources, operator intervention, system, internal
+		return dialect.Transient
+	}
+	return dialect.Permanent
+}
+
+func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
+
+// MayCreate implements ledgerCreator.
+func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
+	const ask = "SELECT coalesce(current_schema(), ''), coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)"
+	var schema string
+	var may bool
+	if err := conn.QueryRowContext(ctx, ask).Scan(&schema, &may); err != nil {
+		return dialect.Failed(d, err, ask)
+	}
+	switch {
+	case may:
+		return nil
+	case schema == "":
+		return &pgconn.PgError{Severity: "ERROR", Code: "3F000", Message: "there is no schema for table " + table}
+	}
+	return dialect.Failed(d, &pgconn.PgError{Severity: "ERROR", Code: "42501", Message: "permission denied for schema " + schema}, "CREATE TABLE "+table)
+}
+
+// pgDenied finds the object in a message about a missing privilege: permission denied for table orders.
+var pgDenied = regexp.MustCompile(`permission denied for (table|view|relation|schema|sequence|database|function) (.+)$`)
+
+func (family) Hint(err error, statement string) string {
+	var e *pgconn.PgError
+	if !errors.As(err, &e) {
+		return cmp.Or(dialect.CertificateHint(err), dialect.LostHint(err, errLost))
+	}
+	switch e.Code {
+	case "28P01":
+		return "check the options user and password"
+	case "28000":
+		return "check the option user, and pg_hba.conf on the server"
+	case "3D000":
+		return "the option url names the database"
+	case "3F000":
+		return "create the schema, or name another one as currentSchema in the option url"
+	case "53300":
+		return "the server allows no more connections; lower the job's parallelism or raise max_connections"
+	case "55P03":
+		return "another session holds the lock; pg_stat_activity and pg_locks show which"
+	case "42501":
+		m := pgDenied.FindStringSubmatch(e.Message)
+		if m == nil {
+			if strings.HasPrefix(e.Message, "must be owner") {
+				return "the user of the job must own the table, or be a member of the role that does"
+			}
+			return ""
+		}
+		return fmt.Sprintf("the user of the job needs GRANT %s ON %s %s", pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
+	}
+	return ""
+}
+
+// pgPrivilege returns the privilege that a statement needs on an object.
+func pgPrivilege(object, statement string) string {
+	verb, _, _ := strings.Cut(strings.TrimSpace(strings.ToUpper(statement)), " ")
+	switch {
+	case object == "function":
+		return "EXECUTE"
+	case object == "schema" && verb == "CREATE":
+		return "USAGE, CREATE"
+	case object == "schema" || object == "sequence":
+		return "USAGE"
+	case object == "database":
+		return "CONNECT, TEMPORARY"
+	case verb == "INSERT" && strings.Contains(statement, "ON CONFLICT"):
+		return "SELECT, INSERT, UPDATE"
+	case verb == "COPY":
+		return "INSERT"
+	case verb == "INSERT", verb == "UPDATE", verb == "DELETE", verb == "TRUNCATE":
+		return verb
+	}
+	return "SELECT"
+}

@@ -1,0 +1,206 @@
+// Package postgres is the Jdbc dialect of PostgreSQL, and of CockroachDB, Greenplum, openGauss, Kingbase and Redshift.
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// New returns the dialect of PostgreSQL, or of a database with its protocol.
+func New(t *jdbcurl.Target) dialect.Dialect {
+	switch like := newVariant(t); t.Product {
+	case jdbcurl.CockroachDB:
+		return cockroachDialect{like}
+	case jdbcurl.Greenplum:
+		return greenplumDialect{like}
+	case jdbcurl.Kingbase:
+		return kingbaseDialect{like}
+	case jdbcurl.OpenGauss:
+		return opengaussDialect{like}
+	case jdbcurl.Redshift:
+		return redshiftDialect{like}
+	}
+	return server{family{target: t}}
+}
+
+// server is PostgreSQL itself. It has the capabilities that databases with the same protocol lack.
+type server struct{ family }
+
+// family is what PostgreSQL shares with the databases that speak its protocol. It connects through pgconn.
+type family struct {
+	dialect.ANSI
+	target *jdbcurl.Target
+}
+
+func (d family) Name() string { return string(d.target.Product) }
+
+// pgSettings are the settings of each session. Values are read as texts, so their form must not depend on the server.
+const pgSettings = "SET extra_float_digits = 3; SET bytea_output = 'hex'; SET intervalstyle = 'postgres'; SET standard_conforming_strings = on"
+
+// pgWriterSettings let the server roll back what a lost or paused node has left open within a minute or so. Its defaults are never
+// and two hours.
+const pgWriterSettings = "; SET idle_in_transaction_session_timeout = 60000; SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10; SET tcp_keepalives_count = 3"
+
+// pgOwnSettings has those of databases that lack some.
+var pgOwnSettings = map[jdbcurl.Product]string{jdbcurl.Redshift: "SET extra_float_digits = 2"}
+
+func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
+	config, err := pgConfig(c)
+	if err != nil {
+		return nil, plugin.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
+	}
+	return sql.OpenDB(pgConnector{config, d.settings(c), c.Target.Product == jdbcurl.PostgreSQL}), nil
+}
+
+// Settings returns the statements with which every session of a database begins.
+func Settings(p jdbcurl.Product) string { return cmp.Or(pgOwnSettings[p], pgSettings) }
+
+// settings returns the statements with which a session begins.
+func (d family) settings(c dialect.Endpoint) string {
+	out := Settings(c.Target.Product)
+	if c.Write && c.Target.Product == jdbcurl.PostgreSQL {
+		out += pgWriterSettings
+	}
+	if schemas := c.Target.Schemas; len(schemas) > 0 {
+		out += "; SET search_path = " + strings.Join(dialect.QuoteAll(d, schemas), ", ")
+	}
+	return out
+}
+
+// pgConfig sets everything that pgconn would otherwise take from the environment of the process.
+func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
+	t := c.Target
+	var hosts, ports []string
+	for _, h := range t.Hosts {
+		hosts, ports = append(hosts, h.Name), append(ports, strconv.Itoa(h.Port))
+	}
+	var dsn strings.Builder
+	for _, p := range [][2]string{{"host", strings.Join(hosts, ",")}, {"port", strings.Join(ports, ",")}, {"dbname", cmp.Or(t.Database, t.User)}, {"user", t.User},
+		{"sslmode", t.TLS.Mode}, {"sslrootcert", t.TLS.CA}, {"sslcert", t.TLS.Cert}, {"sslkey", t.TLS.Key}, {"target_session_attrs", cmp.Or(t.Attributes, "any")}} {
+		if p[1] != "" {
+			fmt.Fprintf(&dsn, "%s='%s' ", p[0], strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(p[1]))
+		}
+	}
+	config, err := pgconn.ParseConfig(dsn.String())
+	if err != nil { // its own text repeats the connection string
+		return nil, cmp.Or(errors.Unwrap(err), errors.New("the connection options are not valid"))
+	}
+	config.Password, config.ConnectTimeout = t.Password, cmp.Or(t.Connect, c.Timeout)
+	config.RuntimeParams = map[string]string{"application_name": cmp.Or(t.Application, "Seikan"), "DateStyle": "ISO, YMD", "TimeZone": "UTC", "client_encoding": "UTF8"}
+	if t.Options != "" {
+		config.RuntimeParams["options"] = t.Options
+	}
+	return config, nil
+}
+
+// MaxName is NAMEDATALEN - 1. The server cuts longer names.
+func (family) MaxName() int { return 63 }
+
+func (family) Parameter(n int) string { return fmt.Sprintf("$%d", n) }
+
+func (d family) Compared(n int, _ record.Column) string { return d.Parameter(n) }
+
+// Ascending leaves out NULLS FIRST where it can, because the server would not use an index.
+func (family) Ascending(expr string, c record.Column, exact bool) string {
+	if exact && c.Type.Kind == record.String {
+		expr += `::text COLLATE "C"`
+	}
+	if !c.NotNull {
+		expr += " NULLS FIRST"
+	}
+	return expr
+}
+
+// Extreme does not use MIN and MAX, which are missing for uuid.
+func (family) Extreme(column, from string, greatest bool) string {
+	order := ""
+	if greatest {
+		order = " DESC"
+	}
+	return fmt.Sprintf("SELECT %s FROM %s WHERE %s IS NOT NULL ORDER BY %s%s LIMIT 1", column, from, column, column, order)
+}
+
+func (family) Overriding() string { return " OVERRIDING SYSTEM VALUE" }
+
+func (family) Hash(expr string, parts int) string {
+	return fmt.Sprintf("((hashtext(%s::text)::bigint & 2147483647) %% %d)", expr, parts)
+}
+
+// Begin does not rely on the server's default. With REPEATABLE READ, an older attempt would fail instead of finding its
+// ledger row taken.
+func (family) Begin() string          { return "BEGIN ISOLATION LEVEL READ COMMITTED" }
+func (family) AbortsOnError() bool    { return true }
+func (family) TransactionalDDL() bool { return true }
+
+func (family) Guard(key string, shared bool) string {
+	function := "pg_advisory_xact_lock"
+	if shared {
+		function += "_shared"
+	}
+	return fmt.Sprintf("SELECT %s(hashtext('seikan'), hashtext('%s'))", function, strings.ReplaceAll(key, "'", "''"))
+}
+
+func (d family) Upsert(keys, others []string) string {
+	return dialect.OnConflict(d, keys, others)
+}
+
+// Retype removes a default first, which might not fit the new type.
+func (d family) Retype(table string, was, c record.Column, typ string) string {
+	column := "ALTER COLUMN " + d.Quote(c.Name)
+	value := d.Quote(c.Name)
+	switch from, to := was.Type.Kind, c.Type.Kind; {
+	case from == record.Boolean && to.Numeric(), from.Numeric() && to == record.Boolean:
+		value += "::integer" // the only number with a cast
+	case from == record.Bytes && to == record.String:
+		value = "convert_from(" + value + ", 'UTF8')"
+	case from == record.String && to == record.Bytes:
+		value = "convert_to(" + value + ", 'UTF8')"
+	}
+	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
+	if was.Default != nil {
+		steps = []string{column + " DROP DEFAULT", steps[0]}
+		if value, ok := dialect.DefaultValue(c, typ); ok && c.Default != nil {
+			steps = append(steps, column+" SET DEFAULT "+d.Constant(value, typ))
+		}
+	}
+	if was.NotNull && !c.NotNull {
+		steps = append(steps, column+" DROP NOT NULL")
+	}
+	return "ALTER TABLE " + table + " " + strings.Join(steps, ", ")
+}
+
+// Session returns the process ID of the server, as pg_terminate_backend takes it.
+func (d family) Session(ctx context.Context, conn *sql.Conn) (id string, err error) {
+	const ask = "SELECT pg_backend_pid()"
+	return id, dialect.Failed(d, conn.QueryRowContext(ctx, ask).Scan(&id), ask)
+}
+
+func (d family) LedgerDDL(table string) string {
+	return "CREATE TABLE IF NOT EXISTS " + d.Quote(table) + ` (
+  run_id TEXT NOT NULL,
+  pipeline INTEGER NOT NULL,
+  sink TEXT NOT NULL,
+  table_name TEXT NOT NULL,
+  replica INTEGER NOT NULL,
+  split_id TEXT NOT NULL,
+  position_rows BIGINT NOT NULL,
+  token BYTEA,
+  done INTEGER NOT NULL,
+  attempt BIGINT NOT NULL,
+  session TEXT,
+  written_rows BIGINT NOT NULL DEFAULT 0,
+  PRIMARY KEY (run_id, pipeline, sink, table_name, replica, split_id)
+)`
+}

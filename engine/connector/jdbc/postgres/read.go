@@ -1,0 +1,169 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/record"
+)
+
+// pgResults gives the rows of a query one after another.
+type pgResults struct {
+	result interface {
+		NextRow() bool
+		Values() [][]byte
+		Close() (pgconn.CommandTag, error)
+	}
+	values [][]byte
+}
+
+func (r *pgResults) Next() error {
+	if r.result.NextRow() {
+		r.values = r.result.Values()
+		return nil
+	}
+	if err := r.Close(); err != nil {
+		return err
+	}
+	return io.EOF
+}
+
+func (r *pgResults) Close() error {
+	_, err := r.result.Close()
+	return err
+}
+
+// pgReader has the rows of a query, in binary format where Seikan knows it.
+type pgReader struct {
+	pgResults
+	columns []pgbinary.Column
+	formats []int16
+	decoder *pgbinary.Decoder
+	schema  *arrow.Schema
+}
+
+func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
+	named := make([]driver.NamedValue, len(args))
+	for i, a := range args {
+		named[i].Value = a
+	}
+	r := &pgReader{schema: schema.Arrow()}
+	err := conn.Raw(func(c any) (err error) {
+		conn := c.(*pgConn)
+		if conn.IsClosed() {
+			return errLost
+		}
+		values, formats, err := pgArguments(named)
+		if err != nil {
+			return err
+		}
+		if err := conn.enter(ctx); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, conn.leaveAfter(err)) }()
+		// The types must be known to choose the formats.
+		described, err := conn.PgConn.Prepare(ctx, "", statement, nil)
+		if err != nil {
+			return err
+		}
+		for i, f := range described.Fields {
+			c := pgbinary.Column{Name: f.Name, OID: f.DataTypeOID}
+			if i < len(schema.Columns) {
+				c.Type = schema.Columns[i].Type
+			}
+			r.columns = append(r.columns, c)
+		}
+		r.formats = pgbinary.Formats(r.columns)
+		if r.decoder, err = pgbinary.NewDecoder(r.columns[:len(schema.Columns)], into.Fields()); err != nil {
+			return err
+		}
+		r.result = pgResult{conn.ExecParams(ctx, statement, values, nil, formats, r.formats), conn}
+		return nil
+	})
+	if err != nil {
+		return nil, dialect.Failed(d, err, statement)
+	}
+	return r, nil
+}
+
+// PreferIndex lets the next query read a range of a table along its index, if the rows lie in about that order. The planner doubts that of
+// indexes with several columns. It would sort each range, in temporary files, and send no row until then.
+func (d server) PreferIndex(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) error {
+	if scattered, err := d.Scattered(ctx, conn, path, column); err != nil || scattered {
+		return err
+	}
+	const cheap = "SELECT set_config('random_page_cost', current_setting('seq_page_cost'), true)"
+	return dialect.Failed(d, conn.Raw(func(c any) error { return c.(*pgConn).enterWith(ctx, cheap) }), cheap)
+}
+
+func (r *pgReader) Add() (bytes int, err error) {
+	for _, v := range r.values {
+		bytes += len(v) + 4
+	}
+	return bytes, r.decoder.Row(r.values)
+}
+
+func (r *pgReader) Batch() arrow.RecordBatch {
+	columns, rows := r.decoder.Build()
+	defer func() {
+		for _, c := range columns {
+			c.Release()
+		}
+	}()
+	return array.NewRecordBatch(r.schema, columns, int64(rows))
+}
+
+func (r *pgReader) Key(column int) driver.Value { return r.Kept(column, r.values[column]) }
+
+func (r *pgReader) Keep(column int, buf []byte) []byte {
+	v := r.values[column]
+	switch {
+	case v == nil:
+		return nil
+	case buf == nil: // an empty value is not null
+		buf = make([]byte, 0, 16)
+	}
+	return append(buf[:0], v...)
+}
+
+// Kept returns texts as such, because the database may compare them without regard to case. The server takes other values back
+// in binary format.
+func (r *pgReader) Kept(column int, v []byte) driver.Value {
+	switch {
+	case v == nil:
+		return nil
+	case r.formats[column] == 0 || r.columns[column].Type.Kind == record.String && r.columns[column].OID != pgUUID:
+		return string(v)
+	}
+	return append([]byte{}, v...)
+}
+
+func (r *pgReader) Text(column int) string {
+	v := r.values[column]
+	c := r.columns[column]
+	switch {
+	case v == nil:
+		return "null"
+	case r.formats[column] == 0 || c.Type.Kind == record.String && c.OID != pgUUID:
+		return strconv.Quote(string(v))
+	case c.Type.Kind == record.SmallInt && len(v) == 2:
+		return fmt.Sprint(int16(binary.BigEndian.Uint16(v)))
+	case c.Type.Kind == record.Int && len(v) == 4:
+		return fmt.Sprint(int32(binary.BigEndian.Uint32(v)))
+	case c.Type.Kind == record.BigInt && len(v) == 8:
+		return fmt.Sprint(int64(binary.BigEndian.Uint64(v)))
+	}
+	return fmt.Sprintf("x'%x'", v)
+}

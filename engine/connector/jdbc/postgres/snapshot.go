@@ -1,0 +1,46 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+func (server) Gather(context.Context, *sql.Conn, plugin.Task) error { return nil }
+func (server) Early() bool                                          { return false }
+
+// Share also locks the tables against changes of their definition, and against VACUUM FULL, which moves rows.
+func (d server) Share(ctx context.Context, conn *sql.Conn, tables []string, _ plugin.Task) (id string, err error) {
+	const patient = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_in_transaction_session_timeout', 'transaction_timeout', 'idle_session_timeout')"
+	statements := []string{patient, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"}
+	if len(tables) > 0 {
+		statements = append(statements, "LOCK TABLE "+strings.Join(tables, ", ")+" IN ACCESS SHARE MODE")
+	}
+	for _, s := range statements {
+		if _, err := conn.ExecContext(ctx, s); err != nil {
+			return "", dialect.Failed(d, err, s)
+		}
+	}
+	const export = "SELECT pg_export_snapshot()"
+	return id, dialect.Failed(d, conn.QueryRowContext(ctx, export).Scan(&id), export)
+}
+
+func (d server) Join(ctx context.Context, conn *sql.Conn, id string, _ plugin.Task) error {
+	for _, s := range []string{"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", "SET TRANSACTION SNAPSHOT '" + strings.ReplaceAll(id, "'", "''") + "'"} {
+		if _, err := conn.ExecContext(ctx, s); err != nil {
+			return dialect.Failed(d, err, s)
+		}
+	}
+	return nil
+}
+
+// Pages returns the size of a table that can be read by the place of its rows, or 0. Older servers would read all of it each time.
+func (d family) Pages(ctx context.Context, conn *sql.Conn, path record.TablePath) (n int64, err error) {
+	const ask = `SELECT coalesce(max(pg_relation_size(oid) / current_setting('block_size')::bigint), 0) FROM pg_class
+WHERE oid = to_regclass($1) AND relkind IN ('r', 'm') AND NOT relhassubclass AND current_setting('server_version_num')::int >= 140000`
+	return n, dialect.Failed(d, conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&n), ask)
+}
