@@ -21,6 +21,7 @@ import (
 	"seikan/engine/master"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/connpool"
 	"seikan/engine/submit"
 	blobs "seikan/storage/local"
 )
@@ -167,13 +168,19 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	saved := checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID)
-	if p, err = plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: saved}); err != nil {
+	// The job's tasks share connections: a committer, for example, needs one for each table.
+	pool := connpool.New(connpool.Idle, connpool.Most, m.Log)
+	defer func() {
+		if err != nil {
+			pool.Close()
+		}
+	}()
+	common := plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool}
+	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err
 	}
-	m.Plan = func(ctx context.Context) (*plan.Plan, error) {
-		return plan.Build(ctx, file, plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: saved, Started: true})
-	}
+	common.Started = true
+	m.Plan = func(ctx context.Context) (*plan.Plan, error) { return plan.Build(ctx, file, common) }
 	if err = l.checkDelivered(ctx, j, p); err != nil {
 		return nil, nil, nil, err
 	}
@@ -191,7 +198,7 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 		return nil, nil, nil, err
 	}
 	run, err = m.Start(ctx, p, row, j.Restore)
-	return run, p, func() { _ = unlock(f) }, err // if the file cannot be removed, the kernel still releases the lock
+	return run, p, func() { pool.Close(); _ = unlock(f) }, err // if the file cannot be removed, the kernel still releases the lock
 }
 
 // record stores the job with its secrets masked. A restore reads them from the job file again.

@@ -33,10 +33,17 @@ func failAt(t *testing.T, bin string, to target, point string) {
 		out, err := c.CombinedOutput()
 		return string(out), err
 	}
-	out, err := run(point, "run", conf, "--job-id", id)
+	first, restoring := point, strings.HasPrefix(point, "recover")
+	if restoring { // there must be uncommitted work to recover
+		first = "row.complete.after:1"
+	}
+	out, err := run(first, "run", conf, "--job-id", id)
+	if restoring && err == nil {
+		t.Fatalf("the job was not killed at %s:\n%s", first, out)
+	}
 	for try := 0; err != nil && try < 3; try++ {
 		again := ""
-		if try == 0 && strings.HasPrefix(point, "recover") { // only reached by a restore
+		if try == 0 && restoring {
 			again = point
 		}
 		out, err = run(again, "run", conf, "--restore", id)

@@ -191,7 +191,7 @@ func TestEveryRunIsOneRowOfHistory(t *testing.T) {
 	if got := must[[]Pipeline](t)(j.Pipelines(ctx, "1")); len(got) != 0 {
 		t.Errorf("pipelines of the old run are listed: %+v", got)
 	}
-	if _, done, err := j.SaveModeDone(ctx, "1", "sink", "a.b"); err != nil || !done {
+	if done, err := j.SaveModesDone(ctx, "1", "sink"); err != nil || done["a.b"].IsZero() {
 		t.Errorf("save mode is done: %v (%v)", done, err)
 	}
 	again := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))

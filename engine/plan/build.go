@@ -240,9 +240,11 @@ func (b *builder) unions(sinks []*node) {
 func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	f, _ := plugin.FindSink(n.name)
 	var tables []*record.Schema
+	seen := map[string]bool{}
 	for _, v := range inputs {
 		for _, t := range p.Vertex(v) {
-			if !slices.ContainsFunc(tables, func(o *record.Schema) bool { return o.Table() == t.Table() }) {
+			if !seen[t.Table()] {
+				seen[t.Table()] = true
 				tables = append(tables, t)
 			}
 		}
@@ -257,6 +259,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	for i, t := range tables {
 		paths[i] = t.Table()
 	}
+	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
 	for _, t := range tables {
 		block := job.ResolvePlaceholders(n.block, t, excluded(f.Spec))
 		o, ok := b.parse(f.Spec, block)
@@ -268,7 +271,10 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 		j := b.job(p.Parallelism)
 		j.Tables = paths
-		j.Replayable = p.Source.Source != nil && p.replayable(sn.Replicas)
+		if _, known := replayable[sn.Replicas]; !known {
+			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
+		}
+		j.Replayable = replayable[sn.Replicas]
 		s, err := f.New(b.ctx, j, t, o)
 		if err != nil {
 			b.failed(n, err)
@@ -278,6 +284,12 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 			sn.Guarantee = f.Guarantee(o)
 		}
 		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s})
+	}
+	if b.common.ID == "" {
+		if err := sn.checkTargets(b.ctx); err != nil {
+			b.failed(n, err)
+			return nil
+		}
 	}
 	if err := sn.settle(b.ctx); err != nil {
 		b.problems.AddErr(n.at, about(n, err))

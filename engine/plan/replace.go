@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
@@ -21,11 +22,20 @@ func introduce(plan *Plan) {
 			all = append(all, plan.Dirty.Tables[0].Sink)
 		}
 	}
-	seen := map[plugin.Sink]bool{}
+	byKey := map[string][]plugin.Sink{}
 	for _, s := range all {
-		if c, ok := s.(plugin.Companion); ok && !seen[s] {
-			seen[s] = true
-			c.Companions(all)
+		if c, ok := s.(plugin.Companion); ok {
+			key := c.CompanionKey()
+			byKey[key] = append(byKey[key], s)
+		}
+	}
+	seen := map[plugin.Sink]bool{}
+	for _, sinks := range byKey {
+		for _, s := range sinks {
+			if !seen[s] {
+				seen[s] = true
+				s.(plugin.Companion).Companions(sinks)
+			}
 		}
 	}
 }
@@ -36,19 +46,24 @@ func (b *builder) replacesInput(plan *Plan) {
 		action string
 		data   plugin.Data
 	}
-	var reads []read
-	listed := false
-	list := func() []read {
+	// The first thing that a source reads within each place. Sources are only asked if a sink replaces something.
+	reads := sync.OnceValue(func() map[string]read {
+		within := map[string]read{}
 		for _, p := range plan.Pipelines {
-			if r, ok := p.Source.Source.(plugin.DataReader); ok && !listed {
-				for _, d := range r.Reads(b.ctx) {
-					reads = append(reads, read{p.Source.Action, d})
+			r, ok := p.Source.Source.(plugin.DataReader)
+			if !ok {
+				continue
+			}
+			for _, d := range r.Reads(b.ctx) {
+				for _, place := range d.Within {
+					if _, known := within[place]; !known {
+						within[place] = read{p.Source.Action, d}
+					}
 				}
 			}
 		}
-		listed = true
-		return reads
-	}
+		return within
+	})
 	for _, p := range plan.Pipelines {
 		for _, s := range preparedSinks(plan, p) {
 			for _, t := range s.Tables {
@@ -57,12 +72,12 @@ func (b *builder) replacesInput(plan *Plan) {
 					continue
 				}
 				for _, d := range r.Replaces(b.ctx) {
-					i := slices.IndexFunc(list(), func(r read) bool { return slices.Contains(r.data.Within, d.Within[len(d.Within)-1]) })
-					if i < 0 {
+					found, ok := reads()[d.Within[len(d.Within)-1]]
+					if !ok {
 						continue
 					}
 					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(),
-						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, reads[i].action, reads[i].data.Name),
+						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, found.action, found.data.Name),
 						Label:   "its save mode deletes the old data",
 						Help:    "write to another place and swap the two after the job, or set data_save_mode = APPEND_DATA"})
 				}

@@ -92,9 +92,11 @@ type Forecaster interface {
 	Forecast(ctx context.Context) Forecast
 }
 
-// Companion is a Sink that must know which other sinks of the job write to the same place. Companions is called once,
-// before anything else, with one entry for each committer of the job, including its own.
+// Companion is a Sink that must know which other sinks of the job write to the same place.
 type Companion interface {
+	// CompanionKey is equal for sinks that may write to the same place.
+	CompanionKey() string
+	// Companions is called once, before anything else, with one entry for each committer of the job that has the same key, including its own.
 	Companions(sinks []Sink)
 }
 
@@ -106,7 +108,7 @@ type Prepared struct {
 
 // Writer writes batches of one table. Its methods are called from one goroutine.
 type Writer interface {
-	// Write writes the rows of b. Call b.Retain to use b after the call.
+	// Write writes the rows of b. Call b.Retain to use b after the call. If b only has a new position of its split, b.Data is nil.
 	Write(ctx context.Context, b *record.Batch) error
 	// Prepare makes everything written so far durable: ready to commit, or committed.
 	Prepare(ctx context.Context, barrier record.Barrier) (Prepared, error)

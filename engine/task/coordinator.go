@@ -1,6 +1,7 @@
 package task
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -225,10 +226,10 @@ func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	for _, s := range pc.sinks() {
-		for _, t := range s.Tables {
-			if f, ok := t.Sink.(plugin.Finisher); ok {
+		for _, g := range s.Groups() {
+			if f, ok := cmp.Or[any](g.Joined, s.Tables[g.Tables[0]].Sink).(plugin.Finisher); ok {
 				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
-					pc.cfg.Log.Info("what the job noted in its target stays there", "sink", s.Action, "table", t.Table, "error", err)
+					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
 				}
 			}
 		}

@@ -49,8 +49,8 @@ func (c *Subtask) interrupt() {
 }
 
 func (r *sinkRunner) interrupt() {
-	for i := range r.writers { // not a copy: the runner may be changing its schema
-		interrupt(r.writers[i].writer)
+	for _, g := range r.groups {
+		interrupt(g.plugin)
 	}
 }
 

@@ -27,20 +27,10 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 // SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
 	for i, s := range preparing(p, pipeline) {
-		for _, t := range s.Tables {
-			preparer, ok := t.Sink.(plugin.TablePreparer)
-			if !ok {
-				continue
-			}
-			task := identity
-			task.Pipeline, task.Parallelism, task.Action = pipeline.ID, pipeline.Parallelism, s.Action
-			if err := allowed(); err != nil {
-				return err
-			}
-			if err := saveMode(ctx, jobs, preparer, task, fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name), t.Table); err != nil {
-				err = fmt.Errorf("%s: prepare %s: %w", s.Action, strings.TrimSpace("table "+t.Table), err)
-				return located(err, p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
-			}
+		task := identity
+		task.Pipeline, task.Parallelism, task.Action = pipeline.ID, pipeline.Parallelism, s.Action
+		if err := saveModesOfSink(ctx, jobs, s, task, allowed); err != nil {
+			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
 	return nil
@@ -57,24 +47,75 @@ func preparing(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
 // HasSaveModes says whether SaveModes has anything to do.
 func HasSaveModes(p *plan.Plan) bool {
 	for _, pipeline := range p.Pipelines {
-		for _, s := range preparing(p, pipeline) {
-			if slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool { _, prepares := t.Sink.(plugin.TablePreparer); return prepares }) {
-				return true
-			}
+		if slices.ContainsFunc(preparing(p, pipeline), hasSaveModes) {
+			return true
 		}
 	}
 	return false
 }
 
-func saveMode(ctx context.Context, jobs *state.Jobs, preparer plugin.TablePreparer, task plugin.Task, sink, table string) error {
-	if _, done, err := jobs.SaveModeDone(ctx, task.JobID, sink, table); done || err != nil {
-		return err
+func hasSaveModes(s *plan.SinkNode) bool {
+	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool { _, prepares := t.Sink.(plugin.TablePreparer); return prepares })
+}
+
+// tablesPerSaveMode is how many tables of a group are prepared and recorded together.
+const tablesPerSaveMode = 100
+
+func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
+	if !hasSaveModes(s) {
+		return nil
 	}
-	fault.Point("savemode.before")
-	err := preparer.PrepareTable(ctx, task)
-	fault.Point("savemode.after")
+	sink := fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name)
+	done, err := jobs.SaveModesDone(ctx, task.JobID, sink)
 	if err != nil {
 		return err
 	}
-	return jobs.MarkSaveMode(ctx, task.JobID, sink, table)
+	for _, g := range s.Groups() {
+		var waiting []int
+		for index, i := range g.Tables {
+			if _, prepared := done[s.Tables[i].Table]; !prepared {
+				waiting = append(waiting, index)
+			}
+		}
+		for tables := range slices.Chunk(waiting, tablesPerSaveMode) {
+			if err := allowed(); err != nil {
+				return err
+			}
+			fault.Point("savemode.before")
+			err := prepareTables(ctx, s, g, task, tables, allowed)
+			fault.Point("savemode.after")
+			if err != nil {
+				return err
+			}
+			names := make([]string, len(tables))
+			for i, index := range tables {
+				names[i] = s.Tables[g.Tables[index]].Table
+			}
+			if err := jobs.MarkSaveMode(ctx, task.JobID, sink, names...); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// prepareTables applies the save modes of some tables of a group, together if its sink can do that.
+func prepareTables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error) error {
+	if preparer, ok := g.Joined.(plugin.MultiTablePreparer); ok {
+		return preparer.PrepareTables(ctx, task, tables, allowed)
+	}
+	for _, index := range tables {
+		t := s.Tables[g.Tables[index]]
+		preparer, ok := t.Sink.(plugin.TablePreparer)
+		if !ok {
+			continue
+		}
+		if err := allowed(); err != nil {
+			return err
+		}
+		if err := preparer.PrepareTable(ctx, task); err != nil {
+			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
+		}
+	}
+	return nil
 }

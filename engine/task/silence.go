@@ -51,10 +51,10 @@ func (s *silence) over() bool {
 // flush lets the writers write what they have collected.
 func (r *sinkRunner) flush(ctx context.Context) error {
 	r.activity.Store("writing")
-	for i := range r.writers {
-		if f, ok := r.writers[i].writer.(plugin.Flusher); ok {
+	for _, g := range r.groups {
+		if f, ok := g.plugin.(plugin.Flusher); ok {
 			if err := f.Flush(ctx); err != nil {
-				return r.wrap(&r.writers[i], err)
+				return r.wrap(g, err)
 			}
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"seikan/engine/record"
 )
 
-// sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each table.
+// sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each group of tables.
 type sinkRunner struct {
 	subtask  *Subtask
 	node     *plan.SinkNode
@@ -23,20 +23,12 @@ type sinkRunner struct {
 	replica  int
 	queue    *queue
 	meter    *writeMeter
-	writers  []tableWriter
+	groups   []*groupWriter
+	tables   map[string]*sinkTable
 	activity atomic.Value
 	passed   atomic.Int64        // newest barrier for which it has prepared
 	counters *Counters           // included in the subtask's counters
 	unstored []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
-}
-
-type tableWriter struct {
-	table   string
-	schema  *record.Schema
-	writer  plugin.Writer
-	streams plugin.StateWriter // the same writer, or nil
-	ledger  plugin.Resumer     // the same writer, or nil
-	counter *Counter
 }
 
 func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity.Load().(string) }
@@ -90,81 +82,81 @@ func (r *sinkRunner) handle(ctx context.Context, i item) error {
 	return nil
 }
 
+// find returns the table that gets the rows of an input table, or nil. A sink with one table takes rows of any name.
+func (r *sinkRunner) find(name string) *sinkTable {
+	if len(r.tables) == 1 {
+		return r.groups[0].tables[0]
+	}
+	return r.tables[name]
+}
+
 func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	r.meter.rows.in.Add(int64(b.Rows()))
-	for i := range r.writers {
-		w := &r.writers[i]
-		switch {
-		case b.Schema == nil || b.Data == nil: // no rows, only a new position, which every table needs
-			empty := *b
-			empty.Schema = w.schema
-			if err := w.writer.Write(ctx, &empty); err != nil {
-				return r.wrap(w, err)
+	if b.Schema == nil || b.Data == nil { // no rows, only a new position, which every writer needs
+		for _, g := range r.groups {
+			if err := g.writer.Write(ctx, plugin.AllTables, b); err != nil {
+				return r.wrap(g, err)
 			}
-			continue
-		case len(r.writers) > 1 && w.table != b.Schema.Table():
-			continue
-		}
-		had, rows := w.taken(), int64(b.Rows())
-		if err := w.writer.Write(ctx, b); err != nil {
-			return r.wrap(w, err)
-		}
-		if w.ledger != nil { // rows that the target already had were counted before
-			rows = w.taken() - had
-		}
-		w.counter.Written.Add(rows)
-		r.meter.rows.out.Add(rows)
-		if rows > 0 {
-			w.counter.WrittenBytes.Add(b.Bytes)
 		}
 		return nil
 	}
-	if b.Schema != nil && b.Data != nil {
+	t := r.find(b.Schema.Table())
+	if t == nil {
 		return plugin.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
+	}
+	g := t.group
+	had, rows := g.taken(), int64(b.Rows())
+	if err := g.writer.Write(ctx, t.index, b); err != nil {
+		return r.wrap(g, err)
+	}
+	if g.ledger != nil { // rows that the target already had were counted before
+		rows = g.taken() - had
+	}
+	t.counter.Written.Add(rows)
+	r.meter.rows.out.Add(rows)
+	if rows > 0 {
+		t.counter.WrittenBytes.Add(b.Bytes)
 	}
 	return nil
 }
 
-func (w *tableWriter) taken() int64 {
-	if w.ledger == nil {
-		return 0
-	}
-	return w.ledger.Taken()
-}
-
-func (r *sinkRunner) wrap(w *tableWriter, err error) error {
-	if w.table == "" {
+// wrap names the sink in an error, and the table if the writer has only one.
+func (r *sinkRunner) wrap(g *groupWriter, err error) error {
+	if len(g.tables) > 1 || g.tables[0].name == "" {
 		return fmt.Errorf("%s: %w", r.node.Action, err)
 	}
-	return fmt.Errorf("%s: table %s: %w", r.node.Action, w.table, err)
+	return fmt.Errorf("%s: table %s: %w", r.node.Action, g.tables[0].name, err)
 }
 
 func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 	var states []checkpoint.WriterState
 	var failed error // fails the checkpoint, not the attempt
 	commits, stateBlobs := r.unstored, r.subtask.cfg.StateBlobs
-	for i := range r.writers {
-		w := &r.writers[i]
-		p, err := w.writer.Prepare(ctx, b)
+	for _, g := range r.groups {
+		prepared, err := g.writer.Prepare(ctx, b)
 		fault.Point("writer.prepared")
 		if err != nil {
-			return r.wrap(w, err)
+			return r.wrap(g, err)
 		}
-		if w.streams != nil || p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
-			s := checkpoint.WriterState{Sink: r.index, Table: w.table, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica, State: p.Writer}
-			switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, i, w.streams); {
-			case errors.Is(err, checkpoint.ErrNotStored):
-				failed = errors.Join(failed, r.wrap(w, err))
-			case err != nil:
-				return r.wrap(w, err)
+		held := r.held(g, b.Checkpoint)
+		for i, t := range g.tables {
+			p, of := prepared[i], checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
+			if s := of; g.streams != nil || p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
+				s.State = p.Writer
+				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position, g.streams); {
+				case errors.Is(err, checkpoint.ErrNotStored):
+					failed = errors.Join(failed, r.wrap(g, err))
+				case err != nil:
+					return r.wrap(g, err)
+				}
+				states = append(states, s)
 			}
-			states = append(states, s)
-		}
-		if held := r.held(w, b.Checkpoint); held != nil {
-			states = append(states, checkpoint.WriterState{Sink: r.index, Table: w.table, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica, Held: held})
-		}
-		for _, s := range p.Commits {
-			commits = append(commits, checkpoint.Commit{Checkpoint: b.Checkpoint, Sink: r.index, Table: w.table, State: s})
+			if of.Held = held[i]; of.Held != nil {
+				states = append(states, of)
+			}
+			for _, s := range p.Commits {
+				commits = append(commits, checkpoint.Commit{Checkpoint: b.Checkpoint, Sink: r.index, Table: t.name, State: s})
+			}
 		}
 	}
 	r.unstored = nil
@@ -183,19 +175,6 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 	}
 	r.passed.Store(b.Checkpoint)
 	return r.subtask.collectAck(ctx, b, states, saved, r.counters.Map(), failed)
-}
-
-// restore streams saved state back to a writer.
-func (r *sinkRunner) restore(ctx context.Context, w *tableWriter, saved []checkpoint.WriterState) error {
-	for _, s := range saved {
-		if w.streams == nil {
-			return plugin.Permanent(r.wrap(w, errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")))
-		}
-		if err := r.subtask.cfg.StateBlobs.RestoreWriter(ctx, s, w.streams); err != nil {
-			return r.wrap(w, fmt.Errorf("restore its state: %w", err))
-		}
-	}
-	return nil
 }
 
 // resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind the rows
@@ -228,19 +207,25 @@ func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Posi
 // askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as written:
 // an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
 func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
-	for i := range r.writers {
-		w := &r.writers[i]
-		if w.ledger == nil || !r.receives(w, s) {
+	groups, table := r.groups, plugin.AllTables
+	if t := r.tables[s.Table]; t != nil && s.Table != "" && len(r.subtask.cfg.Pipeline.Transforms) == 0 { // a transform may send rows to any table
+		groups, table = []*groupWriter{t.group}, t.index
+	}
+	for _, g := range groups {
+		if g.ledger == nil {
 			continue
 		}
-		p, known, err := w.ledger.Resume(ctx, s.ID)
+		p, known, err := g.ledger.Resume(ctx, table, s.ID)
 		if err != nil {
-			return at, false, r.subtask.located(r.wrap(w, err), r.subtask.sinkVertex(r.index))
+			return at, false, r.subtask.located(r.wrap(g, err), r.subtask.sinkVertex(r.index))
 		}
 		if !known {
 			p = record.Position{}
 		}
-		w.counter.Written.Add(max(0, w.ledger.Held(s.ID)-s.Held[writerKey(r.index, w.table, r.replica)]))
+		for i, held := range g.ledger.Held(s.ID) {
+			t := g.tables[i]
+			t.counter.Written.Add(max(0, held-s.Held[writerKey(r.index, t.name, r.replica)]))
+		}
 		if !found || at.After(p) {
 			at = p
 		}
@@ -249,66 +234,51 @@ func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.
 	return at, found, nil
 }
 
-// receives reports whether a writer may get rows of a split.
-func (r *sinkRunner) receives(w *tableWriter, s plugin.Split) bool {
-	if s.Table == "" || s.Table == w.table || len(r.subtask.cfg.Pipeline.Transforms) > 0 {
-		return true
-	}
-	return !slices.ContainsFunc(r.writers, func(o tableWriter) bool { return o.table == s.Table })
-}
-
 // writerKey identifies a writer in plugin.Split.Held without its subtask, because splits move between subtasks.
 func writerKey(sink int, table string, replica int) string {
 	return fmt.Sprintf("%d/%d/%s", sink, replica, table)
 }
 
-// held returns how many rows the writer's target has of each split that was open at a barrier.
-func (r *sinkRunner) held(w *tableWriter, checkpoint int64) map[string]int64 {
-	if w.ledger == nil {
+// held returns, by table, how many rows the writer's target has of each split that was open at a barrier.
+func (r *sinkRunner) held(g *groupWriter, checkpoint int64) map[int]map[string]int64 {
+	if g.ledger == nil {
 		return nil
 	}
-	var out map[string]int64
+	out := map[int]map[string]int64{}
 	for _, split := range r.subtask.openAt(checkpoint) {
-		if n := w.ledger.Held(split); n > 0 {
-			if out == nil {
-				out = map[string]int64{}
+		for table, n := range g.ledger.Held(split) {
+			if n == 0 {
+				continue
 			}
-			out[split] = n
+			if out[table] == nil {
+				out[table] = map[string]int64{}
+			}
+			out[table][split] = n
 		}
 	}
 	return out
 }
 
-// resumes reports whether a writer keeps positions. It runs on the reader's goroutine, so it must not copy a tableWriter, whose
-// schema the runner changes.
+// resumes reports whether a writer keeps positions.
 func (r *sinkRunner) resumes() bool {
-	for i := range r.writers {
-		if r.writers[i].ledger != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.ledger != nil })
 }
 
 // follows reports whether the writers can follow a schema change.
 func (r *sinkRunner) follows() bool {
-	return !slices.ContainsFunc(r.writers, func(w tableWriter) bool { _, ok := w.writer.(plugin.SchemaChanger); return !ok })
+	return !slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.changer == nil })
 }
 
 func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) error {
-	for i := range r.writers {
-		w := &r.writers[i]
-		if len(r.writers) > 1 && w.table != change.Before.Table() {
-			continue
-		}
-		follower, ok := w.writer.(plugin.SchemaChanger)
-		if !ok {
-			return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
-		}
-		if err := follower.ChangeSchema(ctx, change); err != nil {
-			return r.wrap(w, err)
-		}
-		w.schema = change.After
+	t := r.find(change.Before.Table())
+	if t == nil {
+		return nil
+	}
+	if t.group.changer == nil {
+		return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
+	}
+	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
+		return r.wrap(t.group, err)
 	}
 	return nil
 }
@@ -316,12 +286,14 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 func (r *sinkRunner) close() error {
 	r.queue.drain()
 	var first error
-	for _, w := range r.writers {
-		if b, ok := w.writer.(plugin.Buffered); ok {
-			w.counter.Written.Add(-b.Buffered())
+	for _, g := range r.groups {
+		if g.buffered != nil {
+			for _, t := range g.tables {
+				t.counter.Written.Add(-g.buffered.Buffered(t.index))
+			}
 		}
-		if err := w.writer.Close(); err != nil && first == nil {
-			first = r.wrap(&w, err)
+		if err := g.writer.Close(); err != nil && first == nil {
+			first = r.wrap(g, err)
 		}
 	}
 	return first

@@ -263,50 +263,15 @@ func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica i
 	}
 	r := &sinkRunner{subtask: c, node: s, index: index, replica: replica, queue: newQueue(budget), meter: newWriteMeter(c.cfg.Task.Now), counters: c.cfg.Counters.part()}
 	r.activity.Store("idle")
-	for _, t := range s.Tables {
-		states, streamed, err := c.saved(ctx, index, t.Table, replica)
-		if err != nil {
-			r.close()
-			return nil, fmt.Errorf("%s: %w", s.Action, err)
-		}
-		task := c.task(s.Action, replica, r.counters, &r.passed)
-		if s == c.cfg.Dirty { // a dead letter that cannot be written is an error, not another dead letter
-			task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
-		}
-		w, err := t.Sink.Writer(ctx, task, states)
-		if err != nil {
-			r.close()
-			return nil, fmt.Errorf("%s: %w", s.Action, err)
-		}
-		tw := tableWriter{table: t.Table, schema: t.Schema, writer: w, counter: r.counters.Table(t.Table)}
-		tw.streams, _ = w.(plugin.StateWriter)
-		tw.ledger, _ = w.(plugin.Resumer)
-		r.writers = append(r.writers, tw)
-		if err := r.restore(ctx, &tw, streamed); err != nil {
-			r.close()
-			return nil, err
-		}
+	task := c.task(s.Action, replica, r.counters, &r.passed)
+	if s == c.cfg.Dirty { // a dead letter that cannot be written is an error, not another dead letter
+		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
+	}
+	if err := r.open(ctx, task); err != nil {
+		r.close()
+		return nil, err
 	}
 	return r, nil
-}
-
-// saved returns the states that the writer with the same sink, table and replica had in earlier attempts: those passed to the new
-// writer, and those streamed to it.
-func (c *Subtask) saved(ctx context.Context, sink int, table string, replica int) (states []plugin.State, streamed []checkpoint.WriterState, err error) {
-	for _, w := range c.cfg.Writers {
-		switch {
-		case w.Sink != sink || w.Table != table || w.Replica != replica || w.Held != nil:
-		case w.Streamed:
-			streamed = append(streamed, w)
-		default:
-			s, err := c.cfg.StateBlobs.LoadWriter(ctx, w)
-			if err != nil {
-				return nil, nil, err
-			}
-			states = append(states, s)
-		}
-	}
-	return states, streamed, nil
 }
 
 func (c *Subtask) close() error {

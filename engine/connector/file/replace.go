@@ -45,6 +45,9 @@ func (s *sink) replacedByOptions() replacing {
 	return replacesAll
 }
 
+// CompanionKey implements plugin.Companion. The directories of any two sinks of a connector may contain each other.
+func (s *sink) CompanionKey() string { return s.connector.Name }
+
 // Companions implements plugin.Companion. Sinks that share a directory replace it once, together. Directories of other
 // sinks below it are left to them.
 func (s *sink) Companions(sinks []plugin.Sink) {

@@ -6,27 +6,23 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// ChangeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it
+// changeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it
 // skips changes that the target already has. Because of the barrier before the change, all writers have written their
 // rows with the old columns.
-func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
+func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaChange) error {
 	if w.s.own != nil {
 		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a statement of the job's own cannot follow; use generate_sink_sql, or start the job again with another query",
 			w.s.Input.Table(), change.Statement))
-	}
-	if err := w.flush(ctx); err != nil {
-		return err
 	}
 	if len(change.Changes) == 0 { // the target stays as it is
 		return w.follow(change)
 	}
 	if g := w.stager; g != nil { // the staged rows have the old columns
-		err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) error {
+		err := w.transaction(ctx, func(ctx context.Context) error {
 			return errors.Join(w.choose(ctx), g.table.publish(ctx, w.conn, w.task.JobID, true), w.writeTo(g.table))
 		})
 		if err != nil {
@@ -45,24 +41,8 @@ func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) 
 }
 
 // follow makes w write rows with the new columns.
-func (w *writer) follow(change *record.SchemaChange) error {
-	after, err := w.s.with(change)
-	if err != nil {
-		return err
-	}
-	if g := w.stager; g != nil {
-		staged := w.s == g.staging
-		if g.table, err = g.table.with(change); err == nil {
-			g.staging, err = g.staging.with(change)
-		}
-		if err != nil {
-			return err
-		}
-		if after = g.table; staged {
-			after = g.staging
-		}
-	}
-	return w.writeTo(after)
+func (w *tableWriter) follow(change *record.SchemaChange) error {
+	return w.update(func(s *sink) (*sink, error) { return s.with(change) })
 }
 
 // with returns the sink for the table after a change. Other writers still use s.
@@ -96,7 +76,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 }
 
 // alter applies changes to the target. If it fails, another writer may have been faster.
-func (w *writer) alter(ctx context.Context, changes []record.ColumnChange) error {
+func (w *tableWriter) alter(ctx context.Context, changes []record.ColumnChange) error {
 	if !w.s.Dialect.TransactionalDDL() {
 		for i := range changes {
 			if err := w.alterTogether(ctx, changes[i:i+1]); err != nil && !w.altered(ctx, changes[i:i+1]) {
@@ -105,14 +85,14 @@ func (w *writer) alter(ctx context.Context, changes []record.ColumnChange) error
 		}
 		return nil
 	}
-	err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) error { return w.alterTogether(ctx, changes) })
+	err := w.transaction(ctx, func(ctx context.Context) error { return w.alterTogether(ctx, changes) })
 	if err != nil && w.altered(ctx, changes) {
 		return nil
 	}
 	return err
 }
 
-func (w *writer) alterTogether(ctx context.Context, changes []record.ColumnChange) error {
+func (w *tableWriter) alterTogether(ctx context.Context, changes []record.ColumnChange) error {
 	for _, c := range changes {
 		statements, err := w.alterations(ctx, c)
 		if err != nil {
@@ -128,7 +108,7 @@ func (w *writer) alterTogether(ctx context.Context, changes []record.ColumnChang
 }
 
 // altered reports whether the target has all changes.
-func (w *writer) altered(ctx context.Context, changes []record.ColumnChange) bool {
+func (w *tableWriter) altered(ctx context.Context, changes []record.ColumnChange) bool {
 	return !slices.ContainsFunc(changes, func(c record.ColumnChange) bool {
 		statements, err := w.alterations(ctx, c)
 		return err != nil || len(statements) > 0
@@ -136,7 +116,7 @@ func (w *writer) altered(ctx context.Context, changes []record.ColumnChange) boo
 }
 
 // alterations returns the statements for a change that the target does not have yet.
-func (w *writer) alterations(ctx context.Context, c record.ColumnChange) ([]string, error) {
+func (w *tableWriter) alterations(ctx context.Context, c record.ColumnChange) ([]string, error) {
 	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 )
 
 // cells returns the functions that get the values of some columns.
-func (w *writer) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
+func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
 	out := make([]dialect.Cell, len(columns))
 	for i, c := range columns {
 		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
@@ -27,7 +27,7 @@ func (w *writer) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
 
 // binding binds the rows of a batch to the arguments of one kind of statement.
 type binding struct {
-	w       *writer
+	w       *tableWriter
 	b       *record.Batch
 	columns []int
 	data    []arrow.Array
@@ -35,7 +35,7 @@ type binding struct {
 	used    []int
 }
 
-func (w *writer) bind(b *record.Batch, v verb) (*binding, error) {
+func (w *tableWriter) bind(b *record.Batch, v verb) (*binding, error) {
 	out := &binding{w: w, b: b, columns: w.s.arguments(v)}
 	var err error
 	if out.cells, err = w.cells(b, out.columns); err != nil {
@@ -123,7 +123,7 @@ func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) 
 
 func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }
 
-func (w *writer) refuse(b *record.Batch, row int, err error) {
+func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 	if w.fold.on && w.setApart(b, row) {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 const minBulk = 16
 
 // bulkTable returns the table's bulk writer, or nil.
-func (w *writer) bulkTable(ctx context.Context) (dialect.BulkTable, error) {
+func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) {
 	d, ok := w.s.Dialect.(dialect.BulkWriter)
 	if !ok || w.s.own != nil || w.bulkOf == w.s {
 		return w.bulk, nil
@@ -26,7 +26,7 @@ func (w *writer) bulkTable(ctx context.Context) (dialect.BulkTable, error) {
 }
 
 // insert writes the collected rows.
-func (w *writer) insert(ctx context.Context) error {
+func (w *tableWriter) insert(ctx context.Context) error {
 	pieces := w.inserts
 	w.inserts = w.inserts[:0]
 	if len(pieces) == 0 {
@@ -56,7 +56,7 @@ func (w *writer) insert(ctx context.Context) error {
 }
 
 // putAll writes rows, and sets those aside that the database refuses.
-func (w *writer) putAll(ctx context.Context, table dialect.BulkTable, pieces []dialect.Piece) error {
+func (w *tableWriter) putAll(ctx context.Context, table dialect.BulkTable, pieces []dialect.Piece) error {
 	for len(pieces) > 0 {
 		if err := w.savepoint(ctx); err != nil {
 			return err

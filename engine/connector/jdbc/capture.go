@@ -122,15 +122,11 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 	d := serverDialect(c.Target)
 	s := &source{d: d, c: c.connection, begin: o.Begin, how: splitting{low: 0.05, high: 100, threshold: 1000, rate: 1000, size: o.RangeRows, given: o.RangeRows > 0, parallelism: int64(max(job.Parallelism, 1))}}
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		for _, wanted := range o.Tables {
-			t, err := capturedTable(ctx, conn, d, wanted, o.Unlogged)
-			if err != nil {
-				return err
-			}
-			s.tables = append(s.tables, t)
-		}
-		return nil
+		var err error
+		s.tables, err = capturedTables(ctx, conn, d, o.Tables, o.Unlogged)
+		return err
 	})
+	s.index()
 	return &Capture{s, o}, err
 }
 
@@ -142,16 +138,34 @@ func (c *Capture) Fresh(ctx context.Context, name string) (plugin.Source, error)
 	}
 	s := *c.source
 	err := (&Connection{c.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		t, err := capturedTable(ctx, conn, c.d, c.options.Tables[i], c.options.Unlogged)
-		s.tables = []*table{t}
+		var err error
+		s.tables, err = capturedTables(ctx, conn, c.d, c.options.Tables[i:i+1], c.options.Unlogged)
 		return err
 	})
 	return &s, err
 }
 
-func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, unlogged bool) (*table, error) {
+func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted []CapturedTable, unlogged bool) ([]*table, error) {
+	paths := make([]record.TablePath, len(wanted))
+	for i, w := range wanted {
+		paths[i] = w.Path
+	}
+	infos, err := dialect.DescribeAll(ctx, conn, d, paths)
+	if err != nil {
+		return nil, err
+	}
+	tables := make([]*table, len(wanted))
+	for i := range wanted {
+		if tables[i], err = capturedTable(ctx, conn, d, wanted[i], infos[i], unlogged); err != nil {
+			return nil, err
+		}
+	}
+	return tables, nil
+}
+
+func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, info *dialect.TableInfo, unlogged bool) (*table, error) {
 	t := &table{path: wanted.Path}
-	if err := t.fromCatalog(ctx, conn, d); err != nil {
+	if err := t.fromCatalog(ctx, conn, d, info); err != nil {
 		return nil, err
 	}
 	if unlogged && len(t.generated) > 0 {

@@ -30,13 +30,18 @@ type lease = connpool.Lease[*database]
 // idleSessions is the maximum number of idle connections to a database in use.
 const idleSessions = 4
 
-// lease opens a database, or shares one that is already open on the node. It may connect later.
-func (c connection) lease(ctx context.Context, d dialect.Dialect) (*lease, error) {
+// identity returns what connections that are interchangeable have in common. It includes the password.
+func (c connection) identity(d dialect.Dialect) []string {
 	parts := []string{d.Name(), c.URL, c.user, c.password, fmt.Sprint(c.Write, c.Waits, c.Timeout, c.readers)}
 	for _, k := range slices.Sorted(maps.Keys(c.Properties)) {
 		parts = append(parts, k, c.Properties[k])
 	}
-	return connpool.Open(ctx, c.pool, connpool.KeyOf("Jdbc", parts...), func(context.Context) (*database, error) {
+	return parts
+}
+
+// lease opens a database, or shares one that is already open on the node. It may connect later.
+func (c connection) lease(ctx context.Context, d dialect.Dialect) (*lease, error) {
+	return connpool.Open(ctx, c.pool, connpool.KeyOf("Jdbc", c.identity(d)...), func(context.Context) (*database, error) {
 		b := &database{d: d, c: c}
 		b.file, _ = b.stat()
 		if c.readers > 0 {

@@ -26,7 +26,7 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 				db := create(t)
 				exec(t, db, "CREATE TABLE t (id BIGINT PRIMARY KEY, name VARCHAR(50))")
 				s := mustSink(t, db, plugintest.Schema(), exactlyOnce)
-				write := func(attempt int64, from, to int64) *ledgerWriter {
+				write := func(attempt int64, from, to int64) singleResumer {
 					w, err := s.Writer(t.Context(), plugintest.Task(t, attempt), nil)
 					if err != nil {
 						t.Fatal(err)
@@ -40,9 +40,9 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 					if err := w.Write(t.Context(), b); err != nil {
 						t.Fatal(err)
 					}
-					return w.(*ledgerWriter)
+					return w.(singleResumer)
 				}
-				prepare := func(w *ledgerWriter) error {
+				prepare := func(w singleResumer) error {
 					_, err := w.Prepare(t.Context(), record.Barrier{Kind: record.Checkpoint})
 					return err
 				}
@@ -56,8 +56,8 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 
 				lost := write(2, 10, 20)
 				inside, awake, ended := make(chan struct{}), make(chan struct{}), make(chan error, 1)
-				store := lost.writer.record
-				lost.writer.record = func(ctx context.Context) error {
+				store := lost.record
+				lost.record = func(ctx context.Context) error {
 					if after {
 						if err := store(ctx); err != nil {
 							return err
@@ -80,7 +80,7 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 				if err := <-ended; err == nil {
 					t.Error("the lost writer has committed")
 				}
-				for _, w := range []*ledgerWriter{lost, next} {
+				for _, w := range []singleResumer{lost, next} {
 					if err := w.Close(); err != nil {
 						t.Error(err)
 					}

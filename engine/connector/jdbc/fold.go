@@ -28,14 +28,14 @@ func (f *folding) reset() {
 }
 
 // folds reports whether the transaction has changes that can be folded.
-func (w *writer) folds() bool {
+func (w *tableWriter) folds() bool {
 	return w.s.own == nil && w.s.Upserts() && !w.fold.never && slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
 		return slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert })
 	})
 }
 
 // lastStates returns the last row of each key in the order in which they came: those to delete, and those to write.
-func (w *writer) lastStates() (deletes, upserts []dialect.Piece) {
+func (w *tableWriter) lastStates() (deletes, upserts []dialect.Piece) {
 	if w.fold.seen == nil {
 		w.fold.seen, w.fold.apart = map[string]struct{}{}, map[string]struct{}{}
 	}
@@ -84,7 +84,7 @@ func prepend(pieces []dialect.Piece, b *record.Batch, rows []int) []dialect.Piec
 
 // writeFolded writes the last row of each key: first the deletes, since a row that moved to another key is deleted under the old one,
 // and may have values that are unique.
-func (w *writer) writeFolded(ctx context.Context) error {
+func (w *tableWriter) writeFolded(ctx context.Context) error {
 	if w.fold.refill {
 		possible, err := w.replaceable(ctx)
 		if err != nil {
@@ -129,7 +129,7 @@ func (w *writer) writeFolded(ctx context.Context) error {
 }
 
 // setApart marks the key of a row that was refused. It returns false if the row has none.
-func (w *writer) setApart(b *record.Batch, row int) bool {
+func (w *tableWriter) setApart(b *record.Batch, row int) bool {
 	key, whole := dialect.Keyer(b, w.s.Keys)(nil, row)
 	if whole {
 		w.fold.apart[string(key)] = struct{}{}
@@ -139,7 +139,7 @@ func (w *writer) setApart(b *record.Batch, row int) bool {
 
 // exactKeys reports whether the target takes only equal keys for equal. Texts may be equal although their letter case or trailing
 // blanks differ, and numbers and times may be rounded.
-func (w *writer) exactKeys() bool {
+func (w *tableWriter) exactKeys() bool {
 	return w.s.Dialect.Begin() == "" || !slices.ContainsFunc(w.s.Keys, func(k int) bool {
 		switch w.s.Input.Columns[k].Type.Kind {
 		case record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Date:
@@ -150,7 +150,7 @@ func (w *writer) exactKeys() bool {
 }
 
 // writeApart writes the rows of the keys that were set apart, one by one.
-func (w *writer) writeApart(ctx context.Context) error {
+func (w *tableWriter) writeApart(ctx context.Context) error {
 	if len(w.fold.apart) == 0 {
 		return nil
 	}

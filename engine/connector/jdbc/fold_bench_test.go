@@ -62,7 +62,7 @@ func BenchmarkChanges(b *testing.B) {
 					exec(b, db, "VACUUM ANALYZE t")
 				}
 				var session int
-				if err := w.(*writer).conn.QueryRowContext(b.Context(), sessions).Scan(&session); err != nil {
+				if err := w.(singleWriter).conn.QueryRowContext(b.Context(), sessions).Scan(&session); err != nil {
 					b.Fatal(err)
 				}
 				random := rand.New(rand.NewPCG(1, 1))

@@ -9,7 +9,7 @@ import (
 )
 
 // keyedTable returns the table's bulk writer if it should look for the keys of n rows, or nil.
-func (w *writer) keyedTable(ctx context.Context, n int) (dialect.KeyedTable, error) {
+func (w *tableWriter) keyedTable(ctx context.Context, n int) (dialect.KeyedTable, error) {
 	table, err := w.bulkTable(ctx)
 	if k, ok := table.(dialect.KeyedTable); ok && n >= minBulk && k.Keyed() {
 		return k, err
@@ -18,7 +18,7 @@ func (w *writer) keyedTable(ctx context.Context, n int) (dialect.KeyedTable, err
 }
 
 // remove deletes the rows with the keys of these.
-func (w *writer) remove(ctx context.Context, rows []dialect.Piece) error {
+func (w *tableWriter) remove(ctx context.Context, rows []dialect.Piece) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (w *writer) remove(ctx context.Context, rows []dialect.Piece) error {
 
 // anyLeft reports whether the table still has a row with the key of a deleted one. Then the target takes it for equal to a key that was
 // written.
-func (w *writer) anyLeft(ctx context.Context, rows []dialect.Piece) (bool, error) {
+func (w *tableWriter) anyLeft(ctx context.Context, rows []dialect.Piece) (bool, error) {
 	table, err := w.keyedTable(ctx, dialect.CountRows(rows))
 	if err != nil {
 		return false, err

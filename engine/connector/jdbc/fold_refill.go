@@ -10,7 +10,7 @@ import (
 
 // refills returns errAnotherWay if a row was refused because of a value that another row of the transaction may give away, as when two
 // rows exchange their e-mail addresses. No order of single changes can do that. So the rows are deleted first, and then inserted again.
-func (w *writer) refills(refused error) error {
+func (w *tableWriter) refills(refused error) error {
 	if !w.fold.on || w.fold.refill || w.fold.kept || w.s.Dialect.Begin() == "" || !w.s.Dialect.Duplicate(refused) {
 		return nil
 	}
@@ -23,7 +23,7 @@ const notExchanged = "if two rows exchanged this value, they must be deleted for
 
 // replaceable reports whether rows can be deleted and inserted again without a loss: no foreign key refers to them, and they have no
 // columns that the job does not write.
-func (w *writer) replaceable(ctx context.Context) (bool, error) {
+func (w *tableWriter) replaceable(ctx context.Context) (bool, error) {
 	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil || info == nil {
 		return false, err

@@ -46,14 +46,15 @@ func TestAWriterWhoseRollbackIsNotAnsweredIsCutOff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &writer{s: s, task: plugintest.Task(t, 1), conn: conn}
+	session := &session{d: s.Dialect, task: plugintest.Task(t, 1), conn: conn}
+	w := &writer{session: session, first: s, tables: []*tableWriter{{session: session, s: s, described: true}}, open: map[*tableWriter]bool{}}
 	w.rollbackCtx, w.cutOff = context.WithCancel(t.Context())
 	ctx, stop := context.WithCancel(t.Context())
 	over := make(chan error, 1)
 	go func() {
 		b := plugintest.Batch(plugintest.Schema(), "s", 0, 2)
 		defer b.Release()
-		over <- w.Write(ctx, b)
+		over <- w.Write(ctx, 0, b)
 	}()
 	<-server.rollback
 	stop()

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -41,25 +42,34 @@ func (s *sink) LedgerDDL() string {
 type ledger struct {
 	d       dialect.Dialect
 	name    string // not quoted
-	key     []any  // values of the key columns except split_id
+	sink    []any  // values of run_id, pipeline and sink
+	replica int64
 	attempt int64
 	session string
-	dropped bool // the table may be dropped while it is empty, see sink.Finished
+	dropped bool // the table may be dropped while it is empty, see joined.Finished
 }
 
-const ledgerKey = "run_id, pipeline, sink, table_name, replica, split_id"
+// ledgerRow is the position of a split in a table.
+type ledgerRow struct {
+	table, split string
+	at           record.Position
+	rows         int64 // number of rows written up to at
+	stored       bool  // the ledger has the row, and this attempt owns it
+	moved        bool  // see splitPositions.moved
+}
 
 func newLedger(s *sink, task plugin.Task) *ledger {
-	run, action, table := task.RunID, task.Action, s.Input.Table()
-	if _, restricted := s.Dialect.(dialect.KeyDeclarer); restricted { // see ledgerDDL
-		run, action, table = fitted(run, 60), fitted(action, 100), fitted(table, 150)
-	}
-	return &ledger{d: s.Dialect, name: s.ledger, attempt: task.Attempt, dropped: s.Dialect.File(s.c.Endpoint) != "", key: []any{run, int64(task.Pipeline), action, table, int64(task.Replica)}}
+	l := &ledger{d: s.Dialect, name: s.ledger, replica: int64(task.Replica), attempt: task.Attempt, dropped: s.Dialect.File(s.c.Endpoint) != ""}
+	l.sink = []any{l.fitted(task.RunID, 60), int64(task.Pipeline), l.fitted(task.Action, 100)}
+	return l
 }
 
-// fitted returns a text that is no longer than size, and still differs from others.
-func fitted(text string, size int) string {
-	if len(text) <= size {
+// tableName returns the name of an input table in the ledger.
+func (l *ledger) tableName(table string) string { return l.fitted(table, 150) }
+
+// fitted returns a text that still differs from others, and is no longer than size if the dialect limits the ledger's key.
+func (l *ledger) fitted(text string, size int) string {
+	if _, limited := l.d.(dialect.KeyDeclarer); !limited || len(text) <= size {
 		return text
 	}
 	hash := sha256.Sum256([]byte(text))
@@ -90,13 +100,22 @@ func (l *ledger) create(ctx context.Context, conn *sql.Conn) error {
 	return nil
 }
 
-// where returns the condition for a split's row and its arguments. first is the number of the first argument.
-func (l *ledger) where(first int, split string) (string, []any) {
-	columns := strings.Split(ledgerKey, ", ")
-	for i, c := range columns {
-		columns[i] = c + " = " + l.d.Parameter(first+i)
+// where returns the condition for the rows of the sink, and all arguments of a statement: before, then those of the condition. more are
+// further pairs of the start of a comparison and its value.
+func (l *ledger) where(before []any, more ...any) (string, []any) {
+	pairs := append([]any{"run_id =", l.sink[0], "pipeline =", l.sink[1], "sink =", l.sink[2]}, more...)
+	args := slices.Clone(before)
+	var terms []string
+	for pair := range slices.Chunk(pairs, 2) {
+		args = append(args, pair[1])
+		terms = append(terms, pair[0].(string)+" "+l.d.Parameter(len(args)))
 	}
-	return strings.Join(columns, " AND "), append(append([]any{}, l.key...), split)
+	return " WHERE " + strings.Join(terms, " AND "), args
+}
+
+// key returns the pairs of where that select a row.
+func (l *ledger) key(r *ledgerRow) []any {
+	return []any{"table_name =", r.table, "replica =", l.replica, "split_id =", r.split}
 }
 
 func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, args ...any) (int64, error) {
@@ -107,197 +126,172 @@ func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, arg
 	return result.RowsAffected()
 }
 
-// take makes this attempt the owner of a split's row, inside a transaction. It returns the stored position and the
-// number of rows written up to there.
-func (l *ledger) take(ctx context.Context, conn *sql.Conn, split string) (at record.Position, rows int64, err error) {
+// own makes this attempt the owner of the selected rows and returns them by table. It fails if a newer attempt owns one.
+func (l *ledger) own(ctx context.Context, conn *sql.Conn, split string, selection []any) (map[string]*ledgerRow, error) {
+	where, args := l.where([]any{l.attempt, l.session}, append(slices.Clip(selection), "attempt <=", l.attempt)...)
+	if _, err := l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET attempt = %s, session = %s%s", l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), where), args...); err != nil {
+		return nil, err
+	}
+	where, args = l.where(nil, selection...)
+	statement := "SELECT table_name, position_rows, token, done, written_rows, attempt FROM " + l.d.Quote(l.name) + where
+	rows, err := conn.QueryContext(ctx, statement, args...)
+	if err != nil {
+		return nil, dialect.Failed(l.d, err, statement)
+	}
+	defer rows.Close()
+	found := map[string]*ledgerRow{}
+	for rows.Next() {
+		r := &ledgerRow{split: split, stored: true}
+		var attempt int64
+		switch err := rows.Scan(&r.table, &r.at.Rows, &r.at.Token, &r.at.Done, &r.rows, &attempt); {
+		case err != nil:
+			return nil, dialect.Failed(l.d, err, statement)
+		case attempt > l.attempt:
+			return nil, l.fenced(r, attempt)
+		case attempt < l.attempt: // inserted since the UPDATE
+			return nil, dialect.ErrRaced
+		}
+		found[r.table] = r
+	}
+	return found, dialect.Failed(l.d, rows.Err(), statement)
+}
+
+// take makes this attempt the owner of a row, which it inserts or reads, inside a transaction.
+func (l *ledger) take(ctx context.Context, conn *sql.Conn, r *ledgerRow) error {
 	if l.dropped {
 		if _, err := l.exec(ctx, conn, l.d.LedgerDDL(l.name)); err != nil {
-			return at, 0, err
+			return err
 		}
 	}
-	table := l.d.Quote(l.name)
-	where, args := l.where(4, split)
-	statement := fmt.Sprintf("UPDATE %s SET attempt = %s, session = %s WHERE attempt <= %s AND %s",
-		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), where)
-	n, err := l.exec(ctx, conn, statement, append([]any{l.attempt, l.session, l.attempt}, args...)...)
+	found, err := l.own(ctx, conn, r.split, l.key(r))
 	if err != nil {
-		return at, 0, err
-	}
-	where, args = l.where(1, split)
-	if n == 0 {
-		statement := "SELECT attempt FROM " + table + " WHERE " + where
-		var newer int64
-		switch err := conn.QueryRowContext(ctx, statement, args...).Scan(&newer); {
-		case err == nil:
-			return at, 0, l.fenced(split, newer)
-		case err != sql.ErrNoRows:
-			return at, 0, dialect.Failed(l.d, err, statement)
-		}
-		values := make([]string, len(args)+4)
-		for i := range values {
-			values[i] = l.d.Parameter(i + 1)
-		}
-		statement = fmt.Sprintf("INSERT INTO %s (%s, position_rows, done, attempt, session) VALUES (%s)", table, ledgerKey, strings.Join(values, ", "))
-		_, err := l.exec(ctx, conn, statement, append(args, int64(0), int64(0), l.attempt, l.session)...)
-		if err != nil && l.d.Classify(err) == dialect.RejectedRow { // another attempt has just inserted it
-			err = errors.Join(dialect.ErrRaced, err)
-		}
-		return at, 0, err
-	}
-	statement = "SELECT position_rows, token, done, written_rows FROM " + table + " WHERE " + where
-	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&at.Rows, &at.Token, &at.Done, &rows); err != nil {
-		return at, 0, dialect.Failed(l.d, err, statement)
-	}
-	return at, rows, nil
-}
-
-// move stores a position and the number of rows written up to it, in the same transaction as these rows.
-func (l *ledger) move(ctx context.Context, conn *sql.Conn, split string, to record.Position, rows int64) error {
-	table := l.d.Quote(l.name)
-	where, args := l.where(7, split)
-	done := int64(0)
-	if to.Done {
-		done = 1
-	}
-	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, session = %s, written_rows = %s WHERE attempt = %s AND %s",
-		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.d.Parameter(5), l.d.Parameter(6), where)
-	n, err := l.exec(ctx, conn, statement, append([]any{to.Rows, to.Token, done, l.session, rows, l.attempt}, args...)...)
-	if err != nil || n == 1 {
 		return err
 	}
-	where, args = l.where(1, split)
-	statement = "SELECT attempt FROM " + table + " WHERE " + where
-	var newer int64
-	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&newer); err != nil && err != sql.ErrNoRows {
+	for _, stored := range found {
+		*r = *stored
+		return nil
+	}
+	if err = l.insert(ctx, conn, []*ledgerRow{r}); err != nil && l.d.Classify(err) == dialect.RejectedRow { // another attempt has just inserted it
+		err = errors.Join(dialect.ErrRaced, err)
+	}
+	r.stored = err == nil
+	return err
+}
+
+// takeAll makes this attempt the owner of all rows of a split and returns them by table, inside a transaction.
+func (l *ledger) takeAll(ctx context.Context, conn *sql.Conn, split string) (map[string]*ledgerRow, error) {
+	return l.own(ctx, conn, split, []any{"replica =", l.replica, "split_id =", split})
+}
+
+// values returns those of position_rows, token, done, written_rows and session.
+func (l *ledger) values(r *ledgerRow) []any {
+	done := int64(0)
+	if r.at.Done {
+		done = 1
+	}
+	return []any{r.at.Rows, r.at.Token, done, r.rows, l.session}
+}
+
+// ledgerRowsPerInsert keeps an INSERT below the limit of parameters of every database.
+const ledgerRowsPerInsert = 200
+
+func (l *ledger) insert(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) error {
+	for some := range slices.Chunk(rows, ledgerRowsPerInsert) {
+		var tuples []string
+		var args []any
+		for _, r := range some {
+			var parameters []string
+			for _, v := range slices.Concat(l.sink, []any{r.table, l.replica, r.split, l.attempt}, l.values(r)) {
+				args = append(args, v)
+				parameters = append(parameters, l.d.Parameter(len(args)))
+			}
+			tuples = append(tuples, "("+strings.Join(parameters, ", ")+")")
+		}
+		insert := "INSERT INTO " + l.d.Quote(l.name) + " (run_id, pipeline, sink, table_name, replica, split_id, attempt, position_rows, token, done, written_rows, session) VALUES "
+		if _, err := conn.ExecContext(ctx, insert+strings.Join(tuples, ", "), args...); err != nil {
+			return dialect.Failed(l.d, err, insert+"…")
+		}
+	}
+	return nil
+}
+
+// store writes positions, in the same transaction as their rows. It fails with ErrFenced if another attempt has one of them.
+func (l *ledger) store(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) error {
+	var missing []*ledgerRow
+	for _, r := range rows {
+		if !r.stored {
+			missing = append(missing, r)
+		} else if err := l.update(ctx, conn, r); err != nil {
+			return err
+		}
+	}
+	err := l.insert(ctx, conn, missing)
+	if err != nil && l.d.Classify(err) == dialect.RejectedRow {
+		return fmt.Errorf("%w: ledger table %s already has a position that attempt %d was to insert; its transaction is rolled back (%v)", ErrFenced, l.name, l.attempt, err)
+	}
+	return err
+}
+
+func (l *ledger) update(ctx context.Context, conn *sql.Conn, r *ledgerRow) error {
+	where, args := l.where(l.values(r), append(l.key(r), "attempt =", l.attempt)...)
+	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, written_rows = %s, session = %s%s",
+		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.d.Parameter(5), where)
+	if n, err := l.exec(ctx, conn, statement, args...); err != nil || n == 1 {
+		return err
+	}
+	where, args = l.where(nil, l.key(r)...)
+	statement = "SELECT attempt FROM " + l.d.Quote(l.name) + where
+	var owner int64
+	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&owner); err != nil && err != sql.ErrNoRows {
 		return dialect.Failed(l.d, err, statement)
 	}
-	return l.fenced(split, newer)
-}
-
-// savedModes reports whether the save modes were applied before the job started.
-func (l *ledger) savedModes(ctx context.Context, conn *sql.Conn) (done bool, err error) {
-	where, args := l.where(1, saveModeSplit)
-	statement := "SELECT done FROM " + l.d.Quote(l.name) + " WHERE " + where
-	if err = conn.QueryRowContext(ctx, statement, args...).Scan(&done); errors.Is(err, sql.ErrNoRows) {
-		return false, nil
+	if owner == l.attempt { // MySQL may count only the rows that an UPDATE changes
+		return nil
 	}
-	return done, dialect.Failed(l.d, err, statement)
+	return l.fenced(r, owner)
 }
 
-// forget removes the positions of a sink whose rows were staged and dropped.
-func (l *ledger) forget(ctx context.Context, conn *sql.Conn) error {
+// texts returns the distinct values of a column in the selected rows, without null.
+func (l *ledger) texts(ctx context.Context, conn *sql.Conn, column string, selection ...any) (map[string]bool, error) {
+	where, args := l.where(nil, selection...)
+	statement := "SELECT DISTINCT " + column + " FROM " + l.d.Quote(l.name) + where + " AND " + column + " IS NOT NULL"
+	rows, err := conn.QueryContext(ctx, statement, args...)
+	if err != nil {
+		return nil, dialect.Failed(l.d, err, statement)
+	}
+	defer rows.Close()
+	found := map[string]bool{}
+	for rows.Next() {
+		var text string
+		if err := rows.Scan(&text); err != nil {
+			return nil, dialect.Failed(l.d, err, statement)
+		}
+		found[text] = true
+	}
+	return found, dialect.Failed(l.d, rows.Err(), statement)
+}
+
+// savedModes returns the tables whose save modes were applied before the job started, by their names in the ledger.
+func (l *ledger) savedModes(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
+	return l.texts(ctx, conn, "table_name", "replica =", l.replica, "split_id =", saveModeSplit, "done =", int64(1))
+}
+
+// forget removes the positions of an input table whose rows were staged and dropped.
+func (l *ledger) forget(ctx context.Context, conn *sql.Conn, table string) error {
 	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
 	if err != nil || info == nil {
 		return err
 	}
 	// DELETE would need one more privilege.
-	_, err = l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET position_rows = 0, token = NULL, done = 0, written_rows = 0 WHERE run_id = %s AND pipeline = %s AND sink = %s AND table_name = %s",
-		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4)), l.key[:4]...)
+	where, args := l.where(nil, "table_name =", l.tableName(table))
+	_, err = l.exec(ctx, conn, "UPDATE "+l.d.Quote(l.name)+" SET position_rows = 0, token = NULL, done = 0, written_rows = 0"+where, args...)
 	return err
 }
 
 // ErrFenced means that a newer attempt of the task has taken over. Nothing was written.
 var ErrFenced = errors.New("a newer attempt of this task has taken over")
 
-func (l *ledger) fenced(split string, newer int64) error {
-	return fmt.Errorf("%w: split %q of table %v is held by attempt %d in ledger table %s, this is attempt %d; its transaction is rolled back",
-		ErrFenced, split, l.key[3], newer, l.name, l.attempt)
-}
-
-// partsBytes limits the rows that a transform makes of one batch, see record.Batch.Part.
-const partsBytes = 512 << 20
-
-// ledgerWriter is a writer that also stores the positions of the written rows.
-type ledgerWriter struct {
-	*writer
-	ledger *ledger
-	at     map[string]record.Position // by split, including pending rows
-	held   map[string]int64           // number of rows up to there
-	moved  map[string]bool
-	taken  int64
-}
-
-// Resume returns the position up to which the target has the rows of a split, and fences older attempts.
-func (w *ledgerWriter) Resume(ctx context.Context, split string) (at record.Position, found bool, err error) {
-	var rows int64
-	err = dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, func(ctx context.Context) (err error) {
-		if err := w.begin(ctx); err != nil {
-			return err
-		}
-		at, rows, err = w.ledger.take(ctx, w.conn, split)
-		return err
-	})
-	if err != nil {
-		w.failed = true
-		return record.Position{}, false, fmt.Errorf("resuming split %q from ledger table %s: %w", split, w.ledger.name, err)
-	}
-	if w.at == nil {
-		w.at, w.held, w.moved = map[string]record.Position{}, map[string]int64{}, map[string]bool{}
-	}
-	w.at[split], w.held[split] = at, rows
-	return at, at.Rows > 0 || at.Done, nil
-}
-
-// Held implements plugin.Resumer.
-func (w *ledgerWriter) Held(split string) int64 { return w.held[split] }
-
-// Taken implements plugin.Resumer.
-func (w *ledgerWriter) Taken() int64 { return w.taken }
-
-func (w *ledgerWriter) Write(ctx context.Context, b *record.Batch) error {
-	at, known := w.at[b.Split]
-	if !known {
-		var err error
-		if at, _, err = w.Resume(ctx, b.Split); err != nil {
-			return err
-		}
-	}
-	if !b.To.After(at) && !b.IsPart() {
-		return nil // already written
-	}
-	rest := b.Skip(at.Rows)
-	defer rest.Release()
-	rows := int64(rest.Rows())
-	w.taken += rows
-	w.held[b.Split] += rows
-	if b.IsPart() { // written in one transaction with the rest
-		w.add(rest)
-		if w.bytes > partsBytes && !w.s.required {
-			w.task.Log.Warn("the transforms make so much of a few rows that it does not fit into one transaction; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
-			return w.flush(ctx)
-		}
-		if w.bytes > partsBytes {
-			return plugin.Permanent(fmt.Errorf("the transforms make more than %d MiB of row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
-				partsBytes>>20, b.From.Rows+1))
-		}
-		return nil
-	}
-	w.at[b.Split] = b.To
-	if !w.moved[b.Split] {
-		w.moved[b.Split] = true
-		w.marks++
-	}
-	return w.writer.Write(ctx, rest)
-}
-
-// record stores the positions. The writer calls it inside its transaction.
-func (w *ledgerWriter) record(ctx context.Context) error {
-	for split := range w.moved {
-		if err := w.ledger.move(ctx, w.conn, split, w.at[split], w.held[split]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// committed forgets splits that are finished, since their position is in the table. The writer calls it after the
-// transaction.
-func (w *ledgerWriter) committed() {
-	for split := range w.moved {
-		if w.at[split].Done {
-			delete(w.at, split)
-			delete(w.held, split)
-		}
-	}
-	clear(w.moved)
+func (l *ledger) fenced(r *ledgerRow, newer int64) error {
+	return fmt.Errorf("%w: split %q of table %s is held by attempt %d in ledger table %s, this is attempt %d; its transaction is rolled back",
+		ErrFenced, r.split, r.table, newer, l.name, l.attempt)
 }

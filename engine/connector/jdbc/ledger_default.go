@@ -23,6 +23,7 @@ const repeatsWithoutLedger = "rows since the last checkpoint are written again a
 // chooseLedger decides by the job file and the source.
 func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 	name := opts.String("ledger_table")
+	s.ledgerOption = name
 	s.required = opts.Given("is_exactly_once") && opts.Bool("is_exactly_once")
 	switch {
 	case s.required && s.retries > 0:

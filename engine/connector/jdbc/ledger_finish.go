@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
@@ -13,7 +12,8 @@ import (
 
 // Finished implements plugin.Finisher. It deletes the ledger's rows of the job, if the user may. From a file, which people open with
 // other programs, it also removes the empty ledger. With is_exactly_once = true, the rows stay, because people read them.
-func (s *sink) Finished(ctx context.Context, task plugin.Task) error {
+func (j *joined) Finished(ctx context.Context, task plugin.Task) error {
+	s := j.first
 	if s.ledger == "" || s.required {
 		return nil
 	}
@@ -30,15 +30,15 @@ func (s *sink) Finished(ctx context.Context, task plugin.Task) error {
 	return errors.Join(err, release(conn, err == nil), db.Close())
 }
 
-// finish deletes the rows of the job's table, inside a transaction.
+// finish deletes the rows of the sink, inside a transaction.
 func (l *ledger) finish(ctx context.Context, conn *sql.Conn) error {
 	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
 	if err != nil || info == nil {
 		return err
 	}
 	table := l.d.Quote(l.name)
-	_, err = l.exec(ctx, conn, fmt.Sprintf("DELETE FROM %s WHERE run_id = %s AND pipeline = %s AND sink = %s AND table_name = %s",
-		table, l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4)), l.key[:4]...)
+	where, args := l.where(nil)
+	_, err = l.exec(ctx, conn, "DELETE FROM "+table+where, args...)
 	if err != nil || !l.dropped {
 		return err
 	}

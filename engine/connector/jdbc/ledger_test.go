@@ -76,7 +76,7 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 			}
 			done = e.Batch.To.Done
 			e.Batch.Release()
-			if len(w.(*ledgerWriter).pending) == 0 && !done {
+			if w.(plugin.Buffered).Buffered() == 0 && !done {
 				if flushes--; flushes == 0 {
 					return false
 				}
@@ -275,7 +275,7 @@ func TestFinishedRunsLeaveNoPositions(t *testing.T) {
 	}
 	finish := func(run plugin.Task, want ...string) {
 		t.Helper()
-		if err := s.(plugin.Finisher).Finished(t.Context(), run); err != nil {
+		if err := s.(*sink).alone().Finished(t.Context(), run); err != nil {
 			t.Fatal(err)
 		}
 		wantRows(t, rows(t, path, "SELECT count(*) FROM sqlite_schema WHERE name = 'seikan_ledger'"), want...)

@@ -70,7 +70,11 @@ func TestColumnsThatDoNotKeepTexts(t *testing.T) {
 		}
 		j := job(t)
 		j.ID, j.Log = "", task.Log
-		if _, err := newSink(t.Context(), j, plugintest.Schema(), options(t, sinkSpec(), path, text)); err != nil {
+		checked, err := newSink(t.Context(), j, plugintest.Schema(), options(t, sinkSpec(), path, text))
+		if err == nil {
+			err = checked.(*sink).alone().CheckTarget(t.Context())
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(log.String(), "column=name"); warned != (n == 2) || !warned && n > 0 {

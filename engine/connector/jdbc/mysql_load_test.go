@@ -32,7 +32,7 @@ func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...strin
 		refused = append(refused, string(row.Raw)+": "+row.Err.Error())
 	}
 	for name, count := range map[string]*int{"Com_load": &loads, "Com_insert": &inserts} {
-		if err := w.(*writer).conn.QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE '"+name+"'").Scan(&name, count); err != nil {
+		if err := w.(singleWriter).conn.QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE '"+name+"'").Scan(&name, count); err != nil {
 			t.Fatal(err)
 		}
 	}

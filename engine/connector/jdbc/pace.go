@@ -23,7 +23,7 @@ type pace struct {
 
 // full reports whether the buffered rows make a transaction. usual is the number of rows of one that has not grown.
 func (p pace) full(usual, rows int, bytes int64, endOfSplit bool) bool {
-	if endOfSplit { // no more rows may come for this table, and these should not stay in memory
+	if endOfSplit { // no more rows may come, and these should not stay in memory
 		p.doublings = 0
 	}
 	return rows >= usual<<p.doublings || bytes >= min(int64(flushBytes)<<p.doublings, grownBytes)
@@ -45,7 +45,7 @@ func (p pace) after(began, ended time.Time, plain bool) pace {
 }
 
 // mayGrow reports whether the transaction that has just been written may be followed by a larger one.
-func (w *writer) mayGrow() bool {
+func (w *tableWriter) mayGrow() bool {
 	t, ok := w.bulk.(dialect.GrowingTable)
-	return ok && t.Grows() && w.s.grows && !w.careful && !w.folds()
+	return ok && t.Grows() && w.s.grows && !w.careful
 }

@@ -26,11 +26,16 @@ func (s *sink) stages() bool {
 
 func (s *sink) replaces() bool { return s.schemaMode == recreateSchema || s.dataMode == dropData }
 
+// CompanionKey implements plugin.Companion.
+func (s *sink) CompanionKey() string {
+	return fmt.Sprintf("Jdbc %q %s", s.Dialect.Place(s.c.Endpoint), s.key())
+}
+
 // Companions implements plugin.Companion. Sinks that write to one table replace it once, together.
 func (s *sink) Companions(sinks []plugin.Sink) {
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {
-		if other, ok := c.(*sink); ok && other.own == nil && other.key() == s.key() && slices.Equal(other.Dialect.Place(other.c.Endpoint), s.Dialect.Place(s.c.Endpoint)) {
+		if other, ok := c.(*sink); ok && other.own == nil {
 			s.sharing++
 			s.joins = s.joins || other.replaces()
 		}
@@ -220,7 +225,7 @@ func (c committer) Recover(ctx context.Context, pending []plugin.State) error {
 			return err
 		}
 		if c.s.ledger != "" {
-			if err := newLedger(c.s, c.task).forget(ctx, conn); err != nil {
+			if err := newLedger(c.s, c.task).forget(ctx, conn, c.s.Input.Table()); err != nil {
 				return err
 			}
 		}

@@ -26,66 +26,8 @@ const (
 	errorWhenDataExists = "ERROR_WHEN_DATA_EXISTS"
 )
 
-// saveModeSplit is the ledger row for the save modes. Splits never have an empty ID.
-const saveModeSplit = ""
-
-// PrepareTable applies the save modes. With a ledger, they are applied once per run, no matter how often it is
-// called, and never after a newer attempt has applied them.
-func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	db, conn, err := await(ctx, s.Dialect, s.c)
-	if err != nil {
-		return err
-	}
-	if s.own == nil || s.dataMode == customProcessing {
-		err = s.prepareTable(ctx, task, conn)
-	}
-	if err == nil {
-		err = s.warn(ctx, conn, task.Log)
-	}
-	return errors.Join(err, release(conn, err == nil && s.dataMode != customProcessing), db.Close())
-}
-
-func (s *sink) prepareTable(ctx context.Context, task plugin.Task, conn *sql.Conn) error {
-	if s.replaces() && !s.stages() && s.own == nil {
-		task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
-	}
-	l, denied, err := s.keepLedger(ctx, conn, task)
-	if err != nil {
-		return err
-	}
-	if denied != nil && (len(s.tables) == 0 || s.tables[0] == s.Input.Table()) { // once for all tables
-		task.Log.Warn(repeatsWithoutLedger, "ledger", s.ledger, "reason", denied)
-	}
-	if l == nil || s.stages() {
-		if !s.Dialect.TransactionalDDL() {
-			for try := 1; ; try++ { // another sink may create the table at the same time
-				if err := s.saveModes(ctx, conn); err == nil || try == dialect.MaxRaces || s.Dialect.Classify(err) != dialect.Raced {
-					return err
-				}
-			}
-		}
-		return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error { return s.saveModes(ctx, conn) })
-	}
-	if s.Dialect.TransactionalDDL() {
-		return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error {
-			return s.saveModesOnce(ctx, conn, l)
-		})
-	}
-	return s.saveModesOnce(ctx, conn, l)
-}
-
-func (s *sink) saveModesOnce(ctx context.Context, conn *sql.Conn, l *ledger) error {
-	at, _, err := l.take(ctx, conn, saveModeSplit)
-	if err != nil || at.Done {
-		return err
-	}
-	if err := s.saveModes(ctx, conn); err != nil {
-		return err
-	}
-	return l.move(ctx, conn, saveModeSplit, record.Position{Done: true}, 0)
-}
-
-func (s *sink) saveModes(ctx context.Context, conn *sql.Conn) error {
+// saveModes applies the save modes. info is nil if the table does not exist.
+func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
 	exec := func(statement string) error {
 		if _, err := conn.ExecContext(ctx, statement); err != nil {
 			return dialect.Failed(s.Dialect, err, statement)
@@ -95,14 +37,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn) error {
 	if s.own != nil {
 		return exec(s.customSQL)
 	}
-	if err := s.replacement("").Lock(ctx, conn, s.key(), false); err != nil {
-		return err
-	}
 	table := s.Dialect.Table(s.Path)
-	info, err := s.Dialect.Describe(ctx, conn, s.Path)
-	if err != nil {
-		return err
-	}
 	exists := info != nil
 	create := !exists
 	if s.stages() && exists { // old rows are replaced when new ones are published

@@ -2,8 +2,6 @@ package jdbc
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -44,11 +42,12 @@ type sink struct {
 	notNull bool   // rows with a null key are rejected
 	own     *userStatement
 
-	batchRows int
-	grows     bool // transactions may have more rows, see pace
-	retries   int
-	ledger    string // name of the table, or "" without exactly-once
-	required  bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
+	batchRows    int
+	grows        bool // transactions may have more rows, see pace
+	retries      int
+	ledger       string // name of the table, or "" without exactly-once
+	ledgerOption string // ledger_table, whether or not a ledger is kept
+	required     bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
 
 	tables []string     // of the whole input
 	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
@@ -62,12 +61,16 @@ type sink struct {
 	stagedFor string // target is the staging table of this one
 }
 
-func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, d, err := connectionOf(job, opts, true)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.check(d, job.Log); err != nil {
+	log := job.Log
+	if len(job.Tables) > 0 && job.Tables[0] != input.Table() { // one warning for all tables
+		log = nil
+	}
+	if err := c.check(d, log); err != nil {
 		return nil, blame(opts, "url", err)
 	}
 	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
@@ -91,7 +94,6 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 	s.runLog = job.Log
 	if job.ID == "" && job.Log != nil {
 		s.log = job.Log
-		return s, s.check(ctx, job.Log)
 	}
 	return s, nil
 }
@@ -223,63 +225,6 @@ func (s *sink) table() string {
 		return s.stagedFor
 	}
 	return s.Path.String()
-}
-
-// writing returns the sink for the columns that the target lets a job set.
-func (s *sink) writing(ctx context.Context, conn *sql.Conn) (*sink, error) {
-	if s.own != nil || s.schemaMode == recreateSchema {
-		return s, nil
-	}
-	info, err := s.Dialect.Describe(ctx, conn, s.Path)
-	if err != nil || info == nil || len(info.Generated) == 0 {
-		return s, err
-	}
-	out := *s
-	out.Computed = nil
-	for i, name := range s.Columns {
-		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
-			out.Computed = append(out.Computed, i)
-		}
-	}
-	return &out, nil
-}
-
-func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	db, conn, err := await(ctx, s.Dialect, s.c)
-	if err != nil {
-		return nil, err
-	}
-	s, err = s.writing(ctx, conn)
-	var stager *stager
-	if err == nil {
-		stager, err = s.newStager(task, states)
-	}
-	var kept *ledger
-	if err == nil {
-		kept, _, err = s.keepLedger(ctx, conn, task)
-	}
-	if err != nil {
-		return nil, errors.Join(err, release(conn, false), db.Close())
-	}
-	w := &writer{s: s, task: task, db: db, conn: conn, statements: map[string]*prepared{}, stager: stager}
-	w.rollbackCtx, w.cutOff = context.WithCancel(context.WithoutCancel(ctx))
-	if kept == nil {
-		return w, nil
-	}
-	l := &ledgerWriter{writer: w, ledger: kept}
-	w.record, w.committed = l.record, l.committed
-	err = l.claim(ctx)
-	if err == nil && w.stager != nil {
-		var done bool
-		if done, err = l.ledger.savedModes(ctx, conn); done { // by an earlier version, which deleted the old rows first
-			w.stager = nil
-		}
-	}
-	if err != nil {
-		w.failed = true
-		return nil, errors.Join(err, w.Close())
-	}
-	return l, nil
 }
 
 // NodeBound implements plugin.NodeBound.

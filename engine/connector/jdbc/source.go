@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
@@ -17,7 +18,7 @@ type source struct {
 	d      dialect.Dialect
 	c      connection
 	tables []*table
-	used   []record.TablePath // the stored tables that it reads
+	byName map[string]int // positions in tables; a copy of the source with other tables may have stale ones
 	how    splitting
 	// snapshot says that all readers see the tables as they were at one moment.
 	snapshot bool
@@ -46,7 +47,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	s := &source{d: d, c: c, how: splittingOf(opts), snapshot: snapshot && job.ID != ""} // a check reads only a few rows
 	s.how.parallelism = int64(max(job.Parallelism, 1))
 	if s.tables, err = tablesOf(ctx, conn, d, c, opts); err == nil {
-		s.findUsed(ctx, conn)
+		s.index()
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err
@@ -80,7 +81,18 @@ func (s *source) ownQuery() bool {
 	return slices.ContainsFunc(s.tables, func(t *table) bool { return t.hasOwnQuery })
 }
 
+// index makes find fast for thousands of tables.
+func (s *source) index() {
+	s.byName = make(map[string]int, len(s.tables))
+	for i, t := range s.tables {
+		s.byName[t.schema.Table()] = i
+	}
+}
+
 func (s *source) find(name string) (*table, error) {
+	if i := s.byName[name]; i < len(s.tables) && s.tables[i].schema.Table() == name {
+		return s.tables[i], nil
+	}
 	for _, t := range s.tables {
 		if t.schema.Table() == name {
 			return t, nil
@@ -89,19 +101,21 @@ func (s *source) find(name string) (*table, error) {
 	return nil, plugin.Permanent(fmt.Errorf("a split of table %q, which the job does not read", name))
 }
 
-// enumerator plans one table per call.
+// enumerator divides the tables one after the other.
 type enumerator struct {
 	s    *source
 	task plugin.Task
 	db   *lease
 	conn *sql.Conn
 	done map[string]bool // tables that are already planned
+	at   int             // the tables before this one are done
 	from *shared         // nil until the snapshot is taken
 	rest *rest           // of the table that is being planned; nil if there is none
 
 	windows map[*table]*window // of incremental tables
 
-	failed bool
+	lastUsed time.Time // of conn
+	failed   bool
 }
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
@@ -109,7 +123,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		whole := *s
 		whole.how.whole, s = true, &whole
 	}
-	e := &enumerator{s: s, task: task, done: map[string]bool{}}
+	e := &enumerator{s: s, task: task, done: map[string]bool{}, lastUsed: time.Now()}
 	if state != nil {
 		var planned planned
 		if err := planned.read(state); err != nil {
@@ -154,38 +168,71 @@ func (e *enumerator) share(ctx context.Context) error {
 	return err
 }
 
-func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
-	if err := e.share(ctx); err != nil {
-		e.failed = true
-		return plugin.Discovery{}, err
+// Discover returns after this time or with this many splits. Its state names every table that is done, so it must not be saved for each one.
+const (
+	discoverFor    = 50 * time.Millisecond
+	discoverSplits = 256
+)
+
+func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err error) {
+	defer func() { e.failed = e.failed || err != nil }()
+	if err := e.reconnect(ctx); err != nil {
+		return out, err
 	}
-	for i, t := range e.s.tables {
-		name := t.schema.Table()
-		w := e.windows[t]
-		if w != nil && w.high == nil {
-			e.done[name] = true
+	if err := e.share(ctx); err != nil {
+		return out, err
+	}
+	for began := time.Now(); e.at < len(e.s.tables); e.at++ {
+		t := e.s.tables[e.at]
+		if w := e.windows[t]; w != nil && w.high == nil {
+			e.done[t.schema.Table()] = true
 		}
-		if e.done[name] {
+		if e.done[t.schema.Table()] {
 			continue
 		}
-		p := planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.from != nil}
-		all, rows, first, err := e.next(ctx, &p)
-		if err != nil {
-			e.failed = true
-			return plugin.Discovery{}, fmt.Errorf("splitting table %s: %w", name, err)
+		if n := len(out.Splits); n >= discoverSplits || n > 0 && (time.Since(began) > discoverFor || e.task.First > 0) {
+			return out, nil
 		}
-		splits, err := t.splits(all, rows, first, e.from)
-		if t.column == nil && len(all) == 1 && e.s.how.parallelism > 1 && e.task.Log != nil {
-			e.task.Log.Info("one reader reads the whole table, because it has no key; partition_column divides it", "table", name)
+		splits, err := e.divide(ctx, t)
+		if out.Splits = append(out.Splits, splits...); err != nil || e.rest != nil {
+			return out, err
 		}
-		if err != nil {
-			return plugin.Discovery{}, err
-		}
-		e.rest = p.rest
-		e.done[name] = p.rest == nil
-		return plugin.Discovery{Splits: splits, Done: p.rest == nil && i == len(e.s.tables)-1}, nil
 	}
-	return plugin.Discovery{Done: true}, nil
+	out.Done = true
+	return out, nil
+}
+
+// reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.
+func (e *enumerator) reconnect(ctx context.Context) error {
+	if e.s.snapshot || e.s.c.Target == nil || time.Since(e.lastUsed) < probeAfter {
+		return nil
+	}
+	if err := release(e.conn, true); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, e.s.c.Timeout)
+	defer cancel()
+	conn, err := e.db.Resource.session(ctx, true)
+	if err != nil {
+		return dialect.Annotate(e.s.d, err, "", "connecting to %s", e.s.c.Shown())
+	}
+	e.conn = conn
+	return nil
+}
+
+// divide returns the next splits of a table. It sets e.rest if there are more.
+func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
+	defer func() { e.lastUsed = time.Now() }()
+	name, p := t.schema.Table(), planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.from != nil}
+	all, rows, first, err := e.next(ctx, &p)
+	if err != nil {
+		return nil, fmt.Errorf("splitting table %s: %w", name, err)
+	}
+	if t.column == nil && len(all) == 1 && e.s.how.parallelism > 1 && e.task.Log != nil {
+		e.task.Log.Info("one reader reads the whole table, because it has no key; partition_column divides it", "table", name)
+	}
+	e.rest, e.done[name] = p.rest, p.rest == nil
+	return t.splits(all, rows, first, e.from)
 }
 
 // next returns the next bounds of a table, the number of their rows, and that of the first of them.

@@ -49,7 +49,7 @@ func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, erro
 }
 
 // choose sets the table for the rows of a transaction, inside it.
-func (w *writer) choose(ctx context.Context) error {
+func (w *tableWriter) choose(ctx context.Context) error {
 	g := w.stager
 	r := g.table.replacement(w.task.JobID)
 	if err := r.Lock(ctx, w.conn, r.Key, true); err != nil {
@@ -83,32 +83,15 @@ func (w *writer) choose(ctx context.Context) error {
 	return w.writeTo(g.staging)
 }
 
-// writeTo changes the table. Prepared statements name the old one.
-func (w *writer) writeTo(s *sink) (err error) {
-	if w.s == s {
-		return nil
-	}
-	for name, p := range w.statements {
-		err = errors.Join(err, p.stmt.Close())
-		delete(w.statements, name)
-	}
-	w.s = s
+// openStaging creates the staging table if rows still go there, in a transaction of its own.
+func (w *tableWriter) openStaging(ctx context.Context) error {
+	err := w.transaction(ctx, w.choose)
+	w.stager.created = err == nil && w.s == w.stager.staging
 	return err
 }
 
-// prepared returns what the committer must publish.
-func (w *writer) prepared(ctx context.Context, barrier record.Barrier) (out plugin.Prepared, err error) {
-	g := w.stager
-	if g == nil {
-		return out, nil
-	}
-	last := barrier.Kind == record.CompletedPoint && w.task.Subtask == 0 && w.task.Replica == 0
-	if last { // without rows, the old ones are replaced by nothing
-		if err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, w.choose); err != nil {
-			w.failed = true
-			return out, err
-		}
-	}
+// prepared returns what the committer must publish. last says that the table must be published even without rows.
+func (g *stager) prepared(barrier record.Barrier, last bool) (out plugin.Prepared, err error) {
 	publishes := g.rows && !g.direct
 	if last || publishes {
 		data, err := json.Marshal(publication{Last: last})

@@ -121,7 +121,7 @@ type prepared struct {
 }
 
 // prepare returns the statement for n rows. It is prepared on first use.
-func (w *writer) prepare(ctx context.Context, v verb, n int) (*prepared, error) {
+func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, error) {
 	name := fmt.Sprint(v, n)
 	if p := w.statements[name]; p != nil {
 		return p, nil
@@ -140,6 +140,9 @@ func (w *writer) prepare(ctx context.Context, v verb, n int) (*prepared, error) 
 	})
 	if err != nil {
 		return nil, dialect.Failed(w.s.Dialect, err, p.text)
+	}
+	if w.statements == nil {
+		w.statements = map[string]*prepared{}
 	}
 	w.statements[name] = p
 	return p, nil

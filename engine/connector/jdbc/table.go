@@ -74,9 +74,13 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 	if err != nil {
 		return nil, err
 	}
+	infos, err := describeNamed(ctx, conn, d, named)
+	if err != nil {
+		return nil, err
+	}
 	for _, n := range named {
 		block := n.block
-		t, err := tableOf(ctx, conn, d, opts, block, n.name, condition)
+		t, err := tableOf(ctx, conn, d, opts, n, infos, condition)
 		if err != nil {
 			return nil, err
 		}
@@ -97,8 +101,28 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 	return out, nil
 }
 
-func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts, block *option.Values, name, condition string) (*table, error) {
-	path, err := record.ParseTablePath(name, d.SchemaFirst())
+// describeNamed reads the definitions of the tables that are not queries. Invalid names are left out.
+func describeNamed(ctx context.Context, conn *sql.Conn, d dialect.Dialect, named []namedTable) (map[record.TablePath]*dialect.TableInfo, error) {
+	var paths []record.TablePath
+	for _, n := range named {
+		if path, err := record.ParseTablePath(n.name, d.SchemaFirst()); err == nil && path.Table != "" && strings.TrimSpace(n.block.String("query")) == "" {
+			paths = append(paths, path)
+		}
+	}
+	infos, err := dialect.DescribeAll(ctx, conn, d, paths)
+	if err != nil {
+		return nil, blame(named[0].block, "table_path", err)
+	}
+	out := make(map[record.TablePath]*dialect.TableInfo, len(paths))
+	for i, path := range paths {
+		out[path] = infos[i]
+	}
+	return out, nil
+}
+
+func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *option.Values, n namedTable, infos map[record.TablePath]*dialect.TableInfo, condition string) (*table, error) {
+	block := n.block
+	path, err := record.ParseTablePath(n.name, d.SchemaFirst())
 	if err != nil {
 		return nil, block.Problem("table_path", "", "%v", err)
 	}
@@ -112,7 +136,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts, block
 		if path.Table == "" {
 			return nil, block.Problem("table_path", "", "each table needs a table_path or a query")
 		}
-		err = blame(block, "table_path", t.fromCatalog(ctx, conn, d))
+		err = blame(block, "table_path", t.fromCatalog(ctx, conn, d, infos[path]))
 	} else {
 		err = blame(block, "query", t.fromQuery(ctx, conn, d, query))
 	}
@@ -143,11 +167,8 @@ func (t *table) columnOf(o orderColumn) record.Column {
 
 func (t *table) hidden() bool { return len(t.key) == 1 && t.key[0].index < 0 }
 
-func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Dialect) error {
-	info, err := d.Describe(ctx, conn, t.path)
-	if err != nil {
-		return err
-	}
+// fromCatalog applies the definition of a stored table. info is nil if there is none.
+func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Dialect, info *dialect.TableInfo) error {
 	if info == nil {
 		var names []string
 		if err := dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {

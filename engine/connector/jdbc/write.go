@@ -2,186 +2,146 @@ package jdbc
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
-	"time"
+	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// writer collects batches and writes them in its own transactions. No transaction stays open between calls: with
-// SQLite's single write lock, all other writers would wait for this writer's input.
-type writer struct {
-	s          *sink
-	task       plugin.Task
-	db         *lease
-	conn       *sql.Conn
-	statements map[string]*prepared
+// tableWriter writes the rows of one table, inside the transactions of its writer.
+type tableWriter struct {
+	*session
+	s          *sink   // of the table that gets the rows, which may be the staging table
 	stager     *stager // nil if no old rows are replaced
+	described  bool    // s is adapted to the table's definition
+	statements map[string]*prepared
 
-	pending   []*record.Batch
-	rows      int
-	bytes     int64
-	marks     int                             // positions to store, with or without rows
-	mark      string                          // begins each transaction, see evictor; may be empty
-	record    func(ctx context.Context) error // stores the positions inside the transaction; may be nil
-	committed func()                          // called after the commit; may be nil
+	pending []*record.Batch
+	rows    int
 
 	rejected []plugin.DirtyRow // rows rejected in the transaction
 	run      []int             // consecutive rows for the same kind of statement
 	inserts  []dialect.Piece   // rows to insert, of several batches
 	bulk     dialect.BulkTable // see bulkTable
 	bulkOf   *sink
-	all      []int // 0, 1, 2, …
 	warned   bool
 	careful  bool // each statement has a savepoint
 	fold     folding
-	pace     pace
-	failed   bool // the connection may be in an unknown state
-
-	rollbackCtx context.Context // for rollbacks
-	cutOff      context.CancelFunc
 }
 
-// add buffers the rows of b.
-func (w *writer) add(b *record.Batch) {
-	if b.Rows() > 0 {
-		b.Retain()
-		w.pending = append(w.pending, b)
-		w.rows += b.Rows()
-		w.bytes += b.Bytes
+func (w *tableWriter) stages() bool { return w.stager != nil }
+
+// target returns the sink of the table itself, even while rows are staged.
+func (w *tableWriter) target() *sink {
+	if w.stages() {
+		return w.stager.table
 	}
+	return w.s
 }
 
-func (w *writer) Write(ctx context.Context, b *record.Batch) error {
-	w.add(b)
-	if w.pace.full(w.s.batchRows, w.rows, w.bytes, b.To.Done) {
-		return w.flush(ctx)
+// update replaces the sinks of the table and of its staging table by what f makes of them.
+func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
+	after, err := f(w.target())
+	if err != nil {
+		return err
 	}
-	return nil
-}
-
-func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) (plugin.Prepared, error) {
-	if err := w.flush(ctx); err != nil {
-		return plugin.Prepared{}, err
+	if g := w.stager; g != nil {
+		staged := w.s == g.staging
+		if g.table, g.staging = after, after.staging(w.task.JobID); staged {
+			after = g.staging
+		}
 	}
-	return w.prepared(ctx, barrier)
+	return w.writeTo(after)
 }
 
-// Flush implements plugin.Flusher.
-func (w *writer) Flush(ctx context.Context) error {
-	if w.rows == 0 { // a position alone can wait
+// adapt leaves out the columns that the table does not let a job set. info is nil if the table does not exist.
+func (w *tableWriter) adapt(info *dialect.TableInfo) error {
+	if w.described = true; info == nil || len(info.Generated) == 0 {
 		return nil
 	}
-	return w.flush(ctx)
+	return w.update(func(s *sink) (*sink, error) {
+		out := *s
+		out.Computed = nil
+		for i, name := range s.Columns {
+			if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
+				out.Computed = append(out.Computed, i)
+			}
+		}
+		return &out, nil
+	})
 }
 
-// Buffered implements plugin.Buffered.
-func (w *writer) Buffered() int64 { return int64(w.rows) }
+// writeTo changes the table. Prepared statements name the old one.
+func (w *tableWriter) writeTo(s *sink) error {
+	if w.s == s {
+		return nil
+	}
+	w.s = s
+	return w.closeStatements()
+}
 
-func (w *writer) Close() error {
-	defer w.cutOff()
-	w.release()
-	var err error
+// closeStatements frees what the table holds on the connection, and its buffers. They are made again when rows come.
+func (w *tableWriter) closeStatements() (err error) {
 	for _, p := range w.statements {
 		err = errors.Join(err, p.stmt.Close())
 	}
-	return errors.Join(err, release(w.conn, !w.failed && w.s.own == nil), w.db.Close())
+	w.statements, w.bulk, w.bulkOf, w.run, w.inserts, w.fold.seen = nil, nil, nil, nil, nil, nil
+	return err
 }
 
-func (w *writer) release() {
-	for _, b := range w.pending {
-		b.Release()
-	}
-	w.pending, w.rows, w.bytes, w.marks = w.pending[:0], 0, 0, 0
-}
-
-// flush writes all buffered rows in one transaction.
-func (w *writer) flush(ctx context.Context) error {
-	if len(w.pending) == 0 && w.marks == 0 {
-		return nil
-	}
-	began := time.Now()
-	for try := 0; ; try++ {
-		err := dialect.InTransaction(ctx, w.rollbackCtx, w.conn, w.s.Dialect, w.writeAll)
-		if err == nil {
-			break
-		}
-		if errors.Is(err, errAnotherWay) {
-			try--
-			continue
-		}
-		if try >= w.s.retries || w.s.Dialect.Classify(err) != dialect.Locked {
-			w.failed = true
-			if try > 0 {
-				return fmt.Errorf("writing table %s, %d times: %w", w.s.table(), try+1, err)
-			}
-			return fmt.Errorf("writing table %s: %w", w.s.table(), err)
-		}
-	}
-	w.pace = w.pace.after(began, time.Now(), w.mayGrow())
-	w.careful = false
+// committed ends the table's part of a transaction.
+func (w *tableWriter) committed() {
+	w.careful, w.rejected = false, nil
 	w.fold.reset()
-	if w.committed != nil {
-		w.committed()
-	}
 	if g := w.stager; g != nil && w.s == g.staging {
 		g.created, g.rows = true, true
 	}
 	w.release()
-	return nil
 }
 
-// Interrupt implements plugin.Interrupter. It cancels a rollback if the server does not respond; the driver then
-// closes the connection.
-func (w *writer) Interrupt() { w.cutOff() }
-
-// begin marks a transaction.
-func (w *writer) begin(ctx context.Context) error {
-	if w.mark == "" {
-		return nil
+func (w *tableWriter) release() {
+	for _, b := range w.pending {
+		b.Release()
 	}
-	return w.exec(ctx, w.mark)
+	w.pending, w.rows = nil, 0
 }
 
-func (w *writer) writeAll(ctx context.Context) error {
+// writeRows writes the buffered rows.
+func (w *tableWriter) writeRows(ctx context.Context) error {
 	w.rejected, w.inserts = nil, w.inserts[:0]
 	if w.bulk != nil {
 		w.bulk.Begin()
 	}
-	if err := w.begin(ctx); err != nil {
-		return err
-	}
-	if w.stager != nil {
-		if err := w.choose(ctx); err != nil {
-			return err
-		}
-	}
-	if w.s.Dialect.Savepoints() {
+	if w.d.Savepoints() {
 		if err := w.exec(ctx, "SAVEPOINT seikan_rows"); err != nil {
 			return err
 		}
 	}
-	if err := w.writePending(ctx); err != nil {
-		return err
-	}
-	if w.record != nil {
-		if err := w.record(ctx); err != nil {
-			return err
-		}
-	}
-	for _, row := range w.rejected {
-		if err := w.task.Dirty(ctx, row); err != nil {
-			return err
-		}
-	}
-	return nil
+	return w.writePending(ctx)
 }
 
-func (w *writer) writePending(ctx context.Context) error {
+// writeNested is writeRows in a transaction that has rows of other tables. They stay if this table must be written again.
+func (w *tableWriter) writeNested(ctx context.Context) error {
+	if err := w.exec(ctx, "SAVEPOINT seikan_table"); err != nil {
+		return err
+	}
+	for races := 0; ; {
+		err := w.writeRows(ctx)
+		if errors.Is(err, dialect.ErrRaced) {
+			races++
+		} else if !errors.Is(err, errAnotherWay) {
+			return err
+		}
+		if races == dialect.MaxRaces || w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_table") != nil {
+			return err
+		}
+	}
+}
+
+func (w *tableWriter) writePending(ctx context.Context) error {
 	if w.folds() {
 		return w.writeFolded(ctx)
 	}
@@ -193,22 +153,17 @@ func (w *writer) writePending(ctx context.Context) error {
 	return w.insert(ctx)
 }
 
-func (w *writer) exec(ctx context.Context, statement string) error {
-	_, err := w.conn.ExecContext(ctx, statement)
-	return dialect.Failed(w.s.Dialect, err, statement)
-}
-
-// errAnotherWay means that the transaction must be repeated. The writer has been told how: see writer.careful and folding.
+// errAnotherWay means that the rows of a table must be written again. The writer has been told how: see tableWriter.careful and folding.
 var errAnotherWay = errors.New("the transaction must be written in another way")
 
 // carefully makes the transaction repeat with a savepoint for each statement, which usually is not worth its price.
-func (w *writer) carefully(refused error) error {
+func (w *tableWriter) carefully(refused error) error {
 	w.careful = true
 	return errors.Join(errAnotherWay, refused)
 }
 
 // savepoint prepares for a statement that may fail.
-func (w *writer) savepoint(ctx context.Context) error {
+func (w *tableWriter) savepoint(ctx context.Context) error {
 	if !w.careful || !w.s.Dialect.Savepoints() {
 		return nil
 	}
@@ -216,7 +171,7 @@ func (w *writer) savepoint(ctx context.Context) error {
 }
 
 // attempt executes a statement.
-func (w *writer) attempt(ctx context.Context, p *prepared) error {
+func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
 	if err := w.savepoint(ctx); err != nil {
 		return err
 	}
@@ -235,7 +190,7 @@ func (w *writer) attempt(ctx context.Context, p *prepared) error {
 
 // transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
 // it is not, and further statements would be committed one by one.
-func (w *writer) transactionOpen(ctx context.Context, cause error) error {
+func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
 	if !w.s.Dialect.Savepoints() {
 		if !w.s.Dialect.AbortsOnError() {
 			return nil
@@ -252,7 +207,7 @@ func (w *writer) transactionOpen(ctx context.Context, cause error) error {
 }
 
 // verbOf returns the kind of statement for row i of b, or false if the row is skipped.
-func (w *writer) verbOf(b *record.Batch, i int) (verb, bool) {
+func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	s := w.s
 	if len(s.Keys) == 0 {
 		if k := b.Kind(i); k != record.Insert && k != record.UpdateAfter && !w.warned {
@@ -275,7 +230,7 @@ func (w *writer) verbOf(b *record.Batch, i int) (verb, bool) {
 }
 
 // writeBatch writes the rows in order. Consecutive rows of the same kind share a statement.
-func (w *writer) writeBatch(ctx context.Context, b *record.Batch) error {
+func (w *tableWriter) writeBatch(ctx context.Context, b *record.Batch) error {
 	if b.Kinds == nil { // all are inserts
 		for len(w.all) < b.Rows() {
 			w.all = append(w.all, len(w.all))
@@ -304,7 +259,7 @@ func (w *writer) writeBatch(ctx context.Context, b *record.Batch) error {
 }
 
 // endRun writes the rows of a run. Inserts wait for those of the next batch.
-func (w *writer) endRun(ctx context.Context, b *record.Batch, v verb) error {
+func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error {
 	rows := w.run
 	if len(rows) == 0 {
 		return nil
@@ -325,7 +280,7 @@ func (w *writer) endRun(ctx context.Context, b *record.Batch, v verb) error {
 	return err
 }
 
-func (w *writer) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {
+func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {
 	binding, err := w.bind(b, v)
 	if err != nil {
 		return err

@@ -130,3 +130,9 @@ type SnapshotSharer interface {
 	// Join lets a reader's session read from the snapshot until its transaction ends.
 	Join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
 }
+
+// BulkDescriber is a dialect that reads the definitions of many tables with a fixed number of queries.
+type BulkDescriber interface {
+	// DescribeAll is Describe for each path. Use the function DescribeAll, which limits their number.
+	DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*TableInfo, error)
+}

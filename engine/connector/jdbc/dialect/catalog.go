@@ -1,7 +1,9 @@
 package dialect
 
 import (
+	"context"
 	"database/sql"
+	"slices"
 
 	"seikan/engine/record"
 )
@@ -72,4 +74,30 @@ func KeysOf(s *record.Schema) [][]string {
 		}
 	}
 	return keys
+}
+
+// tablesPerQuery limits the tables that one query of a catalog names.
+const tablesPerQuery = 500
+
+// DescribeAll returns the definition of each table, or nil for one that does not exist.
+func DescribeAll(ctx context.Context, conn *sql.Conn, d Dialect, paths []record.TablePath) ([]*TableInfo, error) {
+	out := make([]*TableInfo, 0, len(paths))
+	if bulk, ok := d.(BulkDescriber); ok {
+		for some := range slices.Chunk(paths, tablesPerQuery) {
+			infos, err := bulk.DescribeAll(ctx, conn, some)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, infos...)
+		}
+		return out, nil
+	}
+	for _, path := range paths {
+		info, err := d.Describe(ctx, conn, path)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, info)
+	}
+	return out, nil
 }

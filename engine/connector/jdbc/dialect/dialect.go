@@ -96,7 +96,7 @@ type Transactions interface {
 	TransactionalDDL() bool
 	// Guard returns the statement that takes a lock until the transaction ends, or "" if there is only one writer at a time.
 	Guard(key string, shared bool) string
-	// LedgerDDL returns the statement that creates the ledger, or "" if the database cannot keep one.
+	// LedgerDDL returns the statement that creates the ledger, or "" if the database cannot keep one. A ledger needs savepoints.
 	LedgerDDL(table string) string
 	// Session identifies the writing session, so that an operator or a later attempt can end it.
 	Session(ctx context.Context, conn *sql.Conn) (string, error)

@@ -15,29 +15,60 @@ import (
 )
 
 func (d family) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
+	infos, err := d.describeAll(ctx, conn, []record.TablePath{path})
+	if err != nil {
+		return nil, err
+	}
+	return infos[0], nil
+}
+
+// DescribeAll implements dialect.BulkDescriber.
+func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
+	return d.describeAll(ctx, conn, paths)
+}
+
+// namedTables is what follows FROM for the tables of nameArray in $1, with their oid and their index n.
+const namedTables = "(SELECT to_regclass(name)::oid AS oid, n - 1 AS n FROM unnest($1::text[]) WITH ORDINALITY u(name, n) OFFSET 0) r"
+
+// nameArray returns the quoted names of tables as the text of an array.
+func (d family) nameArray(paths []record.TablePath) string {
+	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+	names := make([]string, len(paths))
+	for i, path := range paths {
+		names[i] = `"` + escape.Replace(d.Table(path)) + `"`
+	}
+	return "{" + strings.Join(names, ",") + "}"
+}
+
+func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	// A domain has the values of its base type. Older servers have no generated columns.
-	const list = `SELECT a.attname, CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) ELSE format_type(a.atttypid, a.atttypmod) END,
+	const list = `SELECT r.n, a.attname, CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) ELSE format_type(a.atttypid, a.atttypmod) END,
   CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END, CASE t.typtype WHEN 'd' THEN t.typtypmod ELSE a.atttypmod END,
   a.attnotnull OR t.typnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
   coalesce(row_to_json(a)->>'attgenerated', '') <> ''
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
-	rows, err := conn.QueryContext(ctx, list, d.Table(path))
+FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
+LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
+	rows, err := conn.QueryContext(ctx, list, d.nameArray(paths))
 	if err != nil {
 		return nil, dialect.Failed(d, err, list)
 	}
 	defer rows.Close()
-	schema := &record.Schema{Catalog: d.Name(), Path: path}
-	info := &dialect.TableInfo{Schema: schema}
+	infos, found := make([]*dialect.TableInfo, len(paths)), false
 	for rows.Next() {
+		var n int
 		var c record.Column
 		var value, comment, about sql.NullString
 		var generated bool
 		var oid uint32
 		var modifier int32
-		if err := rows.Scan(&c.Name, &c.Source, &oid, &modifier, &c.NotNull, &value, &comment, &about, &generated); err != nil {
+		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &c.NotNull, &value, &comment, &about, &generated); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
+		if found = true; infos[n] == nil {
+			infos[n] = &dialect.TableInfo{Schema: &record.Schema{Catalog: d.Name(), Path: paths[n]}}
+		}
+		info, schema := infos[n], infos[n].Schema
 		c.Type, c.Length = Type(oid, modifier)
 		c.Comment, schema.Comment = comment.String, about.String
 		if c.Default = pgDefault(value.String); generated {
@@ -46,39 +77,43 @@ WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER
 		}
 		schema.Columns = append(schema.Columns, c)
 	}
-	if err := rows.Err(); err != nil || len(schema.Columns) == 0 {
-		return nil, dialect.Failed(d, err, list)
+	if err := rows.Err(); err != nil || !found {
+		return infos, dialect.Failed(d, err, list)
 	}
-	return info, d.indexes(ctx, conn, schema)
+	return infos, d.indexes(ctx, conn, paths, infos)
 }
 
 // indexes adds the keys and indexes that are on columns alone.
-func (d family) indexes(ctx context.Context, conn *sql.Conn, s *record.Schema) error {
-	const list = `SELECT c.relname, i.indisprimary, i.indisunique, a.attname, i.indoption[k.n::int - 1] & 1 = 1
-FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam
+func (d family) indexes(ctx context.Context, conn *sql.Conn, paths []record.TablePath, infos []*dialect.TableInfo) error {
+	const list = `SELECT r.n, c.relname, i.indisprimary, i.indisunique, a.attname, i.indoption[k.n::int - 1] & 1 = 1
+FROM ` + namedTables + ` JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam
 CROSS JOIN LATERAL unnest(i.indkey) WITH ORDINALITY k(att, n) LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.att
-WHERE i.indrelid = to_regclass($1) AND i.indpred IS NULL AND i.indisvalid AND m.amname = 'btree'
+WHERE i.indpred IS NULL AND i.indisvalid AND m.amname = 'btree'
   AND k.n <= coalesce((row_to_json(i)->>'indnkeyatts')::int, i.indnatts)
-ORDER BY i.indexrelid, k.n`
-	rows, err := conn.QueryContext(ctx, list, d.Table(s.Path))
+ORDER BY r.n, i.indexrelid, k.n`
+	rows, err := conn.QueryContext(ctx, list, d.nameArray(paths))
 	if err != nil {
 		return dialect.Failed(d, err, list)
 	}
 	defer rows.Close()
-	var found dialect.Indexes
-	var primary string
+	found, primary := make([]dialect.Indexes, len(paths)), make([]string, len(paths))
 	for rows.Next() {
+		var n int
 		var name string
 		var column sql.NullString
 		var first, unique, desc bool
-		if err := rows.Scan(&name, &first, &unique, &column, &desc); err != nil {
+		if err := rows.Scan(&n, &name, &first, &unique, &column, &desc); err != nil {
 			return dialect.Failed(d, err, list)
 		}
-		if found.Add(name, unique, column, desc); first {
-			primary = name
+		if found[n].Add(name, unique, column, desc); first {
+			primary[n] = name
 		}
 	}
-	found.Describe(s, primary)
+	for n, info := range infos {
+		if info != nil {
+			found[n].Describe(info.Schema, primary[n])
+		}
+	}
 	return dialect.Failed(d, rows.Err(), list)
 }
 

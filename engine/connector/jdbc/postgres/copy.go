@@ -166,9 +166,23 @@ func (t *pgTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *
 	return -1, dialect.Failed(t.d, err, merge)
 }
 
+// keptTemporaries limits the temporary tables that a session keeps between transactions, because each commit truncates all of them.
+const keptTemporaries = 8
+
 // stage prepares an empty temporary table with some of the table's columns.
 func (t *pgTable) stage(ctx context.Context, name, columns string) error {
-	prepare := fmt.Sprintf("CREATE TEMPORARY TABLE IF NOT EXISTS %s ON COMMIT DELETE ROWS AS SELECT %s FROM %s WITH NO DATA", name, columns, t.d.Table(t.s.Path))
+	onCommit := "DROP"
+	_ = t.conn.Raw(func(session any) error { // a lost connection fails below
+		c := session.(*pgConn)
+		if c.kept == nil {
+			c.kept = map[string]bool{}
+		}
+		if c.kept[name] || len(c.kept) < keptTemporaries {
+			c.kept[name], onCommit = true, "DELETE ROWS"
+		}
+		return nil
+	})
+	prepare := fmt.Sprintf("CREATE TEMPORARY TABLE IF NOT EXISTS %s ON COMMIT %s AS SELECT %s FROM %s WITH NO DATA", name, onCommit, columns, t.d.Table(t.s.Path))
 	if t.used[name] {
 		prepare += "; TRUNCATE pg_temp." + name
 	}

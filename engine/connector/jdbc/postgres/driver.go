@@ -80,8 +80,9 @@ func (pgDriver) Open(string) (driver.Conn, error) {
 
 type pgConn struct {
 	*pgconn.PgConn
-	temporary bool   // there may be temporary tables
-	local     string // settings for each transaction, see setUp; empty if the session has them
+	temporary bool            // there may be temporary tables
+	kept      map[string]bool // temporary tables that outlast their transaction, see pgTable.stage
+	local     string          // settings for each transaction, see setUp; empty if the session has them
 	entered   bool
 }
 
@@ -105,7 +106,7 @@ func (c *pgConn) ResetSession(ctx context.Context) error {
 		if _, err := c.Exec(ctx, "DISCARD TEMP").ReadAll(); err != nil {
 			return driver.ErrBadConn
 		}
-		c.temporary = false
+		c.temporary, c.kept = false, nil
 	}
 	return nil
 }

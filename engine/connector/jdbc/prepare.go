@@ -1,0 +1,143 @@
+package jdbc
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// saveModeSplit is the ledger row for the save modes. Splits never have an empty ID.
+const saveModeSplit = ""
+
+// preparation applies the save modes of some tables on one connection.
+type preparation struct {
+	d       dialect.Dialect
+	conn    *sql.Conn
+	task    plugin.Task
+	ledger  *ledger // may be nil
+	allowed func() error
+}
+
+// PrepareTables implements plugin.MultiTablePreparer. With a ledger, the save modes take effect once per run, no matter how often it is
+// called, and never after a newer attempt has applied them.
+func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
+	first := j.first
+	db, conn, err := await(ctx, first.Dialect, first.c)
+	if err != nil {
+		return err
+	}
+	sinks := make([]*sink, len(tables))
+	for i, t := range tables {
+		sinks[i] = j.tables[t]
+	}
+	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
+	if first.own == nil || first.dataMode == customProcessing {
+		var denied error
+		if p.ledger, denied, err = first.keepLedger(ctx, conn, task); denied != nil && tables[0] == 0 { // once for all tables
+			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
+		}
+		if err == nil {
+			err = p.prepareAll(ctx, sinks)
+		}
+	}
+	if err == nil && first.own != nil {
+		err = warnOfAlteredText(ctx, conn, sinks, task.Log)
+	}
+	return errors.Join(err, release(conn, err == nil && first.dataMode != customProcessing), db.Close())
+}
+
+// prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
+func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
+	together := len(sinks)
+	if !p.d.TransactionalDDL() || sinks[0].dataMode == customProcessing {
+		together = 1
+	}
+	for some := range slices.Chunk(sinks, together) {
+		prepare := func(ctx context.Context) error { return p.prepare(ctx, some) }
+		var err error
+		if p.d.TransactionalDDL() {
+			err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), p.conn, p.d, prepare)
+		} else {
+			for try := 1; ; try++ { // another sink may create the table at the same time
+				if err = prepare(ctx); err == nil || try == dialect.MaxRaces || p.d.Classify(err) != dialect.Raced {
+					break
+				}
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
+	infos, err := p.lockAndDescribe(ctx, sinks)
+	if err != nil {
+		return err
+	}
+	prepared := map[string]bool{}
+	for i, s := range sinks {
+		err := p.allowed()
+		if err == nil && prepared[s.key()] { // several input tables have this target
+			infos[i], err = p.d.Describe(ctx, p.conn, s.Path)
+		}
+		if err == nil {
+			err = p.prepareOnce(ctx, s, infos[i], i > 0)
+		}
+		if err != nil {
+			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
+		}
+		if prepared[s.key()] = true; s.schemaMode != recreateSchema {
+			s.warnOfAlteredText(infos[i], p.task.Log)
+		}
+	}
+	return nil
+}
+
+// lockAndDescribe keeps other jobs from creating or replacing the targets, and returns their definitions.
+func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*dialect.TableInfo, error) {
+	if sinks[0].own != nil {
+		return make([]*dialect.TableInfo, len(sinks)), nil
+	}
+	var locks []string
+	var paths []record.TablePath
+	for _, s := range sinks {
+		if paths = append(paths, s.Path); p.d.Guard(s.key(), false) != "" {
+			locks = append(locks, p.d.Guard(s.key(), false))
+		}
+	}
+	if slices.Sort(locks); len(locks) > 0 { // in one order, so that two jobs do not deadlock
+		if err := dialect.ExecAll(ctx, p.conn, p.d, strings.Join(locks, "; ")); err != nil {
+			return nil, err
+		}
+	}
+	return dialect.DescribeAll(ctx, p.conn, p.d, paths)
+}
+
+// prepareOnce applies the save modes of a table unless the ledger says that they are applied. info is nil if the table does not exist.
+// fenced says that the transaction has taken the row of another table, so that no newer attempt has prepared the tables.
+func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.TableInfo, fenced bool) error {
+	if s.replaces() && !s.stages() && s.own == nil {
+		p.task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
+	}
+	if p.ledger == nil || s.stages() || fenced && s.dataMode == appendData { // repeating these does no harm
+		return s.saveModes(ctx, p.conn, info)
+	}
+	row := &ledgerRow{table: p.ledger.tableName(s.Input.Table()), split: saveModeSplit}
+	if err := p.ledger.take(ctx, p.conn, row); err != nil || row.at.Done {
+		return err
+	}
+	if err := s.saveModes(ctx, p.conn, info); err != nil {
+		return err
+	}
+	row.at.Done = true
+	return p.ledger.store(ctx, p.conn, []*ledgerRow{row})
+}

@@ -1,0 +1,50 @@
+package plan
+
+import (
+	"context"
+
+	"seikan/engine/plugin"
+)
+
+// SinkGroup is a set of tables of a SinkNode that share a writer.
+type SinkGroup struct {
+	Tables []int                 // positions in SinkNode.Tables
+	Joined plugin.MultiTableSink // nil for a table whose sink is no plugin.Joiner; it is the only one of its group
+}
+
+// Groups divides the tables by their writers, in the order of their first tables.
+func (s *SinkNode) Groups() []SinkGroup {
+	var groups []SinkGroup
+	byKey := map[string]int{}
+	for i, t := range s.Tables {
+		if j, ok := t.Sink.(plugin.Joiner); ok {
+			key := j.JoinKey()
+			if g, known := byKey[key]; known {
+				groups[g].Tables = append(groups[g].Tables, i)
+				continue
+			}
+			byKey[key] = len(groups)
+		}
+		groups = append(groups, SinkGroup{Tables: []int{i}})
+	}
+	for _, g := range byKey {
+		var sinks []plugin.Sink
+		for _, i := range groups[g].Tables {
+			sinks = append(sinks, s.Tables[i].Sink)
+		}
+		groups[g].Joined = sinks[0].(plugin.Joiner).Join(sinks)
+	}
+	return groups
+}
+
+// checkTargets lets the sinks of a job that is only checked examine their targets.
+func (s *SinkNode) checkTargets(ctx context.Context) error {
+	for _, g := range s.Groups() {
+		if c, ok := g.Joined.(plugin.TargetChecker); ok {
+			if err := c.CheckTarget(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
