@@ -121,7 +121,7 @@ func (b *builder) sources(nodes []*node) {
 			continue
 		}
 		j := b.job(b.parallelism(n))
-		j.Pipeline = i + 1
+		j.Pipeline, j.TargetSystem = i+1, targetSystem(n)
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
 			b.failed(n, err)

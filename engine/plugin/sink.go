@@ -17,6 +17,9 @@ type SinkFactory struct {
 	MultiTable bool
 	// Committer says that the plugin has an aggregated committer, which takes a slot.
 	Committer bool
+	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See Job.TargetSystem.
+	// The options may have placeholders. It may be nil.
+	System func(opts *option.Values) string
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.

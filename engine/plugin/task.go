@@ -24,6 +24,9 @@ type Job struct {
 	Log         *slog.Logger
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
+	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform in between. A source
+	// of that kind may deliver values that no column type can hold as their text.
+	TargetSystem string
 	// Started says that the job is running or starts again. Its plugins wait for a server that does not answer, because it may be
 	// restarting. The person who submits a job learns of that at once.
 	Started bool

@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"encoding/json"
@@ -217,7 +218,7 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 				terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), true))
 			}
 		}
-		for _, c := range t.schema.Columns {
+		for _, c := range cmp.Or(t.logical, t.schema).Columns {
 			terms = append(terms, d.Ascending("tmp."+d.Quote(c.Name), c, c.Type.Kind == record.String))
 		}
 	}

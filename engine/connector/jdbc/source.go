@@ -48,6 +48,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	s.how.parallelism = int64(max(job.Parallelism, 1))
 	if s.tables, err = tablesOf(ctx, conn, d, c, opts); err == nil {
 		s.index()
+		s.readVerbatim(job.TargetSystem)
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err

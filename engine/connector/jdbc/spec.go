@@ -9,7 +9,7 @@ import (
 
 func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: sourceSpec(), New: newSource, Connect: connector(false)})
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, MultiTable: true, New: newSink, Connect: connector(true)})
+	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, MultiTable: true, System: sinkSystem, New: newSink, Connect: connector(true)})
 }
 
 // databases is the end of both Docs.

@@ -27,8 +27,9 @@ type orderColumn struct {
 
 // table is a table or query to read.
 type table struct {
-	schema *record.Schema
-	from   string // what follows FROM; its alias is tmp
+	schema  *record.Schema
+	logical *record.Schema // schema with its usual types if it has others, see readVerbatim; otherwise nil
+	from    string         // what follows FROM; its alias is tmp
 	// key has columns that are never null. If unique is set, they identify a row.
 	key    []orderColumn
 	unique bool
@@ -160,7 +161,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 // columnOf returns the column by which the table is ordered. Hidden columns are never null.
 func (t *table) columnOf(o orderColumn) record.Column {
 	if i := t.schema.Index(o.name); i >= 0 {
-		return t.schema.Columns[i]
+		return cmp.Or(t.logical, t.schema).Columns[i]
 	}
 	return record.Column{Name: o.name, Type: o.typ, NotNull: true}
 }

@@ -136,3 +136,12 @@ type BulkDescriber interface {
 	// DescribeAll is Describe for each path. Use the function DescribeAll, which limits their number.
 	DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*TableInfo, error)
 }
+
+// VerbatimReader is a dialect that can copy every value unchanged to a database of its own kind.
+type VerbatimReader interface {
+	// System names that kind. Databases with the same one understand each other's types and the text forms of their values.
+	System() string
+	// Verbatim returns a column as it is read for such a target. If its type cannot hold every value of the stored column, it gets
+	// one that can, usually STRING. Source stays.
+	Verbatim(c record.Column) record.Column
+}

@@ -1,0 +1,33 @@
+package jdbc
+
+import (
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// sinkSystem implements plugin.SinkFactory.System. A custom query may compute with its parameters, so it gets typed values.
+func sinkSystem(opts *option.Values) string {
+	_, d, err := connectionOf(plugin.Job{}, opts, true)
+	if v, ok := d.(dialect.VerbatimReader); ok && err == nil && opts.Bool("generate_sink_sql") {
+		return v.System()
+	}
+	return ""
+}
+
+// readVerbatim gives the columns types that hold all their values, if the rows go to a database of the same kind. The tables are still
+// ordered and divided by their logical types.
+func (s *source) readVerbatim(targetSystem string) {
+	v, ok := s.d.(dialect.VerbatimReader)
+	if !ok || v.System() != targetSystem {
+		return
+	}
+	for _, t := range s.tables {
+		columns := make([]record.Column, len(t.schema.Columns))
+		for i, c := range t.schema.Columns {
+			columns[i] = v.Verbatim(c)
+		}
+		t.logical, t.schema = t.schema, t.schema.WithColumns(columns)
+	}
+}

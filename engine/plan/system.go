@@ -1,0 +1,23 @@
+package plan
+
+import "seikan/engine/plugin"
+
+// targetSystem returns the plugin.Job.TargetSystem of a source.
+func targetSystem(source *node) (system string) {
+	for i, n := range source.reads {
+		f, ok := plugin.FindSink(n.name)
+		if n.kind != "sink" || !ok || f.System == nil || len(n.parents) > 1 { // all inputs of a sink must have the same types
+			return ""
+		}
+		opts, problems := f.Spec.Parse(n.block)
+		if problems.Err() != nil { // reported when the sink is made
+			return ""
+		}
+		this := f.System(opts)
+		if i > 0 && this != system {
+			return ""
+		}
+		system = this
+	}
+	return system
+}
