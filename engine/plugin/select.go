@@ -1,6 +1,10 @@
 package plugin
 
-import "context"
+import (
+	"context"
+
+	"seikan/engine/record"
+)
 
 // Current is a Source that follows changes without an end, and whose tables can also be read as they are at the moment.
 type Current interface {
@@ -12,6 +16,13 @@ type Current interface {
 type Restricted interface {
 	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
 	CheckAllRowsVisible(ctx context.Context, table string) error
+}
+
+// Verbatim is a Source that may deliver values as their text, see Job.TargetSystem.
+type Verbatim interface {
+	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read. The schema
+	// is nil if the table is not read verbatim.
+	Logical(table string) (s *record.Schema, system string)
 }
 
 // Selector is a Source that can read a part of a table, to compare it with a copy in another database.

@@ -22,16 +22,14 @@ type hashing func(col arrow.Array, rows []uint64)
 // the columns have other types: 12.50 and 12.5, or true and 1.
 func hashingOf(own, other record.Type) hashing {
 	exact := func(t record.Type) bool { return t.Kind.Integer() || t.Kind == record.Boolean }
-	number := func(t record.Type) bool { return t.Kind.Numeric() || t.Kind == record.Boolean }
 	text := func(t record.Type) bool { return t.Kind == record.String || t.Kind == record.Bytes }
 	switch {
 	case exact(own) && exact(other):
 		return integers(own)
-	case own.Kind == record.Float || other.Kind == record.Float || own.Kind == record.Double || other.Kind == record.Double:
-		if number(own) && number(other) {
-			return floats(own, own.Kind == record.Float || other.Kind == record.Float)
+	case numeric(own) && numeric(other):
+		if bits := floatBits(own, other); bits > 0 {
+			return floats(own, bits == 32)
 		}
-	case number(own) && number(other):
 		return decimals(own)
 	case own.Kind.Temporal() && other.Kind.Temporal() && (own.Kind == record.Time) == (other.Kind == record.Time):
 		return instants(own, other)
@@ -42,6 +40,19 @@ func hashingOf(own, other record.Type) hashing {
 		return documents(own)
 	}
 	return printed(own)
+}
+
+func numeric(t record.Type) bool { return t.Kind.Numeric() || t.Kind == record.Boolean }
+
+// floatBits returns the size of the smaller floating-point type among a and b, or 0 if there is none.
+func floatBits(a, b record.Type) int {
+	switch {
+	case a.Kind == record.Float || b.Kind == record.Float:
+		return 32
+	case a.Kind == record.Double || b.Kind == record.Double:
+		return 64
+	}
+	return 0
 }
 
 func nested(t record.Type) bool { return t.Elem != nil || t.Fields != nil || t.Kind > record.Row }

@@ -113,7 +113,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				at := written.Plugin + " " + string(conf.JSON(written.Block))
 				known := slices.IndexFunc(c.targets, func(t *target) bool { return t.at == at })
 				if known < 0 {
-					t, err := open(ctx, c.common, st.Schema, written, o)
+					t, err := open(ctx, c.common, source, st.Schema, written, o)
 					if err != nil {
 						return fmt.Errorf("%s: %w", sink.Action, err)
 					}
@@ -171,8 +171,8 @@ func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 	return n.Source, nil
 }
 
-// open opens what a sink has written.
-func open(ctx context.Context, common plugin.Job, input *record.Schema, w plugin.Written, o Options) (*target, error) {
+// open opens what a sink has written. It is read verbatim if the rows of from are.
+func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.Written, o Options) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
 	if !ok {
 		return nil, fmt.Errorf("there is no source %s", w.Plugin)
@@ -181,7 +181,8 @@ func open(ctx context.Context, common plugin.Job, input *record.Schema, w plugin
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	common.Parallelism = 1
+	logical, system := logicalOf(from, input)
+	common.Parallelism, common.TargetSystem = 1, system
 	source, err := factory.New(ctx, common, opts)
 	if err != nil {
 		return nil, err
@@ -204,6 +205,8 @@ func open(ctx context.Context, common plugin.Job, input *record.Schema, w plugin
 	if err != nil {
 		return nil, err
 	}
+	theirs, _ := logicalOf(source, columns)
+	table.compareByMeaning(logical, theirs)
 	if o.Wait > 0 || o.Repair {
 		table.most = max(table.most, heldKeys)
 	}

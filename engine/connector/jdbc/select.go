@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"encoding/json"
@@ -111,7 +112,7 @@ func (s *source) Select(name string, p plugin.Part) (plugin.Source, bool) {
 		if i < 0 {
 			return nil, false
 		}
-		c := t.schema.Columns[i]
+		c := cmp.Or(t.logical, t.schema).Columns[i]
 		part.column = &orderColumn{name: c.Name, typ: c.Type, index: i}
 		var ok bool
 		if all, ok = part.boundsOf(p); !ok {

@@ -31,3 +31,12 @@ func (s *source) readVerbatim(targetSystem string) {
 		t.logical, t.schema = t.schema, t.schema.WithColumns(columns)
 	}
 }
+
+// Logical implements plugin.Verbatim.
+func (s *source) Logical(name string) (*record.Schema, string) {
+	t, err := s.find(name)
+	if err != nil || t.logical == nil {
+		return nil, ""
+	}
+	return t.logical, s.d.(dialect.VerbatimReader).System()
+}
