@@ -271,6 +271,9 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 		j := b.job(p.Parallelism)
 		j.Tables = paths
+		if len(sn.Tables) > 0 {
+			j.Previous = sn.Tables[len(sn.Tables)-1].Sink
+		}
 		if _, known := replayable[sn.Replicas]; !known {
 			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
 		}

@@ -22,6 +22,8 @@ type Job struct {
 	ConfigDir   string     // directory of the job file, for relative paths of included files
 	Env         *conf.Node // the env block, variables replaced
 	Log         *slog.Logger
+	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have something to share.
+	Previous Sink
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform in between. A source
