@@ -143,6 +143,14 @@ type RowChecker interface {
 	Check(b *record.Batch) (rejected map[int]error, warning string)
 }
 
+// BufferingEncoder is a FileEncoder that collects many rows in memory, such as a row group.
+type BufferingEncoder interface {
+	// Buffered estimates how many bytes these rows take.
+	Buffered() int64
+	// Flush writes them early and frees their memory. More rows may follow.
+	Flush() error
+}
+
 // FileEncoder writes one file. All batches have the schema given to Writing.
 type FileEncoder interface {
 	Write(b *record.Batch) error

@@ -113,6 +113,21 @@ func (w *Writer) pending() int64 {
 	return int64(n)
 }
 
+// Buffered estimates the memory that the current stripe takes, in bytes.
+func (w *Writer) Buffered() int64 { return w.buffered + w.pending() }
+
+// Flush ends the current stripe and frees its memory.
+func (w *Writer) Flush() error {
+	if w.err == nil && w.rows > 0 {
+		w.endStripe()
+	}
+	w.free = nil
+	for _, o := range w.outs {
+		o.buf = append([]byte(nil), o.buf...)
+	}
+	return w.err
+}
+
 // Close writes the last stripe and the footer.
 func (w *Writer) Close() error {
 	if w.rows > 0 {

@@ -175,6 +175,29 @@ func (w *Writer) piece(rec arrow.RecordBatch) error {
 	return nil
 }
 
+// Buffered estimates the memory that the current row group takes, in bytes.
+func (w *Writer) Buffered() int64 {
+	const perEntry = 16 // of a dictionary's hash table
+	n := w.buffered
+	for _, c := range w.columns {
+		n += int64(cap(c.def) + cap(c.rep) + cap(c.plain) + 4*cap(c.numbers) + c.size() + perEntry*c.entries())
+	}
+	return n
+}
+
+// Flush ends the current row group and frees its memory.
+func (w *Writer) Flush() error {
+	if w.err == nil && w.open > 0 {
+		w.err = w.endGroup()
+	}
+	w.free, w.body = nil, nil
+	for _, c := range w.columns {
+		*c = column{node: c.node, path: c.path, maxDef: c.maxDef, maxRep: c.maxRep, file: w, scratch: c.scratch}
+		c.begin()
+	}
+	return w.err
+}
+
 // Close writes the last row group and the footer.
 func (w *Writer) Close() error {
 	if w.err == nil && w.open > 0 {

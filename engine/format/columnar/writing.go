@@ -15,6 +15,7 @@ import (
 
 // Writer writes one file.
 type Writer interface {
+	plugin.BufferingEncoder
 	Write(rows arrow.RecordBatch) error
 	Close() error
 }
@@ -37,16 +38,14 @@ func (w *Writing) Create(out io.Writer) (plugin.FileEncoder, error) {
 	return encoder{f}, nil
 }
 
-type encoder struct{ file Writer }
+type encoder struct{ Writer }
 
 func (e encoder) Write(b *record.Batch) error {
 	if b.Rows() == 0 {
 		return nil
 	}
-	return e.file.Write(b.Data)
+	return e.Writer.Write(b.Data)
 }
-
-func (e encoder) Close() error { return e.file.Close() }
 
 // CheckTypes reports columns without a type. format is the name of the format.
 func CheckTypes(format string, schema *record.Schema) error {

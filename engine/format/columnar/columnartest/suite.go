@@ -1,7 +1,9 @@
 package columnartest
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -47,6 +49,7 @@ func (s Suite) Run(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"round trip": s.roundTrip, "slices": s.slices, "position": s.position, "pieces": s.pieces, "read_columns": s.readColumns,
 		"declared schema": s.declaredSchema, "damaged file": s.damagedFile, "empty file": s.emptyFile, "wrong batch": s.wrongBatch,
+		"flush": s.flush,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -81,6 +84,40 @@ func (s Suite) roundTrip(t *testing.T) {
 			SameRows(t, want, got)
 		}
 	}
+}
+
+func (s Suite) flush(t *testing.T) {
+	w, err := s.Format.Writing(formattest.Options(t, s.Format.WriteOptions(), ""), s.Schema)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file bytes.Buffer
+	e, err := w.Create(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := e.(plugin.BufferingEncoder)
+	want := []*record.Batch{Random(s.Schema, 1001, 5, 1), Random(s.Schema, 1003, 1<<30, 2), Random(s.Schema, 1005, 5, 3)}
+	for _, rows := range want {
+		if err := e.Write(rows); err != nil {
+			t.Fatal(err)
+		}
+		buffered, written := b.Buffered(), file.Len()
+		if err := errors.Join(b.Flush(), b.Flush()); err != nil {
+			t.Fatal(err)
+		}
+		if b.Buffered() > buffered/10 || file.Len() == written {
+			t.Errorf("%d of %d bytes are still buffered, and the file grew from %d to %d", b.Buffered(), buffered, written, file.Len())
+		}
+	}
+	if err := e.Close(); err != nil {
+		t.Fatal(err)
+	}
+	got, err := Read(s.reading(t), file.Bytes(), Whole, 0, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	SameRows(t, want, got)
 }
 
 func (s Suite) slices(t *testing.T) {
