@@ -7,14 +7,17 @@ import (
 	"seikan/engine/record"
 )
 
-// ChangeSchema implements plugin.SchemaChanger. The next files have the new columns.
-func (w *writer) ChangeSchema(_ context.Context, change *record.SchemaChange) error {
+// changeSchema gives the next files the new columns.
+func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) error {
+	if err := w.findHome(ctx); err != nil { // it depends on the schema that the committer has
+		return err
+	}
 	s := *w.sink
 	if len(w.open) > 0 && !w.rolls() {
 		return s.opts.Problem("single_file_mode", "false", "the columns of table %s have changed, which needs a second file", change.After.Table())
 	}
-	for dir := range w.open {
-		if err := w.end(dir); err != nil {
+	for _, p := range w.open {
+		if err := w.budget.finish(p); err != nil {
 			return err
 		}
 	}

@@ -95,8 +95,8 @@ func (w *writer) named(group string, number int) written {
 		name = fmt.Sprintf("%%%02X", name[0]) + name[1:]
 	}
 	dir = strings.TrimRight(dir, "/")
-	if number > 0 && !w.warnedOfNames && slices.Contains(w.transaction.Files, written{Partition: dir, Name: w.sink.naming.numbered(name, number-1, w.distinct)}) {
-		w.warnedOfNames = true
+	if number > 0 && !w.budget.warned && slices.Contains(w.transaction.Files, written{Partition: dir, Name: w.sink.naming.numbered(name, number-1, w.distinct)}) {
+		w.budget.warned = true
 		w.task.Log.Warn("rows for more files than can be open at once: those that come later get a file of their own. Sort the rows by the columns in file_name",
 			"open files", maxNamed, "file", name)
 	}

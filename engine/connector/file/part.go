@@ -14,34 +14,39 @@ import (
 // Sizes of the buffer between encoder and file: large for a single file, smaller if a writer has many open.
 const (
 	wholeBuffer     = 1 << 20
+	tableBuffer     = 256 << 10
 	partitionBuffer = 64 << 10
 )
 
 // part is an open output file.
 type part struct {
-	file    written
-	path    string
-	handle  Handle
-	buffer  *bufio.Writer
-	packed  io.WriteCloser // the codec, which writes to the buffer
-	encoder plugin.FileEncoder
-	first   int64 // for a binary file: number of the first row in this part
-	rows    int64
-	bytes   int64
-	used    int64 // time of the last write, counted in writes
+	writer   *writer
+	dir      string // its key in writer.open
+	file     written
+	path     string
+	handle   Handle
+	buffer   *bufio.Writer
+	packed   io.WriteCloser // the codec, which writes to the buffer
+	encoder  plugin.FileEncoder
+	first    int64 // for a binary file: number of the first row in this part
+	rows     int64
+	bytes    int64
+	used     int64 // time of the last write, counted in writes
+	buffered int64 // the most that the encoder has collected since it was flushed; it keeps that memory for the next rows
 }
 
-func (s *sink) create(ctx context.Context, t *transaction, file written) (*part, error) {
+func (w *writer) create(ctx context.Context, file written) (*part, error) {
+	s, t := w.sink, &w.transaction
 	path := t.from(file)
 	handle, err := s.stage(ctx, t, file)
 	if err != nil {
 		return nil, writeError("create", path, err)
 	}
-	size := wholeBuffer
+	size := w.budget.fileBuffer
 	if s.layout != nil {
 		size = partitionBuffer
 	}
-	p := &part{file: file, path: path, handle: handle}
+	p := &part{writer: w, file: file, path: path, handle: handle}
 	p.buffer = bufio.NewWriterSize(p, size)
 	if p.packed, err = s.codec.NewWriter(p.buffer); err == nil {
 		p.encoder, err = s.writing.Create(p.packed)
@@ -66,6 +71,23 @@ func (p *part) Write(b []byte) (int, error) {
 	n, err := p.handle.Write(b)
 	p.bytes += int64(n)
 	return n, err
+}
+
+// measure updates buffered after a write.
+func (p *part) measure() {
+	if e, ok := p.encoder.(plugin.BufferingEncoder); ok {
+		p.buffered = max(p.buffered, e.Buffered())
+	}
+}
+
+// memory estimates how many bytes are freed when the part is finished.
+func (p *part) memory() int64 {
+	const window = 5 << 20 // about how much of a file a codec or an upload to an object store keeps
+	n, s := p.buffered+int64(p.buffer.Size()), p.writer.sink
+	if _, uploads := s.sys.(Stager); uploads || !s.codec.None() {
+		n += min(p.bytes, window)
+	}
+	return n
 }
 
 // end flushes the encoder, the codec and the buffer.

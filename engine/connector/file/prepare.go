@@ -14,12 +14,9 @@ import (
 	"seikan/engine/record"
 )
 
-// Prepare ends the transaction. It returns the commit only after all files are complete and durable.
-func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) (plugin.Prepared, error) {
+// prepare ends the transaction, whose files are complete and durable, and returns its commit.
+func (w *writer) prepare(ctx context.Context, barrier record.Barrier) (plugin.Prepared, error) {
 	var out plugin.Prepared
-	if err := w.endAll(ctx, barrier); err != nil {
-		return out, err
-	}
 	if err := w.replace(ctx, barrier); err != nil {
 		return out, err
 	}
@@ -68,6 +65,9 @@ func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 	if barrier.Kind != record.CompletedPoint || w.task.Subtask > 0 || w.task.Replica > 0 {
 		return nil
 	}
+	if err := w.findHome(ctx); err != nil {
+		return err
+	}
 	if t.Last = true; t.Replaces == replacesAll {
 		add(wholePath)
 	}
@@ -77,7 +77,7 @@ func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 	return nil
 }
 
-// endAll finishes all open parts and waits until they are on disk.
+// endAll finishes all open parts.
 func (w *writer) endAll(ctx context.Context, barrier record.Barrier) error {
 	if w.needsEmptyFile(barrier) {
 		if _, err := w.part(ctx, "", nil, 0); err != nil {
@@ -86,7 +86,7 @@ func (w *writer) endAll(ctx context.Context, barrier record.Barrier) error {
 	}
 	w.unfinished = map[string]int64{}
 	for dir, p := range w.open {
-		if err := w.end(dir); err != nil {
+		if err := w.budget.finish(p); err != nil {
 			return err
 		}
 		if w.sink.binary() {
@@ -95,14 +95,18 @@ func (w *writer) endAll(ctx context.Context, barrier record.Barrier) error {
 			w.transaction.Files[i].More = barrier.Kind != record.CompletedPoint
 		}
 	}
-	if err := w.syncs.Wait(); err != nil {
-		return err
+	return nil
+}
+
+// syncDirectories makes the names of the transaction's files durable, in the background.
+func (w *writer) syncDirectories(ctx context.Context) {
+	dirs := map[string]bool{}
+	for _, f := range w.transaction.Files {
+		dirs[path.Dir(w.transaction.from(f))] = true
 	}
-	dirs := make([]string, len(w.transaction.Files))
-	for i, f := range w.transaction.Files {
-		dirs[i] = path.Dir(w.transaction.from(f))
+	for dir := range dirs {
+		w.budget.syncs.Go(func() error { return w.wrap(writeError("sync", dir, w.sink.sys.Sync(ctx, dir))) })
 	}
-	return w.sink.sync(ctx, dirs)
 }
 
 // needsEmptyFile reports whether the job ends without rows and must write an empty file.
@@ -130,18 +134,14 @@ func state(v any) (plugin.State, error) {
 	return plugin.State{Version: stateVersion, Data: data}, nil
 }
 
-// Close deletes the files of an unprepared transaction.
-func (w *writer) Close() error {
-	for _, p := range w.open {
-		p.handle.Close() // the file is deleted anyway
-	}
-	_ = w.syncs.Wait() // as above
+// discard deletes the files of an unprepared transaction, which are closed.
+func (w *writer) discard(ctx context.Context) error {
 	if len(w.transaction.Files) == 0 {
 		return nil
 	}
 	files := w.transaction
 	w.begin(w.checkpoint)
-	if err := w.sink.sys.RemoveAll(w.background, files.Dir); err != nil {
+	if err := w.sink.sys.RemoveAll(ctx, files.Dir); err != nil {
 		return fmt.Errorf("remove the files that were not committed: %w", err)
 	}
 	return nil

@@ -49,22 +49,46 @@ func (s *sink) replacedByOptions() replacing {
 func (s *sink) CompanionKey() string { return s.connector.Name }
 
 // Companions implements plugin.Companion. Sinks that share a directory replace it once, together. Directories of other
-// sinks below it are left to them.
+// sinks below it are left to them. The first call sets this up for all sinks.
 func (s *sink) Companions(sinks []plugin.Sink) {
-	s.sharing, s.replaces, s.others = 0, s.replacedByOptions(), nil
+	if s.sharing > 0 {
+		return
+	}
+	type directory struct {
+		sinks    []*sink
+		replaces replacing // the most that the options of one of them say
+		below    []string
+	}
+	dirs := map[string]*directory{}
 	for _, c := range sinks {
 		other, ok := c.(*sink)
-		if !ok || other.connector.Name != s.connector.Name {
+		if !ok {
 			continue
 		}
-		switch mine, theirs := path.Clean(s.dir), path.Clean(other.dir); {
-		case mine == theirs:
-			s.sharing++
-			s.replaces = max(s.replaces, other.replacedByOptions())
-		case within(theirs, mine):
-			s.others = append(s.others, theirs)
-		case within(mine, theirs) && other.replacedByOptions() == replacesAll:
-			s.replaces = replacesAll
+		name := path.Clean(other.dir)
+		if dirs[name] == nil {
+			dirs[name] = &directory{}
+		}
+		d := dirs[name]
+		d.sinks, d.replaces = append(d.sinks, other), max(d.replaces, other.replacedByOptions())
+	}
+	for name, d := range dirs {
+		replaces := d.replaces
+		for p := name; p != path.Dir(p); p = path.Dir(p) {
+			if above := dirs[path.Dir(p)]; above != nil {
+				above.below = append(above.below, name)
+				if above.replaces == replacesAll {
+					replaces = replacesAll
+				}
+			}
+		}
+		for _, other := range d.sinks {
+			other.sharing, other.replaces = len(d.sinks), replaces
+		}
+	}
+	for _, d := range dirs {
+		for _, other := range d.sinks {
+			other.others = d.below
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/format/binary"
 	"seikan/engine/format/compress"
 	"seikan/engine/option"
@@ -17,8 +18,9 @@ type sink struct {
 	connector   Connector
 	opts        *option.Values
 	sys         System
-	dir         string // path
-	temp        string // tmp_path
+	systems     map[string]sharedSystem // of the block, see openSystem
+	dir         string                  // path
+	temp        string                  // tmp_path
 	format      plugin.Format
 	writing     plugin.FileWriting
 	codec       compress.Codec // compresses whole files
@@ -34,7 +36,7 @@ type sink struct {
 	others      []string // directories of other sinks below dir
 }
 
-func (c Connector) newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
 	s := &sink{connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		dir: opts.String("path"), temp: opts.String("tmp_path"), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
@@ -66,8 +68,45 @@ func (c Connector) newSink(ctx context.Context, job plugin.Job, table *record.Sc
 		return nil, err
 	}
 	s.replaces = s.replacedByOptions()
-	s.sys, err = c.Open(ctx, job, opts)
-	return s, err
+	return s, nil
+}
+
+// sharedSystem is the System of all tables of a sink block that have the same connection options.
+type sharedSystem struct {
+	sys      System
+	warnings conf.Diagnostics // about these options
+}
+
+// openSystem takes the System of an earlier table of the block, and so its connections, unless placeholders select another server or user.
+func (s *sink) openSystem(ctx context.Context, job plugin.Job, spec *option.Spec) error {
+	if previous, ok := job.Previous.(*sink); ok {
+		s.systems = previous.systems
+	} else {
+		s.systems = map[string]sharedSystem{}
+	}
+	var values []string // placeholders are only replaced in strings and lists
+	for _, f := range s.opts.Raw().Fields {
+		if o := spec.Find(f.Key); o == nil || has(s.connector.Options, o.Key) {
+			values = append(values, f.Key, f.Value.Text)
+			for _, item := range f.Value.Items {
+				values = append(values, item.Text)
+			}
+		}
+	}
+	key := uuidOf(values...)
+	if shared, known := s.systems[key]; known {
+		s.sys = shared.sys
+		for _, w := range shared.warnings { // the plan only shows those that all tables have
+			s.opts.Warn(w)
+		}
+		return nil
+	}
+	var err error
+	if s.sys, err = s.connector.Open(ctx, job, s.opts); err != nil {
+		return err
+	}
+	s.systems[key] = sharedSystem{s.sys, slices.DeleteFunc(s.opts.Unused(), func(w conf.Diagnostic) bool { return !has(s.connector.Options, w.Option) })}
+	return nil
 }
 
 // choose selects the columns for the files and for the directory names.

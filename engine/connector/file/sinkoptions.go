@@ -1,11 +1,13 @@
 package file
 
 import (
+	"context"
 	"math"
 
 	"seikan/engine/format/compress"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 const (
@@ -62,7 +64,13 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		Guarantee:  func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit },
 		MultiTable: c.MultiTable,
 		Committer:  true,
-		New:        c.newSink,
-		Connect:    c.connectSink,
+		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+			s, err := c.newSink(table, opts)
+			if err != nil {
+				return nil, err
+			}
+			return s, s.openSystem(ctx, job, &spec)
+		},
+		Connect: c.connectSink,
 	}
 }

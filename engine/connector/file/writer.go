@@ -6,45 +6,42 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"slices"
 	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 const (
-	maxOpen       = 64 // open parts of a writer with partitions; beyond that, the least recently used one is finished
 	syncsAtOnce   = 16 // disks are faster with many syncs at a time
 	commitsAtOnce = 8
 )
 
-// writer writes the files of one transaction after another.
+// writer writes the files of one table, one transaction after another.
 type writer struct {
-	sink       *sink
-	task       plugin.Task
-	background context.Context // for Close
-	home       string
-	distinct   string // distinguishes the files of several writers if the expression does not
+	sink     *sink
+	task     plugin.Task
+	budget   *budget
+	label    string // begins its errors; "" if there are no other tables
+	home     string // "" until findHome
+	distinct string // distinguishes the files of several writers if the expression does not
 
-	checkpoint    int64 // the checkpoint that will end the transaction
-	transaction   transaction
-	name          string
-	open          map[string]*part  // by directory, or by file for binary rows
-	next          map[string]int    // number of the next part, by directory
-	unfinished    map[string]int64  // sizes of binary files that may continue after the last transaction
-	renamed       map[string]string // names of binary files in path, with custom_filename
-	syncs         *errgroup.Group
-	writes        int64
-	wrote         bool // whether there were rows in any transaction
-	warned        bool
-	warnedOfNames bool            // about more files than can be open
-	warnedOfRows  bool            // about values that the format cannot separate
-	replaces      replacing       // not what the sink says if an earlier version of the program began the run
-	replaced      map[string]bool // directories in Replace of all transactions so far
+	checkpoint   int64 // the checkpoint that will end the transaction
+	transaction  transaction
+	name         string
+	open         map[string]*part  // by directory, or by file for binary rows
+	next         map[string]int    // number of the next part, by directory
+	unfinished   map[string]int64  // sizes of binary files that may continue after the last transaction
+	renamed      map[string]string // names of binary files in path, with custom_filename
+	wrote        bool              // whether there were rows in any transaction
+	warned       bool
+	warnedOfRows bool            // about values that the format cannot separate
+	replaces     replacing       // not what the sink says if an earlier version of the program began the run
+	replaced     map[string]bool // directories in Replace of all transactions so far
 }
 
 // writerState is the checkpointed state of a writer.
@@ -58,12 +55,9 @@ type writerState struct {
 	Replaced   []string          `json:"replaced,omitempty"`
 }
 
-func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	temporary, err := s.chooseTemporary(ctx, task)
-	if err != nil {
-		return nil, err
-	}
-	w := &writer{sink: s, task: task, background: context.WithoutCancel(ctx), home: s.home(temporary, task), next: map[string]int{}, unfinished: map[string]int64{},
+// newWriter does not access the file system.
+func (s *sink) newWriter(task plugin.Task, b *budget, states []plugin.State) (*writer, error) {
+	w := &writer{sink: s, task: task, budget: b, open: map[string]*part{}, next: map[string]int{}, unfinished: map[string]int64{},
 		renamed: map[string]string{}, replaced: map[string]bool{}}
 	if len(states) == 0 {
 		w.replaces = s.replaces
@@ -103,13 +97,32 @@ func (w *writer) begin(checkpoint int64) {
 	w.checkpoint = checkpoint
 	w.name = w.sink.transactionName(w.task, checkpoint)
 	w.transaction = transaction{Dir: path.Join(w.home, w.name), Path: w.sink.dir}
-	w.open = map[string]*part{}
-	w.syncs = &errgroup.Group{}
-	w.syncs.SetLimit(syncsAtOnce)
 	w.forgetFiles()
 }
 
-func (w *writer) Write(ctx context.Context, b *record.Batch) error {
+// findHome chooses the directory for the transactions. It must be called before transaction.Dir is used.
+func (w *writer) findHome(ctx context.Context) error {
+	if w.home != "" {
+		return nil
+	}
+	temporary, err := w.sink.chooseTemporary(ctx, w.task)
+	if err != nil {
+		return err
+	}
+	w.home = w.sink.home(temporary, w.task)
+	w.transaction.Dir = path.Join(w.home, w.name)
+	return nil
+}
+
+// wrap names the table in an error.
+func (w *writer) wrap(err error) error {
+	if err == nil || w.label == "" {
+		return err
+	}
+	return fmt.Errorf("%s: %w", w.label, err)
+}
+
+func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	if b.Rows() == 0 {
 		return nil
 	}
@@ -192,9 +205,10 @@ func (w *writer) writeGroup(ctx context.Context, g group, body *record.Batch) er
 		if err != nil {
 			return writeError("write", p.path, err)
 		}
+		p.measure()
 		from += n
 		if p.rows += int64(n); w.rolls() && p.rows >= w.sink.batchSize {
-			if err := w.end(g.dir); err != nil {
+			if err := w.budget.finish(p); err != nil {
 				return err
 			}
 		}
@@ -208,19 +222,19 @@ func (w *writer) rolls() bool {
 
 // part returns the open part for a directory. If there is none, it opens one for row from of rows.
 func (w *writer) part(ctx context.Context, dir string, rows *record.Batch, from int) (*part, error) {
-	w.writes++
 	if p := w.open[dir]; p != nil {
-		p.used = w.writes
+		w.budget.touch(p)
 		return p, nil
+	}
+	if err := w.findHome(ctx); err != nil {
+		return nil, err
 	}
 	named, most := w.sink.layout != nil && w.sink.layout.named, maxOpen
 	if named {
 		most = maxNamed
 	}
-	if len(w.open) >= most {
-		if err := w.end(w.leastRecentlyUsed()); err != nil {
-			return nil, err
-		}
+	if err := w.budget.makeRoom(most); err != nil {
+		return nil, err
 	}
 	file, first := written{Partition: dir}, int64(0)
 	if w.sink.binary() {
@@ -235,37 +249,27 @@ func (w *writer) part(ctx context.Context, dir string, rows *record.Batch, from 
 			file = w.named(dir, number)
 		} else {
 			file.Name = w.sink.naming.name(w.name, dir, number, w.distinct, w.task.Now())
+			w.warnOfSecondFile(file, number)
 		}
 	}
-	p, err := w.sink.create(ctx, &w.transaction, file)
+	p, err := w.create(ctx, file)
 	if err != nil {
 		return nil, err
 	}
-	p.used, p.first = w.writes, first
-	w.open[dir] = p
+	p.dir, p.first = dir, first
+	w.budget.add(p)
 	w.transaction.Files = append(w.transaction.Files, file)
 	return p, nil
 }
 
-func (w *writer) leastRecentlyUsed() string {
-	var dir string
-	var oldest *part
-	for d, p := range w.open {
-		if oldest == nil || p.used < oldest.used {
-			dir, oldest = d, p
-		}
+// warnOfSecondFile warns if the transaction already has the only file that a directory should get.
+func (w *writer) warnOfSecondFile(file written, number int) {
+	if !w.sink.single || number == 0 || w.budget.warned {
+		return
 	}
-	return dir
-}
-
-// end finishes the open part of a directory. It is synced to disk in the background.
-func (w *writer) end(dir string) error {
-	p := w.open[dir]
-	delete(w.open, dir)
-	if err := p.end(); err != nil {
-		p.handle.Close()
-		return err
+	if slices.ContainsFunc(w.transaction.Files, func(f written) bool { return f.Partition == file.Partition }) {
+		w.budget.warned = true
+		w.task.Log.Warn("rows alternate between more tables and partitions than can have an open file, so some get several files",
+			"open files", maxOpen, "file", w.transaction.to(file))
 	}
-	w.syncs.Go(p.syncAndClose)
-	return nil
 }

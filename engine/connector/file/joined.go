@@ -1,0 +1,131 @@
+package file
+
+import (
+	"cmp"
+	"context"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// JoinKey implements plugin.Joiner. All tables share the limits of a writer, even if they are on different servers.
+func (s *sink) JoinKey() string { return "" }
+
+// Join implements plugin.Joiner.
+func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+	j := make(joined, len(tables))
+	for i, t := range tables {
+		j[i] = t.(*sink)
+	}
+	return j
+}
+
+// joined is the sink of all tables of a block.
+type joined []*sink
+
+// Writer implements plugin.MultiTableSink. It examines the directory of the first table at once, so that a job that cannot write at
+// all fails even without rows. Other tables access the file system when their first row arrives.
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+	m := &joinedWriter{budget: newBudget(len(j)), background: context.WithoutCancel(ctx)}
+	for i, s := range j {
+		w, err := s.newWriter(task, m.budget, states[i])
+		if err != nil {
+			return nil, err
+		}
+		if len(j) > 1 { // else the engine names the table
+			w.label = "table " + s.schema.Table()
+		}
+		m.tables = append(m.tables, w)
+	}
+	if err := m.tables[0].findHome(ctx); err != nil {
+		return nil, m.tables[0].wrap(err)
+	}
+	return m, nil
+}
+
+// joinedWriter writes all tables of a subtask within one budget. Each table has its own transactions, commits and state.
+type joinedWriter struct {
+	tables     []*writer
+	budget     *budget
+	background context.Context // for Close
+}
+
+func (m *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) error {
+	if table == plugin.AllTables {
+		return nil
+	}
+	w := m.tables[table]
+	if err := w.write(ctx, b); err != nil {
+		return w.wrap(err)
+	}
+	return w.wrap(m.budget.trim(w))
+}
+
+// ChangeSchema implements plugin.MultiTableSchemaChanger.
+func (m *joinedWriter) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
+	return m.tables[table].wrap(m.tables[table].changeSchema(ctx, change))
+}
+
+// Prepare ends the transactions. It returns their commits only after all files are complete and durable.
+func (m *joinedWriter) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
+	for _, w := range m.tables {
+		if err := w.endAll(ctx, barrier); err != nil {
+			return nil, w.wrap(err)
+		}
+	}
+	if err := m.budget.syncs.Wait(); err != nil {
+		return nil, err
+	}
+	for _, w := range m.tables {
+		w.syncDirectories(ctx)
+	}
+	if err := m.budget.syncs.Wait(); err != nil {
+		return nil, err
+	}
+	out := make([]plugin.Prepared, len(m.tables))
+	for i, w := range m.tables {
+		var err error
+		if out[i], err = w.prepare(ctx, barrier); err != nil {
+			return nil, w.wrap(err)
+		}
+	}
+	return out, nil
+}
+
+// Close deletes the files of unprepared transactions.
+func (m *joinedWriter) Close() error {
+	m.budget.abandon()
+	var first error
+	for _, w := range m.tables {
+		first = cmp.Or(first, w.wrap(w.discard(m.background)))
+	}
+	return first
+}
+
+// Writer implements plugin.Sink.
+func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+	w, err := joined{s}.Writer(ctx, task, [][]plugin.State{states})
+	if err != nil {
+		return nil, err
+	}
+	return singleWriter{w.(*joinedWriter)}, nil
+}
+
+// singleWriter is a joinedWriter with one table.
+type singleWriter struct{ *joinedWriter }
+
+func (w singleWriter) Write(ctx context.Context, b *record.Batch) error {
+	return w.joinedWriter.Write(ctx, 0, b)
+}
+
+func (w singleWriter) Prepare(ctx context.Context, barrier record.Barrier) (plugin.Prepared, error) {
+	all, err := w.joinedWriter.Prepare(ctx, barrier)
+	if err != nil {
+		return plugin.Prepared{}, err
+	}
+	return all[0], nil
+}
+
+func (w singleWriter) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
+	return w.joinedWriter.ChangeSchema(ctx, 0, change)
+}
