@@ -20,7 +20,10 @@ func (l *State) countersFile(jobID string) string {
 	return filepath.Join(l.dir, "run", jobID+".counters")
 }
 
-// Publish writes a running job's counters to a file, once a second, so that other processes can
+// countersPerTick keeps the cost of publishing constant: a job with thousands of tables publishes less often.
+const countersPerTick = 10000
+
+// Publish writes a running job's counters to a file, usually once a second, so that other processes can
 // show them. The returned function ends that and removes the file.
 func (l *State) Publish(jobID string, counters func() map[string]int64) func() {
 	done := make(chan struct{})
@@ -34,10 +37,12 @@ func (l *State) Publish(jobID string, counters func() map[string]int64) func() {
 				return
 			case <-tick.C:
 			}
-			if err := l.writeCounters(jobID, counters()); err != nil {
+			now := counters()
+			if err := l.writeCounters(jobID, now); err != nil {
 				l.log.Warn("the job's counters cannot be shown to other processes", "error", err)
 				return
 			}
+			tick.Reset(countersEvery * time.Duration(1+len(now)/countersPerTick))
 		}
 	})
 	return func() {

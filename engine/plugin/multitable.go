@@ -27,6 +27,8 @@ type MultiTablePreparer interface {
 	// PrepareTables is TablePreparer.PrepareTable for some of the tables. It calls allowed before it changes each one, and stops if that
 	// fails. Its errors name their table.
 	PrepareTables(ctx context.Context, task Task, tables []int, allowed func() error) error
+	// PreparesConcurrently reports whether PrepareTables may be called for other tables at the same time, after the first call has returned.
+	PreparesConcurrently() bool
 }
 
 // TargetChecker is a MultiTableSink that examines its target when a job file is only checked.

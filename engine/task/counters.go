@@ -62,20 +62,35 @@ func (c *Counters) Table(table string) *Counter {
 
 // Map returns every counter as "SourceReceivedCount#<table>", SeaTunnel's metric names.
 func (c *Counters) Map() map[string]int64 {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	out := map[string]int64{}
-	for table, t := range c.tables {
+	sums := map[string]*Counter{}
+	c.addTo(sums)
+	out := make(map[string]int64, len(sums)*len(new(Counter).fields()))
+	for table, t := range sums {
 		for _, f := range t.fields() {
 			out[f.name+"#"+table] = f.value.Load()
 		}
 	}
-	for _, p := range c.parts {
-		for k, n := range p.Map() {
-			out[k] += n
+	return out
+}
+
+// addTo adds the counters and those of their parts to sums by table.
+func (c *Counters) addTo(sums map[string]*Counter) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for table, t := range c.tables {
+		sum := sums[table]
+		if sum == nil {
+			sum = &Counter{}
+			sums[table] = sum
+		}
+		into := sum.fields()
+		for i, f := range t.fields() {
+			into[i].value.Add(f.value.Load())
 		}
 	}
-	return out
+	for _, p := range c.parts {
+		p.addTo(sums)
+	}
 }
 
 // reset goes back to what Map returned before.

@@ -60,8 +60,7 @@ func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
 		return true, nil
 	}
 	c.meter.enter(workOf(0))
-	concurrent := c.cfg.Pipeline.Source.Source.Traits().Concurrent
-	for len(c.order) == 0 || concurrent {
+	for len(c.order) == 0 || c.concurrent {
 		c.activity.Store("taking a split")
 		s, ok, err := c.cfg.Splits.Next(ctx, c.cfg.Task.Subtask, c.passed.Load())
 		if err != nil {

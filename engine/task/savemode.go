@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
+
 	"seikan/db/state"
 	"seikan/engine/fault"
 	"seikan/engine/plan"
@@ -59,7 +61,7 @@ func hasSaveModes(s *plan.SinkNode) bool {
 }
 
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.
-const tablesPerSaveMode = 100
+const tablesPerSaveMode = 50
 
 func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
 	if !hasSaveModes(s) {
@@ -77,7 +79,7 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, ta
 				waiting = append(waiting, index)
 			}
 		}
-		for tables := range slices.Chunk(waiting, tablesPerSaveMode) {
+		apply := func(ctx context.Context, tables []int) error {
 			if err := allowed(); err != nil {
 				return err
 			}
@@ -91,9 +93,21 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, ta
 			for i, index := range tables {
 				names[i] = s.Tables[g.Tables[index]].Table
 			}
-			if err := jobs.MarkSaveMode(ctx, task.JobID, sink, names...); err != nil {
+			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
+		}
+		preparer, ok := g.Joined.(plugin.MultiTablePreparer)
+		concurrent := ok && preparer.PreparesConcurrently()
+		rest, restCtx := errgroup.WithContext(ctx)
+		rest.SetLimit(max(task.Parallelism, 1))
+		for i, tables := range slices.Collect(slices.Chunk(waiting, tablesPerSaveMode)) {
+			if i > 0 && concurrent {
+				rest.Go(func() error { return CatchPanic(task.Log, func() error { return apply(restCtx, tables) }) })
+			} else if err := apply(ctx, tables); err != nil {
 				return err
 			}
+		}
+		if err := rest.Wait(); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -55,6 +55,7 @@ type Splits interface {
 type Subtask struct {
 	cfg        SubtaskConfig
 	reader     plugin.Reader
+	concurrent bool // the source's trait, which may take as long to compute as there are tables
 	transforms []*transform
 	runners    [][]*sinkRunner // by sink, by replica
 	dirty      *deadLetters
@@ -243,6 +244,7 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 		}
 		c.dirty = newDeadLetters(r, c.cfg.Dirty.Tables[0].Schema, c.cfg.Task.Now)
 	}
+	c.concurrent = p.Source.Source.Traits().Concurrent
 	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
 	task.FixedColumns = len(p.Transforms) > 0 || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
