@@ -53,6 +53,8 @@ type Column struct {
 	Sink    string // the type that a sink declares when it creates the table; "" for its own choice
 	// Collation is the name of the collation in MySQL or MariaDB; "" for other sources. It is valid only together with Source.
 	Collation string `json:",omitempty"`
+	// Zone is the time zone in which a source shows instants as a Timestamp; "" for other columns. It is not stored.
+	Zone string `json:"-"`
 }
 
 // PrimaryKey is a table's primary key.

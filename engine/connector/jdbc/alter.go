@@ -30,7 +30,11 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 			return err
 		}
 	}
-	if _, err := w.s.with(change); err != nil {
+	after, err := w.s.with(change)
+	if err == nil {
+		err = after.checkZone(w.conn, nil)
+	}
+	if err != nil {
 		return err
 	}
 	if err := w.alter(ctx, change.Changes); err != nil {

@@ -57,6 +57,7 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	if c.Target == nil {
 		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
+	c.warnOfParameters(job.Log)
 	return &Connection{c}, nil
 }
 
@@ -127,6 +128,7 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 		return err
 	})
 	s.index()
+	s.markLocalTimes()
 	return &Capture{s, o}, err
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -20,7 +19,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	if s.log == nil {
 		return nil
 	}
-	c.Write, c.pool = false, nil
+	c.Write, c.pool = c.Target != nil, nil // a file is not created
 	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); err != nil {
 			return nil
@@ -33,14 +32,24 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 		}
 		return nil // the job will say why
 	}
-	err = warnOfAlteredText(ctx, conn, j.tables, s.log)
+	if err = checkZones(ctx, conn, j.tables); err == nil {
+		err = warnOfAlteredText(ctx, conn, j.tables, s.log)
+	}
 	return errors.Join(err, release(conn, err == nil), db.Close())
 }
 
-// warnOfAlteredText names the columns that change texts in the tables that sinks write.
+// warnOfAlteredText names the columns that change values in the tables that sinks write.
 func warnOfAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, log *slog.Logger) error {
+	writers, infos, err := describeTargets(ctx, conn, sinks)
+	for i, info := range infos {
+		writers[i].warnOfAlteredText(info, log)
+	}
+	return err
+}
+
+// describeTargets returns the tables that sinks write, nil for those that do not exist, and the sink of each.
+func describeTargets(ctx context.Context, conn *sql.Conn, sinks []*sink) (writers []*sink, infos []*dialect.TableInfo, err error) {
 	var paths []record.TablePath
-	var writers []*sink
 	for _, s := range sinks {
 		targets := []record.TablePath{s.Path}
 		if s.own != nil { // after an error, the first row will show what is wrong with the statement
@@ -50,23 +59,21 @@ func warnOfAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, log *
 			paths, writers = append(paths, path), append(writers, s)
 		}
 	}
-	infos, err := dialect.DescribeAll(ctx, conn, sinks[0].Dialect, paths)
-	for i, info := range infos {
-		writers[i].warnOfAlteredText(info, log)
-	}
-	return err
+	infos, err = dialect.DescribeAll(ctx, conn, sinks[0].Dialect, paths)
+	return writers, infos, err
 }
 
-// warnOfAlteredText names the columns of a table that change texts. info is nil if the table does not exist.
+// warnOfAlteredText names the columns of a table that change values. info is nil if the table does not exist.
 func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
 	if info == nil {
 		return
 	}
+	s.warnOfShiftedTimes(info, log)
 	for _, c := range info.Schema.Columns {
 		if !s.Dialect.AltersText(c) {
 			continue
 		}
-		if i := slices.IndexFunc(s.Columns, func(n string) bool { return strings.EqualFold(n, c.Name) }); i >= 0 && s.Input.Columns[i].Type.Kind == record.String {
+		if i := s.inputOf(c); i >= 0 && s.Input.Columns[i].Type.Kind == record.String {
 			log.Warn(s.Dialect.Name()+" turns texts that look like numbers into numbers in this column, so that 007 becomes 7; declare it as text to keep them",
 				"table", info.Schema.Path.Table, "column", c.Name, "declared", c.Source)
 		}

@@ -126,11 +126,22 @@ func (c connection) check(d dialect.Dialect, log *slog.Logger) error {
 	if c.Target != nil && len(c.Target.Unknown) > 0 && log != nil {
 		log.Warn("some parameters of the connection are not used", "parameters", c.Target.Unknown)
 	}
+	c.warnOfParameters(log)
 	db, err := d.Open(c.Endpoint)
 	if err != nil {
 		return err
 	}
 	return db.Close()
+}
+
+// warnOfParameters logs which parameters apply only in part. log may be nil.
+func (c connection) warnOfParameters(log *slog.Logger) {
+	if c.Target == nil || log == nil {
+		return
+	}
+	for _, text := range c.Target.Warnings {
+		log.Warn(text)
+	}
 }
 
 // blame makes a permanent error point to the option that must be changed.

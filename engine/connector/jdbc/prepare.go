@@ -38,7 +38,7 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 		sinks[i] = j.tables[t]
 	}
 	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
-	if first.own == nil || first.dataMode == customProcessing {
+	if err = checkZones(ctx, conn, sinks); err == nil && (first.own == nil || first.dataMode == customProcessing) {
 		var denied error
 		if p.ledger, denied, err = first.keepLedger(ctx, conn, task); denied != nil && tables[0] == 0 { // once for all tables
 			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)

@@ -31,6 +31,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	c.readers = int(opts.Int("max_connections"))
+	if c.Target != nil {
+		c.Target.OwnSQL = hasOwnSQL(opts)
+	}
 	if err := c.check(d, job.Log); err != nil {
 		return nil, blame(opts, "url", err)
 	}
@@ -48,6 +51,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	s.how.parallelism = int64(max(job.Parallelism, 1))
 	if s.tables, err = tablesOf(ctx, conn, d, c, opts); err == nil {
 		s.index()
+		s.markLocalTimes()
+		s.warnOfZone(conn, job.Log)
 		s.readVerbatim(job.TargetSystem)
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {

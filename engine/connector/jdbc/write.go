@@ -59,6 +59,9 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 
 // adapt leaves out the columns that the table does not let a job set. info is nil if the table does not exist.
 func (w *tableWriter) adapt(info *dialect.TableInfo) error {
+	if err := w.target().checkZone(w.conn, info); err != nil {
+		return err
+	}
 	if w.described = true; info == nil || len(info.Generated) == 0 {
 		return nil
 	}

@@ -40,6 +40,11 @@ type Target struct {
 	Connect        time.Duration // longest wait for a connection; 0 for the default
 	Socket         time.Duration // longest wait for an answer; 0 for ever
 
+	// Zone is the time zone in which local times and instants are converted; nil if the URL names none, which means UTC.
+	Zone *time.Location
+	// OwnSQL is set by a source that runs SQL of the job, see SessionZone.
+	OwnSQL bool
+
 	// Of PostgreSQL.
 	Schemas     []string // search path
 	Application string
@@ -47,12 +52,23 @@ type Target struct {
 	Attributes  string // target_session_attrs of libpq
 
 	// Of MySQL.
-	Zone       *time.Location // of TIMESTAMP columns read without zone; nil for UTC
-	ZeroDates  ZeroDates
-	TinyIsBit  bool // tinyint(1) is BOOLEAN
-	YearIsDate bool
+	ZeroDates    ZeroDates
+	TinyIsBit    bool // tinyint(1) is BOOLEAN
+	YearIsDate   bool
+	Variables    []Variable // of each session
+	MultiQueries bool       // custom_sql may have several statements
 
-	Unknown []string // parameters that nothing uses, in order
+	Unknown  []string // parameters that nothing uses, in order
+	Warnings []string // about parameters that apply only in part
+}
+
+// SessionZone returns the time zone of the sessions that write or read, or nil for UTC. Those that read whole tables stay in UTC,
+// in which no hour repeats and which every server knows.
+func (t *Target) SessionZone(write bool) *time.Location {
+	if t.Zone == time.UTC || !write && !t.OwnSQL {
+		return nil
+	}
+	return t.Zone
 }
 
 // ZeroDates says what becomes of MySQL's 0000-00-00.

@@ -10,7 +10,7 @@ import (
 // silent are parameters that change nothing here, because what they turn on is always on, or does not exist.
 var silent = set(`rewriteBatchedStatements reWriteBatchedInserts useServerPrepStmts cachePrepStmts prepStmtCacheSize prepStmtCacheSqlLimit
 	defaultFetchSize defaultRowFetchSize useCursorFetch prepareThreshold preparedStatementCacheQueries useUnicode autoReconnect autoReconnectForPools maxReconnects
-	allowMultiQueries nullCatalogMeansCurrent nullDatabaseMeansCurrent useAffectedRows allowPublicKeyRetrieval stringtype tcpKeepAlive tcpNoDelay useCompression
+	nullCatalogMeansCurrent nullDatabaseMeansCurrent useAffectedRows allowPublicKeyRetrieval stringtype tcpKeepAlive tcpNoDelay useCompression
 	useInformationSchema useOldAliasMetadataBehavior noAccessToProcedureBodies generateSimpleParameterMetadata cacheServerConfiguration
 	elideSetAutoCommits maintainTimeStats useLocalSessionState useLocalTransactionState useLegacyDatetimeCode useTimezone useJDBCCompliantTimezoneShift
 	useSSLKeepAlive binaryTransfer binaryTransferEnable loadBalanceHosts assumeMinServerVersion compatibleMysqlVersion remarks remarksReporting
@@ -191,7 +191,7 @@ func (t *Target) postgres(key, name, value string) (known bool, err error) {
 	case "applicationname":
 		t.Application = value
 	case "options":
-		t.Options = value
+		err = t.options(name, value)
 	case "targetservertype":
 		attributes, ok := map[string]string{"any": "any", "primary": "primary", "master": "primary", "secondary": "standby", "slave": "standby",
 			"preferprimary": "any", "prefersecondary": "prefer-standby", "preferslave": "prefer-standby"}[strings.ToLower(value)]
@@ -199,10 +199,11 @@ func (t *Target) postgres(key, name, value string) (known bool, err error) {
 			return true, bad(name, "primary, secondary, preferSecondary or any", "%.40q is no type of server", value)
 		}
 		t.Attributes = attributes
+	case "allowmultiqueries": // it always does
 	default:
 		return false, nil
 	}
-	return true, nil
+	return true, err
 }
 
 func (t *Target) mysql(key, name, value string) (known bool, err error) {
@@ -213,6 +214,10 @@ func (t *Target) mysql(key, name, value string) (known bool, err error) {
 		}
 	case "servertimezone", "connectiontimezone", "timezone":
 		t.Zone, err = zone(name, value)
+	case "sessionvariables":
+		err = t.sessionVariables(name, value)
+	case "allowmultiqueries":
+		t.MultiQueries = booleans[strings.ToLower(strings.TrimSpace(value))]
 	case "zerodatetimebehavior":
 		behavior, ok := map[string]ZeroDates{"converttonull": ZeroIsNull, "convert_to_null": ZeroIsNull, "round": ZeroIsFirst, "exception": ZeroIsBad}[strings.ToLower(value)]
 		if !ok {

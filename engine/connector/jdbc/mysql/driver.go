@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -22,10 +21,7 @@ import (
 )
 
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
-	out := &mysqlConnector{settings: Settings(c), plain: mysqlOwns[c.Target.Product].few}
-	if c.Write {
-		out.zone = c.Target.Zone
-	}
+	out := &mysqlConnector{settings: Settings(c), plain: mysqlOwns[c.Target.Product].few, zone: c.Target.SessionZone(c.Write)}
 	for _, h := range c.Target.Hosts {
 		config, err := mysqlConfig(c, h)
 		if err == nil {
@@ -50,6 +46,7 @@ func mysqlConfig(c dialect.Endpoint, host jdbcurl.Host) (*mysql.Config, error) {
 	config.MaxAllowedPacket = 0     // that of the server
 	config.ClientFoundRows = true   // an UPDATE to equal values has found its row
 	config.InterpolateParams = true // saves a round trip for each statement
+	config.MultiStatements = t.MultiQueries && c.Write
 	// A grouped column is known by this alone to be a truth value. Where values matter, it is read as a number: see selected.
 	err := config.Apply(mysql.TinyInt1IsBool(t.TinyIsBit))
 	if err != nil {
@@ -96,28 +93,37 @@ func TLS(t jdbcurl.TLS, host string) (*tls.Config, error) {
 	return out, nil
 }
 
-// Settings returns the statements that set up a session. Comments with a version are code for some servers only.
-// mysqlSettings returns the statements with which a session begins.
+// Settings returns the statements that set up a session. They override the defaults of the server and the variables of the URL.
+// Comments with a version are code for some servers only.
 func Settings(c dialect.Endpoint) []string {
+	var out []string
+	for _, v := range c.Target.Variables {
+		out = append(out, "SET "+v.Name+" = "+v.Value)
+	}
 	own := mysqlOwns[c.Target.Product]
 	if own.few {
-		return own.settings
+		return append(out, own.settings...)
 	}
 	// The server would cut off a reader that it has to wait for.
 	set := "SET character_set_client = utf8mb4, character_set_connection = utf8mb4, character_set_results = utf8mb4, time_zone = '+00:00', " +
-		"net_write_timeout = 86400, net_read_timeout = 86400 /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */"
+		"net_write_timeout = 86400, net_read_timeout = 86400 /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */, " +
+		"autocommit = 1, sql_select_limit = 9223372036854775807"
 	if c.Write {
 		set += ", sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO') /*M!100300 , idle_write_transaction_timeout = 60 */"
 	}
 	// With REPEATABLE READ, writers would block each other, and not see that a newer attempt has taken over.
-	return append([]string{set, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"}, own.settings...)
+	return append(append(out, set, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"), own.settings...)
 }
+
+// mysqlDefaults resets further variables that change results. MySQL and MariaDB have all of them, but a URL of MySQL may lead to an imitation.
+const mysqlDefaults = "SET completion_type = 0, unique_checks = 1, sql_notes = 1, sql_big_selects = 1, sql_safe_updates = 0, sql_auto_is_null = 0, " +
+	"sql_mode = TRIM(BOTH ',' FROM REPLACE(REPLACE(CONCAT(',', @@sql_mode, ','), ',EMPTY_STRING_IS_NULL,', ','), ',PAD_CHAR_TO_FULL_LENGTH,', ','))"
 
 // mysqlConnector connects to the first host that answers.
 type mysqlConnector struct {
 	hosts    []driver.Connector
 	settings []string
-	zone     *time.Location // in which a writer gives times; nil for UTC
+	zone     *time.Location // of the sessions; nil for UTC
 	plain    bool           // the server prepares no statements that write
 }
 
@@ -151,31 +157,14 @@ func (c *mysqlConnector) prepare(ctx context.Context, conn driver.Conn) (driver.
 			return nil, errors.Join(fmt.Errorf("%s: %w", statement, err), conn.Close())
 		}
 	}
-	if err := setZone(ctx, session, c.zone); err != nil {
+	if _, err := session.ExecContext(ctx, mysqlDefaults, nil); err != nil && !errors.As(err, new(*mysql.MySQLError)) {
 		return nil, errors.Join(err, conn.Close())
 	}
-	return &mysqlConn{session, c.plain}, nil
-}
-
-// setZone sets the zone of a session by its name or, if the server does not know it, by its offset.
-func setZone(ctx context.Context, session mysqlSession, zone *time.Location) error {
-	if zone == nil || zone == time.UTC {
-		return nil
+	out := &mysqlConn{mysqlSession: session, plain: c.plain}
+	if err := out.setZone(ctx, c.zone); err != nil {
+		return nil, errors.Join(err, conn.Close())
 	}
-	_, err := session.ExecContext(ctx, "SET time_zone = '"+strings.ReplaceAll(zone.String(), "'", "")+"'", nil)
-	if err == nil {
-		return nil
-	}
-	now := time.Now().In(zone)
-	for year := 1992; year <= now.Year()+1; year++ {
-		_, winter := time.Date(year, 1, 1, 0, 0, 0, 0, zone).Zone()
-		_, summer := time.Date(year, 7, 1, 0, 0, 0, 0, zone).Zone()
-		if _, offset := now.Zone(); winter != offset || summer != offset {
-			return dialect.SetupError{Err: fmt.Errorf("serverTimezone is %s, which the server does not know; load the time zones into it with mysql_tzinfo_to_sql: %w", zone, err)}
-		}
-	}
-	_, err = session.ExecContext(ctx, "SET time_zone = '"+now.Format("-07:00")+"'", nil)
-	return err
+	return out, nil
 }
 
 // mysqlSession is what a connection of the driver can do.
@@ -194,7 +183,9 @@ type mysqlSession interface {
 // mysqlConn returns values that can be kept, and tells texts from bytes.
 type mysqlConn struct {
 	mysqlSession
-	plain bool
+	plain   bool
+	zone    *time.Location // of the session; nil for UTC
+	zoneErr error          // see ZoneError
 }
 
 func (c *mysqlConn) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
@@ -226,11 +217,11 @@ func (s mysqlStatement) ExecContext(ctx context.Context, args []driver.NamedValu
 }
 
 func (c *mysqlConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	rows, err := c.mysqlSession.QueryContext(ctx, query, args)
+	rows, err := c.query(ctx, query, args)
 	if err != nil {
 		return nil, err
 	}
-	out := &mysqlRows{mysqlResult: rows.(mysqlResult)}
+	out := &mysqlRows{mysqlResult: rows}
 	for i := range rows.Columns() {
 		out.binary = append(out.binary, slices.Contains(mysqlBytes, out.ColumnTypeDatabaseTypeName(i)))
 	}

@@ -62,8 +62,10 @@ func (family) MaxName() int { return 64 }
 
 // Compared gives the argument the type of the column. Otherwise, a decimal number and a text are compared as floating-point
 // numbers, and different ones would be equal.
-func (family) Compared(_ int, c record.Column) string {
+func (d family) Compared(_ int, c record.Column) string {
 	switch {
+	case d.readsInZone(c):
+		return utcArgument
 	case c.Type.Kind == record.Decimal && c.Type.Scale == 0:
 		return "CAST(? AS DECIMAL(65,0))"
 	case c.Type.Kind == record.Decimal:

@@ -38,7 +38,7 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 		named[i] = driver.NamedValue{Ordinal: i + 1, Value: a}
 	}
 	err := conn.Raw(func(c any) (err error) {
-		r.Rows, err = c.(*mysqlConn).mysqlSession.QueryContext(ctx, statement, named)
+		r.Rows, err = c.(*mysqlConn).query(ctx, statement, named)
 		return err
 	})
 	if err != nil {

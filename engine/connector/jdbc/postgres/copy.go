@@ -119,7 +119,7 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 		from, to = append(from, s.Input.Columns[i].Type), append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
 	}
 	var err error
-	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil {
+	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil && !d.needsZone(from, to) {
 		c.options = "FORMAT binary"
 		return c
 	}

@@ -49,6 +49,9 @@ func (d family) Name() string { return string(d.target.Product) }
 // pgSettings are the settings of each session. Values are read as texts, so their form must not depend on the server.
 const pgSettings = "SET extra_float_digits = 3; SET bytea_output = 'hex'; SET intervalstyle = 'postgres'; SET standard_conforming_strings = on"
 
+// pgDefaults replace what a role or a database has set for its applications. The options of the URL take precedence.
+var pgDefaults = []struct{ name, value string }{{"statement_timeout", "0"}, {"array_nulls", "on"}, {"transform_null_equals", "off"}, {"xmloption", "content"}}
+
 // pgWriterSettings let the server roll back what a lost or paused node has left open within a minute or so. Its defaults are never
 // and two hours.
 const pgWriterSettings = "; SET idle_in_transaction_session_timeout = 60000; SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10; SET tcp_keepalives_count = 3"
@@ -70,8 +73,15 @@ func Settings(p jdbcurl.Product) string { return cmp.Or(pgOwnSettings[p], pgSett
 // settings returns the statements with which a session begins.
 func (d family) settings(c dialect.Endpoint) string {
 	out := Settings(c.Target.Product)
-	if c.Write && c.Target.Product == jdbcurl.PostgreSQL {
-		out += pgWriterSettings
+	if c.Target.Product == jdbcurl.PostgreSQL {
+		for _, s := range pgDefaults {
+			if _, given := c.Target.Option(s.name); !given {
+				out += "; SET " + s.name + " = " + s.value
+			}
+		}
+		if c.Write {
+			out += pgWriterSettings
+		}
 	}
 	if schemas := c.Target.Schemas; len(schemas) > 0 {
 		out += "; SET search_path = " + strings.Join(dialect.QuoteAll(d, schemas), ", ")
@@ -99,6 +109,9 @@ func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
 	}
 	config.Password, config.ConnectTimeout = t.Password, cmp.Or(t.Connect, c.Timeout)
 	config.RuntimeParams = map[string]string{"application_name": cmp.Or(t.Application, "Seikan"), "DateStyle": "ISO, YMD", "TimeZone": "UTC", "client_encoding": "UTF8"}
+	if zone := t.SessionZone(c.Write); zone != nil {
+		config.RuntimeParams["TimeZone"] = zone.String()
+	}
 	if t.Options != "" {
 		config.RuntimeParams["options"] = t.Options
 	}

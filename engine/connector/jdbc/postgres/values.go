@@ -15,6 +15,9 @@ import (
 
 // Binder gives every value as text, so that the server converts it to the type of its column.
 func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
+	if zone := d.writerZone(); zone != nil && t.Kind == record.TimestampTZ {
+		return bindInZone(zone), nil
+	}
 	switch t.Kind {
 	case record.Bytes:
 		return func(a arrow.Array) dialect.Cell {

@@ -1,0 +1,139 @@
+package jdbc
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// zone returns the time zone of the connection, or nil for UTC.
+func (c connection) zone() *time.Location {
+	if c.Target == nil {
+		return nil
+	}
+	return c.Target.SessionZone(true)
+}
+
+// hasOwnSQL reports whether the options of a source have SQL, whose meaning may depend on the zone of the session.
+func hasOwnSQL(opts *option.Values) bool {
+	query := func(block *option.Values) bool { return strings.TrimSpace(block.String("query")) != "" }
+	return query(opts) || strings.TrimSpace(opts.String("where_condition")) != "" || slices.ContainsFunc(opts.Objects("table_list"), query)
+}
+
+// storesInstants reports whether a column of the connection's database converts local times by the zone of the session.
+func (c connection) storesInstants(column record.Column) bool {
+	return column.Type.Kind == record.TimestampTZ || c.Target.Product.MySQLProtocol() && strings.HasPrefix(column.Source, "timestamp")
+}
+
+// markLocalTimes notes the zone in the columns that show instants as local times.
+func (s *source) markLocalTimes() {
+	zone := s.c.zone()
+	if zone == nil {
+		return
+	}
+	for _, t := range s.tables {
+		for i, c := range t.schema.Columns {
+			if c.Type.Kind == record.Timestamp && s.c.storesInstants(c) {
+				t.schema.Columns[i].Zone = zone.String()
+			}
+		}
+	}
+}
+
+// warnOfZone says where the zone of a source's sessions is not exact.
+func (s *source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
+	if log == nil || s.c.zone() == nil || !s.c.Target.OwnSQL {
+		return
+	}
+	if reason := dialect.ZoneError(conn); reason != nil {
+		log.Warn("conditions and functions in the job's SQL use the current offset of the time zone for all dates", "reason", reason)
+		return
+	}
+	for _, t := range s.tables {
+		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != "" && dialect.OffsetVaries(s.c.zone()) {
+			log.Warn("the server compares incremental_column as a local time, so rows of the hour that repeats when daylight saving time ends can be missed; "+
+				"set incremental_overlap = 3600", "table", t.schema.Table())
+		}
+	}
+}
+
+// checkZones is checkZone for all tables that sinks write.
+func checkZones(ctx context.Context, conn *sql.Conn, sinks []*sink) error {
+	reason := dialect.ZoneError(conn)
+	if reason == nil {
+		return nil
+	}
+	if sinks[0].own != nil { // it may write any column
+		return plugin.Permanent(reason)
+	}
+	writers, infos, err := describeTargets(ctx, conn, sinks)
+	for i := 0; i < len(infos) && err == nil; i++ {
+		err = writers[i].checkZone(conn, infos[i])
+	}
+	return err
+}
+
+// checkZone fails if the server would convert local times by a zone that it does not know. With a nil info, the table has the input's columns.
+func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
+	if s.c.zone() == nil || conn == nil {
+		return nil
+	}
+	reason := dialect.ZoneError(conn)
+	if reason == nil {
+		return nil
+	}
+	refuse := func(column string) error {
+		return plugin.Permanent(fmt.Errorf("table %s: column %s is a timestamp, and %w", s.table(), column, reason))
+	}
+	if info == nil || s.schemaMode == recreateSchema {
+		for i, c := range s.Input.Columns {
+			if declared, err := s.Dialect.Declare(c); err == nil && strings.HasPrefix(strings.ToLower(cmp.Or(c.Sink, declared)), "timestamp") {
+				return refuse(s.Columns[i])
+			}
+		}
+		return nil
+	}
+	for _, c := range info.Schema.Columns {
+		if s.c.storesInstants(c) && s.inputOf(c) >= 0 {
+			return refuse(c.Name)
+		}
+	}
+	return nil
+}
+
+// inputOf returns the index of the input column with the name of a column of the target, or -1.
+func (s *sink) inputOf(c record.Column) int {
+	return slices.IndexFunc(s.Columns, func(name string) bool { return strings.EqualFold(name, c.Name) })
+}
+
+// warnOfShiftedTimes names the columns that would take the local times of the source's zone for those of another zone.
+func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
+	if s.c.Target == nil {
+		return
+	}
+	zone, parameter := s.c.zone().String(), "options=-c%20TimeZone="
+	if s.c.Target.Product.MySQLProtocol() {
+		parameter = "serverTimezone="
+	}
+	for _, c := range info.Schema.Columns {
+		i := s.inputOf(c)
+		if i < 0 || !s.c.storesInstants(c) {
+			continue
+		}
+		if in := s.Input.Columns[i]; in.Type.Kind == record.Timestamp && in.Zone != "" && in.Zone != zone {
+			log.Warn("the source gives local times of one time zone and the target takes them in another, which shifts them; "+
+				"remove the zone from the source, or name the same one with "+parameter+" in the sink's url",
+				"table", info.Schema.Path.Table, "column", c.Name, "source_zone", in.Zone, "target_zone", zone)
+		}
+	}
+}
