@@ -55,6 +55,15 @@ type Column struct {
 	Collation string `json:",omitempty"`
 	// Zone is the time zone in which a source shows instants as a Timestamp; "" for other columns. It is not stored.
 	Zone string `json:"-"`
+	// Verbatim says that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
+	Verbatim bool   `json:",omitempty"`
+	Native   Native `json:",omitzero"`
+}
+
+// Native is what only a PostgreSQL target needs to know about a column that comes from PostgreSQL.
+type Native struct {
+	Domain    string // the declared type if that is a domain; Source is then its base type
+	Collation string // as in SQL; "" for the default
 }
 
 // PrimaryKey is a table's primary key.

@@ -75,6 +75,9 @@ func TestProductsReadFromPostgres(t *testing.T) {
 		`INSERT INTO t (a, "B c") VALUES (99, '')`, "ANALYZE t")
 	for _, text := range []string{"table_path = t", `query = "select a, c, k from t where a > 5"`, "table_path = t\nsplit.size = 50"} {
 		original := mustSource(t, db, text)
+		for i := range original.Tables()[0].Columns {
+			original.Tables()[0].Columns[i].Native = record.Native{} // only PostgreSQL itself has it
+		}
 		want := read(t, db, text)
 		slices.Sort(want)
 		for _, product := range []jdbcurl.Product{jdbcurl.Kingbase, jdbcurl.OpenGauss, jdbcurl.Greenplum, jdbcurl.Redshift} {

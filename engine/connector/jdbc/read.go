@@ -182,9 +182,9 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 		columns = append(columns, d.Selected("tmp."+d.Quote(c.Name), c)+" AS "+d.Quote(c.Name))
 	}
 	for i, o := range s.order {
-		if o.index < 0 {
+		if o.index < 0 || !t.schema.Columns[o.index].Type.Equal(o.typ) { // positions have the keys in the form of their logical types
 			s.order[i].index = len(columns)
-			columns = append(columns, "tmp."+d.Quote(o.name))
+			columns = append(columns, d.Selected("tmp."+d.Quote(o.name), t.columnOf(o)))
 		}
 	}
 	var conditions []string

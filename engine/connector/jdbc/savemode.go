@@ -108,6 +108,9 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 	if err != nil {
 		return nil, err
 	}
+	if s, err = s.withNativeTypes(ctx, conn); err != nil {
+		return nil, err
+	}
 	out, err := s.createTable(known)
 	if _, own := s.Dialect.(dialect.TableShaper); own {
 		return out, err

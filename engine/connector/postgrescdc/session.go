@@ -75,14 +75,13 @@ type column struct {
 // rows a value (attmissingval), which the log does not say either.
 func (s *session) describe(ctx context.Context, id uint32, columns []relationColumn) ([]column, error) {
 	// A column that has another name by now is found by its place: columns are in the order of their numbers.
-	const ask = `WITH live AS (SELECT attname, attnum, attnotnull, attmissingval::text AS value, atthasdef, row_number() OVER (ORDER BY attnum) AS place, count(*) OVER () AS total
+	ask := `WITH live AS (SELECT attname, attnum, attnotnull, attmissingval::text AS value, atthasdef, row_number() OVER (ORDER BY attnum) AS place, count(*) OVER () AS total
   FROM pg_attribute WHERE attrelid = $4::oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')
-SELECT CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) ELSE format_type(c.type, c.modifier) END,
-  CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE c.type END, CASE t.typtype WHEN 'd' THEN t.typtypmod ELSE c.modifier END,
+SELECT format_type(base.type, base.modifier), base.type, base.modifier,
   coalesce(s.proname IN ('textsend', 'varcharsend', 'bpcharsend', 'namesend', 'enum_send', 'json_send', 'xml_send'), false),
   coalesce(a.attnum, 0), coalesce(a.attnotnull, false), (a.value::text[])[1], coalesce(col_description($4::oid, a.attnum), ''), coalesce(a.atthasdef, false)
-FROM unnest($1::oid[], $2::int[], $3::text[]) WITH ORDINALITY c(type, modifier, name, n) LEFT JOIN pg_type t ON t.oid = c.type
-LEFT JOIN pg_type b ON b.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END LEFT JOIN pg_proc s ON s.oid = b.typsend
+FROM unnest($1::oid[], $2::int[], $3::text[]) WITH ORDINALITY c(type, modifier, name, n)` + postgres.BaseType("c.type", "c.modifier") + `
+LEFT JOIN pg_type b ON b.oid = base.type LEFT JOIN pg_proc s ON s.oid = b.typsend
 LEFT JOIN live a ON a.attname = c.name OR a.place = c.n AND a.total = cardinality($1::oid[]) AND c.name NOT IN (SELECT attname FROM live) AND a.attname <> ALL ($3::text[]) ORDER BY c.n`
 	var types, modifiers, names []string
 	for _, c := range columns {

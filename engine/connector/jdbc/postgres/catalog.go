@@ -32,22 +32,31 @@ const namedTables = "(SELECT to_regclass(name)::oid AS oid, n - 1 AS n FROM unne
 
 // nameArray returns the quoted names of tables as the text of an array.
 func (d family) nameArray(paths []record.TablePath) string {
-	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 	names := make([]string, len(paths))
 	for i, path := range paths {
-		names[i] = `"` + escape.Replace(d.Table(path)) + `"`
+		names[i] = d.Table(path)
 	}
-	return "{" + strings.Join(names, ",") + "}"
+	return textArray(names)
+}
+
+var arrayEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+// textArray returns the text of an array.
+func textArray(values []string) string {
+	quoted := make([]string, len(values))
+	for i, v := range values {
+		quoted[i] = `"` + arrayEscapes.Replace(v) + `"`
+	}
+	return "{" + strings.Join(quoted, ",") + "}"
 }
 
 func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
-	// A domain has the values of its base type. Older servers have no generated columns.
-	const list = `SELECT r.n, a.attname, CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) ELSE format_type(a.atttypid, a.atttypmod) END,
-  CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END, CASE t.typtype WHEN 'd' THEN t.typtypmod ELSE a.atttypmod END,
-  a.attnotnull OR t.typnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
+	// Older servers have no generated columns.
+	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + columnCollation + `,
+  a.attnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
   coalesce(row_to_json(a)->>'attgenerated', '') <> ''
 FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
-LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+LEFT JOIN pg_collation o ON o.oid = a.attcollation LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
 WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	rows, err := conn.QueryContext(ctx, list, d.nameArray(paths))
 	if err != nil {
@@ -55,21 +64,24 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	}
 	defer rows.Close()
 	infos, found := make([]*dialect.TableInfo, len(paths)), false
+	domains := map[uint32][][2]int{} // the tables and columns that have each
 	for rows.Next() {
 		var n int
 		var c record.Column
 		var value, comment, about sql.NullString
-		var generated bool
+		var generated, domain bool
 		var oid uint32
 		var modifier int32
-		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &c.NotNull, &value, &comment, &about, &generated); err != nil {
+		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
 		if found = true; infos[n] == nil {
 			infos[n] = &dialect.TableInfo{Schema: &record.Schema{Catalog: d.Name(), Path: paths[n]}}
 		}
 		info, schema := infos[n], infos[n].Schema
-		c.Type, c.Length = Type(oid, modifier)
+		if c.Type, c.Length = Type(oid, modifier); domain {
+			domains[oid] = append(domains[oid], [2]int{n, len(schema.Columns)})
+		}
 		c.Comment, schema.Comment = comment.String, about.String
 		if c.Default = pgDefault(value.String); generated {
 			c.Default = nil
@@ -80,7 +92,28 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	if err := rows.Err(); err != nil || !found {
 		return infos, dialect.Failed(d, err, list)
 	}
+	for oid, places := range domains {
+		base, err := d.baseOf(ctx, conn, oid)
+		if err != nil {
+			return nil, err
+		}
+		for _, at := range places {
+			c := &infos[at[0]].Schema.Columns[at[1]]
+			c.Native.Domain, c.Source, c.Type, c.Length, c.NotNull = c.Source, base.Source, base.Type, base.Length, c.NotNull || base.NotNull
+		}
+	}
 	return infos, d.indexes(ctx, conn, paths, infos)
+}
+
+// baseOf returns a column with the values of a domain. In the query for all columns, the recursion would look so expensive that the
+// server would compile it.
+func (d family) baseOf(ctx context.Context, conn *sql.Conn, domain uint32) (c record.Column, err error) {
+	ask := "SELECT format_type(base.type, base.modifier), base.* FROM (SELECT 1) x" + BaseType("$1::oid", "-1")
+	var oid uint32
+	var modifier int32
+	err = conn.QueryRowContext(ctx, ask, int64(domain)).Scan(&c.Source, &oid, &modifier, &c.NotNull)
+	c.Type, c.Length = Type(oid, modifier)
+	return c, dialect.Failed(d, err, ask)
 }
 
 // indexes adds the keys and indexes that are on columns alone.
@@ -143,10 +176,10 @@ func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string)
 		types, modifiers = append(types, fmt.Sprint(f.DataTypeOID)), append(modifiers, fmt.Sprint(f.TypeModifier))
 		tables, attributes = append(tables, fmt.Sprint(f.TableOID)), append(attributes, fmt.Sprint(f.TableAttributeNumber))
 	}
-	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), coalesce(a.attnotnull, false)
+	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), ` + columnCollation + `
 FROM unnest($1::oid[], $2::int[], $3::oid[], $4::int[]) WITH ORDINALITY f(type, modifier, rel, att, n)
 LEFT JOIN pg_class c ON c.oid = f.rel LEFT JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a ON a.attrelid = f.rel AND a.attnum = f.att
-ORDER BY f.n`
+LEFT JOIN pg_collation o ON o.oid = a.attcollation ORDER BY f.n`
 	array := func(values []string) string { return "{" + strings.Join(values, ",") + "}" }
 	rows, err := conn.QueryContext(ctx, look, array(types), array(modifiers), array(tables), array(attributes))
 	if err != nil {
@@ -157,8 +190,7 @@ ORDER BY f.n`
 	for rows.Next() {
 		f := fields[len(out)]
 		c := dialect.QueryColumn{Column: record.Column{Name: f.Name}}
-		var stored bool // an outer join may return null for it
-		if err := rows.Scan(&c.Source, &c.Table.Schema, &c.Table.Table, &c.Stored, &stored); err != nil {
+		if err := rows.Scan(&c.Source, &c.Table.Schema, &c.Table.Table, &c.Stored, &c.Native.Collation); err != nil {
 			return nil, dialect.Failed(d, err, look)
 		}
 		c.Type, c.Length = Type(f.DataTypeOID, f.TypeModifier)

@@ -9,7 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/record"
 )
 
@@ -40,7 +40,7 @@ func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 	if _, err := d.Declare(record.Column{Type: t}); err != nil {
 		return nil, fmt.Errorf("PostgreSQL has no values of type %s", t)
 	}
-	print := convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
+	print := pgbinary.Printer(t)
 	return func(a arrow.Array) dialect.Cell {
 		var buf []byte
 		return func(i int) (driver.Value, error) {
@@ -52,7 +52,7 @@ func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 
 // pgArray returns an array as PostgreSQL writes it: {"a","b",NULL}.
 func pgArray(list *array.List, row int, t record.Type) string {
-	print := convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
+	print := pgbinary.Printer(t)
 	from, to := list.ValueOffsets(row)
 	values := list.ListValues()
 	out := []byte{'{'}

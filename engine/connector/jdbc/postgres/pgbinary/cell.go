@@ -2,6 +2,7 @@ package pgbinary
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
 	"slices"
 	"unsafe"
@@ -29,10 +30,11 @@ const (
 
 // cell collects the values of a column. Frequent types have slices of their own, which are several times faster than builders.
 type cell struct {
-	layout layout
-	oid    uint32
-	typ    record.Type
-	limit  decimal128.Num
+	layout   layout
+	oid      uint32
+	typ      record.Type
+	limit    decimal128.Num
+	verbatim bool // see Column
 
 	ints     []int32 // also the ends of texts
 	longs    []int64
@@ -46,7 +48,11 @@ type cell struct {
 }
 
 func newCell(c Column, builder array.Builder) (out cell, err error) {
-	out = cell{oid: c.OID, typ: c.Type, builder: builder}
+	out = cell{oid: c.OID, typ: c.Type, builder: builder, verbatim: c.Verbatim}
+	if c.Verbatim && !c.binary() {
+		out.layout = texts
+		return out, nil
+	}
 	switch c.OID {
 	case int4OID, float4OID:
 		out.layout = four
@@ -83,17 +89,21 @@ func (c *cell) add(row int, v []byte) error {
 		}
 		err = short(v, c.oid)
 	case eight:
-		if len(v) == 8 {
-			c.longs = append(c.longs, int64(binary.BigEndian.Uint64(v)))
+		if len(v) != 8 {
+			err = short(v, c.oid)
+			break
+		}
+		if n := int64(binary.BigEndian.Uint64(v)); n != dayMicros || c.oid != timeOID || c.verbatim {
+			c.longs = append(c.longs, n)
 			return nil
 		}
-		err = short(v, c.oid)
+		err = errEndOfDay
 	case days:
 		if len(v) != 4 {
 			err = short(v, c.oid)
 			break
 		}
-		if n := int32(binary.BigEndian.Uint32(v)); n != math.MaxInt32 && n != math.MinInt32 {
+		if n := int32(binary.BigEndian.Uint32(v)); n != math.MaxInt32 && n != math.MinInt32 || c.verbatim {
 			c.ints = append(c.ints, n+epochDays)
 			return nil
 		}
@@ -103,15 +113,19 @@ func (c *cell) add(row int, v []byte) error {
 			err = short(v, c.oid)
 			break
 		}
-		if n := int64(binary.BigEndian.Uint64(v)); n != math.MaxInt64 && n != math.MinInt64 {
+		n := int64(binary.BigEndian.Uint64(v))
+		if err = checkTimestamp(n); err == nil || c.verbatim {
 			c.longs = append(c.longs, n+epochMicros)
 			return nil
 		}
-		err = errInfinity
 	case numerics:
 		var n decimal128.Num
 		if n, err = decimalOf(v, &c.typ, &c.limit); err == nil {
 			c.decimals = append(c.decimals, n)
+			return nil
+		}
+		if c.verbatim && errors.Is(err, errNaN) {
+			c.decimals = append(c.decimals, NaN)
 			return nil
 		}
 	case texts:

@@ -13,18 +13,27 @@ import (
 	"seikan/engine/record"
 )
 
-// Column is a column of a result. Type must be what TypeOf returns for it.
+// Column is a column of a result. Type must be what TypeOf returns for it, or STRING if it is verbatim.
 type Column struct {
 	Name string
 	OID  uint32
 	Type record.Type
+	// Verbatim says that only an Encoder or a Printer gets the values. A STRING is then the server's text form. Dates and timestamps are
+	// the server's numbers plus the epoch, wrapping around, so that infinity survives. A TIME may be 24:00, and a DECIMAL may be NaN.
+	Verbatim bool
+}
+
+// binary reports whether the column is read in binary format.
+func (c Column) binary() bool {
+	t, known := TypeOf(c.OID, -1)
+	return known && (!c.Verbatim || t.Kind == c.Type.Kind && c.OID != charOID)
 }
 
 // Formats returns the format to ask the server for: 1 for columns whose binary format is known, 0 for text.
 func Formats(columns []Column) []int16 {
 	out := make([]int16, len(columns))
 	for i, c := range columns {
-		if _, ok := TypeOf(c.OID, -1); ok {
+		if c.binary() {
 			out[i] = 1
 		}
 	}
@@ -77,7 +86,23 @@ func (d *Decoder) Build() (columns []arrow.Array, rows int) {
 	return columns, rows
 }
 
-var errInfinity = errors.New("infinity has no counterpart; select another value for it in a query")
+var (
+	errInfinity = errors.New("infinity has no counterpart; select another value for it in a query")
+	errEndOfDay = errors.New("24:00:00 has no counterpart in TIME; cast the column to text in a query")
+	errOffset   = errors.New("TIME has no offset from UTC; select the column AT TIME ZONE 'UTC', or cast it to text in a query")
+	errTooLate  = errors.New("a timestamp after the year 294246 has no counterpart; cast the column to text in a query")
+)
+
+// checkTimestamp returns why a TIMESTAMP cannot hold the server's value, or nil.
+func checkTimestamp(micros int64) error {
+	switch {
+	case micros == math.MaxInt64 || micros == math.MinInt64:
+		return errInfinity
+	case micros > math.MaxInt64-epochMicros:
+		return errTooLate
+	}
+	return nil
+}
 
 func short(v []byte, oid uint32) error {
 	return fmt.Errorf("a value of type %d has %d bytes", oid, len(v))
@@ -139,12 +164,22 @@ func scalarDecoder(oid uint32, t record.Type, into array.Builder) (func(v []byte
 			return nil
 		}, nil
 	case *array.Time64Builder:
-		return func(v []byte) error { b.Append(arrow.Time64(binary.BigEndian.Uint64(v))); return nil }, nil // without the zone of timetz
+		return func(v []byte) error {
+			micros := binary.BigEndian.Uint64(v)
+			switch {
+			case micros == dayMicros:
+				return errEndOfDay
+			case oid == timetzOID && binary.BigEndian.Uint32(v[8:]) != 0:
+				return errOffset
+			}
+			b.Append(arrow.Time64(micros))
+			return nil
+		}, nil
 	case *array.TimestampBuilder:
 		return func(v []byte) error {
 			micros := int64(binary.BigEndian.Uint64(v))
-			if micros == math.MaxInt64 || micros == math.MinInt64 {
-				return errInfinity
+			if err := checkTimestamp(micros); err != nil {
+				return err
 			}
 			b.Append(arrow.Timestamp(micros + epochMicros))
 			return nil
@@ -160,7 +195,8 @@ func scalarDecoder(oid uint32, t record.Type, into array.Builder) (func(v []byte
 // PostgreSQL counts from 2000-01-01.
 const (
 	epochDays   = 10957
-	epochMicros = epochDays * 86400 * 1_000_000
+	dayMicros   = 86400 * 1_000_000
+	epochMicros = epochDays * dayMicros
 )
 
 func textDecoder(oid uint32, b *array.StringBuilder) func(v []byte) error {
@@ -237,6 +273,9 @@ func arrayValues(v []byte) ([][]byte, error) {
 	}
 	if len(v) < 20 {
 		return nil, fmt.Errorf("an array of %d bytes", len(v))
+	}
+	if first := int32(binary.BigEndian.Uint32(v[16:])); first != 1 {
+		return nil, fmt.Errorf("an array whose first index is %d; ARRAY has no bounds, so select column[:] or cast it to text in a query", first)
 	}
 	n, rest := int(binary.BigEndian.Uint32(v[12:])), v[20:]
 	if n > len(rest)/4 {

@@ -3,6 +3,7 @@ package pgbinary
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -222,7 +223,17 @@ func temporalEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 		return func(col arrow.Array) put {
 			c := col.(*array.Date32)
 			return func(dst []byte, row int) ([]byte, error) {
-				return binary.BigEndian.AppendUint64(dst, uint64((int64(c.Value(row))-epochDays)*86400*1_000_000)), nil
+				days := int64(int32(c.Value(row)) - epochDays)
+				micros := days * dayMicros
+				switch {
+				case days == math.MaxInt32:
+					micros = math.MaxInt64
+				case days == math.MinInt32:
+					micros = math.MinInt64
+				case micros/dayMicros != days:
+					return dst, errors.New("the date is out of range for timestamp")
+				}
+				return binary.BigEndian.AppendUint64(dst, uint64(micros)), nil
 			}
 		}
 	case t.Kind == record.Time && oid == timeOID:
@@ -264,7 +275,7 @@ func textEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 		if oid == uuidOID || convert.Supports(t, as) != nil {
 			return nil
 		}
-		print := convert.Printer(t, as)
+		print := Printer(t)
 		return func(col arrow.Array) put {
 			return func(dst []byte, row int) ([]byte, error) { return print(version(dst, oid), col, row), nil }
 		}

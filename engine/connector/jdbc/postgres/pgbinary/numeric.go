@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"math/bits"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -20,6 +21,11 @@ const (
 	notANumber    = 0xC000
 	infinite      = 0xD000 // and 0xF000
 )
+
+// NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
+var NaN = decimal128.New(math.MaxInt64, math.MaxUint64)
+
+var errNaN = errors.New("NaN has no counterpart in DECIMAL; select another value for it in a query")
 
 var powers = func() (out [20]uint64) {
 	p := uint64(1)
@@ -134,7 +140,7 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 	case negative:
 		minus = true
 	case notANumber:
-		return n, false, errors.New("NaN has no counterpart in DECIMAL; select another value for it in a query")
+		return n, false, errNaN
 	default:
 		return n, false, errInfinity
 	}
@@ -182,6 +188,9 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 	v := uint128{uint64(n.HighBits()), n.LowBits()}
 	if v.hi == 0 && scale <= 4 {
 		return appendShort(dst, v.lo, scale, sign)
+	}
+	if n == NaN {
+		return binary.BigEndian.AppendUint64(dst, notANumber<<16)
 	}
 	// Digits in base 10000, the last one first. The first of them has 1 to 4 digits after the point, or none.
 	var digits [12]uint16

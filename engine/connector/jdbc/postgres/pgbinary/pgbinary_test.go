@@ -26,7 +26,7 @@ func decode(t *testing.T, oid uint32, modifier int32, v []byte) string {
 	typ, _ := TypeOf(oid, modifier)
 	b := builder(typ)
 	defer b.Release()
-	d, err := NewDecoder([]Column{{"c", oid, typ}}, []array.Builder{b})
+	d, err := NewDecoder([]Column{{Name: "c", OID: oid, Type: typ}}, []array.Builder{b})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func transfer(t *testing.T, from record.Type, col arrow.Array, oid uint32, modif
 	typ, _ := TypeOf(oid, modifier)
 	b := builder(typ)
 	defer b.Release()
-	d, err := NewDecoder([]Column{{"c", oid, typ}}, []array.Builder{b})
+	d, err := NewDecoder([]Column{{Name: "c", OID: oid, Type: typ}}, []array.Builder{b})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -299,7 +299,7 @@ func TestNullsAndPartsOfColumnsStayInTheirRows(t *testing.T) {
 func TestALargeTextTakesNoRoomInTheNextBatch(t *testing.T) {
 	t.Parallel()
 	typ := record.Of(record.String)
-	d, err := NewDecoder([]Column{{"c", textOID, typ}}, []array.Builder{builder(typ)})
+	d, err := NewDecoder([]Column{{Name: "c", OID: textOID, Type: typ}}, []array.Builder{builder(typ)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -382,7 +382,7 @@ func BenchmarkDecode(b *testing.B) {
 	}
 	into, from := make([]array.Builder, len(to)), make([]Column, len(to))
 	for i, c := range to {
-		into[i], from[i] = builder(types[i]), Column{c.Name, c.OID, types[i]}
+		into[i], from[i] = builder(types[i]), Column{Name: c.Name, OID: c.OID, Type: types[i]}
 	}
 	d, err := NewDecoder(from, into)
 	if err != nil {

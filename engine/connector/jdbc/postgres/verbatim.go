@@ -1,0 +1,91 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// System implements dialect.VerbatimReader.
+func (d server) System() string { return d.Name() }
+
+// Verbatim implements dialect.VerbatimReader. Dates, times and numeric(p,s) keep their types, and with them the binary format: see
+// pgbinary.Column.Verbatim.
+func (server) Verbatim(c record.Column) record.Column {
+	c.Verbatim = true
+	switch t := c.Type; {
+	case t.Kind == record.Array,
+		t.Kind == record.Time && strings.HasSuffix(c.Source, "with time zone"),
+		t.Kind == record.Decimal && c.Source != fmt.Sprintf("numeric(%d,%d)", t.Precision, t.Scale):
+		c.Type = record.Of(record.String)
+	}
+	return c
+}
+
+// BaseType returns a join that adds the row base to a query: the type and the modifier below all domains, and whether one of them is NOT
+// NULL. oid and modifier are expressions.
+func BaseType(oid, modifier string) string {
+	return ` CROSS JOIN LATERAL (SELECT coalesce(d.type, ` + oid + `) AS type, coalesce(d.modifier, ` + modifier + `) AS modifier, coalesce(d.required, false) AS required
+  FROM (SELECT 1) one LEFT JOIN (WITH RECURSIVE below(type, modifier, required, depth) AS (
+    SELECT typbasetype, typtypmod, typnotnull, 1 FROM pg_type WHERE oid = ` + oid + ` AND typtype = 'd'
+    UNION ALL SELECT p.typbasetype, p.typtypmod, below.required OR p.typnotnull, depth + 1 FROM below JOIN pg_type p ON p.oid = below.type AND p.typtype = 'd')
+  SELECT * FROM below ORDER BY depth DESC LIMIT 1) d ON true) base `
+}
+
+// collationName is the name of the row o of pg_collation, as a statement needs it.
+const collationName = `CASE WHEN pg_collation_is_visible(o.oid) THEN '' ELSE o.collnamespace::regnamespace::text || '.' END || quote_ident(o.collname)`
+
+// columnCollation is collationName, but empty for the default of the database and for null.
+const columnCollation = `CASE WHEN o.collname <> 'default' THEN ` + collationName + ` ELSE '' END`
+
+// DeclareNative implements dialect.NativeDeclarer.
+func (d server) DeclareNative(ctx context.Context, conn *sql.Conn, columns []record.Column, lacks func(column, missing, instead string)) ([]string, error) {
+	var types, collations []string
+	for _, c := range columns {
+		types, collations = append(types, c.Source, c.Native.Domain), append(collations, c.Native.Collation)
+	}
+	// to_regtype fails for a schema that the user may not use. Pseudo-types and some internal ones take no values.
+	const list = `SELECT 'type ' || name FROM (SELECT DISTINCT unnest($1::text[]) AS name) u WHERE CASE WHEN name <> '' AND NOT EXISTS (
+    SELECT 1 FROM pg_namespace n WHERE strpos(name, quote_ident(n.nspname) || '.') = 1 AND NOT has_schema_privilege(n.oid, 'USAGE'))
+  THEN (SELECT t.typtype <> 'p' AND has_type_privilege(t.oid, 'USAGE') AND t.typinput::text !~ '^(pg_(node_tree|ndistinct|dependencies|mcv_list)_in|brin_|gtsvectorin)'
+    FROM pg_type t WHERE t.oid = (SELECT to_regtype(name)::oid)) END
+UNION ALL SELECT 'collation ' || name FROM (SELECT ` + collationName + ` AS name FROM pg_collation o
+  WHERE array_to_string($2::text[], '') <> '' AND o.collencoding IN (-1, pg_char_to_encoding(getdatabaseencoding()))) c WHERE name = ANY ($2::text[])`
+	has := map[string]bool{}
+	err := dialect.EachRow(ctx, conn, d, list, []any{textArray(types), textArray(collations)}, func(row []driver.Value) bool {
+		has[fmt.Sprint(row[0])] = true
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	out := make([]string, len(columns))
+	for i, c := range columns {
+		wanted := cmp.Or(c.Native.Domain, c.Source)
+		switch {
+		case has["type "+wanted]:
+			out[i] = wanted
+		case has["type "+c.Source]:
+			out[i] = c.Source
+		case strings.HasSuffix(c.Source, "[]"):
+			out[i] = "text[]"
+		default:
+			out[i] = "text"
+		}
+		if out[i] != wanted {
+			lacks(c.Name, "type "+wanted, out[i])
+		}
+		if name := c.Native.Collation; has["collation "+name] {
+			out[i] += " COLLATE " + name
+		} else if name != "" {
+			lacks(c.Name, "collation "+name, "the default collation")
+		}
+	}
+	return out, nil
+}
