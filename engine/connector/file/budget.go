@@ -13,7 +13,7 @@ import (
 const (
 	maxOpen     = 64        // open parts
 	maxBuffered = 128 << 20 // bytes that their encoders have collected
-	maxIdle     = 64 << 20  // bytes in the parts of other tables than the one being written
+	maxIdle     = 32 << 20  // bytes in the parts of other tables than the one being written
 )
 
 // budget has the open parts of all tables of a subtask, and keeps them within the limits. Its methods look at each open part, so
