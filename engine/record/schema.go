@@ -83,6 +83,9 @@ const (
 	VectorIndexKey ConstraintKind = "VECTOR_INDEX_KEY"
 )
 
+// PrefixKey is a unique key of MySQL on the first characters of its columns. Rows are neither ordered nor upserted by it.
+const PrefixKey ConstraintKind = "PREFIX_KEY"
+
 // ConstraintKey is an index or a unique key.
 type ConstraintKey struct {
 	Name    string

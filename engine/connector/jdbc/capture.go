@@ -58,6 +58,7 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
 	c.warnOfParameters(job.Log)
+	c.Target.Coerce = true
 	return &Connection{c}, nil
 }
 

@@ -73,7 +73,7 @@ func TestMySQLValuesWithoutCounterpartAreBadRows(t *testing.T) {
 	onMySQL(t, func(t *testing.T, db string) {
 		exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, n decimal(65,30), d date NOT NULL, s datetime, c time)",
 			"INSERT IGNORE INTO t VALUES (1, NULL, '0000-00-00', NULL, NULL), (2, 123456789012345678901234567890, '2024-01-01', NULL, NULL), (3, NULL, '2024-01-01', '0000-00-00', '838:59:59'), (5, 1, '2024-01-01', '0000-00-00', '-00:00:01'), (6, 1, '2024-01-01', '0000-00-00', '00:00:01')")
-		for parameters, good := range map[string]int{"": 1, "&zeroDateTimeBehavior=CONVERT_TO_NULL": 2, "&zeroDateTimeBehavior=ROUND": 2, "&zeroDateTimeBehavior=EXCEPTION": 0} {
+		for parameters, good := range map[string]int{"": 0, "&zeroDateTimeBehavior=CONVERT_TO_NULL": 2, "&zeroDateTimeBehavior=ROUND": 2, "&zeroDateTimeBehavior=EXCEPTION": 0} {
 			s := mustSource(t, db+parameters, "table_path = t")
 			task, bad := tolerant(t)
 			got, err := readAll(t, s, task, splitsOf(t, s)...)
@@ -81,7 +81,7 @@ func TestMySQLValuesWithoutCounterpartAreBadRows(t *testing.T) {
 				t.Fatalf("%s: %v %v %v", parameters, got, *bad, err)
 			}
 			if parameters == "" {
-				wantRows(t, got, "+I|6|1|2024-01-01|∅|00:00:01.000000")
+				wantError(t, (*bad)[4].Err, "table t, column s", "invalid date")
 				wantError(t, (*bad)[0].Err, "table t, column d", "0000-00-00", "zeroDateTimeBehavior")
 			}
 		}
@@ -94,9 +94,9 @@ func TestMySQLValuesWithoutCounterpartAreBadRows(t *testing.T) {
 func TestMySQLTypesFollowTheURL(t *testing.T) {
 	t.Parallel()
 	onMySQL(t, func(t *testing.T, db string) {
-		exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, flag tinyint(1), at timestamp NULL)", "SET time_zone = '+00:00'", "INSERT INTO t VALUES (1, 2, '2024-07-01 12:00:00'), (2, 0, '2024-01-01 12:00:00')")
+		exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, flag tinyint(1), at timestamp NULL)", "SET time_zone = '+00:00'", "INSERT INTO t VALUES (1, 1, '2024-07-01 12:00:00'), (2, 0, '2024-01-01 12:00:00')")
 		wantRows(t, read(t, db, "table_path = t"), "+I|1|true|2024-07-01T12:00:00Z", "+I|2|false|2024-01-01T12:00:00Z")
-		wantRows(t, read(t, db+"&tinyInt1isBit=false&serverTimezone=Europe/Berlin", "table_path = t"), "+I|1|2|2024-07-01T14:00:00", "+I|2|0|2024-01-01T13:00:00")
+		wantRows(t, read(t, db+"&tinyInt1isBit=false&serverTimezone=Europe/Berlin", "table_path = t"), "+I|1|1|2024-07-01T14:00:00", "+I|2|0|2024-01-01T13:00:00")
 		exec(t, db, "CREATE TABLE shanghai LIKE t", "CREATE TABLE shown (id int PRIMARY KEY, flag int, at datetime)")
 		zone := db + "&serverTimezone=GMT%2B8"
 		copied(t, zone, "table_path = t", zone, "generate_sink_sql = true\n table = shanghai")

@@ -111,6 +111,9 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 	if s, err = s.withNativeTypes(ctx, conn); err != nil {
 		return nil, err
 	}
+	if s, err = s.withServerTypes(ctx, conn); err != nil {
+		return nil, err
+	}
 	out, err := s.createTable(known)
 	if _, own := s.Dialect.(dialect.TableShaper); own {
 		return out, err
@@ -127,26 +130,20 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 
 // createTable returns the statements that create the target table and its indexes.
 func (s *sink) createTable(known dialect.Collations) ([]string, error) {
+	layout, err := s.layout(known)
+	if err != nil {
+		return nil, err
+	}
 	var lines []string
 	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
 	for i, c := range s.Input.Columns {
-		typ, err := c.Sink, error(nil)
+		typ := layout.Columns[i].Type
+		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation)
 		switch {
-		case typ != "":
-		case restricts && s.inKey(i):
-			typ, err = restricted.DeclareKey(c, s.Input.Catalog)
-		default:
-			typ, err = s.Dialect.Declare(s.native(c))
-		}
-		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
-		}
-		line := s.Dialect.Quote(s.Columns[i]) + " " + typ
-		if c.Sink == "" {
-			line += dialect.Collate(typ, known.Choose(c, s.inKey(i)))
-		}
-		if c.NotNull || s.notNull && slices.Contains(s.Keys, i) {
+		case c.NotNull || s.notNull && slices.Contains(s.Keys, i):
 			line += " NOT NULL"
+		case restricts && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"): // older servers of MySQL would store the current time for null
+			line += " NULL"
 		}
 		if restricts && c.Comment != "" {
 			line += restricted.Comment(c.Comment, false)
@@ -162,30 +159,11 @@ func (s *sink) createTable(known dialect.Collations) ([]string, error) {
 		lines = append(lines, kind+strings.Join(dialect.QuoteAll(s.Dialect, keys), ", ")+")")
 	}
 	var after []string
-	for n, k := range s.Input.Constraints {
-		var names, columns []string
-		for _, c := range k.Columns {
-			if i := s.Input.Index(c.Name); i >= 0 {
-				names = append(names, s.Columns[i])
-				name := s.Dialect.Quote(s.Columns[i])
-				if restricts && !s.inKey(i) {
-					name = restricted.Indexed(s.Input.Columns[i], s.Columns[i])
-				}
-				columns = append(columns, name+sorted(c.Sort))
-			}
-		}
-		kind := "INDEX "
-		if k.Kind == record.UniqueKey {
+	for _, index := range layout.Indexes {
+		kind, name, list := "INDEX ", index.Name, s.indexColumns(index)
+		if index.Unique {
 			kind = "UNIQUE INDEX "
 		}
-		if !s.index || k.Kind != record.UniqueKey && k.Kind != record.IndexKey || len(columns) < len(k.Columns) || len(columns) == 0 || slices.Equal(names, keys) {
-			continue
-		}
-		name := k.Name
-		if name == "" {
-			name = fmt.Sprintf("key%d", n)
-		}
-		list := " (" + strings.Join(columns, ", ") + ")"
 		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
 			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.MaxName()))+list)
 			continue
@@ -216,13 +194,6 @@ func (s *sink) inKey(i int) bool {
 	return slices.Contains(s.Keys, i) || s.index && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
 		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
 	})
-}
-
-func sorted(sort string) string {
-	if strings.EqualFold(sort, "DESC") {
-		return " DESC"
-	}
-	return ""
 }
 
 // fits checks that an existing table can store the rows.

@@ -66,6 +66,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	if err != nil {
 		return nil, err
 	}
+	c.Verbatim = slices.ContainsFunc(input.Columns, func(c record.Column) bool { return c.Verbatim })
 	log := job.Log
 	if len(job.Tables) > 0 && job.Tables[0] != input.Table() { // one warning for all tables
 		log = nil
@@ -210,7 +211,7 @@ func (s *sink) supports(columns []int) error {
 
 // native returns a column without the type name of another kind of database.
 func (s *sink) native(c record.Column) record.Column {
-	if s.Input.Catalog != s.Dialect.Name() {
+	if s.Input.Catalog != s.Dialect.Name() && !c.Verbatim {
 		c.Source = ""
 	}
 	return c

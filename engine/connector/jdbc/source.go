@@ -30,6 +30,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
+	c.narrowIntegers(opts)
 	c.readers = int(opts.Int("max_connections"))
 	if c.Target != nil {
 		c.Target.OwnSQL = hasOwnSQL(opts)
@@ -54,6 +55,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.markLocalTimes()
 		s.warnOfZone(conn, job.Log)
 		s.readVerbatim(job.TargetSystem)
+		s.allowNulls()
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err

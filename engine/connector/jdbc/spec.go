@@ -48,8 +48,8 @@ func sourceSpec() *option.Spec {
 		Doc: "Large tables are split into key ranges that are read in parallel. Rows whose key is null are read, too. " +
 			"Within a range, rows are read in key order, so that a restored job continues where it stopped. " +
 			"The result of a query without a key (a view, a join, GROUP BY) has no such order unless `partition_column` is set: after a failure, it is read again from the start.\n\n" +
-			"MySQL: TINYINT(1) is a BOOLEAN, unless `url` has the parameter `tinyInt1isBit=false`. A TIMESTAMP is a TIMESTAMP_TZ or, with `serverTimezone`, a TIMESTAMP in that zone. " +
-			"A date such as 0000-00-00 is null if the column may be null; otherwise its row is rejected. `zeroDateTimeBehavior` changes that.\n\n" +
+			"MySQL: TINYINT(1) is a BOOLEAN, see `int_type_narrowing`. A TIMESTAMP is a TIMESTAMP_TZ or, with `serverTimezone`, a TIMESTAMP in that zone. " +
+			"A row with a date such as 0000-00-00 is rejected, unless `url` has `zeroDateTimeBehavior`. A copy to MySQL or MariaDB without transforms keeps such values.\n\n" +
 			databases,
 		Rules: []option.Rule{option.Required("url")},
 		Example: `Jdbc {
@@ -72,6 +72,7 @@ func sourceSpec() *option.Spec {
 		{Key: "skip_analyze", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Do not refresh the statistics first."},
 		{Key: "fetch_size", Group: option.Reading, Type: option.Int, Default: int64(0), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
 		{Key: "decimal_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Oracle only; not used."},
+		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "MySQL: read TINYINT(1) as a BOOLEAN; a value other than 0 and 1 is then a rejected row. If false, it is a TINYINT, as with `tinyInt1isBit=false` in `url`."},
 	})
 }
 

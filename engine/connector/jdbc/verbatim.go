@@ -23,6 +23,8 @@ func (s *source) readVerbatim(targetSystem string) {
 	if !ok || v.System() != targetSystem {
 		return
 	}
+	// MySQL must accept its invalid dates as bounds. In the job's own SQL, that mode could change the result.
+	s.c.Verbatim = s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && !s.ownQuery()
 	for _, t := range s.tables {
 		columns := make([]record.Column, len(t.schema.Columns))
 		for i, c := range t.schema.Columns {

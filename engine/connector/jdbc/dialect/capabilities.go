@@ -24,8 +24,6 @@ type TableShaper interface {
 type KeyDeclarer interface {
 	// DeclareKey returns the type of a column in a key. catalog is the database that the table comes from.
 	DeclareKey(c record.Column, catalog string) (string, error)
-	// Indexed returns a column of an index.
-	Indexed(c record.Column, name string) string
 	// Comment returns what describes a column or a table in CREATE TABLE.
 	Comment(text string, table bool) string
 	// Suffix returns what CREATE TABLE needs after the columns, for a table that stores all texts.
@@ -144,4 +142,10 @@ type VerbatimReader interface {
 	// Verbatim returns a column as it is read for such a target. If its type cannot hold every value of the stored column, it gets
 	// one that can, usually STRING. Source stays.
 	Verbatim(c record.Column) record.Column
+}
+
+// NullReader is a dialect that may read a stored value as null.
+type NullReader interface {
+	// ReadsNull reports whether it may do so in a column.
+	ReadsNull(c record.Column) bool
 }

@@ -10,8 +10,9 @@ import (
 
 // Indexes collects the keys and indexes of a table from the rows of a catalog, which has one for each column.
 type Indexes struct {
-	keys   []record.ConstraintKey
-	partly map[string]bool // those that are not on whole columns alone
+	keys     []record.ConstraintKey
+	partly   map[string]bool // those that are left out
+	prefixed []string
 }
 
 // Add adds a column to the index name. It is null for an expression.
@@ -42,11 +43,19 @@ func (x *Indexes) Skip(name string) {
 	x.partly[name] = true
 }
 
+// Prefixed says that an index covers only the start of a column.
+func (x *Indexes) Prefixed(name string) { x.prefixed = append(x.prefixed, name) }
+
 // Describe adds the indexes to a schema. primary is the name of the one that is the primary key, or "".
 func (x *Indexes) Describe(s *record.Schema, primary string) {
 	for _, k := range x.keys {
 		switch {
 		case x.partly[k.Name]:
+		case slices.Contains(x.prefixed, k.Name):
+			if k.Kind == record.UniqueKey {
+				k.Kind = record.PrefixKey
+				s.Constraints = append(s.Constraints, k)
+			}
 		case k.Name == primary:
 			s.PrimaryKey = &record.PrimaryKey{Name: k.Name}
 			for _, c := range k.Columns {

@@ -18,6 +18,7 @@ type Endpoint struct {
 	Timeout    time.Duration
 	Waits      bool         // Timeout is given, and not the default
 	Write      bool         // the sessions are for a sink
+	Verbatim   bool         // they carry the values of a VerbatimReader
 	Probe      bool         // to read names only: nothing is changed, not even by properties
 	Log        *slog.Logger // for warnings about ignored properties; may be nil
 }

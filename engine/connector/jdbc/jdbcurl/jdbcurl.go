@@ -57,6 +57,9 @@ type Target struct {
 	YearIsDate   bool
 	Variables    []Variable // of each session
 	MultiQueries bool       // custom_sql may have several statements
+	// Coerce reads a tinyint(1) other than 0 as true and, unless ZeroDates is set, a zero date as null if the column may be null.
+	// Change data capture sets it.
+	Coerce bool
 
 	Unknown  []string // parameters that nothing uses, in order
 	Warnings []string // about parameters that apply only in part
@@ -76,7 +79,7 @@ type ZeroDates uint8
 
 // The values of zeroDateTimeBehavior.
 const (
-	ZeroIsUnset ZeroDates = iota // null if the column may be null, else a bad row
+	ZeroIsUnset ZeroDates = iota // a bad row, but see Target.Coerce
 	ZeroIsBad
 	ZeroIsNull
 	ZeroIsFirst // 0001-01-01

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -31,17 +30,7 @@ func Appenders(target *jdbcurl.Target, schema *record.Schema, into *array.Record
 
 // Type returns what the source makes of a type of MySQL, such as decimal(10,2) unsigned.
 func Type(target *jdbcurl.Target, full string) (t record.Type, length *int64) {
-	typ := mysqlColumn{kind: full, full: full}
-	if m := mysqlFull.FindStringSubmatch(full); m != nil {
-		typ.kind = m[1]
-		typ.precision, _ = strconv.Atoi(m[2])
-		typ.scale, _ = strconv.Atoi(m[3])
-		typ.length = int64(typ.precision)
-		if mysqlTypes[m[1]].Temporal() {
-			typ.scale = typ.precision
-		}
-	}
-	return typ.typeOf(target)
+	return parseType(full).typeOf(target)
 }
 
 // Row returns the row with a key as the transaction of conn sees it, or nil if there is none.

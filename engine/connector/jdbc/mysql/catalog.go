@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"fmt"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -81,7 +82,7 @@ func (d family) resultColumns(ctx context.Context, conn *sql.Conn, query string)
 			full = name + " unsigned"
 		}
 		typ := mysqlColumn{kind: name, full: full}
-		if precision, scale, ok := t.DecimalSize(); ok && scale <= 30 {
+		if precision, scale, ok := t.DecimalSize(); ok && (scale <= 30 || name == "decimal") {
 			typ.precision, typ.scale = int(min(precision, 65)), int(scale)
 		}
 		c := dialect.QueryColumn{Column: record.Column{Name: t.Name()}}
@@ -90,6 +91,12 @@ func (d family) resultColumns(ctx context.Context, conn *sql.Conn, query string)
 			c.Source = name
 		case "timestamp":
 			c.Source = "timestamp(6)"
+		case "boolean":
+			c.Source = "tinyint(1)"
+		case "decimal":
+			if typ.exceedsDecimal() {
+				c.Source = fmt.Sprintf("decimal(%d,%d)", typ.precision, typ.scale)
+			}
 		}
 		c.Type, _ = typ.typeOf(d.target)
 		out = append(out, c)

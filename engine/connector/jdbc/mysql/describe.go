@@ -132,7 +132,7 @@ FROM information_schema.columns WHERE %s ORDER BY ordinal_position`
 	return found, d.indexes(ctx, conn, tables, found)
 }
 
-// indexes adds the keys and indexes that are on whole columns alone.
+// indexes adds the keys and indexes that have no expressions.
 func (d family) indexes(ctx context.Context, conn *sql.Conn, tables []record.TablePath, infos map[string]*dialect.TableInfo) error {
 	const list = `SELECT table_name, index_name, non_unique, column_name, sub_part IS NOT NULL, COALESCE(collation, '') = 'D' FROM information_schema.statistics
 WHERE %s AND index_type = 'BTREE' ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index`
@@ -148,7 +148,7 @@ WHERE %s AND index_type = 'BTREE' ORDER BY index_name <> 'PRIMARY', index_name, 
 			found[table] = &dialect.Indexes{}
 		}
 		if found[table].Add(name, !repeats, column, desc); part {
-			found[table].Skip(name)
+			found[table].Prefixed(name)
 		}
 		return nil
 	})

@@ -22,6 +22,9 @@ import (
 
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
 	out := &mysqlConnector{settings: Settings(c), plain: mysqlOwns[c.Target.Product].few, zone: c.Target.SessionZone(c.Write)}
+	if c.Verbatim {
+		out.settings = append(out.settings, allowInvalidDates)
+	}
 	for _, h := range c.Target.Hosts {
 		config, err := mysqlConfig(c, h)
 		if err == nil {
@@ -192,7 +195,7 @@ func (c *mysqlConn) PrepareContext(ctx context.Context, query string) (driver.St
 	if c.plain {
 		return mysqlStatement{c, query}, nil
 	}
-	return c.mysqlSession.PrepareContext(ctx, query)
+	return c.prepareOnServer(ctx, query)
 }
 
 // mysqlStatement is a statement into which the driver writes the arguments.

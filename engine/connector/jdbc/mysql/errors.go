@@ -46,7 +46,7 @@ func (d family) Classify(err error) dialect.Failure {
 		return dialect.Locked
 	case slices.Contains(mysqlTransient, e.Number):
 		return dialect.Transient
-	case slices.Contains(mysqlRejected, e.Number):
+	case slices.Contains(mysqlRejected, e.Number), parameterTooLarge(err):
 		return dialect.RejectedRow
 	}
 	return dialect.Permanent

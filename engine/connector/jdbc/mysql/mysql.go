@@ -83,6 +83,10 @@ func (family) Selected(expr string, c record.Column) string {
 		return expr + " + 0e0"
 	case record.Boolean:
 		return expr + " + 0"
+	case record.TinyInt:
+		if c.Verbatim && strings.HasPrefix(c.Source, "tinyint(1)") { // the driver would make a bool of it
+			return expr + " + 0"
+		}
 	}
 	return expr
 }
@@ -119,7 +123,8 @@ func (d family) Upsert(keys, others []string) string {
 	for i, k := range keys {
 		same[i] = fmt.Sprintf("%s <=> VALUES(%s)", d.Quote(k), d.Quote(k))
 	}
-	sets := []string{fmt.Sprintf("%s = IF(%s, %s, CAST('%s' AS SIGNED))", key, strings.Join(same, " AND "), key, otherKey)}
+	// Both results have the type of the key, because MariaDB does not mix a uuid with a number.
+	sets := []string{fmt.Sprintf("%s = IF(IF(%s, 1, CAST('%s' AS SIGNED)), %[1]s, %[1]s)", key, strings.Join(same, " AND "), otherKey)}
 	for _, c := range others {
 		sets = append(sets, d.Quote(c)+" = VALUES("+d.Quote(c)+")")
 	}

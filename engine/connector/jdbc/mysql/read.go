@@ -93,7 +93,17 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 	case *array.Int8Builder:
 		return mysqlInts(t, other, func(n int64) { b.Append(int8(n)) }), nil
 	case *array.BooleanBuilder:
-		return mysqlInts(record.Of(record.BigInt), other, func(n int64) { b.Append(n != 0) }), nil
+		add := mysqlInts(record.Of(record.BigInt), other, func(n int64) { b.Append(n != 0) })
+		if d.coerces() {
+			return add, nil
+		}
+		return func(v driver.Value) error {
+			if n, ok := v.(int64); ok && n != 0 && n != 1 {
+				b.AppendNull()
+				return fmt.Errorf("%d is not a BOOLEAN; set int_type_narrowing = false in the source to read tinyint(1) as a number", n)
+			}
+			return add(v)
+		}, nil
 	case *array.Float64Builder:
 		return func(v driver.Value) error {
 			if f, ok := v.(float64); ok {
@@ -111,6 +121,9 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 			return other(v)
 		}, nil
 	case *array.StringBuilder:
+		if textForm(c) {
+			return textFormReader(b, other), nil
+		}
 		return func(v driver.Value) error {
 			switch x := v.(type) {
 			case []byte:
@@ -204,6 +217,8 @@ func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) f
 	}
 }
 
+func (d family) coerces() bool { return d.target == nil || d.target.Coerce }
+
 // moments reads dates and times. MySQL can store dates that do not exist, such as 0000-00-00 and 2026-02-00.
 func (d family) moments(c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
 	behavior := jdbcurl.ZeroIsUnset
@@ -225,11 +240,14 @@ func (d family) moments(c record.Column, b array.Builder, other func(driver.Valu
 		case behavior == jdbcurl.ZeroIsFirst:
 			add([]byte("0001-01-01 00:00:00"[:min(len(text), 19)]))
 			return nil
-		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull:
+		case behavior == jdbcurl.ZeroIsUnset && c.Verbatim && c.Type.Kind == record.TimestampTZ:
+			b.(*array.TimestampBuilder).Append(zeroTimestamp)
+			return nil
+		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull && d.coerces():
 			b.AppendNull()
 			return nil
 		}
 		b.AppendNull()
-		return fmt.Errorf("%s is no date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null", text)
+		return fmt.Errorf("%s is an invalid date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null", text)
 	}
 }

@@ -88,6 +88,21 @@ var mysqlStamp = regexp.MustCompile(`^timestamp(\([0-6]\))?$`)
 // mysqlFull splits a type of information_schema, such as decimal(10,2) unsigned.
 var mysqlFull = regexp.MustCompile(`^([a-z0-9]+)(?:\((\d+)(?:,(\d+))?\))?( unsigned)?( zerofill)?$`)
 
+// parseType splits the name of a type. If it has another form than mysqlFull, kind is the whole name.
+func parseType(full string) mysqlColumn {
+	typ := mysqlColumn{kind: full, full: full}
+	if m := mysqlFull.FindStringSubmatch(full); m != nil {
+		typ.kind = m[1]
+		typ.precision, _ = strconv.Atoi(m[2])
+		typ.scale, _ = strconv.Atoi(m[3])
+		typ.length = int64(typ.precision)
+		if mysqlTypes[m[1]].Temporal() {
+			typ.scale = typ.precision
+		}
+	}
+	return typ
+}
+
 // Kept returns the type that a column had in another table of MySQL, if its values still have it.
 func (d family) Kept(c record.Column) (string, bool) {
 	if enumerated(c) && c.Type.Kind == record.String && strings.HasSuffix(c.Source, ")") {
@@ -97,13 +112,8 @@ func (d family) Kept(c record.Column) (string, bool) {
 	if m == nil || m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit"}, m[1]) {
 		return "", false
 	}
-	typ := mysqlColumn{kind: m[1], full: c.Source}
-	typ.precision, _ = strconv.Atoi(m[2])
-	if typ.scale, _ = strconv.Atoi(m[3]); mysqlTypes[m[1]].Temporal() {
-		typ.scale = typ.precision
-	}
-	was, _ := typ.typeOf(d.target)
-	return c.Source, was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale
+	was, _ := parseType(c.Source).typeOf(d.target)
+	return c.Source, c.Verbatim || was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale
 }
 
 func (d family) Declare(c record.Column) (string, error) {
@@ -171,12 +181,12 @@ func mysqlText(c record.Column) string {
 	return "MEDIUMTEXT"
 }
 
-// maxMySQLKey is the length of texts in the keys of a created table. An index has at most 3072 bytes.
+// maxMySQLKey is the length of an indexed prefix, and of texts in a key that is not sized as a whole.
 const maxMySQLKey = 255
 
 // DeclareKey declares texts and bytes with a length.
 func (d family) DeclareKey(c record.Column, from string) (string, error) {
-	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes {
+	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes || textForm(c) {
 		return d.Declare(c)
 	}
 	if _, ok := d.Kept(c); ok && c.Length != nil && *c.Length <= 768 && mysqlOrMariaDB(from) {
@@ -191,12 +201,4 @@ func (d family) DeclareKey(c record.Column, from string) (string, error) {
 
 func mysqlOrMariaDB(catalog string) bool {
 	return catalog == string(jdbcurl.MySQL) || catalog == string(jdbcurl.MariaDB)
-}
-
-// Indexed implements keyDeclarer. An index covers the start of long texts.
-func (d family) Indexed(c record.Column, name string) string {
-	if typ, err := d.Declare(c); err == nil && (strings.HasSuffix(strings.ToUpper(typ), "TEXT") || strings.HasSuffix(strings.ToUpper(typ), "BLOB") || c.Length != nil && *c.Length > 768) {
-		return fmt.Sprintf("%s(%d)", d.Quote(name), maxMySQLKey)
-	}
-	return d.Quote(name)
 }

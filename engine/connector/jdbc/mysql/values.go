@@ -17,8 +17,22 @@ import (
 
 var errNoNumber = errors.New("MySQL has no NaN and no Infinity; replace them in a transform")
 
-// printer returns the function that prints values for the server. Moments have no offset: they are in the zone of the session.
+// printer returns the function that prints values for the server.
 func (d family) printer(t record.Type) convert.Print {
+	print := d.sessionPrinter(t)
+	if t.Kind != record.TimestampTZ || t.Nanos() {
+		return print
+	}
+	return func(dst []byte, col arrow.Array, row int) []byte {
+		if col.(*array.Timestamp).Value(row) == zeroTimestamp {
+			return append(dst, "0000-00-00 00:00:00"...)
+		}
+		return print(dst, col, row)
+	}
+}
+
+// sessionPrinter prints instants without an offset, in the zone of the session.
+func (d family) sessionPrinter(t record.Type) convert.Print {
 	options := convert.Options{DateTime: convert.DateTimeDashShort}
 	if t.Kind != record.TimestampTZ {
 		return convert.Printer(t, options)
@@ -108,6 +122,8 @@ func (d family) Literal(t record.Type, backslashes bool) (Literal, error) {
 				return dst, errNoNumber
 			case math.Abs(f) > 3.4e38 && t.Kind == record.Float: // the shortest text is above the greatest FLOAT
 				return convert.AppendDouble(dst, f), nil
+			case f == 0 && math.Signbit(f): // without an exponent it is a DECIMAL, which has no negative zero
+				return append(dst, "-0e0"...), nil
 			}
 			return print(dst, col, row), nil
 		}, nil
