@@ -46,6 +46,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 
 // follow makes w write rows with the new columns.
 func (w *tableWriter) follow(change *record.SchemaChange) error {
+	w.described = false
 	return w.update(func(s *sink) (*sink, error) { return s.with(change) })
 }
 

@@ -20,6 +20,11 @@ func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, err
 		if err != nil {
 			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
 		}
+		if d, ok := w.s.Dialect.(dialect.ColumnBinder); ok {
+			if own := d.BindColumn(&w.s.Target, c); own != nil {
+				bind = own
+			}
+		}
 		out[i] = bind(b.Data.Column(c))
 	}
 	return out, nil

@@ -56,6 +56,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.warnOfZone(conn, job.Log)
 		s.readVerbatim(job.TargetSystem)
 		s.allowNulls()
+		err = s.readInheritedOnce(ctx, conn, job.Log)
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err

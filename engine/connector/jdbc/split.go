@@ -156,7 +156,7 @@ func (t *table) splits(all []bounds, rows int64, first int, from *shared) ([]plu
 			return nil, fmt.Errorf("splits of %s: %w", t.schema.Table(), err)
 		}
 		h := fnv.New64a()
-		h.Write([]byte(t.from))
+		h.Write([]byte(t.identity()))
 		h.Write(data)
 		if b.Shared = from; from != nil {
 			if data, err = json.Marshal(b); err != nil {

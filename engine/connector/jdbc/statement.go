@@ -56,7 +56,7 @@ func (s *sink) arguments(v verb) []int {
 
 // deletesFirst reports whether rows with the same key must be deleted before an INSERT.
 func (s *sink) deletesFirst() bool {
-	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others())) == ""
+	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.UpsertClause() == ""
 }
 
 // statement returns the text of a statement for n rows.
@@ -108,7 +108,7 @@ func (s *sink) statement(v verb, n int) string {
 		b.WriteByte(')')
 	}
 	if s.Upserts() {
-		b.WriteString(s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others())))
+		b.WriteString(s.UpsertClause())
 	}
 	return b.String()
 }
@@ -127,6 +127,12 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 		return p, nil
 	}
 	p := &prepared{text: w.s.statement(v, n), args: make([]driver.NamedValue, n*len(w.s.arguments(v)))}
+	if d, ok := w.d.(dialect.ParameterTyper); ok && w.s.own != nil {
+		var err error
+		if p.text, err = d.TypeParameters(ctx, w.conn, w.s.own.types(w.s.Input), w.s.own.with); err != nil {
+			return nil, err
+		}
+	}
 	for i := range p.args {
 		p.args[i].Ordinal = i + 1
 	}

@@ -42,6 +42,7 @@ type table struct {
 	counted      bool   // count the rows instead of using statistics
 	hasOwnQuery  bool
 	path         record.TablePath
+	parent       bool     // other tables inherit from it
 	generated    []string // columns that the database computes
 
 	onlyNew bool  // column is incremental_column
@@ -179,7 +180,7 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		}
 		return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name()))
 	}
-	t.schema, t.from, t.generated = info.Schema, d.Table(t.path), info.Generated
+	t.schema, t.from, t.generated, t.parent = info.Schema, d.Table(t.path), info.Generated, info.Parent
 	t.key = notNullKey(info.Schema)
 	if t.unique = len(t.key) > 0; !t.unique && info.RowID != "" {
 		t.key, t.unique = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}, true

@@ -85,10 +85,28 @@ func word(c byte) bool {
 
 // text returns the statement with the placeholders of the dialect.
 func (o *userStatement) text(d dialect.Dialect) string {
+	parameters := make([]string, len(o.columns))
+	for i := range parameters {
+		parameters[i] = d.Parameter(i + 1)
+	}
+	return o.with(parameters)
+}
+
+// types returns the type of each parameter.
+func (o *userStatement) types(input *record.Schema) []record.Type {
+	out := make([]record.Type, len(o.columns))
+	for i, c := range o.columns {
+		out[i] = input.Columns[c].Type
+	}
+	return out
+}
+
+// with returns the statement with an expression for each parameter.
+func (o *userStatement) with(parameters []string) string {
 	var b strings.Builder
-	for i := range o.columns {
+	for i, p := range parameters {
 		b.WriteString(o.pieces[i])
-		b.WriteString(d.Parameter(i + 1))
+		b.WriteString(p)
 	}
 	b.WriteString(o.pieces[len(o.pieces)-1])
 	return b.String()

@@ -62,12 +62,12 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	if err := w.target().checkZone(w.conn, info); err != nil {
 		return err
 	}
-	if w.described = true; info == nil || len(info.Generated) == 0 {
+	if w.described = true; info == nil {
 		return nil
 	}
 	return w.update(func(s *sink) (*sink, error) {
 		out := *s
-		out.Computed = nil
+		out.Info, out.Computed = info, nil
 		for i, name := range s.Columns {
 			if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
 				out.Computed = append(out.Computed, i)

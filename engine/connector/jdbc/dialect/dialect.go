@@ -160,6 +160,12 @@ type TableInfo struct {
 	RowID string
 	// Generated has the columns that the database computes itself.
 	Generated []string
+	// Identity has the columns that INSERT may set, but UPDATE may not.
+	Identity []string
+	// Deferrable has the columns of the deferrable keys by their names, unless foreign keys refer to the table.
+	Deferrable map[string][]string
+	// Parent says that other tables inherit from this one. Partitions do not count.
+	Parent bool
 }
 
 // QueryColumn is a column of a query's result. Table and Stored name the stored column that it comes from, if known.

@@ -11,11 +11,12 @@ type Target struct {
 	Dialect    Dialect
 	Input      *record.Schema
 	Path       record.TablePath
-	Columns    []string // names in the table, by input column
-	Keys       []int    // input columns that are the key
-	Computed   []int    // input columns that the table computes itself
-	Upsert     bool     // if false, use INSERT and UPDATE
-	InsertOnly bool     // write +U as INSERT, too
+	Info       *TableInfo // the table's definition; nil if it is not known
+	Columns    []string   // names in the table, by input column
+	Keys       []int      // input columns that are the key
+	Computed   []int      // input columns that the table computes itself
+	Upsert     bool       // if false, use INSERT and UPDATE
+	InsertOnly bool       // write +U as INSERT, too
 }
 
 // Stored returns the input columns that an INSERT sets.

@@ -54,8 +54,9 @@ func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.
 	// Older servers have no generated columns.
 	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + columnCollation + `,
   a.attnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
-  coalesce(row_to_json(a)->>'attgenerated', '') <> ''
-FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
+  coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a',
+  c.relkind <> 'p' AND c.relhassubclass AND r.oid IN (SELECT inhparent FROM pg_inherits)
+FROM ` + namedTables + ` JOIN pg_class c ON c.oid = r.oid JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
 LEFT JOIN pg_collation o ON o.oid = a.attcollation LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
 WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	rows, err := conn.QueryContext(ctx, list, d.nameArray(paths))
@@ -69,10 +70,10 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		var n int
 		var c record.Column
 		var value, comment, about sql.NullString
-		var generated, domain bool
+		var generated, domain, identity, parent bool
 		var oid uint32
 		var modifier int32
-		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated); err != nil {
+		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated, &identity, &parent); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
 		if found = true; infos[n] == nil {
@@ -86,6 +87,9 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		if c.Default = pgDefault(value.String); generated {
 			c.Default = nil
 			info.Generated = append(info.Generated, c.Name)
+		}
+		if info.Parent = parent; identity {
+			info.Identity = append(info.Identity, c.Name)
 		}
 		schema.Columns = append(schema.Columns, c)
 	}
@@ -118,7 +122,8 @@ func (d family) baseOf(ctx context.Context, conn *sql.Conn, domain uint32) (c re
 
 // indexes adds the keys and indexes that are on columns alone.
 func (d family) indexes(ctx context.Context, conn *sql.Conn, paths []record.TablePath, infos []*dialect.TableInfo) error {
-	const list = `SELECT r.n, c.relname, i.indisprimary, i.indisunique, a.attname, i.indoption[k.n::int - 1] & 1 = 1
+	const list = `SELECT r.n, c.relname, i.indisprimary, i.indisunique, a.attname, i.indoption[k.n::int - 1] & 1 = 1,
+  NOT i.indimmediate AND i.indrelid NOT IN (SELECT confrelid FROM pg_constraint WHERE contype = 'f')
 FROM ` + namedTables + ` JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam
 CROSS JOIN LATERAL unnest(i.indkey) WITH ORDINALITY k(att, n) LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.att
 WHERE i.indpred IS NULL AND i.indisvalid AND m.amname = 'btree'
@@ -134,12 +139,18 @@ ORDER BY r.n, i.indexrelid, k.n`
 		var n int
 		var name string
 		var column sql.NullString
-		var first, unique, desc bool
-		if err := rows.Scan(&n, &name, &first, &unique, &column, &desc); err != nil {
+		var first, unique, desc, deferrable bool
+		if err := rows.Scan(&n, &name, &first, &unique, &column, &desc, &deferrable); err != nil {
 			return dialect.Failed(d, err, list)
 		}
 		if found[n].Add(name, unique, column, desc); first {
 			primary[n] = name
+		}
+		if info := infos[n]; deferrable && info != nil {
+			if info.Deferrable == nil {
+				info.Deferrable = map[string][]string{}
+			}
+			info.Deferrable[name] = append(info.Deferrable[name], column.String)
 		}
 	}
 	for n, info := range infos {

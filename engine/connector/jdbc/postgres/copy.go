@@ -97,6 +97,7 @@ func (d family) copier(conn *sql.Conn, s *dialect.Target, types map[string]uint3
 	t := &pgTable{pgCopy: c, s: s, upserts: s.Upserts(), used: map[string]bool{}}
 	if t.upserts {
 		t.keys = d.newCopy(conn, s, s.Keys, types)
+		t.merges, t.repeated = deletesFirst(s), deletesFirst(s) // a deferred key would be checked too late to change the way
 	}
 	h := fnv.New64a() // sessions are shared, and the columns of a table may change
 	fmt.Fprint(h, d.Table(s.Path), c.names)
@@ -123,10 +124,11 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 		c.options = "FORMAT binary"
 		return c
 	}
-	if c.encoder, err = newPgText(d, from, to); err != nil {
+	text := newPgText(d, s, columns)
+	if text == nil {
 		return nil
 	}
-	c.options = "FORMAT text"
+	c.encoder, c.options = text, "FORMAT text"
 	return c
 }
 
@@ -157,7 +159,10 @@ func (t *pgTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *
 		chosen, order = "DISTINCT ON ("+quoted+") "+t.names, " ORDER BY "+quoted+", ctid DESC"
 	}
 	merge := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %s FROM %s%s%s", t.d.Table(t.s.Path), t.names, t.d.Overriding(), chosen, "pg_temp."+t.staging, order,
-		t.d.Upsert(keys, t.s.Names(t.s.Others())))
+		t.s.UpsertClause())
+	if deletesFirst(t.s) {
+		merge = fmt.Sprintf("DELETE FROM %s t USING pg_temp.%s k WHERE %s; %s", t.d.only(t.s.Path, t.s.Info), t.staging, t.same(), merge)
+	}
 	_, err := t.conn.ExecContext(ctx, merge)
 	if !t.repeated && pgCode(err) == "21000" { // a key occurs twice
 		t.repeated = true

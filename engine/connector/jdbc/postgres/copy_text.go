@@ -1,48 +1,50 @@
 package postgres
 
 import (
+	"bytes"
 	"fmt"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/record"
 )
 
 // pgText writes rows for COPY in text format, for columns whose binary format Seikan does not know.
 type pgText struct {
-	targets []pgbinary.Target
-	binders []func(arrow.Array) dialect.Cell
-	columns []arrow.Array
-	cells   []dialect.Cell
+	names    []string
+	printers []printer
+	columns  []arrow.Array
+	value    []byte
 }
 
-func newPgText(d family, from []record.Type, to []pgbinary.Target) (*pgText, error) {
-	t := &pgText{targets: to, cells: make([]dialect.Cell, len(to))}
-	for _, typ := range from {
-		bind, err := d.Binder(typ)
-		if err != nil {
-			return nil, err
+// newPgText returns nil if a column can only be written by statements.
+func newPgText(d family, s *dialect.Target, columns []int) *pgText {
+	t := &pgText{names: s.Names(columns)}
+	for _, i := range columns {
+		print, typ := conversion(s, i), s.Input.Columns[i].Type
+		if print == nil {
+			if to := s.Existing(i); typ.Kind == record.Bytes && to != nil && to.Type.Kind != record.Bytes { // in its binary format, as of uuid
+				return nil
+			}
+			var err error
+			if print, err = d.printer(typ); err != nil {
+				return nil
+			}
 		}
-		t.binders = append(t.binders, bind)
+		t.printers = append(t.printers, print)
 	}
-	return t, nil
+	return t
 }
 
-func (t *pgText) Bind(columns []arrow.Array) {
-	t.columns = columns
-	for i, c := range columns {
-		t.cells[i] = t.binders[i](c)
-	}
-}
+func (t *pgText) Bind(columns []arrow.Array) { t.columns = columns }
 
-var pgEscapes = strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`, "\r", `\r`)
+// pgEscapes has the letter that follows a backslash for each byte that cannot be sent as it is.
+var pgEscapes = [256]byte{'\\': '\\', '\t': 't', '\n': 'n', '\r': 'r'}
 
-func (t *pgText) Row(dst []byte, row int) ([]byte, error) {
+func (t *pgText) Row(dst []byte, row int) (_ []byte, err error) {
 	start := len(dst)
-	for i, cell := range t.cells {
+	for i, print := range t.printers {
 		if i > 0 {
 			dst = append(dst, '\t')
 		}
@@ -50,19 +52,19 @@ func (t *pgText) Row(dst []byte, row int) ([]byte, error) {
 			dst = append(dst, `\N`...)
 			continue
 		}
-		v, err := cell(row)
-		if err != nil {
-			return dst[:start], fmt.Errorf("column %s: %w", t.targets[i].Name, err)
+		if t.value, err = print(t.value[:0], t.columns[i], row); err != nil {
+			return dst[:start], fmt.Errorf("column %s: %w", t.names[i], err)
 		}
-		switch x := v.(type) {
-		case []byte:
-			dst = fmt.Appendf(dst, `\\x%x`, x)
-		case string:
-			if at := strings.IndexByte(x, 0); at >= 0 {
-				return dst[:start], fmt.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a text", t.targets[i].Name, at+1)
+		if at := bytes.IndexByte(t.value, 0); at >= 0 {
+			return dst[:start], fmt.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a text", t.names[i], at+1)
+		}
+		plain := 0
+		for at, c := range t.value {
+			if letter := pgEscapes[c]; letter != 0 {
+				dst, plain = append(append(dst, t.value[plain:at]...), '\\', letter), at+1
 			}
-			dst = append(dst, pgEscapes.Replace(x)...)
 		}
+		dst = append(dst, t.value[plain:]...)
 	}
 	return append(dst, '\n'), nil
 }

@@ -80,6 +80,10 @@ func (family) Hint(err error, statement string) string {
 		return "create the schema, or name another one as currentSchema in the option url"
 	case "53300":
 		return "the server allows no more connections; lower the job's parallelism or raise max_connections"
+	case "55000":
+		if strings.Contains(e.Message, "ON CONFLICT") {
+			return "make the key NOT DEFERRABLE, or set enable_upsert = false"
+		}
 	case "55P03":
 		return "another session holds the lock; pg_stat_activity and pg_locks show which"
 	case "42501":

@@ -29,11 +29,18 @@ func (d family) Replace(ctx context.Context, conn *sql.Conn, from, to record.Tab
 	if err := conn.QueryRowContext(ctx, referenced, d.Table(to)).Scan(&merge); err != nil {
 		return nil, dialect.Failed(d, err, referenced)
 	}
-	if merge {
-		return d.merge(ctx, conn, from, to)
-	}
 	move, err := d.Move(ctx, conn, from, to)
-	return append([]string{d.Truncate(d.Table(to))}, move...), err
+	if err != nil {
+		return nil, err
+	}
+	info, err := d.Describe(ctx, conn, to)
+	if err != nil || info == nil {
+		return nil, err
+	}
+	if merge {
+		return d.merge(from, to, info, move), nil
+	}
+	return append([]string{d.Truncate(d.only(to, info))}, move...), nil
 }
 
 // rename puts the new table in the place of the old one, with the names that its indexes would have.
@@ -69,15 +76,10 @@ func (d family) rename(ctx context.Context, conn *sql.Conn, from, to record.Tabl
 }
 
 // merge replaces the rows of a table to which foreign keys refer. Those that exist in both tables are updated.
-func (d family) merge(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
-	info, err := d.Describe(ctx, conn, to)
-	if err != nil || info == nil {
-		return nil, err
-	}
+func (d family) merge(from, to record.TablePath, info *dialect.TableInfo, move []string) []string {
 	keys := dialect.KeysOf(info.Schema)
-	move, err := d.Move(ctx, conn, from, to)
-	if len(keys) == 0 || err != nil {
-		return append([]string{"DELETE FROM " + d.Table(to)}, move...), err
+	if len(keys) == 0 {
+		return append([]string{"DELETE FROM " + d.only(to, info)}, move...)
 	}
 	same := make([]string, len(keys[0]))
 	for i, k := range keys[0] {
@@ -89,8 +91,8 @@ func (d family) merge(ctx context.Context, conn *sql.Conn, from, to record.Table
 			others = append(others, c)
 		}
 	}
-	gone := fmt.Sprintf("DELETE FROM %s t WHERE NOT EXISTS (SELECT 1 FROM %s s WHERE %s)", d.Table(to), d.Table(from), strings.Join(same, " AND "))
-	return []string{gone, move[0] + d.Upsert(keys[0], others), move[1]}, nil
+	gone := fmt.Sprintf("DELETE FROM %s t WHERE NOT EXISTS (SELECT 1 FROM %s s WHERE %s)", d.only(to, info), d.Table(from), strings.Join(same, " AND "))
+	return []string{gone, move[0] + d.upsertInto(to, info, keys[0], others), move[1]}
 }
 
 func (d family) Move(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {

@@ -2,22 +2,38 @@ package postgres
 
 import (
 	"database/sql/driver"
+	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/convert"
 	"seikan/engine/record"
 )
 
-// Binder gives every value as text, so that the server converts it to the type of its column.
-func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
-	if zone := d.writerZone(); zone != nil && t.Kind == record.TimestampTZ {
-		return bindInZone(zone), nil
+// printer appends a value that is not null as text, which the server converts to the type of its column.
+type printer func(dst []byte, col arrow.Array, row int) ([]byte, error)
+
+func infallible(print convert.Print) printer {
+	return func(dst []byte, col arrow.Array, row int) ([]byte, error) { return print(dst, col, row), nil }
+}
+
+func (p printer) bind(a arrow.Array) dialect.Cell {
+	var buf []byte
+	return func(i int) (_ driver.Value, err error) {
+		buf, err = p(buf[:0], a, i)
+		return string(buf), err
 	}
+}
+
+// Binder gives every value but bytes as text.
+func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 	switch t.Kind {
 	case record.Bytes:
 		return func(a arrow.Array) dialect.Cell {
@@ -25,60 +41,117 @@ func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 			return func(i int) (driver.Value, error) { return append([]byte{}, col.Value(i)...), nil }
 		}, nil
 	case record.String:
-		return func(a arrow.Array) dialect.Cell {
-			col := a.(*array.String)
-			return func(i int) (driver.Value, error) { return col.Value(i), nil }
-		}, nil
-	case record.Array:
-		if typ, err := d.Declare(record.Column{Type: t}); err == nil && typ != "JSONB" {
-			return func(a arrow.Array) dialect.Cell {
-				col := a.(*array.List)
-				return func(i int) (driver.Value, error) { return pgArray(col, i, *t.Elem), nil }
-			}, nil
-		}
+		return dialect.BindPlain(t), nil
 	}
-	if _, err := d.Declare(record.Column{Type: t}); err != nil {
-		return nil, fmt.Errorf("PostgreSQL has no values of type %s", t)
-	}
-	print := pgbinary.Printer(t)
-	return func(a arrow.Array) dialect.Cell {
-		var buf []byte
-		return func(i int) (driver.Value, error) {
-			buf = print(buf[:0], a, i)
-			return string(buf), nil
-		}
-	}, nil
+	print, err := d.printer(t)
+	return print.bind, err
 }
 
-// pgArray returns an array as PostgreSQL writes it: {"a","b",NULL}.
-func pgArray(list *array.List, row int, t record.Type) string {
-	print := pgbinary.Printer(t)
-	from, to := list.ValueOffsets(row)
-	values := list.ListValues()
-	out := []byte{'{'}
-	var buf []byte
-	for i := int(from); i < int(to); i++ {
-		if i > int(from) {
-			out = append(out, ',')
-		}
-		if values.IsNull(i) {
-			out = append(out, "NULL"...)
-			continue
-		}
-		if b, ok := values.(*array.Binary); ok {
-			buf = strconv.AppendQuote(buf[:0], fmt.Sprintf(`\x%x`, b.Value(i)))
-			out = append(out, buf...)
-			continue
-		}
-		buf = print(buf[:0], values, i)
-		out = append(out, '"')
-		for _, c := range buf {
-			if c == '"' || c == '\\' {
-				out = append(out, '\\')
-			}
-			out = append(out, c)
-		}
-		out = append(out, '"')
+// printer returns the usual text form of a type.
+func (d family) printer(t record.Type) (printer, error) {
+	switch typ, err := d.Declare(record.Column{Type: t}); {
+	case err != nil:
+		return nil, fmt.Errorf("PostgreSQL has no values of type %s", t)
+	case t.Kind == record.Bytes:
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			return hex.AppendEncode(append(dst, `\x`...), col.(*array.Binary).Value(row)), nil
+		}, nil
+	case t.Kind == record.TimestampTZ && d.writerZone() != nil:
+		return infallible(pgbinary.InstantPrinter(t, d.writerZone())), nil
+	case t.Kind == record.Array && typ != "JSONB":
+		element, err := d.printer(*t.Elem)
+		return arrayPrinter(element), err
 	}
-	return string(append(out, '}'))
+	return infallible(pgbinary.Printer(t)), nil
 }
+
+// arrayPrinter writes an array as PostgreSQL does: {"a","b",NULL}.
+func arrayPrinter(element printer) printer {
+	var buf []byte
+	return func(dst []byte, col arrow.Array, row int) (_ []byte, err error) {
+		list := col.(*array.List)
+		from, to := list.ValueOffsets(row)
+		dst = append(dst, '{')
+		for i := int(from); i < int(to); i++ {
+			if i > int(from) {
+				dst = append(dst, ',')
+			}
+			if list.ListValues().IsNull(i) {
+				dst = append(dst, "NULL"...)
+				continue
+			}
+			if buf, err = element(buf[:0], list.ListValues(), i); err != nil {
+				return dst, err
+			}
+			dst = append(dst, '"')
+			for _, c := range buf {
+				if c == '"' || c == '\\' {
+					dst = append(dst, '\\')
+				}
+				dst = append(dst, c)
+			}
+			dst = append(dst, '"')
+		}
+		return append(dst, '}'), nil
+	}
+}
+
+// BindColumn implements dialect.ColumnBinder.
+func (family) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Cell {
+	if print := conversion(s, i); print != nil {
+		return print.bind
+	}
+	return nil
+}
+
+// dollars matches money as the C locale and that of the United States write it.
+var dollars = regexp.MustCompile(`^-?\$[\d,]+\.\d\d$`)
+
+var withoutDollars = strings.NewReplacer("$", "", ",", "")
+
+// conversion returns the text form for an input column whose target has another type, or nil if the usual one will do. The result is that of
+// COPY in binary format, where that applies.
+func conversion(s *dialect.Target, i int) printer {
+	from, to := s.Input.Columns[i], s.Existing(i)
+	if to == nil {
+		return nil
+	}
+	switch kind := from.Type.Kind; {
+	case kind == record.Boolean && to.Type.Kind.Numeric():
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			if col.(*array.Boolean).Value(row) {
+				return append(dst, '1'), nil
+			}
+			return append(dst, '0'), nil
+		}
+	case kind == record.Float && to.Type.Kind == record.Double:
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			return strconv.AppendFloat(dst, float64(col.(*array.Float32).Value(row)), 'g', -1, 64), nil
+		}
+	case (kind == record.Array || kind == record.Bytes) && textual.MatchString(to.Source):
+		return infallible(pgbinary.Printer(from.Type))
+	case kind == record.String && from.Verbatim && from.Source == "money" && to.Source != "money" && to.Type.Kind.Numeric():
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			v := col.(*array.String).Value(row)
+			if dollars.MatchString(v) { // the server rejects others
+				v = withoutDollars.Replace(v)
+			}
+			return append(dst, v...), nil
+		}
+	case kind == record.String && from.Verbatim && zonedTime.MatchString(from.Source) && to.Type.Kind == record.Time && !zonedTime.MatchString(to.Source):
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			v := col.(*array.String).Value(row)
+			if !strings.HasSuffix(v, "+00") {
+				return dst, fmt.Errorf("%s would lose its offset in a %s; declare the column as timetz", v, to.Source)
+			}
+			return append(dst, v...), nil
+		}
+	}
+	return nil
+}
+
+// Names of types as format_type returns them.
+var (
+	textual   = regexp.MustCompile(`^(text|character( varying)?|bpchar|name|xml|jsonb?)(\(\d+\))?$`)
+	zonedTime = regexp.MustCompile(`^time(\(\d\))? with time zone$`)
+)

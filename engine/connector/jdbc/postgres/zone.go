@@ -1,14 +1,8 @@
 package postgres
 
 import (
-	"database/sql/driver"
-	"fmt"
 	"time"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/record"
 )
@@ -41,19 +35,4 @@ func (d family) needsZone(from []record.Type, to []pgbinary.Target) bool {
 		}
 	}
 	return false
-}
-
-// bindInZone gives instants with the offset of a zone. The server drops it for a column without time zone, which so gets the local time.
-func bindInZone(zone *time.Location) func(arrow.Array) dialect.Cell {
-	return func(a arrow.Array) dialect.Cell {
-		col, unit := a.(*array.Timestamp), a.DataType().(*arrow.TimestampType).Unit
-		return func(i int) (driver.Value, error) {
-			at := col.Value(i).ToTime(unit).In(zone)
-			const afterYear = "-01-02 15:04:05.999999999-07:00:00"
-			if at.Year() < 1 {
-				return fmt.Sprintf("%04d%s BC", 1-at.Year(), at.Format(afterYear)), nil
-			}
-			return at.Format("2006" + afterYear), nil
-		}
-	}
 }

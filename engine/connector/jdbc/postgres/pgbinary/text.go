@@ -41,7 +41,7 @@ func Printer(t record.Type) convert.Print {
 			case days >= firstDay && days < endDay:
 				return usual(dst, col, row)
 			}
-			return appendDistant(dst, int64(days)*86400, 0, "")
+			return appendTime(dst, timeOf(int64(days)*86400, 0), "")
 		}
 	case t.Kind == record.Timestamp || t.Kind == record.TimestampTZ:
 		clock := " 15:04:05.999999"
@@ -56,10 +56,27 @@ func Printer(t record.Type) convert.Print {
 			case micros >= firstDay*dayMicros && micros < endDay*dayMicros:
 				return usual(dst, col, row)
 			}
-			return appendDistant(dst, micros/1e6, micros%1e6, clock)
+			return appendTime(dst, timeOf(micros/1e6, micros%1e6), clock)
 		}
 	}
 	return usual
+}
+
+// InstantPrinter is Printer for a TIMESTAMP_TZ with the offset of a zone. The server drops it for a column without time zone, which so gets
+// the local time.
+func InstantPrinter(t record.Type, zone *time.Location) convert.Print {
+	const clock = " 15:04:05.999999999-07:00:00"
+	return func(dst []byte, col arrow.Array, row int) []byte {
+		v := col.(*array.Timestamp).Value(row)
+		micros := int64(v) - epochMicros
+		switch {
+		case t.Nanos():
+			return appendTime(dst, v.ToTime(arrow.Nanosecond).In(zone), clock)
+		case micros == math.MaxInt64 || micros == math.MinInt64:
+			return appendInfinity(dst, micros < 0)
+		}
+		return appendTime(dst, timeOf(micros/1e6, micros%1e6).In(zone), clock)
+	}
 }
 
 // The years 1 to 9999, in days since 2000-01-01.
@@ -75,9 +92,13 @@ func appendInfinity(dst []byte, minus bool) []byte {
 	return append(dst, "infinity"...)
 }
 
-// appendDistant appends a time since 2000-01-01 in any year. clock is the layout of the time of day.
-func appendDistant(dst []byte, seconds, micros int64, clock string) []byte {
-	at := time.Unix(seconds+epochDays*86400, micros*1000).UTC()
+// timeOf returns a time that is counted from 2000-01-01.
+func timeOf(seconds, micros int64) time.Time {
+	return time.Unix(seconds+epochDays*86400, micros*1000).UTC()
+}
+
+// appendTime appends a time in any year. clock is the layout of the time of day.
+func appendTime(dst []byte, at time.Time, clock string) []byte {
 	year, era := at.Year(), ""
 	if year < 1 {
 		year, era = 1-year, " BC"

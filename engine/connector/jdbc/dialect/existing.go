@@ -1,0 +1,56 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/record"
+)
+
+// Existing returns the definition of the column that input column i is written to, or nil if it is not known.
+func (s *Target) Existing(i int) *record.Column {
+	if s.Info == nil {
+		return nil
+	}
+	at := slices.IndexFunc(s.Info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.Columns[i]) })
+	if at < 0 {
+		return nil
+	}
+	return &s.Info.Schema.Columns[at]
+}
+
+// UpsertClause returns the end of an INSERT that replaces rows with the same key, see Syntax.Upsert.
+func (s *Target) UpsertClause() string {
+	if d, ok := s.Dialect.(TableUpserter); ok {
+		return d.UpsertInto(s)
+	}
+	return s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others()))
+}
+
+// TableUpserter is a dialect whose upsert depends on the definition of the table.
+type TableUpserter interface {
+	// UpsertInto replaces Syntax.Upsert.
+	UpsertInto(s *Target) string
+}
+
+// ColumnBinder is a dialect that converts some values according to the column that they are written to.
+type ColumnBinder interface {
+	// BindColumn replaces Types.Binder for input column i, unless it returns nil.
+	BindColumn(s *Target, i int) func(arrow.Array) Cell
+}
+
+// ParameterTyper is a dialect whose database cannot always infer the types of parameters.
+type ParameterTyper interface {
+	// TypeParameters returns a statement with the casts that it needs. statement makes it from an expression for each parameter. conn is in a
+	// transaction.
+	TypeParameters(ctx context.Context, conn *sql.Conn, types []record.Type, statement func(parameters []string) string) (string, error)
+}
+
+// Inheritor is a dialect in which a table has the rows of those that inherit from it, unless it is read with ONLY.
+type Inheritor interface {
+	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
+	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)
+}

@@ -1,0 +1,48 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// TypeParameters implements dialect.ParameterTyper. A parameter without a type fits any column, so types are added only if the server needs
+// them, and those of strings last.
+func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []record.Type, statement func(parameters []string) string) (string, error) {
+	var forms [3][]string
+	for i, t := range types {
+		plain, typed := d.Parameter(i+1), d.Parameter(i+1)
+		if t.Kind.Temporal() {
+			t.Scale = 0 // the cast must not round
+		}
+		if name, err := d.Declare(record.Column{Type: t}); err == nil {
+			typed = "CAST(" + plain + " AS " + name + ")"
+		}
+		some := typed
+		if t.Kind == record.String || t.Kind == record.Null {
+			some = plain
+		}
+		forms[0], forms[1], forms[2] = append(forms[0], plain), append(forms[1], some), append(forms[2], typed)
+	}
+	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_parse"); err != nil {
+		return "", err
+	}
+	chosen := statement(forms[0]) // its error is the one to report if none is valid
+	for _, form := range forms {
+		_, err := d.fields(ctx, conn, statement(form))
+		if err == nil {
+			chosen = statement(form)
+			break
+		}
+		if !strings.HasPrefix(pgCode(err), "42") {
+			return "", err
+		}
+		if err := dialect.ExecAll(ctx, conn, d, "ROLLBACK TO SAVEPOINT seikan_parse"); err != nil {
+			return "", err
+		}
+	}
+	return chosen, dialect.ExecAll(ctx, conn, d, "RELEASE SAVEPOINT seikan_parse")
+}
