@@ -169,6 +169,9 @@ func TestMySQLZeroDatesBecomeNullOnRequest(t *testing.T) {
 		copyMySQLTable(t, db+"&zeroDateTimeBehavior=convertToNull", "table_path = t", to, "generate_sink_sql = true\n table = copy")
 		wantRows(t, rows(t, to, "SELECT * FROM copy"), "1|∅|∅")
 	}
+	if _, system := mustSource(t, db+"&zeroDateTimeBehavior=convertToNull", "table_path = t").(*source).Logical("t"); system != "" {
+		t.Errorf("the table counts as read verbatim for %s", system)
+	}
 }
 
 func TestMySQLTinyIntIsNotCoercedToTrue(t *testing.T) {

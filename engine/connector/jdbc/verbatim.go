@@ -1,6 +1,8 @@
 package jdbc
 
 import (
+	"slices"
+
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -37,7 +39,7 @@ func (s *source) readVerbatim(targetSystem string) {
 // Logical implements plugin.Verbatim.
 func (s *source) Logical(name string) (*record.Schema, string) {
 	t, err := s.find(name)
-	if err != nil || t.logical == nil {
+	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim }) {
 		return nil, ""
 	}
 	return t.logical, s.d.(dialect.VerbatimReader).System()

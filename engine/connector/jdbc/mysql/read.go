@@ -52,7 +52,7 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 func (r *mysqlReader) Key(column int) driver.Value {
 	switch v := r.Row[column].(type) {
 	case []byte:
-		if r.Schema.Columns[column].Type.Kind == record.Bytes {
+		if r.binary(column) {
 			return bytes.Clone(v)
 		}
 		return string(v)
@@ -63,8 +63,13 @@ func (r *mysqlReader) Key(column int) driver.Value {
 	}
 }
 
+// binary reports whether a column has bytes. A hidden column never has: it repeats a key that Verbatim gave another type.
+func (r *mysqlReader) binary(column int) bool {
+	return column < len(r.Schema.Columns) && r.Schema.Columns[column].Type.Kind == record.Bytes
+}
+
 func (r *mysqlReader) Text(column int) string {
-	if v, ok := r.Row[column].([]byte); ok && r.Schema.Columns[column].Type.Kind != record.Bytes {
+	if v, ok := r.Row[column].([]byte); ok && !r.binary(column) {
 		return strconv.Quote(string(v))
 	}
 	return r.ValueReader.Text(column)
