@@ -108,6 +108,8 @@ type Schema struct {
 	Comment       string
 	Options       map[string]string
 	Version       int
+	// OwnRows says that the rows of tables that inherit from this one are left out, because they come as tables of their own.
+	OwnRows bool `json:",omitempty"`
 
 	arrow *arrow.Schema
 }

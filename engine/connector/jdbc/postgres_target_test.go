@@ -101,6 +101,19 @@ func TestPostgresInheritingTables(t *testing.T) {
 			t.Errorf("rows %q, %v; want each once", got, err)
 		}
 	}
+	const sink = "generate_sink_sql = true\ntable = log"
+	written, err := mustSink(t, db, both.Tables()[0], sink).(plugin.Readable).Written(options(t, sinkSpec(), db, sink))
+	if err != nil {
+		t.Fatal(err)
+	}
+	opts, _ := sourceSpec().Parse(written.Block)
+	target, err := newSource(t.Context(), job(t), opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := readAll(t, target, plugintest.Task(t, 1), splitsOf(t, target)...); err != nil || len(got) != 1 {
+		t.Errorf("verify would read %q, %v; want the parent's row", got, err)
+	}
 	wantRows(t, []string{splitsOf(t, both)[0].ID}, splitsOf(t, alone)[0].ID)
 	pgCopyTo(t, mustSource(t, db, `query = "SELECT 3 AS id"`), db, "generate_sink_sql = true\ndata_save_mode = DROP_DATA\ntable = log")
 	wantRows(t, rows(t, db, "SELECT id FROM log ORDER BY id"), "2", "3")

@@ -34,6 +34,9 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 		}
 	}
 	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.String()))
+	if d, ok := s.Dialect.(dialect.Inheritor); ok && s.Input.OwnRows {
+		w.Block.Set("where_condition", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), d.OwnRows(path)))
+	}
 	for _, k := range s.Keys {
 		w.Key = append(w.Key, s.Input.Columns[k].Name)
 	}

@@ -53,4 +53,6 @@ type ParameterTyper interface {
 type Inheritor interface {
 	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
 	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)
+	// OwnRows returns a where_condition that leaves out the rows of the tables that inherit from one.
+	OwnRows(path record.TablePath) string
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
@@ -20,6 +21,12 @@ SELECT b.n, bool_and(m.oid IS NOT NULL) FROM below b LEFT JOIN named m ON m.oid 
 		return true
 	})
 	return out, err
+}
+
+// OwnRows implements dialect.Inheritor. The rows of partitions stay.
+func (d server) OwnRows(path record.TablePath) string {
+	table := "'" + strings.ReplaceAll(d.Table(path), "'", "''") + "'::regclass"
+	return "where tableoid = " + table + " OR (SELECT relkind = 'p' FROM pg_class WHERE oid = " + table + ")"
 }
 
 // only returns the name of a table for a statement that must not affect the tables that inherit from it.
