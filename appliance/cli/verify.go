@@ -136,7 +136,7 @@ func (r verifyRequest) follow(ctx context.Context, t *terminal, excerpts func(st
 	case err != nil:
 		t.show(err, excerpts)
 		return exitFailed
-	case differ(results):
+	case slices.ContainsFunc(results, func(r verify.Compared) bool { return !r.Equal() }):
 		return exitFailed
 	}
 	return exitOK
@@ -183,14 +183,24 @@ func printCompared(w io.Writer, r verify.Compared) error {
 	result := "no differences"
 	if r.Differing > 0 {
 		result = counted(r.Differing, "row") + " with differences"
+	} else if !r.Equal() {
+		result = "not known to be equal"
 	}
-	if r.More {
+	if r.More && r.Differing > 0 {
 		result = "at least " + result
 	}
 	fmt.Fprintf(w, "%s: %s in the source, %s in the target, %s\n", printable(r.Place), counted(r.Source, "row"), counted(r.Target, "row"), result)
 	if len(r.Missing) > 0 {
 		fmt.Fprintf(w, "not compared, because the target does not have them: %s\n", printable(strings.Join(r.Missing, ", ")))
 	}
+	if len(r.Rounded) > 0 {
+		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", printable(strings.Join(r.Rounded, ", ")))
+	}
+	if r.Repeated > 0 {
+		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n", printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
+	}
+	printRejected(w, "source", r.SourceRejected)
+	printRejected(w, "target", r.TargetRejected)
 	if r.Changing > 0 {
 		fmt.Fprintf(w, "not compared, because they kept changing: %s\n", counted(r.Changing, "row"))
 	}
@@ -225,6 +235,12 @@ func printCompared(w io.Writer, r verify.Compared) error {
 	return nil
 }
 
+func printRejected(w io.Writer, side string, r verify.Rejected) {
+	if r.Rows > 0 {
+		fmt.Fprintf(w, "not compared, because they were rejected: %s of the %s, such as: %s\n", counted(r.Rows, "row"), side, printable(r.First))
+	}
+}
+
 // sideText returns a value for a table.
 func sideText(text *string) string {
 	switch {
@@ -238,18 +254,22 @@ func sideText(text *string) string {
 
 // comparedView is the JSON of a comparison.
 type comparedView struct {
-	Sink        string           `json:"sink"`
-	Target      string           `json:"target"`
-	SourceRows  int64            `json:"source_rows"`
-	TargetRows  int64            `json:"target_rows"`
-	Differences int64            `json:"differences"`
-	More        bool             `json:"more"`
-	Changing    int64            `json:"changing"`
-	Inserts     int64            `json:"inserts"` // of a repair
-	Updates     int64            `json:"updates"`
-	Deletes     int64            `json:"deletes"`
-	NotCompared []string         `json:"not_compared,omitempty"`
-	Rows        []differenceView `json:"rows"`
+	Sink           string           `json:"sink"`
+	Target         string           `json:"target"`
+	SourceRows     int64            `json:"source_rows"`
+	TargetRows     int64            `json:"target_rows"`
+	Differences    int64            `json:"differences"`
+	More           bool             `json:"more"`
+	Changing       int64            `json:"changing"`
+	Inserts        int64            `json:"inserts"` // of a repair
+	Updates        int64            `json:"updates"`
+	Deletes        int64            `json:"deletes"`
+	NotCompared    []string         `json:"not_compared,omitempty"`
+	Rounded        []string         `json:"rounded,omitempty"`
+	Repeated       int64            `json:"repeated_keys,omitempty"`
+	SourceRejected int64            `json:"source_rejected,omitempty"`
+	TargetRejected int64            `json:"target_rejected,omitempty"`
+	Rows           []differenceView `json:"rows"`
 }
 
 type differenceView struct {
@@ -265,6 +285,7 @@ type changedValues struct {
 
 func viewCompared(r verify.Compared) comparedView {
 	v := comparedView{Sink: r.Sink, Target: r.Place, SourceRows: r.Source, TargetRows: r.Target, Differences: r.Differing, More: r.More, Changing: r.Changing, Inserts: r.Missed, Updates: r.Changed, Deletes: r.Extra, NotCompared: r.Missing, Rows: []differenceView{}}
+	v.Rounded, v.Repeated, v.SourceRejected, v.TargetRejected = r.Rounded, r.Repeated, r.SourceRejected.Rows, r.TargetRejected.Rows
 	for _, row := range r.Rows {
 		d := differenceView{Key: map[string]*string{}, Only: row.Only, Changes: map[string]changedValues{}}
 		for _, k := range row.Key {

@@ -33,3 +33,14 @@ sink {
 	b.run("verify", jobFile, "-i", "end=3").check(t, 1, nil, []string{"no such file"})
 	b.run("verify", b.file("console.conf", good)).check(t, 1, nil, []string{"Console has written cannot be read again"})
 }
+
+func TestVerifySaysWhatItCouldNotCompare(t *testing.T) {
+	b := newBench(t)
+	jobFile := b.file("job.conf", `
+env { dirty.max-count = 5 }
+source { LocalFile { path = "`+b.file("in.csv", "1,1\n1,2\n2,many\n3,3000000000\n")+`", file_format_type = csv, schema { fields { id = bigint, n = ${type} } } } }
+sink { Jdbc { url = "jdbc:sqlite:`+filepath.Join(b.dir, "shop.db")+`", generate_sink_sql = true, table = t, primary_keys = [id] } }`)
+	b.run("run", jobFile, "-i", "type=bigint", "-q").check(t, 0, nil, nil)
+	b.run("verify", jobFile, "-i", "type=bigint").check(t, 1, []string{"3 rows in the source, 2 rows in the target, not known to be equal", "the same key (id): 1 row", "rejected: 1 row of the source", "many"}, nil)
+	b.run("verify", jobFile, "-i", "type=int", "--repair", "--yes").check(t, 1, []string{"rejected: 2 rows of the source"}, []string{"cannot be repaired"})
+}

@@ -23,6 +23,7 @@ type BadRows struct {
 
 	mu    sync.Mutex
 	count int64
+	seen  func(plugin.DirtyRow) // called for each row while mu is held; may be nil
 }
 
 // logged is how many rejected rows are logged individually.
@@ -36,6 +37,9 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 	b.mu.Lock()
 	b.count++
 	count := b.count
+	if b.seen != nil {
+		b.seen(row)
+	}
 	b.mu.Unlock()
 	// with a ratio alone the count is unlimited
 	if limit := b.Budget.MaxCount; count > limit && (limit > 0 || b.Budget.MaxRatio == 0) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"time"
 
 	"seikan/engine/plan"
@@ -12,9 +13,11 @@ import (
 )
 
 // Scan reads all rows of source, which has tables of the pipeline's own source, applies the transforms of the pipeline and passes
-// what would reach each sink to yield. No sink is opened. The batches are valid during the call.
-func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, yield func(*plan.SinkNode, *record.Batch) error) (err error) {
-	bad := &BadRows{Budget: p.Env.Dirty, Log: slog.New(slog.DiscardHandler)}
+// what would reach each sink to yield. No sink is opened. The batches are valid during the call. Rejected rows go to
+// rejected, whatever the limits of the job are.
+func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, rejected func(plugin.DirtyRow),
+	yield func(*plan.SinkNode, *record.Batch) error) (err error) {
+	bad := &BadRows{Budget: plan.Dirty{MaxCount: math.MaxInt64}, Log: slog.New(slog.DiscardHandler), seen: rejected}
 	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1, Log: bad.Log, Now: time.Now,
 		Dirty: func(ctx context.Context, row plugin.DirtyRow) error { return bad.Add(ctx, row) }}
 	c := &Subtask{cfg: SubtaskConfig{Pipeline: pipeline, Env: p.Env, Task: task, Bad: bad}, reading: NewCounters(nil), meter: newReadMeter(time.Now, pipeline)}

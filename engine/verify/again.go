@@ -106,6 +106,7 @@ func (t *Table) unsettled(wait time.Duration, progress time.Time) int {
 func (t *Table) leaveOut(wait time.Duration) {
 	for key, s := range t.suspects {
 		if time.Since(s.since) < wait {
+			t.recount(key, count{})
 			delete(t.suspects, key)
 			t.result.Changing++
 		}

@@ -156,7 +156,8 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.Part) 
 	}
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
-		err := task.Scan(ctx, c.p, p.pipeline, source, func(sink *plan.SinkNode, b *record.Batch) error {
+		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
+		err := task.Scan(ctx, c.p, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
 			if sink != p.sink || p.table != "" && b.Schema.Table() != p.table {
 				return nil
 			}

@@ -55,6 +55,20 @@ func floatBits(a, b record.Type) int {
 	return 0
 }
 
+// rounded reports whether hashingOf ignores digits that a column of the source has.
+func rounded(source, target record.Type) bool {
+	if source.Kind.Temporal() && target.Kind.Temporal() {
+		return source.Kind != record.Date && !target.Nanos() && digits(target) < digits(source)
+	}
+	switch source.Kind {
+	case record.Decimal, record.BigInt:
+		return floatBits(source, target) > 0
+	case record.Double, record.Int:
+		return target.Kind == record.Float
+	}
+	return false
+}
+
 func nested(t record.Type) bool { return t.Elem != nil || t.Fields != nil || t.Kind > record.Row }
 
 // null is the hash of a null.

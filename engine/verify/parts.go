@@ -4,12 +4,13 @@ package verify
 
 // beginPart starts the comparison of the rows that both sides are given until endPart.
 func (t *Table) beginPart() {
-	t.phase, t.wanted = locating, nil
+	t.phase, t.wanted, t.inPart = locating, nil, true
 }
 
 // endPart compares the rows. It reports whether both sides must be given the same part again, now for the values of the rows that
 // differ; settle then ends the part.
 func (t *Table) endPart() bool {
+	t.inPart = false
 	t.result.Source += int64(len(t.source.rows))
 	t.result.Target += int64(len(t.target.rows))
 	if t.locate(); len(t.found) == 0 {
@@ -43,6 +44,7 @@ func (t *Table) beginLook(keys []uint64) (values []string, ok bool) {
 // reset forgets everything, to compare the tables from the start.
 func (t *Table) reset() {
 	t.phase, t.found, t.suspects, t.beyond = summing, map[uint64]int{}, map[uint64]*suspect{}, 0
-	t.result.Source, t.result.Target = 0, 0
+	t.result = Result{Keys: t.result.Keys, Missing: t.result.Missing, Rounded: t.result.Rounded}
+	t.counted, t.inPart = map[uint64]count{}, false
 	t.source.rows, t.target.rows = nil, nil
 }

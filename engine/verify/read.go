@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -80,7 +81,8 @@ func (c *Comparison) readSources(ctx context.Context) error {
 		if !needed {
 			continue
 		}
-		err := task.Scan(ctx, c.p, pipeline, c.sources[i], func(sink *plan.SinkNode, b *record.Batch) error {
+		rejected := func(row plugin.DirtyRow) { rejectInSource(c.streams[i], row) }
+		err := task.Scan(ctx, c.p, pipeline, c.sources[i], rejected, func(sink *plan.SinkNode, b *record.Batch) error {
 			t := c.streams[i][stream{sink, ""}]
 			if t == nil {
 				t = c.streams[i][stream{sink, b.Schema.Table()}]
@@ -99,7 +101,15 @@ func (c *Comparison) readSources(ctx context.Context) error {
 
 // readTarget gives the rows of source, which are those of t or a part of them, to its table.
 func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.Source) error {
-	err := plugin.ReadAll(ctx, source, c.task("verify"), func(b *record.Batch) error { t.table.Target(b); return nil })
+	task := c.task("verify")
+	var mu sync.Mutex
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		mu.Lock()
+		defer mu.Unlock()
+		t.table.reject(&t.table.result.TargetRejected, row)
+		return nil
+	}
+	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error { t.table.Target(b); return nil })
 	if err != nil && !errors.Is(err, context.Canceled) {
 		err = fmt.Errorf("read %s: %w", t.place, err)
 	}

@@ -42,7 +42,8 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 	}
 	for _, t := range c.targets {
 		r := t.table.Result()
-		one := TargetRecord{Target: t.place, SourceRows: r.Source, TargetRows: r.Target, Missing: r.Missed, Changed: r.Changed, Extra: r.Extra, Changing: r.Changing, More: r.More}
+		one := TargetRecord{Target: t.place, SourceRows: r.Source, TargetRows: r.Target, Missing: r.Missed + r.Repeated + r.SourceRejected.Rows,
+			Changed: r.Changed, Extra: r.Extra, Changing: r.Changing, More: r.More || r.TargetRejected.Rows > 0}
 		if t.unrepairable != nil {
 			one.Unrepairable = t.unrepairable.Error()
 		}
@@ -53,13 +54,16 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 
 // Event returns the message and the detail of the event that keeps the record.
 func (r Record) Event() (message, detail string) {
-	differ := int64(0)
+	differ, equal := int64(0), true
 	for _, t := range r.Targets {
 		differ += t.Missing + t.Changed + t.Extra
+		equal = equal && !t.More && t.SourceRows == t.TargetRows
 	}
 	switch {
 	case r.Error != "":
 		message = r.Error
+	case differ == 0 && !equal:
+		message = "not all rows could be compared"
 	case differ == 0:
 		message = "source and target are equal"
 	default:

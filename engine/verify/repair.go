@@ -30,6 +30,9 @@ func (c *Comparison) Repair(ctx context.Context) error {
 		if len(t.table.suspects) > 0 && t.unrepairable != nil {
 			return fmt.Errorf("%s cannot be repaired: %w", t.place, t.unrepairable)
 		}
+		if r := t.table.Result(); r.Extra > 0 && r.SourceRejected.Rows > 0 {
+			return fmt.Errorf("%s cannot be repaired: the rows that only the target has may be rejected rows of the source: %s", t.place, r.SourceRejected.First)
+		}
 	}
 	for range repairs {
 		left := 0
@@ -126,7 +129,7 @@ func (t *Table) dropRows() {
 func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err error) {
 	defer t.dropRows()
 	for _, b := range t.target.kept {
-		t.target.hashBatch(t.columns, b)
+		t.target.hashBatch(t, b)
 		keep := make([]bool, b.Rows())
 		for i, key := range t.target.keys {
 			s := t.suspects[key]
@@ -139,7 +142,7 @@ func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err erro
 		out = append(out, deletes)
 	}
 	for _, b := range t.source.kept {
-		t.source.hashBatch(t.columns, b)
+		t.source.hashBatch(t, b)
 		keep := make([]bool, b.Rows())
 		for i, key := range t.source.keys {
 			s := t.suspects[key]

@@ -12,12 +12,22 @@ type Result struct {
 	Target    int64    // number of rows
 	Keys      []string // columns that identify a row; none: all of them do
 	Missing   []string // columns that the target does not have
+	Rounded   []string // columns that were compared only with the lower precision of the target
 	Differing int64    // number of keys with differences
 	// Only in the source, in both, only in the target: what a repair inserts, changes and deletes.
 	Missed, Changed, Extra int64
 	More                   bool  // there may be more of them
 	Changing               int64 // number of keys that changed all the time and were not compared
 	Rows                   []Row // the first ones
+	// Repeated is the number of rows of the source that the target lacks because a later row with the same key replaces them.
+	Repeated int64
+	// SourceRejected and TargetRejected are not included in Source and Target.
+	SourceRejected, TargetRejected Rejected
+}
+
+// Equal reports whether the target has all rows of the source and no others.
+func (r *Result) Equal() bool {
+	return r.Differing == 0 && !r.More && r.Source == r.Target && r.Repeated+r.SourceRejected.Rows+r.TargetRejected.Rows == 0
 }
 
 // Row is a row that differs.
@@ -53,9 +63,7 @@ func (t *Table) settle() {
 	now := time.Now()
 	for key := range t.found {
 		mine, theirs := t.source.values[key], t.target.values[key]
-		if t.updates && len(mine) > 0 {
-			mine = mine[len(mine)-1:]
-		}
+		t.recount(key, count{len(unmatched(mine, nil)), len(unmatched(theirs, nil))})
 		next := &suspect{since: now}
 		for _, r := range append(slices.Clip(theirs), mine...) {
 			next.lookup = r.lookup
@@ -66,6 +74,7 @@ func (t *Table) settle() {
 		mine, theirs = unmatched(mine, theirs), unmatched(theirs, mine)
 		if next.source, next.target = len(mine), len(theirs); next.source+next.target == 0 {
 			delete(t.suspects, key)
+			delete(t.counted, key)
 			continue
 		}
 		if before := t.suspects[key]; before != nil && before.theirs == next.theirs {
@@ -76,6 +85,13 @@ func (t *Table) settle() {
 	}
 	t.found = map[uint64]int{}
 	t.source.values, t.target.values = nil, nil
+}
+
+// recount corrects the numbers of rows, which may have changed since the key was read last.
+func (t *Table) recount(key uint64, now count) {
+	t.result.Source += int64(now.source - t.counted[key].source)
+	t.result.Target += int64(now.target - t.counted[key].target)
+	t.counted[key] = now
 }
 
 // describe returns the differences of rows with the same key, or nothing if their values were not kept.
@@ -115,7 +131,7 @@ func (t *Table) Result() *Result {
 	}
 	slices.SortFunc(shown, func(a, b []Row) int { return slices.CompareFunc(a[0].Key, b[0].Key, compareValues) })
 	for _, rows := range shown[:min(len(shown), t.limit)] {
-		r.Rows = append(r.Rows, rows...)
+		r.Rows = append(r.Rows, rows[:min(len(rows), heldCopies)]...)
 	}
 	return &r
 }

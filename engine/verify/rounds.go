@@ -3,6 +3,8 @@ package verify
 import (
 	"cmp"
 	"slices"
+
+	"seikan/engine/record"
 )
 
 // Next ends a round, in which all rows of both sides were taken. It reports whether there must be another one.
@@ -72,11 +74,15 @@ func (t *Table) locate() {
 		var mine, theirs []hashed
 		mine, a = cut(a, key)
 		theirs, b = cut(b, key)
-		if same(t.valid(mine), rest(theirs)) {
+		all, repeated := len(mine), t.repeated(key, mine)
+		mine = t.valid(key, mine)
+		t.result.Repeated += int64(repeated)
+		t.result.Source -= int64(all - repeated - len(mine)) // changes of a row are not further rows
+		if theirs = rest(theirs); same(mine, theirs) {
 			continue
 		}
 		if len(t.found)+len(t.suspects) < t.most {
-			t.found[key] = len(t.found)
+			t.found[key], t.counted[key] = len(t.found), count{len(mine), len(theirs)}
 		} else {
 			t.beyond++
 		}
@@ -93,16 +99,26 @@ func cut(rows []hashed, key uint64) (with, without []hashed) {
 	return rows[:n], rows[n:]
 }
 
+// repeated returns how many of the source's rows with the same key are replaced by a row that is not a change of them.
+func (t *Table) repeated(key uint64, rows []hashed) (n int) {
+	for i := 1; i < len(rows) && t.replaces(key); i++ {
+		if rows[i].kind == record.Insert && rows[i-1].kind != record.Delete {
+			n++
+		}
+	}
+	return n
+}
+
 // valid returns those of the source's rows with the same key that the target should have.
-func (t *Table) valid(rows []hashed) []hashed {
-	if t.updates && len(rows) > 0 {
+func (t *Table) valid(key uint64, rows []hashed) []hashed {
+	if t.replaces(key) && len(rows) > 0 {
 		rows = rows[len(rows)-1:]
 	}
 	return rest(rows)
 }
 
 func rest(rows []hashed) []hashed {
-	return slices.DeleteFunc(rows, func(r hashed) bool { return r.deleted })
+	return slices.DeleteFunc(rows, func(r hashed) bool { return r.kind == record.Delete })
 }
 
 // same compares rows in any order.

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/apache/arrow-go/v18/arrow"
+
 	"seikan/engine/record"
 )
 
@@ -22,7 +24,7 @@ const (
 	buckets    = 1 << bucketBits
 	// heldRows is how many rows have their hashes in memory at a time, of both sides together.
 	heldRows = 2 << 20
-	// heldCopies is how many rows with the same key are compared value by value.
+	// heldCopies is how many different rows with the same key have their values kept.
 	heldCopies = 10
 )
 
@@ -55,6 +57,8 @@ type Table struct {
 	wanted         []bool              // those of this round; nil: all
 	found          map[uint64]int      // keys that differ in this round, with their order
 	suspects       map[uint64]*suspect // those that differed when their values were read
+	counted        map[uint64]count    // what the keys in found and suspects add to the numbers in result
+	inPart         bool                // between beginPart and endPart
 	beyond         int64               // number of keys that differ and are not remembered
 	lookup         int                 // the column by which single rows can be read again
 	result         Result
@@ -83,14 +87,18 @@ type sum struct {
 // hashed is a row.
 type hashed struct {
 	key, row uint64
-	deleted  bool
+	kind     record.RowKind
 }
+
+// count is the number of rows with one key.
+type count struct{ source, target int }
 
 // New prepares the comparison of the rows of two tables. names has the name in target of each column of source, or is nil
 // if they are the same. keys are columns of source; without any, rows are the same or not. The values of up to limit keys that
 // differ are returned.
 func New(source, target *record.Schema, names, keys []string, updates bool, limit int) (*Table, error) {
-	t := &Table{updates: updates && len(keys) > 0, limit: limit, most: limit, room: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{}}
+	t := &Table{updates: updates && len(keys) > 0, limit: limit, most: limit, room: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{},
+		counted: map[uint64]count{}}
 	for i, c := range source.Columns {
 		name := c.Name
 		if names != nil {
@@ -106,6 +114,9 @@ func New(source, target *record.Schema, names, keys []string, updates bool, limi
 		}
 		own, other := c.Type, target.Columns[j].Type
 		t.columns = append(t.columns, column{c.Name, len(keys) == 0 || slices.Contains(keys, c.Name)})
+		if rounded(own, other) {
+			t.result.Rounded = append(t.result.Rounded, c.Name)
+		}
 		t.source.add(i, own, hashingOf(own, other))
 		t.target.add(j, other, hashingOf(other, own))
 	}
@@ -142,7 +153,7 @@ func (t *Table) Source(b *record.Batch) { t.take(&t.source, b) }
 func (t *Table) Target(b *record.Batch) { t.take(&t.target, b) }
 
 func (t *Table) take(s *side, b *record.Batch) {
-	s.hashBatch(t.columns, b)
+	s.hashBatch(t, b)
 	if s.keep && t.phase == fetching {
 		s.keepRows(t, b)
 	}
@@ -158,7 +169,7 @@ func (t *Table) take(s *side, b *record.Batch) {
 			s.sums[bucket].hash += s.hashes[i]
 		case locating:
 			if t.wanted == nil || t.wanted[bucket] {
-				s.rows = append(s.rows, hashed{key, s.hashes[i], kind == record.Delete})
+				s.rows = append(s.rows, hashed{key, s.hashes[i], kind})
 			}
 		case fetching:
 			if _, ok := t.found[key]; ok {
@@ -169,7 +180,8 @@ func (t *Table) take(s *side, b *record.Batch) {
 }
 
 // hashBatch sets the hashes of the keys and of the rows of b.
-func (s *side) hashBatch(columns []column, b *record.Batch) {
+func (s *side) hashBatch(t *Table, b *record.Batch) {
+	columns := t.columns
 	s.keys, s.hashes = zeros(s.keys, b.Rows()), zeros(s.hashes, b.Rows())
 	for i, c := range columns {
 		if c.key {
@@ -182,7 +194,30 @@ func (s *side) hashBatch(columns []column, b *record.Batch) {
 			s.hash[i](b.Data.Column(s.index[i]), s.hashes)
 		}
 	}
+	for i := range s.keys {
+		s.keys[i] &^= nullKey
+	}
+	for i, c := range columns {
+		if col := b.Data.Column(s.index[i]); t.updates && c.key && col.NullN() > 0 {
+			s.separateNulls(col)
+		}
+	}
 }
+
+// nullKey marks the hashes of keys with a null, if rows replace each other. Such a key equals no other one, so its row replaces none.
+const nullKey = 1
+
+// separateNulls identifies the rows with a null in a key column by all their values.
+func (s *side) separateNulls(col arrow.Array) {
+	for i := range s.keys {
+		if col.IsNull(i) {
+			s.keys[i] = s.hashes[i] | nullKey
+		}
+	}
+}
+
+// replaces reports whether a row with this key replaces earlier ones.
+func (t *Table) replaces(key uint64) bool { return t.updates && key&nullKey == 0 }
 
 func zeros(s []uint64, n int) []uint64 {
 	s = slices.Grow(s[:0], n)[:n]

@@ -139,3 +139,32 @@ func TestEqualValuesOfOtherTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestRowsThatTheTargetLacksAreNeverEqual(t *testing.T) {
+	t.Parallel()
+	s := transformtest.Schema(t, "id bigint", "n int")
+	const a, b, nulls = `{"id":1,"n":1}`, `{"id":1,"n":2}`, `{"id":null,"n":1},{"id":null,"n":2},{"id":null,"n":2}`
+	id := []string{"id"}
+	for _, c := range []struct {
+		name, source, target string
+		keys                 []string
+		kinds                []record.RowKind
+		repeated, differing  int64
+	}{
+		{"repeated key", a + "," + b, b, id, nil, 1, 0},
+		{"updated row", a + "," + b, b, id, []record.RowKind{record.Insert, record.UpdateAfter}, 0, 0},
+		{"inserted again", a + "," + a + "," + b, b, id, []record.RowKind{record.Insert, record.Delete, record.Insert}, 0, 0},
+		{"null keys", nulls + "," + a, a + "," + nulls, id, nil, 0, 0},
+		{"lost null key", nulls, `{"id":null,"n":1},{"id":null,"n":2}`, id, nil, 0, 1},
+		{"many copies", strings.Repeat(a+",", 20) + a, strings.Repeat(a+",", 19) + a, nil, nil, 0, 1},
+	} {
+		table, err := New(s, s, nil, c.keys, true, 10)
+		if err != nil {
+			t.Fatal(err)
+		}
+		compared(t, table, []*record.Batch{transformtest.Batch(t, s, "["+c.source+"]", c.kinds...)}, []*record.Batch{transformtest.Batch(t, s, "["+c.target+"]")})
+		if r := table.Result(); r.Repeated != c.repeated || r.Differing != c.differing || r.Equal() != (c.repeated+c.differing == 0) {
+			t.Errorf("%s: %+v", c.name, r)
+		}
+	}
+}

@@ -22,11 +22,17 @@ type cells struct {
 // fetch keeps the values of a row.
 func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted bool) {
 	held := s.values[key]
-	if len(held) == heldCopies {
-		if !t.updates {
-			return
+	if s == &t.source && t.replaces(key) {
+		held = held[:0] // the last row is valid
+	}
+	if len(held) >= heldCopies { // a further row still counts, but is shown only if it is like the one before
+		out := held[len(held)-1]
+		if out.row != s.hashes[row] {
+			out.row, out.hashes, out.texts = s.hashes[row], nil, nil
 		}
-		held = held[1:] // the last row is valid
+		out.deleted = deleted
+		s.values[key] = append(held, out)
+		return
 	}
 	out := cells{row: s.hashes[row], deleted: deleted}
 	out.lookup = textOf(s.types[t.lookup], b.Data.Column(s.index[t.lookup]), row)

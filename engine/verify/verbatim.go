@@ -3,6 +3,7 @@ package verify
 import (
 	"bytes"
 	"hash/maphash"
+	"slices"
 	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -32,6 +33,9 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 		a, b := t.source.types[i], t.target.types[i]
 		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
 			continue
+		}
+		if name := own.Name; rounded(own.Type, other.Type) && !slices.Contains(t.result.Rounded, name) {
+			t.result.Rounded = append(t.result.Rounded, name)
 		}
 		switch {
 		case numeric(own.Type) && numeric(other.Type):
