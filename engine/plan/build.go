@@ -207,6 +207,7 @@ func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
 		introduce(plan)
 		b.replacesInput(plan)
 		b.replacesEarlier(plan)
+		b.warnOfMissedRows(plan)
 		b.guarantees(plan)
 	}
 	return plan

@@ -78,6 +78,12 @@ type Data struct {
 	Within []string
 }
 
+// Incremental is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again, see Task.Overwrites.
+type Incremental interface {
+	// AppendWarning says which rows it may miss if a target does not replace rows by their key, or returns "".
+	AppendWarning() string
+}
+
 // DataReader is a Source that knows what it reads. The plan rejects a job that replaces it.
 type DataReader interface {
 	Reads(ctx context.Context) []Data

@@ -113,6 +113,9 @@ func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, e
 		for i, v := range f.last {
 			p.Key[i] = stored{v}
 		}
+		if f.s.sorted {
+			p.Key, p.Last = nil, p.Key
+		}
 		token, err := json.Marshal(p)
 		if err != nil {
 			b.Release()

@@ -1,14 +1,19 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
+	"math/big"
+	"slices"
 	"strings"
 	"time"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -16,6 +21,9 @@ import (
 
 // window is the range of incremental_column that a run reads.
 type window struct {
+	key       string  // of the greatest value among the items of earlier runs
+	first     bool    // no run has delivered rows
+	nulls     bool    // the column has only nulls, and their rows are read
 	low, high *stored // low is nil for the first run, and high if there is nothing to read
 	again     bool    // rows with the value low are read again
 }
@@ -42,8 +50,27 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	return nil
 }
 
-// delivered is the key of the greatest value among what earlier runs delivered.
-func (t *table) delivered() string { return "column|" + t.schema.Table() + "|" + t.column.name }
+// mayRepeat reports whether a row that is added later may have the same value in the incremental column as an earlier one.
+func (t *table) mayRepeat() bool {
+	only := []string{t.column.name}
+	return (!t.unique || len(t.key) != 1 || t.key[0].name != only[0]) &&
+		!slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return slices.Equal(key, only) })
+}
+
+// AppendWarning implements plugin.Incremental.
+func (s *source) AppendWarning() string {
+	var names []string
+	for _, t := range s.tables {
+		if t.onlyNew && t.overlap == 0 && t.mayRepeat() {
+			names = append(names, t.schema.Table()+"."+t.column.name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "incremental_column is not unique (" + firstNames(names) + "), so a row that is added with the greatest value of an earlier run is never read. " +
+		"Use a unique column, or a target that replaces rows by a key; incremental_overlap reads such rows, but repeats others"
+}
 
 // findNew determines what the run reads of each incremental table. resumed says that it has begun before.
 func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
@@ -54,62 +81,157 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 	if err != nil {
 		return err
 	}
-	e.windows = map[*table]*window{}
-	fresh := map[string]string{}
-	for _, t := range e.s.tables {
-		if !t.onlyNew {
-			continue
-		}
-		w := &window{}
-		e.windows[t] = w
-		if w.low, err = valueOf(known(t.delivered())); err != nil {
-			return err
-		}
-		if resumed {
-			continue
-		}
-		greatest, err := e.greatest(ctx, t, w.low)
-		if err != nil {
-			return err
-		}
-		if greatest != nil {
-			text, err := json.Marshal(stored{greatest})
-			if err != nil {
-				return err
-			}
-			fresh[t.delivered()] = string(text)
-		}
-	}
+	log := cmp.Or(e.task.Log, slog.New(slog.DiscardHandler))
+	e.windows = e.s.windows(known)
 	var mine map[string]string
 	if resumed {
-		mine, err = e.task.Earlier.Claimed(ctx)
-	} else if len(fresh) > 0 {
-		mine, err = e.task.Earlier.Claim(ctx, fresh)
+		if mine, err = e.task.Earlier.Claimed(ctx); err == nil {
+			e.followClaim(mine, log)
+		}
+	} else {
+		mine, err = e.claim(ctx, known, log)
 	}
 	if err != nil {
 		return err
 	}
 	for t, w := range e.windows {
-		text, is := mine[t.delivered()]
-		if w.high, err = valueOf(text, is); err != nil {
+		if err := w.open(known, mine); err != nil {
 			return err
 		}
-		if !resumed && e.task.Log != nil {
-			e.task.Log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name, "above", w.low.text(), "up_to", w.high.text())
+		if !resumed {
+			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name, "above", w.low.text(), "up_to", w.high.text())
 		}
-		if t.overlap == 0 || w.low == nil {
+		if w.low == nil || t.overlap == 0 && !(e.task.Overwrites && t.mayRepeat()) {
 			continue
 		}
-		if w.high == nil {
-			w.high = w.low
+		w.high, w.again = cmp.Or(w.high, w.low), true
+		if t.overlap == 0 {
+			continue
 		}
 		before, err := lowered(w.low.v, t.overlap)
 		if err != nil {
 			return plugin.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
 		}
-		w.low, w.again = keep(before), true
+		w.low = keep(before)
 	}
 	return nil
+}
+
+// windows returns a window for each incremental table, with the key of its greatest value in this database.
+func (s *source) windows(known func(string) (string, bool)) map[*table]*window {
+	out, address := map[*table]*window{}, s.address()
+	for _, t := range s.tables {
+		if !t.onlyNew {
+			continue
+		}
+		out[t] = &window{key: t.valueKey()}
+		if first, ok := known(t.databaseKey()); ok && first != address {
+			out[t].key += otherDatabase + address
+		}
+	}
+	return out
+}
+
+// followClaim lets a resumed run continue with the values that it began with, even if the address has changed.
+func (e *enumerator) followClaim(mine map[string]string, log *slog.Logger) {
+	keys, moved := claimedKeys(mine), false
+	for t, w := range e.windows {
+		if key, ok := keys[t.valueKey()]; ok && key != w.key {
+			w.key, moved = key, true
+		}
+	}
+	if moved {
+		log.Warn("the run began with another address of the source, and continues as if this were the same database", "database", e.s.address())
+	}
+}
+
+// claim reserves the rows that are new, and returns the items that no other run has reserved.
+func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (map[string]string, error) {
+	fresh, address := map[string]string{}, e.s.address()
+	var adopted, unknown []string
+	for _, t := range e.s.tables {
+		w := e.windows[t]
+		if w == nil {
+			continue
+		}
+		if err := w.open(known, nil); err != nil {
+			return nil, err
+		}
+		key, value, err := e.newItem(ctx, t, w)
+		if err != nil {
+			return nil, err
+		}
+		if key != "" {
+			fresh[key] = value
+		}
+		_, owned := known(t.databaseKey())
+		if !owned && (key != "" || w.low != nil) {
+			fresh[t.databaseKey()] = address
+		}
+		switch {
+		case !owned && w.low != nil:
+			adopted = append(adopted, t.schema.Table())
+		case w.key != t.valueKey() && w.first && key != "":
+			unknown = append(unknown, t.schema.Table())
+		}
+	}
+	if adopted != nil {
+		log.Warn("an earlier version did not record which database its runs read; the job continues above their greatest value. "+
+			"If that was another database, start over with seikan jobs forget NAME", "database", address, "tables", firstNames(adopted))
+	}
+	if unknown != nil {
+		log.Warn("earlier runs of the job read another database, so all rows of this one are read. If only its address has changed, "+
+			"a target without a key gets rows twice", "database", address, "tables", firstNames(unknown))
+	}
+	if len(fresh) == 0 {
+		return nil, nil
+	}
+	return e.task.Earlier.Claim(ctx, fresh)
+}
+
+// newItem returns the item that stands for the new rows of a table. key is "" if there are none.
+func (e *enumerator) newItem(ctx context.Context, t *table, w *window) (key, value string, err error) {
+	greatest, err := e.greatest(ctx, t, w.low)
+	switch {
+	case err != nil:
+		return "", "", err
+	case greatest != nil:
+		text, err := json.Marshal(stored{greatest})
+		return w.key, string(text), err
+	case !w.first || !t.nullable:
+		return "", "", nil
+	}
+	p := planner{d: e.s.d, conn: e.conn, t: t}
+	if row, err := p.value(ctx, e.s.d.First("SELECT 1 FROM "+t.from, 1)); err != nil || row == nil {
+		return "", "", err
+	}
+	return nullsKey(w.key), "read", nil
+}
+
+// open sets the limits from what earlier runs have delivered and what this one has claimed.
+func (w *window) open(known func(string) (string, bool), mine map[string]string) (err error) {
+	if w.low, err = valueOf(known(w.key)); err != nil {
+		return err
+	}
+	_, nullsDelivered := known(nullsKey(w.key))
+	w.first = w.low == nil && !nullsDelivered
+	_, w.nulls = mine[nullsKey(w.key)]
+	text, claimed := mine[w.key]
+	w.high, err = valueOf(text, claimed)
+	return err
+}
+
+// plan returns the bounds of the window's splits and its number of rows, if that is known.
+func (w *window) plan(ctx context.Context, p *planner) ([]bounds, int64, error) {
+	switch {
+	case w.nulls:
+		return []bounds{{Null: true}}, 0, nil
+	case w.low != nil:
+		return []bounds{{From: w.low, Above: !w.again, To: w.high, UpTo: true}}, 0, nil
+	}
+	p.until = w.high
+	all, rows, err := p.plan(ctx)
+	return slices.DeleteFunc(all, func(b bounds) bool { return b.Null && !w.first }), rows, err
 }
 
 // valueOf returns a value that an earlier run delivered.
@@ -165,5 +287,9 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 			return at.Add(-time.Duration(by) * time.Second).Format(layout), nil
 		}
 	}
-	return nil, fmt.Errorf("%q is neither a whole number nor a time", text)
+	if n, ok := new(big.Rat).SetString(text); ok {
+		_, fraction, _ := strings.Cut(text, ".")
+		return n.Sub(n, big.NewRat(by, 1)).FloatString(len(fraction)), nil
+	}
+	return nil, fmt.Errorf("%q is neither a number nor a time", text)
 }

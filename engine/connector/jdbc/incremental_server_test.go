@@ -23,7 +23,7 @@ func TestEachRunReadsOnlyNewRows(t *testing.T) {
 			}
 			for name, c := range map[string]struct{ kind, one, two, three, overlap string }{
 				"number":  {"bigint", "1", "2", "3", "1"},
-				"decimal": {"decimal(10,2)", "1.5", "2.25", "10", ""},
+				"decimal": {"decimal(10,2)", "1.5", "2.25", "10", "8"},
 				"text":    {"varchar(20)", "'a'", "'b'", "'c'", ""},
 				"date":    {"date", "'2024-02-28'", "'2024-02-29'", "'2024-03-01'", "86400"},
 				"moment":  {zoned, "'2024-02-28 23:59:59'", "'2024-02-29 00:00:01'", "'2024-02-29 00:00:03'", "2"},

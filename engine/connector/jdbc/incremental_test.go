@@ -2,6 +2,7 @@ package jdbc
 
 import (
 	"context"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -14,7 +15,9 @@ import (
 // earlier is what the runs of a job have delivered.
 type earlier struct {
 	known, mine map[string]string
-	taken       bool // another run gets everything
+	taken       bool            // another run gets everything
+	overwrites  bool            // the target has a key
+	log         strings.Builder // the warnings of the last run
 }
 
 func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
@@ -44,7 +47,8 @@ func (e *earlier) run(t *testing.T, db, options string, halfway bool) string {
 	t.Helper()
 	s := mustSource(t, db, options)
 	task := plugintest.Task(t, 1)
-	task.Earlier = e
+	e.log.Reset()
+	task.Earlier, task.Overwrites, task.Log = e, e.overwrites, slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	var splits []plugin.Split
 	var state *plugin.State
 	for done := false; !done; {
@@ -110,4 +114,63 @@ func TestIncrementalColumnsMustGrow(t *testing.T) {
 		_, err := openSource(t, db, "table_path = t, "+options)
 		wantError(t, err, want)
 	}
+}
+
+// expect runs the job on table t to its end, and checks the rows and a part of the warning, which is "" for none.
+func (e *earlier) expect(t *testing.T, db, rows, warning string) {
+	t.Helper()
+	got := e.run(t, db, "table_path = t, incremental_column = v", true)
+	if log := e.log.String(); got != rows || !strings.Contains(log, warning) || warning == "" && log != "" {
+		t.Errorf("the run reads %q and warns %q, want %q and %q", got, log, rows, warning)
+	}
+	e.finish()
+}
+
+func TestTheGreatestValueIsReadAgainForATargetWithAKey(t *testing.T) {
+	t.Parallel()
+	db := plain(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 1), (2, 2)")
+	keyed, appended := &earlier{overwrites: true}, &earlier{}
+	keyed.expect(t, db, "1 2", "")
+	appended.expect(t, db, "1 2", "")
+	exec(t, db, "INSERT INTO t VALUES (3, 2)")
+	keyed.expect(t, db, "2 3", "")
+	appended.expect(t, db, "", "")
+	for options, warns := range map[string]bool{
+		"table_path = t, incremental_column = v":                          true,
+		"table_path = t, incremental_column = v, incremental_overlap = 1": false,
+		"table_path = t, incremental_column = id":                         false,
+		`query = "select * from t", incremental_column = id`:              false,
+	} {
+		if got := mustSource(t, db, options).(plugin.Incremental).AppendWarning(); (got != "") != warns {
+			t.Errorf("%s: warning %q", options, got)
+		}
+	}
+}
+
+func TestEachDatabaseHasItsOwnGreatestValue(t *testing.T) {
+	t.Parallel()
+	a := plain(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (500)")
+	b := plain(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
+	job := &earlier{known: map[string]string{"column|t|v": `["i","500"]`}} // as release 001bff20 stores it
+	job.expect(t, a, "", "did not record which database")
+	job.expect(t, b, "1 2", "another database")
+	exec(t, a, "INSERT INTO t VALUES (501)")
+	exec(t, b, "INSERT INTO t VALUES (3)")
+	job.expect(t, b, "3", "")
+	job.expect(t, a, "501", "")
+	if got := job.known["column|t|v"]; got != `["i","501"]` {
+		t.Errorf("release 001bff20 would continue above %s", got)
+	}
+}
+
+func TestTheFirstRunReadsAColumnOfNulls(t *testing.T) {
+	t.Parallel()
+	db := plain(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, v INT)")
+	job := &earlier{}
+	job.expect(t, db, "", "")
+	exec(t, db, "INSERT INTO t VALUES (1, NULL), (2, NULL)")
+	job.expect(t, db, "1 2", "")
+	job.expect(t, db, "", "")
+	exec(t, db, "INSERT INTO t VALUES (3, 7)")
+	job.expect(t, db, "3", "")
 }

@@ -18,6 +18,9 @@ type namedTable struct {
 	name  string
 }
 
+// ownTable matches the names of the tables that a sink keeps for itself: the default ledger, markers and staging tables.
+var ownTable = regexp.MustCompile(`(^|\.)(seikan_ledger|` + dialect.Markers + `)$|_seikan_(new|old)_[0-9a-f]{8}$`)
+
 // namedTables replaces each pattern by the tables that match it, in alphabetical order.
 func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection, blocks []*option.Values) ([]namedTable, error) {
 	var out []namedTable
@@ -39,6 +42,7 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 			if all, err = storedTables(ctx, conn, d); err != nil {
 				return nil, err
 			}
+			all = slices.DeleteFunc(all, ownTable.MatchString)
 		}
 		found := len(out)
 		for _, t := range all {

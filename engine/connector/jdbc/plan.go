@@ -48,6 +48,9 @@ type planner struct {
 
 // plan returns the bounds of the table's splits and its number of rows. If rest is set, step returns more.
 func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
+	if p.t.sorted != "" {
+		return []bounds{{}}, 0, nil
+	}
 	if p.t.column == nil {
 		return p.byPages(ctx)
 	}
@@ -219,6 +222,11 @@ func number(v driver.Value) (float64, bool) {
 
 // even divides [low, high] into ranges of equal width. The first and last range are unbounded.
 func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
+	if p.t.column.typ.Kind == record.Decimal && p.d.Typed() {
+		if low, high = approximate(low), approximate(high); low == nil || high == nil {
+			return []bounds{{}}, nil
+		}
+	}
 	a, aok := low.(int64)
 	b, bok := high.(int64)
 	at := func(n int64) driver.Value { return n }
@@ -257,6 +265,19 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 		}
 	}
 	return ranges(cuts), nil
+}
+
+// approximate returns the text of a decimal as a number that is close enough to divide a range, or nil if it is not finite.
+func approximate(v driver.Value) driver.Value {
+	if b, ok := v.([]byte); ok {
+		v = string(b)
+	}
+	text, ok := v.(string)
+	if !ok {
+		return v
+	}
+	n, _ := parseNumber(text)
+	return n
 }
 
 func day(v driver.Value) (int64, bool) {

@@ -25,6 +25,8 @@ import (
 type place struct {
 	Key  []stored `json:"k"`
 	Same int64    `json:"n"`
+	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
+	Last []stored `json:"l,omitempty"`
 	// Snapshots are those from which the rows before were read, see Capture.
 	Snapshots []passage `json:"s,omitempty"`
 }
@@ -34,6 +36,7 @@ type passed struct {
 	key  []driver.Value // order columns of the last row to skip
 	same int64          // number of rows with that key to skip
 	rows int64          // number of rows to skip regardless of their key
+	last []stored       // the key that the last of those must have, or nil; see check
 }
 
 // covers reports whether the row with key was already read.
@@ -83,6 +86,7 @@ type splitReader struct {
 	t      *table
 	split  plugin.Split
 	order  []orderColumn
+	sorted bool    // the rows come in the order of the query, not in that of order
 	shared *shared // nil for the newest data
 
 	snapshots []passage // see Capture
@@ -100,6 +104,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 	}
 	s := &splitReader{r: r, t: t, split: split, chunks: make(chan chunk, 1)}
 	s.order, _ = t.order()
+	s.sorted = t.keepsOrder(split)
 	if s.shared, err = r.joined(split); err != nil {
 		return nil, err
 	}
@@ -204,12 +209,16 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 	if after != "" {
 		conditions, args = append(conditions, after), append(args, more...)
 	}
-	text = "SELECT " + strings.Join(columns, ", ") + " FROM " + t.from
+	from, order := t.from, s.order
+	if s.sorted {
+		from, order = t.sorted, nil
+	}
+	text = "SELECT " + strings.Join(columns, ", ") + " FROM " + from
 	if len(conditions) > 0 {
 		text += " WHERE " + strings.Join(conditions, " AND ")
 	}
 	var terms []string
-	for _, o := range s.order {
+	for _, o := range order {
 		terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), false))
 	}
 	if len(terms) > 0 && !t.unique { // rows with equal order columns must also have a stable order
@@ -245,6 +254,9 @@ func (s *splitReader) after(first int) (text string, args []any, skip passed, er
 	var p place
 	if err := json.Unmarshal(at.Token, &p); err != nil {
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
+	}
+	if s.sorted && len(p.Last) == len(s.order) {
+		return "", nil, passed{rows: at.Rows, last: p.Last}, nil
 	}
 	if len(p.Key) != len(s.order) {
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
@@ -334,11 +346,16 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 			return err
 		}
 		switch err := rows.Next(); {
+		case err == io.EOF && skip.last != nil && skip.rows > 0:
+			return errResultChanged
 		case err == io.EOF:
 			_, err := s.flush(ctx, f)
 			return err
 		case err != nil:
 			return dialect.Failed(d, err, statement)
+		}
+		if err := skip.check(f.key); err != nil {
+			return err
 		}
 		if skip.covers(f.key) {
 			continue

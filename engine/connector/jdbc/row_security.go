@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"log/slog"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
@@ -21,14 +23,57 @@ func (s *source) CheckAllRowsVisible(ctx context.Context, name string) error {
 		return err
 	}
 	return (&Connection{s.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		path := t.path
-		if t.hasOwnQuery {
-			path = record.TablePath{}
-		}
-		hidden, err := d.RowsHidden(ctx, conn, path, t.from)
+		hidden, err := d.RowsHidden(ctx, conn, t.storedPath(), t.from)
 		if err != nil || !hidden {
 			return err
 		}
 		return plugin.Permanent(fmt.Errorf("row-level security may hide rows of %s from the user of the job; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
 	})
+}
+
+// storedPath returns the path of the table, or an empty one if the job's own SQL may read other tables.
+func (t *table) storedPath() record.TablePath {
+	if t.hasOwnQuery {
+		return record.TablePath{}
+	}
+	return t.path
+}
+
+// warnOfHiddenRows names the tables of which the user may not see all rows. That is no error, because a policy may be meant to select them.
+func (s *source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog.Logger) {
+	d, ok := s.d.(dialect.RowSecurity)
+	if !ok || log == nil {
+		return
+	}
+	paths := make([]record.TablePath, len(s.tables))
+	for i, t := range s.tables {
+		paths[i] = t.storedPath()
+	}
+	known, err := d.RowsHiddenInAll(ctx, conn, paths)
+	var names []string
+	for i := 0; i < len(paths) && err == nil; i++ {
+		hidden, ok := known[i]
+		if !ok {
+			hidden, err = d.RowsHidden(ctx, conn, paths[i], s.tables[i].from)
+		}
+		if hidden {
+			names = append(names, s.tables[i].schema.Table())
+		}
+	}
+	if len(names) > 0 {
+		log.Warn("row-level security may hide rows from the user of the job, and they are not read; to read all, use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)",
+			"tables", firstNames(names))
+	}
+	if err != nil {
+		log.Warn("cannot tell whether row-level security hides rows from the user of the job", "error", err)
+	}
+}
+
+// firstNames lists names for a message, at most twenty of them.
+func firstNames(names []string) string {
+	const most = 20
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
 }

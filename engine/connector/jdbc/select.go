@@ -32,6 +32,7 @@ func (s *source) Divide(name string, rows int64) plugin.Selector {
 	out.how.size, out.how.given = rows, true
 	if t, err := s.find(name); err == nil {
 		divided := *t
+		divided.sorted = ""
 		divided.divideByNumber()
 		out.tables = []*table{&divided}
 	}
@@ -102,6 +103,7 @@ func (s *source) Select(name string, p plugin.Part) (plugin.Source, bool) {
 		return nil, false
 	}
 	out, part := *s, *t
+	part.sorted = ""
 	out.snapshot, out.begin, out.tables = false, nil, []*table{&part}
 	all := []bounds{{}}
 	if p.Column != "" {

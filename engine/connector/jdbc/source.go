@@ -56,6 +56,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.warnOfZone(conn, job.Log)
 		s.readVerbatim(job.TargetSystem)
 		s.allowNulls()
+		s.warnOfHiddenRows(ctx, conn, job.Log)
 		err = s.readInheritedOnce(ctx, conn, job.Log)
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
@@ -193,7 +194,7 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 	}
 	for began := time.Now(); e.at < len(e.s.tables); e.at++ {
 		t := e.s.tables[e.at]
-		if w := e.windows[t]; w != nil && w.high == nil {
+		if w := e.windows[t]; w != nil && w.high == nil && !w.nulls {
 			e.done[t.schema.Table()] = true
 		}
 		if e.done[t.schema.Table()] {
@@ -252,9 +253,8 @@ func (e *enumerator) next(ctx context.Context, p *planner) (all []bounds, rows i
 		return all, r.Size, first, err
 	}
 	if w := e.windows[p.t]; w != nil {
-		if p.until = w.high; w.low != nil {
-			return []bounds{{From: w.low, Above: !w.again, To: w.high, UpTo: true}}, 0, 0, nil
-		}
+		all, rows, err = w.plan(ctx, p)
+		return all, rows, 0, err
 	}
 	if all, rows, err = p.plan(ctx); p.rest != nil {
 		rows = p.rest.Size

@@ -41,6 +41,7 @@ func TestSourceConformance(t *testing.T) {
 		"FixedRanges":           {"query = \"select * from byid where id % 2 = 0\"\n partition_column = id\n partition_num = 7", 5000},
 		"FixedTextHash":         {"query = \"select code, v from bytext\"\n partition_column = code\n partition_num = 4", 500},
 		"QueryOfOneTable":       {"query = \"select name, id from byid;\"\n split.size = 900", 10000},
+		"QueryInItsOwnOrder":    {"query = \"select name, id from byid order by id % 7 desc\"\n split.size = 900", 10000},
 		"SeveralTables":         {"table_list = [{table_path = byid}, {table_path = pair, query = \"select * from pair where a < 10\"}]", 10300},
 		"WhereCondition":        {"table_path = nokey\n where_condition = \"WHERE b <= 100\"\n partition_column = b\n split.size = 30", 100},
 	} {
@@ -280,7 +281,8 @@ func TestRowsWithEqualKeysAreOrderedByAllColumns(t *testing.T) {
 	path := plain(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, k INT, v TEXT)")
 	for text, want := range map[string]string{
 		"query = \"select k, v from t\"\n partition_column = k": `ORDER BY tmp."k", tmp."k", tmp."v" COLLATE BINARY`,
-		"query = \"select v, id from t\"":                       `ORDER BY tmp."id", tmp."v" COLLATE BINARY, tmp."id"`,
+		"query = \"select v, id from t\"":                       `ORDER BY tmp."id"`,
+		"query = \"select a.id, b.v from t a, t b\"":            `ORDER BY tmp."id", tmp."id", tmp."v" COLLATE BINARY`,
 		"table_path = t\n partition_column = k":                 `ORDER BY tmp."k", tmp."id"`,
 		"query = \"select k, v from t\"":                        `tmp`,
 	} {

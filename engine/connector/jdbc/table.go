@@ -7,6 +7,7 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +34,8 @@ type table struct {
 	// key has columns that are never null. If unique is set, they identify a row.
 	key    []orderColumn
 	unique bool
+	// sorted replaces from for a query that is read in its own order, see keepOrder; otherwise it is "".
+	sorted string
 
 	column       *orderColumn // the split column, or nil
 	nullable     bool         // column may be null
@@ -146,7 +149,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 		return nil, err
 	}
 	if condition != "" {
-		t.from = "(SELECT * FROM " + t.from + " tmp " + condition + "\n)"
+		t.from = filtered(t.from, condition)
 		if t.hidden() { // the query does not return hidden columns
 			t.key, t.unique = nil, false
 		}
@@ -156,7 +159,21 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 	}
 	t.from += " tmp"
 	t.schema.Freeze()
-	return t, t.splitOn(block)
+	if err := t.splitOn(block); err != nil {
+		return nil, err
+	}
+	if !t.onlyNew && block.String("partition_column") == "" {
+		t.keepOrder(d, query, condition)
+	}
+	return t, nil
+}
+
+// filtered applies where_condition, which may be empty, to a table or a subquery.
+func filtered(from, condition string) string {
+	if condition == "" {
+		return from
+	}
+	return "(SELECT * FROM " + from + " tmp " + condition + "\n)"
 }
 
 // columnOf returns the column by which the table is ordered. Hidden columns are never null.
@@ -232,7 +249,7 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 			t.schema.Path.Table = path.Table
 		}
 		if info != nil && len(origin) == 1 {
-			t.inheritKey(info.Schema, columns)
+			t.inheritKey(info.Schema, columns, outlineOf(d, query).readsOnly(path.Table))
 		}
 	}
 	if t.schema.Path.Table == "" {
@@ -241,8 +258,9 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 	return nil
 }
 
-// inheritKey sorts a query by the key of its only table. The key is not unique, because the query may repeat rows.
-func (t *table) inheritKey(of *record.Schema, columns []dialect.QueryColumn) {
+// inheritKey sorts a query by the key of its only table. The key is unique if once is set, which says that the query reads no row
+// twice, and if no column is computed: a function may return a set.
+func (t *table) inheritKey(of *record.Schema, columns []dialect.QueryColumn, once bool) {
 	wanted := notNullKey(of)
 	var key []orderColumn
 	for _, k := range wanted {
@@ -253,8 +271,8 @@ func (t *table) inheritKey(of *record.Schema, columns []dialect.QueryColumn) {
 			}
 		}
 	}
-	if len(key) == len(wanted) {
-		t.key = key
+	if len(key) > 0 && len(key) == len(wanted) {
+		t.key, t.unique = key, once && !slices.ContainsFunc(columns, func(c dialect.QueryColumn) bool { return c.Stored == "" })
 	}
 }
 
@@ -329,6 +347,11 @@ func (c *orderColumn) bound(text string) (driver.Value, error) {
 	case !c.typ.Kind.Numeric():
 		return text, nil
 	}
+	return parseNumber(text)
+}
+
+// parseNumber returns an int64 or a finite float64.
+func parseNumber(text string) (driver.Value, error) {
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n, nil
 	}

@@ -53,10 +53,19 @@ type IndexReader interface {
 	PreferIndex(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) error
 }
 
+// OrderKeeper is a dialect whose database may ignore the ORDER BY clause of a subquery.
+type OrderKeeper interface {
+	// KeepOrder returns what must follow the clause to prevent that.
+	KeepOrder() string
+}
+
 // RowSecurity is a dialect whose database may hide rows from a user without an error.
 type RowSecurity interface {
 	// RowsHidden reports whether rows of a table, a view or a query may be hidden. from is what follows FROM; path is empty for a query.
 	RowsHidden(ctx context.Context, conn *sql.Conn, path record.TablePath, from string) (bool, error)
+	// RowsHiddenInAll is RowsHidden for many tables, with a fixed number of queries. hidden has no entry for the index of a view, or of
+	// an empty path, if RowsHidden must be asked.
+	RowsHiddenInAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) (hidden map[int]bool, err error)
 }
 
 // TableStager is a dialect that can collect rows in a staging table, to replace those of another table at once.

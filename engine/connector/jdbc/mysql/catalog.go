@@ -15,7 +15,7 @@ func (family) Version() string { return "SELECT VERSION()" }
 
 func (family) Tables() string {
 	return `SELECT CASE WHEN table_schema = DATABASE() THEN table_name ELSE CONCAT(table_schema, '.', table_name) END, table_type = 'VIEW' FROM information_schema.tables
-WHERE CASE WHEN DATABASE() IS NULL THEN table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys') ELSE table_schema = DATABASE() END ORDER BY 1`
+WHERE CASE WHEN DATABASE() IS NULL THEN table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys') ELSE table_schema = DATABASE() END AND table_type <> 'SEQUENCE' ORDER BY 1`
 }
 
 // Place identifies the server, because a connection reaches all of its databases.

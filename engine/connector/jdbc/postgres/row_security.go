@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -29,9 +30,32 @@ func (d server) RowsHidden(ctx context.Context, conn *sql.Conn, path record.Tabl
 		_, err := conn.ExecContext(ctx, statement)
 		var denied *pgconn.PgError
 		if hidden = errors.As(err, &denied) && denied.Routine == "check_enable_rls"; err != nil && !hidden {
-			return false, dialect.Failed(d, err, statement)
+			return false, errors.Join(dialect.Failed(d, err, statement), dialect.ExecAll(ctx, conn, d, "ROLLBACK"))
 		}
 	}
 	_, err = conn.ExecContext(ctx, "ROLLBACK")
 	return hidden, dialect.Failed(d, err, "ROLLBACK")
+}
+
+// RowsHiddenInAll implements dialect.RowSecurity. If no table of the database has row-level security, views and queries hide nothing.
+func (d server) RowsHiddenInAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) (map[int]bool, error) {
+	ask := `SELECT t.n - 1, CASE WHEN NOT EXISTS (SELECT FROM pg_class WHERE relrowsecurity) THEN false WHEN t.name <> '""' THEN (` +
+		strings.Replace(RowsHiddenQuery, "$1", "t.name", 1) + ") END FROM unnest($1::text[]) WITH ORDINALITY t(name, n)"
+	rows, err := conn.QueryContext(ctx, ask, d.nameArray(paths))
+	if err != nil {
+		return nil, dialect.Failed(d, err, ask)
+	}
+	defer rows.Close()
+	out := map[int]bool{}
+	for rows.Next() {
+		var n int
+		var hidden sql.NullBool
+		if err := rows.Scan(&n, &hidden); err != nil {
+			return nil, dialect.Failed(d, err, ask)
+		}
+		if hidden.Valid {
+			out[n] = hidden.Bool
+		}
+	}
+	return out, dialect.Failed(d, rows.Err(), ask)
 }
