@@ -90,6 +90,11 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 			return exitFailed, err
 		}
 	}
+	findPassword(t, &from)
+	findPassword(t, &to)
+	if !r.print && strings.Contains(from.Password.Text+" "+to.Password.Text, "${") { // the job file would take it for a variable
+		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
+	}
 	name := r.name(from, to)
 	if from.Stream {
 		spooled, err := spool(t.in)
@@ -153,6 +158,8 @@ func (r *copyRequest) show(t *terminal, j draft.Job, from draft.Place) (int, err
 	if j.To.Stream {
 		j.To = draft.Place{Path: "${folder}/"}
 	}
+	hidePassword(t, &j.From.Place, "SOURCE_PASSWORD")
+	hidePassword(t, &j.To, "TARGET_PASSWORD")
 	text, err := j.Text()
 	if err != nil {
 		return exitUsage, err

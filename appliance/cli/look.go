@@ -34,6 +34,7 @@ func lookCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return coded{exitUsage, err}
 		}
+		findPassword(t, &place)
 		v, err := look(c.Context(), place, lookSize)
 		if err != nil {
 			t.show(err, nil)

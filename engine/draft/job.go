@@ -30,6 +30,7 @@ type Job struct {
 func (s *Sight) Prepare(table string, flatten bool) (block *conf.Node, query string) {
 	block = s.Block.Clone()
 	if s.Plugin == "Jdbc" {
+		s.Place.setPassword(block)
 		return block, ""
 	}
 	schema := block.Get("schema")
@@ -90,6 +91,7 @@ func (j Job) sink() (sink *conf.Field, flatten bool, err error) {
 	set := func(key string, value any) { block.Fields = append(block.Fields, conf.Entry(key, value)) }
 	if j.To.URL != "" {
 		set("url", j.To.URL)
+		j.To.setPassword(block)
 		set("generate_sink_sql", true)
 		table := j.To.Table
 		switch {

@@ -21,6 +21,8 @@ type Place struct {
 	URL    string // JDBC URL of a database
 	Table  string // of the database, or ""
 	Stream bool   // standard input or output
+
+	Password Password // see FindPassword
 }
 
 // sqlite is the start of the URLs of SQLite.
@@ -111,10 +113,18 @@ func (p Place) Source() (plugin string, block *conf.Node) {
 		return "LocalFile", block
 	}
 	block.Fields = append(block.Fields, conf.Entry("url", p.URL))
+	p.setPassword(block)
 	if p.Table != "" {
 		block.Fields = append(block.Fields, conf.Entry("table_path", p.Table))
 	}
 	return "Jdbc", block
+}
+
+// setPassword writes the place's password, if it has one, into the block of a Jdbc source or sink.
+func (p Place) setPassword(block *conf.Node) {
+	if p.Password.Text != "" {
+		block.Set("password", conf.Pos{}, conf.TextAt(conf.Pos{}, p.Password.Text))
+	}
 }
 
 // s3Endpoint returns the store that the variables of the AWS command line name. S3File takes the keys from them by itself.

@@ -115,6 +115,8 @@ func (c *connection) resolve() *jdbcurl.Error {
 	}
 	if c.user != "" {
 		target.User, target.Password = c.user, c.password
+	} else if target.Password == "" {
+		target.Password = c.password
 	}
 	c.Target = target
 	return nil
