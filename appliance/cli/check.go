@@ -26,7 +26,7 @@ func checkCommand(t *terminal) *cobra.Command {
 		Short: "Check a job file and show what it would do",
 		Long: "Check reports all problems of a job file at once. For a valid file it prints the pipelines, the schema at each edge and\n" +
 			"the guarantee of each sink. It connects to sources and sinks to learn their schemas, and writes nothing.\n\n" +
-			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid.",
+			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid, or a database cannot be reached.",
 		Example: "  seikan check job.conf -i date=2024-01-31\n  seikan check job.conf --sample 5",
 		Args:    exactlyOne("a job file"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -48,7 +48,7 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	p, err := plan.Build(ctx, file, plugin.Job{Log: slog.New(newLogHandler(t, slog.LevelWarn))})
+	p, err := plan.Build(ctx, file, plugin.Job{NeedsTargets: true, Log: slog.New(newLogHandler(t, slog.LevelWarn))})
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

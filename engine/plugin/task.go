@@ -32,6 +32,8 @@ type Job struct {
 	// Started says that the job is running or starts again. Its plugins wait for a server that does not answer, because it may be
 	// restarting. The person who submits a job learns of that at once.
 	Started bool
+	// NeedsTargets says that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when it runs.
+	NeedsTargets bool
 	// OldTypes says that the job continues what release 031d948 began to write: computed columns keep their types.
 	OldTypes bool
 	// Pipeline is the number of a source's pipeline, from 1.

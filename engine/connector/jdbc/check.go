@@ -27,7 +27,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	}
 	db, conn, err := connect(ctx, s.Dialect, c)
 	if err != nil {
-		if c.Target != nil && plugin.IsPermanent(err) {
+		if c.Target != nil && (s.needsTarget || plugin.IsPermanent(err)) {
 			return err
 		}
 		return nil // the job will say why

@@ -56,9 +56,10 @@ type sink struct {
 	schemaMode, dataMode, customSQL string
 	index                           bool
 
-	joins     bool   // another of these sinks replaces the old rows
-	sharing   int    // number of sinks of the job that write to the table, including this one; 0 if not known
-	stagedFor string // target is the staging table of this one
+	joins       bool   // another of these sinks replaces the old rows
+	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
+	needsTarget bool   // see plugin.Job.NeedsTargets
+	stagedFor   string // target is the staging table of this one
 }
 
 func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -94,7 +95,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	}
 	s.runLog = job.Log
 	if job.ID == "" && job.Log != nil {
-		s.log = job.Log
+		s.log, s.needsTarget = job.Log, job.NeedsTargets
 	}
 	return s, nil
 }
