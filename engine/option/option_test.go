@@ -387,3 +387,13 @@ func TestOptionsWithoutEffectAreNamed(t *testing.T) {
 		t.Errorf("defaults: %v", v.Unused())
 	}
 }
+
+func TestKeyWinsOverItsOtherName(t *testing.T) {
+	t.Parallel()
+	spec := &Spec{Name: "Any", Kind: "sink", Options: []Option{{Key: "user", Aliases: []string{"username"}, AnyName: true, KeyWins: true}}}
+	for text, warnings := range map[string]int{"username = a": 0, "username = b\nuser = a": 1} {
+		if v, problems := parse(t, spec, text); problems.Err() != nil || len(problems) != warnings || v.String("user") != "a" {
+			t.Errorf("%s: %v", text, problems)
+		}
+	}
+}

@@ -79,7 +79,7 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 			other := v.Lookup(name)
 			switch {
 			case other == nil:
-			case f != nil && o.AnyName:
+			case f != nil && o.AnyName && !o.KeyWins:
 				p.add(other.KeyPos, o.Key, "CFG-022", fmt.Sprintf("move it into %q", f.Key), "", "%s: %q and %q are two names of one option, allowed only one of them.", owner, f.Key, name)
 			case f == nil:
 				if f = other; !o.AnyName {

@@ -41,6 +41,7 @@ type Option struct {
 	Choices   []string
 	Aliases   []string // old names, which cause a warning; Key takes precedence
 	AnyName   bool     // the Aliases are as good as Key and cause no warning; only one of the names may be given
+	KeyWins   bool     // with AnyName: an alias beside Key is ignored with a warning, and is no error
 	Sensitive bool     // sealed when stored, masked when shown
 	Secrets   []string // Map: how the keys end whose values are sensitive, see Secret
 	Excluded  bool     // not subject to ${table_name}-style placeholders

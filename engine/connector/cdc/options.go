@@ -16,7 +16,8 @@ import (
 
 // Options are those of all connectors for change data capture. A connector adds its own.
 var Options = []option.Option{
-	{Key: "base-url", Group: option.Connection, Main: true, Doc: "JDBC URL of the database."},
+	{Key: "base-url", Group: option.Connection, Main: true, Aliases: []string{"url"}, AnyName: true, KeyWins: true, Doc: "JDBC URL of the database."},
+	{Key: "driver", Group: option.Connection, Doc: "Java driver class.", NoEffect: "the driver is built in."},
 	{Key: "username", Group: option.Connection, Main: true, Doc: "User name."},
 	{Key: "password", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password."},
 	{Key: "connect.timeout.ms", Group: option.Connection, Type: option.Long, Default: int64(30000), Min: 250, Max: 3600000, Doc: "How long to wait for a connection, in milliseconds."},

@@ -18,7 +18,7 @@ const databases = "This build supports MySQL and MariaDB (`jdbc:mysql://<host>:<
 var connectionOptions = []option.Option{
 	{Key: "url", Group: option.Connection, Main: true, Doc: "JDBC URL of the database.", Example: "jdbc:sqlite:/data/shop.db"},
 	{Key: "driver", Group: option.Connection, Doc: "Java driver class. The URL decides which database it is; another driver causes a warning.", Example: "org.sqlite.JDBC"},
-	{Key: "user", Group: option.Connection, Main: true, Aliases: []string{"username"}, Doc: "User name."},
+	{Key: "user", Group: option.Connection, Main: true, Aliases: []string{"username"}, AnyName: true, KeyWins: true, Doc: "User name."},
 	{Key: "password", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password."},
 	{Key: "properties", Group: option.Connection, Type: option.Map, Secrets: []string{"password"}, Doc: "Driver properties, as in the URL. SQLite: pragmas such as cache_size or foreign_keys."},
 	{Key: "connection_check_timeout_sec", Group: option.Connection, Type: option.Int, Default: int64(30), Min: 1, Max: 86400, Doc: "Seconds to wait for a connection. SQLite: for a lock, by default 60."},

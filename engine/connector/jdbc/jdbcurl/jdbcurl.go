@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -148,8 +149,14 @@ func CheckPassword(url string) error {
 	return nil
 }
 
+// hostPolicy matches how the Java drivers choose among hosts, as in jdbc:mysql:loadbalance://a,b. Here the first that answers is used.
+var hostPolicy = regexp.MustCompile(`(?i)^(loadbalance|replication|failover|sequential|aurora):`)
+
 // address reads //user:password@host:port,host:port/database. PostgreSQL also takes the database alone.
 func (t *Target) address(s scheme, text string) error {
+	if t.Product.MySQLProtocol() {
+		text = text[len(hostPolicy.FindString(text)):]
+	}
 	after, isAddress := strings.CutPrefix(text, "//")
 	if !isAddress {
 		if t.Product.MySQLProtocol() || strings.Contains(text, ":") {

@@ -46,6 +46,8 @@ func TestURLsAsPeopleHaveThem(t *testing.T) {
 		"jdbc:mysql://db/?serverTimezone=Asia/Shanghai&allowLoadLocalInfile=false":          `MySQL [db:3306] "" zone=Asia/Shanghai`,
 		"jdbc:mysql://db/s?characterEncoding=GBK&foo=1":                                     `MySQL [db:3306] "s" unknown=characterEncoding,foo`,
 		"jdbc:mariadb://db/s?sslMode=verify-full&serverSslCert=/ca.pem":                     `MariaDB [db:3306] "s" tls=verify-full ca=/ca.pem`,
+		"jdbc:mysql:loadBalance://a,b:3307/s":                                               `MySQL [a:3306 b:3307] "s"`,
+		"jdbc:mariadb:replication://a,b/s":                                                  `MariaDB [a:3306 b:3306] "s"`,
 		"jdbc:oceanbase://ob:2883/test?rewriteBatchedStatements=true":                       `OceanBase [ob:2883] "test"`,
 		"jdbc:pivotal:greenplum://gp:5432;DatabaseName=dw;User=u":                           `Greenplum [gp:5432] "dw" user=u`,
 		"jdbc:redshift://c.eu.redshift.amazonaws.com/dev":                                   `Redshift [c.eu.redshift.amazonaws.com:5439] "dev"`,
