@@ -42,6 +42,8 @@ var databaseSink = trial{
 		writeDatabase(people, `generate_sink_sql = true`),
 		writeDatabase(orders, `generate_sink_sql = true, is_exactly_once = false, properties { journal_mode = DELETE }`), // the file has the number of transactions
 		writeDatabase(people, `generate_sink_sql = true, is_exactly_once = true`),
+		writeDatabase(`FakeSource { schema { table = orders, fields { id = bigint, n = "decimal(20,2)" } }, rows = [ { kind = INSERT, fields = [1, "123456789012345678.99"] } ] }`,
+			`generate_sink_sql = true, is_exactly_once = false, rounding = ALLOW`),
 		writeDatabase(orders, `generate_sink_sql = true, is_exactly_once = false, data_save_mode = CUSTOM_PROCESSING, custom_sql = "delete from orders where id > 7"`),
 		writeDatabase(orders, `query = "insert into orders select (select max(id) + 1 from orders), timeout, :n from pragma_busy_timeout"`),
 	},

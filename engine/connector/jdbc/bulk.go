@@ -27,7 +27,7 @@ func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) 
 
 // insert writes the collected rows.
 func (w *tableWriter) insert(ctx context.Context) error {
-	pieces := w.inserts
+	pieces := w.exactPieces(w.inserts, put)
 	w.inserts = w.inserts[:0]
 	if len(pieces) == 0 {
 		return nil

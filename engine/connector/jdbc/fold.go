@@ -96,6 +96,7 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 	apart := len(w.fold.apart)
 	w.fold.on = true
 	defer func() { w.fold.on = false }()
+	deletes = w.exactPieces(deletes, remove)
 	if w.fold.refill {
 		if err := w.remove(ctx, upserts); err != nil {
 			if w.s.Dialect.Classify(err) == dialect.Permanent { // such as a missing privilege

@@ -42,6 +42,8 @@ type sink struct {
 	notNull bool   // rows with a null key are rejected
 	own     *userStatement
 
+	rounding string // what happens to values that the table would round
+
 	batchRows    int
 	grows        bool // transactions may have more rows, see pace
 	retries      int
@@ -78,6 +80,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
+	s.rounding = opts.String("rounding")
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))
 	}

@@ -108,6 +108,7 @@ func sinkSpec() *option.Spec {
 		{Key: "tableSuffix", Group: option.Table, OnlyWith: "generate_sink_sql = true", Doc: "Suffix for the table name."},
 		{Key: "primary_keys", Group: option.Table, Main: true, OnlyWith: "generate_sink_sql = true", Type: option.List, Doc: "Key columns. Default: those of the input table."},
 		{Key: "enable_upsert", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: true, Doc: "Write +I and +U as upserts. If false, they are written as INSERT and UPDATE."},
+		{Key: "rounding", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Enum, Choices: []string{roundAuto, roundReject, roundAllow}, Default: roundAuto, Doc: "What to do with a value that its column would round or truncate. REJECT rejects the row. ALLOW writes it, with one warning for the column. AUTO rejects it, but outside of the key allows a FLOAT or DOUBLE in a DECIMAL column and, for values that do not come from a database, fractions of seconds and a DOUBLE in a FLOAT column."},
 		{Key: "support_upsert_by_query_primary_key_exist", Group: option.Writing, Type: option.Bool, Default: false, Doc: "For databases without upsert.", NoEffect: "all supported databases have upserts."},
 		{Key: "support_upsert_by_insert_only", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Write +I and +U as plain INSERT."},
 		{Key: "is_primary_key_updated", Group: option.Writing, Type: option.Bool, Default: true, NoEffect: "an update never changes the key it was found by."},

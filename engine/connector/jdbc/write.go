@@ -17,6 +17,7 @@ type tableWriter struct {
 	s          *sink   // of the table that gets the rows, which may be the staging table
 	stager     *stager // nil if no old rows are replaced
 	described  bool    // s is adapted to the table's definition
+	narrow     []*narrowColumn
 	statements map[string]*prepared
 
 	pending []*record.Batch
@@ -57,12 +58,19 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 	return w.writeTo(after)
 }
 
-// adapt leaves out the columns that the table does not let a job set. info is nil if the table does not exist.
+// adapt applies the definition of the table. info is nil if the table does not exist, or if the sink creates it anew.
 func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	if err := w.target().checkZone(w.conn, info); err != nil {
 		return err
 	}
-	if w.described = true; info == nil {
+	err := w.setInfo(info)
+	w.described, w.narrow = true, w.s.narrowColumns(info)
+	return err
+}
+
+// setInfo gives the sink the definition, and leaves out the columns that the table does not let a job set.
+func (w *tableWriter) setInfo(info *dialect.TableInfo) error {
+	if info == nil {
 		return nil
 	}
 	return w.update(func(s *sink) (*sink, error) {
@@ -114,6 +122,11 @@ func (w *tableWriter) release() {
 
 // writeRows writes the buffered rows.
 func (w *tableWriter) writeRows(ctx context.Context) error {
+	if !w.described && w.s.own == nil {
+		if err := w.adapt(nil); err != nil {
+			return err
+		}
+	}
 	w.rejected, w.inserts = nil, w.inserts[:0]
 	if w.bulk != nil {
 		w.bulk.Begin()
@@ -287,6 +300,9 @@ func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, row
 	binding, err := w.bind(b, v)
 	if err != nil {
 		return err
+	}
+	if v != put { // insert has tested those
+		rows = w.exactRows(b, v, rows)
 	}
 	sizes := w.s.rowsPerStatement(v)
 	for len(rows) > 0 {

@@ -1,0 +1,123 @@
+package jdbc
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/convert"
+	"seikan/engine/record"
+)
+
+// The values of the option rounding.
+const (
+	roundAuto   = "AUTO"
+	roundReject = "REJECT"
+	roundAllow  = "ALLOW"
+)
+
+// narrowColumn is a column of the target that would round or truncate some values of its input column without an error.
+type narrowColumn struct {
+	index    int    // of the input column
+	declared string // type in the target
+	exact    valueTest
+	allowed  bool // such values are written, with one warning
+	warned   bool
+}
+
+// storedColumn returns the definition of the column that input column i is written to, or nil.
+func (s *sink) storedColumn(info *dialect.TableInfo, i int) *record.Column {
+	at := slices.IndexFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.Columns[i]) })
+	if at < 0 {
+		return nil
+	}
+	return &info.Schema.Columns[at]
+}
+
+// narrowColumns returns the columns whose values must be tested. info is nil if the sink has yet to create the table.
+func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
+	d, ok := s.Dialect.(dialect.Rounder)
+	if !ok {
+		return nil
+	}
+	for _, i := range s.Stored() {
+		in, declared := s.Input.Columns[i], ""
+		if info == nil {
+			declared, _ = s.Dialect.Declare(s.native(in)) // see supports
+			declared = cmp.Or(in.Sink, declared)
+		} else if c := s.storedColumn(info, i); c != nil {
+			declared = c.Source
+		}
+		if in.Type.Kind == record.String && s.native(in).Source == declared { // the text form of a value of this very type
+			continue
+		}
+		p := d.Precision(declared)
+		if p.Kind == record.String && in.Length != nil && *in.Length > 0 && *in.Length <= int64(p.Scale) {
+			continue
+		}
+		if exact := exactTest(in.Type, p); exact != nil {
+			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
+			out = append(out, &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed})
+		}
+	}
+	return out
+}
+
+// usualRounding reports whether the digits that a column drops are likely to come from the input's type rather than from its data: those of
+// floating-point numbers in a DECIMAL and, unless a database has stored them, those of a DOUBLE in a FLOAT and fractions of seconds.
+func usualRounding(t record.Type, p dialect.Precision, stored bool) bool {
+	switch t.Kind {
+	case record.Float, record.Double:
+		return p.Fixed && p.Scale > 0 || !p.Fixed && !stored
+	case record.Time:
+		return !stored
+	case record.Timestamp, record.TimestampTZ:
+		return !stored && p.Kind == record.Timestamp
+	}
+	return false
+}
+
+// exactPieces is exactRows for several batches. It reuses pieces.
+func (w *tableWriter) exactPieces(pieces []dialect.Piece, v verb) []dialect.Piece {
+	for i, p := range pieces {
+		pieces[i].Rows = w.exactRows(p.Batch, v, p.Rows)
+	}
+	return slices.DeleteFunc(pieces, func(p dialect.Piece) bool { return len(p.Rows) == 0 })
+}
+
+// exactRows rejects the rows with a value that the table would round, and returns the others. It does not change rows.
+func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
+	for _, c := range w.narrow {
+		if c.warned || v == remove && !slices.Contains(w.s.Keys, c.index) {
+			continue
+		}
+		column := b.Data.Column(c.index)
+		rounded := func(row int) bool { return !column.IsNull(row) && !c.exact(column, row) }
+		switch {
+		case !slices.ContainsFunc(rows, rounded):
+		case c.allowed:
+			w.warnOfRounding(c)
+		default:
+			print := convert.Printer(w.s.Input.Columns[c.index].Type, convert.Options{DateTime: convert.DateTimeDashShort})
+			rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
+				if !rounded(row) {
+					return false
+				}
+				w.refuse(b, row, fmt.Errorf("column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink",
+					w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
+				return true
+			})
+		}
+	}
+	return rows
+}
+
+func (w *tableWriter) warnOfRounding(c *narrowColumn) {
+	c.warned = true
+	text := "values are rounded or truncated to fit this column"
+	if slices.Contains(w.s.Keys, c.index) {
+		text += ", so rows with different keys may replace each other"
+	}
+	w.task.Log.Warn(text+"; widen it to keep them, or set rounding = "+roundReject+" to reject such rows", "table", w.s.table(), "column", w.s.Columns[c.index], "declared", c.declared)
+}
