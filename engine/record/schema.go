@@ -13,8 +13,9 @@ type TablePath struct{ Database, Schema, Table string }
 
 // ParseTablePath splits a dotted name: table, database.table (schema.table when
 // schemaFirst) or database.schema.table.
+// A part with a dot is written in double quotes or backticks.
 func ParseTablePath(text string, schemaFirst bool) (TablePath, error) {
-	parts := strings.Split(text, ".")
+	parts := splitPath(text)
 	switch {
 	case text == "":
 		return TablePath{}, nil

@@ -56,7 +56,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	out.Input, out.Columns, out.Keys, out.Computed = change.After, nil, nil, nil
 	all := make([]int, len(change.After.Columns))
 	for i, c := range change.After.Columns {
-		out.Columns, all[i] = append(out.Columns, cased(c.Name, s.ide)), i
+		out.Columns, all[i] = append(out.Columns, s.columnName(c.Name)), i
 	}
 	for _, k := range s.Computed {
 		if i := change.After.Index(s.Input.Columns[k].Name); i >= 0 {

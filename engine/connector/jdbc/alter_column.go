@@ -13,7 +13,7 @@ import (
 // change already: each writer applies it, and a restarted job does so again.
 func (s *sink) alterations(table *record.Schema, change record.ColumnChange, known dialect.Collations) ([]string, error) {
 	c := s.native(change.Column)
-	before, after := cased(change.OldName, s.ide), cased(c.Name, s.ide)
+	before, after := s.columnName(change.OldName), s.columnName(c.Name)
 	find := func(name string) int {
 		return slices.IndexFunc(table.Columns, func(t record.Column) bool { return s.Dialect.SameName(t.Name, name) })
 	}

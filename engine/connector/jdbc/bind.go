@@ -132,7 +132,7 @@ func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 	if w.fold.on && w.setApart(b, row) {
 		return
 	}
-	if w.fold.kept && w.s.Dialect.Duplicate(err) {
+	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
 	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),

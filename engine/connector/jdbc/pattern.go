@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
+	"seikan/engine/record"
 )
 
 // namedTable is a table to read, with the block that has its options.
@@ -75,9 +76,10 @@ func listedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, query 
 
 // fullNames returns the names by which a pattern may mean a table: alone, and after its schema and its database.
 func fullNames(d dialect.Dialect, c connection, table string) []string {
-	out := []string{table}
-	if schema := d.DefaultSchema(c.Endpoint); schema != "" && !strings.Contains(table, ".") {
-		out = append(out, schema+"."+table)
+	path, _ := record.ParseTablePath(table, true) // it comes from the catalog
+	out := []string{path.String()}
+	if schema := d.DefaultSchema(c.Endpoint); schema != "" && path.Schema == "" {
+		out = append(out, schema+"."+path.Table)
 	}
 	if c.Target != nil && c.Target.Database != "" {
 		for _, name := range out {

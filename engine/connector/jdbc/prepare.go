@@ -83,11 +83,17 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 	if err != nil {
 		return err
 	}
-	prepared := map[string]bool{}
+	prepared, schemas := map[string]bool{}, map[record.TablePath]bool{}
 	for i, s := range sinks {
 		err := p.allowed()
 		if err == nil && prepared[s.key()] { // several input tables have this target
 			infos[i], err = p.d.Describe(ctx, p.conn, s.Path)
+		}
+		if err == nil && infos[i] == nil {
+			err = p.createSchema(ctx, s, schemas)
+		}
+		if err == nil && s.schemaMode != recreateSchema {
+			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
 		}
 		if err == nil {
 			err = p.prepareOnce(ctx, s, infos[i], i > 0)
@@ -100,6 +106,17 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 		}
 	}
 	return nil
+}
+
+// createSchema creates the schema or database of a missing table if the save mode creates the table. known has those that exist.
+func (p *preparation) createSchema(ctx context.Context, s *sink, known map[record.TablePath]bool) error {
+	schema := record.TablePath{Database: s.Path.Database, Schema: s.Path.Schema}
+	d, ok := p.d.(dialect.SchemaCreator)
+	if !ok || known[schema] || s.own != nil || s.schemaMode != createWhenNotExist && s.schemaMode != recreateSchema {
+		return nil
+	}
+	known[schema] = true
+	return d.CreateSchema(ctx, p.conn, schema)
 }
 
 // lockAndDescribe keeps other jobs from creating or replacing the targets, and returns their definitions.

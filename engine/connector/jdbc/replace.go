@@ -33,6 +33,7 @@ func (s *sink) CompanionKey() string {
 
 // Companions implements plugin.Companion. Sinks that write to one table replace it once, together.
 func (s *sink) Companions(sinks []plugin.Sink) {
+	s.warnOfSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {
 		if other, ok := c.(*sink); ok && other.own == nil {

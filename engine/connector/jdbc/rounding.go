@@ -21,6 +21,7 @@ const (
 type narrowColumn struct {
 	index    int    // of the input column
 	declared string // type in the target
+	length   int    // of a varchar, or 0
 	exact    valueTest
 	allowed  bool // such values are written, with one warning
 	warned   bool
@@ -58,7 +59,11 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		}
 		if exact := exactTest(in.Type, p); exact != nil {
 			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
-			out = append(out, &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed})
+			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}
+			if p.Kind == record.String {
+				c.length = p.Scale
+			}
+			out = append(out, c)
 		}
 	}
 	return out

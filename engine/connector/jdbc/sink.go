@@ -19,10 +19,19 @@ func guarantee(opts *option.Values) plugin.Guarantee {
 	switch {
 	case opts.Bool("is_exactly_once"): // if the source and the target allow it, see sink.Guarantee
 		return plugin.Ledger
-	case opts.Bool("generate_sink_sql") && len(opts.List("primary_keys")) > 0 && !placeholder(opts.List("primary_keys")) && opts.Bool("enable_upsert") && !opts.Bool("support_upsert_by_insert_only"):
+	case generates(opts) && len(opts.List("primary_keys")) > 0 && !placeholder(opts.List("primary_keys")) && opts.Bool("enable_upsert") && !opts.Bool("support_upsert_by_insert_only"):
 		return plugin.Idempotent
 	}
 	return plugin.AtLeastOnce
+}
+
+// generates reports whether the sink makes its statements. As in SeaTunnel, a query takes precedence.
+func generates(opts *option.Values) bool {
+	return opts.Bool("generate_sink_sql") && ownQuery(opts) == ""
+}
+
+func ownQuery(opts *option.Values) string {
+	return strings.TrimRight(strings.TrimSpace(opts.String("query")), "; \t\r\n")
 }
 
 // placeholder reports whether the key will be taken from the input table.
@@ -42,7 +51,8 @@ type sink struct {
 	notNull bool   // rows with a null key are rejected
 	own     *userStatement
 
-	rounding string // what happens to values that the table would round
+	namedByInput bool   // the table has the name of the input table
+	rounding     string // what happens to values that the table would round
 
 	batchRows    int
 	grows        bool // transactions may have more rows, see pace
@@ -80,7 +90,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
-	s.rounding = opts.String("rounding")
+	s.rounding, s.runLog = opts.String("rounding"), job.Log
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))
 	}
@@ -96,7 +106,6 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	if s.dataMode != customProcessing {
 		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+customProcessing)
 	}
-	s.runLog = job.Log
 	if job.ID == "" && job.Log != nil {
 		s.log, s.needsTarget = job.Log, job.NeedsTargets
 	}
@@ -107,19 +116,26 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 func (s *sink) choose(opts *option.Values) error {
 	s.ide = opts.String("field_ide")
 	for _, name := range s.Input.Names() {
-		s.Columns = append(s.Columns, cased(name, s.ide))
+		s.Columns = append(s.Columns, s.columnName(name))
 	}
 	if err := s.path(opts); err != nil {
 		return err
 	}
-	query := strings.TrimRight(strings.TrimSpace(opts.String("query")), "; \t\r\n")
-	switch generated := opts.Bool("generate_sink_sql"); {
-	case generated && query != "":
-		return opts.Problem("query", "", "excludes generate_sink_sql")
-	case generated:
+	query := ownQuery(opts)
+	switch {
+	case generates(opts):
+		if err := s.checkCutNames(); err != nil {
+			return err
+		}
 		return s.chooseKey(opts)
 	case query == "":
 		return opts.Problem("generate_sink_sql", "true, or a query", "either query or generate_sink_sql = true is needed")
+	case opts.Bool("generate_sink_sql"):
+		for _, o := range sinkSpec().Options {
+			if o.Key == "generate_sink_sql" || o.OnlyWith == "generate_sink_sql = true" {
+				opts.Ignore(o.Key, "query is run instead of generated statements")
+			}
+		}
 	}
 	for _, key := range []string{"schema_save_mode", "data_save_mode"} {
 		if mode := opts.String(key); slices.Contains([]string{recreateSchema, errorWhenNotExist, dropData, errorWhenDataExists}, mode) {
@@ -127,7 +143,7 @@ func (s *sink) choose(opts *option.Values) error {
 		}
 	}
 	var err error
-	if s.own, err = parseUserStatement(query, s.Input); err != nil {
+	if s.own, err = parseUserStatement(s.Dialect, query, s.Input); err != nil {
 		return opts.Problem("query", "", "%v", err)
 	}
 	return s.supports(s.own.columns)
@@ -145,14 +161,12 @@ func (s *sink) path(opts *option.Values) error {
 	case strings.HasPrefix(database, "${database_name"):
 		database = s.Input.Path.Database
 	}
-	if opts.Bool("generate_sink_sql") && s.c.elsewhere(s.Dialect, database) {
+	if generates(opts) && s.c.elsewhere(s.Dialect, database) {
 		return opts.Problem("database", "leave it out", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
 	}
-	schema, table, two := strings.Cut(name, ".")
-	if !two {
-		schema, table = "", name
-	}
-	if table == "" && opts.Bool("generate_sink_sql") {
+	schema, table := splitTable(name, s.Input.Path.Table)
+	s.namedByInput = table == s.Input.Path.Table
+	if table == "" && generates(opts) {
 		return opts.Problem("table", "", "no table is named, and the input has no name either")
 	}
 	table = opts.String("tablePrefix") + table + opts.String("tableSuffix")

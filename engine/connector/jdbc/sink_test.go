@@ -152,7 +152,7 @@ func TestOwnStatement(t *testing.T) {
 		path := t.TempDir() + "/out.db"
 		exec(t, path, "CREATE TABLE t (id INT, v TEXT)")
 		if want == "" { // ::int is for other databases; it must not be taken for a parameter
-			o, err := parseUserStatement(query, in)
+			o, err := parseUserStatement(sqlite.New(), query, in)
 			if err != nil || len(o.columns) != 2 || !strings.Contains(o.text(sqlite.New()), "::int") {
 				t.Errorf("%s: %v %v", query, o, err)
 			}
@@ -206,7 +206,7 @@ func TestBadRowsDoNotStopTheirBatch(t *testing.T) {
 	// A task that allows no rejected rows fails, and the transaction is rolled back.
 	exec(t, path, "DELETE FROM t")
 	err := write(t, mustSink(t, path, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), batch(t, in, lines...))
-	wantError(t, err, "table db.t", "INSERT INTO", "constraint failed")
+	wantError(t, err, "table db.t", "SQLite rejected the row", "constraint failed")
 	wantRows(t, rows(t, path, "SELECT count(*) FROM t"), "0")
 	if !plugin.IsPermanent(err) {
 		t.Error("a bad row would be tried again")
@@ -230,15 +230,14 @@ func TestWhatIsWrongWithASinkIsSaid(t *testing.T) {
 	in := schemaOf("id int", "v string")
 	path := t.TempDir() + "/out.db"
 	for text, want := range map[string][]string{
-		"": {"query", "generate_sink_sql"},
-		"query = \"insert into t values (?, ?)\"\n generate_sink_sql = true": {"excludes generate_sink_sql"},
-		"query = \"insert into t values (?)\"":                               {"1 ?", "2 columns id, v"},
-		"query = \"insert into t values (?, ?, ?)\"":                         {"more ?"},
-		"query = \"insert into t values (:id, :w)\"":                         {`no column "w"`, "id, v"},
-		"query = \"insert into t values (:id, ?)\"":                          {"mixes"},
-		"query = \"insert into t values ('a, ?)\"":                           {"never closed"},
-		generated + "primary_keys = [x]":                                     {"primary_keys", `no column "x"`},
-		generated + "is_exactly_once = true\n max_retries = 3":               {"max_retries", "must be 0"},
+		"":                                     {"query", "generate_sink_sql"},
+		"query = \"insert into t values (?)\"": {"1 ?", "2 columns id, v"},
+		"query = \"insert into t values (?, ?, ?)\"":           {"more ?"},
+		"query = \"insert into t values (:id, :w)\"":           {`no column "w"`, "id, v"},
+		"query = \"insert into t values (:id, ?)\"":            {"mixes"},
+		"query = \"insert into t values ('a, ?)\"":             {"never closed"},
+		generated + "primary_keys = [x]":                       {"primary_keys", `no column "x"`},
+		generated + "is_exactly_once = true\n max_retries = 3": {"max_retries", "must be 0"},
 	} {
 		_, err := openSink(t, path, in, text)
 		wantError(t, err, want...)
@@ -340,14 +339,14 @@ func FuzzOwnStatement(f *testing.F) {
 	}
 	in := schemaOf("id int", "v string")
 	f.Fuzz(func(t *testing.T, query string) {
-		o, err := parseUserStatement(query, in)
+		o, err := parseUserStatement(sqlite.New(), query, in)
 		if err != nil {
 			return
 		}
 		if len(o.pieces) != len(o.columns)+1 {
 			t.Fatalf("%d pieces around %d parameters", len(o.pieces), len(o.columns))
 		}
-		again, err := parseUserStatement(o.text(sqlite.New()), in)
+		again, err := parseUserStatement(sqlite.New(), o.text(sqlite.New()), in)
 		if len(o.columns) == 2 && (err != nil || len(again.columns) != 2) {
 			t.Fatalf("%q became %q: %v", query, o.text(sqlite.New()), err)
 		}

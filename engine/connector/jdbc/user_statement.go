@@ -16,7 +16,34 @@ type userStatement struct {
 }
 
 // parseUserStatement finds the parameters, ? or :column, outside of strings, quoted names and comments.
-func parseUserStatement(query string, input *record.Schema) (*userStatement, error) {
+func parseUserStatement(d dialect.Dialect, query string, input *record.Schema) (*userStatement, error) {
+	_, backslashes := d.(dialect.BackslashEscaper)
+	numbered := d.Parameter(1) != "?"
+	out, err := splitStatement(query, input, backslashes, numbered)
+	if err != nil && backslashes { // the server may have NO_BACKSLASH_ESCAPES
+		if plain, err := splitStatement(query, input, false, numbered); err == nil {
+			return plain, nil
+		}
+	}
+	return out, err
+}
+
+// closingQuote returns the index of the quote that ends the string or name at the start of text, or -1.
+func closingQuote(text string, backslashes bool) int {
+	for i := 1; i < len(text); i++ {
+		switch {
+		case text[i] == '\\' && backslashes, text[i] == text[0] && i+1 < len(text) && text[i+1] == text[0]:
+			i++
+		case text[i] == text[0]:
+			return i
+		}
+	}
+	return -1
+}
+
+// splitStatement is parseUserStatement for one syntax. A database with numbered parameters may have the operator ?, which JDBC writes as ??,
+// and strings with escapes, E'…'.
+func splitStatement(query string, input *record.Schema, backslashes, numbered bool) (*userStatement, error) {
 	out := &userStatement{}
 	var marks, names int
 	start, i := 0, 0
@@ -24,11 +51,12 @@ func parseUserStatement(query string, input *record.Schema) (*userStatement, err
 		c := query[i]
 		switch {
 		case c == '\'' || c == '"' || c == '`':
-			end := strings.IndexByte(query[i+1:], c)
+			escaped := numbered && c == '\'' && i > 0 && (query[i-1] == 'E' || query[i-1] == 'e') && (i == 1 || !word(query[i-2]))
+			end := closingQuote(query[i:], escaped || backslashes && c != '`')
 			if end < 0 {
 				return nil, fmt.Errorf("the %c at character %d is never closed", c, i+1)
 			}
-			i += end + 2
+			i += end + 1
 		case strings.HasPrefix(query[i:], "--"):
 			if end := strings.IndexByte(query[i:], '\n'); end >= 0 {
 				i += end + 1
@@ -41,6 +69,9 @@ func parseUserStatement(query string, input *record.Schema) (*userStatement, err
 				return nil, fmt.Errorf("the comment at character %d is never closed", i+1)
 			}
 			i += end + 2
+		case numbered && strings.HasPrefix(query[i:], "??"):
+			query = query[:i] + query[i+1:]
+			i++
 		case c == '?':
 			if marks++; marks > len(input.Columns) {
 				return nil, fmt.Errorf("has more ? than the input has columns (%d: %s)", len(input.Columns), strings.Join(input.Names(), ", "))

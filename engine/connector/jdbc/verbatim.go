@@ -12,7 +12,7 @@ import (
 // sinkSystem implements plugin.SinkFactory.System. A custom query may compute with its parameters, so it gets typed values.
 func sinkSystem(opts *option.Values) string {
 	_, d, err := connectionOf(plugin.Job{}, opts, true)
-	if v, ok := d.(dialect.VerbatimReader); ok && err == nil && opts.Bool("generate_sink_sql") {
+	if v, ok := d.(dialect.VerbatimReader); ok && err == nil && generates(opts) {
 		return v.System()
 	}
 	return ""

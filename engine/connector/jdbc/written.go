@@ -33,7 +33,7 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 			}
 		}
 	}
-	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.String()))
+	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.Quoted()))
 	if d, ok := s.Dialect.(dialect.Inheritor); ok && s.Input.OwnRows {
 		w.Block.Set("where_condition", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), d.OwnRows(path)))
 	}

@@ -28,7 +28,7 @@ func TestTheTableOfAStatement(t *testing.T) {
 		{mysqlSyntax, "insert into users values (?, ?)", ""},
 		{mysqlSyntax, "update users set name = :name where id = :id", ""},
 	} {
-		o, err := parseUserStatement(c.query, input)
+		o, err := parseUserStatement(c.d, c.query, input)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -55,11 +55,26 @@ const maxShown = 2000
 
 // Failed wraps a database error with the statement that caused it.
 func Failed(d Dialect, err error, statement string) error {
+	if err == nil {
+		return nil
+	}
 	if len(statement) > maxShown {
 		statement = statement[:maxShown] + "…"
 	}
-	return Annotate(d, err, statement, "%s statement failed: %s", d.Name(), statement)
+	return Annotate(d, &StatementError{statement, err}, statement, "%s statement failed: %s", d.Name(), statement)
 }
+
+// StatementError is the error of a driver within the result of Failed.
+type StatementError struct {
+	Statement string
+	Err       error
+}
+
+// Error returns the text of Err.
+func (e *StatementError) Error() string { return e.Err.Error() }
+
+// Unwrap returns Err.
+func (e *StatementError) Unwrap() error { return e.Err }
 
 // Annotate wraps an error with what was tried, and with what to do about it.
 func Annotate(d Dialect, err error, statement, format string, args ...any) error {

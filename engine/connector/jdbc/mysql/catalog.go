@@ -14,8 +14,14 @@ import (
 func (family) Version() string { return "SELECT VERSION()" }
 
 func (family) Tables() string {
-	return `SELECT CASE WHEN table_schema = DATABASE() THEN table_name ELSE CONCAT(table_schema, '.', table_name) END, table_type = 'VIEW' FROM information_schema.tables
+	table := pathPart("table_name")
+	return `SELECT CASE WHEN table_schema = DATABASE() THEN ` + table + ` ELSE CONCAT(` + pathPart("table_schema") + `, '.', ` + table + `) END, table_type = 'VIEW' FROM information_schema.tables
 WHERE CASE WHEN DATABASE() IS NULL THEN table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys') ELSE table_schema = DATABASE() END AND table_type <> 'SEQUENCE' ORDER BY 1`
+}
+
+// pathPart returns an expression for a name as record.ParseTablePath takes it.
+func pathPart(name string) string {
+	return "IF(" + name + " LIKE '%.%', CONCAT('`', REPLACE(" + name + ", '`', '``'), '`'), " + name + ")"
 }
 
 // Place identifies the server, because a connection reaches all of its databases.

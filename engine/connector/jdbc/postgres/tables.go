@@ -16,8 +16,15 @@ import (
 func (family) Version() string { return "SELECT current_setting('server_version')" }
 
 func (family) Tables() string {
-	return pgTables("CASE WHEN pg_table_is_visible(c.oid) THEN c.relname ELSE n.nspname || '.' || c.relname END")
+	return pgTables("CASE WHEN pg_table_is_visible(c.oid) THEN " + pathPart("c.relname") + " ELSE " + qualifiedName + " END")
 }
+
+// pathPart returns an expression for a name as record.ParseTablePath takes it.
+func pathPart(name string) string {
+	return "CASE WHEN " + name + " LIKE '%.%' THEN quote_ident(" + name + ") ELSE " + name + "::text END"
+}
+
+var qualifiedName = pathPart("n.nspname") + " || '.' || " + pathPart("c.relname")
 
 // pgTables lists tables by an expression for their names.
 func pgTables(name string) string {
@@ -85,4 +92,4 @@ func (d family) Used(ctx context.Context, conn *sql.Conn, statement string, writ
 }
 
 // QualifiedTables lists all tables with their schemas, whatever the search path is.
-var QualifiedTables = pgTables("n.nspname || '.' || c.relname")
+var QualifiedTables = pgTables(qualifiedName)

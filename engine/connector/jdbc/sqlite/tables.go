@@ -37,7 +37,7 @@ func (d files) Used(ctx context.Context, conn *sql.Conn, statement string, write
 func (files) Version() string { return "SELECT sqlite_version()" }
 
 func (files) Tables() string {
-	return `SELECT name, type = 'view' FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite\_%' ESCAPE '\'`
+	return `SELECT iif(name LIKE '%.%', printf('"%w"', name), name), type = 'view' FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite\_%' ESCAPE '\'`
 }
 
 func (files) Place(c dialect.Endpoint) []string { return location.Within(sqliteFile(c)) }

@@ -1,0 +1,37 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+
+	"seikan/engine/record"
+)
+
+// NameLimiter is a dialect that limits the length of column names.
+type NameLimiter interface {
+	// ColumnName returns as much of a name as a column can have.
+	ColumnName(name string) string
+}
+
+// SchemaCreator is a dialect that can create the schema or database of a table.
+type SchemaCreator interface {
+	// CreateSchema creates the one that path names, unless it exists. Only then does it need a privilege.
+	CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error
+}
+
+// KeyComparer is a dialect in which a unique key may take different texts for equal.
+type KeyComparer interface {
+	// LooseComparison returns the collation or type by which a column of a table's key does so, or "".
+	LooseComparison(ctx context.Context, conn *sql.Conn, path record.TablePath, c record.Column) (string, error)
+}
+
+// BackslashEscaper is a dialect in which a backslash escapes the next character of a string literal.
+type BackslashEscaper interface {
+	BackslashEscapes()
+}
+
+// ColumnLocator is a dialect whose errors about a value may lack the column in their text.
+type ColumnLocator interface {
+	// Locate returns the name of the column or the number of the statement's parameter, counted from 1, as far as err tells.
+	Locate(err error) (column string, parameter int)
+}

@@ -1,0 +1,47 @@
+package jdbc
+
+import (
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+)
+
+// splitTable splits the option table into schema and table. Dots in the name of the input table, which a placeholder has put there, do not
+// split it.
+func splitTable(name, input string) (schema, table string) {
+	dot := strings.IndexByte(name, '.')
+	if at := strings.LastIndex(name, input); dot < 0 || at >= 0 && dot >= at && dot < at+len(input) {
+		return "", name
+	}
+	return name[:dot], name[dot+1:]
+}
+
+// columnName returns the name that an input column has in the table.
+func (s *sink) columnName(input string) string {
+	name := cased(input, s.ide)
+	if d, ok := s.Dialect.(dialect.NameLimiter); ok {
+		return d.ColumnName(name)
+	}
+	return name
+}
+
+// checkCutNames reports columns whose names are too long for the database. It fails if two of them become one.
+func (s *sink) checkCutNames() error {
+	for i, c := range s.Input.Columns {
+		if s.Columns[i] == cased(c.Name, s.ide) {
+			continue
+		}
+		for k, other := range s.Columns {
+			if k != i && s.Dialect.SameName(other, s.Columns[i]) {
+				return plugin.Permanent(fmt.Errorf("table %s: the name of column %s is too long for %s, and its start equals that of %s; rename one in a transform",
+					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
+			}
+		}
+		if s.runLog != nil {
+			s.runLog.Warn("the name of a column is too long for "+s.Dialect.Name()+" and is truncated", "table", s.table(), "column", c.Name, "name", s.Columns[i])
+		}
+	}
+	return nil
+}
