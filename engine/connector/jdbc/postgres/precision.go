@@ -7,8 +7,8 @@ import (
 )
 
 // Precision implements dialect.Rounder.
-func (server) Precision(declared string) dialect.Precision {
+func (d server) Precision(declared string) dialect.Precision {
 	p := dialect.PrecisionOf(declared, 6)
-	p.Array = strings.HasSuffix(declared, "[]")
+	p.Array, p.Zone = strings.HasSuffix(declared, "[]"), d.target.Zone
 	return p
 }
