@@ -24,6 +24,9 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 		if stored == nil || in.Type.Kind != record.String || in.Source == "uuid" { // which has one text for each value
 			continue
 		}
+		if in.Native.Collation != "" && in.Native.Collation == stored.Native.Collation && in.Source == stored.Source {
+			continue
+		}
 		loose, err := d.LooseComparison(ctx, conn, s.Path, *stored)
 		if err != nil {
 			return err
