@@ -42,9 +42,23 @@ func exactTest(t record.Type, p dialect.Precision) valueTest {
 			return test(buf)
 		}
 	case t.Kind.Temporal() && t.Kind != record.Date && p.Kind.Temporal():
-		return timeTest(t, p)
+		return orInfinite(timeTest(t, p))
 	}
 	return nil
+}
+
+// orInfinite also passes the extreme timestamps, which stand for PostgreSQL's infinities in a verbatim column.
+func orInfinite(test valueTest) valueTest {
+	if test == nil {
+		return nil
+	}
+	return func(column arrow.Array, row int) bool {
+		if test(column, row) {
+			return true
+		}
+		c, ok := column.(*array.Timestamp)
+		return ok && (c.Value(row) == math.MinInt64 || c.Value(row) == math.MaxInt64)
+	}
 }
 
 func elementsTest(element valueTest) valueTest {

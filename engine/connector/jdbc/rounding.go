@@ -50,7 +50,7 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		} else if c := s.storedColumn(info, i); c != nil {
 			declared = c.Source
 		}
-		if in.Type.Kind == record.String && s.native(in).Source == declared { // the text form of a value of this very type
+		if (in.Verbatim || in.Type.Kind == record.String) && s.native(in).Source == declared { // the values have this very type
 			continue
 		}
 		p := d.Precision(declared)
