@@ -217,3 +217,18 @@ INSERT INTO t (id, d) VALUES (4, '294276-01-01'); INSERT INTO t (id, e) VALUES (
 	wantRows(t, rejected, "table t, column a", "table t, column b", "table t, column c", "table t, column d", "table t, column e")
 	wantRows(t, rows(t, db, "SELECT id, q + 0 FROM copy"), "6|5")
 }
+
+func TestVerbatimArraysAreJSONInColumnsOfTextAndJSON(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1, minBulk} {
+		from := postgresDB(t, fmt.Sprintf(`CREATE TABLE t AS SELECT '{{1,NULL},{NaN,2.5}}'::float8[] AS a, ARRAY['NULL', 'x "y", \z', '', '<1>'] AS b,
+			'{t,f}'::bool[] AS c FROM generate_series(1, %d)`, n))
+		to := postgresDB(t, "CREATE TABLE t (a jsonb, b text, c json)")
+		source := pgVerbatim(t, from, "table_path = t")
+		task := plugintest.Task(t, 1)
+		if err := write(t, mustSink(t, to, source.Tables()[0], generated), task, pgBatches(t, source, task, splitsOf(t, source)...)...); err != nil {
+			t.Fatal(err)
+		}
+		wantRows(t, rows(t, to, "SELECT a::text, b, c::text, count(*) FROM t GROUP BY 1, 2, 3"), fmt.Sprint(`[[1, null], ["NaN", 2.5]]|["NULL","x \"y\", \\z","","<1>"]|[true,false]|`, n))
+	}
+}

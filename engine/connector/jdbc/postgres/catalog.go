@@ -53,11 +53,13 @@ func textArray(values []string) string {
 func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	// Older servers have no generated columns.
 	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + columnCollation + `,
-  a.attnotnull, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum), obj_description(a.attrelid, 'pg_class'),
-  coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a',
+  a.attnotnull, pg_get_expr(d.adbin, d.adrelid), ac.description, tc.description,
+  a.atthasdef AND coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a',
   c.relkind <> 'p' AND c.relhassubclass AND r.oid IN (SELECT inhparent FROM pg_inherits)
 FROM ` + namedTables + ` JOIN pg_class c ON c.oid = r.oid JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
 LEFT JOIN pg_collation o ON o.oid = a.attcollation LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+LEFT JOIN pg_description ac ON ac.objoid = r.oid AND ac.classoid = 'pg_class'::regclass AND ac.objsubid = a.attnum
+LEFT JOIN pg_description tc ON tc.objoid = r.oid AND tc.classoid = 'pg_class'::regclass AND tc.objsubid = 0
 WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	rows, err := conn.QueryContext(ctx, list, d.nameArray(paths))
 	if err != nil {

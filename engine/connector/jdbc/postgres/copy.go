@@ -112,7 +112,9 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 	c := &pgCopy{d: d, conn: conn, columns: columns, names: strings.Join(dialect.QuoteAll(d, s.Names(columns)), ", ")}
 	var from []record.Type
 	var to []pgbinary.Target
+	converted := false // a text that the binary format would pass on as it is
 	for _, i := range columns {
+		converted = converted || s.Input.Columns[i].Type.Kind == record.String && conversion(s, i) != nil
 		oid, ok := types[s.Columns[i]]
 		if !ok {
 			return nil // the statement will say what is missing
@@ -120,7 +122,7 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 		from, to = append(from, s.Input.Columns[i].Type), append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
 	}
 	var err error
-	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil && !d.needsZone(from, to) {
+	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil && !converted && !d.needsZone(from, to) {
 		c.options = "FORMAT binary"
 		return c
 	}

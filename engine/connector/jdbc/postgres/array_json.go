@@ -1,0 +1,59 @@
+package postgres
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+)
+
+// Names of array types as format_type returns them.
+var (
+	numberArray = regexp.MustCompile(`^(smallint|integer|bigint|real|double precision|numeric(\(.*\))?)\[\]$`)
+	listArray   = regexp.MustCompile(`^(smallint|integer|bigint|real|double precision|numeric|boolean|text|character|date|time|timestamp|uuid)\b.*\[\]$`)
+)
+
+// arrayToken matches a brace, a comma, or an element with or without quotes in the text form of an array.
+var arrayToken = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"|[{},]|[^{},"]+`)
+
+var unescapeElement = strings.NewReplacer(`\\`, `\`, `\"`, `"`)
+
+// arrayAsJSON converts the text form of an array of a type to JSON. A column of text or JSON gets every other list in that form, too.
+func arrayAsJSON(typ string) printer {
+	numbers := numberArray.MatchString(typ)
+	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+		text := col.(*array.String).Value(row)
+		if !strings.HasPrefix(text, "{") {
+			return dst, fmt.Errorf("the array would lose its bounds in JSON; declare the column as %s", typ)
+		}
+		for _, token := range arrayToken.FindAllString(text, -1) {
+			switch {
+			case token == "{":
+				dst = append(dst, '[')
+			case token == "}":
+				dst = append(dst, ']')
+			case token == "NULL":
+				dst = append(dst, "null"...)
+			case token == ",", numbers && json.Valid([]byte(token)):
+				dst = append(dst, token...)
+			case typ == "boolean[]":
+				dst = fmt.Append(dst, token == "t")
+			default:
+				if token[0] == '"' {
+					token = unescapeElement.Replace(token[1 : len(token)-1])
+				}
+				var quoted strings.Builder
+				encoder := json.NewEncoder(&quoted)
+				encoder.SetEscapeHTML(false)
+				if err := encoder.Encode(token); err != nil {
+					return dst, err
+				}
+				dst = append(dst, strings.TrimSuffix(quoted.String(), "\n")...)
+			}
+		}
+		return dst, nil
+	}
+}
