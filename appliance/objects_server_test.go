@@ -136,6 +136,18 @@ func (b *bucket) serve(w http.ResponseWriter, r *http.Request) error {
 			_ = os.Remove("/" + o.Key) // missing ones are no error, and folders that are not empty stay
 		}
 		fmt.Fprint(w, "<DeleteResult></DeleteResult>")
+	case r.Header.Get("X-Amz-Copy-Source") != "":
+		from, err := url.PathUnescape(strings.TrimPrefix(r.Header.Get("X-Amz-Copy-Source"), "bucket"))
+		if err == nil {
+			body, err = os.ReadFile(from)
+		}
+		if err == nil {
+			err = save(httptest.NewRecorder(), name, body)
+		}
+		if err == nil {
+			fmt.Fprint(w, "<CopyObjectResult><ETag>e</ETag></CopyObjectResult>")
+		}
+		return err
 	case r.Method == http.MethodPut:
 		return save(w, name, body)
 	case r.Method == http.MethodDelete:

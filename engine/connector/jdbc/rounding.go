@@ -124,5 +124,9 @@ func (w *tableWriter) warnOfRounding(c *narrowColumn) {
 	if slices.Contains(w.s.Keys, c.index) {
 		text += ", so rows with different keys may replace each other"
 	}
-	w.task.Log.Warn(text+"; widen it to keep them, or set rounding = "+roundReject+" to reject such rows", "table", w.s.table(), "column", w.s.Columns[c.index], "declared", c.declared)
+	table := w.target().Path
+	if w.c.Target == nil { // the option database means nothing for a file
+		table.Database = ""
+	}
+	w.task.Log.Warn(text+"; widen it to keep them, or set rounding = "+roundReject+" to reject such rows", "table", table.String(), "column", w.s.Columns[c.index], "declared", c.declared)
 }
