@@ -21,22 +21,23 @@ func TestADatabaseCopyByNodesThatPauseHasEveryRowOnce(t *testing.T) { pauseCopie
 var outages = map[string]struct {
 	own  bool
 	harm func(p *proxy, server *parts.Server)
-	told int // number of warnings that the log must have
+	lost bool // connections are lost
 }{
-	"Latency": {false, func(p *proxy, _ *parts.Server) { p.toxic("latency", map[string]int{"latency": 30, "jitter": 30}) }, 0},
-	"Slow":    {false, func(p *proxy, _ *parts.Server) { p.toxic("bandwidth", map[string]int{"rate": 2000}) }, 0},
+	"Latency": {false, func(p *proxy, _ *parts.Server) { p.toxic("latency", map[string]int{"latency": 30, "jitter": 30}) }, false},
+	"Slow":    {false, func(p *proxy, _ *parts.Server) { p.toxic("bandwidth", map[string]int{"rate": 2000}) }, false},
 	"Cut": {false, func(p *proxy, _ *parts.Server) {
 		p.enable(false)
 		<-time.After(time.Second)
 		p.enable(true)
-	}, 1},
+	}, true},
 	"Restart": {true, func(_ *proxy, server *parts.Server) {
 		server.Kill()
 		server.Start()
-	}, 1},
+	}, true},
 }
 
-// TestACopySurvivesOutages copies tables with the default options for retries. The log must name an outage once.
+// TestACopySurvivesOutages copies tables with the default options for retries. The log must name an outage: by one warning if it
+// fails the attempt, or else as a reconnection of the writers, which were idle during it.
 func TestACopySurvivesOutages(t *testing.T) {
 	t.Parallel()
 	for part, at := range map[string]func(*testing.T, string, map[string]string, string) *shelf{"postgres": postgresShelfAt, "mysql": mysqlShelfAt} {
@@ -67,8 +68,10 @@ func TestACopySurvivesOutages(t *testing.T) {
 				gate.Release()
 				run.finish()
 				c.check(t, name)
-				if told := strings.Count(run.out.String(), "WARN") + strings.Count(run.out.String(), "ERROR"); told != o.told {
-					t.Errorf("%d warnings, expected %d:\n%s", told, o.told, tail(run.out.String()))
+				log := run.out.String()
+				warnings := strings.Count(log, "WARN") + strings.Count(log, "ERROR")
+				if named := warnings > 0 || strings.Contains(log, "is lost; reconnecting"); named != o.lost || warnings > 1 {
+					t.Errorf("%d warnings; the log names an outage: %t, want %t:\n%s", warnings, named, o.lost, tail(log))
 				}
 			})
 		}

@@ -53,6 +53,7 @@ func (s *session) alive(ctx context.Context) bool {
 
 // reconnect replaces a connection that is lost. It must not be called inside a transaction.
 func (s *session) reconnect(ctx context.Context) error {
+	s.task.Log.Info("the idle connection to the target is lost; reconnecting", "url", s.c.Shown())
 	_ = release(s.conn, false) // it is broken
 	db, conn, err := await(ctx, s.d, s.c)
 	if err != nil {
