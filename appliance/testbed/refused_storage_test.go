@@ -85,7 +85,9 @@ func TestAWrongClockIsWarnedOfAndSignaturesHold(t *testing.T) {
 				t.Parallel()
 				keys, folder := storageKeys(t, kind)
 				keys["namespace"] = folder
-				c := NewCluster(t, 1, checkpointsAt(keys))
+				patient := checkpointsAt(keys)
+				patient.Timeout = wait.Timeout // only a rejected signature may fail a checkpoint
+				c := NewCluster(t, 1, patient)
 				c.Nodes[0].StartWith(func(cmd *exec.Cmd) error { return clock.Start(cmd, ahead) })
 				c.WaitHealthy()
 				warned := 0

@@ -72,7 +72,7 @@ func install() error {
 
 func run(ctx context.Context, name string, flags []string) (err error) {
 	s := stages[name]
-	invocations, err := s.plan(name)
+	rounds, err := s.plan(name)
 	if err != nil {
 		return err
 	}
@@ -92,12 +92,16 @@ func run(ctx context.Context, name string, flags []string) (err error) {
 	for variable, value := range servers.Env {
 		env = append(env, variable+"="+value)
 	}
-	ran, errs := make([]results, len(invocations)), make([]error, len(invocations))
-	var running sync.WaitGroup
-	for i, in := range invocations {
-		in.flags, in.env = slices.Concat(in.flags, flags), env
-		running.Go(func() { ran[i], errs[i] = in.runAndRerun(ctx) })
+	var all results
+	for _, invocations := range rounds {
+		ran, errs := make([]results, len(invocations)), make([]error, len(invocations))
+		var running sync.WaitGroup
+		for i, in := range invocations {
+			in.flags, in.env = slices.Concat(in.flags, flags), env
+			running.Go(func() { ran[i], errs[i] = in.runAndRerun(ctx) })
+		}
+		running.Wait()
+		all, err = append(all, slices.Concat(ran...)...), errors.Join(err, errors.Join(errs...))
 	}
-	running.Wait()
-	return errors.Join(errors.Join(errs...), slices.Concat(ran...).summarize(name))
+	return errors.Join(err, all.summarize(name))
 }

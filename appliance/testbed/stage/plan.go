@@ -18,8 +18,9 @@ const buildTags = "osusergo,netgo,sqlite_omit_load_extension"
 // raceFlags turn off the pointer checks that -race adds, which make SQLite, C translated to Go, several times slower.
 var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-d=checkptr=0"}
 
-// plan returns the go test commands of a stage: one with the race detector and one without, unless either has no packages.
-func (s stage) plan(name string) (out []invocation, err error) {
+// plan returns the go test commands of a stage, in rounds whose commands run at the same time: one with the race detector and one
+// without, then one for the packages that run alone. Commands without packages are left out.
+func (s stage) plan(name string) (rounds [][]invocation, err error) {
 	flags := []string{"-tags=" + buildTags, "-p=2", "-parallel=4"}
 	packages := s.packages
 	if packages == nil {
@@ -30,15 +31,21 @@ func (s stage) plan(name string) (out []invocation, err error) {
 		flags = append(flags, "-tags="+buildTags+","+name, "-count=1", "-run=^("+strings.Join(tests, "|")+")$")
 	}
 	plain, raced := invocation{flags: slices.Concat(flags, s.flags)}, invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
+	alone := invocation{flags: plain.flags}
 	for _, p := range packages {
 		path := strings.Replace(p, "./", "seikan/", 1)
-		if !slices.Contains(s.unraced, path) && slices.ContainsFunc(s.raced, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
+		if slices.Contains(s.alone, path) {
+			alone.packages = append(alone.packages, p)
+		} else if !slices.Contains(s.unraced, path) && slices.ContainsFunc(s.raced, func(prefix string) bool { return strings.HasPrefix(path, prefix) }) {
 			raced.packages = append(raced.packages, p)
 		} else {
 			plain.packages = append(plain.packages, p)
 		}
 	}
-	return slices.DeleteFunc([]invocation{raced, plain}, func(in invocation) bool { return in.packages == nil }), nil
+	for _, round := range [][]invocation{{raced, plain}, {alone}} {
+		rounds = append(rounds, slices.DeleteFunc(round, func(in invocation) bool { return in.packages == nil }))
+	}
+	return rounds, nil
 }
 
 // tagged returns the tests that are compiled only with a build tag, and their packages.

@@ -8,6 +8,8 @@ type stage struct {
 	raced []string
 	// unraced are exceptions to raced: packages whose concurrent code runs with the detector in another package.
 	unraced []string
+	// alone are packages whose tests depend on timeouts of a few seconds. They run after the others, with nothing beside them.
+	alone []string
 	// servers are parts of appliance/testbed/parts. versions are additional ones for a soak test.
 	servers, versions []string
 	flags             []string // of go test
@@ -30,7 +32,8 @@ var stages = map[string]stage{
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "pgbouncer", "toxiproxy"}, raced: connectors},
 	"cdc":       {servers: []string{"postgres", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"postgres17", "mysql56"}, raced: connectors},
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
-	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores},
+	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
+		alone: []string{"seikan/appliance/testbed"}},
 	"models":    {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},

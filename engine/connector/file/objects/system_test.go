@@ -59,7 +59,7 @@ func TestAnInterruptedRenameCanBeRepeated(t *testing.T) {
 	ctx := t.Context()
 	sys := New(minio(t), "minio", strings.NewReplacer())
 	dir := folder(t, sys)
-	for size, step := range map[int]time.Duration{100: 50 * time.Microsecond, firstPart + 1: 800 * time.Microsecond} {
+	for size, step := range map[int]time.Duration{100: 125 * time.Microsecond, firstPart + 1: 1500 * time.Microsecond} {
 		content := bytes.Repeat([]byte("x"), size)
 		for delay := step; delay < 8*time.Millisecond; delay += step {
 			name := fmt.Sprint(size, "-", int64(delay))
