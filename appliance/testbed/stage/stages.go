@@ -32,9 +32,9 @@ var stages = map[string]stage{
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "pgbouncer", "toxiproxy"}, raced: connectors},
 	"cdc":       {servers: []string{"postgres", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"postgres17", "mysql56"}, raced: connectors},
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
-	"files":     {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
+	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
-	"models":    {servers: []string{"models"}},
+	"models": {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
