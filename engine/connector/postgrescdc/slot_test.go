@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 
 	"seikan/appliance/testbed/wait"
@@ -90,13 +91,15 @@ func TestASlotThatIsStillBeingCreated(t *testing.T) {
 		wait.For(t, "the slot is being created", func() bool {
 			return run(t, other, "SELECT count(*) FROM pg_replication_slots WHERE active AND slot_name = '"+s.name+"'")[0] == "1"
 		})
-		go func() {
+		var committing sync.WaitGroup
+		committing.Go(func() {
 			if _, err := results.ReadAll(); err == nil {
 				t.Error("the old session was not ended")
 			}
 			run(t, s.conn, "COMMIT")
-		}()
+		})
 		same(t, "rows", s.follow(one, nil).Rows(2), "+I|1", "+I|2")
+		committing.Wait() // the rows may arrive before the answer to COMMIT, and the cleanup closes that connection
 	})
 }
 
