@@ -59,7 +59,7 @@ func TestMySQLWritesInAZoneThatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
 	onMySQL(t, func(t *testing.T, db string) {
 		if rows(t, db, "SELECT CONVERT_TZ(NOW(), '+00:00', 'Europe/Berlin') IS NULL")[0] != "1" {
-			t.Skip("the server has time zones")
+			t.Fatal("this test needs a server without time zone tables")
 		}
 		exec(t, db, "CREATE TABLE s (at timestamp NULL)", "INSERT INTO s VALUES ('2026-01-01'), ('2026-07-01')", "CREATE TABLE t (at datetime)")
 		berlin := db + "&serverTimezone=Europe/Berlin"

@@ -89,7 +89,7 @@ func TestMistakes(t *testing.T) {
 		"jdbc:postgresql://h/d?socketFactory=org.springframework.context.support.ClassPathXmlApplicationContext": "socketFactory is not allowed",
 		"jdbc:mysql://h/d?trustCertificateKeyStoreUrl=file:/x.jks":                                               "as PEM",
 		"jdbc:mysql://h/d?connectTimeout=soon":                                                                   "milliseconds for MySQL",
-		"jdbc:mysql://h/d?serverTimezone=Mars":                                                                   `"Mars" is no time zone`,
+		"jdbc:mysql://h/d?serverTimezone=Mars":                                                                   `"Mars" is not a valid time zone`,
 		"jdbc:postgresql://h/d?targetServerType=best":                                                            "is no type of server",
 		"jdbc:postgresql://h/d?password=secret%zz":                                                               "invalid escape",
 	} {

@@ -256,7 +256,7 @@ func zone(name, value string) (*time.Location, error) {
 	}
 	where, err := time.LoadLocation(text)
 	if err != nil {
-		return nil, bad(name, "write it as Asia/Shanghai, UTC or GMT+8", "%.40q is no time zone", value)
+		return nil, bad(name, "write it as Asia/Shanghai, UTC or GMT+8", "%.40q is not a valid time zone", value)
 	}
 	return where, nil
 }

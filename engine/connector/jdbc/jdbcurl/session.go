@@ -120,7 +120,7 @@ func postgresZone(parameter, text string) (*time.Location, error) {
 	}
 	where, err := time.LoadLocation(text)
 	if err != nil || text == "" || text == "Local" {
-		return nil, bad(parameter, "write it as Asia/Shanghai or UTC", "%.40q is no time zone", text)
+		return nil, bad(parameter, "write it as Asia/Shanghai or UTC", "%.40q is not a valid time zone", text)
 	}
 	return where, nil
 }

@@ -37,7 +37,7 @@ func TestZoneInTheOptionsOfPostgreSQL(t *testing.T) {
 		"-c+a=1+-c+timezone=UTC+8":    "-08:00",
 		"--TimeZone=-05:30":           "+05:30",
 		"-cTIMEZONE=-3":               "-03:00",
-		"-c%20TimeZone=Mars":          "no time zone",
+		"-c%20TimeZone=Mars":          "not a valid time zone",
 	} {
 		target, _, err := Parse("jdbc:postgresql://h/d?options="+text, nil)
 		got := fmt.Sprint(err)
