@@ -60,9 +60,15 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
     await status('Finished')
 
     run(scripts.shift())
-    await choose('Rerun job…')
-    await choose('Rerun job')
-    await status('Failed')
+    // The job fails two seconds after its start. On a slow disk its first checkpoint takes longer, and it can only be rerun.
+    do {
+      const previous = page.locator('.job-head').getByText(new URL(page.url()).pathname.split('/').at(-1) ?? '')
+      await previous.waitFor()
+      await choose('Rerun job…')
+      await choose('Rerun job')
+      await previous.waitFor({ state: 'detached' })
+      await status('Failed')
+    } while (!(await page.getByRole('button', { name: 'Restore job…' }).count()))
     await page.getByRole('heading', { name: /^"n\/a" is not a valid Decimal/ }).waitFor()
     await page.getByText(/tuesday.csv, line 4, column "price"$/).waitFor()
     await settled(page)
