@@ -54,9 +54,6 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 			continue
 		}
 		p := d.Precision(declared)
-		if p.Kind == record.String && in.Length != nil && *in.Length > 0 && *in.Length <= int64(p.Scale) {
-			continue
-		}
 		if exact := exactTest(in.Type, p); exact != nil {
 			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
 			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}

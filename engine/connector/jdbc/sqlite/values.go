@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -8,6 +9,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -79,8 +81,10 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 		return func(v driver.Value) error {
 			switch x := v.(type) {
 			case int64:
-				b.Append(x != 0)
-				return nil
+				if x == 0 || x == 1 {
+					b.Append(x == 1)
+					return nil
+				}
 			case string:
 				if is, ok := convert.ParseBool(dialect.ViewBytes(x)); ok {
 					b.Append(is)
@@ -100,8 +104,13 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 	case *array.Date32Builder, *array.Time64Builder, *array.TimestampBuilder:
 		text := convert.Appender(t, convert.Options{})
 		stamps, _ := b.(*array.TimestampBuilder)
+		digits := cmp.Or(t.Scale, 6)
 		var buf []byte
 		return func(v driver.Value) error {
+			if x, ok := v.(string); ok && t.Kind != record.Date && fractionDigits(x) > digits {
+				b.AppendNull()
+				return fmt.Errorf("%.40q has more than %d digits after the seconds; round it in a query, or cast it to text there", x, digits)
+			}
 			if x, ok := v.(string); ok && stamps != nil { // the usual case
 				if n, ok := convert.ParseTimestamp(dialect.ViewBytes(x), t); ok {
 					stamps.Append(arrow.Timestamp(n))
@@ -116,6 +125,14 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 		}, nil
 	}
 	return nil, fmt.Errorf("SQLite has no values of type %s", t)
+}
+
+// fractionDigits counts the digits after the seconds of a time, without trailing zeros.
+func fractionDigits(text string) int {
+	_, clock, _ := strings.Cut(text, ":")
+	_, fraction, _ := strings.Cut(clock, ".")
+	zone := strings.TrimLeft(fraction, "0123456789")
+	return len(strings.TrimRight(fraction[:len(fraction)-len(zone)], "0"))
 }
 
 // absent appends a null. If v is not null, it returns an error.
@@ -168,8 +185,8 @@ func sqliteText(v driver.Value, t record.Type, b *array.StringBuilder) error {
 	return absent(v, t, b)
 }
 
-// sqliteDecimal converts a number. A binary float is rounded to the scale, because its last digits come from the
-// float, not from the original number. A text is not rounded.
+// sqliteDecimal converts a number without rounding it. Of a binary float, the digits that SQLite prints must fit: further ones come
+// from the float, not from the original number.
 func sqliteDecimal(v driver.Value, t record.Type) (decimal128.Num, bool) {
 	var text [400]byte
 	switch x := v.(type) {
@@ -185,7 +202,8 @@ func sqliteDecimal(v driver.Value, t record.Type) (decimal128.Num, bool) {
 		if n, ok := convert.ParseDecimal(shortest, t.Precision, t.Scale); ok {
 			return n, true
 		}
-		return convert.ParseDecimal(strconv.AppendFloat(text[:0], x, 'f', t.Scale, 64), t.Precision, t.Scale)
+		printed, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', exactDigits-1, 64), 64) // an overflow is infinity, which is no decimal
+		return convert.ParseDecimal(strconv.AppendFloat(text[:0], printed, 'f', -1, 64), t.Precision, t.Scale)
 	}
 	return decimal128.Num{}, false
 }
