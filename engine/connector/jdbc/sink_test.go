@@ -244,8 +244,8 @@ func TestWhatIsWrongWithASinkIsSaid(t *testing.T) {
 	}
 	_, err := openSink(t, ":memory:", in, generated)
 	wantError(t, err, "in memory", "lost when the writer closes")
-	_, err = openSink(t, path, schemaOf("id int", "tags array<int>"), generated)
-	wantError(t, err, "column tags", "no type for ARRAY<INT>")
+	_, err = openSink(t, path, schemaOf("id int", "tags float_vector"), generated)
+	wantError(t, err, "column tags", "no type for FLOAT_VECTOR")
 }
 
 func TestNamesAreCasedPrefixedAndQuoted(t *testing.T) {

@@ -338,6 +338,8 @@ func (d files) Declare(c record.Column) (string, error) {
 			return fmt.Sprintf("%s(%d)", t.Kind, t.Scale), nil
 		}
 		return t.Kind.String(), nil
+	case record.Array, record.Map, record.Row:
+		return "JSON", nil
 	}
 	return "", fmt.Errorf("column %s: SQLite has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
 }

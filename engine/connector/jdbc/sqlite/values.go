@@ -274,7 +274,7 @@ func (files) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 		return bindFloats[float32, *array.Float32], nil
 	case record.Double:
 		return bindFloats[float64, *array.Float64], nil
-	case record.Decimal, record.Date, record.Time, record.Timestamp, record.TimestampTZ:
+	case record.Decimal, record.Date, record.Time, record.Timestamp, record.TimestampTZ, record.Array, record.Map, record.Row:
 		print := convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
 		return func(a arrow.Array) dialect.Cell {
 			var buf []byte

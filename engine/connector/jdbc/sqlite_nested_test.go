@@ -1,0 +1,18 @@
+package jdbc
+
+import (
+	"testing"
+
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/transform/transformtest"
+)
+
+func TestNestedValuesAreJSONInSQLite(t *testing.T) {
+	t.Parallel()
+	in, path := transformtest.Schema(t, "a array<string>", "m map<string,int>"), plain(t)
+	b := transformtest.Batch(t, in, `[{"a": ["x \"y\"", null], "m": [{"key": "k", "value": 1}]}, {"a": []}]`)
+	if err := write(t, mustSink(t, path, in, generated), plugintest.Task(t, 1), b); err != nil {
+		t.Fatal(err)
+	}
+	wantRows(t, rows(t, path, "SELECT a, a ->> 0, m ->> 'k' FROM t"), `["x \"y\"",null]|x "y"|1`, "[]|∅|∅")
+}
