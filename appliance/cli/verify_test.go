@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"database/sql"
 	"os"
 	"path/filepath"
 	"testing"
@@ -43,4 +44,35 @@ sink { Jdbc { url = "jdbc:sqlite:`+filepath.Join(b.dir, "shop.db")+`", generate_
 	b.run("run", jobFile, "-i", "type=bigint", "-q").check(t, 0, nil, nil)
 	b.run("verify", jobFile, "-i", "type=bigint").check(t, 1, []string{"3 rows in the source, 2 rows in the target, not known to be equal", "the same key (id): 1 row", "rejected: 1 row of the source", "many"}, nil)
 	b.run("verify", jobFile, "-i", "type=int", "--repair", "--yes").check(t, 1, []string{"rejected: 2 rows of the source"}, []string{"cannot be repaired"})
+}
+
+func TestVerifyComparesStorageClassesOfSQLite(t *testing.T) {
+	b := newBench(t)
+	from, to := filepath.Join(b.dir, "from.db"), filepath.Join(b.dir, "to.db")
+	exec := func(path, statements string) {
+		t.Helper()
+		db, err := sql.Open("sqlite", path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer db.Close()
+		if _, err := db.Exec(statements); err != nil {
+			t.Fatal(err)
+		}
+	}
+	exec(from, `CREATE TABLE t (k PRIMARY KEY, at DATETIME, n INT, price NUMERIC);
+INSERT INTO t VALUES (1, '2020-01-01T10:00', 3000000000, 1.5), ('a', 'never', 'many', 2), (x'ff', 0, NULL, NULL)`)
+	exec(to, "CREATE TABLE other (k PRIMARY KEY, at TIMESTAMP, n INTEGER, price DECIMAL_TEXT(38,18))")
+	jobFile := b.file("job.conf", `env {}
+source { Jdbc { url = "jdbc:sqlite:`+from+`", table_path = t } }
+sink { Jdbc { url = "jdbc:sqlite:`+to+`", generate_sink_sql = true, table = ${to} } }`)
+	for _, table := range []string{"to=t", "to=other"} {
+		b.run("run", jobFile, "-i", table, "-q").check(t, 0, nil, nil)
+		b.run("verify", jobFile, "-i", table).check(t, 0, []string{"3 rows in the target, no differences"}, nil)
+	}
+	exec(to, "UPDATE t SET k = '1' WHERE k = 1; UPDATE t SET at = '1970-01-01' WHERE at = 0; UPDATE other SET at = 'later' WHERE at = 'never'")
+	b.run("verify", jobFile, "-i", "to=other").check(t, 1, []string{"1 row with differences", "later"}, nil)
+	b.run("verify", jobFile, "-i", "to=t").check(t, 1, []string{"3 rows with differences", "'1'", "x'ff'"}, nil)
+	b.run("verify", jobFile, "-i", "to=t", "--repair", "--yes").check(t, 0, nil, nil)
+	b.run("verify", jobFile, "-i", "to=t").check(t, 0, []string{"3 rows in the target, no differences"}, nil)
 }

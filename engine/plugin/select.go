@@ -3,6 +3,8 @@ package plugin
 import (
 	"context"
 
+	"github.com/apache/arrow-go/v18/arrow"
+
 	"seikan/engine/record"
 )
 
@@ -23,6 +25,16 @@ type Verbatim interface {
 	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read. The schema
 	// is nil if the table is not read verbatim.
 	Logical(table string) (s *record.Schema, system string)
+	// Literals returns how to interpret a column of Tables whose values have any type, or nil for other columns.
+	Literals(c record.Column) Literals
+}
+
+// Literals interprets a STRING column of a Verbatim source in which each text also tells the type of its value.
+type Literals interface {
+	// Convert returns the values in a type. Those that it cannot hold are null.
+	Convert(values arrow.Array, t record.Type) arrow.Array
+	// Keeps reports whether the texts that are written from one verbatim column to another are read from there unchanged.
+	Keeps(from, to record.Column) bool
 }
 
 // Selector is a Source that can read a part of a table, to compare it with a copy in another database.

@@ -61,10 +61,12 @@ type Column struct {
 	Native   Native `json:",omitzero"`
 }
 
-// Native is what only a PostgreSQL target needs to know about a column that comes from PostgreSQL.
+// Native is what only a target of the source's kind needs to know about a column of PostgreSQL or SQLite.
 type Native struct {
 	Domain    string // the declared type if that is a domain; Source is then its base type
 	Collation string // as in SQL; "" for the default
+	// Typed says that a column of SQLite has only values of its Type: it is the row ID, or an expression whose first rows had that type.
+	Typed bool `json:",omitempty"`
 }
 
 // PrimaryKey is a table's primary key.

@@ -206,6 +206,10 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 		return nil, err
 	}
 	theirs, _ := logicalOf(source, columns)
+	if system != "" {
+		table.source.readVerbatim(from, input)
+		table.target.readVerbatim(source, columns)
+	}
 	table.compareByMeaning(logical, theirs)
 	if o.Wait > 0 || o.Repair {
 		table.most = max(table.most, heldKeys)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -66,16 +67,17 @@ type Table struct {
 
 // side is the source or the target.
 type side struct {
-	index  []int // of the columns in the batches
-	types  []record.Type
-	hash   []hashing
-	sums   []sum              // by bucket
-	rows   []hashed           // of the wanted buckets
-	values map[uint64][]cells // of the keys in Table.found
-	keep   bool               // keep the rows, too
-	kept   []*record.Batch    // the rows of the keys in Table.found
-	keys   []uint64           // of the current batch
-	hashes []uint64
+	index    []int // of the columns in the batches
+	types    []record.Type
+	hash     []hashing
+	literals []plugin.Literals  // nil for most columns
+	sums     []sum              // by bucket
+	rows     []hashed           // of the wanted buckets
+	values   map[uint64][]cells // of the keys in Table.found
+	keep     bool               // keep the rows, too
+	kept     []*record.Batch    // the rows of the keys in Table.found
+	keys     []uint64           // of the current batch
+	hashes   []uint64
 }
 
 // sum is the number of rows in a bucket and the sum of their hashes, which does not depend on their order.
@@ -144,6 +146,7 @@ func (t *Table) names() []string {
 
 func (s *side) add(index int, typ record.Type, hash hashing) {
 	s.index, s.types, s.hash = append(s.index, index), append(s.types, typ), append(s.hash, hash)
+	s.literals = append(s.literals, nil)
 }
 
 // Source takes rows of the source.

@@ -25,18 +25,36 @@ func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, stri
 	return table, ""
 }
 
+// readVerbatim asks source how to interpret the columns of a table.
+func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
+	v, ok := source.(plugin.Verbatim)
+	if !ok {
+		return
+	}
+	for i, at := range s.index {
+		s.literals[i] = v.Literals(table.Columns[at])
+	}
+}
+
+func (t *Table) noteRounding(own, other record.Column) {
+	if rounded(own.Type, other.Type) && !slices.Contains(t.result.Rounded, own.Name) {
+		t.result.Rounded = append(t.result.Rounded, own.Name)
+	}
+}
+
 // compareByMeaning changes the hashing of columns that are read verbatim where equal values may have different texts: 12.5 and
 // 12.50 in columns of different types, or an instant in different time zones. source and target have the usual types.
 func (t *Table) compareByMeaning(source, target *record.Schema) {
 	for i := range t.columns {
 		own, other := source.Columns[t.source.index[i]], target.Columns[t.target.index[i]]
+		if t.compareLiterals(i, own, other) {
+			continue
+		}
 		a, b := t.source.types[i], t.target.types[i]
 		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
 			continue
 		}
-		if name := own.Name; rounded(own.Type, other.Type) && !slices.Contains(t.result.Rounded, name) {
-			t.result.Rounded = append(t.result.Rounded, name)
-		}
+		t.noteRounding(own, other)
 		switch {
 		case numeric(own.Type) && numeric(other.Type):
 			bits := floatBits(own.Type, other.Type)

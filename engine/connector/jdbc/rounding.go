@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
@@ -50,11 +51,15 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		} else if c := s.storedColumn(info, i); c != nil {
 			declared = c.Source
 		}
-		if (in.Verbatim || in.Type.Kind == record.String) && s.native(in).Source == declared { // the values have this very type
+		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.native(in).Source == declared { // the values have this very type
 			continue
 		}
 		p := d.Precision(declared)
-		if exact := exactTest(in.Type, p); exact != nil {
+		exact := exactTest(in.Type, p)
+		if exact != nil && hasLiterals(s.Dialect, in) {
+			exact = s.literalTest(in, textTest(p), true)
+		}
+		if exact != nil {
 			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
 			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}
 			if p.Kind == record.String {
@@ -64,6 +69,11 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		}
 	}
 	return out
+}
+
+// keepsType reports whether input column i is read verbatim from a column that is declared in this way.
+func (s *sink) keepsType(i int, declared string) bool {
+	return s.Input.Columns[i].Verbatim && strings.EqualFold(s.Input.Columns[i].Source, declared)
 }
 
 // usualRounding reports whether the digits that a column drops are likely to come from the input's type rather than from its data: those of

@@ -114,6 +114,9 @@ func (s *source) Select(name string, p plugin.Part) (plugin.Source, bool) {
 		if i < 0 {
 			return nil, false
 		}
+		if p.Values != nil && hasLiterals(s.d, t.schema.Columns[i]) { // the other side may have the values in another form
+			return nil, false
+		}
 		c := cmp.Or(t.logical, t.schema).Columns[i]
 		part.column = &orderColumn{name: c.Name, typ: c.Type, index: i}
 		var ok bool

@@ -18,6 +18,7 @@ type tableWriter struct {
 	stager     *stager // nil if no old rows are replaced
 	described  bool    // s is adapted to the table's definition
 	narrow     []*narrowColumn
+	inspect    dialect.Inspect // see inspectPending
 	statements map[string]*prepared
 
 	pending []*record.Batch
@@ -158,6 +159,9 @@ func (w *tableWriter) writeNested(ctx context.Context) error {
 }
 
 func (w *tableWriter) writePending(ctx context.Context) error {
+	if err := w.inspectPending(ctx); err != nil {
+		return err
+	}
 	if w.folds() {
 		return w.writeFolded(ctx)
 	}

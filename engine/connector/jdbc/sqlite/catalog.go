@@ -41,6 +41,9 @@ func (d files) Describe(ctx context.Context, conn *sql.Conn, path record.TablePa
 	if err := d.indexes(ctx, conn, name, schema); err != nil {
 		return nil, err
 	}
+	if err := d.describeNative(ctx, conn, name, schema); err != nil {
+		return nil, err
+	}
 	if kind == "table" && !withoutRowID {
 		info.RowID = freeName(schema, "rowid", "_rowid_", "oid")
 	}
@@ -179,6 +182,7 @@ func (d files) sample(ctx context.Context, conn *sql.Conn, query string, columns
 	}
 	for i, c := range unknown {
 		columns[c].Type, _ = sqliteType(map[string]string{"integer": "BIGINT", "real": "DOUBLE", "blob": "BLOB"}[found[i]])
+		columns[c].Native.Typed = columns[c].Stored == "" && columns[c].Type.Kind != record.String
 	}
 	if err := rows.Err(); err != nil {
 		return dialect.Failed(d, err, statement)

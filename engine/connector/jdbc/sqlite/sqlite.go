@@ -174,7 +174,7 @@ func (files) MaxParameters() int { return 32766 }
 
 // Selected hides declared date types from the driver, which would convert texts to time.Time.
 func (files) Selected(expr string, c record.Column) string {
-	if c.Type.Kind.Temporal() {
+	if c.Type.Kind.Temporal() || hasLiterals(c) {
 		return "+" + expr
 	}
 	return expr

@@ -2,8 +2,6 @@ package sqlite
 
 import (
 	"cmp"
-	"context"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -31,10 +29,6 @@ func misfit(v driver.Value, t record.Type) error {
 		return fmt.Errorf("a blob of %d bytes is no %s: expected %s", len(x), t, convert.Expected(t))
 	}
 	return convert.Wrong(fmt.Append(nil, v), t, convert.Expected(t))
-}
-
-func (d files) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
-	return dialect.ReadValues(ctx, conn, d, statement, args, schema, into, d.reader)
 }
 
 func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) error, error) {

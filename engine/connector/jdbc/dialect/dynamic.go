@@ -1,0 +1,27 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/record"
+)
+
+// DynamicTyper is a VerbatimReader whose columns hold values of any type. It reads them as a STRING of literals, which tell the type of
+// each value.
+type DynamicTyper interface {
+	// Stored returns the function that gets the stored values of a column, or nil if it has no literals.
+	Stored(c record.Column) func(arrow.Array) Cell
+	// Convert returns literals as values of a type. Those that it cannot hold are null.
+	Convert(values arrow.Array, t record.Type) arrow.Array
+	// Keeps reports whether the literals that are written from one column to another are read from there unchanged.
+	Keeps(from, to record.Column) bool
+	// Inspector returns the function to call before verbatim rows are written to an existing table. replaced says that none of its old
+	// rows stay. warn gets input columns.
+	Inspector(ctx context.Context, conn *sql.Conn, s *Target, replaced bool, warn func(text string, columns ...int)) (Inspect, error)
+}
+
+// Inspect prepares a table for a batch, inside the transaction that writes it.
+type Inspect func(ctx context.Context, conn *sql.Conn, b *record.Batch) error

@@ -1,0 +1,211 @@
+package sqlite
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// inspector looks at verbatim rows before they are written to an existing table.
+//
+// Releases up to 001bff20 normalized all values, so the table may have the row with the key 2020-01-01T10:00 under the key
+// 2020-01-01 10:00:00. That row gets the source's key first, or the upsert would add a second one.
+type inspector struct {
+	files
+	s         dialect.Target
+	warn      func(text string, columns ...int)
+	changing  []int // input columns whose values may change, without a warning so far
+	oldKeys   bool  // the table may have normalized keys
+	keyWarned bool
+}
+
+// Inspector implements dialect.DynamicTyper.
+func (d files) Inspector(ctx context.Context, conn *sql.Conn, s *dialect.Target, replaced bool, warn func(text string, columns ...int)) (dialect.Inspect, error) {
+	x := &inspector{files: d, s: *s, warn: warn}
+	for _, i := range s.Stored() {
+		from, to := s.Input.Columns[i], s.Existing(i)
+		if to == nil || !hasLiterals(from) {
+			continue
+		}
+		key := slices.Contains(s.Keys, i)
+		if converts(from, *to) || key && affinityOf(from.Source) == noAffinity && affinityOf(to.Source).makesNumbers() {
+			x.changing = append(x.changing, i)
+		}
+		t, _ := sqliteType(from.Source)
+		x.oldKeys = x.oldKeys || key && !t.Kind.Integer() && t.Kind != record.Double
+	}
+	if x.oldKeys = x.oldKeys && !replaced && len(dialect.KeysOf(s.Info.Schema)) > 0; x.oldKeys {
+		ask := "SELECT EXISTS (SELECT 1 FROM " + d.Table(s.Path) + ") AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND instr(sql, ?))"
+		if err := conn.QueryRowContext(ctx, ask, s.Path.Table, verbatimMark).Scan(&x.oldKeys); err != nil {
+			return nil, dialect.Failed(d, err, ask)
+		}
+	}
+	return x.inspect, nil
+}
+
+func (x *inspector) inspect(ctx context.Context, conn *sql.Conn, b *record.Batch) error {
+	x.changing = slices.DeleteFunc(x.changing, func(i int) bool {
+		if !x.changes(b, i) {
+			return false
+		}
+		text := "values change their form in this column, because it has another type than in the source"
+		if slices.Contains(x.s.Keys, i) {
+			text += ", so rows with different keys may replace each other"
+		}
+		x.warn(text+"; to keep them as they are, give it the source's type or let the job create the table", i)
+		return true
+	})
+	if !x.oldKeys {
+		return nil
+	}
+	return x.restoreKeys(x.Running(ctx), conn, b)
+}
+
+// changes reports whether a value of input column i is stored in another form.
+func (x *inspector) changes(b *record.Batch, i int) bool {
+	values, a := b.Data.Column(i), affinityOf(x.s.Existing(i).Source)
+	stored, written := bindLiterals(values), x.BindColumn(&x.s, i)(values)
+	for row := range b.Rows() {
+		if values.IsNull(row) {
+			continue
+		}
+		before, err := stored(row)
+		if after, too := written(row); err == nil && too == nil && !becomes(after, before, a) {
+			return true
+		}
+	}
+	return false
+}
+
+// becomes reports whether a bound value equals stored once it is in a column with affinity a.
+func becomes(bound, stored driver.Value, a affinity) bool {
+	switch v := bound.(type) {
+	case bool:
+		return v && stored == int64(1) || !v && stored == int64(0)
+	case string:
+		if a.makesNumbers() && isNumber(v) && !strings.HasSuffix(v, "Inf") {
+			f, err := strconv.ParseFloat(v, 64)
+			n, whole := stored.(int64)
+			return err == nil && (stored == f || whole && float64(n) == f)
+		}
+	}
+	return identical(bound, stored)
+}
+
+func identical(a, b driver.Value) bool {
+	if x, ok := a.([]byte); ok {
+		y, too := b.([]byte)
+		return too && bytes.Equal(x, y)
+	}
+	return a == b
+}
+
+// The digits of a time that microseconds and nanoseconds cannot hold.
+var (
+	beyondMicros = regexp.MustCompile(`(:\d\d\.\d{6})\d+`)
+	beyondNanos  = regexp.MustCompile(`(:\d\d\.\d{9})\d+`)
+)
+
+// bindOldKey binds literals as release 001bff20 wrote them. It also rounded the values that exceed the declared type.
+func (d files) bindOldKey(c record.Column) func(arrow.Array) dialect.Cell {
+	t, _ := sqliteType(c.Source)
+	beyond := beyondMicros
+	if t.Nanos() {
+		t.Scale, beyond = 9, beyondNanos
+	} else if t.Kind.Temporal() {
+		t.Scale = 0
+	}
+	return d.bindNormalized(t, func(a arrow.Array) dialect.Cell {
+		stored := bindLiterals(a)
+		return func(row int) (driver.Value, error) {
+			v, err := stored(row)
+			switch x := v.(type) {
+			case int64:
+				if t.Kind == record.Boolean && x != 0 {
+					v = int64(1)
+				}
+			case float64:
+				if t.Kind != record.Decimal {
+					break
+				}
+				if _, fits := sqliteDecimal(x, t); !fits {
+					v = strconv.FormatFloat(x, 'f', t.Scale, 64)
+				}
+			case string:
+				if t.Kind.Temporal() && fractionDigits(x) > 6 {
+					v = beyond.ReplaceAllString(x, "$1")
+				}
+			}
+			return v, err
+		}
+	})
+}
+
+// restoreKeys gives the rows with normalized keys those of the batch, unless the table has these too.
+func (x *inspector) restoreKeys(ctx context.Context, conn *sql.Conn, b *record.Batch) (err error) {
+	n := len(x.s.Keys)
+	cells, terms, affinities := make([]dialect.Cell, 2*n), make([]string, n), make([]affinity, n) // the new keys, then the old ones
+	for k, i := range x.s.Keys {
+		c, values, to := x.s.Input.Columns[i], b.Data.Column(i), x.s.Existing(i)
+		if to == nil { // the INSERT reports it
+			return nil
+		}
+		if hasLiterals(c) {
+			cells[k], cells[n+k] = x.BindColumn(&x.s, i)(values), x.bindOldKey(c)(values)
+		} else {
+			bind, err := x.Binder(c.Type)
+			if err != nil {
+				return err
+			}
+			cells[k], cells[n+k] = bind(values), bind(values)
+		}
+		terms[k], affinities[k] = x.Quote(x.s.Columns[i])+" = ?", affinityOf(to.Source)
+	}
+	statement := "UPDATE OR IGNORE " + x.Table(x.s.Path) + " SET " + strings.Join(terms, ", ") + " WHERE " + strings.Join(terms, " AND ")
+	update, err := conn.PrepareContext(ctx, statement)
+	if err != nil {
+		return dialect.Failed(x, err, statement)
+	}
+	defer func() { err = errors.Join(err, update.Close()) }()
+	args := make([]any, 2*n)
+next:
+	for row := range b.Rows() {
+		same := true
+		for k, i := range x.s.Keys {
+			if b.Data.Column(i).IsNull(row) {
+				continue next
+			}
+			key, err := cells[k](row)
+			old, too := cells[n+k](row)
+			if err != nil || too != nil { // the INSERT rejects the row
+				continue next
+			}
+			args[k], args[n+k] = key, old
+			same = same && (identical(old, key) || becomes(old, key, affinities[k]))
+		}
+		if same {
+			continue
+		}
+		result, err := update.ExecContext(ctx, args...)
+		if err != nil {
+			return dialect.Failed(x, err, statement)
+		}
+		if rows, err := result.RowsAffected(); err == nil && rows > 0 && !x.keyWarned {
+			x.keyWarned = true
+			x.warn("the table has keys in the normalized form that earlier versions wrote; these rows now get the keys of the source. "+
+				"If the source has a key in both forms, run the job again with data_save_mode = DROP_DATA", x.s.Keys...)
+		}
+	}
+	return nil
+}
