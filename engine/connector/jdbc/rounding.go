@@ -26,6 +26,8 @@ type narrowColumn struct {
 	exact    valueTest
 	allowed  bool // such values are written, with one warning
 	warned   bool
+
+	numericKey bool // the test is one of numericKeyTests
 }
 
 // storedColumn returns the definition of the column that input column i is written to, or nil.
@@ -45,11 +47,12 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 	}
 	for _, i := range s.Stored() {
 		in, declared := s.Input.Columns[i], ""
+		var stored *record.Column
 		if info == nil {
 			declared, _ = s.Dialect.Declare(s.native(in)) // see supports
 			declared = cmp.Or(in.Sink, declared)
-		} else if c := s.storedColumn(info, i); c != nil {
-			declared = c.Source
+		} else if stored = s.storedColumn(info, i); stored != nil {
+			declared = stored.Source
 		}
 		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.native(in).Source == declared { // the values have this very type
 			continue
@@ -66,6 +69,9 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 				c.length = p.Scale
 			}
 			out = append(out, c)
+		}
+		if slices.Contains(s.Keys, i) {
+			out = append(out, s.numericKeyTests(i, stored, declared, p)...)
 		}
 	}
 	return out
@@ -112,12 +118,16 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 			w.warnOfRounding(c)
 		default:
 			print := convert.Printer(w.s.Input.Columns[c.index].Type, convert.Options{DateTime: convert.DateTimeDashShort})
+			format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
+			if c.numericKey {
+				format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
+					"make the column a text, cast the value in a transform, or set rounding = %s in the sink"
+			}
 			rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
 				if !rounded(row) {
 					return false
 				}
-				w.refuse(b, row, fmt.Errorf("column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink",
-					w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
+				w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
 				return true
 			})
 		}
@@ -127,7 +137,10 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 
 func (w *tableWriter) warnOfRounding(c *narrowColumn) {
 	c.warned = true
-	text := "values are rounded or truncated to fit this column"
+	text, remedy := "values are rounded or truncated to fit this column", "widen it"
+	if c.numericKey {
+		text, remedy = "texts become numbers in this column that are written in another way", "make it a text column"
+	}
 	if slices.Contains(w.s.Keys, c.index) {
 		text += ", so rows with different keys may replace each other"
 	}
@@ -135,5 +148,5 @@ func (w *tableWriter) warnOfRounding(c *narrowColumn) {
 	if w.c.Target == nil { // the option database means nothing for a file
 		table.Database = ""
 	}
-	w.task.Log.Warn(text+"; widen it to keep them, or set rounding = "+roundReject+" to reject such rows", "table", table.String(), "column", w.s.Columns[c.index], "declared", c.declared)
+	w.task.Log.Warn(text+"; "+remedy+" to keep them, or set rounding = "+roundReject+" to reject such rows", "table", table.String(), "column", w.s.Columns[c.index], "declared", c.declared)
 }

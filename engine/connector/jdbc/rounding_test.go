@@ -62,3 +62,12 @@ func TestNothingIsRoundedSilently(t *testing.T) {
 		}
 	})
 }
+
+func TestTextKeysDoNotMergeAsNumbers(t *testing.T) {
+	t.Parallel()
+	onServers(t, func(t *testing.T, db string) {
+		testNumericKeys(t, db, "a", "bigint", "1")
+		testNumericKeys(t, db, "b", "decimal(5,2)", "1.00")
+		testNumericKeys(t, db, "c", "numeric", "1")
+	})
+}
