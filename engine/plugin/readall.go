@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
@@ -85,4 +86,6 @@ type Written struct {
 	Columns []string   // the name in the target of each column of the sink's input; nil: the same
 	Key     []string   // columns of the input that identify a row, as far as the options tell
 	Updates bool       // a row replaces an earlier one with the same key
+	// Zone is the time zone in which the sink converts between instants and local times; nil for UTC.
+	Zone *time.Location
 }

@@ -211,6 +211,9 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 		table.target.readVerbatim(source, columns)
 	}
 	table.compareByMeaning(logical, theirs)
+	if w.Zone != nil {
+		table.compareInZone(w.Zone, logical, theirs)
+	}
 	if o.Wait > 0 || o.Repair {
 		table.most = max(table.most, heldKeys)
 	}

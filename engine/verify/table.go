@@ -16,6 +16,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -71,6 +72,7 @@ type side struct {
 	types    []record.Type
 	hash     []hashing
 	literals []plugin.Literals  // nil for most columns
+	special  []convert.Print    // nil unless a column has values that its type lacks, see plugin.Verbatim
 	sums     []sum              // by bucket
 	rows     []hashed           // of the wanted buckets
 	values   map[uint64][]cells // of the keys in Table.found
@@ -146,7 +148,7 @@ func (t *Table) names() []string {
 
 func (s *side) add(index int, typ record.Type, hash hashing) {
 	s.index, s.types, s.hash = append(s.index, index), append(s.types, typ), append(s.hash, hash)
-	s.literals = append(s.literals, nil)
+	s.literals, s.special = append(s.literals, nil), append(s.special, nil)
 }
 
 // Source takes rows of the source.

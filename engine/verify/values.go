@@ -35,12 +35,12 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 		return
 	}
 	out := cells{row: s.hashes[row], deleted: deleted}
-	out.lookup = textOf(s.types[t.lookup], b.Data.Column(s.index[t.lookup]), row)
+	out.lookup = textOf(s.printer(t.lookup), b.Data.Column(s.index[t.lookup]), row)
 	if t.found[key] < t.limit {
 		for i := range t.columns {
 			col := b.Data.Column(s.index[i])
 			out.hashes = append(out.hashes, one(s.hash[i], col, row))
-			out.texts = append(out.texts, shortened(textOf(s.types[i], col, row)))
+			out.texts = append(out.texts, shortened(textOf(s.printer(i), col, row)))
 		}
 	}
 	s.values[key] = append(held, out)
@@ -55,11 +55,11 @@ func one(hash hashing, col arrow.Array, row int) uint64 {
 	return out[0]
 }
 
-func textOf(t record.Type, col arrow.Array, row int) *string {
+func textOf(print convert.Print, col arrow.Array, row int) *string {
 	if !limit.Valid(col, row) {
 		return nil
 	}
-	text := string(convert.Printer(t, convert.Options{})(nil, col, row))
+	text := string(print(nil, col, row))
 	return &text
 }
 

@@ -32,8 +32,16 @@ func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
 		return
 	}
 	for i, at := range s.index {
-		s.literals[i] = v.Literals(table.Columns[at])
+		s.literals[i], s.special[i] = v.Literals(table.Columns[at]), v.Printer(table.Columns[at])
 	}
+}
+
+// printer returns the function that shows the values of column i.
+func (s *side) printer(i int) convert.Print {
+	if s.special[i] != nil {
+		return s.special[i]
+	}
+	return convert.Printer(s.types[i], convert.Options{})
 }
 
 func (t *Table) noteRounding(own, other record.Column) {
@@ -51,23 +59,46 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 			continue
 		}
 		a, b := t.source.types[i], t.target.types[i]
-		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
+		special := t.source.special[i] != nil || t.target.special[i] != nil
+		if special && a.Kind.Temporal() && b.Kind.Temporal() && (a.Kind != b.Kind || min(digits(a), digits(b)) < 6) {
+			t.source.hash[i], t.target.hash[i] = t.source.withInfinities(i), t.target.withInfinities(i)
+			continue
+		}
+		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind && !(special && numeric(a) && numeric(b)) || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
 			continue
 		}
 		t.noteRounding(own, other)
 		switch {
 		case numeric(own.Type) && numeric(other.Type):
 			bits := floatBits(own.Type, other.Type)
-			t.source.hash[i], t.target.hash[i] = numerals(a, bits), numerals(b, bits)
+			t.source.hash[i], t.target.hash[i] = t.source.numerals(i, bits), t.target.numerals(i, bits)
 		case own.Type.Kind.Temporal() && other.Type.Kind.Temporal():
 			t.source.hash[i], t.target.hash[i] = parsed(a, own.Type, other.Type), parsed(b, other.Type, own.Type)
 		}
 	}
 }
 
-// numerals hashes numbers of any size by their digits, or as floating-point numbers if bits is not 0.
-func numerals(t record.Type, bits int) hashing {
-	print := convert.Printer(t, convert.Options{})
+// withInfinities hashes the infinities in column i by their names, because the values that stand for them depend on the type and must
+// not be rounded.
+func (s *side) withInfinities(i int) hashing {
+	hash, print := s.hash[i], s.printer(i)
+	return func(col arrow.Array, rows []uint64) {
+		var text []byte
+		hashExcept(hash, col, rows, func(row int) (uint64, bool) {
+			if col.IsNull(row) {
+				return 0, false
+			}
+			if text = print(text[:0], col, row); !bytes.HasSuffix(text, []byte("infinity")) {
+				return 0, false
+			}
+			return maphash.Bytes(seed, text), true
+		})
+	}
+}
+
+// numerals hashes the numbers of any size in a column by their digits, or as floating-point numbers if bits is not 0.
+func (s *side) numerals(column, bits int) hashing {
+	t, print := s.types[column], s.printer(column)
 	if t.Kind == record.Boolean {
 		value := integer(t)
 		print = func(text []byte, col arrow.Array, i int) []byte { return strconv.AppendInt(text, value(col, i), 10) }
@@ -78,6 +109,9 @@ func numerals(t record.Type, bits int) hashing {
 			text = print(text[:0], col, i)
 			if bits > 0 {
 				if v, err := strconv.ParseFloat(string(text), bits); err == nil {
+					if v == 0 { // there are two zeros
+						v = 0
+					}
 					text = strconv.AppendFloat(text[:0], v, 'f', -1, bits)
 				}
 			} else if bytes.IndexByte(text, '.') >= 0 {

@@ -42,22 +42,15 @@ func exactTest(t record.Type, p dialect.Precision) valueTest {
 			return test(buf)
 		}
 	case t.Kind.Temporal() && t.Kind != record.Date && p.Kind.Temporal():
-		return orInfinite(timeTest(t, p))
+		return timeTest(t, p)
 	}
 	return nil
 }
 
-// orInfinite also passes the extreme timestamps, which stand for PostgreSQL's infinities in a verbatim column.
-func orInfinite(test valueTest) valueTest {
-	if test == nil {
-		return nil
-	}
+// orSpecial also passes NaN and the infinities, which a column stores or rejects.
+func orSpecial(test valueTest, print convert.Print) valueTest {
 	return func(column arrow.Array, row int) bool {
-		if test(column, row) {
-			return true
-		}
-		c, ok := column.(*array.Timestamp)
-		return ok && (c.Value(row) == math.MinInt64 || c.Value(row) == math.MaxInt64)
+		return test(column, row) || !bytes.ContainsAny(print(nil, column, row), "0123456789")
 	}
 }
 

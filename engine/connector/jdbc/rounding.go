@@ -62,6 +62,9 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		if exact != nil && hasLiterals(s.Dialect, in) {
 			exact = s.literalTest(in, textTest(p), true)
 		}
+		if print := specialPrinter(s.Dialect, in); exact != nil && print != nil {
+			exact = orSpecial(exact, print)
+		}
 		if exact != nil {
 			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
 			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}

@@ -3,7 +3,10 @@ package jdbc
 import (
 	"slices"
 
+	"github.com/apache/arrow-go/v18/arrow"
+
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/convert"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -43,4 +46,17 @@ func (s *source) Logical(name string) (*record.Schema, string) {
 		return nil, ""
 	}
 	return t.logical, s.d.(dialect.VerbatimReader).System()
+}
+
+// Printer implements plugin.Verbatim.
+func (s *source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
+	return specialPrinter(s.d, c)
+}
+
+// specialPrinter returns nil unless a column may have values that its type lacks.
+func specialPrinter(d dialect.Dialect, c record.Column) convert.Print {
+	if special, ok := d.(dialect.SpecialPrinter); ok {
+		return special.SpecialPrinter(c)
+	}
+	return nil
 }

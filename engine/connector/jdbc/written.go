@@ -26,6 +26,7 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 		path.Database = ""
 	}
 	w.Plugin, w.Place, w.Block = "Jdbc", "table "+path.String(), &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
+	w.Zone = s.c.zone()
 	for _, o := range connectionOptions {
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
 			if f := opts.Raw().Lookup(key); f != nil && o.NoEffect == "" && w.Block.Get(o.Key) == nil {

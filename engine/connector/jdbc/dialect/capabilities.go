@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 
+	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -151,6 +152,12 @@ type VerbatimReader interface {
 	// Verbatim returns a column as it is read for such a target. If its type cannot hold every value of the stored column, it gets
 	// one that can, usually STRING. Source stays.
 	Verbatim(c record.Column) record.Column
+}
+
+// SpecialPrinter is a VerbatimReader that keeps values in a type that lacks them, such as NaN in a DECIMAL.
+type SpecialPrinter interface {
+	// SpecialPrinter returns the printer for a column that may have such values, or nil. It prints them as NaN, infinity and -infinity.
+	SpecialPrinter(c record.Column) convert.Print
 }
 
 // NullReader is a dialect that may read a stored value as null.

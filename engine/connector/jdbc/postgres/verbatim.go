@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/convert"
 	"seikan/engine/record"
 )
 
@@ -26,6 +28,14 @@ func (server) Verbatim(c record.Column) record.Column {
 		c.Type = record.Of(record.String)
 	}
 	return c
+}
+
+// SpecialPrinter implements dialect.SpecialPrinter.
+func (server) SpecialPrinter(c record.Column) convert.Print {
+	if c.Verbatim && (c.Type.Kind == record.Decimal || c.Type.Kind.Temporal()) {
+		return pgbinary.Printer(c.Type)
+	}
+	return nil
 }
 
 // BaseType returns a join that adds the row base to a query: the type and the modifier below all domains, and whether one of them is NOT
