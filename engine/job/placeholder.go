@@ -76,6 +76,8 @@ func tablePart(name string, schema *record.Schema) string {
 		return record.TablePath{Database: path.Database, Schema: path.Schema}.String()
 	case "table_full_name":
 		return path.String()
+	case "table_flat_name":
+		return strings.Join(append(slices.DeleteFunc([]string{path.Database, path.Schema}, func(part string) bool { return part == "" }), path.Table), "_")
 	}
 	return strings.Join(keyNames(name, schema), ",")
 }

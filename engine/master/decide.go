@@ -239,10 +239,11 @@ func (d *decider) failOverdueSavepoint(j JobSnapshot) {
 func DesiredTasks(f Snapshot) map[NodeInstance][]rpc.TaskSpec {
 	d := &decider{Snapshot: f}
 	out := map[NodeInstance][]rpc.TaskSpec{}
-	stateBlobs := true
+	stateBlobs, completes := true, true
 	for _, n := range f.Nodes { // write no format that the oldest node in the cluster cannot read
 		unheard := n.Info.Addr == "" // it died before it reported to this master
 		stateBlobs = stateBlobs && (n.Info.StateBlobs || unheard)
+		completes = completes && (n.Info.Completes || unheard)
 	}
 	for _, j := range f.Jobs {
 		live := j.Job.Status == state.Running || j.Job.Status == state.DoingSavepoint
@@ -255,7 +256,7 @@ func DesiredTasks(f Snapshot) map[NodeInstance][]rpc.TaskSpec {
 			for _, name := range p.tasks() {
 				at := p.Placement[name]
 				spec := rpc.TaskSpec{TaskKey: taskKey(j, id, p.Row.Attempt, name), RunID: j.Job.RunID, RunNo: j.Job.RunNo, Slots: shape.slots(name),
-					Restore: p.Row.Restores > 0 || j.Job.RestoredFrom != ""}
+					Restore: p.Row.Restores > 0 || j.Job.RestoredFrom != "", Completes: completes}
 				spec.CoordinatorAddr = p.Placement[string(rpc.Coordinator)].Addr
 				if name == string(rpc.Coordinator) {
 					spec.Savepoint, spec.Move, spec.StateBlobs = j.Job.Status == state.DoingSavepoint, move, stateBlobs

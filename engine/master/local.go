@@ -52,6 +52,7 @@ type LocalRun struct {
 	mu       sync.Mutex
 	attempts map[int]*task.Attempt // the running ones, by pipeline
 	last     map[int]map[string]int64
+	ended    *task.Attempt // the last one that has ended, or nil
 	began    time.Time
 	loads    *loads
 
@@ -91,7 +92,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: 1, Log: r.local.Log, Now: time.Now}
+	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: 1, Completes: true, Log: r.local.Log, Now: time.Now}
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	watching, quit := context.WithCancel(running)
@@ -292,7 +293,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	}
 	r.mu.Lock()
 	delete(r.attempts, p.ID)
-	r.last[p.ID] = a.Map()
+	r.last[p.ID], r.ended = a.Map(), a
 	r.mu.Unlock()
 	r.reportLoad(a, rpc.Finished)
 	return kind, err
@@ -300,7 +301,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 
 // coordinator is what an attempt of a pipeline starts from.
 func (r *LocalRun) coordinator(ctx context.Context, p *plan.Pipeline, attempt int64, restore bool, log *slog.Logger) (task.CoordinatorConfig, error) {
-	t := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Pipeline: p.ID, Parallelism: p.Parallelism, Attempt: attempt, Log: log, Now: time.Now}
+	t := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Pipeline: p.ID, Parallelism: p.Parallelism, Attempt: attempt, Completes: true, Log: log, Now: time.Now}
 	return r.local.environment().Coordinator(ctx, r.planOf(p.ID), t, checkpoint.StateBlobLimit, restore)
 }
 

@@ -1,6 +1,7 @@
 package master
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -88,4 +89,15 @@ func (r *LocalRun) Progress() []PipelineProgress {
 		out = append(out, pp)
 	}
 	return out
+}
+
+// Tables returns how far each table has been read, for a job with one pipeline.
+func (r *LocalRun) Tables() []task.TableProgress {
+	r.mu.Lock()
+	a := cmp.Or(r.attempts[1], r.ended)
+	r.mu.Unlock()
+	if a == nil {
+		return nil
+	}
+	return a.Tables()
 }

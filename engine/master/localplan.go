@@ -33,6 +33,6 @@ func (r *LocalRun) replan(ctx context.Context, p *plan.Pipeline, attempt int64, 
 	r.mu.Lock()
 	r.replanned[p.ID] = next
 	r.mu.Unlock()
-	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: attempt, Log: log, Now: time.Now}
+	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: attempt, Completes: true, Log: log, Now: time.Now}
 	return task.SaveModesOf(ctx, r.local.Jobs, next, next.Pipelines[p.ID-1], identity, ctx.Err)
 }

@@ -271,7 +271,10 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 			sn.Replicas = max(1, int(o.Int("multi_table_sink_replica")))
 		}
 		j := b.job(p.Parallelism)
-		j.Tables = paths
+		j.Tables, j.AllowsRejected = paths, b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
+		if len(n.parents) == 1 && inputs[0] == 0 {
+			j.Source = p.Source.Source
+		}
 		if len(sn.Tables) > 0 {
 			j.Previous = sn.Tables[len(sn.Tables)-1].Sink
 		}

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"strings"
 
 	"seikan/engine/record"
 )
@@ -16,7 +17,7 @@ type Joiner interface {
 }
 
 // MultiTableSink writes several tables, which are numbered from 0 in the order given to Join. It may be a MultiTablePreparer, a
-// TargetChecker and a Finisher.
+// TargetChecker, a Completer, a SinkReleaser and a Finisher.
 type MultiTableSink interface {
 	// Writer is called once per subtask and replica. states has, by table, those of its predecessors, oldest first.
 	Writer(ctx context.Context, task Task, states [][]State) (MultiTableWriter, error)
@@ -35,6 +36,25 @@ type MultiTablePreparer interface {
 type TargetChecker interface {
 	// CheckTarget changes nothing. An error means that the job cannot write; warnings go to Job.Log.
 	CheckTarget(ctx context.Context) error
+}
+
+// Completer is a MultiTableSink with work that must follow all rows, such as adding constraints.
+type Completer interface {
+	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline restarts, so it
+	// must be idempotent.
+	Complete(ctx context.Context, task Task) error
+}
+
+// LeftOut lists what the target lacks, such as views. A Completer logs it as the value of an attribute of one warning.
+type LeftOut []string
+
+// String separates the items by semicolons.
+func (l LeftOut) String() string { return strings.Join(l, "; ") }
+
+// SinkReleaser is a MultiTableSink that keeps uncommitted rows in its target for a restore.
+type SinkReleaser interface {
+	// Release removes them. It is called when the job was canceled and has no savepoint; an error is only logged.
+	Release(ctx context.Context, task Task) error
 }
 
 // AllTables stands for the number of a table if no single one is meant.

@@ -24,6 +24,10 @@ type Job struct {
 	Log         *slog.Logger
 	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have something to share.
 	Previous Sink
+	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
+	Source Source
+	// AllowsRejected says that env.dirty lets the job go on after a rejected row.
+	AllowsRejected bool
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform in between. A source
@@ -68,6 +72,8 @@ type Task struct {
 	ExactlyOnce bool
 	// Overwrites says that the targets replace a row that is written again, by its key.
 	Overwrites bool
+	// Completes says that a Completer is called whichever node ends the job. Earlier releases do not call it.
+	Completes bool
 	// FixedColumns says that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.
 	FixedColumns bool
 	Log          *slog.Logger

@@ -59,6 +59,8 @@ type TaskSpec struct {
 	// StateBlobs allows the coordinator's checkpoints to store large state in separate objects: every node can
 	// read them. (checkpoint.StateBlob)
 	StateBlobs bool `json:"pieces,omitempty"`
+	// Completes is plugin.Task.Completes: every node has NodeInfo.Completes.
+	Completes bool `json:"completes,omitempty"`
 }
 
 // TaskState is the state of a task on its worker.
@@ -114,6 +116,8 @@ type NodeInfo struct {
 	StateBlobs bool `json:"pieces,omitempty"`
 	// ReplacesAtCommit: its program replaces old data in the first commit of a job, not at its start.
 	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`
+	// Completes: its program calls a plugin.Completer at the end of a pipeline.
+	Completes bool `json:"completes,omitempty"`
 	// Volumes: its program answers DesiredTasks.Paths.
 	Volumes bool `json:"volumes,omitempty"`
 	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.

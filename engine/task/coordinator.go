@@ -211,6 +211,9 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	if kind, err = pc.run(ctx); err != nil || kind != record.CompletedPoint {
 		return kind, err
 	}
+	if err := CatchPanic(pc.cfg.Log, func() error { return pc.completeSinks(ctx) }); err != nil {
+		return "", err
+	}
 	pc.removeNotes(ctx)
 	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {
@@ -219,6 +222,20 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		fault.Point("delivered.after")
 	}
 	return kind, err
+}
+
+// completeSinks lets the sinks do what must follow all rows.
+func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
+	for i, s := range pc.sinks() {
+		for _, g := range s.Groups() {
+			if c, ok := g.Joined.(plugin.Completer); ok {
+				if err := c.Complete(ctx, pc.task(s.Action)); err != nil {
+					return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.

@@ -31,6 +31,8 @@ type Enumeration struct {
 	handover handover // for a source that continues where its splits end
 
 	total, finished Progress
+	tables          map[string]tableSplits
+	dividing        string // the table of the newest split, which may get more
 }
 
 // Progress counts splits and their estimated size.
@@ -78,11 +80,12 @@ func withHeld(splits []plugin.Split, writers []checkpoint.WriterState) []plugin.
 // NewEnumeration continues a checkpoint's enumeration, or starts a new one if restored is zero. source is nil
 // when restored is done.
 func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoint.Enumeration) *Enumeration {
-	e := &Enumeration{source: source, parallelism: parallelism, state: restored.State, done: restored.Done || source == nil, assigned: map[string]*assignment{}, changed: make(chan struct{})}
+	e := &Enumeration{source: source, parallelism: parallelism, state: restored.State, done: restored.Done || source == nil, assigned: map[string]*assignment{}, tables: map[string]tableSplits{},
+		changed: make(chan struct{})}
 	e.handover.news = make(chan struct{}, 1)
 	e.handover.listener, _ = source.(plugin.SplitListener)
 	for _, s := range restored.Splits {
-		e.total.add(s)
+		e.countSplit(s)
 		if s.At.Done && e.handover.listener != nil {
 			e.finished.add(s)
 			e.handover.read = append(e.handover.read, readSplit{Split: s, passed: -1})
@@ -172,7 +175,7 @@ func (e *Enumeration) found(d plugin.Discovery) error {
 	e.state, e.done, e.outdated = &state, d.Done, e.outdated || d.Replan
 	e.handover.read = slices.DeleteFunc(e.handover.read, func(r readSplit) bool { return r.told })
 	for _, s := range d.Splits {
-		e.total.add(s)
+		e.countSplit(s)
 	}
 	if e.handover.saved && !e.held {
 		e.handover.add(d.Splits)
@@ -237,6 +240,9 @@ func (e *Enumeration) Finished(split string, end record.Position, passed int64) 
 		a.finished = true
 		e.open--
 		e.finished.add(a.split)
+		if t, known := e.tables[a.split.Table]; known {
+			e.tables[a.split.Table] = tableSplits{t.open - 1, t.rows}
+		}
 		if a.passed <= e.saved { // no Snapshot will need it; without checkpoints there may be none for a long time
 			delete(e.assigned, split)
 		}

@@ -55,22 +55,38 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	return cfg, err
 }
 
-// Release tells the source of a pipeline that its job was canceled. The job does not wait for it for long.
+// Release tells the source and the sinks of a pipeline that its job was canceled. The job does not wait for them for long.
 func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	all, err := e.Jobs.Checkpoints(ctx, cfg.Task.JobID, 100_000)
+	saved := slices.ContainsFunc(all, func(c state.Checkpoint) bool {
+		return c.Kind == state.Savepoint && c.Status == state.CheckpointCompleted
+	})
+	if err == nil && !saved {
+		defer NewPipelineCoordinator(cfg).releaseSinks(ctx)
+	}
 	source := cfg.Pipeline.Source
 	r, ok := source.Source.(plugin.Releaser)
 	if !ok {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	all, err := e.Jobs.Checkpoints(ctx, cfg.Task.JobID, 100_000)
 	if err == nil {
-		err = r.Release(ctx, slices.ContainsFunc(all, func(c state.Checkpoint) bool {
-			return c.Kind == state.Savepoint && c.Status == state.CheckpointCompleted
-		}))
+		err = r.Release(ctx, saved)
 	}
 	if err != nil {
 		cfg.Log.Warn("what the source keeps for the job stays there", "source", source.Action, "reason", err)
+	}
+}
+
+func (pc *PipelineCoordinator) releaseSinks(ctx context.Context) {
+	for _, s := range pc.cfg.Pipeline.Sinks {
+		for _, g := range s.Groups() {
+			if r, ok := g.Joined.(plugin.SinkReleaser); ok {
+				if err := r.Release(ctx, pc.task(s.Action)); err != nil {
+					pc.cfg.Log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
+				}
+			}
+		}
 	}
 }

@@ -183,7 +183,7 @@ func (r *running) load() []rpc.Load {
 }
 
 func (r *running) identity(shared *planned) plugin.Task {
-	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Log: r.log, Now: now}
+	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes, Log: r.log, Now: now}
 	if r.spec.Pipeline > 0 {
 		t.Parallelism = shared.plan.Pipelines[r.spec.Pipeline-1].Parallelism
 	}
