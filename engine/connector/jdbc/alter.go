@@ -23,7 +23,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 	}
 	if g := w.stager; g != nil { // the staged rows have the old columns
 		err := w.transaction(ctx, func(ctx context.Context) error {
-			return errors.Join(w.choose(ctx), g.table.publish(ctx, w.conn, w.task.JobID, true), w.writeTo(g.table))
+			return errors.Join(w.choose(ctx), g.table.publish(ctx, w.conn, w.task, true), w.writeTo(g.table))
 		})
 		if err != nil {
 			w.failed = true

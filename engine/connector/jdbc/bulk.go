@@ -73,7 +73,7 @@ func (w *tableWriter) putAll(ctx context.Context, table dialect.BulkTable, piece
 		if w.s.Dialect.Classify(err) != dialect.RejectedRow || errors.Is(err, dialect.ErrRaced) {
 			return err
 		}
-		if again := w.refills(err); again != nil {
+		if again := w.anotherWay(err); again != nil {
 			return again
 		}
 		if !w.careful && w.s.Dialect.AbortsOnError() {

@@ -13,8 +13,135 @@ import (
 	"seikan/engine/record"
 )
 
-// withServerTypes returns the sink with input columns whose types this server has.
-func (s *sink) withServerTypes(ctx context.Context, conn *sql.Conn) (*sink, error) {
+// createTableOn returns the statements that create the target table and its indexes on this server.
+func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, error) {
+	known, err := s.collations(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	if s, err = s.withTypesOf(ctx, conn); err != nil {
+		return nil, err
+	}
+	layout, err := s.loggedLayout(known)
+	if err != nil {
+		return nil, err
+	}
+	return s.createStatements(ctx, conn, layout, nil)
+}
+
+// createTable is createTableOn for a server that has every type.
+func (s *sink) createTable(known dialect.Collations) ([]string, error) {
+	layout, err := s.loggedLayout(known)
+	if err != nil {
+		return nil, err
+	}
+	return s.declare(layout, nil), nil
+}
+
+// createStatements returns the statements of declare, with the options that the table needs on this server.
+func (s *sink) createStatements(ctx context.Context, conn *sql.Conn, layout *dialect.Layout, parts []tablePart) ([]string, error) {
+	out := s.declare(layout, parts)
+	d, ok := s.Dialect.(dialect.KeyDeclarer)
+	if _, own := s.Dialect.(dialect.TableShaper); own || !ok {
+		return out, nil
+	}
+	suffix, err := d.Suffix(ctx, conn, s.Path)
+	if out[0] += suffix; s.Input.Comment != "" {
+		out[0] += d.Comment(s.Input.Comment, true)
+	}
+	return out, err
+}
+
+// declare returns the statements that create the target table with a layout and some parts of a design.
+func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
+	var all tablePart
+	var more []string
+	types, clauses := map[int]string{}, map[int]string{}
+	for _, p := range parts {
+		all.keyName, all.keyOption, all.options = cmp.Or(p.keyName, all.keyName), cmp.Or(p.keyOption, all.keyOption), cmp.Or(p.options, all.options)
+		types[p.column] = cmp.Or(p.typ, types[p.column])
+		if clauses[p.column] += spaced(p.clause); p.line != "" {
+			more = append(more, p.line)
+		}
+	}
+	var lines []string
+	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
+	for i, c := range s.Input.Columns {
+		typ := cmp.Or(types[i], layout.Columns[i].Type)
+		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation) + clauses[i]
+		switch {
+		case c.NotNull || s.notNull && slices.Contains(s.Keys, i):
+			line += " NOT NULL"
+		case restricts && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"): // older servers of MySQL would store the current time for null
+			line += " NULL"
+		}
+		if restricts && c.Comment != "" {
+			line += restricted.Comment(c.Comment, false)
+		}
+		lines = append(lines, line)
+	}
+	keys := dialect.QuoteAll(s.Dialect, s.Names(s.Keys))
+	if len(keys) > 0 {
+		kind := "UNIQUE ("
+		if s.notNull {
+			kind = "PRIMARY KEY ("
+		}
+		if all.keyName != "" {
+			kind = "CONSTRAINT " + s.Dialect.Quote(all.keyName) + " " + kind
+		}
+		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(all.keyOption)+")")
+	}
+	var after []string
+	for _, index := range layout.Indexes {
+		kind, name, list := "INDEX ", index.Name, s.indexColumns(index)
+		if index.Unique {
+			kind = "UNIQUE INDEX "
+		}
+		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
+			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.MaxName()))+list)
+			continue
+		}
+		// Index names must be unique within a database.
+		after = append(after, "CREATE "+kind+s.Dialect.Quote(dialect.IndexName(s.Dialect, s.Path.Table, name))+" ON "+s.Dialect.Table(s.Path)+list)
+	}
+	if d, ok := s.Dialect.(dialect.Commenter); ok {
+		var comments [][2]string
+		for i, c := range s.Input.Columns {
+			if c.Comment != "" {
+				comments = append(comments, [2]string{s.Columns[i], c.Comment})
+			}
+		}
+		after = append(after, d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)...)
+	}
+	usual := append([]string{"CREATE TABLE " + s.Dialect.Table(s.Path) + " (\n  " + strings.Join(append(lines, more...), ",\n  ") + "\n)" + spaced(all.options)}, after...)
+	if d, ok := s.Dialect.(dialect.TableShaper); ok {
+		return d.Shape(dialect.NewTable{Name: s.Dialect.Table(s.Path), Columns: lines[:len(s.Input.Columns)], Key: s.Keys, Keys: keys, Comment: s.Input.Comment, Usual: usual})
+	}
+	return usual
+}
+
+// spaced puts a space before a text, unless that is empty.
+func spaced(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " " + text
+}
+
+// inKey reports whether a column is in the key of the table that the sink creates, or in a unique index.
+func (s *sink) inKey(i int) bool {
+	_, own := s.Dialect.(dialect.TableShaper)
+	return slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) || s.index && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
+	})
+}
+
+// withTypesOf returns the sink with input columns whose types this server has.
+func (s *sink) withTypesOf(ctx context.Context, conn *sql.Conn) (*sink, error) {
+	s, err := s.withNativeTypes(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
 	d, ok := s.Dialect.(dialect.TypeSubstituter)
 	if !ok {
 		return s, nil
@@ -24,7 +151,6 @@ func (s *sink) withServerTypes(ctx context.Context, conn *sql.Conn) (*sink, erro
 		if s.native(c).Source == "" {
 			continue
 		}
-		var err error
 		if columns[i], err = d.Substitute(ctx, conn, s.Path, c); err != nil {
 			return nil, err
 		}
@@ -34,13 +160,24 @@ func (s *sink) withServerTypes(ctx context.Context, conn *sql.Conn) (*sink, erro
 	return &out, nil
 }
 
-// layout returns the columns and indexes of the table that the sink creates, and logs the keys that it lacks.
-func (s *sink) layout(known dialect.Collations) (*dialect.Layout, error) {
+// loggedLayout is layout with its warnings in the log.
+func (s *sink) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
+	t, warnings, err := s.layout(known)
+	if s.runLog != nil {
+		for _, text := range warnings {
+			s.runLog.Warn(text, "table", s.table())
+		}
+	}
+	return t, err
+}
+
+// layout returns the columns and indexes of the table that the sink creates, and a warning for each key that it lacks.
+func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
 	t := &dialect.Layout{Key: s.Keys}
 	for i, c := range s.Input.Columns {
 		typ, err := s.columnType(i)
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
+			return nil, nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
 		}
 		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
 		if !column.Fixed {
@@ -48,7 +185,6 @@ func (s *sink) layout(known dialect.Collations) (*dialect.Layout, error) {
 		}
 		t.Columns = append(t.Columns, column)
 	}
-	var warnings []string
 	for n, k := range s.Input.Constraints {
 		index := dialect.LayoutIndex{Name: cmp.Or(k.Name, fmt.Sprintf("key%d", n)), Unique: k.Kind == record.UniqueKey}
 		var columns []int
@@ -68,12 +204,7 @@ func (s *sink) layout(known dialect.Collations) (*dialect.Layout, error) {
 	if d, ok := s.Dialect.(dialect.TableFitter); ok {
 		warnings = append(warnings, d.Fit(t)...)
 	}
-	if s.runLog != nil {
-		for _, text := range warnings {
-			s.runLog.Warn(text, "table", s.table())
-		}
-	}
-	return t, nil
+	return t, warnings, nil
 }
 
 // columnType returns the type of an input column, regardless of the others.

@@ -27,11 +27,16 @@ type filler struct {
 	spare  []byte
 	newer  bool
 	same   int64
+
+	checksum *checksum // nil unless the table has one
 }
 
 func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 	f := &filler{s: s, reader: reader, at: s.split.At, last: make([]driver.Value, len(s.order)), kept: make([][]byte, len(s.order))}
 	f.keeper, _ = reader.(dialect.KeyKeeper)
+	if s.t.checksummed {
+		f.checksum = &checksum{columns: len(s.t.schema.Columns)}
+	}
 	var p place
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
@@ -108,13 +113,15 @@ func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, e
 	b := record.NewBatch(f.s.t.schema, f.reader.Batch())
 	b.From = f.at
 	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
-	if len(f.last) > 0 {
+	if len(f.last) > 0 || f.checksum != nil {
 		p := place{Key: make([]stored, len(f.last)), Same: f.same, Snapshots: f.s.snapshots}
 		for i, v := range f.last {
 			p.Key[i] = stored{v}
 		}
 		if f.s.sorted {
 			p.Key, p.Last = nil, p.Key
+		} else if len(f.last) == 0 {
+			p = place{Sum: f.checksum.sum}
 		}
 		token, err := json.Marshal(p)
 		if err != nil {

@@ -3,6 +3,7 @@ package jdbc
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -13,6 +14,8 @@ type joined struct {
 	// The first table stands for all in what concerns the connection, the ledger and the size of transactions.
 	first  *sink
 	tables []*sink
+
+	defined atomic.Bool // what the tables need is created, see prepareDefinitions
 }
 
 // JoinKey implements plugin.Joiner.

@@ -6,13 +6,17 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
-// splitTable splits the option table into schema and table. Dots in the name of the input table, which a placeholder has put there, do not
-// split it.
-func splitTable(name, input string) (schema, table string) {
+// splitTable splits the option table into schema and table. Dots in the names of the input table and its schema, which a placeholder has put
+// there, do not split it.
+func splitTable(name string, input record.TablePath) (schema, table string) {
+	if schema, ok := strings.CutSuffix(name, "."+input.Table); ok && schema == input.Schema {
+		return schema, input.Table
+	}
 	dot := strings.IndexByte(name, '.')
-	if at := strings.LastIndex(name, input); dot < 0 || at >= 0 && dot >= at && dot < at+len(input) {
+	if at := strings.LastIndex(name, input.Table); dot < 0 || at >= 0 && dot >= at && dot < at+len(input.Table) {
 		return "", name
 	}
 	return name[:dot], name[dot+1:]

@@ -19,13 +19,14 @@ type namedTable struct {
 	name  string
 }
 
-// ownTable matches the names of the tables that a sink keeps for itself: the default ledger, markers and staging tables.
-var ownTable = regexp.MustCompile(`(^|\.)(seikan_ledger|` + dialect.Markers + `)$|_seikan_(new|old)_[0-9a-f]{8}$`)
+// ownTable matches the names of the tables that a sink keeps for itself: the default ledger, its lists and staging tables.
+var ownTable = regexp.MustCompile(`(^|\.)(seikan_ledger|` + incomplete + `|` + dialect.Markers + `)$|_seikan_(new|old)_[0-9a-f]{8}$`)
 
-// namedTables replaces each pattern by the tables that match it, in alphabetical order.
+// namedTables replaces each pattern by the tables that match it, in alphabetical order. The first pattern that matches a table takes it.
 func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection, blocks []*option.Values) ([]namedTable, error) {
 	var out []namedTable
 	var all []string
+	matched := map[string]bool{}
 	for _, block := range blocks {
 		name := strings.TrimSpace(block.String("table_path"))
 		if !block.Bool("use_regex") {
@@ -45,17 +46,40 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 			}
 			all = slices.DeleteFunc(all, ownTable.MatchString)
 		}
-		found := len(out)
+		found := false
 		for _, t := range all {
 			if slices.ContainsFunc(fullNames(d, c, t), pattern.MatchString) {
-				out = append(out, namedTable{block, t})
+				if found = true; !matched[t] {
+					out, matched[t] = append(out, namedTable{block, t}), true
+				}
 			}
 		}
-		if found == len(out) {
+		if !found {
 			return nil, block.Problem("table_path", "", "none of the %d tables in the %s database matches %s", len(all), d.Name(), name)
 		}
 	}
 	return out, nil
+}
+
+// withoutExcluded removes the tables that a pattern has found and exclude_tables matches.
+func withoutExcluded(d dialect.Dialect, c connection, opts *option.Values, named []namedTable) ([]namedTable, error) {
+	if !slices.ContainsFunc(named, func(n namedTable) bool { return n.block.Bool("use_regex") }) {
+		opts.Ignore("exclude_tables", "it applies to the tables that use_regex finds")
+		return named, nil
+	}
+	for _, text := range opts.List("exclude_tables") {
+		pattern, err := regexp.Compile("^(?:" + text + ")$")
+		if err != nil {
+			return nil, opts.Problem("exclude_tables", `regular expressions, such as log_\\d+`, "%q is invalid", text)
+		}
+		named = slices.DeleteFunc(named, func(n namedTable) bool {
+			return n.block.Bool("use_regex") && slices.ContainsFunc(fullNames(d, c, n.name), pattern.MatchString)
+		})
+	}
+	if len(named) == 0 {
+		return nil, opts.Problem("exclude_tables", "", "no table is left to read")
+	}
+	return named, nil
 }
 
 // storedTables returns the names of all tables that are no views.

@@ -29,6 +29,9 @@ type preparation struct {
 // called, and never after a newer attempt has applied them.
 func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
 	first := j.first
+	if first.constraints && !task.Completes {
+		return plugin.Permanent(errors.New("create_constraints needs all nodes of the cluster to be upgraded"))
+	}
 	db, conn, err := await(ctx, first.Dialect, first.c)
 	if err != nil {
 		return err
@@ -38,7 +41,10 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 		sinks[i] = j.tables[t]
 	}
 	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
-	if err = checkZones(ctx, conn, sinks); err == nil && (first.own == nil || first.dataMode == customProcessing) {
+	if err = checkZones(ctx, conn, sinks); err == nil && first.constraints {
+		err = j.prepareDefinitions(ctx, conn)
+	}
+	if err == nil && (first.own == nil || first.dataMode == customProcessing) {
 		var denied error
 		if p.ledger, denied, err = first.keepLedger(ctx, conn, task); denied != nil && tables[0] == 0 { // once for all tables
 			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
@@ -82,6 +88,11 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 	infos, err := p.lockAndDescribe(ctx, sinks)
 	if err != nil {
 		return err
+	}
+	if sinks[0].constraints && slices.Contains(infos, nil) {
+		if err := openIncomplete(ctx, p.conn, p.d); err != nil {
+			return err
+		}
 	}
 	prepared, schemas := map[string]bool{}, map[record.TablePath]bool{}
 	for i, s := range sinks {
@@ -145,7 +156,7 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	if s.replaces() && !s.stages() && s.own == nil {
 		p.task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
 	}
-	if p.ledger == nil || s.stages() || fenced && s.dataMode == appendData { // repeating these does no harm
+	if p.ledger == nil || s.stages() || fenced && (s.dataMode == appendData || s.dataMode == upsertData) { // repeating these does no harm
 		return s.saveModes(ctx, p.conn, info)
 	}
 	row := &ledgerRow{table: p.ledger.tableName(s.Input.Table()), split: saveModeSplit}

@@ -20,7 +20,7 @@ func (t *table) keepOrder(d dialect.Dialect, query, condition string) {
 	if terms == nil || terms.ascendingBy(order) {
 		return
 	}
-	end := terms[len(terms)-1].end
+	end := terms[len(terms)-1].End
 	text := query[:end]
 	if rest.find(0, "TIES") == len(rest) { // WITH TIES would return fewer rows
 		for _, o := range order {

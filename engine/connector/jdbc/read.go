@@ -27,6 +27,8 @@ type place struct {
 	Same int64    `json:"n"`
 	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
 	Last []stored `json:"l,omitempty"`
+	// Sum replaces Key in a table without one, see checksum.
+	Sum uint64 `json:"c,omitempty"`
 	// Snapshots are those from which the rows before were read, see Capture.
 	Snapshots []passage `json:"s,omitempty"`
 }
@@ -36,6 +38,7 @@ type passed struct {
 	key  []driver.Value // order columns of the last row to skip
 	same int64          // number of rows with that key to skip
 	rows int64          // number of rows to skip regardless of their key
+	sum  *uint64        // the checksum that those must have, or nil
 	last []stored       // the key that the last of those must have, or nil; see check
 }
 
@@ -255,6 +258,9 @@ func (s *splitReader) after(first int) (text string, args []any, skip passed, er
 	if err := json.Unmarshal(at.Token, &p); err != nil {
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 	}
+	if s.t.checksummed && p.Key == nil {
+		return "", nil, passed{rows: at.Rows, sum: &p.Sum}, nil
+	}
 	if s.sorted && len(p.Last) == len(s.order) {
 		return "", nil, passed{rows: at.Rows, last: p.Last}, nil
 	}
@@ -348,6 +354,8 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		switch err := rows.Next(); {
 		case err == io.EOF && skip.last != nil && skip.rows > 0:
 			return errResultChanged
+		case err == io.EOF && skip.sum != nil && skip.rows > 0:
+			return errTableChanged
 		case err == io.EOF:
 			_, err := s.flush(ctx, f)
 			return err
@@ -356,6 +364,11 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		}
 		if err := skip.check(f.key); err != nil {
 			return err
+		}
+		if f.checksum != nil {
+			if f.checksum.add(rows); skip.sum != nil && skip.rows == 1 && *skip.sum != f.checksum.sum {
+				return errTableChanged
+			}
 		}
 		if skip.covers(f.key) {
 			continue

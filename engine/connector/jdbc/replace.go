@@ -95,13 +95,21 @@ func (s *sink) createStaging(ctx context.Context, conn *sql.Conn, staging *sink)
 
 // publish moves the staged rows to the table, inside a transaction. The first time in a run, they replace the old rows.
 // more says that the job will write further rows.
-func (s *sink) publish(ctx context.Context, conn *sql.Conn, job string, more bool) error {
+func (s *sink) publish(ctx context.Context, conn *sql.Conn, task plugin.Task, more bool) error {
+	job := task.JobID
 	r := s.replacement(job)
-	if d, ok := s.Dialect.(dialect.Publisher); ok {
-		return d.Publish(ctx, conn, r, more)
-	}
 	if err := r.Lock(ctx, conn, r.Key, false); err != nil {
 		return err
+	}
+	referenced, err := s.replacingAlone(ctx, conn, task)
+	if err == nil && referenced != nil {
+		err = referenced.Verify(ctx, conn, dialect.ForeignKey.Acts)
+	}
+	if err != nil {
+		return err
+	}
+	if d, ok := s.Dialect.(dialect.Publisher); ok {
+		return d.Publish(ctx, conn, r, more)
 	}
 	staging := s.staging(job)
 	info, err := s.Dialect.Describe(ctx, conn, staging.Path)
@@ -120,6 +128,8 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, job string, more boo
 	}
 	if owner == job { // another sink of the job has replaced the old rows since these were staged
 		statements, err = s.Dialect.(dialect.TableStager).Move(ctx, conn, staging.Path, s.Path)
+	} else if referenced != nil {
+		err = s.Dialect.(dialect.Linker).MoveTogether(ctx, conn, *referenced)
 	} else {
 		statements, err = s.Dialect.(dialect.TableStager).Replace(ctx, conn, staging.Path, s.Path, create)
 	}
@@ -164,6 +174,7 @@ func (s *sink) finish(ctx context.Context, conn *sql.Conn, task plugin.Task) err
 // publication is the commit of a writer: its table must be published.
 type publication struct {
 	Last bool `json:"last,omitempty"` // the sink writes nothing more
+	Keep bool `json:"keep,omitempty"` // the staged rows only stay, see linked.go
 }
 
 type committer struct {
@@ -180,19 +191,24 @@ func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer,
 }
 
 func (c committer) Commit(ctx context.Context, commits []plugin.State) error {
-	if len(commits) == 0 {
-		return nil
-	}
-	last := false
+	last, publishes := false, false
 	for _, state := range commits {
 		var p publication
 		if err := json.Unmarshal(state.Data, &p); err != nil || state.Version != 1 {
 			return fmt.Errorf("a commit of Jdbc has version %d, but this program reads only version 1; restore with the version that saved it", state.Version)
 		}
-		last = last || p.Last
+		last, publishes = last || p.Last, publishes || !p.Keep
+	}
+	if !publishes {
+		return nil
+	}
+	if last {
+		if err := c.replaceLinked(ctx); err != nil {
+			return err
+		}
 	}
 	return c.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		if err := c.s.publish(ctx, conn, c.task.JobID, !last || c.s.sharing > 1); err != nil || !last {
+		if err := c.s.publish(ctx, conn, c.task, !last || c.s.sharing > 1); err != nil || !last {
 			return err
 		}
 		return c.s.finish(ctx, conn, c.task)
@@ -220,18 +236,22 @@ func (c committer) Recover(ctx context.Context, pending []plugin.State) error {
 		return c.Commit(ctx, pending)
 	}
 	return c.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		staging := c.s.staging(c.task.JobID)
-		info, err := c.s.Dialect.Describe(ctx, conn, staging.Path)
-		if err != nil || info == nil {
+		return c.s.dropStaged(ctx, conn, c.task, c.s.staging(c.task.JobID))
+	})
+}
+
+// dropStaged drops a staging table of the sink, if that exists, and the positions of the sink's rows.
+func (s *sink) dropStaged(ctx context.Context, conn *sql.Conn, task plugin.Task, staging *sink) error {
+	info, err := s.Dialect.Describe(ctx, conn, staging.Path)
+	if err != nil || info == nil {
+		return err
+	}
+	if s.ledger != "" {
+		if err := newLedger(s, task).forget(ctx, conn, s.Input.Table()); err != nil {
 			return err
 		}
-		if c.s.ledger != "" {
-			if err := newLedger(c.s, c.task).forget(ctx, conn, c.s.Input.Table()); err != nil {
-				return err
-			}
-		}
-		return dialect.ExecAll(ctx, conn, c.s.Dialect, "DROP TABLE "+c.s.Dialect.Table(staging.Path))
-	})
+	}
+	return dialect.ExecAll(ctx, conn, s.Dialect, "DROP TABLE "+s.Dialect.Table(staging.Path))
 }
 
 func (c committer) Close() error { return nil }

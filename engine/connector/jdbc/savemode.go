@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// The save modes, as named by SeaTunnel.
+// The save modes.
 const (
 	recreateSchema     = "RECREATE_SCHEMA"
 	createWhenNotExist = "CREATE_SCHEMA_WHEN_NOT_EXIST"
@@ -24,6 +24,8 @@ const (
 	appendData          = "APPEND_DATA"
 	customProcessing    = "CUSTOM_PROCESSING"
 	errorWhenDataExists = "ERROR_WHEN_DATA_EXISTS"
+
+	upsertData = "UPSERT_DATA" // Seikan's own
 )
 
 // saveModes applies the save modes. info is nil if the table does not exist.
@@ -63,7 +65,12 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 		create = false
 	}
 	switch {
+	case create && s.constraints:
+		if err := s.createIncomplete(ctx, conn); err != nil {
+			return err
+		}
 	case create:
+		s.warnOfDefaults()
 		statements, err := s.createTableOn(ctx, conn)
 		if err != nil {
 			return err
@@ -78,6 +85,9 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 			return plugin.Permanent(err)
 		}
 	}
+	if create && s.dataMode == upsertData {
+		return nil
+	}
 	return s.saveData(ctx, conn, exec, exists || create)
 }
 
@@ -88,112 +98,30 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 		return exec(s.customSQL)
 	case s.dataMode == dropData && exists:
 		return exec(s.Dialect.Truncate(table))
-	case s.dataMode == errorWhenDataExists && exists:
-		var one int
-		statement := "SELECT 1 FROM " + table
-		switch err := conn.QueryRowContext(ctx, statement).Scan(&one); {
-		case err == nil:
-			//lint:ignore ST1005 SeaTunnel's own words
-			return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
-		case !errors.Is(err, sql.ErrNoRows):
-			return dialect.Failed(s.Dialect, err, statement)
+	case !exists || s.dataMode != errorWhenDataExists && s.dataMode != upsertData:
+		return nil
+	}
+	var one int
+	statement := s.Dialect.First("SELECT 1 FROM "+table, 1)
+	switch err := conn.QueryRowContext(ctx, statement).Scan(&one); {
+	case errors.Is(err, sql.ErrNoRows):
+		return nil
+	case err != nil:
+		return dialect.Failed(s.Dialect, err, statement)
+	case s.dataMode == errorWhenDataExists:
+		//lint:ignore ST1005 SeaTunnel's own words
+		return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
+	case !s.Overwrites():
+		return plugin.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
+			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
+	}
+	s.block.warnedOfRows.Do(func() {
+		if s.runLog != nil {
+			s.runLog.Warn("tables have rows already: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
+				"or data_save_mode = "+dropData, "first", s.table())
 		}
-	}
-	return nil
-}
-
-// createTableOn returns the statements that create the target table on this server.
-func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, error) {
-	known, err := s.collations(ctx, conn)
-	if err != nil {
-		return nil, err
-	}
-	if s, err = s.withNativeTypes(ctx, conn); err != nil {
-		return nil, err
-	}
-	if s, err = s.withServerTypes(ctx, conn); err != nil {
-		return nil, err
-	}
-	out, err := s.createTable(known)
-	if _, own := s.Dialect.(dialect.TableShaper); own {
-		return out, err
-	}
-	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && err == nil {
-		var suffix string
-		suffix, err = d.Suffix(ctx, conn, s.Path)
-		if out[0] += suffix; s.Input.Comment != "" {
-			out[0] += d.Comment(s.Input.Comment, true)
-		}
-	}
-	return out, err
-}
-
-// createTable returns the statements that create the target table and its indexes.
-func (s *sink) createTable(known dialect.Collations) ([]string, error) {
-	layout, err := s.layout(known)
-	if err != nil {
-		return nil, err
-	}
-	var lines []string
-	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
-	for i, c := range s.Input.Columns {
-		typ := layout.Columns[i].Type
-		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation)
-		switch {
-		case c.NotNull || s.notNull && slices.Contains(s.Keys, i):
-			line += " NOT NULL"
-		case restricts && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"): // older servers of MySQL would store the current time for null
-			line += " NULL"
-		}
-		if restricts && c.Comment != "" {
-			line += restricted.Comment(c.Comment, false)
-		}
-		lines = append(lines, line)
-	}
-	keys := s.Names(s.Keys)
-	if len(keys) > 0 {
-		kind := "UNIQUE ("
-		if s.notNull {
-			kind = "PRIMARY KEY ("
-		}
-		lines = append(lines, kind+strings.Join(dialect.QuoteAll(s.Dialect, keys), ", ")+")")
-	}
-	var after []string
-	for _, index := range layout.Indexes {
-		kind, name, list := "INDEX ", index.Name, s.indexColumns(index)
-		if index.Unique {
-			kind = "UNIQUE INDEX "
-		}
-		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
-			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.MaxName()))+list)
-			continue
-		}
-		// Index names must be unique within a database.
-		after = append(after, "CREATE "+kind+s.Dialect.Quote(dialect.IndexName(s.Dialect, s.Path.Table, name))+" ON "+s.Dialect.Table(s.Path)+list)
-	}
-	if d, ok := s.Dialect.(dialect.Commenter); ok {
-		var comments [][2]string
-		for i, c := range s.Input.Columns {
-			if c.Comment != "" {
-				comments = append(comments, [2]string{s.Columns[i], c.Comment})
-			}
-		}
-		after = append(after, d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)...)
-	}
-	usual := append([]string{"CREATE TABLE " + s.Dialect.Table(s.Path) + " (\n  " + strings.Join(lines, ",\n  ") + "\n)"}, after...)
-	if d, ok := s.Dialect.(dialect.TableShaper); ok {
-		return d.Shape(dialect.NewTable{Name: s.Dialect.Table(s.Path), Columns: lines[:len(s.Input.Columns)], Key: s.Keys,
-			Keys: dialect.QuoteAll(s.Dialect, keys), Comment: s.Input.Comment, Usual: usual}), nil
-	}
-	return usual, nil
-}
-
-// inKey reports whether a column is in the key of the table that the sink creates, or in a unique index.
-func (s *sink) inKey(i int) bool {
-	_, own := s.Dialect.(dialect.TableShaper)
-	return slices.Contains(s.Keys, i) || s.index && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
-		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
 	})
+	return nil
 }
 
 // fits checks that an existing table can store the rows.

@@ -66,7 +66,9 @@ type sink struct {
 	runLog *slog.Logger // for warnings outside of a task; may be nil
 
 	schemaMode, dataMode, customSQL string
-	index                           bool
+	index, constraints              bool
+	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
+	block                           *block
 
 	joins       bool   // another of these sinks replaces the old rows
 	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
@@ -101,6 +103,10 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		return nil, err
 	}
 	if err := s.possible(opts); err != nil {
+		return nil, err
+	}
+	s.join(job)
+	if err := s.chooseConstraints(opts); err != nil {
 		return nil, err
 	}
 	if s.dataMode != customProcessing {
@@ -138,7 +144,7 @@ func (s *sink) choose(opts *option.Values) error {
 		}
 	}
 	for _, key := range []string{"schema_save_mode", "data_save_mode"} {
-		if mode := opts.String(key); slices.Contains([]string{recreateSchema, errorWhenNotExist, dropData, errorWhenDataExists}, mode) {
+		if mode := opts.String(key); slices.Contains([]string{recreateSchema, errorWhenNotExist, dropData, upsertData, errorWhenDataExists}, mode) {
 			return opts.Problem(key, "use generate_sink_sql and table, or data_save_mode = "+customProcessing+" with custom_sql", "%s needs a table, and query names none", mode)
 		}
 	}
@@ -164,7 +170,7 @@ func (s *sink) path(opts *option.Values) error {
 	if generates(opts) && s.c.elsewhere(s.Dialect, database) {
 		return opts.Problem("database", "leave it out", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
 	}
-	schema, table := splitTable(name, s.Input.Path.Table)
+	schema, table := splitTable(name, s.Input.Path)
 	s.namedByInput = table == s.Input.Path.Table
 	if table == "" && generates(opts) {
 		return opts.Problem("table", "", "no table is named, and the input has no name either")

@@ -60,6 +60,7 @@ func sourceSpec() *option.Spec {
 	}
 	return s.With(connectionOptions).With(tableOptions).With([]option.Option{
 		{Key: "table_list", Aliases: []string{"tables_configs"}, AnyName: true, Group: option.Table, Type: option.Objects, Fields: tableOptions, Doc: "Several tables, each with the options for one table."},
+		{Key: "exclude_tables", Group: option.Table, Type: option.List, Doc: "Regular expressions for tables that `use_regex` finds and that are not read."},
 		{Key: "where_condition", Group: option.Table, Main: true, Doc: "Condition for every table. It starts with `where`.", Example: "where id > 100"},
 		{Key: "split.size", Group: option.Reading, Type: option.Int, Default: int64(8096), Min: 1, Max: 1 << 30, Doc: "Number of rows per range. If not set, ranges of databases on a server have 100000 rows or more."},
 		{Key: "split.even-distribution.factor.upper-bound", Group: option.Reading, Type: option.Double, Default: 100.0, Doc: "Maximum ratio of key range to row count at which the table is split into ranges of equal width."},
@@ -68,6 +69,7 @@ func sourceSpec() *option.Spec {
 		{Key: "split.inverse-sampling.rate", Group: option.Reading, Type: option.Int, Default: int64(1000), Min: 1, Max: 1 << 30, Doc: "Sampling rate: 1000 means that one of 1000 key values is sampled."},
 		{Key: "max_connections", Group: option.Reading, Type: option.Int, Min: 1, Max: 10000, Doc: "Maximum number of connections over which a node reads from this database at the same time. If not set, each reader has one."},
 		{Key: "consistent_snapshot", Group: option.Reading, Type: option.Bool, Default: false, Doc: "All readers see the tables as they were when the job started. PostgreSQL, MySQL and MariaDB only. A job that was interrupted cannot continue with the snapshot, so it fails."},
+		{Key: "resume_without_key", Group: option.Reading, Type: option.Bool, Default: false, Doc: "After a failure, a table without a key is read again and the rows that were written are skipped, so that the job can be exactly-once. The job fails if those rows have changed."},
 		{Key: "use_select_count", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Count rows instead of using the database's statistics."},
 		{Key: "skip_analyze", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Do not refresh the statistics first."},
 		{Key: "fetch_size", Group: option.Reading, Type: option.Int, Default: int64(0), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
@@ -123,8 +125,9 @@ func sinkSpec() *option.Spec {
 		{Key: "auto_commit", Group: option.Writing, Type: option.Bool, Default: true, NoEffect: "rows are written in transactions."},
 		{Key: "field_ide", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Enum, Choices: []string{"ORIGINAL", "UPPERCASE", "LOWERCASE"}, Default: "ORIGINAL", Doc: "Case of table and column names."},
 		{Key: "create_index", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: true, Doc: "Create the input table's indexes with the table."},
+		{Key: "create_constraints", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Tables that the job creates also get the defaults, sequences, checks and foreign keys of a Jdbc source. Indexes and constraints are added after the rows, and the job ends with a list of what it has left out."},
 		{Key: "schema_save_mode", Group: option.Table, Type: option.Enum, Default: createWhenNotExist, Choices: []string{recreateSchema, createWhenNotExist, errorWhenNotExist, ignoreSchema}, Doc: "What to do with the table; only with generate_sink_sql. RECREATE_SCHEMA replaces it when the job publishes its first rows; the other modes apply before the job starts."},
-		{Key: "data_save_mode", Group: option.Table, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, customProcessing, errorWhenDataExists}, Doc: "What to do with its rows. DROP_DATA replaces them when the job publishes its first rows; the other modes apply before the job starts. With `query`, only APPEND_DATA and CUSTOM_PROCESSING are allowed."},
+		{Key: "data_save_mode", Group: option.Table, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, customProcessing, errorWhenDataExists, upsertData}, Doc: "What to do with its rows. DROP_DATA replaces them when the job publishes its first rows; the other modes apply before the job starts. UPSERT_DATA is like APPEND_DATA, but fails if a table without a key has rows. With `query`, only APPEND_DATA and CUSTOM_PROCESSING are allowed."},
 		{Key: "custom_sql", Group: option.Table, Doc: "SQL to run before the job starts, with data_save_mode CUSTOM_PROCESSING."},
 		{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."},
 	})

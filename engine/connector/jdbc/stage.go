@@ -17,12 +17,14 @@ type stager struct {
 	created        bool // the staging table exists
 	rows           bool // this writer has staged rows
 	direct         bool // the job has replaced the old rows
+	postponed      bool // it does so at its end, see linked.go
 }
 
 // stagerState is the saved state of a writer with a stager. Writers of earlier versions save none: their old rows were
 // deleted when the job started.
 type stagerState struct {
 	Direct bool `json:"direct,omitempty"` // rows of the job have been published, or will be with the checkpoint
+	Kept   bool `json:"kept,omitempty"`   // the staging table has rows of the checkpoint, which are published at the end
 	Done   bool `json:"done,omitempty"`   // nothing is left to write; a restore may still start the writer again
 }
 
@@ -43,7 +45,7 @@ func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, erro
 		if old.Done {
 			return nil, nil
 		}
-		out.direct = out.direct || old.Direct
+		out.direct, out.rows = out.direct || old.Direct, out.rows || old.Kept
 	}
 	return out, nil
 }
@@ -93,14 +95,15 @@ func (w *tableWriter) openStaging(ctx context.Context) error {
 // prepared returns what the committer must publish. last says that the table must be published even without rows.
 func (g *stager) prepared(barrier record.Barrier, last bool) (out plugin.Prepared, err error) {
 	publishes := g.rows && !g.direct
+	keeps := publishes && g.postponed && barrier.Kind != record.CompletedPoint
 	if last || publishes {
-		data, err := json.Marshal(publication{Last: last})
+		data, err := json.Marshal(publication{Last: last, Keep: keeps})
 		if err != nil {
 			return out, err
 		}
 		out.Commits = []plugin.State{{Version: 1, Data: data}}
 	}
-	data, err := json.Marshal(stagerState{Direct: g.direct || publishes, Done: barrier.Kind == record.CompletedPoint})
+	data, err := json.Marshal(stagerState{Direct: g.direct || publishes && !keeps, Kept: keeps, Done: barrier.Kind == record.CompletedPoint})
 	out.Writer = plugin.State{Version: 1, Data: data}
 	return out, err
 }

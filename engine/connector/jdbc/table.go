@@ -45,8 +45,11 @@ type table struct {
 	counted      bool   // count the rows instead of using statistics
 	hasOwnQuery  bool
 	path         record.TablePath
-	parent       bool     // other tables inherit from it
-	generated    []string // columns that the database computes
+	info         *dialect.TableInfo // nil for a query
+	matched      bool               // a pattern has found it
+	checksummed  bool               // see storage_order.go
+	parent       bool               // other tables inherit from it
+	generated    []string           // columns that the database computes
 
 	onlyNew bool  // column is incremental_column
 	overlap int64 // incremental_overlap
@@ -76,6 +79,9 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 	var out []*table
 	seen := map[string]bool{}
 	named, err := namedTables(ctx, conn, d, c, blocks)
+	if err == nil {
+		named, err = withoutExcluded(d, c, opts, named)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -97,6 +103,8 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 			block.Ignore("partition_num", "it applies to a query with partition_column, outside of table_list")
 		}
 		t.counted = opts.Bool("use_select_count") || t.hasOwnQuery
+		_, ordered := t.order()
+		t.matched, t.checksummed = block.Bool("use_regex"), opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
 		if seen[t.schema.Table()] {
 			return nil, opts.Problem("table_list", "each table_path once", "table %s is listed twice", t.schema.Table())
 		}
@@ -197,7 +205,7 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		}
 		return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name()))
 	}
-	t.schema, t.from, t.generated, t.parent = info.Schema, d.Table(t.path), info.Generated, info.Parent
+	t.info, t.schema, t.from, t.generated, t.parent = info, info.Schema, d.Table(t.path), info.Generated, info.Parent
 	t.key = notNullKey(info.Schema)
 	if t.unique = len(t.key) > 0; !t.unique && info.RowID != "" {
 		t.key, t.unique = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}, true
@@ -373,5 +381,5 @@ func (t *table) order() (columns []orderColumn, total bool) {
 			columns = append(columns, k)
 		}
 	}
-	return columns, len(columns) > 0
+	return columns, len(columns) > 0 || t.checksummed
 }

@@ -32,6 +32,8 @@ type tableWriter struct {
 	warned   bool
 	careful  bool // each statement has a savepoint
 	fold     folding
+
+	held, decided bool // s is the table of held rows; it is known whether rows are held, see held.go
 }
 
 func (w *tableWriter) stages() bool { return w.stager != nil }
@@ -74,16 +76,18 @@ func (w *tableWriter) setInfo(info *dialect.TableInfo) error {
 	if info == nil {
 		return nil
 	}
-	return w.update(func(s *sink) (*sink, error) {
-		out := *s
-		out.Info, out.Computed = info, nil
-		for i, name := range s.Columns {
-			if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
-				out.Computed = append(out.Computed, i)
-			}
+	return w.update(func(s *sink) (*sink, error) { return s.withInfo(info), nil })
+}
+
+func (s *sink) withInfo(info *dialect.TableInfo) *sink {
+	out := *s
+	out.Info, out.Computed = info, nil
+	for i, name := range s.Columns {
+		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
+			out.Computed = append(out.Computed, i)
 		}
-		return &out, nil
-	})
+	}
+	return &out
 }
 
 // writeTo changes the table. Prepared statements name the old one.
@@ -149,7 +153,7 @@ func (w *tableWriter) writeNested(ctx context.Context) error {
 		err := w.writeRows(ctx)
 		if errors.Is(err, dialect.ErrRaced) {
 			races++
-		} else if !errors.Is(err, errAnotherWay) {
+		} else if !errors.Is(err, errAnotherWay) || errors.Is(err, errOrphan) {
 			return err
 		}
 		if races == dialect.MaxRaces || w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_table") != nil {
@@ -159,6 +163,9 @@ func (w *tableWriter) writeNested(ctx context.Context) error {
 }
 
 func (w *tableWriter) writePending(ctx context.Context) error {
+	if w.held && w.hasChanges() {
+		return errHeldChange
+	}
 	if err := w.inspectPending(ctx); err != nil {
 		return err
 	}
@@ -199,7 +206,7 @@ func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
 	if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
 		return err
 	}
-	if again := w.refills(err); again != nil {
+	if again := w.anotherWay(err); again != nil {
 		return again
 	}
 	if !w.careful && w.s.Dialect.AbortsOnError() {

@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ const (
 type writer struct {
 	*session
 	first     *sink // see joined
+	sinks     []*sink
 	tables    []*tableWriter
 	positions *positions // nil without a ledger
 
@@ -33,6 +35,9 @@ type writer struct {
 	pace    pace
 	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
 	writing *tableWriter          // whose statements are running; nil for those of all tables
+
+	postponed bool                  // see postponeLinked
+	refers    map[*tableWriter]bool // tables with a foreign key to one of the job; nil until a row is refused
 
 	record func(ctx context.Context) error // stores the positions inside the transaction; may be nil
 }
@@ -54,7 +59,7 @@ func (j *joined) newWriter(ctx context.Context, task plugin.Task, states [][]plu
 	if err != nil {
 		return nil, err
 	}
-	w := &writer{session: session, first: j.first, open: map[*tableWriter]bool{}}
+	w := &writer{session: session, first: j.first, sinks: j.tables, open: map[*tableWriter]bool{}}
 	if err := w.setUp(ctx, j.tables, states); err != nil {
 		w.failed = true
 		return nil, errors.Join(err, w.Close())
@@ -69,6 +74,9 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 			return err
 		}
 		w.tables = append(w.tables, &tableWriter{session: w.session, s: s, stager: stager})
+	}
+	if err := w.resumeHolding(ctx); err != nil {
+		return err
 	}
 	l, _, err := w.first.keepLedger(ctx, w.conn, w.task)
 	if err != nil || l == nil {
@@ -134,6 +142,12 @@ func (w *writer) flushIfFull(ctx context.Context, last *record.Batch) error {
 func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
 	if err := w.flush(ctx); err != nil {
 		return nil, err
+	}
+	if barrier.Kind != record.CompletedPoint {
+		if err := w.postponeLinked(ctx); err != nil {
+			w.failed = true
+			return nil, err
+		}
 	}
 	last := barrier.Kind == record.CompletedPoint && w.task.Subtask == 0 && w.task.Replica == 0
 	out := make([]plugin.Prepared, len(w.tables))
@@ -289,6 +303,12 @@ func (w *writer) commit(ctx context.Context, tables []*tableWriter) error {
 	for try := 0; ; try++ {
 		w.writing = nil
 		err := w.transaction(ctx, func(ctx context.Context) error { return w.writeAll(ctx, tables) })
+		if isOrphan(w.d, err) {
+			again, failed := w.hold(ctx, tables)
+			if err = cmp.Or(failed, err); again {
+				err = errAnotherWay
+			}
+		}
 		switch {
 		case err == nil:
 			return nil

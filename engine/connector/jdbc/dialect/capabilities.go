@@ -71,7 +71,8 @@ type RowSecurity interface {
 
 // TableStager is a dialect that can collect rows in a staging table, to replace those of another table at once.
 type TableStager interface {
-	// Like returns the statements that create an empty table with the columns and unique keys of another one.
+	// Like returns the statements that create an empty table with the columns and unique keys of another one, and without foreign keys
+	// that the session enforces.
 	Like(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error)
 	// Move returns the statements that move all rows to a table with the same columns and drop the first one.
 	Move(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error)

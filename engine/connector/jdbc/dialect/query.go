@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -81,4 +82,28 @@ func Scan(ctx context.Context, conn *sql.Conn, d Dialect, query string, f func(r
 		f(row)
 	}
 	return Failed(d, rows.Err(), query)
+}
+
+// Texts calls f with the values of each row of a query as texts. Null is the empty text.
+func Texts(ctx context.Context, conn *sql.Conn, d Dialect, query string, args []any, f func(row []string)) error {
+	rows, err := conn.QueryContext(ctx, query, args...)
+	if err != nil {
+		return Failed(d, err, query)
+	}
+	defer rows.Close()
+	names, err := rows.Columns()
+	values, into := make([]sql.NullString, len(names)), make([]any, len(names))
+	for i := range values {
+		into[i] = &values[i]
+	}
+	for err == nil && rows.Next() {
+		if err = rows.Scan(into...); err == nil {
+			row := make([]string, len(values))
+			for i, v := range values {
+				row[i] = v.String
+			}
+			f(row)
+		}
+	}
+	return Failed(d, cmp.Or(err, rows.Err()), query)
 }

@@ -54,7 +54,7 @@ func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.
 	// Older servers have no generated columns.
 	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + columnCollation + `,
   a.attnotnull, pg_get_expr(d.adbin, d.adrelid), ac.description, tc.description,
-  a.atthasdef AND coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a',
+  a.atthasdef AND coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a', a.attidentity <> '',
   c.relkind <> 'p' AND c.relhassubclass AND r.oid IN (SELECT inhparent FROM pg_inherits)
 FROM ` + namedTables + ` JOIN pg_class c ON c.oid = r.oid JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
 LEFT JOIN pg_collation o ON o.oid = a.attcollation LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
@@ -72,10 +72,10 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		var n int
 		var c record.Column
 		var value, comment, about sql.NullString
-		var generated, domain, identity, parent bool
+		var generated, domain, identity, counts, parent bool
 		var oid uint32
 		var modifier int32
-		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated, &identity, &parent); err != nil {
+		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated, &identity, &counts, &parent); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
 		if found = true; infos[n] == nil {
@@ -85,7 +85,7 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		if c.Type, c.Length = Type(oid, modifier); domain {
 			domains[oid] = append(domains[oid], [2]int{n, len(schema.Columns)})
 		}
-		c.Comment, schema.Comment = comment.String, about.String
+		c.Comment, schema.Comment, info.Defaults = comment.String, about.String, info.Defaults || value.Valid || counts
 		if c.Default = pgDefault(value.String); generated {
 			c.Default = nil
 			info.Generated = append(info.Generated, c.Name)

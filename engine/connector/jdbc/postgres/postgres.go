@@ -50,7 +50,8 @@ func (d family) Name() string { return string(d.target.Product) }
 const pgSettings = "SET extra_float_digits = 3; SET bytea_output = 'hex'; SET intervalstyle = 'postgres'; SET standard_conforming_strings = on"
 
 // pgDefaults replace what a role or a database has set for its applications. The options of the URL take precedence.
-var pgDefaults = []struct{ name, value string }{{"statement_timeout", "0"}, {"array_nulls", "on"}, {"transform_null_equals", "off"}, {"xmloption", "content"}}
+var pgDefaults = []struct{ name, value string }{{"statement_timeout", "0"}, {"array_nulls", "on"}, {"transform_null_equals", "off"}, {"xmloption", "content"},
+	{"synchronize_seqscans", "off"}} // a table without a key is read from its first page
 
 // pgWriterSettings let the server roll back what a lost or paused node has left open within a minute or so. Its defaults are never
 // and two hours.

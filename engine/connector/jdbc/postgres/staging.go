@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -24,11 +23,6 @@ func (d family) Replace(ctx context.Context, conn *sql.Conn, from, to record.Tab
 	if swap, err := d.swap(ctx, conn, from, to); err != nil || swap != nil {
 		return swap, err
 	}
-	const referenced = "SELECT count(*) > 0 FROM pg_constraint WHERE contype = 'f' AND confrelid = to_regclass($1) AND conrelid <> confrelid"
-	var merge bool
-	if err := conn.QueryRowContext(ctx, referenced, d.Table(to)).Scan(&merge); err != nil {
-		return nil, dialect.Failed(d, err, referenced)
-	}
 	move, err := d.Move(ctx, conn, from, to)
 	if err != nil {
 		return nil, err
@@ -36,9 +30,6 @@ func (d family) Replace(ctx context.Context, conn *sql.Conn, from, to record.Tab
 	info, err := d.Describe(ctx, conn, to)
 	if err != nil || info == nil {
 		return nil, err
-	}
-	if merge {
-		return d.merge(from, to, info, move), nil
 	}
 	return append([]string{d.Truncate(d.only(to, info))}, move...), nil
 }
@@ -73,26 +64,6 @@ func (d family) rename(ctx context.Context, conn *sql.Conn, from, to record.Tabl
 		}
 	}
 	return out, dialect.Failed(d, rows.Err(), list)
-}
-
-// merge replaces the rows of a table to which foreign keys refer. Those that exist in both tables are updated.
-func (d family) merge(from, to record.TablePath, info *dialect.TableInfo, move []string) []string {
-	keys := dialect.KeysOf(info.Schema)
-	if len(keys) == 0 {
-		return append([]string{"DELETE FROM " + d.only(to, info)}, move...)
-	}
-	same := make([]string, len(keys[0]))
-	for i, k := range keys[0] {
-		same[i] = "s." + d.Quote(k) + " = t." + d.Quote(k)
-	}
-	var others []string
-	for _, c := range info.Schema.Names() {
-		if !slices.Contains(keys[0], c) && !slices.Contains(info.Generated, c) {
-			others = append(others, c)
-		}
-	}
-	gone := fmt.Sprintf("DELETE FROM %s t WHERE NOT EXISTS (SELECT 1 FROM %s s WHERE %s)", d.only(to, info), d.Table(from), strings.Join(same, " AND "))
-	return []string{gone, move[0] + d.upsertInto(to, info, keys[0], others), move[1]}
 }
 
 func (d family) Move(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {

@@ -82,7 +82,7 @@ func (d files) columns(ctx context.Context, conn *sql.Conn, table string, info *
 			return nil, dialect.Failed(d, err, list)
 		}
 		c.Type, c.Length = sqliteType(c.Source)
-		c.Default = sqliteDefault(text)
+		c.Default, info.Defaults = sqliteDefault(text), info.Defaults || text.Valid
 		info.Schema.Columns = append(info.Schema.Columns, c)
 		if generated {
 			info.Generated = append(info.Generated, c.Name)

@@ -18,12 +18,16 @@ var tableHead = regexp.MustCompile("(?is)^CREATE\\s+TABLE\\s+(\"(?:[^\"]|\"\")*\
 
 // Like returns statements that create an empty table with the columns and unique keys of another one.
 func (d files) Like(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
-	const find = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE"
+	const find = "SELECT sql, foreign_keys FROM sqlite_schema, pragma_foreign_keys WHERE type = 'table' AND name = ? COLLATE NOCASE"
 	var text string
-	if err := conn.QueryRowContext(ctx, find, from.Table).Scan(&text); errors.Is(err, sql.ErrNoRows) {
+	var enforced bool
+	if err := conn.QueryRowContext(ctx, find, from.Table).Scan(&text, &enforced); errors.Is(err, sql.ErrNoRows) {
 		return nil, fmt.Errorf("table %s not found; DROP_DATA needs a table whose rows it can replace", from)
 	} else if err != nil {
 		return nil, dialect.Failed(d, err, find)
+	}
+	if enforced { // then the table is never renamed, see Replace
+		text = unlinked(text)
 	}
 	head := tableHead.FindStringIndex(text)
 	if head == nil {

@@ -1,0 +1,44 @@
+package jdbc
+
+import (
+	"sync"
+
+	"seikan/engine/plugin"
+)
+
+// block is what the sinks of all tables of a sink block share.
+type block struct {
+	sinks     []*sink
+	byInput   map[string]*sink
+	source    *source // nil unless the rows come unchanged from a Jdbc source
+	streaming bool
+	rejects   bool // the job goes on after a rejected row
+
+	mu       sync.Mutex
+	defined  *definitions     // nil until they are read
+	replaced map[string]int64 // by JoinKey, the attempt that has replaced the tables that foreign keys link
+
+	warnedOfDefaults, warnedOfRows sync.Once
+}
+
+// join adds a sink to the block of its job's previous one.
+func (s *sink) join(job plugin.Job) {
+	if previous, ok := job.Previous.(*sink); ok {
+		s.block = previous.block
+	} else {
+		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, rejects: job.AllowsRejected}
+		s.block.source, _ = job.Source.(*source)
+	}
+	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s
+}
+
+// siblings returns the sinks of the block that write to the same database, including s.
+func (s *sink) siblings() (out []*sink) {
+	key := s.JoinKey()
+	for _, other := range s.block.sinks {
+		if other.JoinKey() == key {
+			out = append(out, other)
+		}
+	}
+	return out
+}

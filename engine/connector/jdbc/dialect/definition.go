@@ -1,0 +1,146 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// Definer is a dialect that can read all that defines tables besides their columns, and add it to its own tables.
+type Definer interface {
+	// Flavor is that of the expressions in its definitions. Native SQL is for databases of the same flavor.
+	Flavor() sqltext.Flavor
+	// Define reads the definitions of tables. With whole, they include what belongs to the database and not to one of them.
+	Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*Definitions, error)
+	// Generator returns how a new column of a type generates keys above last, which may be nil. key has the columns of the primary key.
+	// It returns false if the column cannot.
+	Generator(table record.TablePath, column, typ string, key []string, last *int64) (Generator, bool)
+}
+
+// Definitions are those of some tables of a database.
+type Definitions struct {
+	Tables  []TableDefinition
+	Before  []Object // what the tables need, such as types
+	After   []Object // what follows their rows, such as the values of sequences
+	LeftOut []string // what is never copied, such as "view sales"
+}
+
+// Object is something that a native statement creates or sets.
+type Object struct {
+	About  string // such as "type mood"
+	Exists string // a query that is true if the statement must not run; may be ""
+	// SQL is the statement. If it has a Tail, the name of its table goes between the two.
+	SQL, Tail string
+	Implied   bool // a database of another flavor does not miss it, or gets it with the columns that use it
+}
+
+// Statement returns the statement of the object for a table, whose name is quoted.
+func (o Object) Statement(table string) string {
+	if o.Tail == "" {
+		return o.SQL
+	}
+	return o.SQL + table + o.Tail
+}
+
+// TableDefinition is what defines a table besides the names, types and comments of its columns, and its primary key.
+type TableDefinition struct {
+	Clauses     []ColumnClause
+	Checks      []Check
+	Indexes     []Index
+	ForeignKeys []ForeignKey
+	After       []Object // what follows the table's rows
+	LeftOut     []string // what is never copied, such as "trigger audit"
+
+	// For a database of the same flavor:
+	KeyName   string // of the primary key
+	KeyOption string // follows the columns of the primary key
+	Options   string // follow the definitions of the columns
+}
+
+// ClauseKind says what a ColumnClause is, in the words of messages.
+type ClauseKind string
+
+// The kinds of clauses.
+const (
+	Default       ClauseKind = "default"
+	AutoIncrement ClauseKind = "auto-increment"
+	Generated     ClauseKind = "generation expression"
+	OnUpdate      ClauseKind = "ON UPDATE clause"
+	Collation     ClauseKind = "collation"
+	Enumeration   ClauseKind = "enum"
+)
+
+// ColumnClause is a part of the definition of a column.
+type ColumnClause struct {
+	Column     string
+	Kind       ClauseKind
+	Native     string   // the clause; "" if the column's type implies it
+	Expression string   // of a Default
+	Values     []string // of an Enumeration
+	Last       *int64   // the last value that an AutoIncrement has generated; nil if it is unknown or there is none
+}
+
+// Check is a CHECK constraint.
+type Check struct {
+	Name      string
+	Condition string // "" if old rows may violate it
+	Native    string // from CHECK on; "" if the type of a column implies it
+	Column    string // what VALUE means in the condition of a domain
+}
+
+// Index is an index, or a constraint that has one.
+type Index struct {
+	Name    string
+	Primary bool
+	// One of these is its native SQL.
+	Constraint string // as in CREATE TABLE
+	Create     Object
+	Early      bool // the table cannot be created without the Constraint
+}
+
+// Generator makes a new column generate keys.
+type Generator struct {
+	Type, Clause  string
+	Before, After []Object // the table is created; it has its rows
+}
+
+// SequenceAdvancer is a dialect whose sequences do not follow the keys that are inserted.
+type SequenceAdvancer interface {
+	// Advances returns the statements that move the sequences of columns past their values, and never back. reached returns the value
+	// that the sequence of a column must have reached besides, or nil, and false for a column that is to be left alone.
+	Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(table int, column string) (*int64, bool)) ([]Object, error)
+}
+
+// DefinitionOf returns the clauses, checks and foreign keys in the text of table number n. parent finds the table that a foreign key names.
+func DefinitionOf(statement string, t sqltext.Table, n int, parent func(name []string) (int, record.TablePath)) (out TableDefinition) {
+	constraint := func(c sqltext.Clause, column string) {
+		switch {
+		case c.Is("CHECK"):
+			condition, _ := c.Tokens.Group()
+			out.Checks = append(out.Checks, Check{Name: c.Name, Condition: condition.In(statement), Native: c.Tokens.In(statement)})
+		case c.Is("FOREIGN", "REFERENCES"):
+			k := ForeignKey{Reference: sqltext.ParseReference(statement, c.Tokens), Name: c.Name, From: n}
+			if k.To, k.ParentPath = parent(k.Parent); k.Columns == nil {
+				k.Columns = []string{column}
+			}
+			out.ForeignKeys = append(out.ForeignKeys, k)
+		}
+	}
+	kinds := map[string]ClauseKind{"DEFAULT": Default, "AUTO_INCREMENT": AutoIncrement, "GENERATED": Generated, "AS": Generated, "ON": OnUpdate}
+	for _, column := range t.Columns {
+		for _, c := range column.Clauses {
+			constraint(c, column.Name)
+			for keyword, kind := range kinds {
+				if c.Is(keyword) && !c.Tokens.At(1).Is("NULL") {
+					out.Clauses = append(out.Clauses, ColumnClause{Column: column.Name, Kind: kind, Native: c.Tokens.In(statement), Expression: c.Tokens[1:].In(statement)})
+				}
+			}
+		}
+	}
+	for _, c := range t.Constraints {
+		constraint(c, "")
+	}
+	return out
+}

@@ -1,0 +1,200 @@
+package jdbc
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses it, the rows of its table
+// are held back in a staging table from then on, with their positions in the ledger as usual. When the job has all rows, those of all
+// such tables are moved at once. A job whose rows arrive in a valid order pays nothing for this.
+
+// errOrphan ends a transaction, so that the writer can decide whether to hold back the rows of a table.
+var errOrphan = errors.New("a row refers to one that is missing")
+
+// holding returns the sink that writes to the table of a job's held rows.
+func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
+
+// mayHold reports whether the table's rows can wait for the end of the job, if its foreign keys ask for it. Rows that are orphans even
+// then could no longer be rejected one by one.
+func (w *tableWriter) mayHold() bool {
+	s := w.s
+	return !w.decided && w.task.Completes && !w.stages() && s.own == nil && s.sharing <= 1 && !s.block.streaming && !s.block.rejects && !w.hasChanges()
+}
+
+// hasChanges reports whether the buffered rows are more than inserts.
+func (w *tableWriter) hasChanges() bool {
+	return slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
+		return slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert })
+	})
+}
+
+func isOrphan(d dialect.Dialect, err error) bool {
+	linker, ok := d.(dialect.Linker)
+	return ok && linker.Orphan(err)
+}
+
+// anotherWay returns errAnotherWay if a row that was refused may be accepted when the transaction is written differently.
+func (w *tableWriter) anotherWay(refused error) error {
+	if isOrphan(w.d, refused) && w.mayHold() {
+		return errors.Join(errAnotherWay, errOrphan, refused)
+	}
+	return w.refills(refused)
+}
+
+// hold holds back the rows of those tables of a failed transaction that refer to a table of the job. It reports whether it is worth repeating.
+func (w *writer) hold(ctx context.Context, tables []*tableWriter) (again bool, err error) {
+	for _, t := range tables {
+		if w.writing != nil && w.writing != t || !t.mayHold() { // a deferred key fails at COMMIT, without a table
+			continue
+		}
+		if w.refers == nil {
+			keys, err := foreignKeys(ctx, w.conn, w.sinks)
+			if err != nil {
+				return false, err
+			}
+			w.refers = map[*tableWriter]bool{}
+			for _, k := range keys {
+				if k.From != dialect.Outside && k.To != dialect.Outside {
+					w.refers[w.tables[k.From]] = true
+				}
+			}
+		}
+		if t.decided, again = true, true; w.refers[t] {
+			if err := t.startHolding(ctx); err != nil {
+				return false, err
+			}
+		}
+	}
+	return again, nil
+}
+
+func (w *tableWriter) startHolding(ctx context.Context) error {
+	held := w.s.holding(w.task.JobID)
+	err := w.transaction(ctx, func(ctx context.Context) error {
+		if err := w.s.replacement(w.task.JobID).Lock(ctx, w.conn, held.key(), false); err != nil {
+			return err
+		}
+		_, err := w.s.createStaging(ctx, w.conn, held)
+		return err
+	})
+	switch {
+	case err == nil:
+		w.task.Log.Info("rows arrive before those that they refer to, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
+		w.held = true
+		return w.writeTo(held)
+	case plugin.IsPermanent(err): // the row is rejected
+		w.task.Log.Warn("rows arrive before those that they refer to, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
+		return nil
+	}
+	return err
+}
+
+// heldTables returns the indexes of the sinks that have a table of held rows.
+func heldTables(ctx context.Context, conn *sql.Conn, sinks []*sink, job string) (out []int, err error) {
+	first := sinks[0]
+	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming {
+		return nil, nil
+	}
+	paths := make([]record.TablePath, len(sinks))
+	for i, s := range sinks {
+		paths[i] = s.holding(job).Path
+	}
+	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, paths)
+	for i, info := range infos {
+		if info != nil {
+			out = append(out, i)
+		}
+	}
+	return out, err
+}
+
+// resumeHolding sends rows to the staging tables that earlier attempts have created, so that the last row of a key stays the last one.
+func (w *writer) resumeHolding(ctx context.Context) error {
+	if w.task.Attempt <= 1 {
+		return nil
+	}
+	held, err := heldTables(ctx, w.conn, w.sinks, w.task.JobID)
+	for _, i := range held {
+		t := w.tables[i]
+		info, err := w.d.Describe(ctx, w.conn, t.s.Path)
+		if err == nil {
+			err = t.adapt(info)
+		}
+		if err != nil {
+			return err
+		}
+		t.s, t.held, t.decided = t.s.holding(w.task.JobID), true, true
+	}
+	return err
+}
+
+var errHeldChange = plugin.Permanent(errors.New("updates and deletes cannot follow rows that wait for those they refer to; write the referenced table first, in a job of its own"))
+
+// moveHeld moves the held rows of all tables.
+func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
+	d := j.first.Dialect
+	held, err := heldTables(ctx, conn, j.tables, task.JobID)
+	if err != nil || held == nil {
+		return err
+	}
+	moves := dialect.Moves{Dialect: d, Log: task.Log}
+	var names []string
+	for _, i := range held {
+		s := j.tables[i]
+		info, err := d.Describe(ctx, conn, s.Path)
+		if err != nil || info == nil {
+			return errors.Join(fmt.Errorf("table %s not found", s.Path), err)
+		}
+		s = s.withInfo(info)
+		m := dialect.Move{Index: i, From: s.holding(task.JobID).Path, To: s.Path, Info: info, Columns: s.Names(s.Stored())}
+		if s.Upserts() {
+			m.Key = s.Names(s.Keys)
+		}
+		moves.Tables, names = append(moves.Tables, m), append(names, m.From.String())
+	}
+	if moves.ForeignKeys, err = foreignKeys(ctx, conn, j.tables); err == nil {
+		err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+			return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("writing the rows that have waited for those they refer to: %w. They stay in %s for a restore; drop that if you start over", err, strings.Join(names, ", "))
+	}
+	return nil
+}
+
+// Release implements plugin.SinkReleaser. It drops the rows that checkpoints have kept in staging tables. A restore reads them again,
+// together with the other rows of their tables, so held rows stay where that would add rows twice.
+func (j *joined) Release(ctx context.Context, task plugin.Task) error {
+	s := j.first
+	if _, ok := s.Dialect.(dialect.Linker); !ok || s.own != nil || s.block.streaming {
+		return nil
+	}
+	return committer{s, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		if s.stages() {
+			keys, err := foreignKeys(ctx, conn, j.tables)
+			for _, i := range linked(j.tables, keys) {
+				err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
+			}
+			return err
+		}
+		held, err := heldTables(ctx, conn, j.tables, task.JobID)
+		for _, i := range held {
+			if t := j.tables[i]; t.Overwrites() {
+				err = errors.Join(err, t.dropStaged(ctx, conn, task, t.holding(task.JobID)))
+			} else {
+				task.Log.Warn("rows that have waited for those they refer to stay in a staging table; drop it unless you restore the job", "staging", t.holding(task.JobID).Path.String())
+			}
+		}
+		return err
+	})
+}

@@ -1,0 +1,128 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// Flavor implements dialect.Definer.
+func (server) Flavor() sqltext.Flavor { return sqltext.MySQL }
+
+// Define implements dialect.Definer. It reads SHOW CREATE TABLE, because information_schema garbles quotes in expressions and, in MariaDB,
+// hides foreign keys from a user who may only read.
+func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*dialect.Definitions, error) {
+	out := &dialect.Definitions{Tables: make([]dialect.TableDefinition, len(tables))}
+	find, err := d.finder(ctx, conn, tables)
+	for n, path := range tables {
+		parent := func(name []string) (int, record.TablePath) {
+			name = append([]string{cmp.Or(path.Database, path.Schema)}, name...)
+			p := record.TablePath{Database: name[len(name)-2], Table: name[len(name)-1]}
+			return find(p.Database, p.Table), p
+		}
+		if err == nil {
+			err = dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) { out.Tables[n] = d.definitionOf(row[1], n, parent) })
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	const others = `SELECT event_object_schema, event_object_table, 'trigger', trigger_name FROM information_schema.triggers WHERE trigger_schema = COALESCE(DATABASE(), trigger_schema)
+UNION ALL SELECT '', '', LOWER(table_type), table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type IN ('VIEW', 'SEQUENCE')
+UNION ALL SELECT '', '', LOWER(routine_type), routine_name FROM information_schema.routines WHERE routine_schema = DATABASE()
+UNION ALL SELECT '', '', 'event', event_name FROM information_schema.events WHERE event_schema = DATABASE()`
+	for query := range strings.SplitSeq(others, "\nUNION ALL ") { // their collations do not mix
+		err = cmp.Or(err, dialect.Texts(ctx, conn, d, query+" ORDER BY 3, 4", nil, func(row []string) {
+			if n := find(row[0], row[1]); n != dialect.Outside {
+				out.Tables[n].LeftOut = append(out.Tables[n].LeftOut, row[2]+" "+row[3])
+			} else if whole && row[1] == "" {
+				out.LeftOut = append(out.LeftOut, row[2]+" "+row[3])
+			}
+		}))
+	}
+	return out, err
+}
+
+var (
+	nextKey      = regexp.MustCompile(`^[^']* AUTO_INCREMENT=(\d+)`)
+	tableFeature = regexp.MustCompile(`PARTITION BY|WITH SYSTEM VERSIONING`)
+)
+
+// definitionOf reads the statement that creates table number n.
+func (d server) definitionOf(statement string, n int, parent func([]string) (int, record.TablePath)) dialect.TableDefinition {
+	t, _ := sqltext.ParseTable(statement, sqltext.MySQL) // a view has no definition
+	out := dialect.DefinitionOf(statement, t, n, parent)
+	counter := ""
+	out.Clauses = slices.DeleteFunc(out.Clauses, func(c dialect.ColumnClause) bool {
+		usesSequence := strings.Contains(c.Expression, "nextval(") // which it names with the source's database
+		if usesSequence {
+			out.LeftOut = append(out.LeftOut, "default of column "+c.Column)
+		}
+		return usesSequence
+	})
+	for i, c := range out.Clauses {
+		if c.Kind != dialect.AutoIncrement {
+			continue
+		}
+		counter = c.Column
+		if m := nextKey.FindStringSubmatch(t.Options); m != nil {
+			out.After = append(out.After, restart(m[1]))
+			if next, err := strconv.ParseInt(m[1], 10, 64); err == nil {
+				out.Clauses[i].Last = new(next - 1)
+			}
+		}
+	}
+	for _, c := range t.Columns {
+		if !c.Type.At(0).Is("enum") {
+			continue
+		}
+		clause := dialect.ColumnClause{Column: c.Name, Kind: dialect.Enumeration}
+		members, _ := c.Type.Group()
+		for _, member := range members.Split() {
+			value, _ := member.At(0).Value(sqltext.MySQL)
+			clause.Values = append(clause.Values, value)
+		}
+		out.Clauses = append(out.Clauses, clause)
+	}
+	for _, c := range t.Constraints {
+		if c.Is("CHECK", "FOREIGN") {
+			continue
+		}
+		columns, _ := c.Tokens.Group()
+		index := dialect.Index{Name: c.Tokens.At(c.Tokens.Find("(") - 1).Name(), Primary: c.Is("PRIMARY"), Constraint: c.Tokens.In(statement)}
+		if index.Primary {
+			index.Name = "PRIMARY"
+		}
+		if counter != "" && columns.At(0).Name() == counter { // the column must begin a key
+			index.Early, counter = true, ""
+		}
+		out.Indexes = append(out.Indexes, index)
+	}
+	for _, feature := range tableFeature.FindAllString(t.Options, -1) {
+		out.LeftOut = append(out.LeftOut, map[bool]string{true: "partitioning", false: "system versioning"}[feature[0] == 'P'])
+	}
+	return out
+}
+
+// restart sets the next key of a table. The server keeps it above the keys in the table.
+func restart(next string) dialect.Object {
+	return dialect.Object{About: "next value of AUTO_INCREMENT", SQL: "ALTER TABLE ", Tail: " AUTO_INCREMENT = " + next}
+}
+
+// Generator implements dialect.Definer.
+func (server) Generator(_ record.TablePath, column, _ string, key []string, last *int64) (dialect.Generator, bool) {
+	g := dialect.Generator{Clause: "AUTO_INCREMENT"}
+	if last != nil && *last > 0 {
+		g.After = []dialect.Object{restart(fmt.Sprint(uint64(*last) + 1))}
+	}
+	return g, len(key) > 0 && key[0] == column
+}

@@ -1,0 +1,68 @@
+package sqlite
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// ForeignKeys implements dialect.Linker. SQLite enforces none unless the property foreign_keys is on.
+func (d files) ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.ForeignKey, err error) {
+	const list = `SELECT s.name, f."table", f.seq, f."from", coalesce(f."to", (SELECT name FROM pragma_table_info(f."table") WHERE pk = f.seq + 1)),
+  nullif(f.on_delete, 'NO ACTION'), nullif(f.on_update, 'NO ACTION')
+FROM sqlite_schema s, pragma_foreign_key_list(s.name) f
+WHERE s.type = 'table' AND (SELECT foreign_keys FROM pragma_foreign_keys) ORDER BY s.name, f.id, f.seq`
+	find := finder(tables)
+	err = dialect.Texts(ctx, conn, d, list, nil, func(row []string) {
+		k := dialect.ForeignKey{From: find(row[0]), To: find(row[1]), ChildPath: record.TablePath{Table: row[0]}, ParentPath: record.TablePath{Table: row[1]}}
+		if k.OnDelete, k.OnUpdate = row[5], row[6]; k.From == dialect.Outside && k.To == dialect.Outside {
+			return
+		}
+		if row[2] == "0" {
+			out = append(out, k)
+		}
+		last := &out[len(out)-1]
+		last.Columns, last.ParentColumns = append(last.Columns, row[3]), append(last.ParentColumns, row[4])
+	})
+	return out, err
+}
+
+// Orphan implements dialect.Linker.
+func (files) Orphan(err error) bool {
+	var e *sqlite.Error
+	return errors.As(err, &e) && e.Code() == sqlite3.SQLITE_CONSTRAINT_FOREIGNKEY
+}
+
+// unlinked returns a CREATE TABLE statement without its foreign keys. A name without a constraint is valid in the place of each.
+func unlinked(statement string) string {
+	t, _ := sqltext.ParseTable(statement, sqltext.SQLite)
+	var all []sqltext.Clause
+	for _, c := range t.Columns {
+		all = append(all, c.Clauses...)
+	}
+	for _, c := range slices.Backward(append(all, t.Constraints...)) {
+		if c.Is("FOREIGN", "REFERENCES") {
+			statement = statement[:c.Tokens[0].Start] + "CONSTRAINT seikan" + statement[c.Tokens[len(c.Tokens)-1].End:]
+		}
+	}
+	return statement
+}
+
+// MoveTogether implements dialect.Linker. The pragma lasts until the end of the transaction.
+func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
+	if err := m.Verify(ctx, conn, func(dialect.ForeignKey) bool { return true }); err != nil {
+		return err
+	}
+	if err := dialect.ExecAll(ctx, conn, d, append([]string{"PRAGMA defer_foreign_keys = ON"}, m.Statements()...)...); err != nil {
+		return err
+	}
+	return m.Drop(ctx, conn)
+}
