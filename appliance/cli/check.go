@@ -102,16 +102,20 @@ func describe(w io.Writer, p *plan.Pipeline) {
 // printable replaces control characters, which could steer the terminal, and shortens long values.
 func printable(text string) string {
 	const limit = 200 // characters
-	text = strings.Map(func(r rune) rune {
+	text = withoutControls(text)
+	if runes := []rune(text); len(runes) > limit {
+		text = string(runes[:limit]) + "…"
+	}
+	return text
+}
+
+func withoutControls(text string) string {
+	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return '·'
 		}
 		return r
 	}, strings.ToValidUTF8(text, "·"))
-	if runes := []rune(text); len(runes) > limit {
-		text = string(runes[:limit]) + "…"
-	}
-	return text
 }
 
 func indented(text, by string) string {

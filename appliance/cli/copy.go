@@ -27,19 +27,27 @@ type copyRequest struct {
 	keys           []string
 	format         string
 	replace, print bool
+
+	// For a whole database:
+	tables, exclude        []string
+	noConstraints, restart bool
 }
 
 func copyCommand(t *terminal) *cobra.Command {
 	var r copyRequest
 	c := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
-		Short: "Copy a file, a folder or a table, without a job file",
+		Short: "Copy a file, a folder, a table or a whole database, without a job file",
 		Long: "Copy finds out the format and the columns of SOURCE, as look does, and runs a job that writes them to TARGET.\n" +
 			"Both are a file, a folder, or a database with a table; - is standard input or output. The end of a file's name tells\n" +
 			"its format. Nested fields become columns of their own in databases and csv files.\n\n" +
+			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
+			"defaults, checks, foreign keys and sequences, and the copy ends with a list of what it has left out. If it is killed,\n" +
+			"the same command resumes it.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy exports/ exports.parquet\n" +
+			"  seikan copy mysql://app@old/shop postgresql://app@new/shop --exclude 'log_*'\n" +
 			"  seikan copy sqlite:shop.db/customers - | head\n" +
 			"  seikan copy customers.csv sqlite:shop.db/customers --print > job.conf",
 		Args: func(_ *cobra.Command, args []string) error {
@@ -64,6 +72,10 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
 	f.BoolVar(&r.replace, "replace", false, "replace the target's rows or files when the copy is complete")
 	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not tell it: csv, json, parquet, orc, excel, xml or text")
+	f.StringSliceVar(&r.tables, "tables", nil, "of a database, copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
+	f.StringSliceVar(&r.exclude, "exclude", nil, "of a database, leave out the tables that match `PATTERN` (repeatable)")
+	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
+	f.BoolVar(&r.restart, "restart", false, "start the copy of a database over, instead of resuming one that was interrupted")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	return c
@@ -95,6 +107,12 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if !r.print && strings.Contains(from.Password.Text+" "+to.Password.Text, "${") { // the job file would take it for a variable
 		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
 	}
+	if from.IsDatabase() && to.TakesTables() {
+		return r.copyDatabase(ctx, t, from, to)
+	}
+	if r.tables != nil || r.exclude != nil || r.noConstraints || r.restart {
+		return exitUsage, errors.New("--tables, --exclude, --no-constraints and --restart are for a copy from a database, without a table in its URL, to a database or a folder")
+	}
 	name := r.name(from, to)
 	if from.Stream {
 		spooled, err := spool(t.in)
@@ -109,7 +127,8 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		return exitFailed, err
 	}
 	if sight.Source == nil {
-		return exitFailed, fmt.Errorf("%s has several tables; copy one of them:\n  %s", r.source, strings.Join(append(sight.Parts, sight.Tables...), "\n  "))
+		return exitFailed, fmt.Errorf("%s has several tables; copy one of them%s:\n  %s", r.source,
+			map[bool]string{true: ", or all to a database or a folder"}[from.IsDatabase()], strings.Join(append(sight.Parts, sight.Tables...), "\n  "))
 	}
 	j := draft.Job{Name: name, From: sight, Table: from.Name(), To: to, Keys: r.keys, Replace: r.replace, Format: r.format}
 	printNotes(t, sight)
@@ -228,11 +247,11 @@ func (r *copyRequest) execute(ctx context.Context, t *terminal, j draft.Job) (in
 
 // load returns the job file of a run.
 func (r runRequest) load(t *terminal) (*job.File, error) {
-	if r.restore == restoreLast {
+	switch {
+	case r.text != nil:
+		return job.Parse("copy.conf", r.text, job.Options{Specs: submit.Specs}) // its places may have ${, which are no variables
+	case r.restore == restoreLast:
 		return r.loadToFind()
 	}
-	if r.text == nil {
-		return t.loadFile(r.file, r.variables, r.restore != "")
-	}
-	return job.Parse("copy.conf", r.text, job.Options{Specs: submit.Specs}) // its places may have ${, which are no variables
+	return t.loadFile(r.file, r.variables, r.restore != "")
 }

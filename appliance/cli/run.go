@@ -20,6 +20,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/master"
+	"seikan/engine/plugin"
 	"seikan/engine/submit"
 )
 
@@ -37,6 +38,8 @@ type runRequest struct {
 	compat    bool            // called as seatunnel.sh: its log lines and blocks
 	cluster   bool            // a cluster runs it
 	console   bool            // serve the web console until Ctrl-C
+	byTable   bool            // show the progress of each table
+	leftOut   *plugin.LeftOut // gets that list instead of the terminal; may be nil
 	begun     func(id string) // gets the id of the job that was started or resumed; may be nil
 
 	shown  map[string]string // variables, apart from secret ones
@@ -136,6 +139,9 @@ func (r runRequest) log(t *terminal) *slog.Logger {
 	}
 	if r.quiet {
 		h.Level = slog.LevelWarn
+	}
+	if r.leftOut != nil {
+		return slog.New(leftOutHandler{h, r.leftOut})
 	}
 	return slog.New(h)
 }
@@ -264,7 +270,12 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	}
 	stop := showProgress(t, run, r.quiet, progressEvery, log)
 	defer l.Publish(run.JobID(), run.Counters)()
+	stopTables := func() {}
+	if r.byTable && !r.quiet {
+		stopTables = showTables(t.err, len(p.Pipelines[0].Source.Tables), run.Tables)
+	}
 	out, err := t.wait(ctx, run, p.Env.Streaming)
+	stopTables()
 	stop(err == nil && out.Job.Status == state.Finished)
 	if err != nil {
 		t.show(fmt.Errorf("record the end of job %s: %w", run.JobID(), err), nil)

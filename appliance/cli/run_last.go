@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"seikan/appliance/local"
@@ -78,6 +79,15 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 	if found {
 		do = afterLast(last.Status)
 	}
+	if do == resume && r.text != nil { // a copy has no other way to start over after its cause was fixed, such as by a new target
+		pipelines, err := l.Jobs.Pipelines(ctx, last.ID)
+		if err != nil {
+			return fail(exitFailed, err)
+		}
+		if !slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.Attempt > 0 && !p.Permanent }) {
+			do = startNew
+		}
+	}
 	given, _ := job.ParseVariables(r.variables) // checked before
 	switch do {
 	case leaveRunning:
@@ -104,6 +114,9 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 			fmt.Fprintf(t.err, "warning: it continues with its own variables, %s. Then run the command again for %s\n", strings.Join(old.flags(), " "), strings.Join(now.flags(), " "))
 		}
 		maps.Copy(given, before)
+	}
+	if r.text != nil {
+		return file, recorded, exitOK
 	}
 	if file, err = t.loadWith(r.file, given, nil, r.restore != ""); err != nil {
 		return fail(exitConfig, err)

@@ -1,0 +1,166 @@
+//go:build databases
+
+package wholedatabase
+
+import (
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func family(kind string) string { return strings.Replace(kind, "mariadb", "mysql", 1) }
+
+func newShop(t *testing.T, kind string) database {
+	t.Helper()
+	return newDatabase(t, kind, read(t, "testdata/"+family(kind)+".sql"))
+}
+
+// TestTheApplicationCanUseTheCopy copies a schema with a cycle of foreign keys, sequences and an enum between all kinds of databases.
+func TestTheApplicationCanUseTheCopy(t *testing.T) {
+	t.Parallel()
+	for _, from := range kinds {
+		t.Run(from, func(t *testing.T) {
+			t.Parallel()
+			source := newShop(t, from)
+			for _, to := range kinds {
+				t.Run(to, func(t *testing.T) {
+					target := newDatabase(t, to, "")
+					out := seikan(t, t.TempDir(), 0, "copy", source.url, target.url)
+					want := []string{"view roster", "table staff: trigger audit"}
+					if family(from) != family(to) {
+						want = append(want, "index by_lower_name: it cannot be translated", "check odd: it cannot be translated")
+					}
+					if family(from) == "mysql" && family(to) != "mysql" {
+						want = append(want, "ON UPDATE clause of column hired")
+					}
+					_, leftOut, _ := strings.Cut(out, "lacks these definitions of the source:\n")
+					if contains(t, leftOut, want...); strings.Count(leftOut, "\n") != len(want) {
+						t.Errorf("more is left out than %q:\n%s", want, leftOut)
+					}
+					contains(t, out, "visits: 2 rows read", "[3/3]")
+					checkShop(target, to != "sqlite" || from == "sqlite")
+				})
+			}
+		})
+	}
+}
+
+// checkShop uses a copy of the shop. remembers says that it does not reuse the keys of deleted rows.
+func checkShop(d database, remembers bool) {
+	d.t.Helper()
+	d.expectNoLeftovers()
+	d.expect("SELECT id, name, coalesce(boss, 0) FROM staff ORDER BY id; SELECT id, manager FROM stores ORDER BY id; SELECT count(*) FROM visits", "1 a 2, 2 b 0, 1 1, 2 2, 2")
+	next := map[bool]string{true: "4", false: "3"}[remembers]
+	d.expect(`INSERT INTO staff (name) VALUES ('new'); INSERT INTO stores (code) VALUES ('west'); INSERT INTO visits (store) VALUES (1);
+SELECT id, store, grade FROM staff WHERE name = 'new' AND hired > '2020-01-01' AND pay * 2 = 25; SELECT id FROM stores WHERE code = 'west' AND open;
+SELECT length(note) FROM visits WHERE store = 1`, next+" north junior, "+next+", 3")
+	d.refuses("INSERT INTO staff (name, store) VALUES ('x', 'nowhere')", "foreign key")
+	d.refuses("UPDATE stores SET manager = 99", "foreign key")
+	d.refuses("INSERT INTO staff (name, pay) VALUES ('x', 100.01)", "constraint")
+	d.refuses("INSERT INTO staff (name, age) VALUES ('x', 13)", "constraint")
+	d.refuses("INSERT INTO staff (name, grade) VALUES ('x', 'boss')", "error")
+	d.refuses("INSERT INTO stores (code) VALUES ('west')", map[bool]string{true: "unique", false: "duplicate"}[d.client[0] == "sqlite3"])
+	d.expect(`INSERT INTO staff (name, grade) VALUES ('x', 'it''s senior'); DELETE FROM stores WHERE id = 2; DELETE FROM staff WHERE id = 2;
+SELECT count(*) FROM visits; SELECT count(boss) FROM staff`, "1, 0")
+}
+
+// TestPostgreSQLDumpsTheSame compares all definitions and rows through pg_dump.
+func TestPostgreSQLDumpsTheSame(t *testing.T) {
+	t.Parallel()
+	source, target := newDatabase(t, "postgres", read(t, "testdata/postgres_only.sql")), newDatabase(t, "postgres", "")
+	dump := func(d database) string {
+		out, err := exec.Command("pg_dump", "-T", "seikan_ledger", d.url).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return regexp.MustCompile(`(?m)^\\(un)?restrict .*`).ReplaceAllString(string(out), "")
+	}
+	state := t.TempDir()
+	for _, args := range [][]string{nil, nil, {"--replace"}} {
+		if args != nil { // a replaced table must satisfy all its constraints
+			for _, d := range []database{source, target} {
+				d.run(`UPDATE "Sales.EU".orders SET "the order" = 5, n = id`)
+			}
+		}
+		if out := seikan(t, state, 0, append([]string{"copy", source.url, target.url}, args...)...); strings.Contains(out, "lacks") {
+			t.Error(out)
+		}
+		if want, got := dump(source), dump(target); got != want {
+			same := 0
+			for same < min(len(want), len(got)) && want[same] == got[same] {
+				same++
+			}
+			t.Fatalf("with %v, the source has:\n%.500s\nand the target:\n%.500s", args, want[max(0, same-200):], got[max(0, same-200):])
+		}
+		source.run(`DELETE FROM "Sales.EU".orders WHERE id = 2; UPDATE "Sales.EU".orders SET n = 1`)
+		target.run(`DELETE FROM "Sales.EU".orders WHERE id = 2`)
+	}
+}
+
+func TestWhatTheTargetRefusesIsListed(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE FUNCTION code() RETURNS int LANGUAGE sql AS 'SELECT 7';
+CREATE TABLE parents (id int PRIMARY KEY); CREATE TABLE skipped (id int PRIMARY KEY);
+CREATE TABLE t (id serial PRIMARY KEY, a int DEFAULT code(), b date DEFAULT 'infinity', c int DEFAULT 3, p int REFERENCES parents, s int REFERENCES skipped);
+SET session_replication_role = replica; INSERT INTO t (b, p) VALUES (NULL, 9)`)
+	for to, refused := range map[string]string{"postgres": "default of column a: ERROR: function code() does not exist", "mysql": "of column b: Error 1067"} {
+		target := newDatabase(t, to, "")
+		contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--exclude", "sk*"),
+			refused, "function code()", "table t: foreign key (p) to parents: E", "foreign key (s) to skipped: that table is not copied")
+		target.expect("INSERT INTO t (a) VALUES (1); SELECT id, a, c FROM t ORDER BY id", "1 7 3, 2 1 3")
+		target.expectNoLeftovers()
+	}
+}
+
+func TestTablesOfOneNameStayApart(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE SCHEMA eu; CREATE TABLE orders (id int PRIMARY KEY, v text); CREATE TABLE eu.orders (id int PRIMARY KEY, v text);
+CREATE TABLE empty (id int); CREATE TABLE eu_orders (id int); CREATE TABLE "../up" (id int); INSERT INTO orders VALUES (1, 'us'); INSERT INTO eu.orders VALUES (1, 'eu')`)
+	target, state, folder := newDatabase(t, "sqlite", ""), t.TempDir(), filepath.Join(t.TempDir(), "out")
+	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "tables eu.orders and eu_orders would both be written to eu_orders")
+	contains(t, seikan(t, state, 3, "copy", source.url, target.url, "--tables", "orders,typo"), "matches typo")
+	seikan(t, state, 0, "run", printedJob(t, "", source.url, target.url, "--tables", "eu.*,*orders", "--exclude", "eu_*"))
+	target.expect("SELECT name FROM sqlite_schema ORDER BY 1; SELECT v FROM orders; SELECT v FROM eu_orders", "eu_orders, orders, sqlite_autoindex_eu_orders_1, sqlite_autoindex_orders_1, us, eu")
+
+	contains(t, seikan(t, state, 1, "copy", source.url, folder), "cannot give its name to a folder")
+	args := []string{"copy", source.url, folder, "--exclude", "*up"}
+	seikan(t, state, 0, args...)
+	contains(t, seikan(t, state, 1, args...), "data")
+	seikan(t, state, 0, append(args, "--replace")...)
+	for table, want := range map[string]string{"orders": "1,us\n", "eu.orders": "1,eu\n", "empty": ""} {
+		var got string
+		files, _ := filepath.Glob(filepath.Join(folder, table, "*.csv"))
+		for _, file := range files {
+			_, rows, _ := strings.Cut(read(t, file), "\n")
+			got += rows
+		}
+		if got != want || files == nil {
+			t.Errorf("%s has %q in %d files, want %q", table, got, len(files), want)
+		}
+	}
+}
+
+// TestJobFilesCreateNoConstraints: a job file without the option says what it leaves out, and moves sequences only forward.
+func TestJobFilesCreateNoConstraints(t *testing.T) {
+	t.Parallel()
+	source := newShop(t, "sqlite")
+	target := newDatabase(t, "postgres", "CREATE TABLE stores (id serial PRIMARY KEY, code text, manager int, open boolean)")
+	job := func(url string) string {
+		return jobFile(t, `env { }
+source { Jdbc { url = "jdbc:`+source.url+`", table_path = "st.*", use_regex = true } }
+sink { Jdbc { url = "jdbc:`+url+`", generate_sink_sql = true } }`)
+	}
+	contains(t, seikan(t, t.TempDir(), 0, "run", job(target.url)), "without the defaults", "create_constraints")
+	target.expect("SELECT count(*) FROM pg_constraint WHERE contype IN ('f', 'c') AND conrelid > 0; SELECT nextval('stores_id_seq'); ALTER SEQUENCE stores_id_seq RESTART 50", "0, 3")
+	seikan(t, t.TempDir(), 0, "run", job(target.url))
+	target.expect("SELECT nextval('stores_id_seq'); ALTER SEQUENCE stores_id_seq RESTART 1", "50")
+
+	user := filepath.Base(target.url)
+	target.run("CREATE USER " + user + " PASSWORD 'p'; GRANT SELECT, INSERT, UPDATE ON stores, staff TO " + user)
+	defer target.run("DROP OWNED BY " + user + "; DROP USER " + user)
+	out := seikan(t, t.TempDir(), 0, "run", job(regexp.MustCompile(`//.*@`).ReplaceAllString(target.url, "//"+user+":p@")))
+	statement := regexp.MustCompile(`SELECT setval.*last_value`).FindString(out)
+	target.expect(strings.ReplaceAll(statement, `\"`, `"`)+"; SELECT nextval('stores_id_seq')", "2, 3")
+}

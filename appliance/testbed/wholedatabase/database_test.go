@@ -1,0 +1,144 @@
+//go:build databases
+
+package wholedatabase
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/parts"
+)
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+var kinds = []string{"postgres", "mysql", "mariadb", "sqlite"}
+
+// database is a new database, and its client.
+type database struct {
+	t      *testing.T
+	url    string
+	client []string
+}
+
+var databases atomic.Int64
+
+func newDatabase(t *testing.T, kind, script string) (d database) {
+	t.Helper()
+	if kind == "sqlite" {
+		file := filepath.Join(t.TempDir(), "shop.db")
+		d = database{t, "sqlite:" + file + "?foreign_keys=on", []string{"sqlite3", "-init", os.DevNull, "-bail", "-separator", " ", "-cmd", "PRAGMA foreign_keys = ON", file}}
+	} else {
+		prefix, name := strings.ToUpper(kind), fmt.Sprintf("whole_%d_%d", os.Getpid(), databases.Add(1))
+		env := parts.Env(t, kind, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
+		server := fmt.Sprintf("://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
+		open := func(name string) database {
+			if kind == "postgres" {
+				return database{t, "postgresql" + server + name, []string{"psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F", " ", "postgresql" + server + name}}
+			}
+			host, port, _ := net.SplitHostPort(env[prefix+"_ADDR"])
+			return database{t, "mysql" + server + name, []string{"mariadb", "--no-defaults", "-BN", "-h", host, "-P", port, "-u", env[prefix+"_USER"], "-p" + env[prefix+"_PASSWORD"], name}}
+		}
+		admin := open(env[prefix+"_DB"])
+		admin.run("CREATE DATABASE " + name)
+		t.Cleanup(func() { admin.run("DROP DATABASE " + name + map[string]string{"postgres": " WITH (FORCE)"}[kind]) })
+		d = open(name)
+	}
+	d.run(script)
+	return d
+}
+
+func (d database) try(script string) (string, error) {
+	c := exec.Command(d.client[0], d.client[1:]...)
+	c.Stdin = strings.NewReader(script + ";\n")
+	out, err := c.CombinedOutput()
+	return strings.ReplaceAll(strings.ReplaceAll(strings.TrimSpace(string(out)), "\t", " "), "\n", ", "), err
+}
+
+// run returns the rows of statements, separated by commas, with spaces between their values.
+func (d database) run(script string) string {
+	d.t.Helper()
+	if script == "" {
+		return ""
+	}
+	out, err := d.try(script)
+	if err != nil {
+		d.t.Fatalf("%s: %v: %s", script, err, out)
+	}
+	return out
+}
+
+func (d database) expect(script, want string) {
+	d.t.Helper()
+	if got := d.run(script); got != want {
+		d.t.Errorf("%s: got %q, want %q", script, got, want)
+	}
+}
+
+// refuses checks that a statement fails because of a constraint.
+func (d database) refuses(statement, why string) {
+	d.t.Helper()
+	if out, err := d.try(statement); err == nil || !strings.Contains(strings.ToLower(out), why) {
+		d.t.Errorf("%s: got %q, %v; want an error with %q", statement, out, err, why)
+	}
+}
+
+// expectNoLeftovers checks that only the ledger remains of a job's own tables.
+func (d database) expectNoLeftovers() {
+	d.t.Helper()
+	list := map[string]string{"psql": "SELECT tablename FROM pg_tables", "mariadb": "SHOW TABLES", "sqlite3": "SELECT name FROM sqlite_schema WHERE type = 'table'"}[d.client[0]]
+	if tables := d.run(list); strings.Contains(strings.ReplaceAll(tables, "seikan_ledger", ""), "seikan_") {
+		d.t.Errorf("tables of the job are left: %s", tables)
+	}
+}
+
+// seikan runs the program, checks its exit code, and returns its output.
+func seikan(t *testing.T, state string, code int, args ...string) string {
+	t.Helper()
+	c := testbed.Command(t, state, args...)
+	out, _ := c.CombinedOutput()
+	if c.ProcessState.ExitCode() != code {
+		t.Fatalf("seikan %s: exit code %d, want %d:\n%s", strings.Join(args, " "), c.ProcessState.ExitCode(), code, out)
+	}
+	return string(out)
+}
+
+func contains(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing in:\n%s", part, text)
+		}
+	}
+}
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func jobFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "job.conf")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// printedJob returns the job file of a copy, with more settings in env.
+func printedJob(t *testing.T, env string, args ...string) string {
+	t.Helper()
+	_, rest, _ := strings.Cut(seikan(t, t.TempDir(), 0, append([]string{"copy", "--print"}, args...)...), "env {")
+	return jobFile(t, "env {\n"+env+rest)
+}

@@ -1,0 +1,62 @@
+//go:build databases
+
+package wholedatabase
+
+import (
+	"os"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+)
+
+// heldCopy is a copy of the shop and of a large table without a key, which was stopped by a signal within that table. The rows of the
+// table waited for the row that they refer to.
+func heldCopy(t *testing.T, kind string, signal os.Signal) (source, target database, state string) {
+	source, state = newShop(t, kind), t.TempDir()
+	source.run(`CREATE TABLE digits (d int); INSERT INTO digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
+CREATE TABLE log (n int, last int); CREATE TABLE zz (id int PRIMARY KEY); INSERT INTO zz VALUES (1);
+INSERT INTO log SELECT a.d + 10 * b.d + 100 * c.d + 1000 * d.d + 10000 * e.d, 1 FROM digits a, digits b, digits c, digits d, digits e, digits f WHERE f.d < 2`)
+	// The checks of a table apply to its staging table, too.
+	target = newDatabase(t, "postgres", `CREATE TABLE hold (); INSERT INTO hold DEFAULT VALUES; CREATE SEQUENCE seen;
+CREATE FUNCTION pass(go boolean) RETURNS boolean LANGUAGE plpgsql AS 'BEGIN WHILE NOT go AND EXISTS (SELECT FROM hold) LOOP PERFORM pg_sleep(0.02); END LOOP; RETURN true; END';
+CREATE TABLE zz (id int PRIMARY KEY CHECK (pass(false))); CREATE TABLE log (n int CHECK (nextval('seen') < 190000 OR pass(false)), last int REFERENCES zz)`)
+	c := testbed.Command(t, state, "copy", source.url, target.url)
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		_ = c.Process.Signal(signal)
+		_ = c.Wait()
+		target.run("DELETE FROM hold")
+	}()
+	wait.For(t, "the copy to reach row 190,000", func() bool { return target.run("SELECT last_value >= 190000 FROM seen") == "t" })
+	return source, target, state
+}
+
+func TestTheSameCommandResumes(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"postgres", "mysql"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			source, target, state := heldCopy(t, kind, os.Kill)
+			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job")
+			target.expect("SELECT count(*), count(DISTINCT n), sum(n) FROM log", "200000 100000 9999900000")
+			checkShop(target, true)
+		})
+	}
+}
+
+func TestAResumedCopyNoticesChanges(t *testing.T) {
+	t.Parallel()
+	source, target, state := heldCopy(t, "postgres", os.Kill)
+	source.run("DELETE FROM log WHERE ctid = '(0,1)'")
+	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "its rows before the saved position have changed")
+
+	source, target, state = heldCopy(t, "postgres", os.Kill)
+	target.run("TRUNCATE " + target.run("SELECT tablename FROM pg_tables WHERE tablename LIKE 'log_seikan%'"))
+	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "but the job has written 200000")
+	seikan(t, state, 0, "copy", source.url, target.url, "--replace")
+	target.expect("SELECT count(*) FROM log", "200000")
+	checkShop(target, true)
+}

@@ -1,0 +1,157 @@
+package draft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Database copies the tables of a database to another one, or to a folder with a folder for each.
+type Database struct {
+	Name     string
+	From, To Place
+	// Tables and Exclude are patterns with * and ? for the names of tables, with or without their schema. No Tables means all.
+	Tables, Exclude []string
+	Replace         bool   // delete what the target has of these tables
+	Constraints     bool   // see create_constraints
+	Format          string // of files; "" for csv
+}
+
+// IsDatabase reports whether the place is a database without one of its tables.
+func (p Place) IsDatabase() bool { return p.URL != "" && p.Table == "" }
+
+// TakesTables reports whether the place is a database or a folder, which can have several tables.
+func (p Place) TakesTables() bool {
+	k, err := kindOf(p.Path, "")
+	return p.IsDatabase() || p.IsLocal() && err == nil && k.extension == ""
+}
+
+// Absolute returns the path or the URL of a place, which does not depend on the working directory.
+func (p Place) Absolute() string {
+	prefix, path := "", p.Path
+	if file, ok := strings.CutPrefix(p.URL, sqlite); ok {
+		prefix, path = sqlite, file
+	} else if p.URL != "" {
+		return p.URL
+	}
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	return prefix + path
+}
+
+const (
+	// databaseReaders is the parallelism of a copy. SQLite has only one writer at a time.
+	databaseReaders = 4
+	// folderCheckpointMS is how much work a copy to files loses when it is killed. A database keeps its own positions.
+	folderCheckpointMS = 10_000
+)
+
+// Text returns the job file.
+func (d Database) Text() ([]byte, error) {
+	for _, p := range []Place{d.From, d.To} {
+		if t, isServer, _ := jdbcurl.Parse(p.URL, nil); isServer && t != nil && t.Product.MySQLProtocol() && t.Database == "" {
+			return nil, errors.New("the URL of MySQL names no database; expected mysql://HOST/DATABASE")
+		}
+	}
+	env := object("job.name", d.Name, "job.mode", "BATCH", "parallelism", databaseReaders)
+	var sink *conf.Field
+	if d.To.URL != "" {
+		if sink = section("sink", "Jdbc", d.databaseSink()); strings.HasPrefix(d.To.URL, sqlite) {
+			env.Set("parallelism", conf.Pos{}, conf.Entry("", 1).Value)
+		}
+	} else {
+		folder := Job{To: Place{Path: filepath.Join(d.To.Path, "${table_full_name}") + "/"}, Replace: d.Replace, Format: d.Format}
+		var err error
+		if sink, _, err = folder.sink(); err != nil {
+			return nil, err
+		}
+		block := sink.Value.Items[0]
+		if block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true)); !d.Replace { // a checkpoint would replace the old files early
+			block.Fields = append(block.Fields, conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS"))
+			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
+		}
+	}
+	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", "Jdbc", d.source()), sink}}), nil
+}
+
+// object returns an object with pairs of keys and values.
+func object(pairs ...any) *conf.Node {
+	out := &conf.Node{Kind: conf.Object}
+	for i := 0; i < len(pairs); i += 2 {
+		out.Fields = append(out.Fields, conf.Entry(pairs[i].(string), pairs[i+1]))
+	}
+	return out
+}
+
+var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
+
+// expression returns the regular expression of a pattern.
+func expression(pattern string) string { return wildcards.Replace(regexp.QuoteMeta(pattern)) }
+
+func (d Database) source() *conf.Node {
+	_, block := d.From.Source()
+	tables, excluded := &conf.Node{Kind: conf.List}, &conf.Node{Kind: conf.List}
+	for _, pattern := range d.Tables {
+		tables.Items = append(tables.Items, object("table_path", expression(pattern), "use_regex", true))
+	}
+	for _, pattern := range d.Exclude {
+		excluded.Items = append(excluded.Items, conf.TextAt(conf.Pos{}, expression(pattern)))
+	}
+	if d.Tables == nil {
+		block.Fields = append(block.Fields, object("table_path", ".*", "use_regex", true).Fields...)
+	} else {
+		block.Fields = append(block.Fields, conf.Entry("table_list", tables))
+	}
+	if d.Exclude != nil {
+		block.Fields = append(block.Fields, conf.Entry("exclude_tables", excluded))
+	}
+	block.Fields = append(block.Fields, conf.Entry("resume_without_key", true))
+	return block
+}
+
+func (d Database) databaseSink() *conf.Node {
+	_, block := d.To.Source()
+	table, mode := "${table_flat_name}", "UPSERT_DATA"
+	if t, isServer, _ := jdbcurl.Parse(d.To.URL, nil); isServer && t != nil && !t.Product.MySQLProtocol() {
+		table = "${schema_name}.${table_name}"
+	}
+	if d.Replace {
+		mode = "DROP_DATA"
+	}
+	block.Fields = append(block.Fields, object("generate_sink_sql", true, "table", table, "create_constraints", d.Constraints, "data_save_mode", mode).Fields...)
+	return block
+}
+
+// CheckFolders fails if the name of a table cannot be that of a folder within the target.
+func (d Database) CheckFolders(ctx context.Context) error {
+	factory, _ := plugin.FindSource("Jdbc")
+	opts, problems := factory.Spec.Parse(d.source())
+	if problems.Err() != nil {
+		return nil // the job reports them
+	}
+	source, err := factory.New(ctx, plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}, opts)
+	if err != nil {
+		return err
+	}
+	for _, t := range source.Tables() {
+		if !isFolderName(t.Path) {
+			return fmt.Errorf("table %q cannot give its name to a folder; leave it out with --exclude, and copy it to a file", t.Table())
+		}
+	}
+	return nil
+}
+
+func isFolderName(table record.TablePath) bool {
+	name := table.String()
+	return !strings.ContainsAny(name, `/\`) && !strings.Contains(name, "${") && strings.Trim(name, ".") != ""
+}
