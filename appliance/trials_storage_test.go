@@ -23,9 +23,12 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/orders.db", ` + options + ` } }`
 }
 
 var databaseSource = trial{
-	before: []string{writeDatabase(strings.Replace(orders, "row.num = 100", "row.num = 0", 1), "generate_sink_sql = true, is_exactly_once = false"), writeDatabase(orders, numbered)},
+	before: []string{writeDatabase(strings.Replace(orders, "row.num = 100", "row.num = 0", 1), "generate_sink_sql = true, is_exactly_once = false"), writeDatabase(orders, numbered),
+		writeDatabase(people, `generate_sink_sql = true, is_exactly_once = false, data_save_mode = CUSTOM_PROCESSING, custom_sql = "create view keyless as select name from orders"`)},
 	jobs: []string{
 		readDatabase(`table_path = orders`),
+		readDatabase(`table_path = "or.*", use_regex = true`),
+		writeDatabase(`Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table_path = keyless }`, `generate_sink_sql = true, table = names, is_exactly_once = true`),
 		readDatabase(`table_path = orders, split.size = 10`),
 		readDatabase(`table_path = orders, split.size = 10, split.even-distribution.factor.upper-bound = 0.1, split.sample-sharding.threshold = 5, split.inverse-sampling.rate = 5`),
 		readDatabase(`query = "select * from orders", partition_column = id`),

@@ -29,8 +29,8 @@ type copyRequest struct {
 	replace, print bool
 
 	// For a whole database:
-	tables, exclude        []string
-	noConstraints, restart bool
+	tables, exclude []string
+	noConstraints   bool
 }
 
 func copyCommand(t *terminal) *cobra.Command {
@@ -75,7 +75,7 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.StringSliceVar(&r.tables, "tables", nil, "of a database, copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
 	f.StringSliceVar(&r.exclude, "exclude", nil, "of a database, leave out the tables that match `PATTERN` (repeatable)")
 	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
-	f.BoolVar(&r.restart, "restart", false, "start the copy of a database over, instead of resuming one that was interrupted")
+	f.BoolVar(&r.run.restart, "restart", false, "start the copy of a database over, instead of resuming one that was interrupted")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	return c
@@ -110,7 +110,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if from.IsDatabase() && to.TakesTables() {
 		return r.copyDatabase(ctx, t, from, to)
 	}
-	if r.tables != nil || r.exclude != nil || r.noConstraints || r.restart {
+	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints and --restart are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
 	name := r.name(from, to)

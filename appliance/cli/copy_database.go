@@ -32,18 +32,14 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	if err != nil {
 		return exitUsage, err
 	}
-	if to.URL == "" {
-		if err := d.CheckFolders(ctx); err != nil {
-			return exitFailed, err
-		}
+	if err := d.CheckNames(ctx); err != nil {
+		return exitFailed, err
 	}
 	if r.print {
 		return exitOK, t.printJobFile(string(text))
 	}
 	var leftOut plugin.LeftOut
-	if r.run.text, r.run.byTable, r.run.leftOut = text, true, &leftOut; !r.restart {
-		r.run.restore = restoreLast
-	}
+	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut
 	code := runJob(ctx, t, r.run)
 	switch {
 	case len(leftOut) > 0:

@@ -22,6 +22,7 @@ import (
 	"seikan/engine/master"
 	"seikan/engine/plugin"
 	"seikan/engine/submit"
+	"seikan/engine/task"
 )
 
 // runRequest is a job to run, from seikan or seatunnel.sh.
@@ -38,6 +39,8 @@ type runRequest struct {
 	compat    bool            // called as seatunnel.sh: its log lines and blocks
 	cluster   bool            // a cluster runs it
 	console   bool            // serve the web console until Ctrl-C
+	restart   bool            // of --restore last: start over in any case
+	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
 	byTable   bool            // show the progress of each table
 	leftOut   *plugin.LeftOut // gets that list instead of the terminal; may be nil
 	begun     func(id string) // gets the id of the job that was started or resumed; may be nil
@@ -277,6 +280,9 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	out, err := t.wait(ctx, run, p.Env.Streaming)
 	stopTables()
 	stop(err == nil && out.Job.Status == state.Finished)
+	if r.abandoned != nil {
+		task.ReleaseSinks(ctx, p.Pipelines[0], plugin.Task{JobID: r.abandoned.ID, RunID: r.abandoned.RunID}, log)
+	}
 	if err != nil {
 		t.show(fmt.Errorf("record the end of job %s: %w", run.JobID(), err), nil)
 		return exitFailed

@@ -84,8 +84,8 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 		if err != nil {
 			return fail(exitFailed, err)
 		}
-		if !slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.Attempt > 0 && !p.Permanent }) {
-			do = startNew
+		if r.restart || !slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.Attempt > 0 && !p.Permanent }) {
+			do, r.abandoned = startNew, &last
 		}
 	}
 	given, _ := job.ParseVariables(r.variables) // checked before

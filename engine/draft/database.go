@@ -119,10 +119,16 @@ func (d Database) source() *conf.Node {
 	return block
 }
 
+// keepsSchemas reports whether the target has schemas within a database.
+func (d Database) keepsSchemas() bool {
+	t, isServer, _ := jdbcurl.Parse(d.To.URL, nil)
+	return isServer && t != nil && !t.Product.MySQLProtocol()
+}
+
 func (d Database) databaseSink() *conf.Node {
 	_, block := d.To.Source()
 	table, mode := "${table_flat_name}", "UPSERT_DATA"
-	if t, isServer, _ := jdbcurl.Parse(d.To.URL, nil); isServer && t != nil && !t.Product.MySQLProtocol() {
+	if d.keepsSchemas() {
 		table = "${schema_name}.${table_name}"
 	}
 	if d.Replace {
@@ -132,8 +138,11 @@ func (d Database) databaseSink() *conf.Node {
 	return block
 }
 
-// CheckFolders fails if the name of a table cannot be that of a folder within the target.
-func (d Database) CheckFolders(ctx context.Context) error {
+// CheckNames fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it.
+func (d Database) CheckNames(ctx context.Context) error {
+	if d.To.URL != "" && (d.Constraints || d.keepsSchemas()) { // with create_constraints, the sink does so
+		return nil
+	}
 	factory, _ := plugin.FindSource("Jdbc")
 	opts, problems := factory.Spec.Parse(d.source())
 	if problems.Err() != nil {
@@ -143,10 +152,18 @@ func (d Database) CheckFolders(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	seen := map[string]string{}
 	for _, t := range source.Tables() {
-		if !isFolderName(t.Path) {
+		name := t.Table()
+		if d.To.URL != "" {
+			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
+		} else if !isFolderName(t.Path) {
 			return fmt.Errorf("table %q cannot give its name to a folder; leave it out with --exclude, and copy it to a file", t.Table())
 		}
+		if other, taken := seen[name]; taken {
+			return fmt.Errorf("tables %s and %s would both be written to %s; leave one of them out, and copy it under another name", other, t.Table(), name)
+		}
+		seen[name] = t.Table()
 	}
 	return nil
 }

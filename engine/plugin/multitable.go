@@ -53,7 +53,7 @@ func (l LeftOut) String() string { return strings.Join(l, "; ") }
 
 // SinkReleaser is a MultiTableSink that keeps uncommitted rows in its target for a restore.
 type SinkReleaser interface {
-	// Release removes them. It is called when the job was canceled and has no savepoint; an error is only logged.
+	// Release removes them. It is called when the job was canceled without a savepoint, or a new one has taken its place; an error is only logged.
 	Release(ctx context.Context, task Task) error
 }
 

@@ -3,6 +3,7 @@ package task
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -64,7 +65,7 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 		return c.Kind == state.Savepoint && c.Status == state.CheckpointCompleted
 	})
 	if err == nil && !saved {
-		defer NewPipelineCoordinator(cfg).releaseSinks(ctx)
+		defer ReleaseSinks(ctx, cfg.Pipeline, cfg.Task, cfg.Log)
 	}
 	source := cfg.Pipeline.Source
 	r, ok := source.Source.(plugin.Releaser)
@@ -79,12 +80,14 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 	}
 }
 
-func (pc *PipelineCoordinator) releaseSinks(ctx context.Context) {
-	for _, s := range pc.cfg.Pipeline.Sinks {
+// ReleaseSinks removes what the sinks of a pipeline keep for a restore of the job that identity names. Errors are only logged.
+func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, log *slog.Logger) {
+	for _, s := range p.Sinks {
+		identity.Pipeline, identity.Action, identity.Log = p.ID, s.Action, log
 		for _, g := range s.Groups() {
 			if r, ok := g.Joined.(plugin.SinkReleaser); ok {
-				if err := r.Release(ctx, pc.task(s.Action)); err != nil {
-					pc.cfg.Log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
+				if err := r.Release(ctx, identity); err != nil {
+					log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
 				}
 			}
 		}

@@ -44,12 +44,16 @@ func TestExistingForeignKeys(t *testing.T) {
 			seikan(t, state, 0, "copy", newLinked(t, 21, 60).url, target.url, "--replace")
 			target.expectNoLeftovers()
 
-			contains(t, seikan(t, state, 1, "copy", newLinked(t, 31, 70).url, target.url, "--replace"), "outside with (b) = (25)")
-			target.expect(linkedSums+"; SELECT b FROM outside", "21 60 40, 21 60 40, 21 40, 25")
+			refused := []string{"copy", newLinked(t, 31, 70).url, target.url, "--replace"}
+			contains(t, seikan(t, state, 1, refused...), "outside with (b) = (25)")
+			target.expect(linkedSums+"; SELECT b FROM outside; DELETE FROM outside", "21 60 40, 21 60 40, 21 40, 25")
+			seikan(t, state, 0, refused...)
+			target.expectNoLeftovers()
+
 			orphan := newLinked(t, 1, 2)
 			orphan.run("PRAGMA foreign_keys = OFF; UPDATE a SET mail = NULL; UPDATE b SET a = 99 WHERE id = 2")
 			contains(t, seikan(t, state, 1, "copy", orphan.url, target.url, "--tables", "a,b"), "(a)", "(99)", "_seikan_new_")
-			target.expect(linkedSums, "21 60 40, 21 60 40, 21 40")
+			target.expect(linkedSums, "31 70 40, 31 70 40, 31 40")
 		})
 	}
 }
@@ -63,5 +67,16 @@ func TestLinkedTablesAreReplacedAtTheEnd(t *testing.T) {
 		seikan(t, t.TempDir(), 0, "run", printedJob(t, "checkpoint.interval = 20, read_limit.rows_per_second = 40", newLinked(t, 11, 50).url, target.url, "--replace"))
 		target.expect(linkedSums, "11 50 40, 11 50 40, 11 40")
 		target.expectNoLeftovers()
+	}
+}
+
+func TestTablesThatDifferInCaseAreBothReplaced(t *testing.T) {
+	t.Parallel()
+	const tables = `CREATE TABLE t (n int); CREATE TABLE "T" (n int); INSERT INTO t VALUES (%d); INSERT INTO "T" VALUES (%d)`
+	source, target := newDatabase(t, "postgres", fmt.Sprintf(tables, 1, 2)), newDatabase(t, "postgres", fmt.Sprintf(tables, 8, 9))
+	seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--replace")
+	target.expect(`TABLE t; TABLE "T"`, "1, 2")
+	for _, flag := range []string{"--replace", "--no-constraints"} {
+		contains(t, seikan(t, t.TempDir(), 1, "copy", source.url, newDatabase(t, "sqlite", "").url, flag), "would both be written")
 	}
 }

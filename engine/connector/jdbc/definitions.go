@@ -114,7 +114,7 @@ func (j *joined) checkApart() error {
 			path.Table = dialect.Shortened(path.Table, limit)
 		}
 		name := d.Table(path)
-		if d.File(s.c.Endpoint) != "" { // SQLite ignores case
+		if d.SameName("a", "A") && (s.c.Target == nil || s.replaces()) { // SQLite ignores case, and so may MySQL, see key
 			name = strings.ToLower(name)
 		}
 		if other := seen[name]; other != nil {

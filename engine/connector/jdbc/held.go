@@ -98,15 +98,15 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 	return err
 }
 
-// heldTables returns the indexes of the sinks that have a table of held rows.
-func heldTables(ctx context.Context, conn *sql.Conn, sinks []*sink, job string) (out []int, err error) {
+// stagedTables returns the indexes of the sinks of a batch job whose staging table of a kind exists.
+func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(s *sink, job string) *sink, job string) (out []int, err error) {
 	first := sinks[0]
 	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming {
 		return nil, nil
 	}
 	paths := make([]record.TablePath, len(sinks))
 	for i, s := range sinks {
-		paths[i] = s.holding(job).Path
+		paths[i] = kind(s, job).Path
 	}
 	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, paths)
 	for i, info := range infos {
@@ -122,7 +122,7 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 	if w.task.Attempt <= 1 {
 		return nil
 	}
-	held, err := heldTables(ctx, w.conn, w.sinks, w.task.JobID)
+	held, err := stagedTables(ctx, w.conn, w.sinks, (*sink).holding, w.task.JobID)
 	for _, i := range held {
 		t := w.tables[i]
 		info, err := w.d.Describe(ctx, w.conn, t.s.Path)
@@ -142,7 +142,7 @@ var errHeldChange = plugin.Permanent(errors.New("updates and deletes cannot foll
 // moveHeld moves the held rows of all tables.
 func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
 	d := j.first.Dialect
-	held, err := heldTables(ctx, conn, j.tables, task.JobID)
+	held, err := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
 	if err != nil || held == nil {
 		return err
 	}
@@ -172,27 +172,23 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 	return nil
 }
 
-// Release implements plugin.SinkReleaser. It drops the rows that checkpoints have kept in staging tables. A restore reads them again,
-// together with the other rows of their tables, so held rows stay where that would add rows twice.
+// Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
+// stay where that would add rows twice.
 func (j *joined) Release(ctx context.Context, task plugin.Task) error {
-	s := j.first
-	if _, ok := s.Dialect.(dialect.Linker); !ok || s.own != nil || s.block.streaming {
+	first, kind := j.first, (*sink).holding
+	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming {
 		return nil
 	}
-	return committer{s, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		if s.stages() {
-			keys, err := foreignKeys(ctx, conn, j.tables)
-			for _, i := range linked(j.tables, keys) {
-				err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
-			}
-			return err
-		}
-		held, err := heldTables(ctx, conn, j.tables, task.JobID)
-		for _, i := range held {
-			if t := j.tables[i]; t.Overwrites() {
-				err = errors.Join(err, t.dropStaged(ctx, conn, task, t.holding(task.JobID)))
+	if first.stages() {
+		kind = (*sink).staging
+	}
+	return committer{first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		found, err := stagedTables(ctx, conn, j.tables, kind, task.JobID)
+		for _, i := range found {
+			if s := j.tables[i]; s.stages() || s.Overwrites() {
+				err = errors.Join(err, s.dropStaged(ctx, conn, task, kind(s, task.JobID)))
 			} else {
-				task.Log.Warn("rows that have waited for those they refer to stay in a staging table; drop it unless you restore the job", "staging", t.holding(task.JobID).Path.String())
+				task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore their job", "staging", kind(s, task.JobID).Path.String(), "of_job", task.JobID)
 			}
 		}
 		return err

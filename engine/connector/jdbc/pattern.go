@@ -67,6 +67,7 @@ func withoutExcluded(d dialect.Dialect, c connection, opts *option.Values, named
 		opts.Ignore("exclude_tables", "it applies to the tables that use_regex finds")
 		return named, nil
 	}
+	found := len(named)
 	for _, text := range opts.List("exclude_tables") {
 		pattern, err := regexp.Compile("^(?:" + text + ")$")
 		if err != nil {
@@ -76,8 +77,11 @@ func withoutExcluded(d dialect.Dialect, c connection, opts *option.Values, named
 			return n.block.Bool("use_regex") && slices.ContainsFunc(fullNames(d, c, n.name), pattern.MatchString)
 		})
 	}
-	if len(named) == 0 {
+	switch len(named) {
+	case 0:
 		return nil, opts.Problem("exclude_tables", "", "no table is left to read")
+	case found:
+		opts.Ignore("exclude_tables", "it matches none of the tables")
 	}
 	return named, nil
 }

@@ -36,7 +36,12 @@ func (s *sink) Companions(sinks []plugin.Sink) {
 	s.warnOfSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {
-		if other, ok := c.(*sink); ok && other.own == nil {
+		other, ok := c.(*sink)
+		switch {
+		case !ok || other.own != nil:
+		case !s.Dialect.SameName(other.qualified(), s.qualified()):
+			s.exactKey = true
+		default:
 			s.sharing++
 			s.joins = s.joins || other.replaces()
 		}
@@ -57,13 +62,22 @@ func (s *sink) replacement(job string) dialect.Replacement {
 	return dialect.Replacement{Dialect: s.Dialect, Table: s.Path, Staging: s.staging(job).Path, Key: s.key(), Job: job, Recreate: s.schemaMode == recreateSchema, Log: s.runLog}
 }
 
-// key identifies the table in its database.
+// key identifies the table in its database. It is in lower case, as in the markers of earlier versions, unless another table of the job
+// differs only in case and the database tells them apart.
 func (s *sink) key() string {
+	if s.exactKey {
+		return s.qualified()
+	}
+	return strings.ToLower(s.qualified())
+}
+
+// qualified returns the quoted name of the table with its schema.
+func (s *sink) qualified() string {
 	path := s.Path
 	if schema := s.Dialect.DefaultSchema(s.c.Endpoint); schema != "" && path.Schema == "" {
 		path.Schema = schema
 	}
-	return strings.ToLower(s.Dialect.Table(path))
+	return s.Dialect.Table(path)
 }
 
 // createStaging creates the staging table if it does not exist. It returns false if there is no table to replace.

@@ -70,6 +70,7 @@ type sink struct {
 	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
 	block                           *block
 
+	exactKey    bool   // see key
 	joins       bool   // another of these sinks replaces the old rows
 	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
 	needsTarget bool   // see plugin.Job.NeedsTargets
