@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/wait"
 	"seikan/engine/conf"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -25,6 +26,10 @@ func connectionWith(t *testing.T, kind, text string) (*connection, []string, err
 		t.Fatal(err)
 	}
 	c, err := connectionOf(plugin.Job{}, opts)
+	if err == nil { // a TLS handshake may have to load the system's certificates, which takes long on a busy machine
+		c.timeout = wait.Timeout
+		c.options = append([]kgo.Opt{kgo.DialTimeout(wait.Timeout), kgo.RequestTimeoutOverhead(wait.Timeout)}, c.options...)
+	}
 	var warnings []string
 	for _, w := range opts.Unused() {
 		warnings = append(warnings, w.Message+": "+w.Label)

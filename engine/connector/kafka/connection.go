@@ -26,6 +26,8 @@ type connection struct {
 	started   bool        // see plugin.Job
 	answered  atomic.Bool // a broker has been reached with these options
 
+	timeout time.Duration // for a token, and for the first answer of a broker unless the connection is patient
+
 	// Properties that the source considers.
 	uncommitted bool   // isolation.level = read_uncommitted
 	offsetReset string // auto.offset.reset: earliest, latest, none, or ""
@@ -38,7 +40,7 @@ type connection struct {
 
 // connectionOf checks the connection options. It does not connect.
 func connectionOf(job plugin.Job, opts *option.Values) (*connection, error) {
-	c := &connection{config: configOf(opts), started: job.Started, options: []kgo.Opt{kgo.DisableClientMetrics()}}
+	c := &connection{config: configOf(opts), started: job.Started, timeout: waitAtSubmit, options: []kgo.Opt{kgo.DisableClientMetrics()}}
 	servers, ok := option.TextList(opts.String("bootstrap.servers"))
 	if !ok {
 		servers = strings.Split(opts.String("bootstrap.servers"), ",")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"seikan/engine/plugin"
 )
@@ -69,6 +70,23 @@ func TestNobodyAnswers(t *testing.T) {
 		if err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v lacks %q", err, want)
 		}
+	}
+}
+
+func TestSilentBroker(t *testing.T) {
+	t.Parallel()
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	c, _, err := connectionWith(t, "source", fmt.Sprintf("bootstrap.servers = %q", silent.Addr()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.timeout = 50 * time.Millisecond
+	if _, err := c.open(t.Context()); err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers; check bootstrap.servers") {
+		t.Error(err)
 	}
 }
 

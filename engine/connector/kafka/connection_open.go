@@ -35,7 +35,7 @@ func (c *connection) open(ctx context.Context, more ...kgo.Opt) (*kgo.Client, er
 	if err != nil {
 		return nil, plugin.Permanent(err)
 	}
-	limit := waitAtSubmit
+	limit := c.timeout
 	if c.patient() {
 		limit = waitRunning
 	}

@@ -93,6 +93,9 @@ func (c *connection) explain(a action, err error) (text string, lasting bool) {
 		}
 		return cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (" + strings.Join(reasons, ", ") + ")", false
 	}
+	if u != nil && errors.Is(err, context.DeadlineExceeded) { // the client gives up before it reports the address
+		return cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (timed out)", false
+	}
 	if strings.Contains(err.Error(), "broker is too old") {
 		return "the broker is too old for this; Kafka 0.11 is the oldest that can be written to", true
 	}

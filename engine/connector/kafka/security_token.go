@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
@@ -39,7 +38,7 @@ func (c *connection) tokens(module loginModule) (sasl.Mechanism, error) {
 	}
 	c.user = credentials.ClientID
 	return oauth.Oauth(func(ctx context.Context) (oauth.Auth, error) {
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		ctx, cancel := context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 		token, err := credentials.Token(ctx)
 		if err != nil {
