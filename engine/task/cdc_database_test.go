@@ -291,13 +291,14 @@ func (d *simulatedDatabase) Contains(snapshot string) (func(*cdc.Transaction) bo
 type simulatedLog struct {
 	d      *simulatedDatabase
 	at     int
+	told   int // the offset of the newest Commit or Idle
 	tables []*record.Schema
 	events []*cdc.Event
 	moved  map[string]string // see simulatedDecoder
 }
 
 func (d *simulatedDatabase) Open(_ context.Context, from cdc.Offset, tables []*record.Schema) (cdc.Log, error) {
-	return &simulatedLog{d: d, at: number(from), tables: slices.Clone(tables), moved: map[string]string{}}, nil
+	return &simulatedLog{d: d, at: number(from), told: number(from), tables: slices.Clone(tables), moved: map[string]string{}}, nil
 }
 
 func (l *simulatedLog) Confirm(cdc.Offset) {}
@@ -326,7 +327,11 @@ func (l *simulatedLog) Next(ctx context.Context, wait time.Duration) (*cdc.Event
 		select {
 		case <-moved:
 		case <-over:
-			return nil, nil
+			if l.told == l.at {
+				return nil, nil
+			}
+			l.told = l.at // as a keepalive message does
+			return &cdc.Event{Kind: cdc.Idle, Offset: cdc.Offset(strconv.Itoa(l.at))}, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -359,9 +364,9 @@ func (l *simulatedLog) read() bool {
 		l.events = append(l.events, l.event(n, c))
 	}
 	if len(l.events) > 0 {
-		l.events = append(l.events, &cdc.Event{Kind: cdc.Commit, Offset: end})
+		l.events, l.told = append(l.events, &cdc.Event{Kind: cdc.Commit, Offset: end}), l.at
 	} else if l.at%3 == 0 {
-		l.events = append(l.events, &cdc.Event{Kind: cdc.Idle, Offset: end})
+		l.events, l.told = append(l.events, &cdc.Event{Kind: cdc.Idle, Offset: end}), l.at
 	}
 	return true
 }

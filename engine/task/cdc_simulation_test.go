@@ -21,6 +21,8 @@ import (
 	"seikan/engine/record"
 )
 
+var guarantees = []plugin.Guarantee{plugin.Idempotent, plugin.TwoPhaseCommit, plugin.Ledger}
+
 // copying is a job that copies the tables of a simulatedDatabase and follows their changes.
 type copying struct {
 	*pipeline
@@ -36,7 +38,7 @@ func newCopying(t *testing.T, seed uint64, g plugin.Guarantee) *copying {
 	random := rand.New(rand.NewPCG(seed, 0))
 	c := &copying{pipeline: newPipeline(t, &fakeSource{schema: table("unused")}, 1+random.IntN(3)), random: random, target: newTarget(g), tables: []string{"a", "b"}, policy: cdc.Evolve}
 	c.d = newDatabase(rand.New(rand.NewPCG(seed, 1)), "a", "b", "other")
-	c.interval, c.timeout = time.Duration(random.IntN(400))*time.Millisecond, time.Minute
+	c.interval, c.timeout = time.Duration(max(1, random.IntN(400)))*time.Millisecond, time.Minute
 	c.d.oldValues = g != plugin.Idempotent
 	c.d.broken = func() bool { return c.d.number(500) == 0 }
 	c.rows.recorded = func(int64) error { // the answer is lost
@@ -75,6 +77,14 @@ func (c *copying) attempt(life time.Duration) {
 	}
 }
 
+// catchUp runs the job without faults, for long enough to reach the end of the log. Lost answers could postpone its checkpoints for any time.
+func (c *copying) catchUp() {
+	broken, recorded := c.d.broken, c.rows.recorded
+	c.d.broken, c.rows.recorded = nil, nil
+	c.attempt(5 * time.Second)
+	c.d.broken, c.rows.recorded = broken, recorded
+}
+
 // skipHandover lets the source continue without a checkpoint.
 func (a *Attempt) skipHandover(ctx context.Context) {
 	for clock.Sleep(ctx, time.Microsecond) == nil { // until there is an enumeration
@@ -96,7 +106,7 @@ func (c *copying) regroup(crash func()) {
 		c.savepoint()
 		c.tables = []string{"b"}
 		crash()
-		c.attempt(3 * time.Second)
+		c.catchUp()
 		c.savepoint()
 		delete(c.target.tables, "a")
 	}
@@ -114,11 +124,15 @@ func (c *copying) regroup(crash func()) {
 func (c *copying) savepoint() {
 	c.plan()
 	a := c.next()
-	go func() {
-		c.d.takes(500)
-		a.Savepoint()
+	ctx, cancel := context.WithCancel(c.t.Context())
+	go func() { // an attempt that is still being prepared ignores the request
+		for clock.Sleep(ctx, time.Duration(c.d.number(500))*time.Millisecond) == nil {
+			a.Savepoint()
+		}
 	}()
-	switch kind, err := a.Run(c.t.Context()); {
+	kind, err := a.Run(ctx)
+	cancel()
+	switch {
 	case err != nil && strings.Contains(err.Error(), errTest.Error()):
 		c.savepoint()
 	case err != nil || kind != record.Savepoint:
@@ -184,7 +198,12 @@ func (c *copying) run() []string {
 	for range 3 {
 		<-ended
 	}
-	c.attempt(5 * time.Second)
+	return c.finish()
+}
+
+// finish lets the job catch up with tables that no longer change, and returns what is wrong then.
+func (c *copying) finish() []string {
+	c.catchUp()
 	c.wrong = append(c.wrong, c.target.problems...)
 	if err := c.equal(); err != nil {
 		c.wrong = append(c.wrong, err.Error())
@@ -196,7 +215,7 @@ func (c *copying) run() []string {
 // target can tell.
 func TestCopyIsEqual(t *testing.T) {
 	t.Parallel()
-	for _, g := range []plugin.Guarantee{plugin.Idempotent, plugin.TwoPhaseCommit, plugin.Ledger} {
+	for _, g := range guarantees {
 		t.Run(fmt.Sprint(g), func(t *testing.T) {
 			seeds.Each(t, 6, 600, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {

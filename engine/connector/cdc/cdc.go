@@ -44,6 +44,7 @@ type Database interface {
 // Log is an open connection to the log. Its methods are called from one goroutine, except for Confirm.
 type Log interface {
 	// Next returns the next event, which is valid until the next call, or nil if there is none within wait.
+	// A log that has been read to its end must report that offset in a Commit or Idle event.
 	Next(ctx context.Context, wait time.Duration) (*Event, error)
 	// Decoder returns a new decoder for the rows of a table.
 	Decoder(table int) (Decoder, error)
