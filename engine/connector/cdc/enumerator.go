@@ -95,9 +95,15 @@ func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*re
 
 // plan opens the enumerator of the tables that are read now.
 func (e *enumerator) plan(ctx context.Context) (err error) {
-	if len(e.Reading) > 0 && !e.Planned {
-		e.snapshot, err = e.s.capture.Only(ctx, e.Reading, e.task, e.Plan)
+	if len(e.Reading) == 0 || e.Planned {
+		return nil
 	}
+	for _, table := range e.Reading {
+		if indexOf(e.s.Tables(), table) < 0 {
+			e.From.omit(table)
+		}
+	}
+	e.snapshot, err = e.s.capture.Only(ctx, e.Reading, e.task, e.Plan)
 	return err
 }
 
@@ -152,10 +158,13 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 			}
 			continue
 		}
-		if delete(e.Unread, s.ID); indexOf(e.s.Tables(), s.Table) >= 0 {
-			e.Read = append(e.Read, s)
-			e.noteStale(s)
+		delete(e.Unread, s.ID)
+		if indexOf(e.s.Tables(), s.Table) < 0 || string(s.At.Token) == omittedSplit {
+			e.From.omit(s.Table)
+			continue
 		}
+		e.Read = append(e.Read, s)
+		e.noteStale(s)
 	}
 	if len(e.Reading) > 0 && e.Planned && len(e.Unread) == 0 {
 		return e.follow(ctx)
@@ -175,6 +184,9 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 		read := map[string][]jdbc.Piece{}
 		for _, s := range e.Read {
 			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
+				continue
+			}
+			if e.From.omits(s.Table) {
 				continue
 			}
 			if _, err := unwrap(&s); err != nil {

@@ -3,6 +3,7 @@ package cdc
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"seikan/engine/plugin"
@@ -16,6 +17,26 @@ func (moreCapture) Only(context.Context, []string, plugin.Task, *plugin.State) (
 	return moreEnumerator{}, nil
 }
 
+func (moreCapture) Tables() []*record.Schema { return []*record.Schema{named("t")} }
+
+func named(table string) *record.Schema {
+	return (&record.Schema{}).Named(record.TablePath{Table: table})
+}
+
+// restored returns the enumerator of a job with the table t.
+func restored(t *testing.T, p progress) *enumerator {
+	t.Helper()
+	data, err := json.Marshal(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := NewSource(Config{Capture: moreCapture{}}).Enumerator(t.Context(), plugin.Task{}, &plugin.State{Version: 1, Data: data})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e.(*enumerator)
+}
+
 type moreEnumerator struct{ plugin.Enumerator }
 
 func (moreEnumerator) Discover(context.Context) (plugin.Discovery, error) {
@@ -24,16 +45,23 @@ func (moreEnumerator) Discover(context.Context) (plugin.Discovery, error) {
 
 // TestRestoreWhenAllSplitsFoundSoFarWereRead restores a checkpoint taken while splits were still being planned.
 func TestRestoreWhenAllSplitsFoundSoFarWereRead(t *testing.T) {
-	table := (&record.Schema{}).Named(record.TablePath{Table: "t"})
-	data, err := json.Marshal(progress{Tables: []*record.Schema{table}, Reading: []string{"t"}, Unread: map[string]bool{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := NewSource(Config{Capture: moreCapture{}}).Enumerator(t.Context(), plugin.Task{}, &plugin.State{Version: 1, Data: data})
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := restored(t, progress{Tables: []*record.Schema{named("t")}, Reading: []string{"t"}, Unread: map[string]bool{}})
 	if d, err := e.Discover(t.Context()); err != nil || len(d.Splits) != 1 {
 		t.Errorf("%+v, %v", d, err)
+	}
+}
+
+// TestTableRemovedWhileCopiedIsOmitted: the job may be restored with the table again before any of the log is read.
+func TestTableRemovedWhileCopiedIsOmitted(t *testing.T) {
+	e := restored(t, progress{Tables: []*record.Schema{named("t"), named("removed")}, Reading: []string{"t", "removed"}})
+	if !slices.Equal(e.From.Omitted, []string{"removed"}) {
+		t.Errorf("while splits are planned: omitted %q", e.From.Omitted)
+	}
+	e = restored(t, progress{Tables: []*record.Schema{named("t")}, Reading: []string{"t"}, Planned: true, Unread: map[string]bool{"t:1": true}})
+	if err := e.SplitsRead(t.Context(), []plugin.Split{{ID: "t:1", Table: "t", At: record.Position{Token: []byte(omittedSplit), Done: true}}}); err != nil {
+		t.Fatal(err)
+	}
+	if e.Next == nil || !slices.Equal(e.Next.From.Omitted, []string{"t"}) {
+		t.Errorf("after a split that was not read: next section %+v", e.Next)
 	}
 }

@@ -57,6 +57,9 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 		if err != nil {
 			return nil, plugin.Permanent(err)
 		}
+		if o.none {
+			f.at.omit(t.Table())
+		}
 		if o.change != nil {
 			f.events = append(f.events, record.Event{Change: o.change})
 		}
@@ -69,7 +72,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 		}
 		f.judges = append(f.judges, j)
 	}
-	same := sameTables(sec.Tables, r.s.Tables())
+	same := sec.delivers(r.s.Tables())
 	if !same {
 		if err := f.regroupAtEnd(ctx); err != nil {
 			return nil, err
@@ -232,11 +235,11 @@ func (f *follower) session(ctx context.Context) (err error) {
 				}
 			}
 		case e.Kind == Commit || e.Kind == Idle:
-			f.at, f.skip, inside = place{Offset: e.Offset}, 0, false
+			f.at.Offset, f.at.Skip, f.skip, inside = e.Offset, 0, 0, false
 			end = f.endAt(e.Offset)
 		case e.Kind == Columns:
 			if end = f.changed(e); e.Offset != "" {
-				f.at, f.skip = place{Offset: e.Offset}, 0
+				f.at.Offset, f.at.Skip, f.skip = e.Offset, 0, 0
 			}
 		case e.Kind == Cleared:
 			if f.r.task.Log != nil {

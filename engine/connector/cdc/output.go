@@ -9,7 +9,7 @@ import (
 
 // output is how the rows of a table leave the reader.
 type output struct {
-	none       bool                 // the job does not have the table any more
+	none       bool                 // the rows are omitted, see omitted.go
 	change     *record.SchemaChange // comes before the rows; nil if the writers know the columns
 	projection *projection          // nil if the rows have the columns of the log
 }
@@ -26,7 +26,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	}
 	evolves := r.s.changes == Evolve
 	switch {
-	case known == nil:
+	case known == nil || sec.From.omits(name):
 		return output{none: true}, nil
 	case r.task.FixedColumns && evolves && len(changes) > 0:
 		return out, fmt.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: change the target yourself, and restore the job with schema-changes.policy = discard",

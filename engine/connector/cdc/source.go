@@ -106,7 +106,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	switch {
 	case split.Table != "" && indexOf(r.s.Tables(), split.Table) < 0: // the job has it no more
-		r.end(split, split.At.Token)
+		r.end(split, []byte(omittedSplit))
 		return r.s.pattern.checkNotLeftOut(split.Table)
 	case split.Table != "":
 		return r.begin(ctx, split)

@@ -13,6 +13,8 @@ import (
 type place struct {
 	Offset Offset `json:"at"`
 	Skip   int64  `json:"skip,omitempty"`
+	// Omitted are the tables of the section that have not been delivered completely up to here. See omitted.go.
+	Omitted []string `json:"omitted,omitempty"`
 	// Next is set at the end of a split, if something changes there.
 	Next *turn `json:"next,omitempty"`
 }

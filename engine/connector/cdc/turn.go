@@ -21,7 +21,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 	}
 	last.restoreDefaults()
 	next := last
-	next.From, next.Changed = place{Offset: end.Offset, Skip: end.Skip}, nil
+	next.From, next.Changed = place{Offset: end.Offset, Skip: end.Skip, Omitted: end.Omitted}, nil
 	if e.s.changes == Evolve { // the target has got the columns of last.Tables
 		next.Kept = nil
 	}
@@ -35,7 +35,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 		}
 	case t.Tables:
 		next.Pieces = nil
-		e.outdated = e.s.pattern != nil && sameTables(next.Tables, e.s.Tables()) // the reader knows of tables that the plan lacks
+		e.outdated = e.s.pattern != nil && next.delivers(e.s.Tables()) // the reader knows of tables that the plan lacks
 		return e.regroup(ctx, &next)
 	case t.Schema != nil:
 		restoreDefaults(t.Schema)
@@ -96,7 +96,7 @@ func (e *enumerator) change(next *section, t *turn) (ready bool, err error) {
 func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	var tables, added []*record.Schema
 	for _, t := range next.Tables {
-		if indexOf(e.s.Tables(), t.Table()) >= 0 {
+		if indexOf(e.s.Tables(), t.Table()) >= 0 && !next.From.omits(t.Table()) {
 			tables = append(tables, t)
 		}
 	}
@@ -105,7 +105,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 			tables, added = append(tables, t), append(added, t)
 		}
 	}
-	next.Tables = tables
+	next.Tables, next.From.Omitted = tables, nil
 	if len(added) == 0 {
 		e.Next = next
 		return nil

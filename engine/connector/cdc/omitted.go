@@ -1,0 +1,29 @@
+package cdc
+
+import (
+	"slices"
+
+	"seikan/engine/record"
+)
+
+// A table that is removed from a job stays in the current section of the log until that ends, and its rows are omitted. The job may be
+// stopped before then, and restored with the table again. So positions name the tables whose rows were omitted, and such a table
+// counts as a new one: it is copied again.
+
+// omittedSplit is the token at the end of a split whose table the job did not have.
+const omittedSplit = `{"omitted":true}`
+
+// omits reports whether rows of a table were omitted before this place.
+func (p *place) omits(table string) bool { return slices.Contains(p.Omitted, table) }
+
+// omit records that rows of a table are omitted.
+func (p *place) omit(table string) {
+	if !p.omits(table) {
+		p.Omitted = append(slices.Clip(p.Omitted), table)
+	}
+}
+
+// delivers reports whether the section has exactly these tables, and omits none of them.
+func (s *section) delivers(tables []*record.Schema) bool {
+	return len(s.From.Omitted) == 0 && sameTables(s.Tables, tables)
+}
