@@ -36,7 +36,7 @@ func (w *tableWriter) insert(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if table != nil && (dialect.CountRows(pieces) >= minBulk || w.s.Dialect.Begin() == "") {
+	if r, ok := table.(dialect.RequiredTable); ok && r.Required() || table != nil && dialect.CountRows(pieces) >= minBulk {
 		return w.putAll(ctx, table, pieces)
 	}
 	for _, p := range pieces {

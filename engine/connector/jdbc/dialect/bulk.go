@@ -61,6 +61,12 @@ type GrowingTable interface {
 	Grows() bool
 }
 
+// RequiredTable is a BulkTable that may have to write even a single row.
+type RequiredTable interface {
+	// Required reports whether statements with parameters are no substitute for it.
+	Required() bool
+}
+
 // KeyedTable is a bulkTable that can find many rows by their keys. No part of a key may be null.
 type KeyedTable interface {
 	// Keyed reports whether the keys of this table can be sent.

@@ -94,6 +94,11 @@ func (oceanbaseDialect) Fit(t *dialect.Layout) []string { return fit(t) }
 
 // fit makes a column shorter than in the source only if it is in the key.
 func fit(t *dialect.Layout) (warnings []string) {
+	for _, i := range t.Key {
+		if c := &t.Columns[i]; c.Type == "JSON" && !c.Fixed { // which no index takes
+			c.Type = "LONGTEXT"
+		}
+	}
 	for i, width := range keyWidths(t, t.Key) {
 		c := &t.Columns[t.Key[i]]
 		if s := storageOf(*c); width > 0 && !c.Fixed {

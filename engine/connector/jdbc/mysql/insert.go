@@ -40,6 +40,7 @@ type mysqlTable struct {
 	limit    int    // bytes of a statement
 	most     int    // rows of a statement
 	final    bool   // there are no transactions
+	required bool   // some values cannot be parameters
 	load     *mysqlLoad
 	buf      []byte
 }
@@ -61,6 +62,9 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 		if err != nil {
 			return nil, err
 		}
+		if document := d.jsonLiteral(s, c, !plain); document != nil {
+			literal, t.required = document, true
+		}
 		t.literals = append(t.literals, literal)
 	}
 	t.head = fmt.Sprintf("INSERT INTO %s (%s) VALUES ", d.Table(s.Path), strings.Join(dialect.QuoteAll(d, t.names), ", "))
@@ -77,6 +81,9 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 }
 
 func (*mysqlTable) Begin() {}
+
+// Required implements dialect.RequiredTable.
+func (t *mysqlTable) Required() bool { return t.required || t.final }
 
 // mysqlRow is a row in the buffer.
 type mysqlRow struct {

@@ -80,7 +80,7 @@ func (d family) Compared(_ int, c record.Column) string {
 func (family) Selected(expr string, c record.Column) string {
 	switch c.Type.Kind {
 	case record.Float:
-		return expr + " + 0e0"
+		return expr + " * 1e0" // adding zero would drop the sign of a negative zero
 	case record.Boolean:
 		return expr + " + 0"
 	case record.TinyInt:

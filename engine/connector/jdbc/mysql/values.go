@@ -62,6 +62,9 @@ func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 				if math.IsNaN(f) || math.IsInf(f, 0) {
 					return nil, errNoNumber
 				}
+				if f == 0 && math.Signbit(f) { // the driver may write it into the statement, as the integer -0
+					return "-0", nil
+				}
 				return f, nil
 			}
 		}, nil

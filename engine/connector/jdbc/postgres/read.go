@@ -144,7 +144,7 @@ func (r *pgReader) Kept(column int, v []byte) driver.Value {
 	switch {
 	case v == nil:
 		return nil
-	case r.formats[column] == 0 || r.columns[column].Type.Kind == record.String && r.columns[column].OID != pgUUID:
+	case r.columns[column].Text():
 		return string(v)
 	}
 	return append([]byte{}, v...)

@@ -64,7 +64,7 @@ func newCell(c Column, builder array.Builder) (out cell, err error) {
 		out.layout = micros
 	case numericOID:
 		out.layout, out.limit = numerics, decimal128.GetMaxValue(int32(c.Type.Precision))
-	case textOID, varcharOID, bpcharOID, nameOID, charOID, xmlOID, jsonOID, byteaOID:
+	case textOID, varcharOID, bpcharOID, nameOID, xmlOID, jsonOID, byteaOID:
 		out.layout = texts
 	}
 	if t, known := TypeOf(c.OID, -1); out.layout == other || !known || t.Kind != c.Type.Kind {

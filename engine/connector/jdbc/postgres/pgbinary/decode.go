@@ -1,11 +1,13 @@
 package pgbinary
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"math"
+	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -27,6 +29,11 @@ type Column struct {
 func (c Column) binary() bool {
 	t, known := TypeOf(c.OID, -1)
 	return known && (!c.Verbatim || t.Kind == c.Type.Kind && c.OID != charOID)
+}
+
+// Text reports whether the server sends a value as its text, in the format that Formats asks for.
+func (c Column) Text() bool {
+	return !c.binary() || c.Type.Kind == record.String && c.OID != uuidOID && c.OID != jsonbOID && c.OID != charOID
 }
 
 // Formats returns the format to ask the server for: 1 for columns whose binary format is known, 0 for text.
@@ -207,6 +214,14 @@ func textDecoder(oid uint32, b *array.StringBuilder) func(v []byte) error {
 				return errors.New("a jsonb value of an unknown version")
 			}
 			b.BinaryBuilder.Append(v[1:])
+			return nil
+		}
+	case charOID: // as the server prints it
+		return func(v []byte) error {
+			if len(v) == 1 && v[0] >= utf8.RuneSelf {
+				v = fmt.Appendf(nil, `\%o`, v[0])
+			}
+			b.BinaryBuilder.Append(bytes.TrimSuffix(v, []byte{0}))
 			return nil
 		}
 	case uuidOID:

@@ -1,0 +1,64 @@
+//go:build databases
+
+package jdbc
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/record"
+)
+
+func TestNumbersInMySQLJSONAreNotRounded(t *testing.T) {
+	t.Parallel()
+	const document = `JSON_OBJECT('a "b', JSON_ARRAY(12345678901234567890.123456789, 3.4028234663852886e38, 1e0, -7, TRUE, NULL), 'it''s', 'é\n\\', 'price', 1.10)`
+	from := mysqlServer(t, "mysql", "CREATE TABLE t (j json)", "INSERT INTO t VALUES ("+document+"), (CAST(0.100000000000000000001 AS JSON))")
+	to := mysqlServer(t, "mysql")
+	if bad := copyMySQLTable(t, from, "table_path = t", to, "generate_sink_sql = true"); len(bad) > 0 {
+		t.Fatal(bad[0].Err)
+	}
+	const show = "SELECT CAST(j AS CHAR), JSON_TYPE(j->'$.price') FROM t ORDER BY 1"
+	wantRows(t, rows(t, to, show), rows(t, from, show)...)
+
+	in := schemaOf("j string")
+	task, bad := tolerant(t)
+	err := write(t, mustSink(t, to, in, generated), task, batch(t, in, "+I|[0."+strings.Repeat("3", 31)+"]", "+I|[1e400]", "+I|[1e0,"))
+	if err != nil || len(*bad) != 3 {
+		t.Fatalf("%d rejected rows: %v", len(*bad), err)
+	}
+	wantError(t, (*bad)[0].Err, "column j", "would round")
+}
+
+func TestNegativeZeroKeepsItsSignInMySQL(t *testing.T) {
+	t.Parallel()
+	// With short bytes, the driver writes the values into the statement.
+	db := mysqlServer(t, "mysql", "CREATE TABLE t (f float, d double, b binary(1))", "INSERT INTO t VALUES (-0e0, -0e0, 'a')")
+	copyMySQLTable(t, db, "table_path = t", db, "generate_sink_sql = true\n table = copy")
+	wantRows(t, rows(t, db, "SELECT CONCAT(f), CONCAT(d) FROM copy"), "-0|-0")
+}
+
+func TestArrayIsAKeyInMySQL(t *testing.T) {
+	t.Parallel()
+	from, to := postgresDB(t, "CREATE TABLE t (k int[] PRIMARY KEY)", "INSERT INTO t VALUES ('{1,2}'), ('{12}')"), mysqlServer(t, "mysql")
+	copyMySQLTable(t, from, "table_path = t", to, "generate_sink_sql = true")
+	wantRows(t, rows(t, to, "SELECT k FROM t ORDER BY k"), "[1,2]", "[12]")
+}
+
+// TestPostgresResumesAfterKeysWhoseBytesAreNoText also checks that these values are read as the server prints them.
+func TestPostgresResumesAfterKeysWhoseBytesAreNoText(t *testing.T) {
+	t.Parallel()
+	for typ, values := range map[string][]string{`"char"`: {"", "a", `\303`}, "jsonb": {"1", "2", "3"}} {
+		db := postgresDB(t, fmt.Sprintf("CREATE TABLE t (k %s PRIMARY KEY); INSERT INTO t VALUES ('%s')", typ, strings.Join(values, "'), ('")))
+		s, task := mustSource(t, db, "table_path = t"), plugintest.Task(t, 1)
+		task.BatchRows = 1
+		split := splitsOf(t, s)[0]
+		var got []string
+		for range values {
+			b := pgBatches(t, s, task, split)[0]
+			got, split.At = append(got, b.Data.Column(0).ValueStr(0)), record.Position{Rows: b.To.Rows, Token: b.To.Token}
+		}
+		wantRows(t, got, values...)
+	}
+}

@@ -1,0 +1,163 @@
+package mysql
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/convert"
+	"seikan/engine/record"
+)
+
+// maxJSONDepth is the nesting above which the server rejects a document.
+const maxJSONDepth = 100
+
+// jsonLiteral returns the function that writes input column i to a column of MySQL's type JSON, or nil if it goes to another type.
+// MariaDB's JSON is a text.
+//
+// MySQL parses every number with a fraction into a double, and not always into the nearest one. So a document with a number that might
+// change is written as an expression, in which numbers are SQL literals: JSON_ARRAY(0.30000000000000004e0, 12345678901234567890.12).
+func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal {
+	in, stored := s.Input.Columns[i], s.Existing(i)
+	if _, itself := s.Dialect.(server); !itself || stored == nil || stored.Source != "json" {
+		return nil
+	}
+	var print convert.Print
+	switch in.Type.Kind {
+	case record.String:
+		print = func(dst []byte, col arrow.Array, row int) []byte {
+			return append(dst, col.(*array.String).Value(row)...)
+		}
+	case record.Array, record.Map, record.Row:
+		print = d.printer(in.Type)
+	default:
+		return nil
+	}
+	var document []byte
+	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+		document = print(document[:0], col, row)
+		if parsesExactly(document, in.Verbatim) || !json.Valid(document) { // the server says what is invalid
+			return quoted(dst, document, backslashes), nil
+		}
+		return appendJSONExpression(dst, document, in.Verbatim, backslashes)
+	}
+}
+
+// jsonToken splits a text after its first string, number, or other byte.
+func jsonToken(text []byte) (token, rest []byte) {
+	end := 1
+	switch {
+	case text[0] == '"':
+		for end < len(text) && text[end] != '"' {
+			if text[end] == '\\' {
+				end++
+			}
+			end++
+		}
+		end = min(end+1, len(text))
+	case startsNumber(text):
+		for end < len(text) && strings.IndexByte("0123456789.eE+-", text[end]) >= 0 {
+			end++
+		}
+	}
+	return text[:end], text[end:]
+}
+
+func startsNumber(text []byte) bool { return text[0] == '-' || text[0] >= '0' && text[0] <= '9' }
+
+// parsesExactly reports whether the server's parser keeps all numbers of a document. It does so if their digits and their power of ten
+// both fit a double. verbatim says that trailing zeros count: they mark a decimal in a document from MySQL.
+func parsesExactly(document []byte, verbatim bool) bool {
+	for len(document) > 0 {
+		var token []byte
+		if token, document = jsonToken(document); !startsNumber(token) || isInteger(token) {
+			continue
+		}
+		if len(token) > 15 || bytes.ContainsAny(token, "eE") || verbatim && hasTrailingZero(token) {
+			return false
+		}
+	}
+	return true
+}
+
+func isInteger(number []byte) bool {
+	if _, ok := convert.ParseInt(number); ok || bytes.ContainsAny(number, ".eE") {
+		return ok
+	}
+	_, err := strconv.ParseUint(string(number), 10, 64)
+	return err == nil
+}
+
+// hasTrailingZero reports whether a number without an exponent has more zeros at its end than the text of a double.
+func hasTrailingZero(number []byte) bool {
+	return bytes.HasSuffix(number, []byte("0")) && !bytes.HasSuffix(number, []byte(".0"))
+}
+
+// jsonSyntax has the SQL for the bytes of JSON outside of strings and numbers. The remaining letters of the keywords have none.
+var jsonSyntax = [256]string{'[': "JSON_ARRAY(", '{': "JSON_OBJECT(", ']': ")", '}': ")", ',': ",", ':': ",", 't': "TRUE", 'f': "FALSE", 'n': "NULL"}
+
+// appendJSONExpression appends the expression that builds a valid document.
+func appendJSONExpression(dst, document []byte, verbatim, backslashes bool) (_ []byte, err error) {
+	dst = append(dst, "CAST("...)
+	for depth := 0; len(document) > 0; {
+		var token []byte
+		token, document = jsonToken(document)
+		switch first := token[0]; {
+		case startsNumber(token):
+			if dst, err = appendJSONNumber(dst, token, verbatim); err != nil {
+				return dst, err
+			}
+		case first == '"' && bytes.IndexByte(token, '\\') >= 0:
+			dst = append(quoted(append(dst, "JSON_UNQUOTE("...), token, backslashes), ')')
+		case first == '"':
+			dst = quoted(dst, token[1:len(token)-1], backslashes)
+		case first == '[' || first == '{':
+			if depth++; depth > maxJSONDepth {
+				return dst, fmt.Errorf("the document has more than %d levels; declare the column as longtext", maxJSONDepth)
+			}
+		case first == ']' || first == '}':
+			depth--
+		}
+		dst = append(dst, jsonSyntax[token[0]]...)
+	}
+	return append(dst, " AS JSON)"...), nil
+}
+
+// appendJSONNumber appends a number as an integer, a double or a decimal, whichever keeps it.
+func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
+	if isInteger(number) {
+		return append(dst, number...), nil
+	}
+	text := string(number)
+	f, err := strconv.ParseFloat(text, 64)
+	digits := significantDigits(text)
+	printsAs := func(places int) bool {
+		return err == nil && significantDigits(strconv.FormatFloat(f, 'e', places, 64)) == digits
+	}
+	shortest := printsAs(-1)
+	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "-"), ".")
+	decimal := !strings.ContainsAny(text, "eE") && len(whole)+len(fraction) <= 65 && len(fraction) <= 30
+	wasDecimal := verbatim && (hasTrailingZero(number) || math.Abs(f) >= 1e15 && fraction == "0" || f != 0 && math.Abs(f) < 1e-15) // MySQL prints no double like that
+	switch {
+	case decimal && (!shortest || wasDecimal):
+		return append(dst, number...), nil
+	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
+		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
+	}
+	return dst, fmt.Errorf("JSON of MySQL would round the number %.80s; declare the column as longtext", text)
+}
+
+// significantDigits returns the digits of a number before its exponent, without zeros at either end.
+func significantDigits(number string) string {
+	if e := strings.IndexAny(number, "eE"); e >= 0 {
+		number = number[:e]
+	}
+	return strings.Trim(strings.Replace(number, ".", "", 1), "-0")
+}
