@@ -62,3 +62,19 @@ func TestPostgresResumesAfterKeysWhoseBytesAreNoText(t *testing.T) {
 		wantRows(t, got, values...)
 	}
 }
+
+func TestRangesBeginAtKeysThatAreNoOrdinaryArguments(t *testing.T) {
+	t.Parallel()
+	for name, db := range map[string]string{
+		"composite": postgresDB(t, "CREATE TYPE pair AS (a int, b text); CREATE TABLE t (k pair PRIMARY KEY); INSERT INTO t SELECT ROW(i, 'x')::pair FROM generate_series(1, 4) i; ANALYZE t"),
+		"regtype":   postgresDB(t, "CREATE TABLE t (k regtype PRIMARY KEY); INSERT INTO t VALUES ('int'), ('text'), ('date'), ('uuid'); ANALYZE t"),
+		"zero date": mysqlServer(t, "mysql", "SET sql_mode = ''", "CREATE TABLE t (k date PRIMARY KEY)", "INSERT INTO t VALUES (0), ('2024-01-01'), ('2024-01-02'), ('2024-01-03')"),
+	} {
+		s := mustSource(t, db, "table_path = t\n split.size = 1")
+		task, bad := tolerant(t)
+		splits := splitsOf(t, s)
+		if got, err := readAll(t, s, task, splits...); err != nil || len(got)+len(*bad) != 4 {
+			t.Errorf("%s: %d ranges, %d rows, %d rejected: %v", name, len(splits), len(got), len(*bad), err)
+		}
+	}
+}

@@ -70,7 +70,9 @@ func (s *sink) statement(v verb, n int) string {
 		terms := make([]string, len(columns))
 		for i, c := range columns {
 			next++
-			terms[i] = s.Dialect.Quote(s.Columns[c]) + " = " + s.Dialect.Compared(next, s.Input.Columns[c])
+			key := s.Input.Columns[c]
+			key.Name = "" // it describes the input, not the table
+			terms[i] = s.Dialect.Quote(s.Columns[c]) + " = " + s.Dialect.Compared(next, key)
 		}
 		return strings.Join(terms, between)
 	}

@@ -25,11 +25,15 @@ func sinkSystem(opts *option.Values) string {
 // ordered and divided by their logical types.
 func (s *source) readVerbatim(targetSystem string) {
 	v, ok := s.d.(dialect.VerbatimReader)
-	if !ok || v.System() != targetSystem {
+	if !ok {
 		return
 	}
 	// MySQL must accept its invalid dates as bounds. In the job's own SQL, that mode could change the result.
-	s.c.Verbatim = s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && !s.ownQuery()
+	s.c.Verbatim = s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && !s.ownQuery() &&
+		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
+	if v.System() != targetSystem {
+		return
+	}
 	for _, t := range s.tables {
 		columns := make([]record.Column, len(t.schema.Columns))
 		for i, c := range t.schema.Columns {
@@ -37,6 +41,12 @@ func (s *source) readVerbatim(targetSystem string) {
 		}
 		t.logical, t.schema = t.schema, t.schema.WithColumns(columns)
 	}
+}
+
+// orderedByTime reports whether the bounds of ranges or positions may be dates.
+func (t *table) orderedByTime() bool {
+	temporal := func(o orderColumn) bool { return o.typ.Kind.Temporal() }
+	return t.column != nil && temporal(*t.column) || slices.ContainsFunc(t.key, temporal)
 }
 
 // Logical implements plugin.Verbatim.

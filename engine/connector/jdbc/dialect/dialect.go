@@ -65,7 +65,8 @@ type Syntax interface {
 	SameName(a, b string) bool
 	// Parameter returns the placeholder of argument n, counted from 1.
 	Parameter(n int) string
-	// Compared is Parameter for an argument that is compared with a column, which may need a CAST to compare exactly.
+	// Compared is Parameter for an argument that is compared with a column, which may need a CAST to compare exactly. If c has a name,
+	// the result may refer to the column by it.
 	Compared(n int, c record.Column) string
 	// MaxParameters is the maximum number of arguments of a statement.
 	MaxParameters() int

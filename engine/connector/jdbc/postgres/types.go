@@ -48,6 +48,16 @@ func pgDefault(text string) any {
 var pgTexts = []string{"uuid", "json", "jsonb", "xml", "inet", "cidr", "macaddr", "interval", "tsvector", "bit", "bit varying", "character", "point", "numrange",
 	"int4range", "int8range", "tsrange", "tstzrange", "daterange"}
 
+// Compared gives the parameter the type of the column. The server would infer that of the operator, which for a composite type or a
+// regclass does not take their texts. The planner removes COALESCE, so an index still applies.
+func (d server) Compared(n int, c record.Column) string {
+	base, _, _ := strings.Cut(c.Source, "(")
+	if c.Name == "" || c.Type.Kind != record.String || base == "" || textual.MatchString(base) || slices.Contains(pgTexts, base) {
+		return d.Parameter(n)
+	}
+	return "COALESCE(" + d.Parameter(n) + ", " + d.Quote(c.Name) + ")"
+}
+
 func (d family) Comments(table, about string, columns [][2]string) []string {
 	text := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 	var out []string
