@@ -56,6 +56,8 @@ type Column struct {
 	Collation string `json:",omitempty"`
 	// Zone is the time zone in which a source shows instants as a Timestamp; "" for other columns. It is not stored.
 	Zone string `json:"-"`
+	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
+	Numeral *Numeral `json:",omitempty"`
 	// Verbatim says that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
 	Verbatim bool   `json:",omitempty"`
 	Native   Native `json:",omitzero"`
@@ -67,6 +69,12 @@ type Native struct {
 	Collation string // as in SQL; "" for the default
 	// Typed says that a column of SQLite has only values of its Type: it is the row ID, or an expression whose first rows had that type.
 	Typed bool `json:",omitempty"`
+}
+
+// Numeral has the digits of a decimal column whose values are passed as text.
+type Numeral struct {
+	Precision, Scale int // as declared; Precision is 0 without a limit
+	Places           int // the scale of the DECIMAL as which the column is read otherwise
 }
 
 // PrimaryKey is a table's primary key.

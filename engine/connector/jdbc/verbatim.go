@@ -32,6 +32,9 @@ func (s *source) readVerbatim(targetSystem string) {
 	s.c.Verbatim = s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && !s.ownQuery() &&
 		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
 	if v.System() != targetSystem {
+		if targetSystem != "" {
+			s.readNumerals()
+		}
 		return
 	}
 	for _, t := range s.tables {
@@ -52,7 +55,7 @@ func (t *table) orderedByTime() bool {
 // Logical implements plugin.Verbatim.
 func (s *source) Logical(name string) (*record.Schema, string) {
 	t, err := s.find(name)
-	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim }) {
+	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim || c.Numeral != nil }) {
 		return nil, ""
 	}
 	return t.logical, s.d.(dialect.VerbatimReader).System()

@@ -143,7 +143,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	}
 	shortest := printsAs(-1)
 	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "-"), ".")
-	decimal := !strings.ContainsAny(text, "eE") && len(whole)+len(fraction) <= 65 && len(fraction) <= 30
+	decimal := !strings.ContainsAny(text, "eE") && len(whole)+len(fraction) <= maxPrecision && len(fraction) <= maxScale
 	wasDecimal := verbatim && (hasTrailingZero(number) || math.Abs(f) >= 1e15 && fraction == "0" || f != 0 && math.Abs(f) < 1e-15) // MySQL prints no double like that
 	switch {
 	case decimal && (!shortest || wasDecimal):

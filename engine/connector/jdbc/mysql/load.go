@@ -62,7 +62,7 @@ func (d family) loader(ctx context.Context, conn *sql.Conn, s *dialect.Target, c
 		if end := strings.IndexAny(typ, "( "); end >= 0 {
 			typ = typ[:end]
 		}
-		if !slices.Contains(mysqlLoads[in.Type.Kind], typ) && !(textForm(in) && parseType(in.Source).kind == typ) {
+		if !slices.Contains(mysqlLoads[in.Type.Kind], typ) && !(textForm(in) && parseType(in.Source).kind == typ) && !(in.Numeral != nil && typ == "decimal") {
 			return nil, nil
 		}
 		field, err := d.field(in.Type)

@@ -78,6 +78,9 @@ func (d family) Compared(_ int, c record.Column) string {
 
 // Selected reads numbers that the server would round in a text, and truth values as numbers.
 func (family) Selected(expr string, c record.Column) string {
+	if c.Numeral != nil {
+		return selectNumeral(expr, c.Numeral)
+	}
 	switch c.Type.Kind {
 	case record.Float:
 		return expr + " * 1e0" // adding zero would drop the sign of a negative zero

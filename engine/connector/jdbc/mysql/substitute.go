@@ -27,7 +27,7 @@ func substitute(c record.Column) string {
 		return "varchar(15)"
 	case typ.kind == "inet6":
 		return "varchar(45)"
-	case typ.kind == "decimal" && typ.scale > 30:
+	case typ.kind == "decimal" && typ.scale > maxScale:
 		return fmt.Sprintf("varchar(%d)", typ.precision+3) // with sign, leading zero and point
 	}
 	return ""

@@ -118,6 +118,9 @@ func (d family) Kept(c record.Column) (string, bool) {
 
 func (d family) Declare(c record.Column) (string, error) {
 	t := c.Type
+	if c.Numeral != nil {
+		return declareNumeral(c.Numeral), nil
+	}
 	if typ, ok := d.Kept(c); ok {
 		return typ, nil
 	}
@@ -139,7 +142,7 @@ func (d family) Declare(c record.Column) (string, error) {
 	case record.Double:
 		return "DOUBLE", nil
 	case record.Decimal:
-		if t.Scale > 30 {
+		if t.Scale > maxScale {
 			return "", fmt.Errorf("column %s: MySQL keeps at most 30 digits after the decimal point, %s has %d; round it in a transform", c.Name, t, t.Scale)
 		}
 		return fmt.Sprintf("DECIMAL(%d,%d)", t.Precision, t.Scale), nil

@@ -44,7 +44,7 @@ func (d server) Verbatim(c record.Column) record.Column {
 
 // exceedsDecimal reports whether a column is a decimal that does not fit a DECIMAL which every server can store.
 func (c mysqlColumn) exceedsDecimal() bool {
-	return c.kind == "decimal" && (c.precision > 38 || c.scale > 30)
+	return c.kind == "decimal" && (c.precision > 38 || c.scale > maxScale)
 }
 
 // ReadsNull implements dialect.NullReader.

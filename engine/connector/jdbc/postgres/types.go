@@ -77,6 +77,9 @@ func (d family) Declare(c record.Column) (string, error) {
 	t := c.Type
 	switch t.Kind {
 	case record.String, record.Null:
+		if n := c.Numeral; n != nil {
+			return fmt.Sprintf("NUMERIC(%d,%d)", n.Precision, n.Scale), nil
+		}
 		if base, _, _ := strings.Cut(c.Source, "("); slices.Contains(pgTexts, base) {
 			return c.Source, nil
 		}

@@ -124,6 +124,14 @@ func conversion(s *dialect.Target, i int) printer {
 			}
 			return append(dst, '0'), nil
 		}
+	case from.Numeral != nil && to.Type.Kind.Integer(): // which takes no text with a point
+		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+			v := col.(*array.String).Value(row)
+			if whole, fraction, _ := strings.Cut(v, "."); strings.Trim(fraction, "0") == "" {
+				v = whole
+			}
+			return append(dst, v...), nil
+		}
 	case kind == record.Float && to.Type.Kind == record.Double:
 		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 			return strconv.AppendFloat(dst, float64(col.(*array.Float32).Value(row)), 'g', -1, 64), nil
