@@ -78,3 +78,18 @@ func TestRangesBeginAtKeysThatAreNoOrdinaryArguments(t *testing.T) {
 		}
 	}
 }
+
+func TestWideDecimalsArriveInAnotherKindOfDatabase(t *testing.T) {
+	t.Parallel()
+	pg := postgresDB(t, "CREATE TABLE t (k numeric PRIMARY KEY, n numeric, s numeric(38,35)); INSERT INTO t VALUES (1.5, 1/3.0, 1e-35), (2, 1e-31, 0)",
+		"CREATE TABLE existing (k text, n numeric, i bigint)")
+	my := mysqlServer(t, "mysql", "CREATE TABLE existing (k decimal(65,30), n decimal(65,30), i decimal(65,30))", "INSERT INTO existing VALUES (1.5, 1e-30, 7)")
+	if bad := copyMySQLTable(t, pg, "table_path = t", my, "generate_sink_sql = true"); len(bad) != 1 || !strings.Contains(bad[0].Err.Error(), "column n:") {
+		t.Errorf("rejected rows: %v", bad)
+	}
+	wantRows(t, rows(t, my, "SELECT k = 1.5, n, s FROM t"), "1|0.333333333333333333330000000000|0."+strings.Repeat("0", 34)+"1")
+	if bad := copyMySQLTable(t, my, "table_path = existing", pg, "generate_sink_sql = true"); len(bad) > 0 {
+		t.Fatal(bad[0].Err)
+	}
+	wantRows(t, rows(t, pg, "SELECT k, n = 1e-30, i FROM existing"), "1.500000000000000000|true|7") // the text of a DECIMAL(38, 18)
+}

@@ -29,6 +29,7 @@ type filler struct {
 	same   int64
 
 	checksum *checksum // nil unless the table has one
+	watched  []watchedKey
 }
 
 func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
@@ -37,6 +38,7 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 	if s.t.checksummed {
 		f.checksum = &checksum{columns: len(s.t.schema.Columns)}
 	}
+	f.watched = s.t.watchedKeys()
 	var p place
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
@@ -57,7 +59,9 @@ func (f *filler) add() {
 	}
 	f.same++
 	f.rows++
-	if wrong != nil {
+	if wrong == nil {
+		f.watchKeys()
+	} else {
 		wrong = fmt.Errorf("table %s, %w", f.s.t.schema.Table(), wrong)
 		f.drop = append(f.drop, f.rows-1)
 		f.bad = append(f.bad, plugin.DirtyRow{Raw: f.text(), Err: plugin.Permanent(wrong), Table: f.s.t.schema.Table(),

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -50,6 +51,8 @@ type table struct {
 	checksummed  bool               // see storage_order.go
 	parent       bool               // other tables inherit from it
 	generated    []string           // columns that the database computes
+	// forms has the first keyForm of each key column by its index, or nil after a warning. Only a database without types has it.
+	forms *sync.Map
 
 	onlyNew bool  // column is incremental_column
 	overlap int64 // incremental_overlap
@@ -207,6 +210,9 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 	}
 	t.info, t.schema, t.from, t.generated, t.parent = info, info.Schema, d.Table(t.path), info.Generated, info.Parent
 	t.key = notNullKey(info.Schema)
+	if !d.Typed() {
+		t.forms = new(sync.Map)
+	}
 	if t.unique = len(t.key) > 0; !t.unique && info.RowID != "" {
 		t.key, t.unique = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}, true
 	}

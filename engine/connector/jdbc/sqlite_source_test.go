@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 )
@@ -21,5 +22,25 @@ func TestSQLiteValuesAreNotRoundedToTheirDeclaredType(t *testing.T) {
 			t.Errorf("%s: %d rejected rows: %v", c.typ, len(*bad), err)
 		}
 		wantRows(t, got, "+I|"+c.read)
+	}
+}
+
+func TestSQLiteKeysInSeveralFormsCauseAWarning(t *testing.T) {
+	for _, c := range []struct {
+		typ, values string
+		warnings    int
+	}{
+		{"", "(1), ('1'), (x'31')", 1},
+		{"DATETIME", "('2024-01-01 10:00:00'), ('2024-01-01T10:00:00')", 1},
+		{"DATETIME", "('2024-01-01 10:00:00'), ('2024-01-01 10:00:00.5'), (NULL)", 0},
+		{"NUMERIC", "(1), (1.5), ('rejected')", 0},
+	} {
+		s := mustSource(t, plain(t, "CREATE TABLE t (k "+c.typ+" PRIMARY KEY)", "INSERT INTO t VALUES "+c.values), "table_path = t")
+		task, _ := tolerant(t)
+		var log strings.Builder
+		task.Log = slog.New(slog.NewTextHandler(&log, nil))
+		if _, err := readAll(t, s, task, splitsOf(t, s)...); err != nil || strings.Count(log.String(), "column=k") != c.warnings {
+			t.Errorf("%s: %v, and the log\n%s", c.values, err, &log)
+		}
 	}
 }
