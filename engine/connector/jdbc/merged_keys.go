@@ -21,7 +21,7 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 	}
 	for _, k := range s.Keys {
 		in, stored := s.Input.Columns[k], s.storedColumn(info, k)
-		if stored == nil || in.Type.Kind != record.String || in.Source == "uuid" { // which has one text for each value
+		if stored == nil || in.Type.Kind != record.String || in.Source == "uuid" || in.Numeral != nil { // these have one text for each value
 			continue
 		}
 		if in.Native.Collation != "" && in.Native.Collation == stored.Native.Collation && in.Source == stored.Source {

@@ -21,7 +21,7 @@ var numberType = regexp.MustCompile(`(?i)^(numeric|number|dec|money)`)
 func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p dialect.Precision) []*narrowColumn {
 	in := s.Input.Columns[i]
 	numeric := p.Kind == record.Decimal && !p.Array || stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Typed()
-	if !numeric || in.Type.Kind != record.String || in.Verbatim && numberType.MatchString(in.Source) {
+	if !numeric || in.Type.Kind != record.String || in.Numeral != nil || in.Verbatim && numberType.MatchString(in.Source) {
 		return nil
 	}
 	column := func(test func(text []byte) bool, allowed bool) *narrowColumn {
