@@ -136,6 +136,9 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 		return append(dst, number...), nil
 	}
 	text := string(number)
+	if point := strings.IndexByte(text, '.'); point >= 0 && !strings.ContainsAny(text, "eE") { // zeros beyond the scale of a decimal can go
+		text = text[:max(min(len(text), point+1+maxScale), len(strings.TrimRight(text, "0")))]
+	}
 	f, err := strconv.ParseFloat(text, 64)
 	digits := significantDigits(text)
 	printsAs := func(places int) bool {
@@ -147,7 +150,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	wasDecimal := verbatim && (hasTrailingZero(number) || math.Abs(f) >= 1e15 && fraction == "0" || f != 0 && math.Abs(f) < 1e-15) // MySQL prints no double like that
 	switch {
 	case decimal && (!shortest || wasDecimal):
-		return append(dst, number...), nil
+		return append(dst, text...), nil
 	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
 		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
 	}
