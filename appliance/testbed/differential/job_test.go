@@ -1,0 +1,104 @@
+//go:build databases
+
+package differential
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+)
+
+// jobOptions choose how the tables are divided.
+type jobOptions struct {
+	parallelism int
+	splitRows   int // 0: the default
+}
+
+// rowID identifies the rows with one number.
+type rowID struct{ table, number string }
+
+// report is what a job has said.
+type report struct {
+	rejected map[rowID][]string // errors
+	warnings []string
+}
+
+// warnsOf reports whether a warning names a column and its table.
+func (r report) warnsOf(table, column string) bool {
+	return slices.ContainsFunc(r.warnings, func(line string) bool {
+		return strings.Contains(line, table) && (strings.Contains(line+" ", " column="+column+" ") || strings.Contains(line, " column="+strconv.Quote(column)))
+	})
+}
+
+var (
+	qualifier = regexp.MustCompile(`^(differential_source_\d+\.)?(public\.)?`)
+	rawNumber = regexp.MustCompile(`^` + rowNumber + ` = (\d+)`)
+)
+
+// runCopy copies all tables with the program.
+func runCopy(t *testing.T, from, to database, options jobOptions) report {
+	dir := t.TempDir()
+	block := func(d database) string {
+		address := d.url()
+		if !strings.HasPrefix(address, "sqlite:") {
+			m := regexp.MustCompile(`^(\w+)://(.*):(.*)@(.*)$`).FindStringSubmatch(address)
+			return fmt.Sprintf(`url = "jdbc:%s://%s", user = %q, password = %q`, strings.Replace(m[1], "postgres", "postgresql", 1), m[4], m[2], m[3])
+		}
+		return fmt.Sprintf(`url = "jdbc:%s"`, address)
+	}
+	job := fmt.Sprintf("source { Jdbc {\n%s, table_path = \".*\", use_regex = true } }\nsink { Jdbc { %s, generate_sink_sql = true } }\n", block(from), block(to))
+	if options.splitRows > 0 {
+		job = strings.Replace(job, "Jdbc {", fmt.Sprintf("Jdbc {\nsplit.size = %d\n", options.splitRows), 1)
+	}
+	job += fmt.Sprintf(`env { parallelism = %d, job.retry.times = 0, dirty.max-count = 100000, dirty.sink { LocalFile { path = %q, file_format_type = json } } }`,
+		options.parallelism, filepath.Join(dir, "rejected"))
+	file := filepath.Join(dir, "job.conf")
+	if err := os.WriteFile(file, []byte(job), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := testbed.Command(t, dir, "run", file).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%+v: %v\n%s", options, err, out[max(0, len(out)-1500):])
+	}
+	said := report{rejected: rejectedRows(t, filepath.Join(dir, "rejected"))}
+	for line := range strings.Lines(string(out)) {
+		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") {
+			said.warnings = append(said.warnings, strings.TrimSpace(line))
+		}
+	}
+	return said
+}
+
+// rejectedRows reads the output of env.dirty.sink.
+func rejectedRows(t *testing.T, dir string) map[rowID][]string {
+	out := map[rowID][]string{}
+	files, _ := filepath.Glob(filepath.Join(dir, "*.json")) // the pattern is valid
+	for _, file := range files {
+		lines, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range bytes.Lines(lines) {
+			var letter struct {
+				Raw   []byte
+				Error string
+				Table string `json:"table_name"`
+			}
+			if err := json.Unmarshal(line, &letter); err != nil || !rawNumber.Match(letter.Raw) {
+				t.Fatalf("a rejected row is %.500s: %v", line, err)
+			}
+			id := rowID{qualifier.ReplaceAllString(letter.Table, ""), string(rawNumber.FindSubmatch(letter.Raw)[1])}
+			out[id] = append(out[id], letter.Error)
+		}
+	}
+	return out
+}
