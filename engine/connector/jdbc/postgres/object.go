@@ -51,7 +51,8 @@ used(oid, depth) AS (SELECT a.atttypid, 0 FROM ` + namedTables + ` JOIN pg_attri
 SELECT 'type ' || format_type(t.oid, NULL), ` + hiddenSchema("t.typnamespace") + `, format('SELECT to_regtype(%L) IS NOT NULL', format_type(t.oid, NULL)),
   format('CREATE %s %s AS %s', CASE t.typtype WHEN 'd' THEN 'DOMAIN' ELSE 'TYPE' END, format_type(t.oid, NULL), CASE t.typtype
     WHEN 'e' THEN format('ENUM (%s)', (SELECT string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid))
-    WHEN 'r' THEN format('RANGE (subtype = %s)', (SELECT format_type(rngsubtype, NULL) FROM pg_range WHERE rngtypid = t.oid))
+    WHEN 'r' THEN (SELECT format('RANGE (subtype = %s%s)', format_type(rngsubtype, NULL),
+      ', multirange_type_name = ' || format_type((row_to_json(g)->>'rngmultitypid')::oid, NULL)) FROM pg_range g WHERE rngtypid = t.oid)
     WHEN 'c' THEN format('(%s)', (SELECT string_agg(quote_ident(attname) || ' ' || format_type(atttypid, atttypmod), ', ' ORDER BY attnum)
       FROM pg_attribute WHERE attrelid = t.typrelid AND NOT attisdropped))
     ELSE concat_ws(' ', format_type(t.typbasetype, t.typtypmod), (SELECT 'COLLATE ' || nullif(` + columnCollation + `, '') FROM pg_collation o WHERE o.oid = t.typcollation),
