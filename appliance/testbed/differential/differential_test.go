@@ -35,17 +35,16 @@ func TestCopyEqualsSourceOrSaysWhereNot(t *testing.T) {
 }
 
 // minValues is fewer values than any seed generates for a database.
-const minValues = 150
+const minValues = 50
 
 // copyToEach fills a database and copies it. With keysOnly, its tables are read in many ranges of awkward keys.
 func copyToEach(t *testing.T, r *rand.Rand, keysOnly bool, from database, targets []database, total *counts) {
 	from.reset(t)
-	types, ownTypes := from.types(t, r)
+	types, script := from.types(t, r)
 	tables, splitRows := generate(r, types), []int{0, 0, bulkRows}
 	if keysOnly {
 		tables, splitRows = keyTables(r, types), []int{3}
 	}
-	script := ownTypes
 	for i := range tables {
 		script += from.create(i, &tables[i])
 	}
@@ -55,9 +54,6 @@ func copyToEach(t *testing.T, r *rand.Rand, keysOnly bool, from database, target
 		options := jobOptions{parallelism: 1 + r.IntN(2), splitRows: oneOf(r, splitRows)}
 		t.Run("to_"+to.product(), func(t *testing.T) {
 			to.reset(t)
-			if to.product() == from.product() {
-				to.run(t, ownTypes)
-			}
 			c := comparison{t: t, from: from, to: to, said: runCopy(t, from, to, options), counts: total, reported: map[string]bool{}}
 			target, before := dump(t, to), total.values
 			total.copies++

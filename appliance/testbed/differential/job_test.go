@@ -44,18 +44,14 @@ var (
 	rawNumber = regexp.MustCompile(`^` + rowNumber + ` = (\d+)`)
 )
 
-// runCopy copies all tables with the program.
+// runCopy runs the job of seikan copy, and lets it continue after rejected rows.
 func runCopy(t *testing.T, from, to database, options jobOptions) report {
 	dir := t.TempDir()
-	block := func(d database) string {
-		address := d.url()
-		if !strings.HasPrefix(address, "sqlite:") {
-			m := regexp.MustCompile(`^(\w+)://(.*):(.*)@(.*)$`).FindStringSubmatch(address)
-			return fmt.Sprintf(`url = "jdbc:%s://%s", user = %q, password = %q`, strings.Replace(m[1], "postgres", "postgresql", 1), m[4], m[2], m[3])
-		}
-		return fmt.Sprintf(`url = "jdbc:%s"`, address)
+	printed, err := testbed.Command(t, dir, "copy", from.url(), to.url(), "--print").Output()
+	if err != nil {
+		t.Fatalf("copy --print: %v", err)
 	}
-	job := fmt.Sprintf("source { Jdbc {\n%s, table_path = \".*\", use_regex = true } }\nsink { Jdbc { %s, generate_sink_sql = true } }\n", block(from), block(to))
+	job := string(printed)
 	if options.splitRows > 0 {
 		job = strings.Replace(job, "Jdbc {", fmt.Sprintf("Jdbc {\nsplit.size = %d\n", options.splitRows), 1)
 	}

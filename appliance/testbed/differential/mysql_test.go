@@ -39,7 +39,7 @@ func (d mysql) admin(t *testing.T, script string) string {
 
 func (d mysql) run(t *testing.T, script string) string {
 	t.Helper()
-	return d.admin(t, "USE "+d.name+"; SET time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES,NO_BACKSLASH_ESCAPES';\n"+script)
+	return d.admin(t, "USE "+d.name+"; SET time_zone = '+00:00', sql_mode = '';\n"+script)
 }
 
 func (d mysql) reset(t *testing.T) {
@@ -50,7 +50,7 @@ func backticks(name string) string { return "`" + strings.ReplaceAll(name, "`", 
 
 // create lets the server replace the characters that a character set lacks.
 func (mysql) create(number int, table *table) string {
-	return table.script(number, backticks, "INSERT IGNORE INTO %s VALUES %s")
+	return "SET sql_mode = 'ALLOW_INVALID_DATES,NO_BACKSLASH_ESCAPES';\n" + table.script(number, backticks, "INSERT IGNORE INTO %s VALUES %s")
 }
 
 // catalog takes a double with a fixed scale for a decimal, and leaves out MariaDB's note on the storage format.

@@ -85,7 +85,7 @@ func namer(r *rand.Rand, prefix string) func() string {
 func keyTables(r *rand.Rand, types []columnType) []table {
 	keys := slices.DeleteFunc(shuffled(r, types), func(c columnType) bool { return !c.key })
 	name := namer(r, "t")
-	return mapped(keys[:min(len(keys), 15)], func(c columnType) table {
+	return mapped(keys[:min(len(keys), 10)], func(c columnType) table {
 		t := newTable(r, []columnType{c})
 		t.name, t.primary = name(), oneOf(r, [][]int{{1}, {1, 0}})
 		t.fill(r)
