@@ -1,15 +1,23 @@
 package cli
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 
+	"seikan/appliance/local"
+	"seikan/db/state"
+	"seikan/engine/conf"
 	"seikan/engine/draft"
+	"seikan/engine/job"
 	"seikan/engine/plugin"
 	"seikan/engine/secret"
+	"seikan/engine/submit"
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
@@ -19,7 +27,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
 	case r.format != "" && to.URL != "":
 		return exitUsage, errors.New("--format is for files, and the target is a database")
-	case from.Absolute() == to.Absolute():
+	case from.Same(ctx, to):
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
 	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format}
@@ -32,16 +40,25 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	if err != nil {
 		return exitUsage, err
 	}
-	if err := d.CheckNames(ctx); err != nil {
+	warnings, err := d.Check(ctx)
+	if err != nil {
 		return exitFailed, err
+	}
+	for _, text := range warnings {
+		fmt.Fprintln(t.err, "warning:", withoutControls(text))
 	}
 	if r.print {
 		return exitOK, t.printJobFile(string(text))
 	}
 	var leftOut plugin.LeftOut
 	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut
+	r.run.restart = r.run.restart || r.replace // staged rows would be old by then
 	code := runJob(ctx, t, r.run)
 	switch {
+	case code == exitCanceled && to.URL != "":
+		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
+	case code != exitOK && to.URL == "" && !r.replace:
+		fmt.Fprintln(t.err, "note: if the folders of the tables have files, --replace replaces them")
 	case len(leftOut) > 0:
 		fmt.Fprintln(t.err, "warning: the target lacks these definitions of the source:")
 		for _, about := range leftOut {
@@ -53,19 +70,31 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	return code, nil
 }
 
-// databaseName returns the name of the job. Copies that differ in it do not resume each other.
+// resumableCopy reports whether a failed copy had the same job file, and was interrupted. After another error, the user changes the
+// source or the target, and expects all to be read again.
+func resumableCopy(ctx context.Context, l *local.State, id string, file *job.File) (bool, error) {
+	row, err := l.Jobs.Job(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	before, err := submit.ParseStored(row, nil)
+	if err != nil || !bytes.Equal(conf.JSON(submit.Redact(before.Root)), conf.JSON(submit.Redact(file.Root))) {
+		return false, nil
+	}
+	events, err := l.Jobs.Events(ctx, id, 0, 100_000)
+	return !slices.ContainsFunc(events, func(e state.Event) bool {
+		var f state.Failure
+		return json.Unmarshal([]byte(e.Detail), &f) == nil && f.Permanent
+	}), err
+}
+
+// databaseName returns the name of the job. Copies of other tables may run at the same time.
 func (r *copyRequest) databaseName(from, to draft.Place) string {
 	words := []string{"copy", secret.Mask(from.Absolute()), "to", secret.Mask(to.Absolute())}
-	for _, flag := range [][2]string{{"--tables", strings.Join(r.tables, ",")}, {"--exclude", strings.Join(r.exclude, ",")}, {"--format", r.format}} {
+	for _, flag := range [][2]string{{"--tables", strings.Join(r.tables, ",")}, {"--exclude", strings.Join(r.exclude, ",")}} {
 		if flag[1] != "" {
 			words = append(words, flag[:]...)
 		}
-	}
-	if r.replace {
-		words = append(words, "--replace")
-	}
-	if r.noConstraints {
-		words = append(words, "--no-constraints")
 	}
 	return strings.Join(words, " ")
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"seikan/appliance/local"
@@ -79,12 +78,10 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 	if found {
 		do = afterLast(last.Status)
 	}
-	if do == resume && r.text != nil { // a copy has no other way to start over after its cause was fixed, such as by a new target
-		pipelines, err := l.Jobs.Pipelines(ctx, last.ID)
-		if err != nil {
+	if do == resume && r.text != nil {
+		if resumable, err := resumableCopy(ctx, l, last.ID, file); err != nil {
 			return fail(exitFailed, err)
-		}
-		if r.restart || !slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.Attempt > 0 && !p.Permanent }) {
+		} else if !resumable || r.restart {
 			do, r.abandoned = startNew, &last
 		}
 	}

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/conf"
@@ -49,8 +52,28 @@ func (p Place) Absolute() string {
 	return prefix + path
 }
 
+// Same reports whether two places are one database, as far as their files or addresses tell.
+func (p Place) Same(ctx context.Context, other Place) bool {
+	a, isServer, _ := jdbcurl.Parse(p.URL, nil)
+	b, both, _ := jdbcurl.Parse(other.URL, nil)
+	if !isServer || !both || a == nil || b == nil {
+		file := func(p Place) os.FileInfo {
+			path, _, _ := strings.Cut(strings.TrimPrefix(p.URL, sqlite), "?")
+			info, _ := os.Stat(path)
+			return info
+		}
+		return os.SameFile(file(p), file(other))
+	}
+	if a.Database != b.Database || !slices.Equal(a.Schemas, b.Schemas) || a.Hosts[0].Port != b.Hosts[0].Port {
+		return false
+	}
+	here, _ := net.DefaultResolver.LookupHost(ctx, a.Hosts[0].Name) // the job reports an unknown host
+	there, _ := net.DefaultResolver.LookupHost(ctx, b.Hosts[0].Name)
+	return slices.ContainsFunc(here, func(address string) bool { return slices.Contains(there, address) })
+}
+
 const (
-	// databaseReaders is the parallelism of a copy. SQLite has only one writer at a time.
+	// databaseReaders is the parallelism of a copy to a server. SQLite has one writer at a time, and each writer of files makes its own.
 	databaseReaders = 4
 	// folderCheckpointMS is how much work a copy to files loses when it is killed. A database keeps its own positions.
 	folderCheckpointMS = 10_000
@@ -63,11 +86,11 @@ func (d Database) Text() ([]byte, error) {
 			return nil, errors.New("the URL of MySQL names no database; expected mysql://HOST/DATABASE")
 		}
 	}
-	env := object("job.name", d.Name, "job.mode", "BATCH", "parallelism", databaseReaders)
+	env := object("job.name", d.Name, "job.mode", "BATCH")
 	var sink *conf.Field
 	if d.To.URL != "" {
-		if sink = section("sink", "Jdbc", d.databaseSink()); strings.HasPrefix(d.To.URL, sqlite) {
-			env.Set("parallelism", conf.Pos{}, conf.Entry("", 1).Value)
+		if sink = section("sink", "Jdbc", d.databaseSink()); !strings.HasPrefix(d.To.URL, sqlite) {
+			env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 		}
 	} else {
 		folder := Job{To: Place{Path: filepath.Join(d.To.Path, "${table_full_name}") + "/"}, Replace: d.Replace, Format: d.Format}
@@ -138,19 +161,20 @@ func (d Database) databaseSink() *conf.Node {
 	return block
 }
 
-// CheckNames fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it.
-func (d Database) CheckNames(ctx context.Context) error {
+// Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
+// that text files cannot hold exactly.
+func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 	if d.To.URL != "" && (d.Constraints || d.keepsSchemas()) { // with create_constraints, the sink does so
-		return nil
+		return nil, nil
 	}
 	factory, _ := plugin.FindSource("Jdbc")
 	opts, problems := factory.Spec.Parse(d.source())
 	if problems.Err() != nil {
-		return nil // the job reports them
+		return nil, nil // the job reports them
 	}
 	source, err := factory.New(ctx, plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}, opts)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	seen := map[string]string{}
 	for _, t := range source.Tables() {
@@ -158,14 +182,19 @@ func (d Database) CheckNames(ctx context.Context) error {
 		if d.To.URL != "" {
 			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
 		} else if !isFolderName(t.Path) {
-			return fmt.Errorf("table %q cannot give its name to a folder; leave it out with --exclude, and copy it to a file", t.Table())
+			return nil, fmt.Errorf("table %q cannot give its name to a folder; leave it out with --exclude, and copy it to a file", t.Table())
 		}
 		if other, taken := seen[name]; taken {
-			return fmt.Errorf("tables %s and %s would both be written to %s; leave one of them out, and copy it under another name", other, t.Table(), name)
+			return nil, fmt.Errorf("tables %s and %s would both be written to %s; leave one of them out, and copy it under another name", other, t.Table(), name)
 		}
 		seen[name] = t.Table()
+		for _, c := range t.Columns {
+			if d.To.URL == "" && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && (!scalar(c.Type) || c.Type.Kind == record.Bytes) {
+				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can", t.Table(), c.Name, c.Type))
+			}
+		}
 	}
-	return nil
+	return warnings, nil
 }
 
 func isFolderName(table record.TablePath) bool {

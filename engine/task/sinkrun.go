@@ -106,7 +106,9 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	}
 	g := t.group
 	had, rows := g.taken(), int64(b.Rows())
+	buffered := g.bufferedRows(t)
 	if err := g.writer.Write(ctx, t.index, b); err != nil {
+		t.counter.Written.Add(max(0, g.bufferedRows(t)-buffered)) // close subtracts them
 		return r.wrap(g, err)
 	}
 	if g.ledger != nil { // rows that the target already had were counted before
@@ -287,10 +289,8 @@ func (r *sinkRunner) close() error {
 	r.queue.drain()
 	var first error
 	for _, g := range r.groups {
-		if g.buffered != nil {
-			for _, t := range g.tables {
-				t.counter.Written.Add(-g.buffered.Buffered(t.index))
-			}
+		for _, t := range g.tables {
+			t.counter.Written.Add(-g.bufferedRows(t))
 		}
 		if err := g.writer.Close(); err != nil && first == nil {
 			first = r.wrap(g, err)

@@ -109,6 +109,14 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	return g, err
 }
 
+// bufferedRows returns how many rows of a table the writer has that are not in the target yet, as far as it tells.
+func (g *groupWriter) bufferedRows(t *sinkTable) int64 {
+	if g.buffered == nil {
+		return 0
+	}
+	return g.buffered.Buffered(t.index)
+}
+
 // restore streams saved state back to a writer.
 func (r *sinkRunner) restore(ctx context.Context, g *groupWriter, saved []checkpoint.WriterState) error {
 	for _, s := range saved {

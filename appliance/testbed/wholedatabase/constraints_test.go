@@ -108,10 +108,41 @@ SET session_replication_role = replica; INSERT INTO t (b, p) VALUES (NULL, 9)`)
 	for to, refused := range map[string]string{"postgres": "default of column a: ERROR: function code() does not exist", "mysql": "of column b: Error 1067"} {
 		target := newDatabase(t, to, "")
 		contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--exclude", "sk*"),
-			refused, "function code()", "table t: foreign key (p) to parents: E", "foreign key (s) to skipped: that table is not copied")
+			refused, "function code()", "table t: foreign key (p) to parents: E", "foreign key (s) to skipped: table public.skipped is not copied")
 		target.expect("INSERT INTO t (a) VALUES (1); SELECT id, a, c FROM t ORDER BY id", "1 7 3, 2 1 3")
 		target.expectNoLeftovers()
 	}
+}
+
+func TestMySQLKeepsItsAttributes(t *testing.T) {
+	t.Parallel()
+	source, target := newDatabase(t, "mysql", `CREATE TABLE t (a int, id int AUTO_INCREMENT, hidden int DEFAULT 1 INVISIBLE, p point NOT NULL SRID 4326, url text NOT NULL,
+  twice int AS (a * 2), PRIMARY KEY (a DESC), UNIQUE by_id (id), UNIQUE (url(9)), INDEX (hidden) INVISIBLE, SPATIAL INDEX (p), CHECK (a < 0) NOT ENFORCED)
+  AUTO_INCREMENT = 900 CHARSET utf8mb4;
+INSERT INTO t (a, id, p, url) VALUES (1, 5, ST_GeomFromText('POINT(1 2)', 4326), 'u')`), newDatabase(t, "mysql", "")
+	const show = "SHOW CREATE TABLE t; SELECT hidden, twice FROM t"
+	plain := strings.NewReplacer(" CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_ai_ci", "").Replace
+	for _, args := range [][]string{nil, {"--replace"}} {
+		seikan(t, t.TempDir(), 0, append([]string{"copy", source.url, target.url}, args...)...)
+		if want, got := plain(source.run(show)), plain(target.run(show)); got != want {
+			t.Errorf("with %v, got\n%s\nwant\n%s", args, got, want)
+		}
+	}
+	target.run("ALTER TABLE t AUTO_INCREMENT = 2000")
+	seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--replace")
+	contains(t, target.run(show), "AUTO_INCREMENT=2000")
+}
+
+func TestDifferencesBetweenKindsAreKeptOrReported(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE t (id int PRIMARY KEY, s varchar(9) CHECK (s <> 'a'), p int, tags text[]);
+INSERT INTO t VALUES (1, 'A', 9); ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES p NOT VALID`)
+	mysql, sqlite := newDatabase(t, "mariadb", ""), newDatabase(t, "sqlite", "CREATE TABLE p (id INT PRIMARY KEY); CREATE TRIGGER touch AFTER INSERT ON p BEGIN SELECT 1; END")
+	seikan(t, t.TempDir(), 0, "copy", source.url, mysql.url)
+	mysql.refuses("INSERT INTO t (id, s) VALUES (2, 'a')", "constraint")
+	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, strings.TrimSuffix(sqlite.url, "?foreign_keys=on")), "trigger touch", "1 rows of table t refer to rows that table p lacks")
+	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, t.TempDir()), "table t, column tags: these files cannot hold")
+	contains(t, seikan(t, t.TempDir(), 2, "copy", source.url, strings.Replace(source.url, "127.0.0.1", "localhost", 1), "--replace"), "the same database")
 }
 
 func TestTablesOfOneNameStayApart(t *testing.T) {

@@ -44,10 +44,12 @@ func TestExistingForeignKeys(t *testing.T) {
 			seikan(t, state, 0, "copy", newLinked(t, 21, 60).url, target.url, "--replace")
 			target.expectNoLeftovers()
 
-			refused := []string{"copy", newLinked(t, 31, 70).url, target.url, "--replace"}
+			source = newLinked(t, 30, 69)
+			refused := []string{"copy", source.url, target.url, "--replace"}
 			contains(t, seikan(t, state, 1, refused...), "outside with (b) = (25)")
 			target.expect(linkedSums+"; SELECT b FROM outside; DELETE FROM outside", "21 60 40, 21 60 40, 21 40, 25")
-			seikan(t, state, 0, refused...)
+			source.run("PRAGMA foreign_keys = OFF; UPDATE a SET id = -id - 1, b = b + 1; UPDATE b SET id = -id - 1, a = a + 1, up = up + 1; UPDATE a SET id = -id; UPDATE b SET id = -id; UPDATE a_log SET b = b + 1")
+			seikan(t, state, 0, refused...) // with the rows as they are now
 			target.expectNoLeftovers()
 
 			orphan := newLinked(t, 1, 2)

@@ -3,19 +3,18 @@
 package wholedatabase
 
 import (
-	"os"
 	"testing"
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/wait"
 )
 
-// heldCopy is a copy of the shop and of a large table without a key, which was stopped by a signal within that table. The rows of the
+// heldCopy is a copy of the shop and of a large table without a key, which was killed within that table. The rows of the
 // table waited for the row that they refer to.
-func heldCopy(t *testing.T, kind string, signal os.Signal) (source, target database, state string) {
+func heldCopy(t *testing.T, kind string) (source, target database, state string) {
 	source, state = newShop(t, kind), t.TempDir()
 	source.run(`CREATE TABLE digits (d int); INSERT INTO digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
-CREATE TABLE log (n int, last int); CREATE TABLE zz (id int PRIMARY KEY); INSERT INTO zz VALUES (1);
+CREATE TABLE unused (n int); CREATE TABLE log (n int, last int); CREATE TABLE zz (id int PRIMARY KEY); INSERT INTO zz VALUES (1);
 INSERT INTO log SELECT a.d + 10 * b.d + 100 * c.d + 1000 * d.d + 10000 * e.d, 1 FROM digits a, digits b, digits c, digits d, digits e, digits f WHERE f.d < 2`)
 	// The checks of a table apply to its staging table, too.
 	target = newDatabase(t, "postgres", `CREATE TABLE hold (); INSERT INTO hold DEFAULT VALUES; CREATE SEQUENCE seen;
@@ -26,7 +25,7 @@ CREATE TABLE zz (id int PRIMARY KEY CHECK (pass(false))); CREATE TABLE log (n in
 		t.Fatal(err)
 	}
 	defer func() {
-		_ = c.Process.Signal(signal)
+		_ = c.Process.Kill()
 		_ = c.Wait()
 		target.run("DELETE FROM hold")
 	}()
@@ -39,7 +38,7 @@ func TestTheSameCommandResumes(t *testing.T) {
 	for _, kind := range []string{"postgres", "mysql"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			source, target, state := heldCopy(t, kind, os.Kill)
+			source, target, state := heldCopy(t, kind)
 			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job")
 			target.expect("SELECT count(*), count(DISTINCT n), sum(n) FROM log", "200000 100000 9999900000")
 			checkShop(target, true)
@@ -49,14 +48,33 @@ func TestTheSameCommandResumes(t *testing.T) {
 
 func TestAResumedCopyNoticesChanges(t *testing.T) {
 	t.Parallel()
-	source, target, state := heldCopy(t, "postgres", os.Kill)
-	source.run("DELETE FROM log WHERE ctid = '(0,1)'")
-	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "its rows before the saved position have changed")
+	for want, change := range map[string]func(source, target database){
+		"its rows before the saved position have changed": func(source, _ database) { source.run("UPDATE log SET n = -1 WHERE ctid = '(0,1)'") },
+		"table added was created in the source":           func(source, _ database) { source.run("CREATE TABLE added AS SELECT 1 AS n") },
+		"but the job has written 200000": func(_, target database) {
+			target.run("TRUNCATE " + target.run("SELECT tablename FROM pg_tables WHERE tablename LIKE 'log_seikan%'"))
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			source, target, state := heldCopy(t, "postgres")
+			change(source, target)
+			contains(t, seikan(t, state, 1, "copy", source.url, target.url), want, "it starts over")
+			seikan(t, state, 0, "copy", source.url, target.url, "--replace")
+			target.expect("SELECT count(*) FROM log", "200000")
+			checkShop(target, true)
+		})
+	}
+}
 
-	source, target, state = heldCopy(t, "postgres", os.Kill)
-	target.run("TRUNCATE " + target.run("SELECT tablename FROM pg_tables WHERE tablename LIKE 'log_seikan%'"))
-	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "but the job has written 200000")
-	seikan(t, state, 0, "copy", source.url, target.url, "--replace")
-	target.expect("SELECT count(*) FROM log", "200000")
-	checkShop(target, true)
+func TestTheSameCommandStartsOverAfterAnError(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE TABLE a (n int); INSERT INTO a SELECT generate_series(1, 20000);
+CREATE TABLE z (id int PRIMARY KEY, day date); INSERT INTO z VALUES (1, 'infinity')`)
+	target, state := newDatabase(t, "sqlite", ""), t.TempDir()
+	seikan(t, state, 1, "copy", source.url, target.url)
+	target.run("INSERT INTO a VALUES (1)") // in case no transaction was committed
+	source.run("UPDATE z SET day = NULL; UPDATE a SET n = -n")
+	contains(t, seikan(t, state, 0, "copy", source.url, target.url), "its rows are deleted and copied again")
+	target.expect("SELECT count(*), max(n) FROM a; SELECT id FROM z", "20000 -1, 1")
 }

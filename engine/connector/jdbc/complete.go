@@ -51,11 +51,11 @@ func (j *joined) advanceSequences(ctx context.Context, conn *sql.Conn, task plug
 	advances, err := d.Advances(ctx, conn, pathsOf(j.tables), func(table int, column string) (*int64, bool) {
 		s := j.tables[table]
 		i := slices.IndexFunc(s.Columns, func(c string) bool { return s.Dialect.SameName(c, column) })
-		if i < 0 {
+		if i < 0 && column != "" {
 			return nil, false
 		}
 		for _, c := range defined.of(s).Clauses {
-			if c.Kind == dialect.AutoIncrement && c.Column == s.Input.Columns[i].Name {
+			if c.Kind == dialect.AutoIncrement && (i < 0 || c.Column == s.Input.Columns[i].Name) {
 				return c.Last, true
 			}
 		}
@@ -88,29 +88,44 @@ func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement s
 	}
 }
 
-// checkResumed fails if a table has lost rows that the ledger counts as written, as when it was emptied before the job was resumed.
+// checkResumed compares the ledger of a job that was resumed with its tables. A table that a pattern finds only now has not been read. With
+// UPSERT_DATA, that is an error, and so is a table that has lost rows, as when it was emptied in between.
 func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
 	first, d := j.first, j.first.Dialect
-	if task.Attempt <= 1 || first.dataMode != upsertData || first.block.rejects || first.block.source == nil {
+	if task.Attempt <= 1 || first.block.source == nil {
 		return nil
 	}
 	l, _, err := first.keepLedger(ctx, conn, task)
 	if err != nil || l == nil {
 		return err
 	}
-	where, args := l.where(nil)
+	where, args := l.where(nil, "split_id <>", saveModeSplit)
 	written := map[string]int64{}
 	err = dialect.Texts(ctx, conn, d, "SELECT table_name, SUM(written_rows) FROM "+d.Quote(l.name)+where+" GROUP BY table_name", args, func(row []string) {
 		written[row[0]], _ = strconv.ParseInt(row[1], 10, 64)
 	})
+	if err != nil || len(written) == 0 { // an earlier attempt has finished
+		return err
+	}
 	for _, s := range j.tables {
-		var rows int64
-		if count := "SELECT COUNT(*) FROM " + d.Table(s.Path); err == nil {
-			err = dialect.Failed(d, conn.QueryRowContext(ctx, count).Scan(&rows), count)
+		n, read := written[l.tableName(s.Input.Table())]
+		if t, err := first.block.source.find(s.Input.Table()); err == nil && t.matched && !t.onlyNew && !read {
+			if first.dataMode == upsertData {
+				return plugin.Permanent(fmt.Errorf("table %s was created in the source after the job began, so it has not been read; run the job from the start", s.Input.Table()))
+			}
+			task.Log.Warn("the table was created in the source after the job began, so it has not been read; run the job again", "table", s.Input.Table())
 		}
-		if n := written[l.tableName(s.Input.Table())]; err == nil && rows < n {
+		if first.dataMode != upsertData || first.block.rejects {
+			continue
+		}
+		var rows int64
+		count := "SELECT COUNT(*) FROM " + d.Table(s.Path)
+		if err := conn.QueryRowContext(ctx, count).Scan(&rows); err != nil {
+			return dialect.Failed(d, err, count)
+		}
+		if rows < n {
 			return plugin.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
 		}
 	}
-	return err
+	return nil
 }

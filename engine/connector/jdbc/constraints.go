@@ -55,6 +55,15 @@ func (c *completion) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if checker, ok := d.(dialect.LateChecker); ok {
+		violations, err := checker.Violations(ctx, c.conn, pathsOf(c.tables))
+		if err != nil {
+			return err
+		}
+		for _, text := range violations {
+			c.task.Log.Warn("a foreign key is violated: " + text)
+		}
+	}
 	if len(leftOut) > 0 {
 		c.task.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.LeftOut(leftOut))
 	}

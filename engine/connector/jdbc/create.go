@@ -58,7 +58,8 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 	var more []string
 	types, clauses := map[int]string{}, map[int]string{}
 	for _, p := range parts {
-		all.keyName, all.keyOption, all.options = cmp.Or(p.keyName, all.keyName), cmp.Or(p.keyOption, all.keyOption), cmp.Or(p.options, all.options)
+		all.key, all.keyIndex = cmp.Or(p.key, all.key), cmp.Or(p.keyIndex, all.keyIndex)
+		all.keyOption, all.options = cmp.Or(p.keyOption, all.keyOption), cmp.Or(p.options, all.options)
 		types[p.column] = cmp.Or(p.typ, types[p.column])
 		if clauses[p.column] += spaced(p.clause); p.line != "" {
 			more = append(more, p.line)
@@ -81,17 +82,19 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 		lines = append(lines, line)
 	}
 	keys := dialect.QuoteAll(s.Dialect, s.Names(s.Keys))
-	if len(keys) > 0 {
+	var after []string
+	switch {
+	case all.key != "":
+		lines = append(lines, all.key)
+	case all.keyIndex != "":
+		after = append(after, all.keyIndex)
+	case len(keys) > 0:
 		kind := "UNIQUE ("
 		if s.notNull {
 			kind = "PRIMARY KEY ("
 		}
-		if all.keyName != "" {
-			kind = "CONSTRAINT " + s.Dialect.Quote(all.keyName) + " " + kind
-		}
 		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(all.keyOption)+")")
 	}
-	var after []string
 	for _, index := range layout.Indexes {
 		kind, name, list := "INDEX ", index.Name, s.indexColumns(index)
 		if index.Unique {

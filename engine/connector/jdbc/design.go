@@ -31,12 +31,13 @@ type design struct {
 
 // tablePart is an optional part of CREATE TABLE. It has one of the texts.
 type tablePart struct {
-	about              string
-	column             int
-	clause, typ        string // of the column
-	line               string // after the columns
-	keyName, keyOption string
-	options            string // after the parentheses
+	about         string
+	column        int
+	clause, typ   string // of the column
+	line          string // after the columns
+	key, keyIndex string // a constraint, or a statement that follows CREATE TABLE, in the place of the usual key
+	keyOption     string
+	options       string // after the parentheses
 }
 
 // addition is an index or a constraint that is added to a loaded table.
@@ -94,13 +95,15 @@ func (s *sink) targetColumns(names []string) string {
 
 func (g *design) addTableOptions() {
 	t := g.source
-	for _, p := range []tablePart{{about: "name of primary key " + t.KeyName, keyName: t.KeyName}, {about: t.KeyOption, keyOption: t.KeyOption}, {about: t.Options, options: t.Options}} {
-		if p.keyName+p.keyOption+p.options != "" {
+	for _, p := range []tablePart{{about: t.KeyOption, keyOption: t.KeyOption}, {about: t.Options, options: t.Options}} {
+		if p.keyOption+p.options != "" {
 			g.parts = append(g.parts, p)
 		}
 	}
 	for _, index := range t.Indexes { // before the column that needs it
-		if index.Early && !g.created(index) {
+		if g.created(index) {
+			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, key: index.Constraint, keyIndex: index.Create.Statement(g.s.Dialect.Table(g.s.Path))})
+		} else if index.Early {
 			g.parts = append(g.parts, tablePart{about: "index " + index.Name, line: index.Constraint})
 		}
 	}
@@ -120,7 +123,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 		p.about = fmt.Sprintf("default %s of column %s", c.Expression, c.Column)
 	case c.Kind == dialect.AutoIncrement:
 		var made dialect.Generator
-		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys), c.Last)
+		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
 		if ok = ok && column.NotNull && column.Type.Kind.Numeric(); ok { // it would replace nulls
 			p.clause, p.typ, g.before, g.after = made.Clause, made.Type, append(g.before, made.Before...), append(g.after, made.After...)
 		}
@@ -166,7 +169,8 @@ func (g *design) addConstraint(about, name, text string) {
 // created reports whether an index is the key with which the table is created.
 func (g *design) created(index dialect.Index) bool {
 	s := g.s
-	return index.Primary && s.Input.PrimaryKey != nil || slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+	primary := s.Input.PrimaryKey
+	return index.Primary && primary != nil && slices.Equal(fold(primary.Columns), fold(s.Names(s.Keys))) || slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
 		return k.Name == index.Name && k.Kind == record.UniqueKey && slices.EqualFunc(k.Columns, s.Keys, func(c record.KeyColumn, i int) bool { return c.Name == s.Input.Columns[i].Name })
 	})
 }
@@ -183,7 +187,7 @@ func (g *design) addIndexes() {
 		case g.created(index), g.native && index.Early:
 		case g.native:
 			g.indexes = append(g.indexes, a)
-		case !plain:
+		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
 			g.leftOut = append(g.leftOut, a.about+untranslated)
 		}
 	}
@@ -204,7 +208,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 	s := g.s
 	about := fmt.Sprintf("foreign key (%s) to %s", strings.Join(k.Columns, ", "), k.ParentPath.Table)
 	if k.To == dialect.Outside {
-		g.leftOut = append(g.leftOut, about+": that table is not copied")
+		g.leftOut = append(g.leftOut, fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
 		return
 	}
 	parent, options := g.defined.sinks[k.To], k.Options

@@ -175,22 +175,22 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 // Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
 // stay where that would add rows twice.
 func (j *joined) Release(ctx context.Context, task plugin.Task) error {
-	first, kind := j.first, (*sink).holding
-	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming {
+	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil || j.first.block.streaming {
 		return nil
 	}
-	if first.stages() {
-		kind = (*sink).staging
-	}
-	return committer{first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		found, err := stagedTables(ctx, conn, j.tables, kind, task.JobID)
-		for _, i := range found {
-			if s := j.tables[i]; s.stages() || s.Overwrites() {
-				err = errors.Join(err, s.dropStaged(ctx, conn, task, kind(s, task.JobID)))
+	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		staged, err := stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
+		for _, i := range staged {
+			err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
+		}
+		held, unknown := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
+		for _, i := range held {
+			if s := j.tables[i]; s.Overwrites() || s.stages() { // the latter is a later job that replaces all rows
+				err = errors.Join(err, s.dropStaged(ctx, conn, task, s.holding(task.JobID)))
 			} else {
-				task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore their job", "staging", kind(s, task.JobID).Path.String(), "of_job", task.JobID)
+				task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore the job", "staging", s.holding(task.JobID).Path.String())
 			}
 		}
-		return err
+		return errors.Join(err, unknown)
 	})
 }

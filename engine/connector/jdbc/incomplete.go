@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -44,7 +45,7 @@ func (s *sink) design(ctx context.Context, conn *sql.Conn, defined *definitions)
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for numbers in an index.
 const keyCharacters = 700
 
-// withKeyTypes returns a sink whose columns can be in the foreign keys of the source. MySQL needs a length, and one collation on both sides.
+// withKeyTypes returns a sink whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
 func (s *sink) withKeyTypes(defined *definitions) *sink {
 	at, stored := defined.at[s.Input.Table()]
 	if !stored || defined.native(s) || s.Dialect.(dialect.Definer).Flavor() != sqltext.MySQL {
@@ -62,6 +63,11 @@ func (s *sink) withKeyTypes(defined *definitions) *sink {
 	for _, c := range defined.Tables[at].Clauses {
 		if c.Kind == dialect.Enumeration {
 			limit(c.Column, 63) // of a label in PostgreSQL
+		}
+	}
+	for _, c := range defined.Tables[at].Checks { // the default collation would ignore case in them
+		for _, t := range append(sqltext.Scan(c.Condition, defined.flavor), sqltext.Token{Text: c.Column}) {
+			out.linkedColumns = append(slices.Clip(out.linkedColumns), s.inputIndex(t.Name()))
 		}
 	}
 	for _, k := range defined.Tables[at].ForeignKeys {
@@ -102,7 +108,7 @@ func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objec
 }
 
 // prepareDefinitions creates what the missing tables need, such as types. What the database refuses is reported when the job ends.
-func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn) error {
+func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
 	d := j.first.Dialect
 	if j.defined.Load() {
 		return nil
@@ -118,8 +124,50 @@ func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn) error {
 	if err == nil && slices.Contains(infos, nil) && defined.native(j.first) {
 		_, err = createObjects(ctx, conn, d, defined.Before, "")
 	}
+	if err == nil {
+		err = j.warnOfTriggers(ctx, conn, infos, log)
+	}
 	j.defined.Store(err == nil)
 	return err
+}
+
+// warnOfTriggers names the triggers of the tables that exist.
+func (j *joined) warnOfTriggers(ctx context.Context, conn *sql.Conn, infos []*dialect.TableInfo, log *slog.Logger) error {
+	var paths []record.TablePath
+	for i, info := range infos {
+		if info != nil {
+			paths = append(paths, j.tables[i].Path)
+		}
+	}
+	if paths == nil {
+		return nil
+	}
+	target, err := j.first.Dialect.(dialect.Definer).Define(ctx, conn, paths, false)
+	if err != nil {
+		return err
+	}
+	for i, t := range target.Tables {
+		triggers := slices.DeleteFunc(t.LeftOut, func(about string) bool {
+			return !strings.HasPrefix(about, "trigger ") && !strings.HasPrefix(about, "rule ")
+		})
+		if len(triggers) > 0 {
+			log.Warn("the table has triggers, which may change the copied rows or other tables; disable them during the copy, or check the result with seikan verify",
+				"table", paths[i].String(), "triggers", strings.Join(triggers, ", "))
+		}
+	}
+	return nil
+}
+
+// emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one.
+func (s *sink) emptyIfIncomplete(ctx context.Context, conn *sql.Conn) (bool, error) {
+	listed, err := incompleteTables(ctx, conn, s.Dialect)
+	if _, unfinished := listed[s.incompleteID()]; err != nil || !unfinished || !s.constraints {
+		return false, err
+	}
+	if s.runLog != nil {
+		s.runLog.Warn("an unfinished copy has created this table, which has no key; its rows are deleted and copied again", "table", s.table())
+	}
+	return true, dialect.ExecAll(ctx, conn, s.Dialect, s.Dialect.Truncate(s.Dialect.Table(s.Path)))
 }
 
 // createIncomplete creates the table without what follows the load, and lists it as incomplete.

@@ -135,6 +135,10 @@ func (s *sink) replacingAlone(ctx context.Context, conn *sql.Conn, task plugin.T
 		return nil, nil
 	}
 	r := s.replacement(task.JobID)
+	m, err := replacingMove(ctx, conn, r, 0)
+	if m == nil {
+		return nil, err
+	}
 	if referenced, err := s.Dialect.Referenced(ctx, conn, s.Path); err != nil || !referenced {
 		return nil, err
 	}
@@ -143,10 +147,6 @@ func (s *sink) replacingAlone(ctx context.Context, conn *sql.Conn, task plugin.T
 		return nil, err
 	}
 	if owner, err := r.Owner(ctx, conn); err != nil || owner == task.JobID {
-		return nil, err
-	}
-	m, err := replacingMove(ctx, conn, r, 0)
-	if m == nil {
 		return nil, err
 	}
 	return &dialect.Moves{Dialect: s.Dialect, Tables: []dialect.Move{*m}, Replace: true, ForeignKeys: keys, Log: task.Log}, nil

@@ -40,7 +40,16 @@ func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
 				} else {
 					exec(t, other, "CREATE TABLE child (id int, FOREIGN KEY (id) REFERENCES "+rows(t, db, "SELECT DATABASE()")[0]+".t (id) ON DELETE CASCADE)", "INSERT INTO child VALUES (1), (100)")
 				}
-				if err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...)); err != nil {
+				err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...))
+				if !c.trigger && (c.global == "REFERENCES" || c.global == "SELECT" && part == "mysql") { // the user sees that the key cascades
+					if err == nil || !strings.Contains(err.Error(), "child") {
+						t.Errorf("got %v, want an error that names the other table", err)
+					}
+					wantRows(t, rows(t, db, "SELECT id, name FROM t ORDER BY id"), "1|old", "100|gone")
+					wantRows(t, rows(t, other, "SELECT id FROM child ORDER BY id"), "1", "100")
+					return
+				}
+				if err != nil {
 					t.Fatal(err)
 				}
 				wantRows(t, rows(t, db, "SELECT id, name FROM t ORDER BY id"), "0|n0", "1|n1", "2|n2")
@@ -49,11 +58,7 @@ func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
 					return
 				}
 				wantRows(t, rows(t, other, "SELECT referenced_table_name FROM information_schema.referential_constraints WHERE constraint_schema = DATABASE()"), "t")
-				children := []string{"1", "100"} // the job deletes nothing that its user cannot know of
-				if c.global == "REFERENCES" || c.global == "SELECT" && part == "mysql" {
-					children = children[:1]
-				}
-				wantRows(t, rows(t, other, "SELECT id FROM child ORDER BY id"), children...)
+				wantRows(t, rows(t, other, "SELECT id FROM child ORDER BY id"), "1", "100")
 			})
 		}
 	}

@@ -42,7 +42,7 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 	}
 	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
 	if err = checkZones(ctx, conn, sinks); err == nil && first.constraints {
-		err = j.prepareDefinitions(ctx, conn)
+		err = j.prepareDefinitions(ctx, conn, task.Log)
 	}
 	if err == nil && (first.own == nil || first.dataMode == customProcessing) {
 		var denied error

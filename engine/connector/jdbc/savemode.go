@@ -112,6 +112,9 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 		//lint:ignore ST1005 SeaTunnel's own words
 		return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
 	case !s.Overwrites():
+		if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
+			return err
+		}
 		return plugin.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
 			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
 	}

@@ -202,7 +202,9 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 	if info == nil {
 		var names []string
 		if err := dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {
-			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near != "" {
+			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near == t.path.String() {
+				return plugin.Permanent(fmt.Errorf("table %s has no columns that the user may read; leave it out", t.path))
+			} else if near != "" {
 				return plugin.Permanent(fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near))
 			}
 		}

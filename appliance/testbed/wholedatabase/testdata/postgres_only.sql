@@ -21,6 +21,11 @@ CREATE TABLE orders (
 CREATE TABLE "Sales.EU".orders (id serial PRIMARY KEY, "the order" smallint, tags jsonb DEFAULT '{}', n integer);
 CREATE UNIQUE INDEX "Some" ON "Sales.EU".orders (n DESC NULLS LAST) INCLUDE (id) WHERE n > 0;
 CREATE INDEX ON "Sales.EU".orders USING gin (tags);
+CREATE TABLE by_constraint (a int, b int, CONSTRAINT once UNIQUE NULLS NOT DISTINCT (a, b));
+CREATE TABLE by_index (a int, b int);
+CREATE UNIQUE INDEX covering ON by_index (a) INCLUDE (b);
+CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE);
+INSERT INTO deferred VALUES (1);
 COMMENT ON COLUMN orders.mail IS 'it''s unique';
 INSERT INTO orders (mail, pair) VALUES ('A@b', ('{sad}', '[1,2)'));
 INSERT INTO "Sales.EU".orders ("the order", n) VALUES (5, -1), (6, -1);

@@ -14,9 +14,9 @@ type Definer interface {
 	Flavor() sqltext.Flavor
 	// Define reads the definitions of tables. With whole, they include what belongs to the database and not to one of them.
 	Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*Definitions, error)
-	// Generator returns how a new column of a type generates keys above last, which may be nil. key has the columns of the primary key.
+	// Generator returns how a new column of a type generates keys. key has the columns of the primary key.
 	// It returns false if the column cannot.
-	Generator(table record.TablePath, column, typ string, key []string, last *int64) (Generator, bool)
+	Generator(table record.TablePath, column, typ string, key []string) (Generator, bool)
 }
 
 // Definitions are those of some tables of a database.
@@ -54,7 +54,6 @@ type TableDefinition struct {
 	LeftOut     []string // what is never copied, such as "trigger audit"
 
 	// For a database of the same flavor:
-	KeyName   string // of the primary key
 	KeyOption string // follows the columns of the primary key
 	Options   string // follow the definitions of the columns
 }
@@ -69,6 +68,7 @@ const (
 	Generated     ClauseKind = "generation expression"
 	OnUpdate      ClauseKind = "ON UPDATE clause"
 	Collation     ClauseKind = "collation"
+	Attribute     ClauseKind = "attribute"
 	Enumeration   ClauseKind = "enum"
 )
 
@@ -106,10 +106,17 @@ type Generator struct {
 	Before, After []Object // the table is created; it has its rows
 }
 
-// SequenceAdvancer is a dialect whose sequences do not follow the keys that are inserted.
+// LateChecker is a dialect that may accept rows which violate foreign keys.
+type LateChecker interface {
+	// Violations describes the foreign keys from and to some tables that rows violate.
+	Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]string, error)
+}
+
+// SequenceAdvancer is a dialect whose sequences do not follow the keys that are inserted, or those that the source has deleted.
 type SequenceAdvancer interface {
 	// Advances returns the statements that move the sequences of columns past their values, and never back. reached returns the value
-	// that the sequence of a column must have reached besides, or nil, and false for a column that is to be left alone.
+	// that the sequence of a column must have reached besides, or nil, and false for a column that is to be left alone. The empty
+	// column stands for the only one of a table that generates keys.
 	Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(table int, column string) (*int64, bool)) ([]Object, error)
 }
 
@@ -118,7 +125,10 @@ func DefinitionOf(statement string, t sqltext.Table, n int, parent func(name []s
 	constraint := func(c sqltext.Clause, column string) {
 		switch {
 		case c.Is("CHECK"):
-			condition, _ := c.Tokens.Group()
+			condition, rest := c.Tokens.Group()
+			if rest.At(0).Is("NOT") { // ENFORCED
+				condition = nil
+			}
 			out.Checks = append(out.Checks, Check{Name: c.Name, Condition: condition.In(statement), Native: c.Tokens.In(statement)})
 		case c.Is("FOREIGN", "REFERENCES"):
 			k := ForeignKey{Reference: sqltext.ParseReference(statement, c.Tokens), Name: c.Name, From: n}
@@ -128,7 +138,8 @@ func DefinitionOf(statement string, t sqltext.Table, n int, parent func(name []s
 			out.ForeignKeys = append(out.ForeignKeys, k)
 		}
 	}
-	kinds := map[string]ClauseKind{"DEFAULT": Default, "AUTO_INCREMENT": AutoIncrement, "GENERATED": Generated, "AS": Generated, "ON": OnUpdate}
+	kinds := map[string]ClauseKind{"DEFAULT": Default, "AUTO_INCREMENT": AutoIncrement, "GENERATED": Generated, "AS": Generated, "ON": OnUpdate,
+		"INVISIBLE": Attribute, "SRID": Attribute}
 	for _, column := range t.Columns {
 		for _, c := range column.Clauses {
 			constraint(c, column.Name)

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"fmt"
+	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -53,12 +52,14 @@ UNION ALL SELECT '', '', 'event', event_name FROM information_schema.events WHER
 }
 
 var (
-	nextKey      = regexp.MustCompile(`^[^']* AUTO_INCREMENT=(\d+)`)
+	// versioned matches the clauses that MySQL prints in comments which only older servers skip.
+	versioned    = regexp.MustCompile(`/\*!\d{5} (NOT ENFORCED|INVISIBLE|SRID \d+) \*/`)
 	tableFeature = regexp.MustCompile(`PARTITION BY|WITH SYSTEM VERSIONING`)
 )
 
 // definitionOf reads the statement that creates table number n.
 func (d server) definitionOf(statement string, n int, parent func([]string) (int, record.TablePath)) dialect.TableDefinition {
+	statement = versioned.ReplaceAllString(statement, "$1")
 	t, _ := sqltext.ParseTable(statement, sqltext.MySQL) // a view has no definition
 	out := dialect.DefinitionOf(statement, t, n, parent)
 	counter := ""
@@ -70,15 +71,15 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 		return usesSequence
 	})
 	for i, c := range out.Clauses {
+		if needsParentheses(c, t) {
+			out.Clauses[i].Native = "DEFAULT (" + c.Expression + ")"
+		}
 		if c.Kind != dialect.AutoIncrement {
 			continue
 		}
 		counter = c.Column
-		if m := nextKey.FindStringSubmatch(t.Options); m != nil {
-			out.After = append(out.After, restart(m[1]))
-			if next, err := strconv.ParseInt(m[1], 10, 64); err == nil {
-				out.Clauses[i].Last = new(next - 1)
-			}
+		if next := nextKey(t.Options); next > 1 && next <= math.MaxInt64 {
+			out.Clauses[i].Last = new(int64(next - 1))
 		}
 	}
 	for _, c := range t.Columns {
@@ -113,16 +114,17 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 	return out
 }
 
-// restart sets the next key of a table. The server keeps it above the keys in the table.
-func restart(next string) dialect.Object {
-	return dialect.Object{About: "next value of AUTO_INCREMENT", SQL: "ALTER TABLE ", Tail: " AUTO_INCREMENT = " + next}
+// needsParentheses reports whether MySQL takes a default of MariaDB only as an expression.
+func needsParentheses(c dialect.ColumnClause, t sqltext.Table) bool {
+	ts := sqltext.Scan(c.Expression, sqltext.MySQL)
+	large := slices.ContainsFunc(t.Columns, func(column sqltext.Column) bool {
+		typ := column.Type.At(0).Text
+		return column.Name == c.Column && (strings.HasSuffix(typ, "text") || strings.HasSuffix(typ, "blob"))
+	})
+	return c.Kind == dialect.Default && !ts.At(0).Is("(", "current_timestamp") && (large || ts.At(1).Is("("))
 }
 
 // Generator implements dialect.Definer.
-func (server) Generator(_ record.TablePath, column, _ string, key []string, last *int64) (dialect.Generator, bool) {
-	g := dialect.Generator{Clause: "AUTO_INCREMENT"}
-	if last != nil && *last > 0 {
-		g.After = []dialect.Object{restart(fmt.Sprint(uint64(*last) + 1))}
-	}
-	return g, len(key) > 0 && key[0] == column
+func (server) Generator(_ record.TablePath, column, _ string, key []string) (dialect.Generator, bool) {
+	return dialect.Generator{Clause: "AUTO_INCREMENT"}, len(key) > 0 && key[0] == column
 }

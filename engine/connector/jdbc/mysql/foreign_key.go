@@ -74,9 +74,21 @@ func (server) Orphan(err error) bool {
 	return errors.As(err, &e) && (e.Number == 1216 || e.Number == 1452)
 }
 
-// MoveTogether implements dialect.Linker. The server would check each row, so the job checks the foreign keys instead; nothing cascades
-// meanwhile. DROP TABLE ends the transaction, so another one begins.
-func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
+// MoveTogether implements dialect.Linker. DROP TABLE ends the transaction, so another one begins.
+func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) (err error) {
+	if slices.ContainsFunc(m.ForeignKeys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside }) {
+		err = d.moveUnchecked(ctx, conn, m)
+	} else if err = m.Verify(ctx, conn, dialect.ForeignKey.Acts); err == nil {
+		err = dialect.ExecAll(ctx, conn, d, m.Statements()...)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(m.Drop(ctx, conn), dialect.ExecAll(ctx, conn, d, d.Begin()))
+}
+
+// moveUnchecked checks the foreign keys itself, because the server would do so for each row. Nothing cascades meanwhile.
+func (d server) moveUnchecked(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
 	if m.Replace {
 		hidden, err := d.mayHide(ctx, conn, m.Tables[0].To)
 		if err != nil {
@@ -93,8 +105,5 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 	if err == nil && m.Replace { // other sessions may have referred to a row until it was deleted
 		err = m.Verify(ctx, conn, func(k dialect.ForeignKey) bool { return k.From == dialect.Outside })
 	}
-	if err = errors.Join(err, dialect.ExecAll(context.WithoutCancel(ctx), conn, d, "SET foreign_key_checks = 1")); err != nil {
-		return err
-	}
-	return errors.Join(m.Drop(ctx, conn), dialect.ExecAll(ctx, conn, d, d.Begin()))
+	return errors.Join(err, dialect.ExecAll(context.WithoutCancel(ctx), conn, d, "SET foreign_key_checks = 1"))
 }

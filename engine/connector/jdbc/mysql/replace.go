@@ -101,6 +101,9 @@ func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Repl
 				return err
 			}
 		}
+		if err := d.keepNextKey(ctx, conn, r); err != nil {
+			return err
+		}
 		rename := fmt.Sprintf("RENAME TABLE %s TO %s, %s TO %s", d.Table(r.Table), d.Table(past), d.Table(staging), d.Table(r.Table))
 		if err := dialect.ExecAll(ctx, conn, d, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s LIKE %s", d.Table(r.Table), d.Table(staging)), rename); err != nil {
 			return err

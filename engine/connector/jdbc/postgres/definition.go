@@ -72,19 +72,14 @@ func addClauses(t *dialect.TableDefinition, row []string) {
 	}
 }
 
-const listConstraints = `SELECT r.n, k.conname, k.contype::text, pg_get_constraintdef(k.oid), CASE WHEN k.convalidated THEN pg_get_expr(k.conbin, k.conrelid) END, k.condeferrable::text
+const listConstraints = `SELECT r.n, k.conname, k.contype::text, pg_get_constraintdef(k.oid), CASE WHEN k.convalidated THEN pg_get_expr(k.conbin, k.conrelid) END
 FROM ` + namedTables + ` JOIN pg_constraint k ON k.conrelid = r.oid AND k.contype IN ('c', 'p', 'u', 'x') ORDER BY r.n, k.oid`
 
 func addConstraint(t *dialect.TableDefinition, row []string) {
-	switch name, kind, definition := row[0], row[1], row[2]; kind {
-	case "c":
+	if name, kind, definition := row[0], row[1], row[2]; kind == "c" {
 		t.Checks = append(t.Checks, dialect.Check{Name: name, Condition: row[3], Native: definition})
-	case "p":
-		if t.KeyName = name; row[4] == "true" {
-			t.LeftOut = append(t.LeftOut, "DEFERRABLE of primary key "+name)
-		}
-	default:
-		t.Indexes = append(t.Indexes, dialect.Index{Name: name, Constraint: "CONSTRAINT " + dialect.ANSI{}.Quote(name) + " " + definition})
+	} else {
+		t.Indexes = append(t.Indexes, dialect.Index{Name: name, Primary: kind == "p", Constraint: "CONSTRAINT " + dialect.ANSI{}.Quote(name) + " " + definition})
 	}
 }
 
@@ -101,7 +96,8 @@ const listLeftOut = `SELECT r.n, x.about FROM ` + namedTables + ` JOIN (
   UNION ALL SELECT ev_class, 'rule ' || rulename FROM pg_rewrite WHERE rulename <> '_RETURN'
   UNION ALL SELECT polrelid, 'policy ' || polname FROM pg_policy
   UNION ALL SELECT oid, 'row-level security' FROM pg_class WHERE relrowsecurity
-  UNION ALL SELECT oid, CASE relkind WHEN 'p' THEN 'partitioning' ELSE 'foreign server' END FROM pg_class WHERE relkind IN ('p', 'f')
+  UNION ALL SELECT oid, CASE relkind WHEN 'p' THEN 'partitioning, with the indexes of single partitions' ELSE 'foreign server' END FROM pg_class WHERE relkind IN ('p', 'f')
+  UNION ALL SELECT oid, 'replica identity' FROM pg_class WHERE relreplident <> 'd'
   UNION ALL SELECT inhrelid, 'inheritance from ' || inhparent::regclass FROM pg_inherits) x(oid, about) ON x.oid = r.oid ORDER BY 1, 2`
 
 func addLeftOut(t *dialect.TableDefinition, row []string) { t.LeftOut = append(t.LeftOut, row[0]) }

@@ -111,7 +111,7 @@ func definitionOf(statement string, n int, find func(string) int) dialect.TableD
 }
 
 // Generator implements dialect.Definer. Only the alias of the row ID generates keys.
-func (files) Generator(_ record.TablePath, column, _ string, key []string, _ *int64) (dialect.Generator, bool) {
+func (files) Generator(_ record.TablePath, column, _ string, key []string) (dialect.Generator, bool) {
 	return dialect.Generator{Type: "INTEGER"}, slices.Equal(key, []string{column})
 }
 

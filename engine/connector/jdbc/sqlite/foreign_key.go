@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"slices"
 
 	"modernc.org/sqlite"
@@ -65,4 +66,26 @@ func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves
 		return err
 	}
 	return m.Drop(ctx, conn)
+}
+
+// Violations implements dialect.LateChecker.
+func (d files) Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []string, err error) {
+	find := finder(tables)
+	var children []string
+	const list = `SELECT DISTINCT s.name, f."table" FROM sqlite_schema s, pragma_foreign_key_list(s.name) f WHERE s.type = 'table' ORDER BY 1`
+	err = dialect.Texts(ctx, conn, d, list, nil, func(row []string) {
+		if find(row[0]) != dialect.Outside || find(row[1]) != dialect.Outside {
+			children = append(children, row[0])
+		}
+	})
+	for _, child := range slices.Compact(children) {
+		failed := dialect.Texts(ctx, conn, d, "SELECT parent, count(*) FROM pragma_foreign_key_check(?) GROUP BY parent", []any{child}, func(row []string) {
+			out = append(out, fmt.Sprintf("%s rows of table %s refer to rows that table %s lacks", row[1], child, row[0]))
+		})
+		if cause := new(dialect.StatementError); errors.As(failed, &cause) && d.Classify(failed) == dialect.Permanent { // the parent has no such key
+			out, failed = append(out, cause.Error()), nil
+		}
+		err = errors.Join(err, failed)
+	}
+	return out, err
 }

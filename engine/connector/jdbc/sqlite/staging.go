@@ -65,7 +65,7 @@ WHERE i."unique" = 1 AND i.origin = 'c' AND i.partial = 0 AND c.key = 1 ORDER BY
 }
 
 // Replace renames the new table, which costs the same for any number of rows. Triggers and foreign keys must see the rows,
-// so a table that has some gets them one by one.
+// so a table that has some gets them one by one. So does one with AUTOINCREMENT, which keeps its last key.
 func (d files) Replace(ctx context.Context, conn *sql.Conn, from, to record.TablePath, create []string) ([]string, error) {
 	watched, own, staged := false, []string(nil), []string(nil)
 	const list = `SELECT type, sql, tbl_name = ? COLLATE NOCASE, name, foreign_keys FROM sqlite_schema, pragma_foreign_keys
@@ -82,7 +82,7 @@ WHERE sql IS NOT NULL AND (tbl_name = ? COLLATE NOCASE OR tbl_name = ? COLLATE N
 		if err := rows.Scan(&kind, &text, &target, &name, &keys); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
-		watched = watched || keys || kind == "trigger"
+		watched = watched || keys || kind == "trigger" || strings.Contains(strings.ToUpper(text), "AUTOINCREMENT")
 		switch {
 		case kind == "table" && target:
 			exists, table = true, name // in its own case

@@ -79,7 +79,7 @@ func beginsClause(ts Tokens, i int, f Flavor) bool {
 		return false
 	case t.Is("NOT"):
 		return ts.At(i + 1).Is("NULL")
-	case t.Is("ON", "COMMENT", "AUTO_INCREMENT", "INVISIBLE", "WITHOUT"):
+	case t.Is("ON", "COMMENT", "AUTO_INCREMENT", "INVISIBLE", "SRID", "WITHOUT"):
 		return f == MySQL
 	default:
 		return t.Is("NULL", "DEFAULT", "GENERATED", "AS", "CHECK", "COLLATE", "REFERENCES", "PRIMARY", "UNIQUE")
