@@ -39,7 +39,9 @@ func TestTheSameCommandResumes(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			source, target, state := heldCopy(t, kind)
-			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job")
+			source.run("CREATE TABLE added AS SELECT 1 AS n")
+			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job", "are not read; run the job again for them", "tables=added")
+			target.expect("SELECT to_regclass('added') IS NULL", "t")
 			target.expect("SELECT count(*), count(DISTINCT n), sum(n) FROM log", "200000 100000 9999900000")
 			checkShop(target, true)
 		})
@@ -50,7 +52,6 @@ func TestAResumedCopyNoticesChanges(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(source, target database){
 		"its rows before the saved position have changed": func(source, _ database) { source.run("UPDATE log SET n = -1 WHERE ctid = '(0,1)'") },
-		"table added was created in the source":           func(source, _ database) { source.run("CREATE TABLE added AS SELECT 1 AS n") },
 		"but the job has written 200000": func(_, target database) {
 			target.run("TRUNCATE " + target.run("SELECT tablename FROM pg_tables WHERE tablename LIKE 'log_seikan%'"))
 		},

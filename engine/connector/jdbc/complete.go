@@ -88,42 +88,31 @@ func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement s
 	}
 }
 
-// checkResumed compares the ledger of a job that was resumed with its tables. A table that a pattern finds only now has not been read. With
-// UPSERT_DATA, that is an error, and so is a table that has lost rows, as when it was emptied in between.
+// checkResumed fails if a table has lost rows that the ledger counts as written, as when it was emptied before the job was resumed.
 func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
 	first, d := j.first, j.first.Dialect
-	if task.Attempt <= 1 || first.block.source == nil {
+	if task.Attempt <= 1 || first.dataMode != upsertData || first.block.rejects || first.block.source == nil {
 		return nil
 	}
 	l, _, err := first.keepLedger(ctx, conn, task)
 	if err != nil || l == nil {
 		return err
 	}
-	where, args := l.where(nil, "split_id <>", saveModeSplit)
+	where, args := l.where(nil)
 	written := map[string]int64{}
 	err = dialect.Texts(ctx, conn, d, "SELECT table_name, SUM(written_rows) FROM "+d.Quote(l.name)+where+" GROUP BY table_name", args, func(row []string) {
 		written[row[0]], _ = strconv.ParseInt(row[1], 10, 64)
 	})
-	if err != nil || len(written) == 0 { // an earlier attempt has finished
+	if err != nil {
 		return err
 	}
 	for _, s := range j.tables {
-		n, read := written[l.tableName(s.Input.Table())]
-		if t, err := first.block.source.find(s.Input.Table()); err == nil && t.matched && !t.onlyNew && !read {
-			if first.dataMode == upsertData {
-				return plugin.Permanent(fmt.Errorf("table %s was created in the source after the job began, so it has not been read; run the job from the start", s.Input.Table()))
-			}
-			task.Log.Warn("the table was created in the source after the job began, so it has not been read; run the job again", "table", s.Input.Table())
-		}
-		if first.dataMode != upsertData || first.block.rejects {
-			continue
-		}
 		var rows int64
 		count := "SELECT COUNT(*) FROM " + d.Table(s.Path)
 		if err := conn.QueryRowContext(ctx, count).Scan(&rows); err != nil {
 			return dialect.Failed(d, err, count)
 		}
-		if rows < n {
+		if n := written[l.tableName(s.Input.Table())]; rows < n {
 			return plugin.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -63,7 +62,7 @@ func (b *block) definitions(ctx context.Context) (*definitions, error) {
 	}
 	db, conn, err := await(ctx, s.d, s.c)
 	if err == nil {
-		out.Definitions, err = d.Define(ctx, conn, paths, slices.ContainsFunc(s.tables, func(t *table) bool { return t.matched }))
+		out.Definitions, err = d.Define(ctx, conn, paths, s.hasPattern())
 		err = errors.Join(err, release(conn, err == nil), db.Close())
 	}
 	if err != nil {

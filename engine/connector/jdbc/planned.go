@@ -1,8 +1,12 @@
 package jdbc
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"seikan/engine/plugin"
 )
@@ -36,4 +40,47 @@ func (p *planned) read(s *plugin.State) error {
 		return fmt.Errorf("reading the saved state of the Jdbc source: %w", err)
 	}
 	return nil
+}
+
+// noMoreTables follows the tables of a pattern once all are divided. Earlier versions take it for the name of a table.
+const noMoreTables = ""
+
+// leaveOutNewTables removes the tables that a pattern finds only now, if the job is restored with all its splits. Nothing would read
+// them, but a sink would create their targets, or replace them by nothing.
+func (s *source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
+	if job.Saved == nil || !s.hasPattern() {
+		return nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	var saved planned
+	if err == nil && state != nil {
+		err = saved.read(state)
+	}
+	known := map[string]bool{}
+	for _, name := range saved.Tables {
+		known[name] = true
+	}
+	if err != nil || !known[noMoreTables] {
+		return err
+	}
+	var late []string
+	kept := slices.DeleteFunc(slices.Clone(s.tables), func(t *table) bool {
+		isNew := t.matched && !known[t.schema.Table()]
+		if isNew {
+			late = append(late, t.schema.Table())
+		}
+		return isNew
+	})
+	if len(kept) == 0 {
+		return plugin.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
+	}
+	if s.tables = kept; late != nil && job.Log != nil {
+		job.Log.Warn("tables that were created after the job began are not read; run the job again for them", "tables", strings.Join(late, ", "))
+	}
+	return nil
+}
+
+// hasPattern reports whether use_regex has found a table of the source.
+func (s *source) hasPattern() bool {
+	return slices.ContainsFunc(s.tables, func(t *table) bool { return t.matched })
 }

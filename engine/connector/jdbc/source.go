@@ -51,6 +51,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	s := &source{d: d, c: c, how: splittingOf(opts), snapshot: snapshot && job.ID != ""} // a check reads only a few rows
 	s.how.parallelism = int64(max(job.Parallelism, 1))
 	if s.tables, err = tablesOf(ctx, conn, d, c, opts); err == nil {
+		err = s.leaveOutNewTables(ctx, job)
+	}
+	if err == nil {
 		s.index()
 		s.markLocalTimes()
 		s.warnOfZone(conn, job.Log)
@@ -268,6 +271,9 @@ func (e *enumerator) Snapshot() (plugin.State, error) {
 		if e.done[t.schema.Table()] {
 			out.Tables = append(out.Tables, t.schema.Table())
 		}
+	}
+	if len(out.Tables) == len(e.s.tables) && e.s.hasPattern() {
+		out.Tables = append(out.Tables, noMoreTables)
 	}
 	return out.write()
 }

@@ -73,7 +73,9 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 		return err
 	}
 	// The server would delete the orphans of a key that acts. It refuses the others by itself, also in tables that the user may not read.
-	if err := m.Verify(ctx, conn, func(k dialect.ForeignKey) bool { return k.Acts() || k.From != dialect.Outside && k.To != dialect.Outside }); err != nil {
+	if err := m.Verify(ctx, conn, func(k dialect.ForeignKey) bool {
+		return k.Acts() || k.From != dialect.Outside && k.To != dialect.Outside
+	}); err != nil {
 		return err
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "WITH "+strings.Join(parts, ",\n")+" SELECT 1"); err != nil {
