@@ -56,7 +56,9 @@ func (c *comparison) table(table *table, source, target *content) {
 			continue
 		}
 		if len(copies)+len(errors) != len(rows) {
-			c.differ(table, 0, "row %s is %d times in the source, %d times in the target and %d times rejected: %.300s", n, len(rows), len(copies), len(errors), fmt.Sprint(rows))
+			key := slices.Concat(table.primary, table.unique, []int{0})
+			c.differ(table, key[0], "row %s is %d times in the source, %d times in the target and %d times rejected; the key is %v: %.300s",
+				n, len(rows), len(copies), len(errors), key[:len(key)-1], fmt.Sprint(rows))
 			continue
 		}
 		for i, copied := range copies {

@@ -23,7 +23,7 @@ func (d mysql) types(t *testing.T, r *rand.Rand) ([]columnType, string) {
 		listed("uuid", true, "00000000-0000-0000-0000-000000000000", "ffffffff-ffff-ffff-ffff-ffffffffffff", "123e4567-e89b-12d3-a456-426614174000",
 			"023e4567-e89b-12d3-a456-526614174000"),
 		listed("inet4", true, "0.0.0.0", "255.255.255.255", "9.0.0.1", "10.0.0.1"), listed("inet6", true, "::", "::ffff:1.2.3.4", "2001:db8::1"),
-		textType("text COMPRESSED", 1000, mysqlText).keyless())
+		textType("char(20) COLLATE utf8mb4_nopad_bin", 20, mysqlText), textType("text COMPRESSED", 1000, mysqlText).keyless())
 	for name := range strings.FieldsSeq(d.run(t, "SELECT plugin_name FROM information_schema.plugins WHERE plugin_type = 'DATA TYPE'")) {
 		if !slices.ContainsFunc(all, func(c columnType) bool { return c.name == name }) {
 			t.Errorf("type %s of MariaDB has no generator", name)

@@ -68,6 +68,7 @@ func TestRangesBeginAtKeysThatAreNoOrdinaryArguments(t *testing.T) {
 	for name, db := range map[string]string{
 		"composite": postgresDB(t, "CREATE TYPE pair AS (a int, b text); CREATE TABLE t (k pair PRIMARY KEY); INSERT INTO t SELECT ROW(i, 'x')::pair FROM generate_series(1, 4) i; ANALYZE t"),
 		"regtype":   postgresDB(t, "CREATE TABLE t (k regtype PRIMARY KEY); INSERT INTO t VALUES ('int'), ('text'), ('date'), ('uuid'); ANALYZE t"),
+		"no pad":    mysqlServer(t, "mariadb", "CREATE TABLE t (k char(2) COLLATE utf8mb4_nopad_bin PRIMARY KEY)", `INSERT INTO t VALUES (''), ('\t'), ('\n'), ('a')`),
 		"zero date": mysqlServer(t, "mysql", "SET sql_mode = ''", "CREATE TABLE t (k date PRIMARY KEY)", "INSERT INTO t VALUES (0), ('2024-01-01'), ('2024-01-02'), ('2024-01-03')"),
 	} {
 		s := mustSource(t, db, "table_path = t\n split.size = 1")

@@ -42,7 +42,9 @@ func Row(ctx context.Context, conn *sql.Conn, target *jdbcurl.Target, t *record.
 	}
 	conditions, args := make([]string, len(key)), make([]driver.NamedValue, len(key))
 	for i, name := range t.PrimaryKey.Columns {
-		conditions[i] = d.Quote(name) + " = " + d.Compared(i+1, t.Columns[t.Index(name)])
+		column := t.Columns[t.Index(name)]
+		column.Name = "" // every index serves a test for equality
+		conditions[i] = d.Quote(name) + " = " + d.Compared(i+1, column)
 		args[i] = driver.NamedValue{Ordinal: i + 1, Value: key[i]}
 	}
 	statement := "SELECT " + strings.Join(columns, ", ") + " FROM " + d.Table(t.Path) + " WHERE " + strings.Join(conditions, " AND ")

@@ -72,6 +72,8 @@ func (d family) Compared(_ int, c record.Column) string {
 		return "CAST(? AS DECIMAL(65,30))"
 	case c.Type.Kind == record.Bytes && strings.HasPrefix(c.Source, "bit"):
 		return "CAST(CONV(HEX(?), 16, 10) AS UNSIGNED)"
+	case c.Name != "" && paddedInIndex(c): // no index applies to a bound that depends on the row
+		return "COALESCE(?, " + d.Quote(c.Name) + ")"
 	}
 	return "?"
 }
@@ -96,7 +98,7 @@ func (family) Selected(expr string, c record.Column) string {
 
 // Ascending sorts enumerations by their texts, as comparisons do. Nulls come first by themselves.
 func (d family) Ascending(expr string, c record.Column, exact bool) string {
-	if enumerated(c) {
+	if enumerated(c) || paddedInIndex(c) {
 		expr = "CONCAT(" + expr + ")"
 	}
 	if exact && c.Type.Kind == record.String {
@@ -112,6 +114,12 @@ func (family) Exact(expr string) string {
 
 func enumerated(c record.Column) bool {
 	return strings.HasPrefix(c.Source, "enum") || strings.HasPrefix(c.Source, "set")
+}
+
+// paddedInIndex reports whether an index has the values of a column in another order than comparisons, so that a range of it would
+// miss rows. MariaDB pads a CHAR with spaces in an index even if its collation does not, which puts "a" after "a\t".
+func paddedInIndex(c record.Column) bool {
+	return strings.HasPrefix(c.Source, "char(") && strings.Contains(c.Collation, "_nopad_")
 }
 
 func (family) Hash(expr string, parts int) string {
