@@ -94,7 +94,7 @@ AND NOT EXISTS (SELECT FROM pg_type WHERE typarray = t.oid)`
 			c = base[len(base)-1]
 		}
 		script += fmt.Sprintf("CREATE DOMAIN %s AS %s;\n", name, c.name)
-		c.name = name
+		c.name, c.key = name, c.key && c.name != "mood" // the server has no comparison operators for a domain over an enum
 		base = append(base, pgCast(c))
 	}
 	for i := range 2 {
