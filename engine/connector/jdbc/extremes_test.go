@@ -69,9 +69,10 @@ func TestRangesBeginAtKeysThatAreNoOrdinaryArguments(t *testing.T) {
 		"composite": postgresDB(t, "CREATE TYPE pair AS (a int, b text); CREATE TABLE t (k pair PRIMARY KEY); INSERT INTO t SELECT ROW(i, 'x')::pair FROM generate_series(1, 4) i; ANALYZE t"),
 		"regtype":   postgresDB(t, "CREATE TABLE t (k regtype PRIMARY KEY); INSERT INTO t VALUES ('int'), ('text'), ('date'), ('uuid'); ANALYZE t"),
 		"no pad":    mysqlServer(t, "mariadb", "CREATE TABLE t (k char(2) COLLATE utf8mb4_nopad_bin PRIMARY KEY)", `INSERT INTO t VALUES (''), ('\t'), ('\n'), ('a')`),
+		"zero year": mysqlServer(t, "mysql", "CREATE TABLE t (k year PRIMARY KEY)", "INSERT INTO t VALUES (0), (1901), (2000), (2155)"),
 		"zero date": mysqlServer(t, "mysql", "SET sql_mode = ''", "CREATE TABLE t (k date PRIMARY KEY)", "INSERT INTO t VALUES (0), ('2024-01-01'), ('2024-01-02'), ('2024-01-03')"),
 	} {
-		s := mustSource(t, db, "table_path = t\n split.size = 1")
+		s := mustSource(t, db, "table_path = t\n split.size = 1\n split.even-distribution.factor.upper-bound = 1000")
 		task, bad := tolerant(t)
 		splits := splitsOf(t, s)
 		if got, err := readAll(t, s, task, splits...); err != nil || len(got)+len(*bad) != 4 {

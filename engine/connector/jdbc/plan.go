@@ -220,6 +220,9 @@ func number(v driver.Value) (float64, bool) {
 	return 0, false
 }
 
+// firstYear is the least value of MySQL's YEAR after 0. The server takes a bound between them for a two-digit year, or finds no rows below it.
+const firstYear = 1901
+
 // even divides [low, high] into ranges of equal width. The first and last range are unbounded.
 func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	if p.t.column.typ.Kind == record.Decimal && p.d.Typed() {
@@ -241,6 +244,9 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	}
 	var cuts []driver.Value
 	if aok && bok {
+		if source := p.t.columnOf(*p.t.column).Source; source == "year" || source == "year(4)" {
+			a = max(a, firstYear)
+		}
 		width := uint64(b) - uint64(a) // correct even if the difference overflows int64
 		if b < a {
 			width = 0
