@@ -172,10 +172,10 @@ func TestPipelineLeavesADrainingNodeFromACheckpoint(t *testing.T) {
 		want(t, "1/1 begins on a:5801 c:5801")
 }
 
-// State blobs are written once every node reads them.
+// State blobs are written once every node reads them, and sinks rely on being completed once every node does that.
 func TestStateBlobsAreWrittenOnceAllNodesReadThem(t *testing.T) {
 	t.Parallel()
-	reads := func(f *NodeSnapshot) { f.Info.StateBlobs = true }
+	reads := func(f *NodeSnapshot) { f.Info.StateBlobs, f.Info.Completes = true, true }
 	unheard := func(f *NodeSnapshot) {
 		f.Dead, f.Info = true, rpc.NodeInfo{ID: f.Info.ID, Incarnation: f.Info.Incarnation}
 	} // see Cluster.MarkDead
@@ -188,6 +188,9 @@ func TestStateBlobsAreWrittenOnceAllNodesReadThem(t *testing.T) {
 			for _, s := range specs {
 				if s.StateBlobs != (c.want && s.Role == rpc.Coordinator) {
 					t.Errorf("%v: %s may write pieces: %v", instance, s.Role, s.StateBlobs)
+				}
+				if s.Completes != c.want {
+					t.Errorf("%v: %s is told that sinks are completed: %v", instance, s.Role, s.Completes)
 				}
 			}
 		}

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed"
 )
 
 func family(kind string) string { return strings.Replace(kind, "mariadb", "mysql", 1) }
@@ -45,6 +47,14 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestThePrintedJobRunsOnACluster(t *testing.T) {
+	t.Parallel()
+	source, target := newShop(t, "postgres"), newDatabase(t, "postgres", "")
+	c := testbed.StartCluster(t, 1, testbed.Options{})
+	c.WaitStatus(c.Submit(c.Nodes[0], read(t, printedJob(t, "", source.url, target.url))), "FINISHED")
+	checkShop(target, true)
 }
 
 // checkShop uses a copy of the shop. remembers says that it does not reuse the keys of deleted rows.
