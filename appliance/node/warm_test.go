@@ -67,9 +67,10 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 				}
 			}
 			sqliteOpened.Unlock()
-			// Each job has one task for the save modes, one that writes, and one that cleans up when the other may still be closing.
-			if most := map[bool]int{true: 3, false: 6}[keep]; opened > most || !keep && opened < most {
-				t.Errorf("two jobs have opened %d connections, want %d", opened, most)
+			// Each job applies its save modes, writes, completes its target and cleans up. The last two may find the writer's connection
+			// still in use, or just released.
+			if want := map[bool][2]int{true: {1, 3}, false: {4, 8}}[keep]; opened < want[0] || opened > want[1] {
+				t.Errorf("two jobs have opened %d connections, want %d to %d", opened, want[0], want[1])
 			}
 		})
 	}

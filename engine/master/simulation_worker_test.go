@@ -98,7 +98,7 @@ func (sw *simWorker) report() {
 	}
 	s.seq++
 	s.sent[s.seq] = sw.wall()
-	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining, Volumes: true, Waits: sw.n.waits()},
+	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining, Volumes: true, Completes: true, Waits: sw.n.waits()},
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
 	for _, t := range sw.tasks {
 		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind})
