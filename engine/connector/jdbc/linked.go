@@ -116,11 +116,13 @@ func (s *sink) addReplacement(ctx context.Context, conn *sql.Conn, job string, i
 
 // replacingMove returns the move of all columns, or nil if one of the two tables is missing.
 func replacingMove(ctx context.Context, conn *sql.Conn, r dialect.Replacement, index int) (*dialect.Move, error) {
-	infos, err := dialect.DescribeAll(ctx, conn, r.Dialect, []record.TablePath{r.Table, r.Staging})
-	if err != nil || slices.Contains(infos, nil) {
+	info, err := r.Dialect.Describe(ctx, conn, r.Staging)
+	if info != nil {
+		info, err = r.Dialect.Describe(ctx, conn, r.Table)
+	}
+	if err != nil || info == nil {
 		return nil, err
 	}
-	info := infos[0]
 	m := &dialect.Move{Index: index, From: r.Staging, To: r.Table, Info: info,
 		Columns: slices.DeleteFunc(info.Schema.Names(), func(c string) bool { return slices.Contains(info.Generated, c) })}
 	if keys := dialect.KeysOf(info.Schema); len(keys) > 0 {

@@ -22,6 +22,16 @@ func (d family) Describe(ctx context.Context, conn *sql.Conn, path record.TableP
 	return infos[0], nil
 }
 
+// Describe first asks whether the table exists. Staging tables and markers mostly do not, and planning the full query takes milliseconds.
+func (d server) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
+	const ask = "SELECT to_regclass($1) IS NOT NULL"
+	var exists bool
+	if err := conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&exists); err != nil || !exists {
+		return nil, dialect.Failed(d, err, ask)
+	}
+	return d.family.Describe(ctx, conn, path)
+}
+
 // DescribeAll implements dialect.BulkDescriber.
 func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	return d.describeAll(ctx, conn, paths)
