@@ -1,11 +1,11 @@
-import type { ChildProcess } from 'node:child_process'
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { createServer, connect, type Socket } from 'node:net'
 
 import { afterAll, inject, test } from 'vitest'
 
 import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible } from './checks'
-import { end, start } from './cluster'
+import { end, program, start } from './cluster'
 import { freePorts } from './ports'
 
 const open = useBrowser()
@@ -17,7 +17,11 @@ test('an open page recovers after the master was killed, and shows the node that
   const { page } = await open()
   await visit(page, '/nodes')
   await page.getByRole('heading', { name: '3 nodes online' }).waitFor()
-  const name = await page.locator('tr', { hasText: 'Master' }).locator('.name').innerText()
+  const master = page.locator('tr', { hasText: 'Master' }).locator('.name')
+  const { addr: serving = '', home = '' } = cluster.nodes[0] ?? {}
+  // An election may have made the node master that serves the console to all tests.
+  if ((await master.innerText()) === serving) execFileSync(program, ['cluster', 'transfer', '--at', serving], { env: { ...process.env, SEATUNNEL_HOME: home } })
+  const name = await master.filter({ hasNotText: serving }).innerText()
   const node = cluster.nodes.find(n => n.addr === name)
   if (!node) throw new Error(`the master ${name} is not a node of the cluster`)
   process.kill(node.pid, 'SIGKILL')
