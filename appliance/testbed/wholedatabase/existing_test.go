@@ -82,3 +82,18 @@ func TestTablesThatDifferInCaseAreBothReplaced(t *testing.T) {
 		contains(t, seikan(t, t.TempDir(), 1, "copy", source.url, newDatabase(t, "sqlite", "").url, flag), "would both be written")
 	}
 }
+
+// A row that is updated in place must also get the spelling of its key.
+func TestAKeyGetsItsNewCase(t *testing.T) {
+	t.Parallel()
+	for kind, text := range map[string]string{"mariadb": "varchar(9)", "postgres": "citext", "sqlite": "text COLLATE NOCASE"} {
+		tables := map[string]string{"postgres": "CREATE EXTENSION citext; "}[kind] +
+			fmt.Sprintf("CREATE TABLE p (k %s PRIMARY KEY); CREATE TABLE outside (k %[1]s, FOREIGN KEY (k) REFERENCES p (k)); INSERT INTO p VALUES ", text)
+		source, target := newDatabase(t, kind, tables+"('ABC')"), newDatabase(t, kind, tables+"('abc')")
+		seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--replace", "--tables", "p")
+		target.expect("SELECT k FROM p", "ABC")
+		source.run("UPDATE p SET k = 'Abc'")
+		seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--tables", "p")
+		target.expect("SELECT k FROM p", "Abc")
+	}
+}

@@ -123,12 +123,9 @@ func replacingMove(ctx context.Context, conn *sql.Conn, r dialect.Replacement, i
 	if err != nil || info == nil {
 		return nil, err
 	}
-	m := &dialect.Move{Index: index, From: r.Staging, To: r.Table, Info: info,
-		Columns: slices.DeleteFunc(info.Schema.Names(), func(c string) bool { return slices.Contains(info.Generated, c) })}
-	if keys := dialect.KeysOf(info.Schema); len(keys) > 0 {
-		m.Key = keys[0]
-	}
-	return m, nil
+	m := dialect.ReplacingMove(r.Staging, r.Table, info)
+	m.Index = index
+	return &m, nil
 }
 
 // replacingAlone returns the move that replaces the rows of the table while others keep referring to them, or nil if none does.

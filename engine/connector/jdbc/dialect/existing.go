@@ -27,7 +27,7 @@ func (s *Target) UpsertClause() string {
 	if d, ok := s.Dialect.(TableUpserter); ok {
 		return d.UpsertInto(s)
 	}
-	return s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others()))
+	return s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Updated()))
 }
 
 // TableUpserter is a dialect whose upsert depends on the definition of the table.

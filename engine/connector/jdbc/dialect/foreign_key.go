@@ -58,9 +58,22 @@ type Moves struct {
 	Log         *slog.Logger
 }
 
-// Others returns the columns that are not in the key.
-func (m Move) Others() []string {
-	return slices.DeleteFunc(slices.Clone(m.Columns), func(c string) bool { return slices.Contains(m.Key, c) })
+// ReplacingMove returns the move that gives the rows of a table all stored columns of the staged ones, by its first key.
+func ReplacingMove(from, to record.TablePath, info *TableInfo) Move {
+	m := Move{From: from, To: to, Info: info, Columns: slices.DeleteFunc(info.Schema.Names(), func(c string) bool { return slices.Contains(info.Generated, c) })}
+	if keys := KeysOf(info.Schema); len(keys) > 0 {
+		m.Key = keys[0]
+	}
+	return m
+}
+
+// Updated returns the columns that an existing row takes from the staged one. They include texts in the key, because keys that the table
+// takes for equal may differ, as in case.
+func (m Move) Updated() []string {
+	return slices.DeleteFunc(slices.Clone(m.Columns), func(c string) bool {
+		i := m.Info.Schema.Index(c)
+		return slices.Contains(m.Key, c) && (i < 0 || m.Info.Schema.Columns[i].Type.Kind != record.String)
+	})
 }
 
 // Insert returns the statement that copies the staged rows. It ends with a condition, which an upsert may follow.
@@ -78,7 +91,7 @@ func (m Move) Upsert(d Dialect) string {
 	if m.Key == nil {
 		return m.Insert(d)
 	}
-	return m.Insert(d) + d.Upsert(m.Key, m.Others())
+	return m.Insert(d) + d.Upsert(m.Key, m.Updated())
 }
 
 // Missing returns the WHERE clause for the old rows whose key is not staged, or "" for all rows if there is no key.

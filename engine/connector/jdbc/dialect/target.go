@@ -17,6 +17,7 @@ type Target struct {
 	Computed   []int      // input columns that the table computes itself
 	Upsert     bool       // if false, use INSERT and UPDATE
 	InsertOnly bool       // write +U as INSERT, too
+	UpdatesKey bool       // an upsert also sets the texts in the key, which may differ from those that the table takes for equal
 }
 
 // Stored returns the input columns that an INSERT sets.
@@ -33,6 +34,13 @@ func (s *Target) Stored() []int {
 // Others returns the input columns that are not part of the key.
 func (s *Target) Others() []int {
 	return slices.DeleteFunc(s.Stored(), func(i int) bool { return slices.Contains(s.Keys, i) })
+}
+
+// Updated returns the input columns that an upsert sets in an existing row.
+func (s *Target) Updated() []int {
+	return slices.DeleteFunc(s.Stored(), func(i int) bool {
+		return slices.Contains(s.Keys, i) && !(s.UpdatesKey && s.Existing(i) != nil && s.Existing(i).Type.Kind == record.String)
+	})
 }
 
 // Names returns the names that input columns have in the table.

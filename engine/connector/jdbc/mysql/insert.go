@@ -69,7 +69,7 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 	}
 	t.head = fmt.Sprintf("INSERT INTO %s (%s) VALUES ", d.Table(s.Path), strings.Join(dialect.QuoteAll(d, t.names), ", "))
 	if s.Upserts() {
-		t.tail = s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Others()))
+		t.tail = s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Updated()))
 	}
 	if _, itself := s.Dialect.(server); itself { // and not a product that only speaks like it
 		var err error

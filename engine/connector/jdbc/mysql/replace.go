@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -166,34 +167,19 @@ func (d family) exchange(ctx context.Context, conn *sql.Conn, r dialect.Replacem
 
 // rowsOf returns the statements that replace all rows. Those to which foreign keys may refer are updated.
 func (d family) rowsOf(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error) {
-	move, err := d.Move(ctx, conn, from, to)
-	if err != nil {
-		return nil, err
-	}
 	info, err := d.Describe(ctx, conn, to)
 	if err != nil || info == nil {
-		return nil, err
+		return nil, cmp.Or(err, fmt.Errorf("table %s no longer exists", to))
 	}
-	keys := dialect.KeysOf(info.Schema)
-	if len(keys) == 0 {
-		return append([]string{"DELETE FROM " + d.Table(to)}, move...), nil
+	m, remove := dialect.ReplacingMove(from, to, info), "DELETE FROM "+d.Table(to)
+	if m.Key != nil {
+		remove = d.deleteMissing(from, to, m.Key)
 	}
-	var others []string
-	for _, c := range info.Schema.Names() {
-		if !slices.Contains(keys[0], c) && !slices.Contains(info.Generated, c) {
-			others = append(others, c)
-		}
-	}
-	// The columns get other names, so that those of the update are clear.
-	var into, renamed []string
-	for i, c := range append(slices.Clone(keys[0]), others...) {
-		into, renamed = append(into, d.Quote(c)), append(renamed, fmt.Sprintf("%s AS seikan_%d", d.Quote(c), i))
-	}
-	insert := fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM (SELECT %s FROM %s) seikan", d.Table(to), strings.Join(into, ", "), strings.Join(renamed, ", "), d.Table(from))
-	return []string{d.deleteMissing(from, to, keys[0]), insert + d.Upsert(keys[0], others), move[1]}, nil
+	return []string{remove, m.Upsert(d), "DROP TABLE " + d.Table(from)}, nil
 }
 
-// deleteMissing returns the statement that deletes the rows of to whose key is not in from.
+// deleteMissing returns the statement that deletes the rows of to whose key is not in from. Unlike Move.Missing, it has no alias,
+// which LOCK TABLES would have to name.
 func (d family) deleteMissing(from, to record.TablePath, key []string) string {
 	same := make([]string, len(key))
 	for i, k := range key {

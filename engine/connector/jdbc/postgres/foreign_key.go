@@ -37,7 +37,7 @@ WHERE k.contype = 'f' AND coalesce(cj.n, pj.n) IS NOT NULL AND coalesce(row_to_j
 	return out, err
 }
 
-// number returns an integer of a catalog.
+// number returns the value of an integer column of a catalog query that is never null, so that it cannot be invalid.
 func number(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n
@@ -61,7 +61,7 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 			insert += fmt.Sprintf(" AND (SELECT count(*) FROM seikan_gone%d) >= 0", i)
 		}
 		if t.Key != nil {
-			insert += d.upsertInto(t.To, t.Info, t.Key, t.Others())
+			insert += d.upsertInto(t.To, t.Info, t.Key, t.Updated())
 		}
 		parts = append(parts, fmt.Sprintf("seikan_new%d AS (%s)", i, insert))
 		statements = append(statements, "ANALYZE "+d.Table(t.From))

@@ -14,7 +14,7 @@ func (d server) UpsertInto(s *dialect.Target) string {
 	if deletesFirst(s) {
 		return ""
 	}
-	return d.upsertInto(s.Path, s.Info, s.Names(s.Keys), s.Names(s.Others()))
+	return d.upsertInto(s.Path, s.Info, s.Names(s.Keys), s.Names(s.Updated()))
 }
 
 // deletesFirst reports whether the key is deferrable, which ON CONFLICT does not support, and nothing is lost by deleting a row and inserting it
