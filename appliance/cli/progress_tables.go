@@ -61,6 +61,6 @@ func (l tableLines) print(all []task.TableProgress, tables int, active bool) {
 		}
 	}
 	if text != nil {
-		_, _ = l.out.Write(text) // the job goes on without its progress
+		_, _ = l.out.Write(text) // a failure to print progress must not stop the job
 	}
 }

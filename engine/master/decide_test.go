@@ -190,7 +190,7 @@ func TestStateBlobsAreWrittenOnceAllNodesReadThem(t *testing.T) {
 					t.Errorf("%v: %s may write pieces: %v", instance, s.Role, s.StateBlobs)
 				}
 				if s.Completes != c.want {
-					t.Errorf("%v: %s is told that sinks are completed: %v", instance, s.Role, s.Completes)
+					t.Errorf("%v: %s has Completes = %v, want %v", instance, s.Role, s.Completes, c.want)
 				}
 			}
 		}

@@ -26,7 +26,7 @@ type Job struct {
 	Previous Sink
 	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
 	Source Source
-	// AllowsRejected says that env.dirty lets the job go on after a rejected row.
+	// AllowsRejected says that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool

@@ -12,7 +12,7 @@ type block struct {
 	byInput   map[string]*sink
 	source    *source // nil unless the rows come unchanged from a Jdbc source
 	streaming bool
-	rejects   bool // the job goes on after a rejected row
+	rejects   bool // env.dirty allows rejected rows
 
 	mu       sync.Mutex
 	defined  *definitions     // nil until they are read

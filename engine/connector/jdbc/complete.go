@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -61,6 +62,10 @@ func (j *joined) advanceSequences(ctx context.Context, conn *sql.Conn, task plug
 		}
 		return nil, true
 	})
+	if plugin.IsPermanent(err) { // the rows are complete
+		task.Log.Warn("cannot find the sequences of the tables, so they are not advanced and inserts may fail", "reason", err)
+		return nil
+	}
 	for _, o := range advances {
 		reason, err := refusal(ctx, conn, j.first.Dialect, o.SQL)
 		if err != nil {
@@ -99,9 +104,9 @@ func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.T
 		return err
 	}
 	where, args := l.where(nil)
-	written := map[string]int64{}
+	written := map[string]string{}
 	err = dialect.Texts(ctx, conn, d, "SELECT table_name, SUM(written_rows) FROM "+d.Quote(l.name)+where+" GROUP BY table_name", args, func(row []string) {
-		written[row[0]], _ = strconv.ParseInt(row[1], 10, 64)
+		written[row[0]] = row[1]
 	})
 	if err != nil {
 		return err
@@ -112,7 +117,11 @@ func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.T
 		if err := conn.QueryRowContext(ctx, count).Scan(&rows); err != nil {
 			return dialect.Failed(d, err, count)
 		}
-		if n := written[l.tableName(s.Input.Table())]; rows < n {
+		n, err := strconv.ParseInt(cmp.Or(written[l.tableName(s.Input.Table())], "0"), 10, 64)
+		if err != nil {
+			return plugin.Permanent(fmt.Errorf("ledger table %s has an invalid number of rows for table %s: %w", l.name, s.Path, err))
+		}
+		if rows < n {
 			return plugin.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
 		}
 	}

@@ -17,7 +17,7 @@ var nextKeyOption = regexp.MustCompile(`^[^']* AUTO_INCREMENT=(\d+)`)
 // nextKey returns the next value of AUTO_INCREMENT in the options of a table, or 0.
 func nextKey(options string) (next uint64) {
 	if m := nextKeyOption.FindStringSubmatch(options); m != nil {
-		next, _ = strconv.ParseUint(m[1], 10, 64)
+		next, _ = strconv.ParseUint(m[1], 10, 64) // the server's counter has 64 bits
 	}
 	return next
 }
@@ -25,8 +25,9 @@ func nextKey(options string) (next uint64) {
 // nextKeyOf returns nextKey of a table. information_schema would have an old value.
 func (d family) nextKeyOf(ctx context.Context, conn *sql.Conn, path record.TablePath) (next uint64, err error) {
 	err = dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) {
-		t, _ := sqltext.ParseTable(row[1], sqltext.MySQL)
-		next = nextKey(t.Options)
+		if t, isTable := sqltext.ParseTable(row[1], sqltext.MySQL); isTable { // a view generates no keys
+			next = nextKey(t.Options)
+		}
 	})
 	return next, err
 }
@@ -39,7 +40,7 @@ func (d family) restart(path record.TablePath, next uint64) string {
 // Advances implements dialect.SequenceAdvancer. A table follows its keys by itself, but not those that the source has deleted.
 func (d server) Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(int, string) (*int64, bool)) (out []dialect.Object, err error) {
 	for n, path := range tables {
-		if last, _ := reached(n, ""); last != nil && *last > 0 {
+		if last, wanted := reached(n, ""); wanted && last != nil && *last > 0 {
 			next, err := d.nextKeyOf(ctx, conn, path)
 			if err != nil {
 				return nil, err

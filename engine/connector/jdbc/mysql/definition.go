@@ -35,11 +35,12 @@ func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 	if err != nil {
 		return nil, err
 	}
-	const others = `SELECT event_object_schema, event_object_table, 'trigger', trigger_name FROM information_schema.triggers WHERE trigger_schema = COALESCE(DATABASE(), trigger_schema)
-UNION ALL SELECT '', '', LOWER(table_type), table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type IN ('VIEW', 'SEQUENCE')
-UNION ALL SELECT '', '', LOWER(routine_type), routine_name FROM information_schema.routines WHERE routine_schema = DATABASE()
-UNION ALL SELECT '', '', 'event', event_name FROM information_schema.events WHERE event_schema = DATABASE()`
-	for query := range strings.SplitSeq(others, "\nUNION ALL ") { // their collations do not mix
+	for _, query := range []string{ // a UNION of them would mix collations
+		"SELECT event_object_schema, event_object_table, 'trigger', trigger_name FROM information_schema.triggers WHERE trigger_schema = COALESCE(DATABASE(), trigger_schema)",
+		"SELECT '', '', LOWER(table_type), table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type IN ('VIEW', 'SEQUENCE')",
+		"SELECT '', '', LOWER(routine_type), routine_name FROM information_schema.routines WHERE routine_schema = DATABASE()",
+		"SELECT '', '', 'event', event_name FROM information_schema.events WHERE event_schema = DATABASE()",
+	} {
 		err = cmp.Or(err, dialect.Texts(ctx, conn, d, query+" ORDER BY 3, 4", nil, func(row []string) {
 			if n := find(row[0], row[1]); n != dialect.Outside {
 				out.Tables[n].LeftOut = append(out.Tables[n].LeftOut, row[2]+" "+row[3])
@@ -60,7 +61,10 @@ var (
 // definitionOf reads the statement that creates table number n.
 func (d server) definitionOf(statement string, n int, parent func([]string) (int, record.TablePath)) dialect.TableDefinition {
 	statement = versioned.ReplaceAllString(statement, "$1")
-	t, _ := sqltext.ParseTable(statement, sqltext.MySQL) // a view has no definition
+	t, ok := sqltext.ParseTable(statement, sqltext.MySQL)
+	if !ok {
+		return dialect.TableDefinition{LeftOut: []string{"its definition, which is not a CREATE TABLE statement"}}
+	}
 	out := dialect.DefinitionOf(statement, t, n, parent)
 	counter := ""
 	out.Clauses = slices.DeleteFunc(out.Clauses, func(c dialect.ColumnClause) bool {
@@ -89,7 +93,11 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 		clause := dialect.ColumnClause{Column: c.Name, Kind: dialect.Enumeration}
 		members, _ := c.Type.Group()
 		for _, member := range members.Split() {
-			value, _ := member.At(0).Value(sqltext.MySQL)
+			value, isString := member.At(0).Value(sqltext.MySQL)
+			if !isString { // a hexadecimal member; without values, the enum is listed as left out
+				clause.Values = nil
+				break
+			}
 			clause.Values = append(clause.Values, value)
 		}
 		out.Clauses = append(out.Clauses, clause)

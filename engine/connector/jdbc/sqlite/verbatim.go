@@ -113,7 +113,7 @@ func (d files) convert(values arrow.Array, stored dialect.Cell, t record.Type) a
 		}
 		if b.Len() == i {
 			b.AppendNull()
-		} else { // add has appended a placeholder
+		} else { // add has appended a zero value before it failed
 			b.SetNull(i)
 		}
 	}
