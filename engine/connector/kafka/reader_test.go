@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -193,9 +194,15 @@ func TestATopicThatIsCreatedAnew(t *testing.T) {
 		if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
 			t.Fatal(err)
 		}
-		wait.For(t, "the topic is created anew", func() bool {
-			answer, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
-			return err == nil && answer.Err == nil
+		created, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wait.For(t, "the broker knows the new topic", func() bool { // until then, it accepts messages for the old one
+			request := kmsg.NewPtrMetadataRequest()
+			request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
+			answer, err := request.RequestWith(t.Context(), b.client)
+			return err == nil && len(answer.Topics) == 1 && answer.Topics[0].TopicID == created.ID
 		})
 		fresh := connect(t, b.address)
 		fresh.send(topic, 0, numbered(11, 18)...) // its offsets have grown past the saved one

@@ -3,10 +3,10 @@
 package kafka
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
-
-	"seikan/appliance/testbed/wait"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,20 +21,19 @@ func newTarget(t testing.TB, partitions int32) *target {
 	t.Helper()
 	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
 	name := "sink-" + regexp.MustCompile(`[^a-zA-Z0-9]+`).ReplaceAllString(t.Name(), "-")
+	name += fmt.Sprintf("-%x", time.Now().UnixNano()) // the broker accepts messages for a deleted topic after its name has been reused
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
 	if err != nil {
 		t.Fatal(err)
 	}
 	g := &target{t: t, broker: broker, topic: name, client: client}
-	g.delete(name)
 	req := kmsg.NewPtrCreateTopicsRequest()
 	topic := kmsg.NewCreateTopicsRequestTopic()
 	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = name, partitions, 1
 	req.Topics = append(req.Topics, topic)
-	wait.For(t, "the topic", func() bool { // a deleted one may still be there for a moment
-		resp, err := req.RequestWith(t.Context(), client)
-		return err == nil && resp.Topics[0].ErrorCode == 0
-	})
+	if resp, err := req.RequestWith(t.Context(), client); err != nil || resp.Topics[0].ErrorCode != 0 {
+		t.Fatalf("create topic %s: %+v, %v", name, resp, err)
+	}
 	awaitTopics(t, client, name)
 	t.Cleanup(func() {
 		g.delete(name)
