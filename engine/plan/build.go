@@ -29,6 +29,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	}
 	sources, transforms, sinks := read("source", file.Source), read("transform", file.Transform), read("sink", file.Sink)
 	common.Streaming, common.ConfigDir, common.Env = env.Streaming, filepath.Dir(file.Name), env.Raw
+	common.Mirror = env.Mirror
 	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true

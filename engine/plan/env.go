@@ -33,6 +33,7 @@ var EnvSpec = &option.Spec{
 		{Key: "shade.identifier", Type: option.String, Default: "default", Doc: "How secrets in this file are encrypted: default (they are not), base64 or aes.", Example: "base64"},
 		{Key: "shade.key-file", Type: option.String, Doc: "File with the key for shade.identifier = aes.", Example: "/data/shade.key"},
 		{Key: "guarantee", Group: option.Job, Type: option.Enum, Choices: []string{"strict", "best-effort"}, Default: "strict", Doc: "best-effort runs a job whose options ask for exactly-once where source and sink cannot keep it, with a warning."},
+		{Key: "mirror", Group: option.Job, Type: option.Bool, Default: false, Doc: "Whether change data capture keeps the target equal to the source, whatever that deletes: truncated rows, dropped partitions, and rows that leave a filter."},
 		{Key: "memory.bytes", Group: option.Job, Type: option.Long, Default: 16 << 20, Min: 1 << 20, Max: 1 << 40, Doc: "Bytes of rows a job may hold in its queues."},
 		{Key: "dirty.max-count", Group: option.Errors, Main: true, Type: option.Long, Default: 0, Min: 0, Max: 1 << 53, Doc: "Bad rows the job may skip; the next one fails it."},
 		{Key: "dirty.max-ratio", Group: option.Errors, Type: option.Double, Default: 0.0, Min: 0, Max: 1, Doc: "Share of bad rows the job may skip, judged at checkpoints and at the end."},
@@ -54,6 +55,7 @@ type Env struct {
 	RowsPerSecond      int64 // 0 means no limit
 	BytesPerSecond     int64 // 0 means no limit
 	BestEffort         bool
+	Mirror             bool
 	MemoryBytes        int64
 	Dirty              Dirty
 	Raw                *conf.Node
@@ -93,6 +95,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		RowsPerSecond:      o.Int("read_limit.rows_per_second"),
 		BytesPerSecond:     o.Int("read_limit.bytes_per_second"),
 		BestEffort:         o.String("guarantee") == "best-effort",
+		Mirror:             o.Bool("mirror"),
 		MemoryBytes:        o.Int("memory.bytes"),
 		Dirty:              Dirty{MaxCount: o.Int("dirty.max-count"), MaxRatio: o.Double("dirty.max-ratio"), Sink: o.Tree("dirty.sink")},
 		Raw:                v,

@@ -66,7 +66,9 @@ type SourceTraits struct {
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.Earlier)
 	// FindsTables says that its tables are those that exist when it is made. So the job is planned again for each attempt.
 	FindsTables bool
-	NodeBound   NodeAffinity
+	// Resyncs says that its enumerator is a TableReporter, and that its readers serve Task.Requests.
+	Resyncs   bool
+	NodeBound NodeAffinity
 }
 
 // Data is stored data that a source reads or a sink replaces.

@@ -26,6 +26,8 @@ type Job struct {
 	Previous Sink
 	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
 	Source Source
+	// Mirror says that the targets must equal the source, whatever that deletes (env.mirror).
+	Mirror bool
 	// AllowsRejected says that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
@@ -81,6 +83,11 @@ type Task struct {
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits
 	// (env.dirty) allow one more rejected row, else the error to fail with.
 	Dirty func(ctx context.Context, row DirtyRow) error
+	// Requests returns the requests for the tables of a source with the trait Resyncs, oldest first; it may include handled ones. It is cheap,
+	// safe for concurrent use, and complete when a reader is opened. It is nil if nobody can make requests.
+	Requests func() []TableRequest
+	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other tables, else nil. It may be nil.
+	Prunes func(table string) []string
 	// Earlier is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	Earlier Earlier
 }

@@ -77,6 +77,8 @@ type Batch struct {
 	// dropped from the batch. Rows that a transform has made of one have the same number.
 	// nil: row i is number From.Rows+1+i.
 	Ordinals []int64
+	// Pass is the resync of the table during which the rows are written, if that ends by deleting all others; else 0. See TableAction.
+	Pass int
 
 	Events *TimeRange             // event times, when the source knows them
 	Meta   map[string]arrow.Array // metadata columns by name, as long as Data

@@ -26,6 +26,8 @@ type SchemaChange struct {
 	Before, After *Schema
 	Changes       []ColumnChange
 	Statement     string // the source's own DDL, when there was one
+	// Disposable says that all rows are copied again and the target mirrors the source, so values that cannot be converted may be dropped.
+	Disposable bool
 }
 
 // ChangeKind is what happened to a column.
@@ -47,11 +49,30 @@ type ColumnChange struct {
 	After   string // Add: name of the column it follows, "" for the end
 }
 
+// TableAction asks the target of a table to delete rows whose keys the source does not know.
+type TableAction struct {
+	Kind  ActionKind `json:"kind"`
+	Table string     `json:"table"`
+	Pass  int        `json:"pass,omitempty"` // identifies a resync of the table, see Batch.Pass
+}
+
+// ActionKind is what a TableAction does.
+type ActionKind string
+
+// The kinds of actions.
+const (
+	Clear       ActionKind = "clear"   // delete all rows
+	BeginPass   ActionKind = "begin"   // record the keys of the batches of the pass from here on
+	EndPass     ActionKind = "end"     // delete the rows whose keys were not recorded, and forget the pass
+	AbandonPass ActionKind = "abandon" // forget the pass
+)
+
 // Event is what travels in the queue between stages: exactly one member is set.
 type Event struct {
 	Batch   *Batch
 	Barrier *Barrier
 	Change  *SchemaChange
+	Action  *TableAction
 }
 
 // Bytes is the event's share of a queue's byte budget.

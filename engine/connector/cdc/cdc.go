@@ -77,8 +77,21 @@ const (
 	Delete                   // Before is gone
 	Commit                   // the transaction ends; the log continues at Offset
 	Idle                     // nothing for these tables up to Offset
-	Columns                  // from here on, Table has the columns of Schema; the log continues at Offset, if that is set
-	Cleared                  // all rows of Table are gone (TRUNCATE)
+	Columns                  // from here on, Table has the definition of Schema; the log continues at Offset, if that is set
+	Cleared                  // all rows of Table are gone (TRUNCATE, or CREATE after DROP)
+	Altered                  // rows of Table have changed without row events, see Effect and Statement
+	Broken                   // the log has something about Table that cannot be decoded, see Err; it continues without the rows of Table
+)
+
+// Effect is what a statement has done to the rows of a table without row events. Several can be combined.
+type Effect uint8
+
+// The effects of statements. Swapping a table for another one has the first three; an online schema change only Rewrites.
+const (
+	Rewrites Effect = 1 << iota // a schema change has given rows values that the target cannot derive from the ColumnChanges
+	Adds                        // rows may have appeared or changed, as by attaching a partition
+	Removes                     // rows may be gone, as by dropping a partition
+	Drops                       // the table no longer exists
 )
 
 // Event is an entry of the log.
@@ -91,7 +104,9 @@ type Event struct {
 	Offset        Offset
 	Schema        *record.Schema
 	Changes       []record.ColumnChange // Columns: as the database names them, if it does
-	Statement     string                // Columns: the DDL, if there is one
+	Statement     string                // Columns, Cleared, Altered: the DDL, or else a description of what has happened
+	Effect        Effect                // Columns, Altered
+	Err           error                 // Broken: what was found, without advice on how to copy the table again
 	// Redefined are, for Columns, those that keep their name and type but have other values from here on, such as an enumeration with
 	// other members. The log must be opened with them, whatever the policy for schema changes is.
 	Redefined []record.ColumnChange

@@ -1,0 +1,76 @@
+package plugin
+
+import (
+	"context"
+
+	"seikan/engine/record"
+)
+
+// TableState says how the target of a source's table relates to that table.
+type TableState string
+
+// The states of a table.
+const (
+	TableWaiting   TableState = "waiting"     // its copy has not begun
+	TableCopying   TableState = "copying"     // its rows are being copied, for the first time or by a resync
+	TableFollowing TableState = "following"   // it is copied, and its changes are applied
+	TableDone      TableState = "done"        // the source has nothing more to read
+	TableOutOfSync TableState = "out_of_sync" // its changes are applied, but the target may differ until a resync
+	TableFailed    TableState = "failed"      // its changes are not applied until a resync
+)
+
+// TableStatus is the state of one table of a source.
+type TableStatus struct {
+	Table  string     `json:"table"`
+	State  TableState `json:"state"`
+	Reason string     `json:"reason,omitempty"` // why it is out of sync, has failed, or is copied again
+	// Prunes names the target tables from which a resync can delete the rows that the source does not have. See Task.Prunes.
+	Prunes []string `json:"prunes,omitempty"`
+	// NoResync says why the table cannot be resynced, or is "".
+	NoResync string `json:"no_resync,omitempty"`
+}
+
+// TableReport is the state of all tables of a source.
+type TableReport struct {
+	Tables []TableStatus `json:"tables"`
+	// Handled is the Number of the newest TableRequest that Tables reflects.
+	Handled int64 `json:"handled,omitempty"`
+}
+
+// TableReporter is an Enumerator of a source with the trait Resyncs. TableReport is called after each Snapshot, and describes that state.
+type TableReporter interface {
+	TableReport() TableReport
+}
+
+// TableRequest asks a source with the trait Resyncs to copy a table again, or to stop it.
+type TableRequest struct {
+	Number int64  `json:"number"` // from 1; it grows with each request of a job, across its runs
+	Table  string `json:"table"`
+	// Prune asks to delete the rows that the source does not have, where Task.Prunes allows it.
+	Prune bool `json:"prune,omitempty"`
+	// Failure is the error for which the table is stopped; "" asks for a resync.
+	Failure string `json:"failure,omitempty"`
+}
+
+// TableError is an error that concerns only one table of a plugin's input, or of a source. With env.mirror, a permanent one stops that
+// table, and the others continue.
+type TableError struct {
+	Table string
+	Err   error
+}
+
+func (e *TableError) Error() string { return e.Err.Error() }
+func (e *TableError) Unwrap() error { return e.Err }
+
+// Pruner is a Sink whose writer is a MultiTableActor.
+type Pruner interface {
+	// Prunable returns the name of the target table if all its rows come from this sink, so that they may be deleted for it. Otherwise it returns "".
+	Prunable() string
+}
+
+// MultiTableActor is a MultiTableWriter that deletes rows without being given their keys.
+type MultiTableActor interface {
+	// Act applies an action by the next Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
+	// It is repeated after a restart.
+	Act(ctx context.Context, table int, action record.TableAction) error
+}
