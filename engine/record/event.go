@@ -39,6 +39,8 @@ const (
 	DropColumn   ChangeKind = "DROP_COLUMN"
 	ModifyColumn ChangeKind = "MODIFY_COLUMN" // same name, other type or attributes
 	RenameColumn ChangeKind = "CHANGE_COLUMN" // other name, perhaps other type too
+	ChangeKey    ChangeKind = "CHANGE_KEY"    // the primary key has other columns
+	DropUnique   ChangeKind = "DROP_UNIQUE"   // some columns are no longer unique together
 )
 
 // ColumnChange is one step of a SchemaChange.
@@ -47,6 +49,8 @@ type ColumnChange struct {
 	OldName string // Drop, Modify, Rename
 	Column  Column // Add, Modify, Rename
 	After   string // Add: name of the column it follows, "" for the end
+	// Columns are, for DropUnique, those of the unique key, and for ChangeKey, those of the old key. They have their names of before the SchemaChange.
+	Columns []string `json:",omitempty"`
 }
 
 // TableAction asks the target of a table to delete rows whose keys the source does not know.
