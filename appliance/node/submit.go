@@ -261,6 +261,10 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, common plugin.Job) (*
 	}
 	common.ID, common.OldTypes, common.Guard, common.Connections = row.ID, old, a.private, a.warm
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
+	common.Identity = func(ctx context.Context) (string, error) {
+		name, file, err := a.jobs.Identity(ctx, row)
+		return name + file, err
+	}
 	p, err := plan.Build(ctx, file, common)
 	return p, unit.Explain(err)
 }

@@ -115,6 +115,11 @@ func schemas(spec *option.Spec, o *option.Values) conf.Diagnostics {
 }
 
 func (b *builder) sources(nodes []*node) {
+	reserved := map[string]bool{}
+	reserve := func(resource string) bool {
+		defer func() { reserved[resource] = true }()
+		return !reserved[resource]
+	}
 	for i, n := range nodes {
 		f, _ := plugin.FindSource(n.name)
 		o, ok := b.parse(f.Spec, n.block)
@@ -122,7 +127,7 @@ func (b *builder) sources(nodes []*node) {
 			continue
 		}
 		j := b.job(b.parallelism(n))
-		j.Pipeline, j.TargetSystem = i+1, targetSystem(n)
+		j.Pipeline, j.TargetSystem, j.Reserve = i+1, targetSystem(n), reserve
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
 			b.failed(n, err)

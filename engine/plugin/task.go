@@ -47,6 +47,12 @@ type Job struct {
 	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if there is none.
 	// Saved is nil while a file is only checked.
 	Saved func(ctx context.Context, pipeline int) (*State, error)
+	// Identity returns what all submits of the same job have in common: its name, or else the path of its file. It returns "" for a job
+	// with neither. Identity is nil while a file is only checked.
+	Identity func(ctx context.Context) (string, error)
+	// Reserve claims for a source what it cannot share, such as a replication slot. It returns false if another source of the job has
+	// done so. It may be nil.
+	Reserve func(resource string) bool
 
 	// Guard refuses the node's own configuration, keys and state. A plugin that opens local files
 	// asks it about each path first. The zero Guard allows every path: on the command line a job
