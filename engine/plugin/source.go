@@ -66,6 +66,8 @@ type SourceTraits struct {
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.Earlier)
 	// FindsTables says that its tables are those that exist when it is made. So the job is planned again for each attempt.
 	FindsTables bool
+	// Evolves says that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
+	Evolves bool
 	// Resyncs says that its enumerator is a TableReporter, and that its readers serve Task.Requests.
 	Resyncs   bool
 	NodeBound NodeAffinity

@@ -84,8 +84,10 @@ type Task struct {
 	Completes bool
 	// FixedColumns says that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.
 	FixedColumns bool
-	Log          *slog.Logger
-	Now          func() time.Time
+	// Transformed says that the rows of a reader pass through transforms, which are made again for each SchemaChange.
+	Transformed bool
+	Log         *slog.Logger
+	Now         func() time.Time
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits
 	// (env.dirty) allow one more rejected row, else the error to fail with.
 	Dirty func(ctx context.Context, row DirtyRow) error
