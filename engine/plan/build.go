@@ -214,6 +214,7 @@ func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
 		b.replacesInput(plan)
 		b.replacesEarlier(plan)
 		b.warnOfMissedRows(plan)
+		b.warnOfFixedColumns(plan)
 		b.guarantees(plan)
 	}
 	return plan

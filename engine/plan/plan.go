@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"sync"
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
@@ -27,6 +28,9 @@ type Pipeline struct {
 	Sinks       []*SinkNode
 
 	sinks int // number of Sinks, while they are made
+
+	lineageOnce sync.Once
+	lineage     *lineage
 }
 
 // SourceNode is the source of a pipeline; it is vertex 0.

@@ -92,8 +92,14 @@ func (c *simulatedCapture) Only(_ context.Context, tables []string, _ plugin.Tas
 	return e, nil
 }
 
-func (c *simulatedCapture) Fresh(context.Context, string) (plugin.Source, error) {
-	return nil, plugin.Permanent(errors.New("no simulated table loses a column while it is read"))
+func (c *simulatedCapture) NamedKey(string) bool { return false }
+
+func (c *simulatedCapture) Current(_ context.Context, table string) (*record.Schema, error) {
+	return c.d.capture(table).schemas[0], nil
+}
+
+func (c *simulatedCapture) Page(context.Context, *record.Schema, []byte) (*jdbc.Page, error) {
+	return nil, plugin.Permanent(errors.New("no simulated table is copied again"))
 }
 
 func (e *captureEnumerator) Discover(context.Context) (plugin.Discovery, error) {

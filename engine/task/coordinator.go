@@ -97,7 +97,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	var source plugin.Enumerator
 	if !restored.Done {
 		task := pc.task(p.Source.Action)
-		task.ExactlyOnce = p.ExactlyOnce()
+		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
 		if source, err = p.Source.Source.Enumerator(ctx, task, restored.State); err != nil {
 			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
 		}

@@ -66,6 +66,9 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 		meter.enter(workOf(i + 1))
 		err := f.c.apply(ctx, f.c.transforms[i], b, func(out *record.Batch) error {
 			meter.rows[i+1].out.Add(int64(out.Rows()))
+			if out.Pass != b.Pass { // a transform that makes its own batches does not know it
+				out.Pass = b.Pass
+			}
 			if err := f.pass(ctx, i+1, out); err != nil {
 				return err
 			}

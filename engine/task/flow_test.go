@@ -171,10 +171,10 @@ func TestSchemaChangeReachesSinksInOrder(t *testing.T) {
 	}
 }
 
-// TestSchemaChangeNobodyCanFollowFailsForGood covers a sink and a transform that cannot.
+// TestSchemaChangeNobodyCanFollowFailsForGood covers a sink that cannot, and one that merges the table with itself.
 func TestSchemaChangeNobodyCanFollowFailsForGood(t *testing.T) {
 	t.Parallel()
-	for name, want := range map[string]string{"sink": "this sink cannot follow it", "transform": "transforms cannot follow it"} {
+	for name, want := range map[string]string{"sink": "this sink cannot follow it", "merged": "because it merges tables"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			source := &fakeSource{schema: table("t"), rounds: splits(1, 40)}
@@ -182,9 +182,9 @@ func TestSchemaChangeNobodyCanFollowFailsForGood(t *testing.T) {
 				return record.Event{Change: &record.SchemaChange{Before: source.schema, After: source.schema}}, nil
 			}
 			p := newPipeline(t, source, 1, newSink(plugin.AtLeastOnce))
-			if name == "transform" {
+			if name == "merged" {
 				p.transform(keepOdd{schema: source.schema}, 0)
-				p.plan.Pipelines[0].Sinks[0].Inputs = []int{1}
+				p.plan.Pipelines[0].Sinks[0].Inputs = []int{0, 1}
 			}
 			_, err := p.run()
 			if err == nil || !strings.Contains(err.Error(), want) || !plugin.IsPermanent(err) {

@@ -87,6 +87,8 @@ func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
 		err = c.processBatch(ctx, e.Batch)
 	case e.Change != nil:
 		err = c.processSchemaChange(ctx, e.Change)
+	case e.Action != nil:
+		err = c.processAction(ctx, e.Action)
 	}
 	if err != nil {
 		return false, err
@@ -184,12 +186,14 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		c.meter.rows[0].out.Add(int64(n))
 	}
 	id, to := b.Split, b.To
-	part := b.IsPart()
+	part, schema := b.IsPart(), b.Schema
 	c.between = c.between || part
 	c.activity.Store("processing rows of " + id)
 	switch err := c.route(ctx, b); {
 	case errors.Is(err, errOvertaken):
 		return nil
+	case err != nil && schema != nil && c.cfg.Env.Mirror:
+		return &plugin.TableError{Table: schema.Table(), Err: err}
 	case err != nil:
 		return err
 	}
@@ -262,20 +266,6 @@ func (c *Subtask) push(ctx context.Context, replicas []*sinkRunner, b *record.Ba
 				rest.Release()
 			}
 			return err
-		}
-	}
-	return nil
-}
-
-func (c *Subtask) processSchemaChange(ctx context.Context, processSchemaChange *record.SchemaChange) error {
-	if len(c.cfg.Pipeline.Transforms) > 0 {
-		return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and transforms cannot follow it; remove them or freeze the schema", c.cfg.Pipeline.Source.Action, processSchemaChange.After.Table()))
-	}
-	for _, rs := range c.runners {
-		for _, r := range rs {
-			if err := r.queue.push(ctx, record.Event{Change: processSchemaChange}); err != nil {
-				return err
-			}
 		}
 	}
 	return nil

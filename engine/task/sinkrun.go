@@ -78,6 +78,9 @@ func (r *sinkRunner) handle(ctx context.Context, i item) error {
 	case i.Change != nil:
 		r.activity.Store("changing a schema")
 		return r.change(ctx, i.Change)
+	case i.Action != nil:
+		r.activity.Store("deleting rows")
+		return r.act(ctx, *i.Action)
 	}
 	return nil
 }
@@ -124,6 +127,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 
 // wrap names the sink in an error, and the table if the writer has only one.
 func (r *sinkRunner) wrap(g *groupWriter, err error) error {
+	err = r.subtask.inSourceTable(r.node.Inputs, err)
 	if len(g.tables) > 1 || g.tables[0].name == "" {
 		return fmt.Errorf("%s: %w", r.node.Action, err)
 	}
@@ -280,6 +284,18 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 		return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
 	}
 	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
+		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
+	}
+	return nil
+}
+
+func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
+	t := r.tables[action.Table]
+	actor, ok := t.group.plugin.(plugin.MultiTableActor)
+	if !ok { // the job was restored with another sink
+		return plugin.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
+	}
+	if err := actor.Act(ctx, t.index, action); err != nil {
 		return r.wrap(t.group, err)
 	}
 	return nil

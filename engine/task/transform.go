@@ -3,6 +3,7 @@ package task
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 
 	"seikan/engine/plan"
@@ -15,21 +16,20 @@ type transform struct {
 	node   *plan.TransformNode
 	tables []plugin.Transform // in the order of the node's tables; nil if a table passes unchanged
 	task   plugin.Task
+	log    *slog.Logger
 	slow   bool // see plugin.SlowTransform
 }
 
 func (c *Subtask) openTransforms(ctx context.Context) error {
 	for i, node := range c.cfg.Pipeline.Transforms {
-		job := node.Job
-		job.Log = c.cfg.Task.Log
-		t := &transform{node: node, tables: make([]plugin.Transform, len(node.Tables)), task: c.locating(c.task(node.Action, 0, c.reading, &c.passed))}
+		t := &transform{node: node, log: c.cfg.Task.Log, tables: make([]plugin.Transform, len(node.Tables)), task: c.locating(c.task(node.Action, 0, c.reading, &c.passed))}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
 		for k, table := range node.Tables {
 			if table.Options == nil {
 				continue
 			}
 			var err error
-			if t.tables[k], err = node.Factory.New(ctx, job, table.Input, table.Options); err != nil {
+			if t.tables[k], err = t.open(ctx, k, table.Input); err != nil {
 				return c.located(fmt.Errorf("%s: %w", node.Action, err), i+1)
 			}
 			if s, ok := t.tables[k].(plugin.SlowTransform); ok {
@@ -39,6 +39,13 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// open makes the transform of table k for an input.
+func (t *transform) open(ctx context.Context, k int, input *record.Schema) (plugin.Transform, error) {
+	job := t.node.Job
+	job.Log = t.log
+	return t.node.Factory.New(ctx, job, input, t.node.Tables[k].Options)
 }
 
 // slow reports whether barriers may overtake a batch in the transforms.

@@ -7,6 +7,9 @@
 //
 // The log is read as one split for all tables. It ends where something changes that all nodes must know, such as the columns of a
 // table; the enumerator then makes the next one (enumerator.go).
+//
+// What the log cannot express as rows is an incident (incidents.go). It changes the state of its table (tablestate.go), which may be copied
+// again while the log is read (pages.go).
 package cdc
 
 import (

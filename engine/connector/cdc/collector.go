@@ -54,7 +54,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		d, err := log.Decoder(i)
 		if err != nil {
 			c.release()
-			return nil, plugin.Permanent(fmt.Errorf("table %s: %w", t.Table(), err))
+			return nil, ofTable(t.Table(), plugin.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
 		r := &rows{schema: t, decoder: d, output: f.outputs[i]}
 		if t.PrimaryKey != nil {
@@ -123,7 +123,7 @@ func (c *collector) change(e *Event) {
 		}
 		c.f.rows++
 		c.f.at.Skip = c.f.seen
-		if r.output.none {
+		if c.f.muted[e.Table] {
 			continue
 		}
 		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {

@@ -3,7 +3,6 @@ package cdc
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -11,6 +10,7 @@ import (
 
 	"seikan/engine/option"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // Policy is what happens when the columns of a table change.
@@ -35,45 +35,12 @@ func PolicyOf(opts *option.Values, evolves bool) Policy {
 	return Discard
 }
 
-// differences returns the changes that make the columns of one schema those of another.
-func differences(before, after *record.Schema) (out []record.ColumnChange) {
-	for _, c := range before.Columns {
-		if after.Index(c.Name) < 0 {
-			out = append(out, record.ColumnChange{Kind: record.DropColumn, OldName: c.Name})
-		}
-	}
-	last := ""
-	for _, c := range after.Columns {
-		switch i := before.Index(c.Name); {
-		case i < 0:
-			out = append(out, record.ColumnChange{Kind: record.AddColumn, Column: c, After: last})
-		case !before.Columns[i].Type.Equal(c.Type):
-			out = append(out, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c})
-		}
-		last = c.Name
-	}
-	return out
-}
-
 // described says what has changed, for people.
 func (t *turn) described() string {
 	if t.Statement != "" {
 		return t.Statement
 	}
-	var out []string
-	for _, c := range t.Changes {
-		switch c.Kind {
-		case record.DropColumn:
-			out = append(out, c.OldName+" is gone")
-		case record.AddColumn:
-			out = append(out, c.Column.Name+" is new")
-		case record.RenameColumn:
-			out = append(out, c.OldName+" is called "+c.Column.Name)
-		default:
-			out = append(out, c.Column.Name+" has another type")
-		}
-	}
-	return strings.Join(out, ", ")
+	return schemadiff.Describe(t.Changes)
 }
 
 // projection gives rows the columns that the target has, by name.

@@ -1,9 +1,11 @@
 package cdc
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"seikan/engine/connector/jdbc"
@@ -25,21 +27,27 @@ type progress struct {
 	Section int                       `json:"section,omitempty"` // number of the newest section of the log
 	Next    *section                  `json:"next,omitempty"`    // follows it
 	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section behind which columns change, see Pause
-	Stale   map[string]staleness      `json:"stale,omitempty"`   // tables, see again.go
+	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
 	Stopped bool                      `json:"stopped,omitempty"`
+
+	// Tables, Kept and these are copies of the newest section's, for TableReport and for the section after the tables that are read.
+	States  tableStates          `json:"states,omitempty"`
+	Handled int64                `json:"handled,omitempty"`
+	Actions []record.TableAction `json:"actions,omitempty"` // wait for that section
+	Pruning []string             `json:"pruning,omitempty"` // tables whose pass the newest section ends
 }
 
 type enumerator struct {
-	s              *source
-	task           plugin.Task
-	snapshot       plugin.Enumerator // nil if all splits of tables have been found
-	outdated       bool              // the job needs a new plan
-	awaitedColumns *record.Schema    // of a stale table, see catchUp
+	s        *source
+	task     plugin.Task
+	snapshot plugin.Enumerator // nil if all splits of tables have been found
+	outdated bool              // the job needs a new plan
+	log      *slog.Logger
 	progress
 }
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
-	e := &enumerator{s: s, task: task}
+	e := &enumerator{s: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler))}
 	if state == nil {
 		return e, e.start(ctx)
 	}
@@ -75,6 +83,17 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 		}
 		return e.follow(ctx)
 	}
+	first := &section{From: e.From, Tables: e.Tables, Unread: true}
+	for _, t := range e.Tables { // the target of a mirror may have other rows
+		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.s.rules(e.task, name, false).clears() {
+			first.States.set(name, tableState{Pass: 1, Prune: true})
+			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
+		}
+	}
+	if len(first.Actions) > 0 {
+		e.Next = first
+		return nil
+	}
 	return e.read(ctx, e.Tables)
 }
 
@@ -90,6 +109,7 @@ func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
 // readBefore reads tables before the next section of the log.
 func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*record.Schema) error {
 	e.From, e.Tables, e.Kept = next.From, next.Tables, next.Kept
+	e.States, e.Handled, e.Actions = next.States, next.Handled, next.Actions
 	return e.read(ctx, tables)
 }
 
@@ -99,7 +119,7 @@ func (e *enumerator) plan(ctx context.Context) (err error) {
 		return nil
 	}
 	for _, table := range e.Reading {
-		if indexOf(e.s.Tables(), table) < 0 {
+		if e.s.planned[table] == nil {
 			e.From.omit(table)
 		}
 	}
@@ -113,11 +133,12 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		if err != nil {
 			return d, err
 		}
+		tables := byName(e.Tables)
 		for i := range d.Splits {
 			if e.Section > 0 { // a table that comes back may get the same splits again
 				d.Splits[i].ID += fmt.Sprintf("@%d", e.Section)
 			}
-			if err := e.wrap(&d.Splits[i]); err != nil {
+			if err := e.wrap(&d.Splits[i], tables[d.Splits[i].Table]); err != nil {
 				return d, err
 			}
 			e.Unread[d.Splits[i].ID] = true
@@ -138,13 +159,8 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		}
 	}
 	if e.Next != nil {
-		data, err := json.Marshal(e.Next)
-		if err != nil {
-			return plugin.Discovery{}, err
-		}
-		e.Section++
-		e.Next = nil
-		return plugin.Discovery{Splits: []plugin.Split{{ID: fmt.Sprintf("log:%d", e.Section), Data: data}}, Replan: e.outdated}, nil
+		split, err := e.issue()
+		return plugin.Discovery{Splits: []plugin.Split{split}, Replan: e.outdated}, err
 	}
 	return plugin.Discovery{Done: e.Stopped, Again: time.Minute}, nil // SplitsRead is called before
 }
@@ -159,12 +175,17 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 			continue
 		}
 		delete(e.Unread, s.ID)
-		if indexOf(e.s.Tables(), s.Table) < 0 || string(s.At.Token) == omittedSplit {
+		if e.s.planned[s.Table] == nil || string(s.At.Token) == omittedSplit {
 			e.From.omit(s.Table)
 			continue
 		}
 		e.Read = append(e.Read, s)
-		e.noteStale(s)
+		if string(s.At.Token) == givenUp {
+			if e.Stale == nil {
+				e.Stale = map[string]string{}
+			}
+			e.Stale[s.Table] = "due"
+		}
 	}
 	if len(e.Reading) > 0 && e.Planned && len(e.Unread) == 0 {
 		return e.follow(ctx)
@@ -174,7 +195,7 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 
 // follow makes the next section of the log, once the tables have been read.
 func (e *enumerator) follow(ctx context.Context) (err error) {
-	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept}
+	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept, States: e.States, Handled: e.Handled, Actions: e.Actions}
 	if len(e.Read) > 0 {
 		if next.Until, err = e.s.db.End(ctx); err != nil {
 			return err
@@ -199,8 +220,9 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 			read[s.Table] = append(read[s.Table], p...)
 		}
 		next.Pieces = map[string]*pieces{}
+		tables := byName(e.Tables)
 		for name, p := range read {
-			next.Pieces[name] = piecesOf(e.Tables[indexOf(e.Tables, name)], e.s.capture.Order(name), p)
+			next.Pieces[name] = piecesOf(tables[name], e.s.capture.Order(name), p)
 		}
 	}
 	if e.s.stop != nil {
@@ -208,9 +230,13 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	e.forgetCopied()
+	for _, name := range e.Reading {
+		if _, stale := e.Stale[name]; !stale && !e.From.omits(name) && next.States[name].Pass != 0 {
+			e.finishPass(next, name)
+		}
+	}
 	next.CopyAgain = len(e.Stale) > 0
-	e.Next, e.Reading, e.Read = next, nil, nil
+	e.Next, e.Reading, e.Read, e.Actions = next, nil, nil, nil
 	return nil
 }
 

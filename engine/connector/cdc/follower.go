@@ -2,6 +2,7 @@ package cdc
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"sync"
@@ -24,8 +25,11 @@ type follower struct {
 	seen    int64    // number of rows of the current transaction that the log has given
 	skip    int64    // the first rows of it that have been read before
 	outputs []output // by table
+	muted   []bool   // by table; its rows are omitted
+	copier  *copier
 	judges  []*judge // by table; nil for those without snapshots
 	current Transaction
+	due     bool // the section ends at the next end of a transaction
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
 	// writer has rows from behind it.
 	regroup atomic.Pointer[Offset]
@@ -49,28 +53,23 @@ const (
 // follow starts to read a section at the position of its split.
 func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (*follower, error) {
 	f := &follower{r: r, split: split, sec: sec, at: sec.From, rows: split.At.Rows, out: make(chan *window, 1)}
+	f.muted = make([]bool, len(sec.Tables))
 	for i, t := range sec.Tables {
-		if err := r.s.pattern.checkNotLeftOut(t.Table()); err != nil {
-			return nil, err
-		}
-		o, err := r.output(sec, i)
-		if err != nil {
-			return nil, plugin.Permanent(err)
-		}
-		if o.none {
-			f.at.omit(t.Table())
-		}
-		if o.change != nil {
-			f.events = append(f.events, record.Event{Change: o.change})
-		}
-		f.outputs = append(f.outputs, o)
-		var j *judge
-		if p := sec.Pieces[t.Table()]; p != nil {
-			if j, err = newJudge(r.s.db, t, p); err != nil {
-				return nil, plugin.Permanent(err)
-			}
-		}
-		f.judges = append(f.judges, j)
+		f.muted[i] = sec.States[t.Table()].Failure != ""
+		f.due = f.due || f.muted[i] // the table leaves the log
+	}
+	for _, in := range f.at.Incidents {
+		f.note(in)
+	}
+	f.due = f.noteRequests() || f.due
+	events, err := f.open()
+	if err != nil {
+		return nil, err
+	}
+	f.events, f.due = events, f.due || len(f.at.Incidents) > 0 && len(split.At.Token) == 0
+	f.copier = newCopier(f)
+	if sec.Brief && len(split.At.Token) == 0 {
+		return f, f.endAtOnce()
 	}
 	same := sec.delivers(r.s.Tables())
 	if !same {
@@ -88,6 +87,17 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 		f.ended.Go(func() { f.watch(ctx) })
 	}
 	return f, nil
+}
+
+// endAtOnce ends the section after the events that precede its rows.
+func (f *follower) endAtOnce() error {
+	at := f.at
+	at.Next = &turn{Fixed: f.r.fixed()}
+	token, err := json.Marshal(at)
+	f.events = append(f.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: f.split.At, To: record.Position{Token: token, Done: true}}})
+	f.cancel = func() {}
+	close(f.out)
+	return err
 }
 
 // regroupAtEnd lets the section end where the log ends now.
@@ -115,7 +125,7 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 			for _, row := range w.rejected {
 				if err := f.r.task.Dirty(ctx, row); err != nil {
 					w.release()
-					return record.Event{}, err
+					return record.Event{}, ofTable(row.Table, err)
 				}
 			}
 			if w.err != nil {
@@ -129,6 +139,9 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 	}
 	e := f.events[0]
 	f.events = f.events[1:]
+	if b := e.Batch; b != nil && b.Schema != nil && len(f.sec.States) > 0 {
+		b.Pass = f.sec.States[b.Schema.Table()].tag()
+	}
 	return e, nil
 }
 
@@ -210,45 +223,72 @@ func (f *follower) session(ctx context.Context) (err error) {
 	}
 	defer c.release()
 	f.skip, f.seen = f.at.Skip, 0
-	moved, inside := time.Now(), f.at.Skip > 0 // a transaction
+	moved, asked := time.Now(), time.Now()
+	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared })
 	for {
 		wait := maxWait
-		if c.rows > 0 {
+		if c.rows > 0 || clearing || f.due || f.copier.active() {
 			wait = plugin.Linger
 		}
 		e, err := log.Next(ctx, wait)
 		if err != nil {
 			return errors.Join(err, c.flush(ctx, nil))
 		}
+		boundary := e == nil && !inside || e != nil && (e.Kind == Commit || e.Kind == Idle)
 		var end *turn
 		switch {
+		case clearing && (e == nil || !boundary && e.Kind != Cleared): // the event is read again, after the target has deleted the rows
+			end = &turn{}
 		case e == nil:
 			if (f.regroup.Load() != nil || f.sec.CopyAgain) && !inside { // the log may have been at its end already
 				end = f.endAt(f.at.Offset)
 			}
 		case e.Kind == Begin:
 			f.current, f.seen, inside = e.Transaction, 0, true
+			f.r.deliver(e.Transaction)
 			end = f.endAt(e.Transaction.At)
 			for _, j := range f.judges {
 				if j != nil {
 					j.begin()
 				}
 			}
-		case e.Kind == Commit || e.Kind == Idle:
-			f.at.Offset, f.at.Skip, f.skip, inside = e.Offset, 0, 0, false
+		case boundary:
+			f.moveTo(e.Offset)
+			inside, f.due = false, f.due || len(f.at.Incidents) > 0
 			end = f.endAt(e.Offset)
 		case e.Kind == Columns:
 			if end = f.changed(e); e.Offset != "" {
-				f.at.Offset, f.at.Skip, f.skip = e.Offset, 0, 0
+				f.moveTo(e.Offset)
+				f.due = f.due || len(f.at.Incidents) > 0
 			}
 		case e.Kind == Cleared:
-			if f.r.task.Log != nil {
-				f.r.task.Log.Warn("TRUNCATE is not applied to the target", "table", f.sec.Tables[e.Table].Table())
+			clearing = f.cleared(e) || clearing
+		case e.Kind == Altered:
+			f.altered(e.Table, e.Effect, e.Statement)
+		case e.Kind == Broken:
+			if err := f.broken(e); err != nil {
+				return errors.Join(err, c.flush(ctx, nil))
 			}
 		default:
-			c.change(e)
+			if c.change(e); f.seen > f.skip {
+				f.at.Cleared = nil
+			}
 		}
-		idle := (e == nil || e.Kind == Commit || e.Kind == Idle) && time.Since(moved) > quiet
+		if boundary && time.Since(asked) > maxWait/2 {
+			asked, f.due = time.Now(), f.noteRequests() || f.due
+		}
+		switch {
+		case end != nil && end.Stopped && len(f.at.Incidents) > 0, end == nil && boundary && f.due:
+			end = &turn{}
+		case end == nil && boundary && f.copier.active() && len(f.at.Incidents) == 0:
+			if end, err = f.copyPage(ctx, c); err != nil {
+				return errors.Join(err, c.flush(ctx, nil))
+			}
+		}
+		if end != nil {
+			end.Fixed = f.r.fixed()
+		}
+		idle := (e == nil || boundary) && time.Since(moved) > quiet
 		if end != nil || c.full() || (e == nil || e.Kind == Idle) && c.rows > 0 || idle {
 			moved = time.Now()
 			if err := c.flush(ctx, end); err != nil || end != nil {
@@ -258,27 +298,12 @@ func (f *follower) session(ctx context.Context) (err error) {
 	}
 }
 
-// changed returns the end of the section if a table has other columns from here on.
-func (f *follower) changed(e *Event) *turn {
-	t := f.sec.Tables[e.Table]
-	same := t.SameRow(e.Schema)
-	if same && len(e.Redefined) == 0 || !same && f.seen < f.skip { // the log repeats what is known, also from before a change in the same transaction
-		return nil
+// moveTo moves the position to the end of a transaction.
+func (f *follower) moveTo(at Offset) {
+	if at != f.at.Offset {
+		f.at.Cleared = nil
 	}
-	after := *e.Schema
-	if key := t.WithColumns(after.Columns).PrimaryKey; key != nil { // perhaps one that the job names
-		after.PrimaryKey = key
-	}
-	out := &turn{Table: e.Table, Schema: after.Freeze(), Changes: e.Changes, Statement: e.Statement, SameRow: same}
-	if len(out.Changes) == 0 {
-		out.Changes = differences(t, out.Schema)
-	}
-	for _, r := range e.Redefined {
-		if !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool { return c.Column.Name == r.Column.Name }) {
-			out.Changes = append(out.Changes, r)
-		}
-	}
-	return out
+	f.at.Offset, f.at.Skip, f.skip = at, 0, 0
 }
 
 // endAt returns why the section ends before the transaction at this place, or nil. It must end there each time it is read.

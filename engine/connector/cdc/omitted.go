@@ -23,7 +23,9 @@ func (p *place) omit(table string) {
 	}
 }
 
-// delivers reports whether the section has exactly these tables, and omits none of them.
+// delivers reports whether the section has exactly these tables, apart from failed ones, and omits none of them.
 func (s *section) delivers(tables []*record.Schema) bool {
-	return len(s.From.Omitted) == 0 && sameTables(s.Tables, tables)
+	own, wanted := byName(s.Tables), byName(tables)
+	return len(s.From.Omitted) == 0 && !slices.ContainsFunc(s.Tables, func(t *record.Schema) bool { return wanted[t.Table()] == nil }) &&
+		!slices.ContainsFunc(tables, func(t *record.Schema) bool { return own[t.Table()] == nil && s.States[t.Table()].Failure == "" })
 }

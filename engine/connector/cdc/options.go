@@ -14,6 +14,8 @@ import (
 	"seikan/engine/record"
 )
 
+const bulkChanges = "bulk-changes"
+
 // Options are those of all connectors for change data capture. A connector adds its own.
 var Options = []option.Option{
 	{Key: "base-url", Group: option.Connection, Main: true, Aliases: []string{"url"}, AnyName: true, KeyWins: true, Doc: "JDBC URL of the database."},
@@ -31,6 +33,7 @@ var Options = []option.Option{
 	}},
 	{Key: "schema-changes.enabled", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Whether the target follows when columns of a table are added, dropped, renamed or get another type. The same as `schema-changes.policy = evolve`."},
 	{Key: "schema-changes.policy", Group: option.Reading, Type: option.Enum, Choices: []string{string(Evolve), string(Discard), string(Freeze), string(Pause)}, Doc: "What to do when the columns of a table change. `evolve` changes the target as well. With `discard`, the target keeps its columns: new ones are not copied. With `freeze`, the job fails. With `pause`, it waits until it is restored with another policy. The default is `discard`, or `evolve` if `schema-changes.enabled` is set."},
+	{Key: bulkChanges, Group: option.Reading, Type: option.Enum, Choices: []string{"report", "ignore"}, Default: "report", Doc: "What to do about TRUNCATE, dropped or attached partitions and swapped tables in a job without `mirror`. `report` marks the table as out of sync. `ignore` says that the target is meant to keep its rows."},
 	{Key: "snapshot.split.size", Group: option.Reading, Type: option.Int, Default: int64(8096), Min: 1, Max: 1 << 30, Doc: "Number of rows per range while the tables are read. If not set, ranges have 100000 rows or more."},
 	{Key: "snapshot.fetch.size", Group: option.Reading, Type: option.Int, Default: int64(1024), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
 	{Key: "incremental.parallelism", Group: option.Reading, Type: option.Int, Default: int64(1), Doc: "Number of readers of the log.", NoEffect: "one reader reads the log for all tables."},

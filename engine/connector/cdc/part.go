@@ -15,12 +15,15 @@ import (
 type part struct {
 	Columns []string `json:"columns"`
 	Data    []byte   `json:"data"`            // of the Capture
-	Again   bool     `json:"again,omitempty"` // the table is copied again, so its columns may be newer than the plan
+	Again   bool     `json:"again,omitempty"` // release 001bff20 has planned it for a stale table
+	Pass    int      `json:"pass,omitempty"`  // see record.Batch.Pass
 }
 
-func (e *enumerator) wrap(split *plugin.Split) (err error) {
-	_, again := e.Stale[split.Table]
-	split.Data, err = json.Marshal(part{e.Tables[indexOf(e.Tables, split.Table)].Names(), split.Data, again})
+// givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
+const givenUp = `{"given_up":true}`
+
+func (e *enumerator) wrap(split *plugin.Split, t *record.Schema) (err error) {
+	split.Data, err = json.Marshal(part{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].tag()})
 	return err
 }
 
@@ -37,22 +40,15 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	if err != nil {
 		return err
 	}
-	r.split, r.projection = split, nil
-	if r.task.FixedColumns {
+	r.split, r.projection, r.pass = split, nil, p.Pass
+	if p.Again || r.stopped(split.Table) {
+		r.end(split, []byte(givenUp))
+		return nil
+	}
+	if r.fixed() {
 		return r.snapshot.Add(ctx, split)
 	}
-	var source plugin.Source = r.s.capture
-	if p.Again {
-		if source, err = r.s.capture.Fresh(ctx, split.Table); err != nil {
-			return err
-		}
-	}
-	if source != r.source {
-		if err := r.readFrom(ctx, source); err != nil {
-			return err
-		}
-	}
-	all := r.table()
+	all := r.s.planned[split.Table]
 	var columns []record.Column
 	for _, name := range p.Columns {
 		i := all.Index(name)
@@ -65,39 +61,37 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	if r.projection, err = project(all, to); err != nil {
 		return plugin.Permanent(err)
 	}
-	if known := r.tables[split.Table]; !known.SameRow(to) {
+	if known := r.tables[split.Table]; !sameShape(known, to) {
 		r.change = &record.SchemaChange{Before: known, After: to}
 		r.tables[split.Table] = to
 	}
 	return r.snapshot.Add(ctx, split)
 }
 
-// table returns the columns that are selected for the current split.
-func (r *reader) table() *record.Schema {
-	return r.source.Tables()[indexOf(r.source.Tables(), r.split.Table)]
-}
-
-// readFrom replaces the reader of tables.
-func (r *reader) readFrom(ctx context.Context, source plugin.Source) error {
-	next, err := source.Reader(ctx, r.task)
+// reopen replaces the reader of tables after an error.
+func (r *reader) reopen(ctx context.Context) error {
+	next, err := r.s.capture.Reader(ctx, r.task)
 	if err != nil {
 		return err
 	}
 	old := r.snapshot
-	r.snapshot, r.source = next, source
+	r.snapshot = next
 	return old.Close()
 }
 
 // pollTable returns the next rows of the current split.
 func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	e, err := r.snapshot.Poll(ctx)
-	if plugin.IsPermanent(err) && !r.task.FixedColumns {
-		return e, r.giveUpIfColumnIsGone(ctx, err)
+	if plugin.IsPermanent(err) {
+		if !r.fixed() {
+			err = r.giveUpIfColumnIsGone(ctx, err)
+		}
+		return e, ofTable(r.split.Table, err)
 	}
 	if e.Batch == nil {
 		return e, err
 	}
-	r.split.At = e.Batch.To
+	r.split.At, e.Batch.Pass = e.Batch.To, r.pass
 	if r.projection != nil && e.Batch.Data != nil {
 		e.Batch = r.projection.batch(e.Batch)
 	}
@@ -106,26 +100,36 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 
 // giveUpIfColumnIsGone returns the cause of a failed read if the table still has all its columns.
 func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
-	fresh, err := r.s.capture.Fresh(ctx, r.split.Table)
+	now, err := r.s.capture.Current(ctx, r.split.Table)
 	if plugin.IsPermanent(err) {
 		return cause
 	}
 	if err != nil {
 		return err
 	}
-	for _, name := range r.table().Names() {
-		if fresh.Tables()[0].Index(name) < 0 {
-			return errors.Join(r.giveUp(name), r.readFrom(ctx, r.source))
+	for _, name := range r.s.planned[r.split.Table].Names() {
+		if now.Index(name) < 0 {
+			return errors.Join(r.giveUp(name), r.reopen(ctx))
 		}
 	}
 	return cause
 }
 
-// giveUp ends the current split, whose table has lost a column, so that the table is copied again. See again.go.
+// giveUp ends the current split, whose table has lost a column. The rest of its rows cannot be read with the columns that the target has, and
+// only the log knows whether the column was dropped or renamed.
 func (r *reader) giveUp(column string) error {
-	if r.s.changes != Evolve || !r.task.Overwrites || r.s.stop != nil || r.task.First > 0 {
+	if rules := r.rules(r.split.Table); !rules.evolves || !rules.overwrites || r.task.First > 0 {
 		return plugin.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
 	}
+	r.warn("a column was dropped or renamed while its table was copied; the table will be copied again", "table", r.split.Table)
 	r.end(r.split, []byte(givenUp))
 	return nil
+}
+
+// ofTable marks an error, which may be nil, as one of a single table.
+func ofTable(table string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &plugin.TableError{Table: table, Err: err}
 }

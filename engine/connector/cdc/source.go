@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -17,8 +18,12 @@ type Capture interface {
 	Pieces(split plugin.Split) ([]jdbc.Piece, error)
 	// Only returns an enumerator for some of the tables.
 	Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error)
-	// Fresh returns a source of one table with the columns that it has now, which reads the same splits.
-	Fresh(ctx context.Context, table string) (plugin.Source, error)
+	// Current returns the definition that a table has now.
+	Current(ctx context.Context, table string) (*record.Schema, error)
+	// NamedKey reports whether the job names the key of a table, so that it does not follow the primary key.
+	NamedKey(table string) bool
+	// Page reads the next rows of a table with the columns of t. after is the Next of the previous page, or nil for the first.
+	Page(ctx context.Context, t *record.Schema, after []byte) (*jdbc.Page, error)
 }
 
 // Config is what a connector makes a source from.
@@ -31,6 +36,10 @@ type Config struct {
 	Stop func(ctx context.Context) (Offset, error)
 	// Changes says what happens when the columns of a table change. The default is Discard.
 	Changes Policy
+	// Mirror is that of plugin.Job.
+	Mirror bool
+	// Options are those of the source's block, which include the common Options. They may be nil.
+	Options *option.Values
 	// Pattern finds other tables while the job runs; nil if the job names its tables.
 	Pattern *Pattern
 	// Release is that of plugin.Releaser; nil if the server keeps nothing for the job.
@@ -48,6 +57,11 @@ type source struct {
 	pattern  *Pattern
 	release  func(ctx context.Context, saved bool) error
 	retained string
+
+	planned     map[string]*record.Schema // the tables of capture
+	mirror      bool
+	ignoresBulk bool
+	chosePolicy bool // changes is not merely the default
 }
 
 // NewSource returns a source that reads the tables of c.Capture and then follows the log.
@@ -55,14 +69,24 @@ func NewSource(c Config) plugin.Source {
 	if c.Changes == "" {
 		c.Changes = Discard
 	}
-	return &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release, retained: c.Retained}
+	s := &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release, retained: c.Retained,
+		planned: byName(c.Capture.Tables()), mirror: c.Mirror}
+	if o := c.Options; o != nil {
+		s.chosePolicy = o.Given("schema-changes.policy")
+		if c.Mirror {
+			o.Ignore(bulkChanges, "with mirror = true, bulk changes are applied")
+		} else {
+			s.ignoresBulk = o.String(bulkChanges) == "ignore"
+		}
+	}
+	return s
 }
 
 func (s *source) Tables() []*record.Schema { return s.capture.Tables() }
 
 func (s *source) Traits() plugin.SourceTraits {
 	return plugin.SourceTraits{Unbounded: s.stop == nil, Replayable: s.db.Exact() && s.capture.Traits().Replayable, Live: true, Stored: true, Varies: true,
-		FindsTables: s.pattern != nil}
+		FindsTables: s.pattern != nil, Evolves: s.changes == Evolve, Resyncs: true}
 }
 
 // Release implements plugin.Releaser.
@@ -80,8 +104,7 @@ func (s *source) Retained() string { return s.retained }
 type reader struct {
 	s        *source
 	task     plugin.Task
-	snapshot plugin.Reader             // of source
-	source   plugin.Source             // the Capture, or a fresh one
+	snapshot plugin.Reader             // of the Capture
 	split    plugin.Split              // of a table, as far as it has been read
 	tables   map[string]*record.Schema // as the writers know them
 	log      *follower                 // nil while it reads the snapshot
@@ -89,6 +112,9 @@ type reader struct {
 
 	change     *record.SchemaChange // comes before the next rows of a snapshot; nil if the writers know their columns
 	projection *projection          // of these rows; nil if they have all columns
+	pass       int                  // of these rows
+
+	delivered []Transaction // that a snapshot may not contain yet, see containsDelivered
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
@@ -96,7 +122,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{s: s, task: task, snapshot: snapshot, source: s.capture, tables: map[string]*record.Schema{}}
+	r := &reader{s: s, task: task, snapshot: snapshot, tables: map[string]*record.Schema{}}
 	for _, t := range s.Tables() {
 		r.tables[t.Table()] = t
 	}
@@ -105,11 +131,11 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 
 func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	switch {
-	case split.Table != "" && indexOf(r.s.Tables(), split.Table) < 0: // the job has it no more
+	case split.Table != "" && r.s.planned[split.Table] == nil: // the job has it no more
 		r.end(split, []byte(omittedSplit))
 		return r.s.pattern.checkNotLeftOut(split.Table)
 	case split.Table != "":
-		return r.begin(ctx, split)
+		return ofTable(split.Table, r.begin(ctx, split))
 	}
 	sec, err := sectionOf(split)
 	if err != nil {
@@ -117,6 +143,12 @@ func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	}
 	r.log, err = r.follow(ctx, split, sec)
 	return err
+}
+
+func (r *reader) warn(message string, attributes ...any) {
+	if r.task.Log != nil {
+		r.task.Log.Warn(message, attributes...)
+	}
 }
 
 // end ends a split where it is.

@@ -15,20 +15,28 @@ type place struct {
 	Skip   int64  `json:"skip,omitempty"`
 	// Omitted are the tables of the section that have not been delivered completely up to here. See omitted.go.
 	Omitted []string `json:"omitted,omitempty"`
+	// Cleared are the tables whose TRUNCATE at exactly this place has been read.
+	Cleared []string `json:"cleared,omitempty"`
+	// Pages is how far the passes have come, by table.
+	Pages map[string]page `json:"pages,omitempty"`
+	// Incidents are those of the section so far.
+	Incidents []incident `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.
 	Next *turn `json:"next,omitempty"`
 }
 
 // turn is why a part of the log ends.
 type turn struct {
-	Table     int                   `json:"table"` // whose columns change
+	Table     int                   `json:"table"`            // whose columns change
+	Before    *record.Schema        `json:"before,omitempty"` // nil if release 001bff20 has stored it
 	Schema    *record.Schema        `json:"schema,omitempty"`
 	Changes   []record.ColumnChange `json:"changes,omitempty"`
 	Statement string                `json:"statement,omitempty"`
-	SameRow   bool                  `json:"same_row,omitempty"` // names and types stay, see Event.Redefined
+	SameRow   bool                  `json:"same_row,omitempty"` // names, types and the key stay
 	Passed    bool                  `json:"passed,omitempty"`   // the log has passed the snapshots
 	Tables    bool                  `json:"tables,omitempty"`   // the job has other tables than before
 	Stopped   bool                  `json:"stopped,omitempty"`
+	Fixed     bool                  `json:"fixed,omitempty"` // the targets cannot follow schema changes
 }
 
 // section is a part of the log, the Data of its split.
@@ -43,8 +51,16 @@ type section struct {
 	Until Offset `json:"until,omitempty"`
 	// Pieces are the snapshots of each table. They matter until then.
 	Pieces    map[string]*pieces `json:"pieces,omitempty"`
-	CopyAgain bool               `json:"again,omitempty"` // it ends at Until, because tables have to be copied again
+	CopyAgain bool               `json:"again,omitempty"` // it ends at Until, because tables are stale
 	Stop      Offset             `json:"stop,omitempty"`  // where the job ends
+
+	States  tableStates          `json:"states,omitempty"`
+	Handled int64                `json:"handled,omitempty"` // the number of the newest request that States reflects
+	Actions []record.TableAction `json:"actions,omitempty"`
+	// Brief says that it has no rows, only Changed and Actions. So these can be repeated after a restart, and no writer is ahead of another.
+	Brief bool `json:"brief,omitempty"`
+	// Unread says that the tables are read after this section, which is the first one.
+	Unread bool `json:"unread,omitempty"`
 }
 
 func decode(text []byte, into any, what, split string) error {
@@ -74,6 +90,14 @@ func (s *section) restoreDefaults() {
 	for _, t := range s.Kept {
 		restoreDefaults(t)
 	}
+	for _, state := range s.States {
+		if state.Target != nil {
+			restoreDefaults(state.Target)
+		}
+	}
+	if c := s.Changed; c != nil && c.Before != nil {
+		restoreDefaults(c.Before)
+	}
 }
 
 // restoreDefaults gives default values the type again that JSON does not keep, and prepares t to be shared.
@@ -84,6 +108,22 @@ func restoreDefaults(t *record.Schema) {
 		}
 	}
 	t.Freeze()
+}
+
+func byName(tables []*record.Schema) map[string]*record.Schema {
+	out := make(map[string]*record.Schema, len(tables))
+	for _, t := range tables {
+		out[t.Table()] = t
+	}
+	return out
+}
+
+func indexes(tables []*record.Schema) map[string]int {
+	out := make(map[string]int, len(tables))
+	for i, t := range tables {
+		out[t.Table()] = i
+	}
+	return out
 }
 
 func indexOf(tables []*record.Schema, name string) int {

@@ -6,14 +6,19 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // changeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it
 // skips changes that the target already has. Because of the barrier before the change, all writers have written their
-// rows with the old columns.
-func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaChange) error {
+// rows with the old columns. sharers are the other input tables with the same target.
+func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaChange, sharers []*tableWriter) error {
+	if w.s.own != nil && change.Before.SameRow(change.After) && !schemadiff.Has(change.Changes, record.RenameColumn) {
+		return nil
+	}
 	if w.s.own != nil {
 		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a statement of the job's own cannot follow; use generate_sink_sql, or start the job again with another query",
 			w.s.Input.Table(), change.Statement))
@@ -37,11 +42,74 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 	if err != nil {
 		return err
 	}
-	if err := w.alter(ctx, change.Changes); err != nil {
+	err = w.evolve(ctx, change, after, sharers)
+	if plugin.IsPermanent(err) || w.d.Classify(err) == dialect.RejectedRow {
+		err = w.evolveAgain(ctx, change, after, sharers, err)
+	}
+	if err != nil {
 		w.failed = true
 		return fmt.Errorf("changing the columns of table %s: %w", w.s.table(), err)
 	}
 	return w.follow(change)
+}
+
+// evolveAgain handles a change that the target has refused.
+func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter, refused error) error {
+	widens := change.Before.SameRow(change.After) && !slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool {
+		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
+	})
+	switch {
+	case change.Disposable && w.d.Classify(refused) == dialect.RejectedRow: // the old values are in the way
+		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)
+		if err := w.exec(ctx, "DELETE FROM "+w.d.Table(w.s.Path)); err != nil {
+			return errors.Join(refused, err)
+		}
+		return w.evolve(ctx, change, after, sharers)
+	case widens:
+		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
+		return nil
+	}
+	return plugin.Permanent(refused)
+}
+
+// evolve applies the changes of the columns, and then those of the keys. after is the sink for the new definition.
+func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter) error {
+	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && !w.s.namedKey
+	if rekeys && len(sharers) > 0 {
+		return plugin.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
+	}
+	var first, last []record.ColumnChange
+	for _, c := range change.Changes {
+		switch c.Kind {
+		case record.ChangeKey, record.DropUnique:
+			continue
+		case record.DropColumn:
+			if i := slices.IndexFunc(sharers, func(o *tableWriter) bool { return o.s.Input.Index(c.OldName) >= 0 }); i >= 0 {
+				c.Kind, c.Column = record.ModifyColumn, sharers[i].s.Input.Columns[sharers[i].s.Input.Index(c.OldName)]
+				c.Column.NotNull = false // the last of these tables drops it
+			} else if rekeys && change.After.Index(c.OldName) < 0 && !slices.ContainsFunc(change.Changes, func(k record.ColumnChange) bool { return k.Column.Name == c.OldName }) {
+				last = append(last, c) // the target has a key at all times
+				continue
+			}
+		case record.AddColumn:
+			c.Column.NotNull = c.Column.NotNull && len(sharers) == 0
+		case record.ModifyColumn, record.RenameColumn:
+			if rekeys { // a column that leaves the key may allow null
+				last = append(last, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Column.Name, Column: c.Column})
+			}
+		}
+		first = append(first, c)
+	}
+	if err := w.dropUniqueKeys(ctx, change); err != nil {
+		return err
+	}
+	if err := w.alter(ctx, w.s, first); err != nil || !rekeys {
+		return err
+	}
+	if err := w.changeKey(ctx, change, after); err != nil {
+		return err
+	}
+	return w.alter(ctx, after, last)
 }
 
 // follow makes w write rows with the new columns.
@@ -63,14 +131,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 			out.Computed = append(out.Computed, i)
 		}
 	}
-	for _, k := range s.Keys {
-		name := s.Input.Columns[k].Name
-		for _, c := range change.Changes {
-			if c.Kind == record.RenameColumn && c.OldName == name {
-				name = c.Column.Name
-				break
-			}
-		}
+	for _, name := range s.keyAfter(change) {
 		i := change.After.Index(name)
 		if i < 0 {
 			return nil, plugin.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
@@ -80,26 +141,41 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	return &out, out.supports(all)
 }
 
+// keyAfter returns the input columns of the key after a change. If the input no longer has a primary key, the old one stays.
+func (s *sink) keyAfter(change *record.SchemaChange) (names []string) {
+	if key := schemadiff.Key(change.After); key != nil && !s.namedKey && s.notNull {
+		return key
+	}
+	for _, k := range s.Keys {
+		name := s.Input.Columns[k].Name
+		if renamed := schemadiff.NameAfter(name, change.Changes); renamed != "" && change.After.Index(renamed) >= 0 {
+			name = renamed
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
 // alter applies changes to the target. If it fails, another writer may have been faster.
-func (w *tableWriter) alter(ctx context.Context, changes []record.ColumnChange) error {
+func (w *tableWriter) alter(ctx context.Context, s *sink, changes []record.ColumnChange) error {
 	if !w.s.Dialect.TransactionalDDL() {
 		for i := range changes {
-			if err := w.alterTogether(ctx, changes[i:i+1]); err != nil && !w.altered(ctx, changes[i:i+1]) {
+			if err := w.alterTogether(ctx, s, changes[i:i+1]); err != nil && !w.altered(ctx, s, changes[i:i+1]) {
 				return err
 			}
 		}
 		return nil
 	}
-	err := w.transaction(ctx, func(ctx context.Context) error { return w.alterTogether(ctx, changes) })
-	if err != nil && w.altered(ctx, changes) {
+	err := w.transaction(ctx, func(ctx context.Context) error { return w.alterTogether(ctx, s, changes) })
+	if err != nil && w.altered(ctx, s, changes) {
 		return nil
 	}
 	return err
 }
 
-func (w *tableWriter) alterTogether(ctx context.Context, changes []record.ColumnChange) error {
+func (w *tableWriter) alterTogether(ctx context.Context, s *sink, changes []record.ColumnChange) error {
 	for _, c := range changes {
-		statements, err := w.alterations(ctx, c)
+		statements, err := w.alterations(ctx, s, c)
 		if err != nil {
 			return err
 		}
@@ -113,15 +189,15 @@ func (w *tableWriter) alterTogether(ctx context.Context, changes []record.Column
 }
 
 // altered reports whether the target has all changes.
-func (w *tableWriter) altered(ctx context.Context, changes []record.ColumnChange) bool {
+func (w *tableWriter) altered(ctx context.Context, s *sink, changes []record.ColumnChange) bool {
 	return !slices.ContainsFunc(changes, func(c record.ColumnChange) bool {
-		statements, err := w.alterations(ctx, c)
+		statements, err := w.alterations(ctx, s, c)
 		return err != nil || len(statements) > 0
 	})
 }
 
-// alterations returns the statements for a change that the target does not have yet.
-func (w *tableWriter) alterations(ctx context.Context, c record.ColumnChange) ([]string, error) {
+// definition returns the columns and keys that the target has now.
+func (w *tableWriter) definition(ctx context.Context) (*record.Schema, error) {
 	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil {
 		return nil, err
@@ -129,11 +205,20 @@ func (w *tableWriter) alterations(ctx context.Context, c record.ColumnChange) ([
 	if info == nil {
 		return nil, plugin.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
 	}
+	return info.Schema, nil
+}
+
+// alterations returns the statements for a change that the target does not have yet.
+func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnChange) ([]string, error) {
+	table, err := w.definition(ctx)
+	if err != nil {
+		return nil, err
+	}
 	known, err := w.s.collations(ctx, w.conn)
 	if err != nil {
 		return nil, err
 	}
-	statements, err := w.s.alterations(info.Schema, c, known)
+	statements, err := s.alterations(table, c, known)
 	if err != nil {
 		return nil, plugin.Permanent(err)
 	}

@@ -133,21 +133,6 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 	return &Capture{s, o}, err
 }
 
-// Fresh returns a source of one table with the columns that it has now. It reads the splits of c.
-func (c *Capture) Fresh(ctx context.Context, name string) (plugin.Source, error) {
-	i := slices.IndexFunc(c.tables, func(t *table) bool { return t.schema.Table() == name })
-	if i < 0 {
-		return nil, plugin.Permanent(fmt.Errorf("the job has no table %s", name))
-	}
-	s := *c.source
-	err := (&Connection{c.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		var err error
-		s.tables, err = capturedTables(ctx, conn, c.d, c.options.Tables[i:i+1], c.options.Unlogged)
-		return err
-	})
-	return &s, err
-}
-
 func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted []CapturedTable, unlogged bool) ([]*table, error) {
 	paths := make([]record.TablePath, len(wanted))
 	for i, w := range wanted {

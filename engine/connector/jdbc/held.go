@@ -175,10 +175,13 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 // Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
 // stay where that would add rows twice.
 func (j *joined) Release(ctx context.Context, task plugin.Task) error {
-	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil || j.first.block.streaming {
+	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil {
 		return nil
 	}
 	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		if j.first.block.streaming {
+			return j.dropKeyTables(ctx, conn, task.JobID)
+		}
 		staged, err := stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
 		for _, i := range staged {
 			err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))

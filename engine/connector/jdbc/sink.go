@@ -51,6 +51,8 @@ type sink struct {
 	notNull bool   // rows with a null key are rejected
 	own     *userStatement
 
+	namedKey bool // the option primary_keys names the key, so it does not follow that of the input
+
 	namedByInput bool   // the table has the name of the input table
 	rounding     string // what happens to values that the table would round
 
@@ -195,7 +197,7 @@ func (s *sink) chooseKey(opts *option.Values) error {
 	names := opts.List("primary_keys")
 	switch {
 	case len(names) > 0 && !placeholder(names):
-		s.notNull = true
+		s.notNull, s.namedKey = true, true
 	case s.Input.PrimaryKey != nil:
 		names, s.notNull = s.Input.PrimaryKey.Columns, true
 	default:

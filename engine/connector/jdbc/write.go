@@ -32,6 +32,7 @@ type tableWriter struct {
 	warned   bool
 	careful  bool // each statement has a savepoint
 	fold     folding
+	keys     keyRecorder
 
 	held, decided bool // s is the table of held rows; it is known whether rows are held, see held.go
 }
@@ -105,7 +106,7 @@ func (w *tableWriter) closeStatements() (err error) {
 		err = errors.Join(err, p.stmt.Close())
 	}
 	w.statements, w.bulk, w.bulkOf, w.run, w.inserts, w.fold.seen = nil, nil, nil, nil, nil, nil
-	return err
+	return errors.Join(err, w.forgetKeys())
 }
 
 // committed ends the table's part of a transaction.

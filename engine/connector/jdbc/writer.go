@@ -39,6 +39,8 @@ type writer struct {
 	postponed bool                  // see postponeLinked
 	refers    map[*tableWriter]bool // tables with a foreign key to one of the job; nil until a row is refused
 
+	actions []action // see prune.go
+
 	record func(ctx context.Context) error // stores the positions inside the transaction; may be nil
 }
 
@@ -143,6 +145,9 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 	if err := w.flush(ctx); err != nil {
 		return nil, err
 	}
+	if err := w.act(ctx); err != nil {
+		return nil, err
+	}
 	if barrier.Kind != record.CompletedPoint {
 		if err := w.postponeLinked(ctx); err != nil {
 			w.failed = true
@@ -191,7 +196,15 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	if err := w.revive(ctx); err != nil {
 		return err
 	}
-	return w.tables[table].changeSchema(ctx, change)
+	if err := w.act(ctx); err != nil {
+		return err
+	}
+	t := w.tables[table]
+	others := w.sharers(t)
+	for _, o := range others { // the names of the columns may change
+		o.described = false
+	}
+	return t.changeSchema(ctx, change, others)
 }
 
 // Close implements plugin.MultiTableWriter.
@@ -269,6 +282,9 @@ func (w *writer) openTables(ctx context.Context) error {
 		return err
 	}
 	for i, t := range unknown {
+		if err := t.useSharedNames(infos[i], w.sharers(t)); err != nil {
+			return err
+		}
 		if err := t.adapt(infos[i]); err != nil {
 			return err
 		}
@@ -350,6 +366,11 @@ func (w *writer) writeAll(ctx context.Context, tables []*tableWriter) error {
 			write = t.writeRows
 		}
 		if err := write(ctx); err != nil {
+			return err
+		}
+	}
+	for _, w.writing = range tables {
+		if err := w.writing.recordKeys(ctx); err != nil {
 			return err
 		}
 	}

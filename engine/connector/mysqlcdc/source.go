@@ -70,7 +70,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 	}
 	d := opts.Object("debezium")
-	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, d != nil && d.Bool("include.schema.changes")), Pattern: pattern}
+	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, d != nil && d.Bool("include.schema.changes")), Mirror: job.Mirror, Options: opts, Pattern: pattern}
 	at := func(mode string) func(context.Context) (cdc.Offset, error) {
 		return func(context.Context) (cdc.Offset, error) {
 			o := offset{file: opts.String(mode + ".specific-offset.file"), pos: uint64(opts.Int(mode + ".specific-offset.pos")), server: db.server()}

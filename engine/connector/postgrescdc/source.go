@@ -70,7 +70,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			return nil, err
 		}
 	}
-	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, false), Pattern: pattern, Release: db.release, Retained: db.retained()}
+	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, false), Mirror: job.Mirror, Options: opts, Pattern: pattern, Release: db.release, Retained: db.retained()}
 	switch opts.String("startup.mode") {
 	case earliest:
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }

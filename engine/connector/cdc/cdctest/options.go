@@ -9,6 +9,9 @@ import (
 	"seikan/engine/plugin"
 )
 
+// withTargets are the common options whose effect shows only in a whole job. Package appliance/testbed/resync tests them.
+var withTargets = []string{"bulk-changes"}
+
 // Options runs a test for each option of a source. It fails if one is missing, unless the option says that it has no effect. The
 // fields of a block are named block.field.
 func Options(t *testing.T, name string, tests map[string]func(t *testing.T)) {
@@ -23,7 +26,7 @@ func Options(t *testing.T, name string, tests map[string]func(t *testing.T)) {
 		for _, o := range options {
 			if len(o.Fields) > 0 {
 				collect(prefix+o.Key+".", o.Fields)
-			} else if o.NoEffect == "" {
+			} else if o.NoEffect == "" && !slices.Contains(withTargets, prefix+o.Key) {
 				keys = append(keys, prefix+o.Key)
 			}
 		}

@@ -122,6 +122,15 @@ type NewTable struct {
 	Usual   []string // the statements for a database like the dialect's parent
 }
 
+// KeyChanger is a dialect that can change the keys of a table.
+type KeyChanger interface {
+	// DropUnique returns the statements that drop a unique index or constraint.
+	DropUnique(table record.TablePath, name string) []string
+	// ReplacePrimaryKey returns the statement that gives a table another primary key, or "" if there is none. old is the name of the
+	// present one, or "" if the table has none. The columns are quoted.
+	ReplacePrimaryKey(table record.TablePath, old string, columns []string) string
+}
+
 // Commenter is a dialect that keeps comments.
 type Commenter interface {
 	// Comments returns the statements that describe a new table and its columns, by name.

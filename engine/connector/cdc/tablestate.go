@@ -1,0 +1,141 @@
+package cdc
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/engine/record"
+)
+
+// tableState is how the target of a table differs from one that simply follows the log. The zero value is such a table.
+type tableState struct {
+	Differs string `json:"differs,omitempty"` // why the table is out of sync, even after its pass
+	Failure string `json:"failure,omitempty"` // why its rows are not delivered
+	// Target is the definition that the target of a failed table has. The table leaves the log at the next end of a transaction.
+	Target    *record.Schema `json:"target,omitempty"`
+	Abandoned int            `json:"abandoned,omitempty"` // the pass that the target of a failed table still records
+
+	Pass  int    `json:"pass,omitempty"`  // identifies the copy of the table that is under way
+	Cause string `json:"cause,omitempty"` // of the pass
+	Prune bool   `json:"prune,omitempty"` // the pass ends by deleting the rows that it has not written
+}
+
+// tag returns the record.Batch.Pass of the table's rows.
+func (s tableState) tag() int {
+	if s.Prune {
+		return s.Pass
+	}
+	return 0
+}
+
+// incident is something that may change the state of a table: an event of the log, or a request.
+type incident struct {
+	Table string `json:"table"`
+	What  string `json:"what,omitempty"` // a statement, or an error
+
+	Effect  Effect `json:"effect,omitempty"`
+	Cleared bool   `json:"cleared,omitempty"` // all rows are gone, and the section ends right there
+	Failed  bool   `json:"failed,omitempty"`
+	Differs bool   `json:"differs,omitempty"` // the table is out of sync, and copying it now would not help
+	Missing bool   `json:"missing,omitempty"` // the target lacks rows, because the table is new or its copy was given up
+
+	Request int64 `json:"request,omitempty"` // the number of a request; it asks for a resync unless Failed is set
+	Prune   bool  `json:"prune,omitempty"`
+}
+
+// rules are what the job file and the target say about one table.
+type rules struct {
+	mirror      bool
+	evolves     bool // the target follows schema changes
+	ignoresBulk bool // the target is meant to miss bulk changes
+	overwrites  bool // the target replaces rows by their key, so the table can be copied again unasked
+	prunable    bool // rows can be deleted from the target without knowing their keys
+}
+
+// clears reports whether a TRUNCATE is applied.
+func (r rules) clears() bool { return r.mirror && r.prunable }
+
+// after returns the state of a table after an incident. A new pass gets the number pass.
+func (s tableState) after(in incident, r rules, pass int) tableState {
+	prunes := r.clears()
+	switch {
+	case in.Failed:
+		return tableState{Failure: cmp.Or(s.Failure, in.What), Target: s.Target, Abandoned: cmp.Or(s.tag(), s.Abandoned)}
+	case in.Request > 0:
+		return tableState{Pass: pass, Cause: "a resync was requested", Prune: in.Prune && r.prunable}
+	case s.Failure != "":
+		return s
+	case in.Cleared: // the log has all rows from here on
+		return tableState{}
+	case in.Differs || in.Effect&Drops != 0:
+		return tableState{Differs: in.What}
+	}
+	effect := in.Effect
+	if r.ignoresBulk {
+		effect &= Rewrites
+	}
+	switch {
+	case effect == 0 && !in.Missing:
+		return s
+	case !in.Missing && !(r.overwrites && (r.mirror || r.evolves && effect&Rewrites != 0)):
+		s.Differs = cmp.Or(s.Differs, in.What)
+		return s
+	case prunes:
+		s.Differs = ""
+	case s.Prune: // a requested pass starts again
+		prunes, s.Differs = true, ""
+	case effect&Removes != 0:
+		s.Differs = cmp.Or(s.Differs, in.What+"; the target keeps the rows that the source no longer has")
+	}
+	s.Pass, s.Cause, s.Prune = pass, in.What, prunes
+	return s
+}
+
+// tableStates are the states of the tables that do not simply follow the log.
+type tableStates map[string]tableState
+
+// set stores the state of a table in a map that the caller owns.
+func (all *tableStates) set(table string, s tableState) {
+	switch {
+	case s == tableState{}:
+		delete(*all, table)
+	case *all == nil:
+		*all = tableStates{table: s}
+	default:
+		(*all)[table] = s
+	}
+}
+
+func (all tableStates) names() []string { return slices.Sorted(maps.Keys(all)) }
+
+// passActions returns what the target must do when the pass of a table changes. finished says that the old one has copied all rows.
+func passActions(table string, before, after tableState, finished bool) (out []record.TableAction) {
+	if before.tag() == after.tag() && before.Abandoned == 0 {
+		return nil
+	}
+	if pass := cmp.Or(before.tag(), before.Abandoned); pass != 0 {
+		kind := record.AbandonPass
+		if finished {
+			kind = record.EndPass
+		}
+		out = append(out, record.TableAction{Kind: kind, Table: table, Pass: pass})
+	}
+	if after.Prune {
+		out = append(out, record.TableAction{Kind: record.BeginPass, Table: table, Pass: after.Pass})
+	}
+	return out
+}
+
+// maxStatement limits the text of a statement in states and messages.
+const maxStatement = 300
+
+// abridged returns a statement on one line.
+func abridged(statement string) string {
+	text := []rune(strings.Join(strings.Fields(statement), " "))
+	if len(text) > maxStatement {
+		return string(text[:maxStatement]) + "…"
+	}
+	return string(text)
+}

@@ -1,0 +1,121 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"seikan/engine/conf"
+	"seikan/engine/plugin"
+)
+
+// Target is a table of one of a pipeline's sinks.
+type Target struct{ Sink, Table int }
+
+// lineage says where the rows of the source's tables go.
+type lineage struct {
+	origins []map[string][]string // by vertex and table: the source's tables, once for each path
+	targets map[string][]Target   // by table of the source
+	shared  map[Target]bool       // it has more than one origin
+	merges  int                   // the first vertex, counting sinks too, that merges tables; 0 if there is none
+}
+
+func (p *Pipeline) traced() *lineage {
+	p.lineageOnce.Do(func() { p.lineage = trace(p) })
+	return p.lineage
+}
+
+func trace(p *Pipeline) *lineage {
+	l := &lineage{origins: []map[string][]string{{}}, targets: map[string][]Target{}, shared: map[Target]bool{}}
+	for _, t := range p.Source.Tables {
+		l.origins[0][t.Table()] = []string{t.Table()}
+	}
+	merged := func(vertex int, origins []string) bool {
+		if len(origins) > 1 && l.merges == 0 {
+			l.merges = vertex
+		}
+		return len(origins) > 1
+	}
+	for i, t := range p.Transforms {
+		out := map[string][]string{}
+		for _, table := range t.Tables {
+			from := l.reaching(t.Inputs, table.Input.Table(), len(t.Tables) == 1)
+			for _, s := range table.Outputs {
+				out[s.Table()] = append(out[s.Table()], from...)
+				merged(i+1, out[s.Table()])
+			}
+		}
+		l.origins = append(l.origins, out)
+	}
+	for i, s := range p.Sinks {
+		for k, table := range s.Tables {
+			from := l.reaching(s.Inputs, table.Table, len(s.Tables) == 1)
+			l.shared[Target{i, k}] = merged(1+len(p.Transforms)+i, from)
+			for _, origin := range from {
+				l.targets[origin] = append(l.targets[origin], Target{i, k})
+			}
+		}
+	}
+	return l
+}
+
+// reaching returns the origins of a table of some vertices. With all, every table counts, because a plugin with one table takes any name.
+func (l *lineage) reaching(vertices []int, table string, all bool) (out []string) {
+	for _, v := range vertices {
+		if !all {
+			out = append(out, l.origins[v][table]...)
+			continue
+		}
+		for _, origins := range l.origins[v] {
+			out = append(out, origins...)
+		}
+	}
+	return out
+}
+
+// Origins returns the tables of the source whose rows reach a table that some vertices return.
+func (p *Pipeline) Origins(vertices []int, table string) []string {
+	return p.traced().reaching(vertices, table, false)
+}
+
+// Targets returns the tables of the sinks that get rows of a table of the source.
+func (p *Pipeline) Targets(table string) []Target { return p.traced().targets[table] }
+
+// Prunes is plugin.Task.Prunes.
+func (p *Pipeline) Prunes(table string) (names []string) {
+	for _, t := range p.Targets(table) {
+		pruner, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.Pruner)
+		if !ok || p.traced().shared[t] || pruner.Prunable() == "" {
+			return nil
+		}
+		names = append(names, pruner.Prunable())
+	}
+	return names
+}
+
+// Merges returns the action of the first transform or sink that takes the rows of several tables for those of one, or "". These tables
+// change their columns at different times, so schema changes cannot pass it.
+func (p *Pipeline) Merges() string {
+	switch v := p.traced().merges; {
+	case v == 0:
+		return ""
+	case v <= len(p.Transforms):
+		return p.Transforms[v-1].Action
+	default:
+		return p.Sinks[v-1-len(p.Transforms)].Action
+	}
+}
+
+// warnOfFixedColumns names what keeps the schema changes of a source from reaching its targets.
+func (b *builder) warnOfFixedColumns(plan *Plan) {
+	for _, p := range plan.Pipelines {
+		if !p.Source.Source.Traits().Evolves || p.Merges() == "" {
+			continue
+		}
+		at := p.Source.Options.Pos()
+		if i := slices.IndexFunc(p.Transforms, func(t *TransformNode) bool { return t.Action == p.Merges() }); i >= 0 {
+			at = p.Transforms[i].Options.Pos()
+		}
+		b.problems.Add(conf.Diagnostic{Pos: at, Warning: true, Message: fmt.Sprintf("schema changes cannot pass %s, which merges tables", p.Merges()),
+			Help: "the job stops at the first change of columns; to follow them, merge the tables with the option table of a Jdbc sink"})
+	}
+}
