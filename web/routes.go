@@ -147,6 +147,7 @@ var APIRoutes = []APIRoute{
 	{post, "/jobs/{job}/actions", auth.Operator, &api.ActOnJob},
 	{get, "/jobs/{job}/comparisons", auth.Viewer, &api.ListComparisons},
 	{post, "/jobs/{job}/comparisons", auth.Operator, &api.CompareJob},
+	{post, "/jobs/{job}/resyncs", auth.Operator, &api.ResyncTable},
 
 	{get, "/users", auth.Admin, &api.ListUsers},
 	{post, "/users", auth.Admin, &api.AddUser},

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 
 	"seikan/db/state"
 	"seikan/engine/submit"
@@ -86,4 +87,33 @@ func (c *Client) Forget(ctx context.Context, name, file string) (found bool, err
 type ForgetRequest struct {
 	Name string `json:"name,omitempty"`
 	File string `json:"file,omitempty"`
+}
+
+// Tables returns the tables of a job with their states. Nodes of older versions know none.
+func (c *Client) Tables(ctx context.Context, id string) (out []state.Table, err error) {
+	if err = c.Ask(ctx, "job.tables", JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
+		return nil, nil
+	}
+	return out, err
+}
+
+// CountTables counts the tables of the jobs that have not ended, by job. Nodes of older versions know none.
+func (c *Client) CountTables(ctx context.Context) (out map[string]state.TableCounts, err error) {
+	if err = c.Ask(ctx, "jobs.tables", Empty{}, &out); errors.Is(err, ErrRequest) {
+		return nil, nil
+	}
+	return out, err
+}
+
+// RequestResync asks a job to copy a table again, see state.Jobs.RequestResync.
+func (c *Client) RequestResync(ctx context.Context, id, table string, prune bool) (out state.Resync, err error) {
+	err = c.Ask(ctx, "job.resync", ResyncRequest{id, table, prune}, &out)
+	return out, err
+}
+
+// ResyncRequest asks a job to copy a table again.
+type ResyncRequest struct {
+	ID    string `json:"id"`
+	Table string `json:"table"`
+	Prune bool   `json:"prune,omitempty"`
 }

@@ -27,15 +27,21 @@ func jobCommand(t *terminal) *cobra.Command {
 		return withCluster(c.Context(), t, *p, func(b jobStore) error { return listJobs(c.Context(), t, b, *output) })
 	}})
 	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(b jobStore) error) error { return withCluster(ctx, t, *p, f) }))
-	one := func(use, short string, f func(ctx context.Context, b jobStore, id string) error) {
-		c.AddCommand(&cobra.Command{Use: use + " ID", Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
+	c.AddCommand(resyncCommand(t, output, func(ctx context.Context, job string, f func(b jobStore) error) error {
+		if *p == (place{}) && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
+			return withLocal(ctx, t, f)
+		}
+		return withCluster(ctx, t, *p, f)
+	}))
+	one := func(use, short string, f func(ctx context.Context, b jobStore, id string) error, aliases ...string) {
+		c.AddCommand(&cobra.Command{Use: use + " ID", Aliases: aliases, Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
 			if err := jobID(args[0]); err != nil {
 				return err
 			}
 			return withCluster(c.Context(), t, *p, func(b jobStore) error { return f(c.Context(), b, args[0]) })
 		}})
 	}
-	one("show", "Show a job with its pipelines, checkpoints, runs and events", func(ctx context.Context, b jobStore, id string) error { return showJob(ctx, t, b, id, *output) })
+	one("show", "Show a job with its pipelines, tables, checkpoints, runs and events", func(ctx context.Context, b jobStore, id string) error { return showJob(ctx, t, b, id, *output) })
 	end := func(want state.Desired) func(ctx context.Context, b jobStore, id string) error {
 		return func(ctx context.Context, b jobStore, id string) error {
 			j, err := stopJob(ctx, b, id, want)
@@ -45,7 +51,7 @@ func jobCommand(t *terminal) *cobra.Command {
 			return printJob(t, j, *output)
 		}
 	}
-	one("stop", "Cancel a job; committed data stays", end(state.WantCancel))
+	one("stop", "Cancel a job; committed data stays", end(state.WantCancel), "cancel")
 	one("savepoint", "Stop a job with a savepoint, from which restore resumes it", end(state.WantSavepoint))
 	return c
 }

@@ -30,12 +30,17 @@ func listJobs(ctx context.Context, t *terminal, l jobStore, output string) error
 	if err != nil {
 		return err
 	}
+	tables, err := l.CountTables(ctx)
+	if err != nil {
+		return err
+	}
 	if output == "json" {
 		rows := make([]jobView, len(jobs))
 		for i, j := range jobs {
 			if rows[i], err = viewJob(ctx, l, j); err != nil {
 				return err
 			}
+			rows[i].countTables(tables[j.ID])
 		}
 		return printJSON(t, rows)
 	}
@@ -54,6 +59,11 @@ func listJobs(ctx context.Context, t *terminal, l jobStore, output string) error
 	}
 	if err := w.Flush(); err != nil {
 		return err
+	}
+	for _, j := range jobs {
+		if unsynced := unsyncedTables(tables[j.ID][state.TableOutOfSync], tables[j.ID][state.TableFailed]); unsynced != "" {
+			fmt.Fprintf(t.err, "warning: job %s (%s): %s; see %s\n", j.ID, j.Name, unsynced, showCommand(l, j.ID))
+		}
 	}
 	warnOfDisk(ctx, t, l)
 	return nil

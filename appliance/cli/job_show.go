@@ -13,23 +13,26 @@ import (
 
 // jobView is a job as -o json prints it. Times are null until they are known.
 type jobView struct {
-	ID          string           `json:"id"`
-	Name        string           `json:"name"`
-	Mode        string           `json:"mode"`
-	Status      state.Status     `json:"status"`
-	Submitted   time.Time        `json:"submitted"`
-	Started     *time.Time       `json:"started"`
-	Finished    *time.Time       `json:"finished"`
-	Run         int64            `json:"run"`
-	Read        int64            `json:"read"`
-	Written     int64            `json:"written"`
-	Error       string           `json:"error,omitempty"`
-	Waiting     string           `json:"waiting,omitempty"` // what the job, or a part of it, is waiting for
-	Counters    map[string]int64 `json:"counters,omitempty"`
-	Pipelines   []pipelineView   `json:"pipelines,omitempty"`
-	Checkpoints []checkpointView `json:"checkpoints,omitempty"`
-	Runs        []runView        `json:"runs,omitempty"`
-	Events      []eventView      `json:"events,omitempty"`
+	ID              string           `json:"id"`
+	Name            string           `json:"name"`
+	Mode            string           `json:"mode"`
+	Status          state.Status     `json:"status"`
+	Submitted       time.Time        `json:"submitted"`
+	Started         *time.Time       `json:"started"`
+	Finished        *time.Time       `json:"finished"`
+	Run             int64            `json:"run"`
+	Read            int64            `json:"read"`
+	Written         int64            `json:"written"`
+	Error           string           `json:"error,omitempty"`
+	Waiting         string           `json:"waiting,omitempty"` // what the job, or a part of it, is waiting for
+	TablesOutOfSync int              `json:"tables_out_of_sync,omitempty"`
+	TablesFailed    int              `json:"tables_failed,omitempty"`
+	Counters        map[string]int64 `json:"counters,omitempty"`
+	Tables          []state.Table    `json:"tables,omitempty"`
+	Pipelines       []pipelineView   `json:"pipelines,omitempty"`
+	Checkpoints     []checkpointView `json:"checkpoints,omitempty"`
+	Runs            []runView        `json:"runs,omitempty"`
+	Events          []eventView      `json:"events,omitempty"`
 }
 
 type pipelineView struct {
@@ -101,6 +104,14 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 	if v.Counters, err = l.Counters(ctx, j); err != nil {
 		return v, err
 	}
+	if v.Tables, err = l.Tables(ctx, id); err != nil {
+		return v, err
+	}
+	counts := state.TableCounts{}
+	for _, table := range v.Tables {
+		counts[table.State]++
+	}
+	v.countTables(counts)
 	pipelines, err := l.Pipelines(ctx, id)
 	if err != nil {
 		return v, err
@@ -168,6 +179,9 @@ func (v *jobView) print(t *terminal) {
 	fmt.Fprintf(t.out, "%s  %s  %s  %s\n", v.ID, v.Name, v.Mode, v.Status)
 	fmt.Fprintf(t.out, "  submitted %s, finished %s, run %d\n", at(v.Submitted), orDash(v.Finished), v.Run)
 	fmt.Fprintf(t.out, "  read %s, written %s\n", counted(v.Read, "row"), counted(v.Written, "row"))
+	if unsynced := unsyncedTables(v.TablesOutOfSync, v.TablesFailed); unsynced != "" {
+		fmt.Fprintf(t.out, "  warning: %s\n", unsynced)
+	}
 	if v.Error != "" {
 		fmt.Fprintf(t.out, "  error: %s\n", strings.ReplaceAll(v.Error, "\n", "\n         "))
 	}
@@ -181,6 +195,7 @@ func (v *jobView) print(t *terminal) {
 		}
 		fmt.Fprintf(t.out, "  %s: %s, attempt %d, %s\n", name, p.Status, p.Attempt, counted(p.Restores, "restart"))
 	}
+	v.printTables(t)
 	for _, c := range v.Checkpoints {
 		fmt.Fprintln(t.out, strings.TrimRight(fmt.Sprintf("  %s %d of pipeline %d: %s %s, %d bytes %s", c.Kind, c.ID, c.Pipeline, c.Status, orDash(c.Completed), c.Bytes, c.Error), " "))
 	}
@@ -192,7 +207,7 @@ func (v *jobView) print(t *terminal) {
 	}
 }
 
-// shortDetail leaves out the details of a failure, which are for programs.
+// shortDetail leaves out the details of a failure or a table, which are for programs.
 func (e eventView) shortDetail() string {
 	switch state.FailureReason(e.Kind) {
 	case state.ReasonFailure, state.ReasonOffline, state.ReasonMoved:
@@ -205,6 +220,8 @@ func (e eventView) shortDetail() string {
 		}
 		text, _ := json.Marshal(at) // numbers are always JSON
 		return string(text)
+	case state.TableOutOfSyncKind, state.TableFailedKind, state.TableResyncKind, state.TableInSyncKind:
+		return ""
 	}
 	return e.Detail
 }

@@ -21,6 +21,9 @@ type jobStore interface {
 	Events(ctx context.Context, id string, after int64, limit int) ([]state.Event, error)
 	SetDesired(ctx context.Context, id string, want state.Desired) (state.Job, error)
 	Counters(ctx context.Context, j state.Job) (map[string]int64, error)
+	Tables(ctx context.Context, id string) ([]state.Table, error)
+	CountTables(ctx context.Context) (map[string]state.TableCounts, error)
+	RequestResync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
 	// Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 	Forget(ctx context.Context, name, file string) (bool, error)
 	// Reap marks jobs whose process has died as failed.

@@ -35,7 +35,7 @@ func jobsCommand(t *terminal) *cobra.Command {
 			}})
 	}
 	live := func(s state.Status) bool { return !s.Ended() }
-	one("show", "Show a job with its pipelines, checkpoints, runs and events", func(state.Status) bool { return true },
+	one("show", "Show a job with its pipelines, tables, checkpoints, runs and events", func(state.Status) bool { return true },
 		func(ctx context.Context, l jobStore, id string) error { return showJob(ctx, t, l, id, *output) })
 	end := func(want state.Desired, after string) func(ctx context.Context, l jobStore, id string) error {
 		return func(ctx context.Context, l jobStore, id string) error {
@@ -48,6 +48,7 @@ func jobsCommand(t *terminal) *cobra.Command {
 		}
 	}
 	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(l jobStore) error) error { return withLocal(ctx, t, f) }))
+	c.AddCommand(resyncCommand(t, output, func(ctx context.Context, _ string, f func(l jobStore) error) error { return withLocal(ctx, t, f) }))
 	one("cancel", "Cancel a running job; committed data stays", live, end(state.WantCancel, ""))
 	one("savepoint", "Stop a running job with a savepoint", live, end(state.WantSavepoint, "; resume it with: seikan run FILE --restore ID"))
 	return c

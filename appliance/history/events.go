@@ -70,6 +70,11 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 		out.Type, out.Severity, out.Message = "restored", "warning", e.Message
 	case state.WarningKind:
 		out.Type, out.Severity, out.Message = "job_warning", "warning", e.Message
+	case state.TableOutOfSyncKind, state.TableFailedKind:
+		out.Type, out.Severity, out.Message, out.Attrs = strings.ToLower(e.Kind), "warning", e.Message, e.Detail
+		if e.Kind == state.TableFailedKind {
+			out.Severity = "error"
+		}
 	case state.AuditKind:
 		var d state.AuditDetail
 		if json.Unmarshal([]byte(e.Detail), &d) == nil {

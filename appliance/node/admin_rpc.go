@@ -99,6 +99,11 @@ func (s *Server) handlers() map[string]adminHandler {
 		"job.events": to(func(ctx context.Context, q api.JobRequest) ([]state.Event, error) {
 			return s.jobs.Events(ctx, q.ID, q.After, q.Limit)
 		}),
+		"job.tables": to(func(ctx context.Context, q api.JobRequest) ([]state.Table, error) { return s.jobs.Tables(ctx, q.ID) }),
+		"jobs.tables": to(func(ctx context.Context, _ api.Empty) (map[string]state.TableCounts, error) {
+			return s.jobs.CountTables(ctx)
+		}),
+		"job.resync":  to(s.resync),
 		"job.logs":    to(s.logAPI.jobLogs),
 		"job.compare": to(s.compareJob),
 		"job.forget": to(func(ctx context.Context, q api.ForgetRequest) (bool, error) {

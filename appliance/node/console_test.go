@@ -198,6 +198,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"GET /jobs/{job}/runs":         of("/runs"),
 		"GET /jobs/{job}/comparisons":  of("/comparisons"),
 		"POST /jobs/{job}/comparisons": {{"/jobs/7/comparisons", `{}`, 404}},
+		"POST /jobs/{job}/resyncs":     {{"/jobs/7/resyncs", `{"table":"orders"}`, 404}, {"/jobs/" + runs + "/resyncs", `{"table":"orders"}`, 409}, {"/jobs/" + runs + "/resyncs", `{}`, 400}},
 		"GET /nodes":                   {{"/nodes", "", 200}},
 		"GET /nodes/{node}":            {{"/nodes/" + node, "", 200}, {"/nodes/x", "", 404}},
 		"GET /nodes/{node}/metrics":    {{"/nodes/" + strings.ReplaceAll(node, ":", "%3A") + "/metrics", "", 200}, {"/nodes/x/metrics", "", 404}},

@@ -55,6 +55,10 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 		out.BackupAge, out.BackupTook = &backups.Behind, backups.Took
 	}
 	out.Unknown = f.unknown.Load()
+	var err error
+	if out.Tables, err = b.s.jobs.CountTables(ctx); err != nil {
+		b.s.Log.Debug("metrics lack tables", "error", err)
+	}
 	all, err := b.s.jobs.CheckpointProgress(ctx)
 	if err != nil {
 		b.s.Log.Debug("metrics lack checkpoints", "error", err)

@@ -32,6 +32,7 @@ const (
 	JobSavepoint    = "job_savepoint"     // stopped with a savepoint
 	JobCompared     = "job_compared"      // source and target
 	JobRepaired     = "job_repaired"      // rows of the target were made equal to those of the source
+	ResyncRequested = "resync_requested"  // of Table
 	JobPreviewed    = "job_previewed"     // rows of Data were shown
 	ConnectionTried = "connection_tested" // to the systems of Data
 	TagsChanged     = "tags_changed"      // of a node
@@ -80,6 +81,9 @@ type AuditDetail struct {
 	Count int    `json:"count,omitempty"`
 	// Schedule is the name of the scheduled job.
 	Schedule string `json:"schedule,omitempty"`
+	// Table is the table of a resync, which deletes rows from the target tables in Prunes.
+	Table  string `json:"table,omitempty"`
+	Prunes string `json:"prunes,omitempty"`
 	QueryDetail
 }
 

@@ -15,7 +15,7 @@ type FailureReason string
 const (
 	ReasonFailure FailureReason = "FAILURE" // a task failed; only these count for job.retry.times
 	ReasonOffline FailureReason = "OFFLINE" // a node that ran one of its tasks went offline
-	ReasonMoved   FailureReason = "MOVED"   // the tasks were moved: a node was drained or stopped, or the master decided so
+	ReasonMoved   FailureReason = "MOVED"   // the tasks were moved: a node was drained or stopped, or the pipeline has other tables now
 )
 
 // FailureHistory counts the attempts of a pipeline that ended early in its current run.
@@ -53,10 +53,10 @@ type attemptFailure struct {
 	*Failure
 }
 
-func detailOf(failure any) string {
-	text, err := json.Marshal(failure)
+func detailOf(v any) string {
+	text, err := json.Marshal(v)
 	if err != nil {
-		panic("state: the details of a failure are always JSON: " + err.Error())
+		panic("state: details are always JSON: " + err.Error())
 	}
 	return string(text)
 }

@@ -82,6 +82,8 @@ func (r *nodeCapacity) excludes(j JobSnapshot) string {
 		return fmt.Sprintf("lacking the tags %v", j.Summary.Tags)
 	case j.Summary.Replaces && !i.ReplacesAtCommit: // nodes of both kinds would keep old data, or delete new data
 		return "with an older version, which cannot replace data together with newer ones"
+	case j.Summary.Mirror && !i.Resyncs:
+		return "with an older version, which ignores env.mirror"
 	}
 	return ""
 }

@@ -2,7 +2,6 @@ package master
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -11,7 +10,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
-	"seikan/engine/fault"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -233,6 +231,9 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 			log.Warn("pipeline failed before its last checkpoint; a restore continues from the one before", "error", errors.Join(err, recorded))
 			return end{record.Checkpoint, nil}
 		}
+		if recorded == nil && errors.As(err, new(*task.TableStoppedError)) {
+			continue
+		}
 		again := retry{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
 		failures, uncounted := r.local.Jobs.FailureHistory(ctx, r.job.ID, int64(p.ID), time.Now().Add(-again.window()))
 		wait, giveUp := again.after(failures)
@@ -262,6 +263,8 @@ func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, 
 	switch {
 	case err != nil && ctx.Err() != nil:
 		status = state.PipelineCanceled
+	case errors.As(err, new(*task.TableStoppedError)):
+		status, falls = state.PipelineCanceled, []state.FailureReason{state.ReasonMoved}
 	case err != nil:
 		status, falls = state.PipelineFailed, []state.FailureReason{state.ReasonFailure}
 	case kind == record.Checkpoint && !r.isSuspending():
@@ -281,6 +284,12 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	if err != nil {
 		return "", err
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	env := r.local.environment()
+	if cfg.Task.Requests, err = env.WatchRequests(ctx, cfg.Plan, cfg.Task); err != nil {
+		return "", err
+	}
 	a := task.NewAttempt(cfg, r.budget, r.bad)
 	r.mu.Lock()
 	r.attempts[p.ID] = a
@@ -296,7 +305,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	r.last[p.ID], r.ended = a.Map(), a
 	r.mu.Unlock()
 	r.reportLoad(a, rpc.Finished)
-	return kind, err
+	return kind, env.StopFailedTable(ctx, cfg.Plan, cfg.Task, err)
 }
 
 // coordinator is what an attempt of a pipeline starts from.
@@ -327,98 +336,6 @@ func withStatus(p state.Pipeline, s state.PipelineStatus, err error) state.Pipel
 		p.Error, p.Permanent, p.Failure = err.Error(), plugin.IsPermanent(err), describe(err)
 	}
 	return p
-}
-
-// endTimeout limits how long the end of a job waits for its sinks, and then for the state.
-const endTimeout = 30 * time.Second
-
-// end commits uncommitted work of recorded checkpoints, then records how the job ended.
-func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (Outcome, error) {
-	ctx = context.WithoutCancel(ctx) // the row must be written even when the user cancels
-	out := Outcome{Counters: r.Counters(), Err: cause}
-	out.Dirty = task.Sum(out.Counters, "DirtyCount")
-	message := ""
-	if cause != nil {
-		message = cause.Error()
-	}
-	suspended := errors.As(cause, new(*SuspendedError))
-	var err error
-	if !suspended { // else the process must end soon, the sinks may be unreachable, and the restore settles
-		err = r.settle(ctx, status)
-	}
-	ctx, cancel := context.WithTimeout(ctx, endTimeout)
-	defer cancel()
-	switch {
-	case err != nil && status == state.Canceled:
-		status, message, out.Err = state.Failed, err.Error(), err
-	case err != nil: // the job's own error matters more; a restore settles again
-		r.local.Log.Warn("cannot remove what the job staged; a restore will", "error", err)
-	}
-	if status == state.Failed && !suspended {
-		if left := r.published(ctx); left != "" {
-			message += left
-			out.Err = fmt.Errorf("%w%s", out.Err, left)
-		}
-	}
-	metrics, err := json.Marshal(out.Counters)
-	if err != nil {
-		return out, fmt.Errorf("encode the job's counters: %w", err)
-	}
-	for _, s := range wayTo(status) {
-		if _, err := r.local.Jobs.SetStatus(ctx, r.job.ID, nil, s); err != nil && !errors.Is(err, state.ErrConflict) {
-			return out, err
-		}
-	}
-	fault.Point("job.finish.before")
-	if out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics)); err != nil {
-		return out, err
-	}
-	if status == state.Finished || status == state.Canceled {
-		retention := checkpoint.Retention{Jobs: r.local.Jobs, Blobs: r.local.Blobs, Log: r.local.Log}
-		retention.DropAll(ctx, r.job.ID, status)
-	}
-	return out, nil
-}
-
-// wayTo returns the transient status that precedes an end; the job may already have it.
-func wayTo(s state.Status) []state.Status {
-	switch s {
-	case state.Failed:
-		return []state.Status{state.Failing}
-	case state.Canceled:
-		return []state.Status{state.Canceling}
-	case state.SavepointDone:
-		return []state.Status{state.DoingSavepoint}
-	}
-	return nil
-}
-
-// settle commits the uncommitted work of each pipeline's newest checkpoint and clears everything else that is
-// staged, for a job that ends before its work does.
-func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
-	if status != state.Canceled && status != state.Failed {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, endTimeout)
-	defer cancel()
-	for _, p := range r.plan.Pipelines {
-		row, err := r.local.Jobs.StartAttempt(ctx, r.job.ID, int64(p.ID))
-		if err != nil {
-			return err
-		}
-		cfg, err := r.coordinator(ctx, p, row.Attempt, true, r.local.Log)
-		if err != nil {
-			return err
-		}
-		h := task.NewPipelineCoordinator(cfg)
-		if err := errors.Join(h.Settle(ctx), h.Close()); err != nil {
-			return err
-		}
-		if status == state.Canceled {
-			r.local.environment().Release(ctx, cfg)
-		}
-	}
-	return nil
 }
 
 // Counters returns the total counters of all pipelines, running or ended.

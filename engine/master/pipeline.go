@@ -131,6 +131,8 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 	reports := d.reports(j, p.ID, f)
 	for _, t := range reports {
 		switch {
+		case t.TableStopped:
+			return failed(state.PipelineCanceled, state.ReasonMoved, "%s", t.Error)
 		case t.Replan:
 			return failed(state.PipelineCanceled, state.ReasonMoved, otherTables)
 		case t.State != rpc.Finished || t.Role == rpc.Subtask:

@@ -102,6 +102,7 @@ type PlanSummary struct {
 	Pipelines   []PipelineSummary `json:"pipelines"`
 	NoPrepare   bool              `json:"no_prepare,omitempty"` // it has no save modes
 	Replaces    bool              `json:"replaces,omitempty"`   // a sink deletes what its target holds
+	Mirror      bool              `json:"mirror,omitempty"`     // env.mirror
 	Tags        map[string]string `json:"tags,omitempty"`
 	RetryTimes  int64             `json:"retry_times"`
 	RetryWaitMS int64             `json:"retry_wait_ms"`

@@ -88,11 +88,13 @@ type TaskReport struct {
 	Link      bool               `json:"link,omitempty"`      // Error is a lost connection between subtask and coordinator
 	Kind      record.BarrierKind `json:"kind,omitempty"`      // how a coordinator finished
 	Replan    bool               `json:"replan,omitempty"`    // it has ended because the source has other tables now
-	Activity  string             `json:"doing,omitempty"`
-	Slots     int                `json:"slots,omitempty"`    // of its TaskSpec
-	Counters  map[string]int64   `json:"counters,omitempty"` // of a subtask: of its attempt; of a coordinator: of earlier attempts
-	Dirty     int64              `json:"dirty,omitempty"`
-	Load      []Load             `json:"load,omitempty"` // of a subtask
+	// TableStopped says that Replan is because of the table in Error, which has failed.
+	TableStopped bool             `json:"table_stopped,omitempty"`
+	Activity     string           `json:"doing,omitempty"`
+	Slots        int              `json:"slots,omitempty"`    // of its TaskSpec
+	Counters     map[string]int64 `json:"counters,omitempty"` // of a subtask: of its attempt; of a coordinator: of earlier attempts
+	Dirty        int64            `json:"dirty,omitempty"`
+	Load         []Load           `json:"load,omitempty"` // of a subtask
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64 `json:"-"`
 }
@@ -118,6 +120,8 @@ type NodeInfo struct {
 	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`
 	// Completes: its program calls a plugin.Completer at the end of a pipeline.
 	Completes bool `json:"completes,omitempty"`
+	// Resyncs: its program knows env.mirror, and serves plugin.Task.Requests.
+	Resyncs bool `json:"resyncs,omitempty"`
 	// Volumes: its program answers DesiredTasks.Paths.
 	Volumes bool `json:"volumes,omitempty"`
 	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.

@@ -42,6 +42,8 @@ type CoordinatorConfig struct {
 	// Completed is called with the newest completed checkpoint, on its own goroutine, because it may wait for a
 	// storage that does not respond.
 	Completed func(ctx context.Context, checkpoint int64)
+	// StoreTables stores the states of the source's tables; nil: nobody does.
+	StoreTables func(context.Context, plugin.TableReport) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *delivered.List
 }
@@ -265,6 +267,7 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 	group.Go(func() error { return CatchPanic(pc.cfg.Log, func() error { return pc.enumeration.Run(inner) }) })
 	group.Go(func() error { return pc.watchDrained(inner) })
 	group.Go(func() error { return pc.reportCompleted(inner) })
+	group.Go(func() error { pc.storeTables(inner); return nil })
 	group.Go(func() error {
 		k, err := pc.coordinator.Run(inner)
 		if err == nil {
@@ -389,6 +392,7 @@ func (pc *PipelineCoordinator) Enumerate(id int64) checkpoint.Enumeration {
 // Complete takes note that a checkpoint has been recorded. (checkpoint.Tasks)
 func (pc *PipelineCoordinator) Complete(id int64) {
 	pc.enumeration.complete(id)
+	pc.enumeration.reports.complete(id)
 	replace(pc.completed, id)
 }
 

@@ -29,6 +29,7 @@ type Enumeration struct {
 	changed  chan struct{}
 
 	handover handover // for a source that continues where its splits end
+	reports  tableReports
 
 	total, finished Progress
 	tables          map[string]tableSplits
@@ -84,6 +85,7 @@ func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoi
 		changed: make(chan struct{})}
 	e.handover.news = make(chan struct{}, 1)
 	e.handover.listener, _ = source.(plugin.SplitListener)
+	e.reports.open(source)
 	for _, s := range restored.Splits {
 		e.countSplit(s)
 		if s.At.Done && e.handover.listener != nil {
@@ -170,8 +172,10 @@ func (e *Enumeration) found(d plugin.Discovery) error {
 	if err != nil {
 		return fmt.Errorf("snapshot the enumerator: %w", err)
 	}
+	report := e.reports.take()
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.reports.found(report)
 	e.state, e.done, e.outdated = &state, d.Done, e.outdated || d.Replan
 	e.handover.read = slices.DeleteFunc(e.handover.read, func(r readSplit) bool { return r.told })
 	for _, s := range d.Splits {
@@ -270,6 +274,7 @@ func (e *Enumeration) Snapshot(barrier int64) checkpoint.Enumeration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.saved = max(e.saved, barrier)
+	e.reports.snapshot(barrier)
 	out := checkpoint.Enumeration{State: e.state, Done: e.done}
 	out.Splits = append(out.Splits, e.waiting...)
 	for id, a := range e.assigned {

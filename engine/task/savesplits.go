@@ -37,6 +37,7 @@ func (pc *PipelineCoordinator) saveSplits(ctx context.Context) error {
 	if err := pc.coordinator.SaveSplits(ctx, e.Snapshot(0)); err != nil {
 		return err
 	}
+	e.reports.complete(0)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.held = false

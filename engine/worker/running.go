@@ -24,6 +24,8 @@ type running struct {
 	cancel context.CancelCauseFunc
 	ended  chan struct{}
 
+	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
+
 	mu            sync.Mutex
 	state         rpc.TaskState
 	err           error
@@ -92,14 +94,28 @@ func (r *running) run(ctx context.Context, shared *planned) (record.BarrierKind,
 	switch r.spec.Role {
 	case rpc.Prepare:
 		return "", r.prepare(ctx, shared)
-	case rpc.Coordinator:
-		return r.runCoordinator(ctx, shared)
-	case rpc.Subtask:
-		return "", r.runSubtask(ctx, shared)
+	case rpc.Coordinator, rpc.Subtask:
+		return r.runPipeline(ctx, shared)
 	case rpc.Settle:
 		return "", r.settle(ctx, shared)
 	}
 	return "", fmt.Errorf("tasks with role %q are unknown to this version: upgrade this node", r.spec.Role)
+}
+
+// runPipeline runs the coordinator or a subtask.
+func (r *running) runPipeline(ctx context.Context, shared *planned) (kind record.BarrierKind, err error) {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	env := r.w.environment()
+	if r.tableRequests, err = env.WatchRequests(watching, shared.plan, r.identity(shared)); err != nil {
+		return "", err
+	}
+	if r.spec.Role == rpc.Coordinator {
+		kind, err = r.runCoordinator(ctx, shared)
+	} else {
+		err = r.runSubtask(ctx, shared)
+	}
+	return kind, env.StopFailedTable(ctx, shared.plan, r.identity(shared), err)
 }
 
 func (r *running) set(s rpc.TaskState) {
@@ -159,7 +175,8 @@ func (r *running) report() rpc.TaskReport {
 	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
 	if r.err != nil {
 		out.Error, out.Permanent, out.Link = r.err.Error(), plugin.IsPermanent(r.err), errors.Is(r.err, errLink)
-		out.Failure, out.Replan = r.failure, errors.Is(r.err, errOtherTables)
+		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))
+		out.Failure, out.Replan = r.failure, out.TableStopped || errors.Is(r.err, errOtherTables)
 	}
 	if r.kind == record.Checkpoint && r.coordinator != nil {
 		out.Replan = r.coordinator.Splits().Outdated()
@@ -183,7 +200,8 @@ func (r *running) load() []rpc.Load {
 }
 
 func (r *running) identity(shared *planned) plugin.Task {
-	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes, Log: r.log, Now: now}
+	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes,
+		Requests: r.tableRequests, Log: r.log, Now: now}
 	if r.spec.Pipeline > 0 {
 		t.Parallelism = shared.plan.Pipelines[r.spec.Pipeline-1].Parallelism
 	}

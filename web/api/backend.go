@@ -54,6 +54,8 @@ type Running struct {
 	Rates    map[string]master.JobRate   `json:"rates"`
 	Counters map[string]map[string]int64 `json:"counters"` // with the names of task.Counters.Map
 	Waiting  map[string]string           `json:"waiting"`  // what jobs wait for
+
+	tables map[string]state.TableCounts // the API adds them from the state
 }
 
 // NodeFacts is what is known about the nodes.

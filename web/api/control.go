@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 
+	"seikan/db/state"
 	"seikan/engine/job"
 	"seikan/engine/plugin"
 	"seikan/engine/submit"
@@ -20,6 +21,8 @@ type Control interface {
 	// Compare begins to compare source and target of a job, and to repair the target. An event of the kind state.ComparedKind has
 	// the result.
 	Compare(ctx context.Context, id string, repair bool) error
+	// Resync asks a job to copy a table again, see state.Jobs.RequestResync.
+	Resync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
 	// Stop cancels a job, or stops it with a savepoint. It does not wait for the end.
 	Stop(ctx context.Context, id string, savepoint bool) error
 	// Drain moves the tasks of a node elsewhere, or lets it take tasks again.

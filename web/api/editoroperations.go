@@ -17,6 +17,7 @@ var (
 	ActOnJob        = Operation{Summary: "Stops, cancels, restores or reruns a job.", Body: JobAction{}, Answer: NewJobID{}, Do: (*API).actOnJob, Long: true}
 	ListComparisons = Operation{Summary: "Lists the comparisons of a job's source and target, the newest first.", Answer: Comparisons{}, Do: (*API).comparisons}
 	CompareJob      = Operation{Summary: "Begins to compare source and target of a job, or to repair the target.", Body: NewComparison{}, Do: (*API).compareJob}
+	ResyncTable     = Operation{Summary: "Asks a change data capture job to copy a table again.", Body: NewResync{}, Answer: Resync{}, Do: (*API).resyncTable}
 	GetEffect       = Operation{Summary: "Shows what an action would do to a job, in numbers.", Query: []Parameter{{"action", "`savepoint`, `cancel`, `restore` or `rerun`."}, {"checkpoint", "Of a restore. Default: the newest."}},
 		Answer: Effect{}, Do: (*API).jobEffect}
 )

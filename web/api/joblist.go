@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"seikan/db"
+	"seikan/db/state"
 )
 
 // filter selects jobs. Empty fields select all.
@@ -123,6 +126,7 @@ func (a *API) readRunning(ctx context.Context) (Running, error) {
 			}
 		}
 		a.growth.add(a.now(), out.Counters)
+		out.tables, err = a.b.Jobs().CountTables(db.Stale(ctx))
 	}
 	return out, err
 }
@@ -136,6 +140,7 @@ func (e *entry) now(live Running) Job {
 	}
 	j.count(live.Counters[j.JobID])
 	j.Waiting = live.Waiting[j.JobID]
+	j.TablesOutOfSync, j.TablesFailed = live.tables[j.JobID][state.TableOutOfSync], live.tables[j.JobID][state.TableFailed]
 	rate, runs := live.Rates[j.JobID]
 	if runs && j.State == JobRunning {
 		source, sink := round(rate.SourceRowsPerS, 1), round(rate.SinkRowsPerS, 1)

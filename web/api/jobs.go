@@ -40,6 +40,9 @@ type Job struct {
 	LagMS          *int64    `json:"lag_ms,omitempty"`
 	LagRising      bool      `json:"lag_rising,omitempty"`
 	Slots          int       `json:"slots,omitempty"`
+	// TablesOutOfSync and TablesFailed count the tables that need a resync.
+	TablesOutOfSync int `json:"tables_out_of_sync,omitempty"`
+	TablesFailed    int `json:"tables_failed,omitempty"`
 	// Waiting is what the job waits for.
 	Waiting string `json:"waiting,omitempty"`
 	// Error is the first line of the root cause.
@@ -140,6 +143,14 @@ type TableStats struct {
 	SourceBytes  int64   `json:"source_bytes"`
 	SinkBytes    int64   `json:"sink_bytes"`
 	RejectedRows int64   `json:"rejected_rows"`
+	// The next fields are of the tables of a change data capture source. State is waiting, copying, following, done, out_of_sync or failed.
+	State        string `json:"state,omitempty"`
+	StateSinceMS *int64 `json:"state_since_ms,omitempty"`
+	Reason       string `json:"reason,omitempty"` // why it is out of sync, has failed, or is copied again
+	// Prunes are the target tables from which a resync can delete the rows that the source no longer has.
+	Prunes          []string `json:"prunes,omitempty"`
+	NoResync        string   `json:"no_resync,omitempty"`        // why it cannot be resynced
+	ResyncRequested bool     `json:"resync_requested,omitempty"` // the resync has not begun yet
 }
 
 // Tables are the tables of a job, the busiest first.

@@ -31,9 +31,10 @@ var (
 		{"since", "Jobs that ran in the last time, such as `24h` or `7d`."},
 		{"sort", "`status` (default), `name`, `started`, `rows` or `duration`; with `-` in front in descending order."}}, paging...),
 		Answer: JobList{}, Do: (*API).jobs}
-	GetJob        = Operation{Summary: "Shows a job.", Answer: JobDetails{}, Do: (*API).job}
-	GetGraph      = Operation{Summary: "Shows a job's graph with the load of each vertex.", Answer: Graph{}, Do: (*API).graph}
-	ListTables    = Operation{Summary: "Lists the tables of a job.", Query: append([]Parameter{{"q", "Part of the name."}}, paging...), Answer: Tables{}, Do: (*API).jobTables}
+	GetJob     = Operation{Summary: "Shows a job.", Answer: JobDetails{}, Do: (*API).job}
+	GetGraph   = Operation{Summary: "Shows a job's graph with the load of each vertex.", Answer: Graph{}, Do: (*API).graph}
+	ListTables = Operation{Summary: "Lists the tables of a job.", Query: append([]Parameter{{"q", "Part of the name."},
+		{"state", "Tables in this state: `waiting`, `copying`, `following`, `done`, `out_of_sync` or `failed`."}}, paging...), Answer: Tables{}, Do: (*API).jobTables}
 	GetJobMetrics = Operation{Summary: jobMetricsDoc, Query: []Parameter{{"range", rangeDoc}},
 		Answer: Series{}, Do: (*API).jobMetrics}
 	ListCheckpoints = Operation{Summary: "Lists the checkpoints of a job.", Query: paging, Answer: Checkpoints{}, Do: (*API).checkpoints}

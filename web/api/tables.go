@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/db"
+	"seikan/db/state"
 	"seikan/engine/master"
 	"seikan/engine/task"
 )
@@ -26,8 +28,18 @@ func (a *API) jobTables(c *Call) error {
 	if err != nil {
 		return err
 	}
+	only, err := oneOf(c, "state", state.TableStates...)
+	if err != nil {
+		return err
+	}
+	states, err := a.b.Jobs().Tables(db.Stale(c.ctx()), e.row.ID)
+	if err != nil {
+		return err
+	}
 	q := strings.ToLower(c.QueryParam("q"))
-	all := slices.DeleteFunc(tablesOf(counters, rates), func(t TableStats) bool { return !strings.Contains(strings.ToLower(t.Table), q) })
+	all := slices.DeleteFunc(withStates(tablesOf(counters, rates), states), func(t TableStats) bool {
+		return !strings.Contains(strings.ToLower(t.Table), q) || only != "" && t.State != string(only)
+	})
 	place := func(t TableStats) place {
 		return place{Sort: "tables", N: -float64(max(t.SinkRows, t.SourceRows)), Text: t.Table}
 	}
@@ -117,4 +129,26 @@ func tablesOf(counters map[string]int64, rates map[string]float64) []TableStats 
 	}
 	slices.SortFunc(out, func(a, b TableStats) int { return cmp.Compare(a.Table, b.Table) })
 	return out
+}
+
+// withStates adds the states to the tables, and the tables that have no rows yet. Of a table that several pipelines read, a state that needs
+// a resync counts.
+func withStates(tables []TableStats, states []state.Table) []TableStats {
+	index := make(map[string]int, len(tables))
+	for i, t := range tables {
+		index[t.Table] = i
+	}
+	for _, s := range states {
+		i, known := index[s.Name]
+		if !known {
+			i, index[s.Name] = len(tables), len(tables)
+			tables = append(tables, TableStats{Table: s.Name})
+		}
+		t := &tables[i]
+		if !state.TableState(t.State).NeedsResync() {
+			t.State, t.StateSinceMS, t.Reason = string(s.State), ms(s.Since), s.Reason
+		}
+		t.Prunes, t.NoResync, t.ResyncRequested = append(t.Prunes, s.Prunes...), cmp.Or(t.NoResync, s.NoResync), t.ResyncRequested || s.ResyncRequested
+	}
+	return tables
 }

@@ -126,6 +126,7 @@ type Facts struct {
 	BackupTook  time.Duration  // how long the newest backup took
 	Unknown     *int64         // unknown objects on the checkpoint storage; nil: not checked yet
 	Checkpoints []CheckpointFacts
+	Tables      map[string]state.TableCounts // by job that has not ended
 }
 
 // CheckpointFacts are figures of the checkpoints of a running pipeline.

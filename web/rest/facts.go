@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"seikan/db/state"
 )
 
 // factCollector collects the figures that administrators set alerts on.
@@ -36,6 +38,11 @@ func (k *factCollector) Collect(out chan<- prometheus.Metric) {
 	}
 	if f.Unknown != nil {
 		e.gauge("seikan_storage_unknown_objects", "Unknown objects on the checkpoint storage", float64(*f.Unknown))
+	}
+	for job, counts := range f.Tables {
+		for _, s := range state.TableStates {
+			e.gauge("seikan_job_tables", "Tables of a change data capture job in each state", float64(counts[s]), "job", job, "state", string(s))
+		}
 	}
 	for _, c := range f.Checkpoints {
 		labels := []string{"job", c.JobID, "pipeline", strconv.FormatInt(c.Pipeline, 10)}

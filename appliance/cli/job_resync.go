@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"seikan/db/state"
+)
+
+// resyncRequest is what the user asks of resync.
+type resyncRequest struct {
+	job, table    string
+	keepRows, yes bool
+}
+
+// resyncCommand copies a table of a job again. with opens the jobs that have this one.
+func resyncCommand(t *terminal, output *string, with func(ctx context.Context, job string, f func(l jobStore) error) error) *cobra.Command {
+	var r resyncRequest
+	c := &cobra.Command{Use: "resync JOB TABLE", Short: "Copy a table of a change data capture job again while the job runs",
+		Long: "JOB is the id or the name of a job. TABLE is the full name of a table of its source, or the end of that name if it is unambiguous.\n\n" +
+			"The rows are overwritten by their key, and the other tables keep following changes. Afterwards, the rows that the source no longer\n" +
+			"has are deleted from target tables that get rows from this table only. The command names these tables and asks first.\n" +
+			"It does not wait for the copy. A job that is stopped begins it when it is restored.",
+		Args: func(c *cobra.Command, args []string) error {
+			if len(args) != 2 {
+				return coded{exitUsage, fmt.Errorf("resync expects two arguments, a job and a table; see %s --help", c.CommandPath())}
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			r.job, r.table = args[0], args[1]
+			return with(c.Context(), r.job, func(l jobStore) error { return r.run(c.Context(), t, l, *output) })
+		}}
+	c.Flags().BoolVar(&r.keepRows, "keep-rows", false, "keep the rows that the source no longer has")
+	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask")
+	return c
+}
+
+func (r resyncRequest) run(ctx context.Context, t *terminal, l jobStore, output string) error {
+	j, err := findByIDOrName(ctx, l, r.job)
+	if err != nil {
+		return err
+	}
+	tables, err := l.Tables(ctx, j.ID)
+	if err == nil {
+		tables, err = state.ResyncTargets(j, tables, r.table)
+	}
+	if errors.Is(err, state.ErrNotFound) {
+		return coded{exitNotFound, err}
+	} else if err != nil {
+		return err
+	}
+	var prunes []string
+	for _, table := range tables {
+		prunes = append(prunes, table.Prunes...)
+	}
+	prune := len(prunes) > 0 && !r.keepRows
+	if !prune {
+		fmt.Fprintf(t.err, "The resync copies %s again. It deletes nothing: rows that the source no longer has stay in the target.\n", printable(tables[0].Name))
+	} else {
+		fmt.Fprintf(t.err, "The resync copies %s again, and deletes the rows of %s that the source no longer has.\n", printable(tables[0].Name), printable(strings.Join(prunes, ", ")))
+		if err := r.confirm(ctx, t); err != nil {
+			return err
+		}
+	}
+	resync, err := l.RequestResync(ctx, j.ID, tables[0].Name, prune)
+	switch {
+	case err != nil:
+		return err
+	case output == "json":
+		return printJSON(t, resync)
+	case j.Status.Ended():
+		fmt.Fprintf(t.out, "job %s is %s: the resync of %s begins when it is restored\n", j.ID, j.Status, printable(resync.Table))
+	default:
+		fmt.Fprintf(t.out, "job %s: resync of %s requested; %s shows its state\n", j.ID, printable(resync.Table), showCommand(l, j.ID))
+	}
+	return nil
+}
+
+func (r resyncRequest) confirm(ctx context.Context, t *terminal) error {
+	switch asked := (&questioner{ctx: ctx, t: t}); {
+	case r.yes:
+	case !asked.possible():
+		return errors.New("nothing was changed, because there is no terminal to ask: add --yes to delete these rows, or --keep-rows to keep them")
+	case !asked.yes("Resync now?"):
+		return errors.New("nothing was changed")
+	}
+	return nil
+}
+
+// findByIDOrName returns the job with an ID, or the newest one with a name. Of several that have not ended, it chooses none.
+func findByIDOrName(ctx context.Context, l jobStore, what string) (state.Job, error) {
+	if checkID(what) == nil {
+		return findJob(ctx, l, what)
+	}
+	all, err := allJobs(ctx, l)
+	if err != nil {
+		return state.Job{}, err
+	}
+	var found state.Job
+	for _, j := range all {
+		switch {
+		case j.Name != what, found.ID != "" && j.Status.Ended():
+		case found.ID == "" || found.Status.Ended():
+			found = j
+		default:
+			return state.Job{}, coded{exitUsage, fmt.Errorf("jobs %s and %s are both called %s: give the id", found.ID, j.ID, what)}
+		}
+	}
+	if found.ID == "" {
+		err = coded{exitNotFound, fmt.Errorf("no job is called %s; %s lists all jobs", what, lister(l))}
+	}
+	return found, err
+}
+
+// ranLocally reports whether the job with an ID ran on this machine without a cluster.
+func ranLocally(ctx context.Context, t *terminal, id string) bool {
+	return hasLocalState() && withLocal(ctx, t, func(l jobStore) error { _, err := l.Job(ctx, id); return err }) == nil
+}
