@@ -99,6 +99,8 @@ sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp" } }`,
 		// Rows that are rejected.
 		"env { }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",
 		"env { dirty.max-count = 9 }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",
+		// A row that leaves a filter.
+		"env { }\nsource { " + people + " }\ntransform { Sql { query = \"select * from people where price > 1\" } }\nsink { Console { } }",
 		// A sink that blocks checkpoints.
 		"env { checkpoint.interval = 1000 }\nsource { " + people + " }\nsink { Console { log.print.delay.ms = 20003 } }",
 		"env { checkpoint.interval = 1000, checkpoint.tolerable-failures = 0, checkpoint.timeout = 10000 }\nsource { " + people + " }\nsink { Console { log.print.delay.ms = 20003 } }",

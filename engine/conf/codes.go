@@ -50,6 +50,8 @@ var Codes = []Code{
 	{"CFG-070", "Exactly-once not possible", "The sink is asked for exactly-once, and this source and sink cannot keep it.", "Turn off the sink's exactly-once option, or accept repeated rows with `guarantee = best-effort` in `env`. See [delivery guarantees](../guarantees.md)."},
 	{"CFG-071", "Job replaces what it reads", "A save mode of a sink (`DROP_DATA`, `RECREATE_SCHEMA`) would delete data that a source of the same job reads.", "Write to another directory or table and swap the two after the job, or keep the old data with `data_save_mode = APPEND_DATA`."},
 	{"CFG-072", "New data would replace all", "A source reads only what is new (`discovery_mode = new` or `incremental_column`), and a sink would delete what earlier runs delivered.", "Set `data_save_mode = APPEND_DATA`, or remove the source's option to deliver everything again."},
+	{"CFG-073", "Changes lack old values", "A filter or the key of a target needs a column that deletes and the old rows of updates do not have. With `mirror` this is an error, otherwise a warning.", "In PostgreSQL, set `REPLICA IDENTITY FULL`. See [targets of live copies](../cdc-targets.md#filters-and-keys)."},
+	{"CFG-074", "Rows that leave a filter stay", "A transform filters changes by a column that an update can change, and the job does not set `mirror`.", "Set `mirror = true` in `env` to delete such rows from the target. See [targets of live copies](../cdc-targets.md#filters-and-keys)."},
 	// How plugins are connected.
 	{"CFG-080", "Plugin without a name", "A block of a JSON job has no `plugin_name`.", "Add it."},
 	{"CFG-081", "Unknown plugin", "This build has no source, transform or sink of this name.", "Use the suggested name. `seikan connectors` lists what this build has."},

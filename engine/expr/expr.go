@@ -161,6 +161,9 @@ func ParseCondition(text string, schema *record.Schema, mode Mode) (*Condition, 
 // WithEnv works like Program.WithEnv.
 func (c *Condition) WithEnv(env Env) *Condition { return &Condition{c.program.WithEnv(env)} }
 
+// Columns returns the indexes of the columns that the condition reads.
+func (c *Condition) Columns() []int { return c.program.Columns() }
+
 // Keep sets keep[i] to whether the condition is true for row i of b, and returns keep, grown if it is too short. Null
 // counts as not true. Errors are those of Program.Eval; rows with an error are not kept.
 func (c *Condition) Keep(ctx context.Context, b *record.Batch, keep []bool) ([]bool, error) {

@@ -216,6 +216,11 @@ func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
 		b.warnOfMissedRows(plan)
 		b.warnOfFixedColumns(plan)
 		b.guarantees(plan)
+		for i, p := range plan.Pipelines {
+			if err := b.changes(p); err != nil {
+				b.failed(sources[i], err)
+			}
+		}
 	}
 	return plan
 }
@@ -279,6 +284,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 		j := b.job(p.Parallelism)
 		j.Tables, j.AllowsRejected = paths, b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
+		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
 		if len(n.parents) == 1 && inputs[0] == 0 {
 			j.Source = p.Source.Source
 		}

@@ -28,6 +28,8 @@ type Job struct {
 	Source Source
 	// Mirror says that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
+	// Captured says that the source of a sink is a ChangeSource.
+	Captured bool
 	// AllowsRejected says that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
 	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.

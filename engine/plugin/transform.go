@@ -40,7 +40,7 @@ type SlowTransform interface {
 type Multiplier interface {
 	Transform
 	// Multiply is called in place of Apply. It passes the rows to yield in batches of the usual size, at least one, which yield
-	// releases. Each covers the same range of the split as in; a row may continue in the next batch.
+	// releases. Each covers the same range of the split as in; a row may continue in the next batch, unless it is part of an update.
 	Multiply(ctx context.Context, task Task, in *record.Batch, yield func(*record.Batch) error) error
 }
 

@@ -65,8 +65,10 @@ type TimeRange struct{ Min, Max time.Time }
 type Batch struct {
 	Schema *Schema
 	Data   arrow.RecordBatch
-	// Kinds has one entry a row; nil means that every row is an Insert.
+	// Kinds has one entry a row; nil means that every row is an Insert. An UpdateBefore and its UpdateAfter are neighbors in one batch.
 	Kinds []RowKind
+	// Notes has one entry a row, or is nil if all would be empty.
+	Notes []RowNote
 
 	// Split is the id of the split the rows come from; From and To are its positions before
 	// the first and after the last row the batch stands for, dropped ones included. The
@@ -79,6 +81,13 @@ type Batch struct {
 	Ordinals []int64
 	// Pass is the resync of the table during which the rows are written, if that ends by deleting all others; else 0. See TableAction.
 	Pass int
+	// FromLog says that the split is the log of a database. One reader reads it, and meanwhile no other split of the source is read.
+	FromLog bool
+	// Continues says that the next batch has more of the same transaction of the source. A target should not commit in between.
+	Continues bool
+	// Consistent says that all tables, with the rows before this batch, are as they were at one moment in the source. They are not while they
+	// are copied, and until the log has passed their snapshots.
+	Consistent bool
 
 	Events *TimeRange             // event times, when the source knows them
 	Meta   map[string]arrow.Array // metadata columns by name, as long as Data

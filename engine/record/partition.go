@@ -3,11 +3,12 @@ package record
 import (
 	"fmt"
 	"hash/fnv"
+	"slices"
 )
 
 // Partition divides b into n batches by the hash of the primary key, so that rows with the same key stay
 // together and in order. Without a key, rows are distributed in turn. Each part has its own reference and
-// covers b's whole range of the split.
+// covers b's whole range of the split. An update whose key moves it to another part becomes a delete and an insert.
 func Partition(b *Batch, n int) ([]*Batch, error) {
 	var keys []int
 	if b.Schema.PrimaryKey != nil {
@@ -31,13 +32,27 @@ func Partition(b *Batch, n int) ([]*Batch, error) {
 		}
 		part[row] = int(h.Sum64() % uint64(n))
 	}
+	whole := *b
+	whole.Kinds = slices.Clone(b.Kinds)
+	for u := range b.Updates() {
+		switch {
+		case len(keys) == 0:
+			for row := u.Old; row < u.New; row++ {
+				part[row] = part[u.New]
+			}
+		case part[u.Old] != part[u.New]:
+			for row := u.Old; row < u.End; row++ {
+				whole.Kinds[row] = b.Kinds[row].Alone()
+			}
+		}
+	}
 	out := make([]*Batch, 0, n)
 	keep := make([]bool, len(part))
 	for i := range n {
 		for row, p := range part {
 			keep[row] = p == i
 		}
-		f, err := Filter(b, keep)
+		f, err := Filter(&whole, keep)
 		if err != nil {
 			for _, o := range out {
 				o.Release()

@@ -133,6 +133,11 @@ func (s *Schema) Index(name string) int {
 	return slices.IndexFunc(s.Columns, func(c Column) bool { return c.Name == name })
 }
 
+// HasUniqueKey reports whether the table has a unique key among its Constraints.
+func (s *Schema) HasUniqueKey() bool {
+	return slices.ContainsFunc(s.Constraints, func(k ConstraintKey) bool { return k.Kind == UniqueKey || k.Kind == PrefixKey })
+}
+
 // Names lists the column names in order.
 func (s *Schema) Names() []string {
 	out := make([]string, len(s.Columns))

@@ -62,12 +62,14 @@ func Pick(b *Batch, schema *Schema, columns []int, keep []bool) (*Batch, error) 
 	return &out, nil
 }
 
-// pickRows keeps the kinds and ordinals of the kept rows of b.
+// pickRows keeps the kinds, notes and ordinals of the kept rows of b.
 func (out *Batch) pickRows(b *Batch, keep []bool, rows int) {
 	out.Kinds, out.Ordinals = nil, make([]int64, 0, rows)
 	if b.Kinds != nil {
 		out.Kinds = make([]RowKind, 0, rows)
 	}
+	notes := b.notesWithout(keep)
+	out.Notes = nil
 	for i, k := range keep {
 		if !k {
 			continue
@@ -75,6 +77,9 @@ func (out *Batch) pickRows(b *Batch, keep []bool, rows int) {
 		out.Ordinals = append(out.Ordinals, b.Ordinal(i))
 		if b.Kinds != nil {
 			out.Kinds = append(out.Kinds, b.Kinds[i])
+		}
+		if notes != nil {
+			out.Notes = append(out.Notes, notes[i])
 		}
 	}
 }
@@ -110,6 +115,9 @@ func (b *Batch) Slice(from, to int) *Batch {
 	out.Bytes = SizeOf(out.Data)
 	if b.Kinds != nil {
 		out.Kinds = b.Kinds[from:to]
+	}
+	if b.Notes != nil {
+		out.Notes = b.Notes[from:to]
 	}
 	if b.Ordinals != nil {
 		out.Ordinals = b.Ordinals[from:to]

@@ -85,7 +85,7 @@ func TestFilterKeepsSelectedRows(t *testing.T) {
 func TestPartitionKeepsEveryRowOnceAndKeysTogether(t *testing.T) {
 	t.Parallel()
 	b := mixed(200)
-	b.Schema.PrimaryKey = &PrimaryKey{Columns: []string{"d"}}
+	b.Schema.PrimaryKey, b.Kinds = &PrimaryKey{Columns: []string{"d"}}, nil
 	parts, err := Partition(b, 3)
 	if err != nil {
 		t.Fatal(err)

@@ -10,11 +10,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 )
 
-// Expand returns a batch of schema with other rows than b: row i comes from row rows[i] of b and has its kind, ordinal and
+// Expand returns a batch of schema with other rows than b: row i comes from row rows[i] of b and has its kind, note, ordinal and
 // metadata. It takes over the references to columns.
 func (b *Batch) Expand(schema *Schema, columns []arrow.Array, rows []int32) (*Batch, error) {
 	out := *b
-	out.Schema, out.Meta = schema, nil
+	out.Schema, out.Meta, out.Notes = schema, nil, nil
 	out.Data = array.NewRecordBatch(schema.Arrow(), columns, int64(len(rows)))
 	out.Bytes = SizeOf(out.Data)
 	for _, c := range columns {
@@ -26,8 +26,14 @@ func (b *Batch) Expand(schema *Schema, columns []arrow.Array, rows []int32) (*Ba
 	}
 	if b.Kinds != nil {
 		out.Kinds = make([]RowKind, len(rows))
+		kept := make([]bool, b.Rows())
 		for i, row := range rows {
-			out.Kinds[i] = b.Kinds[row]
+			out.Kinds[i], kept[row] = b.Kinds[row], true
+		}
+		if notes := b.notesWithout(kept); notes != nil {
+			for _, row := range rows {
+				out.Notes = append(out.Notes, notes[row])
+			}
 		}
 	}
 	for name, m := range b.Meta {

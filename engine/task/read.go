@@ -46,9 +46,9 @@ func (c *Subtask) read(ctx context.Context) error {
 	}
 }
 
-// next returns the channel of the next barrier, or nil if it has to wait for the rest of some rows.
+// next returns the channel of the next barrier, or nil if it has to wait for the rest of some rows or of their transaction.
 func (c *Subtask) next() <-chan record.Barrier {
-	if c.between {
+	if c.between || time.Now().Before(c.uncutUntil) {
 		return nil
 	}
 	return c.barriers
@@ -185,7 +185,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		t.ReadBytes.Add(b.Bytes)
 		c.meter.rows[0].out.Add(int64(n))
 	}
-	id, to := b.Split, b.To
+	id, to, continues := b.Split, b.To, b.Continues
 	part, schema := b.IsPart(), b.Schema
 	c.between = c.between || part
 	c.activity.Store("processing rows of " + id)
@@ -202,6 +202,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		return fmt.Errorf("%s: a batch of split %q, which this reader does not have", c.cfg.Pipeline.Source.Action, id)
 	}
 	own.At, c.between = to, part
+	c.noteTransaction(continues)
 	if to.Done {
 		c.dropSplit(id)
 		c.positions.end(*own)
@@ -247,6 +248,9 @@ func (c *Subtask) route(ctx context.Context, b *record.Batch) error {
 
 // push gives a batch to a sink's replicas; if there are several, it is divided by the hash of its primary key.
 func (c *Subtask) push(ctx context.Context, replicas []*sinkRunner, b *record.Batch) error {
+	if b.FromLog && b.Rows() > 0 && keyed(replicas[0].node) {
+		replicas = replicas[:1]
+	}
 	if len(replicas) == 1 || b.Rows() == 0 {
 		for _, r := range replicas {
 			b.Retain()

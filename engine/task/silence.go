@@ -14,7 +14,7 @@ type silence struct {
 	timer  *time.Timer
 	wanted bool
 	since  time.Time // when the first rows came that wait; zero if there are none
-	within bool      // the rest of a batch follows
+	within bool      // the rest of a batch or of a transaction follows
 }
 
 const (
@@ -28,7 +28,7 @@ func (s *silence) heard(e record.Event) {
 	case !s.wanted:
 	case e.Batch != nil:
 		now := time.Now()
-		if s.within = e.Batch.IsPart(); s.since.IsZero() && e.Batch.Rows() > 0 {
+		if s.within = e.Batch.IsPart() || e.Batch.Continues; s.since.IsZero() && e.Batch.Rows() > 0 {
 			s.since = now
 		}
 		if !s.since.IsZero() {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
@@ -72,6 +73,8 @@ type Subtask struct {
 	between  bool     // the reader has given only a part of the rows up to the next position: barriers wait
 	batch    *unsettled
 	activity atomic.Value
+
+	uncutUntil time.Time // until when barriers wait for the end of the source's transaction; zero between transactions
 
 	positions *savedPositions // nil if the reader does not want to know
 

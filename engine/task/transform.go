@@ -59,6 +59,7 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	if k < 0 {
 		return fmt.Errorf("%s: a batch of table %s, which the plan does not have", t.node.Action, in.Schema.Table())
 	}
+	yield = mirrored(t.node.Job, t.tables[k], yield)
 	switch x := t.tables[k].(type) {
 	case nil:
 		in.Retain()

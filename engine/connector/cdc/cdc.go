@@ -103,7 +103,8 @@ type Event struct {
 	Transaction   Transaction
 	Table         int // among those given to Open
 	Before, After [][]byte
-	Gone          bool // Update: the row does not exist any more, and After may have only its key
+	Gone          bool  // Update: After lacks values and is left out, because a later event deletes the row or changes its key
+	Unchanged     []int // Update: the columns of After that are nil because they keep their values, see PartialLog
 	Offset        Offset
 	Schema        *record.Schema
 	Changes       []record.ColumnChange // Columns: as the database names them, if it does

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"seikan/engine/plugin"
@@ -34,6 +35,11 @@ type collector struct {
 	rows   int
 	bytes  int
 	bad    []plugin.DirtyRow
+
+	changed    []*rows // the tables that have rows in the window, in the order of their first ones
+	most       int     // rows of one of them
+	continues  bool    // the last window has ended within a transaction
+	consistent bool    // the window begins behind the snapshots
 }
 
 // rows are those of one table in the current window.
@@ -43,13 +49,14 @@ type rows struct {
 	key      []int
 	decoder  Decoder
 	kinds    []record.RowKind
+	notes    []record.RowNote // up to the last row that has one
 	ordinals []int64
 	times    []int64 // of the transactions, in milliseconds since 1970
 	rejected []int
 }
 
 func newCollector(f *follower, log Log) (*collector, error) {
-	c := &collector{f: f}
+	c := &collector{f: f, continues: f.at.Skip > 0}
 	for i, t := range f.sec.Tables {
 		d, err := log.Decoder(i)
 		if err != nil {
@@ -64,6 +71,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		}
 		c.tables = append(c.tables, r)
 	}
+	c.consistent = c.passed()
 	var err error
 	c.from, err = c.position(nil)
 	return c, err
@@ -75,6 +83,17 @@ func (c *collector) release() {
 	}
 }
 
+// passed reports whether the log has been read beyond all snapshots of the tables, and to the end of a transaction.
+func (c *collector) passed() bool {
+	sec := c.f.sec
+	for _, state := range sec.States {
+		if state.Pass != 0 {
+			return false
+		}
+	}
+	return c.f.at.Skip == 0 && !sec.CopyAgain && (sec.Until == "" || c.f.r.s.db.Reached(c.f.at.Offset, sec.Until))
+}
+
 // position returns where the log has been read to.
 func (c *collector) position(end *turn) (record.Position, error) {
 	at := c.f.at
@@ -83,13 +102,24 @@ func (c *collector) position(end *turn) (record.Position, error) {
 	return record.Position{Rows: c.f.rows, Token: token, Done: end != nil}, err
 }
 
+// A window grows with its tables, because batches and statements with few rows are expensive.
+const (
+	tableBytes   = 16 << 10
+	windowBytes  = 4 * plugin.BatchBytes
+	windowTables = 1024 // a target locks them all in one transaction
+)
+
 // full reports whether the window is large enough. It rather ends between two transactions.
 func (c *collector) full() bool {
-	rows := c.f.r.task.MaxRows()
-	if c.f.at.Skip == 0 {
-		rows /= 2
+	task := &c.f.r.task
+	rows, maxRows, maxBytes := c.most, task.MaxRows(), min(plugin.BatchBytes+len(c.changed)*tableBytes, windowBytes)
+	if task.BatchRows > 0 { // barriers wait for the whole window
+		rows = c.rows
 	}
-	return c.rows >= rows || c.bytes >= plugin.BatchBytes
+	if c.f.at.Skip > 0 {
+		return rows >= maxRows || c.bytes >= maxBytes+plugin.BatchBytes
+	}
+	return c.continues || rows >= maxRows/2 || c.bytes >= maxBytes || len(c.changed) >= windowTables
 }
 
 // change adds the rows of an event, unless they have been read before.
@@ -108,9 +138,7 @@ func (c *collector) change(e *Event) {
 	case e.Before != nil && r.moved(e): // a key that changes is another row
 		before, after = record.Delete, record.Insert
 	}
-	if e.Gone {
-		after = record.Delete
-	}
+	first := len(r.kinds)
 	for _, one := range []struct {
 		kind record.RowKind
 		row  [][]byte
@@ -123,13 +151,40 @@ func (c *collector) change(e *Event) {
 		}
 		c.f.rows++
 		c.f.at.Skip = c.f.seen
-		if c.f.muted[e.Table] {
+		if c.f.muted[e.Table] || e.Gone && one.kind != record.Delete {
 			continue
 		}
 		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {
 			c.add(r, one.kind, one.row)
 		}
 	}
+	switch added := len(r.kinds) - first; {
+	case added == 2 && before == record.Delete:
+		r.note(first).Moved = true
+	case added > 0 && len(e.Unchanged) > 0:
+		r.note(first + added - 1).Unchanged = r.output.projection.places(e.Unchanged)
+	}
+}
+
+// note returns the note of a row of the window.
+func (r *rows) note(row int) *record.RowNote {
+	if row >= len(r.notes) {
+		r.notes = append(r.notes, make([]record.RowNote, row+1-len(r.notes))...)
+	}
+	return &r.notes[row]
+}
+
+// places returns where the rows of p, which may be nil, have some columns of the log.
+func (p *projection) places(columns []int) (out []int) {
+	if p == nil {
+		return slices.Clone(columns)
+	}
+	for i, c := range p.columns {
+		if slices.Contains(columns, c) {
+			out = append(out, i)
+		}
+	}
+	return out
 }
 
 // rows returns the number of rows that an event has.
@@ -155,7 +210,10 @@ func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
 	for _, v := range row {
 		c.bytes += len(v) + 8
 	}
-	c.rows++
+	if len(r.kinds) == 0 {
+		c.changed = append(c.changed, r)
+	}
+	c.rows, c.most = c.rows+1, max(c.most, len(r.kinds)+1)
 	r.kinds, r.ordinals, r.times = append(r.kinds, kind), append(r.ordinals, c.f.rows), append(r.times, c.f.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
@@ -183,16 +241,13 @@ func (c *collector) flush(ctx context.Context, end *turn) error {
 		return err
 	}
 	w := &window{rejected: c.bad}
-	for _, r := range c.tables {
-		if len(r.kinds) == 0 {
-			continue
-		}
+	for _, r := range c.changed {
 		b, err := r.batch()
 		if err != nil {
 			w.release()
 			return err
 		}
-		b.Split, b.From, b.To = c.f.split.ID, c.from, c.from
+		b.Split, b.From, b.To, b.Continues = c.f.split.ID, c.from, c.from, true
 		w.events = append(w.events, record.Event{Batch: b})
 	}
 	if len(w.events) == 1 {
@@ -200,7 +255,13 @@ func (c *collector) flush(ctx context.Context, end *turn) error {
 	} else { // the position moves when the rows of all tables are there
 		w.events = append(w.events, record.Event{Batch: &record.Batch{Split: c.f.split.ID, From: c.from, To: to}})
 	}
-	c.from, c.rows, c.bytes, c.bad = to, 0, 0, nil
+	c.continues = c.f.at.Skip > 0 && end == nil
+	w.events[len(w.events)-1].Batch.Continues = c.continues
+	for _, e := range w.events {
+		e.Batch.Consistent = c.consistent
+	}
+	c.consistent = c.consistent || c.passed()
+	c.from, c.rows, c.bytes, c.bad, c.changed, c.most = to, 0, 0, nil, c.changed[:0], 0
 	c.f.send(ctx, w)
 	return ctx.Err()
 }
@@ -212,10 +273,13 @@ func (r *rows) batch() (*record.Batch, error) {
 		schema, data = p.to, p.apply(data)
 	}
 	b := record.NewBatch(schema, data)
-	b.Kinds, b.Ordinals = r.kinds, r.ordinals
+	if r.notes != nil {
+		r.note(len(r.kinds) - 1)
+	}
+	b.Kinds, b.Notes, b.Ordinals = r.kinds, r.notes, r.ordinals
 	b.SetTimes(r.times, time.Now())
 	rejected := r.rejected
-	r.kinds, r.ordinals, r.times, r.rejected = nil, nil, nil, nil
+	r.kinds, r.notes, r.ordinals, r.times, r.rejected = nil, nil, nil, nil, nil
 	if len(rejected) == 0 {
 		return b, nil
 	}

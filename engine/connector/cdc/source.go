@@ -171,6 +171,9 @@ func (r *reader) Poll(ctx context.Context) (record.Event, error) {
 		return r.pollTable(ctx)
 	}
 	e, err := r.log.poll(ctx)
+	if e.Batch != nil {
+		e.Batch.FromLog = true
+	}
 	if e.Batch != nil && e.Batch.To.Done {
 		err = r.log.close()
 		r.log = nil

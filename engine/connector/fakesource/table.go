@@ -147,11 +147,14 @@ func (t *table) defaulted(i int, c record.Column) (generator, error) {
 	return constant(b.NewArray())
 }
 
-// batch returns up to limit rows, starting at row from. It is empty if there are no more.
+// batch returns about limit rows, starting at row from. It is empty if there are no more.
 func (r *rows) batch(from, limit int64) (*record.Batch, error) {
 	if r.columns == nil {
 		from := min(from, r.count)
 		to := min(from+min(limit, maxBatch), r.count)
+		if to > from && to < r.count && r.kinds != nil && r.kinds[to-1] == record.UpdateBefore { // an update stays in one batch
+			to++
+		}
 		b := record.NewBatch(r.schema, r.fixed.NewSlice(from, to))
 		if r.kinds != nil {
 			b.Kinds = r.kinds[from:to]

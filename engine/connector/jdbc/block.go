@@ -12,6 +12,7 @@ type block struct {
 	byInput   map[string]*sink
 	source    *source // nil unless the rows come unchanged from a Jdbc source
 	streaming bool
+	mirror    bool // see plugin.Job
 	rejects   bool // env.dirty allows rejected rows
 
 	mu       sync.Mutex
@@ -26,7 +27,7 @@ func (s *sink) join(job plugin.Job) {
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
 	} else {
-		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, rejects: job.AllowsRejected}
+		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, mirror: job.Mirror, rejects: job.AllowsRejected}
 		s.block.source, _ = job.Source.(*source)
 	}
 	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s

@@ -127,7 +127,7 @@ func (w *writer) add(table int, b *record.Batch) {
 		w.waiting = append(w.waiting, t)
 	}
 	b.Retain()
-	t.pending = append(t.pending, b)
+	t.pending = append(t.pending, t.s.rekeyed(b))
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes

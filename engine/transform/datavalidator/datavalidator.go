@@ -4,6 +4,7 @@ package datavalidator
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"seikan/engine/convert"
@@ -46,6 +47,16 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 }
 
 func (t *transform) Schema() *record.Schema { return t.schema }
+
+// Tested implements plugin.RowFilter. A row that is rejected is not filtered.
+func (t *transform) Tested() (columns []int) {
+	for _, r := range t.rules {
+		if (t.way == skip || t.way == route) && !slices.Contains(columns, r.field) {
+			columns = append(columns, r.field)
+		}
+	}
+	return columns
+}
 
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	in.Retain()

@@ -70,6 +70,7 @@ func (r *router) Route(_ context.Context, task plugin.Task, in *record.Batch) ([
 	}
 	bad := record.NewBatch(r.errors, b.NewRecordBatch())
 	bad.Split, bad.From, bad.To, bad.Ordinals, bad.Events = in.Split, in.From, in.To, slices.Clip(ordinals), in.Events
+	bad.FromLog, bad.Continues, bad.Consistent = in.FromLog, in.Continues, in.Consistent
 	in.Retain()
 	good, err := rows.Finish(in)
 	if err != nil {

@@ -71,3 +71,6 @@ func (t *transform) Apply(ctx context.Context, _ plugin.Task, in *record.Batch) 
 }
 
 func (t *transform) Close() error { return nil }
+
+// Passes implements plugin.KindFilter.
+func (t *transform) Passes(kind record.RowKind) bool { return t.keep[kind] }

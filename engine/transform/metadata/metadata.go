@@ -76,6 +76,14 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// DerivedFrom implements plugin.Deriver.
+func (t *transform) DerivedFrom(column int) []int {
+	if column < len(t.input.Columns) {
+		return []int{column}
+	}
+	return nil
+}
+
 func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.layout.Schema(), nil), nil

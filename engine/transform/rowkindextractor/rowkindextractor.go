@@ -70,8 +70,11 @@ func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*
 		b.Append(t.names[in.Kind(i)])
 	}
 	out := t.layout.Apply(in, []arrow.Array{b.NewArray()})
-	out.Kinds = nil
+	out.Kinds, out.Notes = nil, nil
 	return out, nil
 }
 
 func (t *transform) Close() error { return nil }
+
+// Passes implements plugin.KindFilter.
+func (t *transform) Passes(kind record.RowKind) bool { return kind == record.Insert }

@@ -23,6 +23,7 @@ const (
 type expression struct {
 	text    string
 	program *vm.Program
+	columns []int // that it uses
 }
 
 func (e *expression) run(machine *vm.VM, env map[string]any) (any, error) {
@@ -65,12 +66,16 @@ func (v *variables) compile(text string) (*expression, error) {
 	if err != nil {
 		return nil, err
 	}
+	e := &expression{text: text, program: program}
 	for i, c := range v.schema.Columns {
-		if (seen.all || slices.Contains(seen.names, c.Name)) && !slices.Contains(v.used, i) {
+		if !seen.all && !slices.Contains(seen.names, c.Name) {
+			continue
+		}
+		if e.columns = append(e.columns, i); !slices.Contains(v.used, i) {
 			v.used = append(v.used, i)
 		}
 	}
-	return &expression{text: text, program: program}, nil
+	return e, nil
 }
 
 // load sets the variables for a row.

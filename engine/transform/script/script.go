@@ -5,6 +5,7 @@ package script
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/expr-lang/expr/vm"
@@ -91,6 +92,24 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 }
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
+
+// Tested implements plugin.RowFilter.
+func (t *transform) Tested() []int {
+	if t.filter == nil {
+		return nil
+	}
+	return t.filter.columns
+}
+
+// DerivedFrom implements plugin.Deriver.
+func (t *transform) DerivedFrom(column int) []int {
+	for _, c := range slices.Backward(t.columns) {
+		if c.name == t.Schema().Columns[column].Name {
+			return c.script.columns
+		}
+	}
+	return []int{column}
+}
 
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	return t.layout.Compute(ctx, in, func(row int, rows *column.Rows, added []array.Builder) error {

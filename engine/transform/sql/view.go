@@ -40,11 +40,7 @@ func compileViews(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 	if err != nil || len(m.views) == 0 {
 		return m, err
 	}
-	read, err := m.reads(sel, mode)
-	if err != nil {
-		return nil, err
-	}
-	return compileSteps(sel, input, mode, column, read)
+	return compileSteps(sel, input, mode, column, m.reads())
 }
 
 // compileSteps compiles the views and the rest of the statement. read says which columns are needed after each view; nil means all.
@@ -99,7 +95,7 @@ func withoutKeys(s *record.Schema) *record.Schema {
 }
 
 // reads returns which columns are needed after each view. The statement must be compiled with all of them.
-func (m *multiplied) reads(sel *syntax.Select, mode expr.Mode) ([][]bool, error) {
+func (m *multiplied) reads() [][]bool {
 	last := m.views[len(m.views)-1].schema
 	need := make([]bool, len(last.Columns))
 	mark := func(columns []int) {
@@ -117,11 +113,7 @@ func (m *multiplied) reads(sel *syntax.Select, mode expr.Mode) ([][]bool, error)
 		}
 	} else {
 		mark(m.kept)
-		condition, err := expr.Compile(filterOf(sel), last, mode)
-		if err != nil {
-			return nil, err
-		}
-		mark(condition.Columns())
+		mark(m.where.Columns())
 	}
 	out := make([][]bool, len(m.views))
 	for i := len(m.views) - 1; i >= 0; i-- {
@@ -136,7 +128,7 @@ func (m *multiplied) reads(sel *syntax.Select, mode expr.Mode) ([][]bool, error)
 		}
 		mark(m.views[i].array.Columns())
 	}
-	return out, nil
+	return out
 }
 
 // Apply returns all rows in one batch.
@@ -192,8 +184,28 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 		part.rows, part.items, part.nulls = part.rows[:0], part.items[:0], false
 		return m.expand(ctx, task, b, views[1:], maxRows, yield)
 	}
+	updates := make([]bool, in.Rows()) // rows of an update, which stay in one batch
+	starts := make([]bool, in.Rows())
+	for u := range in.Updates() {
+		starts[u.Old] = true
+		for i := u.Old; i < u.End; i++ {
+			updates[i] = true
+		}
+	}
 	bytes, parts := int64(0), 0
+	nextIfFull := func() error {
+		if len(part.rows) < maxRows && bytes < maxBytes {
+			return nil
+		}
+		bytes, parts = 0, parts+1
+		return next()
+	}
 	for i := range in.Rows() {
+		if starts[i] {
+			if err := nextIfFull(); err != nil {
+				return err
+			}
+		}
 		from, to := int64(0), int64(0)
 		switch {
 		case bad != nil && bad[i]:
@@ -209,14 +221,12 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 		}
 		for k := from; k < to; k++ {
 			part.rows, part.items = append(part.rows, int32(i)), append(part.items, int32(k))
-			bytes += sizes[i]
-			if len(part.rows) < maxRows && bytes < maxBytes {
+			if bytes += sizes[i]; updates[i] {
 				continue
 			}
-			if err := next(); err != nil {
+			if err := nextIfFull(); err != nil {
 				return err
 			}
-			bytes, parts = 0, parts+1
 		}
 	}
 	if len(part.rows) == 0 && parts > 0 {

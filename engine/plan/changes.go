@@ -1,0 +1,211 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// changePath follows the deletes and old rows of a source's table to a vertex of the pipeline.
+type changePath struct {
+	source, table *record.Schema
+	origins       [][]int        // for each column of table, the columns of source that it is computed from
+	leaves        *TransformNode // a filter that an update can make a row leave, or nil
+	withoutOld    string         // a transform that drops the old rows of updates, or ""
+}
+
+// oldValues says that a filter or a target key needs the old values of columns that an update may change.
+type oldValues struct {
+	changePath
+	columns []int // of table
+	action  string
+	at      conf.Pos
+}
+
+// changes reports the deletes and updates of a pipeline that would not reach its targets, and tells its source what they can do without.
+func (b *builder) changes(p *Pipeline) error {
+	source, ok := p.Source.Source.(plugin.ChangeSource)
+	if !ok {
+		return nil
+	}
+	source.OmitUnchanged(p.keepUnchanged())
+	paths := make([][]changePath, 1+len(p.Transforms))
+	for _, t := range p.Source.Tables {
+		path := changePath{source: t, table: t}
+		for i := range t.Columns {
+			path.origins = append(path.origins, []int{i})
+		}
+		paths[0] = append(paths[0], path)
+	}
+	var needs []oldValues
+	for i, t := range p.Transforms {
+		for _, in := range arriving(paths, t.Inputs) {
+			out, tested, err := b.through(t, in)
+			if err != nil {
+				return err
+			}
+			if paths[i+1] = append(paths[i+1], out...); in.mutable(tested) {
+				needs = append(needs, oldValues{in, tested, t.Action, t.Options.Pos()})
+			}
+		}
+	}
+	for _, s := range p.Sinks {
+		tables := map[string]SinkTable{}
+		for _, t := range s.Tables {
+			tables[t.Table] = t
+		}
+		for _, in := range arriving(paths, s.Inputs) {
+			t := tables[in.table.Table()]
+			keyed, ok := t.Sink.(plugin.Keyed)
+			if !ok || len(keyed.Key()) == 0 {
+				continue
+			}
+			if in.mutable(keyed.Key()) {
+				needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos()})
+			}
+			if in.leaves != nil && !b.env.Mirror {
+				b.problems.Add(conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: "set mirror = true in env to delete them",
+					Message: fmt.Sprintf("rows that no longer pass the filter of %s after an update stay in the target", in.leaves.Action)})
+			}
+		}
+	}
+	return b.lackOldValues(source, needs)
+}
+
+func arriving(paths [][]changePath, inputs []int) (out []changePath) {
+	for _, v := range inputs {
+		out = append(out, paths[v]...)
+	}
+	return out
+}
+
+// lackOldValues reports the needs that the source does not meet.
+func (b *builder) lackOldValues(source plugin.ChangeSource, needs []oldValues) error {
+	if len(needs) == 0 {
+		return nil
+	}
+	incomplete, err := source.OldRows(b.ctx)
+	if err != nil {
+		return err
+	}
+	for _, n := range needs {
+		old, lacks := incomplete[n.source.Table()]
+		if n.withoutOld != "" {
+			old, lacks = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}, true
+		}
+		if names := n.beyond(n.columns, old.Columns); lacks && len(names) > 0 {
+			b.problems.Add(conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
+				Message: fmt.Sprintf("%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target", n.action, strings.Join(names, ", "), n.source.Table())})
+		}
+	}
+	return nil
+}
+
+func keyOf(s *record.Schema) []string {
+	if s.PrimaryKey == nil {
+		return nil
+	}
+	return s.PrimaryKey.Columns
+}
+
+// beyond returns the names of those columns that are not computed from some columns of the source alone.
+func (p changePath) beyond(columns []int, source []string) (names []string) {
+	for _, c := range columns {
+		if slices.ContainsFunc(p.origins[c], func(o int) bool { return !slices.Contains(source, p.source.Columns[o].Name) }) {
+			names = append(names, p.table.Columns[c].Name)
+		}
+	}
+	return names
+}
+
+// mutable reports whether an update can change one of the columns. An update of the source's key comes as a delete and an insert.
+func (p changePath) mutable(columns []int) bool {
+	return p.source.PrimaryKey != nil && len(p.beyond(columns, keyOf(p.source))) > 0
+}
+
+// through returns the path behind a transform, unless it ends there, and the input columns by which the transform filters.
+func (b *builder) through(node *TransformNode, in changePath) (out []changePath, tested []int, err error) {
+	k := node.Find(in.table.Table())
+	if k < 0 || len(node.Tables[k].Outputs) == 0 {
+		return nil, nil, nil
+	}
+	table, next := node.Tables[k], in
+	if next.table = table.Outputs[0]; table.Options == nil {
+		return []changePath{next}, nil, nil
+	}
+	t, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
+	if err != nil {
+		return nil, nil, err
+	}
+	if f, ok := t.(plugin.KindFilter); ok && !f.Passes(record.UpdateBefore) {
+		if next.withoutOld = node.Action; !f.Passes(record.Delete) { // the job is meant to keep old rows
+			return nil, nil, t.Close()
+		}
+	}
+	if f, ok := t.(plugin.RowFilter); ok {
+		if tested = f.Tested(); in.mutable(tested) {
+			next.leaves = node
+		}
+	}
+	next.origins = make([][]int, len(next.table.Columns))
+	for c := range next.origins {
+		origins := map[int]bool{}
+		for _, from := range derivedFrom(t, table.Input, next.table, c) {
+			for _, o := range in.origins[from] {
+				origins[o] = true
+			}
+		}
+		next.origins[c] = slices.Collect(maps.Keys(origins))
+	}
+	return []changePath{next}, tested, t.Close()
+}
+
+// derivedFrom implements plugin.Deriver for any transform.
+func derivedFrom(t plugin.Transform, in, out *record.Schema, column int) (from []int) {
+	if d, ok := t.(plugin.Deriver); ok {
+		return d.DerivedFrom(column)
+	}
+	name := out.Columns[column].Name
+	if at := slices.Index(keyOf(out), name); at >= 0 && len(keyOf(in)) == len(keyOf(out)) {
+		name = keyOf(in)[at]
+	}
+	if i := in.Index(name); i >= 0 {
+		return []int{i}
+	}
+	for i := range in.Columns {
+		from = append(from, i)
+	}
+	return from
+}
+
+// keepUnchanged returns the tables whose updates may leave out values. With another unique key, a sink may have to delete a row and
+// insert it again, which takes all values.
+func (p *Pipeline) keepUnchanged() (tables []string) {
+	if len(p.Transforms) > 0 {
+		return nil
+	}
+	able := map[string]int{}
+	for _, s := range p.Sinks {
+		for _, t := range s.Tables {
+			k, ok := t.Sink.(plugin.Keyed)
+			if !ok || !k.KeepsUnchanged() || t.Schema.HasUniqueKey() {
+				continue
+			}
+			key := keyOf(t.Schema)
+			if len(key) == len(k.Key()) && !slices.ContainsFunc(k.Key(), func(c int) bool { return !slices.Contains(key, t.Schema.Columns[c].Name) }) {
+				able[t.Table]++
+			}
+		}
+	}
+	for name, sinks := range able {
+		if sinks == len(p.Sinks) {
+			tables = append(tables, name)
+		}
+	}
+	return tables
+}

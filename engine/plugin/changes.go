@@ -1,0 +1,48 @@
+package plugin
+
+import (
+	"context"
+
+	"seikan/engine/record"
+)
+
+// ChangeSource is a Source that copies tables and then follows the log of their database. See record.Batch.FromLog.
+type ChangeSource interface {
+	// OldRows describes the tables whose deletes and old rows lack columns, by name. It may connect.
+	OldRows(ctx context.Context) (map[string]OldRows, error)
+	// OmitUnchanged allows updates of some tables to leave out values, see record.RowNote.Unchanged. It is called before any reader is opened.
+	OmitUnchanged(tables []string)
+}
+
+// OldRows describes deletes and old rows that are incomplete. An update that changes none of their columns has no old row.
+type OldRows struct {
+	Columns []string // that they have; the others are null
+	Help    string   // how to make them complete
+}
+
+// RowFilter is a Transform that may drop rows because of their values.
+type RowFilter interface {
+	// Tested returns the input columns that decide it, or nothing if it drops no rows.
+	Tested() []int
+}
+
+// KindFilter is a Transform that drops rows of some kinds, or gives them another kind.
+type KindFilter interface {
+	// Passes reports whether rows of a kind leave the transform as such.
+	Passes(kind record.RowKind) bool
+}
+
+// Deriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come from the one with its
+// name or its place in the primary key, and otherwise from all.
+type Deriver interface {
+	// DerivedFrom returns the input columns from which a column of Schema is computed.
+	DerivedFrom(column int) []int
+}
+
+// Keyed is a Sink that may apply changes to the rows of its target.
+type Keyed interface {
+	// Key returns the input columns by which it finds a row, or nothing if it only appends.
+	Key() []int
+	// KeepsUnchanged reports whether it can apply updates that leave out values, see record.RowNote.Unchanged.
+	KeepsUnchanged() bool
+}

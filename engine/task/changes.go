@@ -1,0 +1,40 @@
+package task
+
+import (
+	"time"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// maxTransactionWait is how long a barrier waits for the end of a transaction of the source.
+const maxTransactionWait = 10 * time.Second
+
+// noteTransaction is called when the sinks have a batch. continues is its Continues.
+func (c *Subtask) noteTransaction(continues bool) {
+	switch {
+	case !continues:
+		c.uncutUntil = time.Time{}
+	case c.uncutUntil.IsZero():
+		c.uncutUntil = time.Now().Add(min(maxTransactionWait, c.cfg.Env.CheckpointTimeout/3))
+	}
+}
+
+// keyed reports whether a sink applies changes to the rows of its target. All rows of a log then go to its first replica, because others
+// would break up transactions and their order.
+func keyed(s *plan.SinkNode) bool {
+	if len(s.Tables) == 0 {
+		return false
+	}
+	_, ok := s.Tables[0].Sink.(plugin.Keyed)
+	return ok
+}
+
+// mirrored returns yield for the output of a transform: with env.mirror, a row that leaves a filter is deleted.
+func mirrored(job plugin.Job, t plugin.Transform, yield func(*record.Batch) error) func(*record.Batch) error {
+	if f, ok := t.(plugin.RowFilter); !ok || !job.Mirror || len(f.Tested()) == 0 {
+		return yield
+	}
+	return func(b *record.Batch) error { return yield(b.Crossed()) }
+}

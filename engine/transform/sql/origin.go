@@ -1,0 +1,55 @@
+package sql
+
+import "slices"
+
+// Tested implements plugin.RowFilter.
+func (t *transform) Tested() []int {
+	if t.where == nil {
+		return nil
+	}
+	return t.where.Columns()
+}
+
+// DerivedFrom implements plugin.Deriver.
+func (t *transform) DerivedFrom(column int) []int {
+	o := t.outputs[column]
+	from := []int{o.column}
+	if o.column < 0 {
+		from = slices.Clone(o.program.Columns())
+	}
+	if t.where != nil {
+		for i, c := range from {
+			from[i] = t.kept[c]
+		}
+	}
+	return from
+}
+
+// Tested implements plugin.RowFilter. The elements of an array decide which rows there are.
+func (m *multiplied) Tested() []int { return m.inputsOf(m.transform.Tested(), true) }
+
+// DerivedFrom implements plugin.Deriver.
+func (m *multiplied) DerivedFrom(column int) []int {
+	return m.inputsOf(m.transform.DerivedFrom(column), false)
+}
+
+// inputsOf returns the input columns from which some columns of the last view come. arrays adds those of all arrays.
+func (m *multiplied) inputsOf(columns []int, arrays bool) []int {
+	for _, v := range slices.Backward(m.views) {
+		var before []int
+		exploded := arrays
+		for _, c := range columns {
+			if v.from[c] < 0 {
+				exploded = true
+			} else {
+				before = append(before, v.from[c])
+			}
+		}
+		if exploded {
+			before = append(before, v.array.Columns()...)
+		}
+		slices.Sort(before)
+		columns = slices.Compact(before)
+	}
+	return columns
+}
