@@ -28,7 +28,7 @@ type Offset string
 // Database is what change data capture needs to know of a kind of database.
 type Database interface {
 	// Prepare lets the log keep the changes of these tables from here on, and returns its end. It is repeated after a restart
-	// without a checkpoint, and returns an earlier place then, or the same one.
+	// without a checkpoint, and returns an earlier place then, or the same one. It may replace tables by copies with other Options.
 	Prepare(ctx context.Context, tables []*record.Schema) (Offset, error)
 	// End returns the end of the log.
 	End(ctx context.Context) (Offset, error)

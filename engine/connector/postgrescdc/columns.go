@@ -1,108 +1,196 @@
 package postgrescdc
 
 import (
-	"context"
 	"database/sql"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/record"
 )
 
-// numbersKey is the option of a schema with the numbers of its columns in pg_attribute. They stay when a column is renamed.
-const numbersKey = "pg_attribute.attnum"
+// OIDs of types.
+const (
+	textOID    = 25
+	varcharOID = 1043
+)
 
-// number adds the numbers of the columns to tables.
-func (db *database) number(ctx context.Context, tables []*record.Schema) error {
-	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		for _, t := range tables {
-			const ask = `SELECT coalesce(string_agg(attnum::text, ' ' ORDER BY attnum), '') FROM pg_attribute
-WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped AND attgenerated = ''`
-			var numbers string
-			if err := db.ask(ctx, conn, &numbers, ask, quoted(t.Path.Schema, t.Path.Table)); err != nil {
-				return err
-			}
-			t.Options = map[string]string{numbersKey: numbers}
+// withColumns returns the change to other columns. e is the entry of the same table, or nil.
+func (d definition) withColumns(columns []attribute, e *entry) *change {
+	c := &change{definition: d}
+	c.Columns = make([]columnFacts, len(columns))
+	origins, byName := d.origins(columns)
+	if byName {
+		c.note(cdc.Rewrites, "a column has got the name of another one")
+	}
+	names := d.schema.Names()
+	for i, name := range names {
+		if !slices.Contains(origins, i) {
+			c.steps = append(c.steps, record.ColumnChange{Kind: record.DropColumn, OldName: name})
 		}
-		return nil
+	}
+	var added []record.ColumnChange
+	out, after := make([]record.Column, len(columns)), ""
+	for i := range columns {
+		a, from := &columns[i], origins[i]
+		if c.Last = max(c.Last, a.Number); from < 0 {
+			out[i], c.Columns[i] = d.added(c, a, e), a.facts()
+			added = append(added, record.ColumnChange{Kind: record.AddColumn, Column: out[i], After: after})
+		} else {
+			names[from] = a.Name
+			out[i], c.Columns[i] = d.kept(c, from, a, e)
+		}
+		after = a.Name
+	}
+	c.schema, c.steps = d.schema.Renamed(names).WithColumns(out), append(c.steps, added...)
+	return c
+}
+
+// origins returns which column of d each column has been, or -1. If a name has passed from one column to another, no list of steps is safe
+// to repeat in a target. The columns are then matched by name, and need new values.
+func (d definition) origins(columns []attribute) (out []int, byName bool) {
+	out = make([]int, len(columns))
+	for i, a := range columns {
+		named := d.schema.Index(a.Name)
+		if out[i] = slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == a.Number }); a.Number == 0 {
+			out[i] = named
+		}
+		byName = byName || named >= 0 && named != out[i]
+	}
+	for i := 0; byName && i < len(columns); i++ {
+		out[i] = d.schema.Index(columns[i].Name)
+	}
+	return out, byName
+}
+
+// column describes an attribute as the Jdbc source does.
+func (d definition) column(a *attribute) record.Column {
+	c := record.Column{Name: a.Name, Source: a.typ.Source, NotNull: a.NotNull, Comment: a.Comment, Native: record.Native{Domain: a.typ.Domain, Collation: a.Collation}}
+	c.Type, c.Length = postgres.Type(a.typ.Base, a.typ.Modifier)
+	if d.schema.Columns[0].Verbatim {
+		return postgres.Verbatim(c)
+	}
+	return c
+}
+
+// kept returns what has become of a column of d, and adds the steps to c.
+func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Column, columnFacts) {
+	old, was, is := d.schema.Columns[from], d.Columns[from], a.facts()
+	out := old
+	if out.Name = a.Name; old.Name != a.Name {
+		c.steps = append(c.steps, record.ColumnChange{Kind: record.RenameColumn, OldName: old.Name, Column: out})
+	}
+	retyped := was.Type != a.Type || was.Modifier != a.Modifier
+	if was.Type == 0 {
+		retyped = !a.typ.declares(old)
+	}
+	textual := func(oid uint32) bool { return oid == textOID || oid == varcharOID }
+	switch {
+	case retyped && (was.Base != is.Base && !(textual(was.Base) && textual(is.Base)) || d.rewritten(e)):
+		c.note(cdc.Rewrites, fmt.Sprintf("the values of column %s were converted to %s", a.Name, a.typ.Source))
+	case was.Stamp != is.Stamp && was.Stamp != "" && d.rewritten(e):
+		c.note(cdc.Rewrites, fmt.Sprintf("column %s was altered, and the table rewritten", a.Name))
+	case slices.ContainsFunc(was.Members, func(m uint32) bool { return !slices.Contains(is.Members, m) }):
+		c.note(cdc.Rewrites, fmt.Sprintf("a value or a field of the type of column %s was changed", a.Name))
+	}
+	if retyped || was.Type != 0 && was.Collation != is.Collation {
+		out = d.column(a)
+		c.steps = append(c.steps, record.ColumnChange{Kind: record.ModifyColumn, OldName: a.Name, Column: out})
+	}
+	out.NotNull = a.NotNull
+	return out, is
+}
+
+// rewritten reports whether the table may have been rewritten between d and e.
+func (d definition) rewritten(e *entry) bool {
+	return e == nil || slices.ContainsFunc(e.Parts, func(p part) bool {
+		i, known := d.part(p.OID)
+		return known && d.Parts[i].File != p.File || !known && p.File != 0 && p.File != p.OID
 	})
 }
 
-func numbersOf(t *record.Schema) []int {
-	out := make([]int, len(t.Columns))
-	for i, text := range strings.Fields(t.Options[numbersKey]) {
-		if i < len(out) {
-			out[i], _ = strconv.Atoi(text)
+// added returns a new column. Its default is the value of the old rows, if a target can fill that in.
+func (d definition) added(c *change, a *attribute, e *entry) record.Column {
+	out := d.column(a)
+	now := e.attribute(a.Number)
+	if now == nil { // it is dropped later
+		return out
+	}
+	var values []sql.NullString // by partition
+	for _, p := range e.Parts {
+		if p.File != 0 {
+			value, has := p.Missing[now.Name]
+			values = append(values, sql.NullString{String: value, Valid: has})
 		}
 	}
+	values = slices.Compact(values)
+	exact := a.Number > d.Last && len(values) <= 1 && !d.rewritten(e)
+	switch {
+	case exact && len(values) == 1 && values[0].Valid:
+		out.Default, exact = defaultOf(out, values[0].String)
+	case d.Assumed && now.Computed:
+		exact = false
+	}
+	if !exact {
+		c.note(cdc.Rewrites, fmt.Sprintf("the new column %s has values in old rows", a.Name))
+	}
+	out.NotNull = out.NotNull && out.Default != nil
 	return out
 }
 
-// changed compares the columns in the log with those of a table. If they differ, it returns the new ones and the steps to them.
-func changed(t *record.Schema, sent []column) (*record.Schema, []record.ColumnChange) {
-	if slices.EqualFunc(t.Columns, sent, func(a record.Column, b column) bool { return a.Name == b.Name && a.Source == b.Source }) {
-		return nil, nil
-	}
-	origin := originOf(t, sent)
-	var changes, added []record.ColumnChange
-	names := t.Names()
-	for i, c := range t.Columns {
-		if !slices.Contains(origin, i) {
-			changes = append(changes, record.ColumnChange{Kind: record.DropColumn, OldName: c.Name})
-			names[i] = "\x00" + c.Name // another column may have its name
+// defaultOf returns the text of a value as a default, or false if a target may take it for another value.
+func defaultOf(c record.Column, text string) (any, bool) {
+	switch kind := c.Type.Kind; {
+	case kind == record.Boolean:
+		return text == "t", true
+	case kind == record.Bytes:
+	case c.Verbatim, kind.Integer(), kind == record.String:
+		return text, true
+	case kind == record.Date, kind == record.Timestamp, kind.Numeric():
+		if strings.Trim(text, "0123456789-.: ") == "" { // not NaN, infinity, BC or a currency
+			return text, true
 		}
 	}
-	columns, numbers, after := make([]record.Column, len(sent)), make([]string, len(sent)), ""
-	for i, c := range sent {
-		columns[i], numbers[i] = c.Column, strconv.Itoa(c.number)
-		if from := origin[i]; from < 0 {
-			added = append(added, record.ColumnChange{Kind: record.AddColumn, Column: c.Column, After: after})
-		} else {
-			old := t.Columns[from]
-			if c.number == 0 { // the catalog does not have it any more
-				numbers[i] = strconv.Itoa(numbersOf(t)[from])
-				columns[i].NotNull, columns[i].Comment = old.NotNull, old.Comment
-			}
-			if names[from] = c.Name; old.Name != c.Name {
-				renamed := old
-				renamed.Name = c.Name
-				changes = append(changes, record.ColumnChange{Kind: record.RenameColumn, OldName: old.Name, Column: renamed})
-			}
-			if old.Source == c.Source {
-				columns[i] = old
-				columns[i].Name = c.Name
-			} else {
-				changes = append(changes, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: columns[i]})
-			}
-		}
-		after = c.Name
-	}
-	next := t.Renamed(names).WithColumns(columns)
-	next.Options = map[string]string{numbersKey: strings.Join(numbers, " ")}
-	next.Version++
-	return next, append(changes, added...)
+	return nil, false
 }
 
-// originOf returns which column of a table each column of the log has been, or -1.
-func originOf(t *record.Schema, sent []column) []int {
-	numbers := numbersOf(t)
-	out := make([]int, len(sent))
-	for i, c := range sent {
-		if out[i] = t.Index(c.Name); c.number > 0 && slices.Contains(numbers, c.number) {
-			out[i] = slices.Index(numbers, c.number)
-		} else if c.number > 0 && out[i] >= 0 && numbers[out[i]] > 0 {
-			out[i] = -1 // another column with the same name
+// namedKey reports whether the job file has replaced the primary key.
+func (d definition) namedKey() bool {
+	return d.schema.PrimaryKey != nil && d.schema.PrimaryKey.Name == ""
+}
+
+// keys returns the primary key and the other indexes of an entry, with the names that their columns have in d.
+func (d definition) keys(e *entry) (*record.PrimaryKey, []record.ConstraintKey) {
+	var all dialect.Indexes
+	primary := ""
+	for _, x := range e.Indexes {
+		if x.Primary {
+			primary = x.Name
 		}
-	}
-	// The number of a column is unknown if it had another name already when the log was read. New columns come last, so the first
-	// one without an origin has been renamed.
-	for i, c := range sent {
-		for from := range t.Columns {
-			if out[i] < 0 && !slices.Contains(out, from) && (c.number == 0 || numbers[from] == 0) && t.Columns[from].Source == c.Source {
-				out[i] = from
+		for i, n := range x.Columns {
+			var name sql.NullString
+			if at := slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == n }); at >= 0 && n > 0 {
+				name = sql.NullString{String: d.schema.Columns[at].Name, Valid: true}
 			}
+			all.Add(x.Name, x.Unique, name, x.Options[i]&1 == 1)
 		}
 	}
-	return out
+	var out record.Schema
+	all.Describe(&out, primary)
+	return out.PrimaryKey, out.Constraints
+}
+
+// setKeys gives the new definition its keys. One that the job file names stays.
+func (c *change) setKeys(key *record.PrimaryKey, others []record.ConstraintKey) {
+	if c.schema.Constraints = others; !c.namedKey() {
+		c.schema.PrimaryKey = key
+	}
+	if key = c.schema.PrimaryKey; key != nil {
+		for _, name := range key.Columns {
+			c.schema.Columns[c.schema.Index(name)].NotNull = true
+		}
+	}
 }

@@ -16,11 +16,14 @@ import (
 type database struct {
 	conn        *jdbc.Connection
 	job         string // its ID; empty while a file is only checked
+	user        string
+	mirror      bool // the job must see every row and every change
 	slot        string
 	keep        bool // the job wants what the slot has, although another job has left it
 	publication publication
 	log         *slog.Logger
 	warned      sync.Map // warnings about tables that log already has
+	reported    sync.Map // by table: when its gap was last reported
 }
 
 // ask returns the only value of a query.
@@ -45,6 +48,9 @@ func (db *database) Prepare(ctx context.Context, tables []*record.Schema) (at cd
 			if err := db.settle(ctx, conn); err != nil {
 				return err
 			}
+		}
+		if err := db.noteMembers(ctx, tables); err != nil {
+			return err
 		}
 		at, err = db.reserve(ctx, conn)
 		return err

@@ -37,7 +37,7 @@ func (d *decoder) prepare() error {
 	d.layout = d.s.layouts[d.table]
 	columns := make([]pgbinary.Column, len(d.schema.Columns))
 	for i, c := range d.schema.Columns {
-		columns[i] = pgbinary.Column{Name: c.Name, OID: d.layout.columns[i].oid, Type: c.Type}
+		columns[i] = pgbinary.Column{Name: c.Name, OID: d.layout.columns[i].oid, Type: c.Type, Verbatim: c.Verbatim}
 	}
 	d.builders = array.NewRecordBuilder(memory.DefaultAllocator, d.schema.Arrow())
 	var err error

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"seikan/engine/clock"
-	"seikan/engine/record"
 )
 
 const (
@@ -15,18 +14,14 @@ const (
 	muchLog    = 10 << 30 // bytes that a slot may keep on the server without a warning
 )
 
-// guard warns before the server deletes the log that the job still needs, or keeps so much of it that its disk may become full,
-// and if the log lacks a table.
-func (db *database) guard(ctx context.Context, tables []*record.Schema) {
+// guard warns before the server deletes the log that the job still needs, or keeps so much of it that its disk may become full.
+func (db *database) guard(ctx context.Context) {
 	if db.log == nil {
 		return
 	}
 	last := ""
 	for clock.Sleep(ctx, guardEvery) == nil {
 		kind, text, err := db.danger(ctx)
-		if err == nil && kind == "" {
-			kind, text, err = db.unpublished(ctx, tables)
-		}
 		if err == nil && kind != "" && kind != last {
 			db.log.Warn(text, "slot", db.slot)
 		}
@@ -53,14 +48,4 @@ func (db *database) danger(ctx context.Context) (kind, text string, err error) {
 		return "size", fmt.Sprintf("the server keeps %d GiB of its log for the job, which is too slow, or for a transaction that is open for long; watch the disk of the server", kept>>30), nil
 	}
 	return "", "", nil
-}
-
-// unpublished is danger for tables that have left the publication, as a table does that is dropped and created again.
-func (db *database) unpublished(ctx context.Context, tables []*record.Schema) (kind, text string, err error) {
-	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		g, err := db.missing(ctx, conn, tables)
-		kind = g.statement
-		return err
-	})
-	return kind, "the log lacks the changes of tables that were dropped or removed from the publication; if they exist again, run " + kind + ", and then seikan verify --repair", err
 }

@@ -5,8 +5,6 @@ import (
 	"database/sql"
 	"fmt"
 	"strings"
-
-	"seikan/engine/record"
 )
 
 // hazard is why the server rejects UPDATE and DELETE on a table or a partition once it is published.
@@ -63,30 +61,38 @@ func hazardOf(ids []identity) *hazard {
 	return first
 }
 
-// identities returns the replica identities that the server checks when rows of a table change: its own, or those of its leaf partitions.
-func (db *database) identities(ctx context.Context, conn *sql.Conn, t *record.Schema) (out []identity, err error) {
+// identities returns for each table the replica identities that the server checks when its rows change: its own, or those of its leaf partitions.
+func (db *database) identities(ctx context.Context, conn *sql.Conn, tables []*entry) ([][]identity, error) {
+	var places, oids []string
+	for i, e := range tables {
+		for _, p := range e.Parts {
+			places, oids = append(places, fmt.Sprint(i)), append(oids, fmt.Sprint(p.OID))
+		}
+	}
 	// Only PostgreSQL 18 and newer have pg_publication.pubgencols.
-	const ask = `SELECT n.nspname, c.relname, c.relreplident = 'f', i.indexrelid IS NOT NULL, coalesce(g.anywhere, ''), coalesce(g.in_index, '')
-FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+	const ask = `SELECT w.place, n.nspname, c.relname, c.relreplident = 'f', i.indexrelid IS NOT NULL, coalesce(g.anywhere, ''), coalesce(g.in_index, '')
+FROM unnest($1::int[], $2::oid[]) w(place, oid) JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = c.relnamespace
 LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indexrelid = pg_get_replica_identity_index(c.oid),
 LATERAL (SELECT min(a.attname::text) AS anywhere, min(a.attname::text) FILTER (WHERE a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])) AS in_index
   FROM pg_attribute a WHERE a.attrelid = c.oid AND NOT a.attisdropped AND a.attgenerated <> '' AND current_setting('server_version_num')::int >= 180000
-    AND NOT EXISTS (SELECT FROM pg_publication p WHERE p.pubname = $2 AND to_jsonb(p) ->> 'pubgencols' = a.attgenerated::text)) g
-WHERE c.oid IN (SELECT to_regclass($1) UNION SELECT relid FROM pg_partition_tree(to_regclass($1))) AND c.relkind = 'r' AND c.relpersistence = 'p'
-ORDER BY 1, 2`
-	rows, err := conn.QueryContext(ctx, ask, quoted(t.Path.Schema, t.Path.Table), db.publication.name)
+    AND NOT EXISTS (SELECT FROM pg_publication p WHERE p.pubname = $3 AND to_jsonb(p) ->> 'pubgencols' = a.attgenerated::text)) g
+WHERE c.relkind = 'r' AND c.relpersistence = 'p'
+ORDER BY 1, 2, 3`
+	rows, err := conn.QueryContext(ctx, ask, textArray(places), textArray(oids), db.publication.name)
 	if err != nil {
 		return nil, db.conn.Failed(err, ask)
 	}
 	defer func() { _ = rows.Close() }() // Err has its error
+	out := make([][]identity, len(tables))
 	for rows.Next() {
 		var id identity
+		var place int
 		var schema, table string
-		if err := rows.Scan(&schema, &table, &id.full, &id.index, &id.generated, &id.inIndex); err != nil {
+		if err := rows.Scan(&place, &schema, &table, &id.full, &id.index, &id.generated, &id.inIndex); err != nil {
 			return nil, db.conn.Failed(err, ask)
 		}
 		id.table = quoted(schema, table)
-		out = append(out, id)
+		out[place] = append(out[place], id)
 	}
 	return out, db.conn.Failed(rows.Err(), ask)
 }

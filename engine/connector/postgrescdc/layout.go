@@ -23,16 +23,25 @@ type layout struct {
 	formats      []int16 // of its results
 }
 
-func layoutOf(t *record.Schema, rel *relation, sent []column) (*layout, error) {
-	l := &layout{table: quoted(rel.schema, rel.name), straight: len(t.Columns) == len(sent), formats: []int16{1}}
+// column is a column of the log.
+type column struct {
+	oid  uint32 // of the base type, if it is a domain
+	sent uint32 // the type in which the server takes its values back; not the domain, whose constraints they may violate by now
+	text bool   // the log has its text
+}
+
+func layoutOf(d definition, rel *relation) (*layout, error) {
+	t := d.schema
+	l := &layout{table: quoted(rel.schema, rel.name), straight: len(t.Columns) == len(rel.columns), formats: []int16{1}}
 	for i, c := range t.Columns {
-		at := slices.IndexFunc(sent, func(s column) bool { return s.Name == c.Name })
+		f := d.Columns[i]
+		at := slices.IndexFunc(rel.columns, func(s relationColumn) bool { return s.name == c.Name && s.oid == f.Type })
 		if at < 0 {
-			return nil, fmt.Errorf("the log does not have column %s of table %s", c.Name, l.table)
+			return nil, fmt.Errorf("the log does not have column %s", c.Name)
 		}
-		l.from, l.columns, l.straight = append(l.from, at), append(l.columns, sent[at]), l.straight && at == i
-		format := pgbinary.Formats([]pgbinary.Column{{OID: sent[at].oid}})[0]
-		if l.formats = append(l.formats, format); format == 0 && !sent[at].text {
+		l.from, l.columns, l.straight = append(l.from, at), append(l.columns, column{oid: f.Base, sent: f.Base, text: f.Text}), l.straight && at == i
+		format := pgbinary.Formats([]pgbinary.Column{{OID: f.Base, Type: c.Type, Verbatim: c.Verbatim}})[0]
+		if l.formats = append(l.formats, format); format == 0 && !f.Text {
 			l.foreign = append(l.foreign, i)
 		}
 	}

@@ -18,6 +18,9 @@ const (
 	updateMessage   = 'U'
 	deleteMessage   = 'D'
 	truncateMessage = 'T'
+	originMessage   = 'O'
+	typeMessage     = 'Y'
+	textMessage     = 'M'
 )
 
 // epoch is from when PostgreSQL counts microseconds.
@@ -66,6 +69,7 @@ func (m *input) err() error {
 type relation struct {
 	schema, name string
 	full         bool // old rows are complete: REPLICA IDENTITY FULL
+	byPrimaryKey bool // REPLICA IDENTITY DEFAULT
 	columns      []relationColumn
 }
 
@@ -79,7 +83,8 @@ type relationColumn struct {
 func (m *input) relation() (id uint32, out *relation, err error) {
 	id = m.uint32()
 	out = &relation{schema: m.text(), name: m.text()}
-	out.full = m.byte() == 'f'
+	identity := m.byte()
+	out.full, out.byPrimaryKey = identity == 'f', identity == 'd'
 	for range m.uint16() {
 		if m.short {
 			break

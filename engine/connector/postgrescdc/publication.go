@@ -3,8 +3,11 @@ package postgrescdc
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -17,41 +20,17 @@ type publication struct {
 	own  bool // Seikan creates it, and adds tables
 }
 
-// gap is what a publication lacks.
-type gap struct {
-	exists    bool             // the publication
-	tables    []*record.Schema // those that it does not contain
-	statement string           // adds them; "" if there are none
-}
-
-// missing returns which of the tables the publication lacks.
-func (db *database) missing(ctx context.Context, conn *sql.Conn, tables []*record.Schema) (g gap, err error) {
-	name := quoted(db.publication.name)
-	if err := db.ask(ctx, conn, &g.exists, "SELECT count(*) > 0 FROM pg_publication WHERE pubname = $1", db.publication.name); err != nil {
-		return g, err
+// statement returns the one that adds tables to the publication, which exists or not.
+func (p publication) statement(exists bool, tables []*record.Schema) string {
+	names := make([]string, len(tables))
+	for i, t := range tables {
+		// ONLY leaves out inheriting tables, which the job does not follow and which may have no replica identity. Partitions stay in.
+		names[i] = "ONLY " + quoted(t.Path.Schema, t.Path.Table)
 	}
-	var lacks []string
-	for _, t := range tables {
-		var published bool
-		const ask = "SELECT count(*) > 0 FROM pg_publication_tables WHERE pubname = $1 AND schemaname = $2 AND tablename = $3"
-		if g.exists {
-			if err := db.ask(ctx, conn, &published, ask, db.publication.name, t.Path.Schema, t.Path.Table); err != nil {
-				return g, err
-			}
-		}
-		if !published {
-			// ONLY leaves out inheriting tables, which the job does not follow and which may have no replica identity. Partitions stay in.
-			g.tables, lacks = append(g.tables, t), append(lacks, "ONLY "+quoted(t.Path.Schema, t.Path.Table))
-		}
+	if exists {
+		return "ALTER PUBLICATION " + quoted(p.name) + " ADD TABLE " + strings.Join(names, ", ")
 	}
-	switch list := strings.Join(lacks, ", "); {
-	case list == "":
-	case g.exists:
-		g.statement = "ALTER PUBLICATION " + name + " ADD TABLE " + list
-	default:
-		g.statement = "CREATE PUBLICATION " + name + " FOR TABLE " + list + " WITH (publish_via_partition_root = true)"
-	}
-	return g, nil
+	return "CREATE PUBLICATION " + quoted(p.name) + " FOR TABLE " + strings.Join(names, ", ") + " WITH (publish_via_partition_root = true)"
 }
 
 // ownsPublication reports whether the user may change the publication, or would own it because it does not exist yet.
@@ -65,21 +44,50 @@ const wouldBlock = "publishing table %s would make UPDATE and DELETE on it fail:
 
 // publish makes the publication contain the tables, unless that would block applications. late reports whether tables were added to an existing one.
 func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*record.Schema) (late bool, err error) {
-	g, err := db.missing(ctx, conn, tables)
-	if err != nil || g.statement == "" {
+	entries, err := db.entries(ctx, tables)
+	if err != nil {
 		return false, err
 	}
-	for _, t := range g.tables {
-		ids, err := db.identities(ctx, conn, t)
-		if err != nil {
-			return false, err
+	var lacking []*record.Schema
+	var theirs []*entry
+	for i, e := range entries {
+		if e != nil && e.Publication.Member == "" {
+			lacking, theirs = append(lacking, tables[i]), append(theirs, e)
 		}
-		if h := hazardOf(ids); h != nil {
+	}
+	if len(lacking) == 0 {
+		return false, nil
+	}
+	identities, err := db.identities(ctx, conn, theirs)
+	if err != nil {
+		return false, err
+	}
+	for i, t := range lacking {
+		if h := hazardOf(identities[i]); h != nil {
 			return false, plugin.Permanent(fmt.Errorf(wouldBlock+"; %s", quoted(t.Path.Schema, t.Path.Table), h.reason, h.help))
 		}
 	}
+	exists := theirs[0].Publication.Exists
+	statement := db.publication.statement(exists, lacking)
 	if !db.publication.own {
-		return false, plugin.Permanent(fmt.Errorf("publication %s lacks tables of the job, and publication.autocreate.mode is disabled; %s", db.publication.name, g.statement))
+		return false, plugin.Permanent(fmt.Errorf("publication %s lacks tables of the job, and publication.autocreate.mode is disabled; %s", db.publication.name, statement))
 	}
-	return g.exists, db.exec(ctx, conn, g.statement)
+	_, err = conn.ExecContext(ctx, statement)
+	var denied *pgconn.PgError
+	if errors.As(err, &denied) && denied.Code == "42501" {
+		return false, plugin.Permanent(fmt.Errorf("the user may not publish tables; an administrator can do so: %s", statement))
+	}
+	return exists, db.conn.Failed(err, statement)
+}
+
+// noteMembers replaces the tables that were planned before they were published by copies that have this fact.
+func (db *database) noteMembers(ctx context.Context, tables []*record.Schema) error {
+	entries, err := db.entries(ctx, tables)
+	for i, e := range entries {
+		if d := definitionOf(tables[i], e); e != nil && !d.Assumed && d.Member == "" {
+			d.join(e)
+			tables[i] = d.stored()
+		}
+	}
+	return err
 }

@@ -7,18 +7,19 @@ import (
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
 // receiver turns messages into events.
 type receiver struct {
+	watcher
 	s         *stream
 	chunk     *chunk
 	relations map[uint32]*known
-	tables    []*record.Schema // with their columns at this place
-	at        lsn              // the end of the newest transaction
-	inside    bool             // a transaction
-	xid       uint32           // of that transaction
+	described uint32   // the last relation since the last change, or 0
+	at        lsn      // the end of the newest transaction
+	inside    bool     // a transaction
+	xid       uint32   // of that transaction
+	position  position // within it
 }
 
 // known is a relation of the log and the table that it is.
@@ -26,6 +27,7 @@ type known struct {
 	*relation
 	table  int // among those of the stream, or -1
 	layout *layout
+	err    error // why it has no layout
 }
 
 // data reads a message of the replication protocol.
@@ -37,19 +39,23 @@ func (r *receiver) data(message []byte) error {
 		if in.uint64(); in.byte() == 1 {
 			r.s.ask()
 		}
-		if !r.inside && end > r.at {
-			r.at = end
-			r.chunk.events = append(r.chunk.events, cdc.Event{Kind: cdc.Idle, Offset: end.offset()})
+		if r.inside || in.short {
+			return in.err()
 		}
-		return in.err()
+		if end > r.at {
+			r.at = end
+			r.add(cdc.Event{Kind: cdc.Idle, Offset: end.offset()})
+		}
+		return r.compare()
 	case 'w':
 		in.take(24) // its place in the log, the end of the log, the clock of the server
 		if in.short {
 			return errShort
 		}
 		return r.change(input{rest: r.chunk.keep(in.rest)})
+	default:
+		return plugin.Permanent(fmt.Errorf("the server has sent a replication message of the unknown kind %q", kind))
 	}
-	return nil
 }
 
 func (r *receiver) add(e cdc.Event) { r.chunk.events = append(r.chunk.events, e) }
@@ -58,12 +64,16 @@ func (r *receiver) change(in input) error {
 	switch kind := in.byte(); kind {
 	case beginMessage:
 		at, micros, number := lsn(in.uint64()), in.uint64(), in.uint32()
-		r.inside, r.xid = true, number
+		r.inside, r.xid, r.position = true, number, position{Commit: at}
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:
 		in.take(9)
 		r.at, r.inside = lsn(in.uint64()), false
+		if in.short {
+			return errShort
+		}
 		r.add(cdc.Event{Kind: cdc.Commit, Offset: r.at.offset()})
+		return r.compare()
 	case relationMessage:
 		id, rel, err := in.relation()
 		if err != nil {
@@ -71,63 +81,103 @@ func (r *receiver) change(in input) error {
 		}
 		return r.relation(id, rel)
 	case insertMessage, updateMessage, deleteMessage:
+		defer r.passChange()
 		return r.row(kind, &in)
 	case truncateMessage:
-		n := in.uint32()
-		in.byte()
-		for range n {
-			if k := r.relations[in.uint32()]; k != nil && k.table >= 0 {
-				r.add(cdc.Event{Kind: cdc.Cleared, Table: k.table})
-			}
-		}
+		defer r.passChange()
+		return r.truncate(&in)
+	case originMessage, typeMessage, textMessage: // they change no table, and the catalog says more about a type
+	default:
+		return plugin.Permanent(fmt.Errorf("pgoutput has sent a message of the unknown kind %q, which may concern any table", kind))
 	}
 	return in.err()
 }
 
-// relation learns the columns of a table. It comes before the first row, and again after each change.
-func (r *receiver) relation(id uint32, rel *relation) error {
-	k := &known{relation: rel}
-	r.relations[id] = k
-	k.table = slices.IndexFunc(r.s.tables, func(t *record.Schema) bool { return t.Path.Schema == rel.schema && t.Path.Table == rel.name })
-	if k.table < 0 {
-		return nil
+// passChange moves the position behind a message with changes.
+func (r *receiver) passChange() { r.position.Changes, r.described = r.position.Changes+1, 0 }
+
+// known returns the relation of a change.
+func (r *receiver) known(id uint32) (*known, error) {
+	if k := r.relations[id]; k != nil {
+		return k, nil
 	}
-	columns, err := r.s.catalog.describe(r.s.ctx, id, rel.columns)
-	if err != nil {
-		return err
-	}
-	if next, changes := changed(r.tables[k.table], columns); next != nil {
-		r.add(cdc.Event{Kind: cdc.Columns, Table: k.table, Schema: next, Changes: changes})
-		for _, c := range changes {
-			unknown := func(s column) bool { return s.Name == c.Column.Name && s.computed }
-			if c.Kind == record.AddColumn && slices.ContainsFunc(columns, unknown) && r.s.db.log != nil {
-				r.s.db.log.Warn("the new column may have values in old rows, which the log does not contain; seikan verify --repair copies them", "table", quoted(rel.schema, rel.name), "column", c.Column.Name)
-			}
+	return nil, plugin.Permanent(fmt.Errorf("a change of table %d, which the log has not described", id))
+}
+
+func (r *receiver) truncate(in *input) error {
+	var tables []int
+	n := in.uint32()
+	in.byte() // CASCADE, RESTART IDENTITY
+	for range n {
+		k, err := r.known(in.uint32())
+		if err == nil && k.table >= 0 {
+			tables, err = append(tables, k.table), r.truncated(k.table)
 		}
-		r.tables[k.table] = next
+		if err != nil {
+			return err
+		}
 	}
-	k.layout, err = layoutOf(r.tables[k.table], rel, columns)
-	if err != nil {
-		return plugin.Permanent(err)
+	for _, table := range tables {
+		r.add(cdc.Event{Kind: cdc.Cleared, Table: table})
 	}
-	r.chunk.described = append(r.chunk.described, described{event: len(r.chunk.events), table: k.table, layout: k.layout})
-	return nil
+	return in.err()
+}
+
+// broken reports that a row cannot be read, once in a transaction.
+func (r *receiver) broken(k *known, err error) {
+	if t := &r.tables[k.table]; t.failed != r.position.Commit {
+		t.failed = r.position.Commit
+		r.add(cdc.Event{Kind: cdc.Broken, Table: k.table, Err: fmt.Errorf("table %s: %w", quoted(k.schema, k.name), err)})
+	}
 }
 
 func (r *receiver) row(kind byte, in *input) error {
 	id := in.uint32()
-	k := r.relations[id]
-	if k == nil {
-		return fmt.Errorf("a change of table %d, which the log has not described", id)
+	k, err := r.known(id)
+	if err != nil || k.table < 0 {
+		return err
 	}
-	if k.table < 0 {
+	if r.repeats(k.table) {
+		r.add(r.counted(kind, k, in.byte()))
 		return nil
 	}
+	if r.described != 0 && r.described != id { // the server describes a partition right after its table
+		if err := r.partition(k.table, r.described); err != nil {
+			return err
+		}
+	}
+	switch {
+	case k.err != nil:
+		r.broken(k, k.err)
+	case kind != insertMessage && k.layout.unidentified != "":
+		r.broken(k, fmt.Errorf("the log does not say which rows were changed, because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
+			k.layout.unidentified, k.layout.table))
+	default:
+		if err := r.decode(kind, k, in); err != nil {
+			r.broken(k, err)
+		}
+	}
+	return nil
+}
+
+// counted returns a change without values. The job has read it before, perhaps with other columns, and only counts its rows.
+func (r *receiver) counted(kind byte, k *known, part byte) cdc.Event {
+	row := make([][]byte, len(r.tables[k.table].Columns))
+	switch {
+	case kind == insertMessage:
+		return cdc.Event{Kind: cdc.Insert, Table: k.table, After: row}
+	case kind == deleteMessage:
+		return cdc.Event{Kind: cdc.Delete, Table: k.table, Before: row}
+	case part == 'N':
+		return cdc.Event{Kind: cdc.Update, Table: k.table, After: row}
+	}
+	return cdc.Event{Kind: cdc.Update, Table: k.table, Before: row, After: row}
+}
+
+// decode adds the event of a changed row.
+func (r *receiver) decode(kind byte, k *known, in *input) error {
 	e := cdc.Event{Kind: cdc.Insert, Table: k.table}
 	part := in.byte()
-	if part == 'K' && k.layout.unidentified != "" {
-		return k.unidentified()
-	}
 	var err error
 	if part != 'N' {
 		if e.Before, _, err = r.values(k, in); err != nil {
@@ -169,18 +219,11 @@ func (r *receiver) row(kind byte, in *input) error {
 	return nil
 }
 
-// unidentified says that the old rows of the log do not have the key.
-func (k *known) unidentified() error {
-	table := quoted(k.schema, k.name)
-	return plugin.Permanent(fmt.Errorf("the log does not say which rows of table %s were changed, because column %s is not in its replica identity; "+
-		"ALTER TABLE %s REPLICA IDENTITY FULL, and copy the table again", table, k.layout.unidentified, table))
-}
-
 // values reads a row and arranges it like the columns of the table. lacks reports whether it has values that are unchanged.
 func (r *receiver) values(k *known, in *input) (row [][]byte, lacks bool, err error) {
 	row = r.chunk.row(len(k.columns))
 	if lacks, err = in.row(row); err != nil {
-		return nil, false, fmt.Errorf("table %s: %w", quoted(k.schema, k.name), err)
+		return nil, false, err
 	}
 	if !k.layout.straight {
 		sent := row

@@ -126,7 +126,7 @@ func (s *server) database() *database {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return &database{conn: c, slot: s.name, publication: publication{name: s.name}}
+	return &database{conn: c, user: s.user, slot: s.name, publication: publication{name: s.name}}
 }
 
 // reader creates a user who may read the log and some tables but owns nothing, and returns the database as that user's jobs see it.

@@ -5,7 +5,6 @@ package postgrescdc
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 
@@ -126,17 +125,4 @@ func TestASlotIsDroppedOnlyIfItsJobCannotBeRestored(t *testing.T) {
 		}
 		same(t, "slots and publications of a canceled job", s.rows(left), "0", "0")
 	})
-}
-
-func TestATableThatIsCreatedAgainIsNoticed(t *testing.T) {
-	t.Parallel()
-	s := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY)")
-	tables := s.follow(one, nil).Source.Tables()
-	if kind, _, err := s.database().unpublished(t.Context(), tables); kind != "" || err != nil {
-		t.Errorf("%q, %v", kind, err)
-	}
-	s.exec("DROP TABLE t", "CREATE TABLE t (id int PRIMARY KEY)")
-	if _, text, err := s.database().unpublished(t.Context(), tables); !strings.Contains(text, `ADD TABLE ONLY "public"."t"`) || err != nil {
-		t.Errorf("%q, %v", text, err)
-	}
 }

@@ -44,7 +44,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			return nil, opts.Problem("database-names", "", "%v", err)
 		}
 	}
-	db := &database{conn: c, job: job.ID, slot: opts.String("slot.name"), log: job.Log, keep: opts.String("startup.mode") == earliest}
+	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keep: opts.String("startup.mode") == earliest}
 	db.publication = publication{name: db.slot, own: true}
 	if d := opts.Object("debezium"); d != nil {
 		if name := d.String("publication.name"); name != "" {
@@ -56,17 +56,26 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]jdbc.CapturedTable, error) { return db.choose(ctx, opts) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
-			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables)
+			entries, err := db.entries(ctx, tables)
+			if err != nil {
+				return err
+			}
+			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables, entries)
 		},
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := db.number(ctx, capture.Tables()); err != nil {
+	tables := capture.Tables()
+	entries, err := db.entries(ctx, tables)
+	if err != nil {
 		return nil, err
 	}
+	for i, t := range tables {
+		t.Options = definition{t, factsOf(t, entries[i])}.stored().Options
+	}
 	if !job.Started {
-		if err := db.inspect(ctx, opts, capture.Tables()); err != nil {
+		if err := db.inspect(ctx, opts, tables, entries); err != nil {
 			return nil, err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,7 +58,7 @@ func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.ended.Go(s.report)
-	s.ended.Go(func() { db.guard(s.ctx, tables) })
+	s.ended.Go(func() { db.guard(s.ctx) })
 	s.ended.Go(func() {
 		defer close(s.chunks)
 		s.err = s.receive(from)
@@ -101,8 +100,11 @@ func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, erro
 		s.next = 0
 	}
 	s.describe(s.next)
-	s.next++
-	return &s.current.events[s.next-1], nil
+	e := &s.current.events[s.next]
+	if s.next++; e.Kind == cdc.Altered {
+		s.db.reported.Store(s.tables[e.Table].Table(), time.Now())
+	}
+	return e, nil
 }
 
 // describe learns the layouts that the log has given up to an event of the current chunk.
@@ -162,7 +164,10 @@ func (s *stream) report() {
 
 // receive passes on the changes in chunks.
 func (s *stream) receive(from lsn) error {
-	r := &receiver{s: s, relations: map[uint32]*known{}, tables: slices.Clone(s.tables), at: from, chunk: &chunk{}}
+	r := &receiver{s: s, relations: map[uint32]*known{}, at: from, chunk: &chunk{}}
+	if err := r.track(s.tables); err != nil {
+		return err
+	}
 	in := s.conn.Frontend()
 	for {
 		if waits := in.ReadBufferLen() == 0; waits || r.chunk.full() {
@@ -191,6 +196,9 @@ func (s *stream) receive(from lsn) error {
 			return s.db.conn.Failed(pgconn.ErrorResponseToPgError(m), s.db.statement(from))
 		case *pgproto3.CopyDone:
 			return errors.New("the server has ended the replication, because it shuts down")
+		case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus:
+		default:
+			return fmt.Errorf("the server has sent an unexpected %T instead of its log", m)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func textArray(values []string) string {
 
 func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	// Older servers have no generated columns.
-	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + columnCollation + `,
+	const list = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod), a.atttypid, a.atttypmod, t.typtype = 'd', ` + ColumnCollation + `,
   a.attnotnull, pg_get_expr(d.adbin, d.adrelid), ac.description, tc.description,
   a.atthasdef AND coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a', a.attidentity <> '',
   c.relkind <> 'p' AND c.relhassubclass AND r.oid IN (SELECT inhparent FROM pg_inherits)
@@ -199,7 +199,7 @@ func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string)
 		types, modifiers = append(types, fmt.Sprint(f.DataTypeOID)), append(modifiers, fmt.Sprint(f.TypeModifier))
 		tables, attributes = append(tables, fmt.Sprint(f.TableOID)), append(attributes, fmt.Sprint(f.TableAttributeNumber))
 	}
-	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), ` + columnCollation + `
+	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), ` + ColumnCollation + `
 FROM unnest($1::oid[], $2::int[], $3::oid[], $4::int[]) WITH ORDINALITY f(type, modifier, rel, att, n)
 LEFT JOIN pg_class c ON c.oid = f.rel LEFT JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a ON a.attrelid = f.rel AND a.attnum = f.att
 LEFT JOIN pg_collation o ON o.oid = a.attcollation ORDER BY f.n`

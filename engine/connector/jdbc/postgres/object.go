@@ -55,7 +55,7 @@ SELECT 'type ' || format_type(t.oid, NULL), ` + hiddenSchema("t.typnamespace") +
       ', multirange_type_name = ' || format_type((row_to_json(g)->>'rngmultitypid')::oid, NULL)) FROM pg_range g WHERE rngtypid = t.oid)
     WHEN 'c' THEN format('(%s)', (SELECT string_agg(quote_ident(attname) || ' ' || format_type(atttypid, atttypmod), ', ' ORDER BY attnum)
       FROM pg_attribute WHERE attrelid = t.typrelid AND NOT attisdropped))
-    ELSE concat_ws(' ', format_type(t.typbasetype, t.typtypmod), (SELECT 'COLLATE ' || nullif(` + columnCollation + `, '') FROM pg_collation o WHERE o.oid = t.typcollation),
+    ELSE concat_ws(' ', format_type(t.typbasetype, t.typtypmod), (SELECT 'COLLATE ' || nullif(` + ColumnCollation + `, '') FROM pg_collation o WHERE o.oid = t.typcollation),
       'DEFAULT (' || pg_get_expr(t.typdefaultbin, 0) || ')', CASE WHEN t.typnotnull THEN 'NOT NULL' END,
       (SELECT string_agg('CONSTRAINT ' || quote_ident(conname) || ' ' || pg_get_constraintdef(oid), ' ' ORDER BY oid) FROM pg_constraint WHERE contypid = t.oid AND contype = 'c')) END),
   (t.typtype IN ('e', 'd'))::text

@@ -17,9 +17,12 @@ import (
 // System implements dialect.VerbatimReader.
 func (d server) System() string { return d.Name() }
 
-// Verbatim implements dialect.VerbatimReader. Dates, times and numeric(p,s) keep their types, and with them the binary format: see
-// pgbinary.Column.Verbatim.
-func (server) Verbatim(c record.Column) record.Column {
+// Verbatim implements dialect.VerbatimReader.
+func (server) Verbatim(c record.Column) record.Column { return Verbatim(c) }
+
+// Verbatim returns a column with a type that holds all its values. Dates, times and numeric(p,s) keep their types, and with them the
+// binary format: see pgbinary.Column.Verbatim.
+func Verbatim(c record.Column) record.Column {
 	c.Verbatim = true
 	switch t := c.Type; {
 	case t.Kind == record.Array,
@@ -51,8 +54,8 @@ func BaseType(oid, modifier string) string {
 // collationName is the name of the row o of pg_collation, as a statement needs it.
 const collationName = `CASE WHEN pg_collation_is_visible(o.oid) THEN '' ELSE o.collnamespace::regnamespace::text || '.' END || quote_ident(o.collname)`
 
-// columnCollation is collationName, but empty for the default of the database and for null.
-const columnCollation = `CASE WHEN o.collname <> 'default' THEN ` + collationName + ` ELSE '' END`
+// ColumnCollation is the name of the row o of pg_collation, but empty for the default of the database and for null.
+const ColumnCollation = `CASE WHEN o.collname <> 'default' THEN ` + collationName + ` ELSE '' END`
 
 // DeclareNative implements dialect.NativeDeclarer.
 func (d server) DeclareNative(ctx context.Context, conn *sql.Conn, columns []record.Column, lacks func(column, missing, instead string)) ([]string, error) {

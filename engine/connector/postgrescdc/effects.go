@@ -1,0 +1,221 @@
+package postgrescdc
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"seikan/engine/connector/cdc"
+	"seikan/engine/record"
+)
+
+const replaced = cdc.Rewrites | cdc.Adds | cdc.Removes
+
+// atCatalog returns the change to the definition in the catalog, for a log that has reached it. e is nil if the table is gone. empty has
+// the new partitions without rows.
+func (d definition) atCatalog(e *entry, empty map[uint32]bool) *change {
+	if e == nil {
+		c := &change{definition: d}
+		if c.Gone = true; !d.Gone {
+			c.note(cdc.Drops, "the table was dropped or renamed")
+		}
+		return c
+	}
+	var columns []attribute
+	for _, a := range e.Attributes {
+		if a.NotNull = a.NotNull || a.typ.Required; a.sent() {
+			columns = append(columns, a)
+		}
+	}
+	var c *change
+	if d.isTable(e.OID) {
+		c = d.withColumns(columns, e)
+		d.compareParts(c, e, empty)
+		d.comparePublication(c, e)
+	} else {
+		c = d.replacedBy(columns)
+	}
+	if d.Doubt {
+		c.note(cdc.Rewrites, "columns were dropped and added, and the log does not tell them apart")
+	}
+	for i, a := range columns {
+		c.schema.Columns[i].NotNull = a.NotNull
+	}
+	c.setKeys(c.keys(e))
+	c.adopt(e)
+	c.Last, c.Assumed, c.Doubt = e.Last, false, false
+	return c
+}
+
+// isTable reports whether d is about the table with an OID.
+func (d definition) isTable(oid uint32) bool { return !d.Gone && (d.OID == oid || d.OID == 0) }
+
+// replacedBy returns the change to another table with the same name. Columns with the same name correspond.
+func (d definition) replacedBy(columns []attribute) *change {
+	anonymous := slices.Clone(columns)
+	for i := range anonymous {
+		anonymous[i].Number = 0
+	}
+	c := d.withColumns(anonymous, nil)
+	c.facts = facts{Columns: c.Columns}
+	for i, a := range columns {
+		c.Columns[i].Number, c.Last = a.Number, max(c.Last, a.Number)
+	}
+	c.effect, c.reasons = replaced, []string{"another table has got its name"}
+	return c
+}
+
+// compareParts notes the rows that have come and gone with partitions, or while the table was unlogged.
+func (d definition) compareParts(c *change, e *entry, empty map[uint32]bool) {
+	left := map[uint32]storage{}
+	for _, s := range d.Parts {
+		left[s.OID] = s
+	}
+	for _, p := range e.Parts {
+		was, known := left[p.OID]
+		delete(left, p.OID)
+		switch {
+		case p.Link == "":
+			// VACUUM FULL, CLUSTER and TRUNCATE keep the TOAST table, and SET UNLOGGED replaces it.
+			if known && was.File != p.File && !e.Publication.ByTable && (p.Toast == 0 || p.Toast != was.Toast) && c.effect == 0 {
+				c.note(cdc.Adds|cdc.Removes, "the table was rewritten, perhaps by SET UNLOGGED")
+			}
+		case known && was.File != p.File: // the log does not have the TRUNCATE of a partition
+			c.note(cdc.Adds|cdc.Removes, "a partition was truncated or rewritten")
+		case known && was.Link != unlinked:
+			if was.Link != p.Link {
+				c.note(cdc.Adds|cdc.Removes, "a partition was detached")
+			}
+		case !p.Born && !empty[p.OID]:
+			c.note(cdc.Adds, "a partition was attached")
+		case p.Born && p.File != 0 && p.File != p.OID && !empty[p.OID]:
+			c.note(cdc.Adds, "a new partition was rewritten")
+		}
+	}
+	for _, s := range left {
+		if s.File != 0 && s.Link != "" {
+			c.note(cdc.Removes, "a partition was dropped or detached")
+		}
+	}
+}
+
+// comparePublication notes that the publication may have left out changes for a while.
+func (d definition) comparePublication(c *change, e *entry) {
+	var now facts
+	switch now.join(e); {
+	case d.Member == "" || now.Member == "":
+	case d.Member != now.Member:
+		c.note(cdc.Adds|cdc.Removes, "the publication has lacked the table for a while")
+	case d.Revision != now.Revision && d.Settings == now.Settings:
+		c.note(cdc.Adds|cdc.Removes, "the options of the publication were changed")
+	}
+}
+
+// atRelation returns the change to the columns that the log has described. types has theirs, as far as they still exist.
+//
+// e may be ahead of the log, or nil. Rows on the way there need not satisfy the constraints that only one side has. So constraints are
+// dropped here, and added by atCatalog.
+func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*dataType, e *entry) (*change, error) {
+	if e != nil && e.OID != oid {
+		e = nil
+	}
+	sent := d.copied(rel, e)
+	same := d.isTable(oid)
+	numbered := d
+	if !same {
+		numbered = definition{schema: &record.Schema{}}
+	}
+	numbers, doubt := numbered.number(sent, e)
+	columns := make([]attribute, len(sent))
+	for i, s := range sent {
+		var err error
+		if columns[i], err = numbered.attribute(s, numbers[i], types[typeID{s.oid, s.modifier}], e); err != nil {
+			return nil, err
+		}
+	}
+	c := d.withColumns(columns, e)
+	if !same {
+		if c = d.replacedBy(columns); e != nil {
+			c.adopt(e)
+		}
+	} else if c.effect != 0 && e != nil && e.Kind != "p" { // a copy that starts here covers each rewrite up to e
+		c.Parts = []storage{e.Parts[0].storage}
+	}
+	c.OID, c.Doubt = oid, c.Doubt || doubt && same
+	key, others := c.schema.PrimaryKey, c.schema.Constraints
+	var next *record.PrimaryKey
+	if e != nil {
+		var remaining []record.ConstraintKey
+		next, remaining = c.keys(e)
+		others = slices.DeleteFunc(others, func(k record.ConstraintKey) bool {
+			return k.Kind == record.UniqueKey && !slices.ContainsFunc(remaining, func(r record.ConstraintKey) bool { return r.Kind == k.Kind && slices.Equal(r.Columns, k.Columns) })
+		})
+	}
+	c.setKeys(keyAt(sent, rel.byPrimaryKey, key, next), others)
+	return c, nil
+}
+
+// copied returns the columns of a relation without the generated ones, which PostgreSQL 18 can publish.
+func (d definition) copied(rel *relation, e *entry) []relationColumn {
+	return slices.DeleteFunc(slices.Clone(rel.columns), func(s relationColumn) bool {
+		a := e.named(s.name)
+		return a != nil && a.Generated && d.schema.Index(s.name) < 0
+	})
+}
+
+// attribute returns a column of the log. What the log does not say stays as it is in d, until the log has reached e.
+func (d definition) attribute(s relationColumn, number int, typ *dataType, e *entry) (attribute, error) {
+	a := attribute{Number: number, Name: s.name, Type: s.oid, Modifier: s.modifier, typ: typ}
+	now := e.attribute(number)
+	if now != nil {
+		a.NotNull, a.Comment = now.NotNull || now.typ.Required, now.Comment
+		if a.Stamp = "?"; now.Type == a.Type && now.Modifier == a.Modifier {
+			a.Stamp, a.Collation = now.Stamp, now.Collation
+		}
+	}
+	from := slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == number })
+	if number == 0 {
+		from = d.schema.Index(s.name)
+	}
+	if from >= 0 {
+		was, old := d.Columns[from], d.schema.Columns[from]
+		if a.NotNull = old.NotNull && (a.NotNull || e == nil); was.Type == a.Type && was.Modifier == a.Modifier {
+			a.Stamp, a.Collation, a.typ = was.Stamp, was.Collation, &dataType{Base: was.Base, Text: was.Text, Source: old.Source, Checksums: was.Members}
+		}
+	}
+	if a.typ == nil {
+		return a, fmt.Errorf("the log has values of column %s whose type has been dropped", s.name)
+	}
+	return a, nil
+}
+
+// keyAt returns the primary key at a place in the log: the old one, the next one, or the one that the replica identity stands for.
+func keyAt(sent []relationColumn, byPrimaryKey bool, old, next *record.PrimaryKey) *record.PrimaryKey {
+	var identity []string
+	for _, s := range sent {
+		if s.identity {
+			identity = append(identity, s.name)
+		}
+	}
+	is := func(k *record.PrimaryKey) bool {
+		return k != nil && reflect.DeepEqual(slices.Sorted(slices.Values(k.Columns)), slices.Sorted(slices.Values(identity)))
+	}
+	switch {
+	case is(old):
+		return old
+	case is(next):
+		return next
+	case byPrimaryKey && len(identity) > 0:
+		return &record.PrimaryKey{Name: "pkey", Columns: identity}
+	case old == nil:
+		return next
+	}
+	return old
+}
+
+// leadsFrom reports whether c changes anything.
+func (c *change) leadsFrom(d definition) bool {
+	a, b := c.stored(), d.schema
+	return c.effect != 0 || a.Options[factsKey] != b.Options[factsKey] || !reflect.DeepEqual(a.Columns, b.Columns) ||
+		!reflect.DeepEqual(a.PrimaryKey, b.PrimaryKey) || len(a.Constraints)+len(b.Constraints) > 0 && !reflect.DeepEqual(a.Constraints, b.Constraints)
+}

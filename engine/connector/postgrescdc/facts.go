@@ -1,0 +1,172 @@
+package postgrescdc
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/connector/cdc"
+	"seikan/engine/record"
+)
+
+// The log has no DDL. So each table carries facts from the catalog in the options of its schema, which checkpoints keep, and what a
+// statement has done is derived from how they have changed.
+const (
+	factsKey = "pg_catalog"
+	// numbersKey has the numbers of the columns. It is all that release 001bff20 stores and reads.
+	numbersKey = "pg_attribute.attnum"
+)
+
+// facts are those of a table at a place in the log.
+type facts struct {
+	OID     uint32        `json:"oid"`
+	Gone    bool          `json:"gone,omitempty"` // no table has its name
+	Last    int           `json:"last"`           // columns with higher numbers are new
+	Columns []columnFacts `json:"columns"`        // one for each of the schema
+	Parts   []storage     `json:"parts"`          // ordered by OID
+	// Member is that of the entry: "" if it is not known yet, unpublished if the publication has lacked the table.
+	Member   string `json:"member,omitempty"`
+	Revision string `json:"revision,omitempty"`
+	Settings string `json:"settings,omitempty"` // of the publication, as far as they do not decide which changes it has
+
+	// Assumed says that the facts are newer than the columns, because an earlier release stored none.
+	Assumed bool `json:"assumed,omitempty"`
+	// Doubt says that values may have gone into the wrong column, because the log has only the names of columns.
+	Doubt bool `json:"doubt,omitempty"`
+	// Since is where the definition begins, if that is within a transaction.
+	Since position `json:"since,omitzero"`
+}
+
+const unpublished = "none"
+
+// position is a place within a transaction.
+type position struct {
+	Commit  lsn `json:"commit"`  // of the transaction
+	Changes int `json:"changes"` // the number of its messages with changes before the place
+}
+
+type columnFacts struct {
+	Number    int      `json:"n"` // in pg_attribute; 0 if it is not known
+	Type      uint32   `json:"t"` // 0 if it is not known
+	Modifier  int32    `json:"m"`
+	Base      uint32   `json:"b"`
+	Text      bool     `json:"x,omitempty"`
+	Collation string   `json:"c,omitempty"`
+	Stamp     string   `json:"s,omitempty"`
+	Members   []uint32 `json:"e,omitempty"` // checksums
+}
+
+// storage says where a table or a partition has its rows.
+type storage struct {
+	OID   uint32 `json:"oid"`
+	File  uint32 `json:"file,omitempty"` // 0 for a partitioned table. It is the OID until the first TRUNCATE or rewrite.
+	Toast uint32 `json:"toast,omitempty"`
+	// Link is the transaction that made it a partition: "" for the table itself, and unlinked for a partition that only the log has named.
+	Link string `json:"link,omitempty"`
+}
+
+const unlinked = "?"
+
+// definition is a table at a place in the log.
+type definition struct {
+	schema *record.Schema
+	facts
+}
+
+// definitionOf reads the facts of a table. If it has none, they are taken from its entry, which may be nil.
+func definitionOf(t *record.Schema, e *entry) definition {
+	d := definition{schema: t}
+	if json.Unmarshal([]byte(t.Options[factsKey]), &d.facts) == nil && len(d.Columns) == len(t.Columns) {
+		return d
+	}
+	d.facts = factsOf(t, e)
+	d.Assumed = true
+	return d
+}
+
+// factsOf returns the facts of the columns of t. They may be older than those of e, which may be nil.
+func factsOf(t *record.Schema, e *entry) facts {
+	f := facts{Columns: make([]columnFacts, len(t.Columns))}
+	numbers := strings.Fields(t.Options[numbersKey])
+	for i, c := range t.Columns {
+		if len(numbers) == len(t.Columns) {
+			f.Columns[i].Number, _ = strconv.Atoi(numbers[i])
+		}
+		if a := e.named(c.Name); a != nil && f.Columns[i].Number == 0 {
+			f.Columns[i].Number = a.Number
+		}
+		if a := e.attribute(f.Columns[i].Number); a != nil && a.typ.declares(c) {
+			f.Columns[i] = a.facts()
+		}
+		f.Last = max(f.Last, f.Columns[i].Number)
+	}
+	if e == nil {
+		return f
+	}
+	for f.Last < e.Last && (e.attribute(f.Last+1) == nil || e.attribute(f.Last+1).Generated) {
+		f.Last++
+	}
+	f.adopt(e)
+	return f
+}
+
+// declares reports whether a column has the type.
+func (t *dataType) declares(c record.Column) bool {
+	return c.Source == t.Source || t.Domain != "" && c.Source == t.Domain
+}
+
+func (a *attribute) facts() columnFacts {
+	return columnFacts{Number: a.Number, Type: a.Type, Modifier: a.Modifier, Base: a.typ.Base, Text: a.typ.Text, Collation: a.Collation, Stamp: a.Stamp, Members: a.typ.Checksums}
+}
+
+// adopt takes the facts of an entry that are not about columns.
+func (f *facts) adopt(e *entry) {
+	f.OID, f.Gone, f.Parts = e.OID, false, make([]storage, len(e.Parts))
+	for i, p := range e.Parts {
+		f.Parts[i] = p.storage
+	}
+	if e.Publication.Member != "" {
+		f.join(e)
+	}
+}
+
+// join takes the facts of the publication.
+func (f *facts) join(e *entry) {
+	p := e.Publication
+	f.Member, f.Revision, f.Settings = p.Member, p.Revision, strconv.FormatUint(uint64(p.Owner), 10)+" "+strconv.FormatBool(p.ViaRoot)
+}
+
+// part returns the index of a part, or where it belongs.
+func (f *facts) part(oid uint32) (int, bool) {
+	return slices.BinarySearchFunc(f.Parts, oid, func(s storage, oid uint32) int { return int(int64(s.OID) - int64(oid)) })
+}
+
+// stored returns the schema with the facts in its options.
+func (d definition) stored() *record.Schema {
+	text, _ := json.Marshal(d.facts) // it has only numbers and texts
+	numbers := make([]string, len(d.Columns))
+	for i, c := range d.Columns {
+		numbers[i] = strconv.Itoa(c.Number)
+	}
+	out := *d.schema
+	out.Options = map[string]string{}
+	maps.Copy(out.Options, d.schema.Options)
+	out.Options[factsKey], out.Options[numbersKey] = string(text), strings.Join(numbers, " ")
+	return out.Freeze()
+}
+
+// change leads from one definition of a table to the next.
+type change struct {
+	definition // the new one
+	steps      []record.ColumnChange
+	effect     cdc.Effect
+	reasons    []string // for the effect
+}
+
+func (c *change) note(effect cdc.Effect, reason string) {
+	if c.effect |= effect; !slices.Contains(c.reasons, reason) {
+		c.reasons = append(c.reasons, reason)
+	}
+}

@@ -1,0 +1,53 @@
+package postgrescdc
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/record"
+)
+
+// gap is why a job does not see every row or every change of a table.
+type gap struct {
+	option     string // of the job file
+	text, help string
+	inLog      bool // changes are missing; otherwise the log has all rows of the table, and a query does not
+}
+
+func (g gap) String() string { return g.text + "; " + g.help }
+
+// gaps returns those of a table, apart from a publication that lacks it.
+func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
+	table, name, p := quoted(t.Path.Schema, t.Path.Table), quoted(db.publication.name), e.Publication
+	add := func(applies bool, option, help, format string, args ...any) {
+		if applies {
+			out = append(out, gap{option: option, text: fmt.Sprintf(format, args...), help: help, inLog: true})
+		}
+	}
+	var unlisted []string
+	for _, a := range e.Attributes {
+		if a.Unlisted && !a.Generated {
+			unlisted = append(unlisted, a.Name)
+		}
+	}
+	again := "ALTER PUBLICATION " + name + " DROP TABLE ONLY " + table + "; ALTER PUBLICATION " + name + " ADD TABLE ONLY " + table
+	unlogged := slices.ContainsFunc(e.Parts, func(p part) bool { return !p.Logged })
+	add(e.Partition, "table-names", "name the partitioned table", "table %s is a partition, whose changes are in the log of the whole table", table)
+	add(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so the log has no changes of it", table)
+	add(unlogged && e.Kind == "p", "table-names", "ALTER TABLE … SET LOGGED, or detach it", "a partition of table %s is unlogged or foreign, so the log has no changes of it", table)
+	add(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
+	add(len(unlisted) > 0, "debezium", again, "the column list of publication %s leaves out (%s) of table %s", name, strings.Join(unlisted, ", "), table)
+	add(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s leaves out some kinds of changes", name)
+	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
+		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
+	if e.Inherited {
+		out = append(out, gap{option: "table-names", help: "name the inheriting tables instead, and use their copies",
+			text: fmt.Sprintf("other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", table)})
+	}
+	if e.Hidden {
+		out = append(out, gap{option: "username", help: "ALTER ROLE " + quoted(db.user) + " BYPASSRLS",
+			text: fmt.Sprintf("row-level security may hide rows of table %s from the user, and the copy lacks them", table)})
+	}
+	return out
+}
