@@ -92,7 +92,8 @@ func (c *simulatedCapture) Only(_ context.Context, tables []string, _ plugin.Tas
 	return e, nil
 }
 
-func (c *simulatedCapture) NamedKey(string) bool { return false }
+func (c *simulatedCapture) Visible(t *record.Schema) *record.Schema { return t }
+func (c *simulatedCapture) NamedKey(string) bool                    { return false }
 
 func (c *simulatedCapture) Current(_ context.Context, table string) (*record.Schema, error) {
 	return c.d.capture(table).schemas[0], nil

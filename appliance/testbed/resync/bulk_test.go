@@ -2,7 +2,11 @@
 
 package resync
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
 
 const users = "CREATE TABLE users (id int PRIMARY KEY, mail varchar(20), UNIQUE (mail)); "
 
@@ -36,6 +40,27 @@ func TestWithoutMirrorTruncatedRowsStay(t *testing.T) {
 		j.logs("out of sync", "users", "TRUNCATE")
 		j.source.run("INSERT INTO users VALUES (3, 'c')")
 		j.has("SELECT id FROM users ORDER BY id", "1, 2, 3, 9")
+		j.state("users", "out of sync")
+
+		j.target.run("UPDATE users SET mail = 'wrong' WHERE id = 2")
+		j.seikan("jobs", "resync", "resync", "users", "--keep-rows")
+		j.has("SELECT * FROM users ORDER BY id", "1 a, 2 b, 3 c, 9 kept")
+		j.state("users", "following")
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users ORDER BY id")
+		j.hasNoKeyTables()
+
+		for i, option := range []string{"bulk-changes = ignore", "debezium { skipped.operations = t }"} {
+			j.options = option
+			j.restart()
+			j.source.run(fmt.Sprintf("TRUNCATE users; INSERT INTO users VALUES (1%d, 'x%[1]d')", i))
+			j.has("SELECT count(*) FROM users", fmt.Sprint(3+i))
+		}
+		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+		<-j.ended
+		if n := strings.Count(j.log(), "the table is out of sync"); n != 1 {
+			j.t.Errorf("%d warnings, want only that of the first TRUNCATE", n)
+		}
 	})
 }
 
@@ -47,7 +72,11 @@ func TestMirrorNeverDeletesFromASharedTarget(t *testing.T) {
 	j.start()
 	j.has("SELECT id FROM merged ORDER BY id", "1, 2")
 	j.source.run("TRUNCATE a; INSERT INTO a VALUES (3, 'c')")
-	j.logs("out of sync", j.table("a"))
+	j.state("a", "out of sync")
+	if out := j.seikan("jobs", "resync", "resync", "a"); !strings.Contains(out, "deletes nothing") {
+		t.Error(out)
+	}
+	j.state("a", "following")
 
 	j.source.run("ALTER TABLE a RENAME COLUMN note TO remark; INSERT INTO b VALUES (4, 'd')")
 	j.has("SELECT id, remark FROM merged ORDER BY id", "1 a, 2 b, 3 c, 4 d")
@@ -56,6 +85,29 @@ func TestMirrorNeverDeletesFromASharedTarget(t *testing.T) {
 	j.has("SELECT id, remark FROM merged WHERE id > 4 ORDER BY id", "5 e, 6 f, 7 NULL")
 	j.source.run("ALTER TABLE a DROP remark")
 	j.has("SELECT * FROM merged WHERE id = 6", "6")
+}
+
+func TestAFailedTableStopsAloneUntilAResync(t *testing.T) {
+	bothWays(t, func(j *job) {
+		j.source.run(users + "INSERT INTO users VALUES (1, 'a'); CREATE TABLE sums (id int PRIMARY KEY, n int); INSERT INTO sums VALUES (1, 1), (2, 2)")
+		j.target.run("CREATE TABLE sums (id int PRIMARY KEY, n int, CONSTRAINT small CHECK (n < 10))")
+		j.tables, j.env, j.options = "users sums", "mirror = true, job.retry.times = 0", "schema-changes.enabled = true"
+		j.start()
+		j.equal("SELECT * FROM sums ORDER BY id")
+		j.source.run("BEGIN; INSERT INTO users VALUES (2, 'b'); UPDATE sums SET n = 10 WHERE id = 1; INSERT INTO users VALUES (3, 'c'); COMMIT")
+		if line := j.state("sums", "failed"); !strings.Contains(line, "small") {
+			j.t.Errorf("the state does not name the cause: %s", line)
+		}
+		j.source.run("DELETE FROM sums WHERE id = 2; ALTER TABLE sums ADD note varchar(9) DEFAULT 'new'; INSERT INTO sums VALUES (3, 3, 'x'); INSERT INTO users VALUES (4, 'd')")
+		j.equal("SELECT * FROM users ORDER BY id")
+
+		j.restart()
+		j.target.run("ALTER TABLE sums DROP CONSTRAINT small")
+		j.seikan("jobs", "resync", "resync", "sums", "--yes")
+		j.state("sums", "following")
+		j.source.run("INSERT INTO sums VALUES (4, 4, 'y')")
+		j.equal("SELECT * FROM sums ORDER BY id")
+	})
 }
 
 func TestAnAddedTableIsCopiedBesideTheLog(t *testing.T) {

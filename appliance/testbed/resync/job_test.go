@@ -3,11 +3,13 @@
 package resync
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -23,7 +25,7 @@ func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 type database struct {
 	t          *testing.T
 	kind, name string
-	login      string // options of a job file, with URL in place of the key of the URL
+	login      string // options of a job file
 	client     []string
 }
 
@@ -96,6 +98,7 @@ type job struct {
 
 	// The parts of its file.
 	tables, env, options, transforms, sink string
+	sinks                                  string // in place of the target
 }
 
 // bothWays runs a test from PostgreSQL to MySQL, and back.
@@ -125,8 +128,9 @@ func (j *job) file() string {
 	for _, table := range strings.Fields(j.tables) {
 		names = append(names, fmt.Sprintf("%q", j.table(table)))
 	}
-	text := fmt.Sprintf("env { job.name = resync, job.mode = STREAMING, checkpoint.interval = 500\n%s }\nsource { %s, %s, table-names = [%s]\n%s } }\ntransform { %s }\nsink { Jdbc { %s, generate_sink_sql = true\n%s } }\n",
-		j.env, j.source.either("Postgres-CDC { slot.name = "+j.source.name, "MySQL-CDC { server-time-zone = UTC"), j.source.login, strings.Join(names, ", "), j.options, j.transforms, j.target.login, j.sink)
+	text := fmt.Sprintf("env { job.name = resync, job.mode = STREAMING, checkpoint.interval = 500\n%s }\nsource { %s, %s, table-names = [%s]\n%s } }\ntransform { %s }\nsink { %s }\n",
+		j.env, j.source.either("Postgres-CDC { slot.name = "+j.source.name, "MySQL-CDC { server-time-zone = UTC"), j.source.login, strings.Join(names, ", "), j.options, j.transforms,
+		cmp.Or(j.sinks, "Jdbc { "+j.target.login+", generate_sink_sql = true\n"+j.sink+" }"))
 	path := filepath.Join(j.dir, "job.conf")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		j.t.Fatal(err)
@@ -243,3 +247,20 @@ func (j *job) hasNoKeyTables() {
 	j.t.Helper()
 	j.has("SELECT count(*) FROM information_schema.tables WHERE table_name LIKE '%seikan_keys%' AND table_schema IN ('public', '"+j.target.name+"')", "0")
 }
+
+// state waits until seikan jobs show has a table in a state, such as "out of sync", and returns its line.
+func (j *job) state(table, want string) (line string) {
+	j.t.Helper()
+	j.await("the state of table "+table, func() string {
+		id := jobID.FindString(j.log())
+		out, _ := testbed.Command(j.t, j.dir, "jobs", "show", id).CombinedOutput() // the job may not exist yet
+		_, line, _ = strings.Cut(string(out), "table "+j.table(table)+": ")
+		if line, _, _ = strings.Cut(line, "\n"); !strings.HasPrefix(line, want) {
+			return fmt.Sprintf("got %q, want %q", line, want)
+		}
+		return ""
+	})
+	return line
+}
+
+var jobID = regexp.MustCompile(`\d{15,}`)

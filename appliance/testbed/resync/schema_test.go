@@ -38,3 +38,47 @@ func TestCheckNamesATransformThatCannotFollow(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestTheTargetFollowsKeysAndRewrites(t *testing.T) {
+	bothWays(t, func(j *job) {
+		s := j.source
+		s.run(`CREATE TABLE orders (id int PRIMARY KEY, tenant int NOT NULL, note varchar(3) NOT NULL, CONSTRAINT once UNIQUE (note));
+INSERT INTO orders VALUES (1, 1, 'a'), (2, 1, 'b')`)
+		const rows = "SELECT * FROM orders ORDER BY 1, 2"
+		j.tables, j.env, j.options = "orders", "mirror = true", "schema-changes.enabled = true"
+		j.start()
+		j.equal(rows)
+		for _, statements := range []string{
+			s.either("ALTER TABLE orders ALTER note TYPE varchar(9), ALTER note DROP NOT NULL, DROP CONSTRAINT once", "ALTER TABLE orders MODIFY note varchar(9) NULL, DROP INDEX once") +
+				"; INSERT INTO orders VALUES (3, 1, NULL), (4, 1, 'longer'), (5, 1, 'a')",
+			s.either("ALTER TABLE orders DROP CONSTRAINT orders_pkey", "ALTER TABLE orders DROP PRIMARY KEY") + ", ADD PRIMARY KEY (tenant, id); INSERT INTO orders VALUES (1, 2, 'other')",
+			s.either("ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD n serial PRIMARY KEY", "ALTER TABLE orders DROP PRIMARY KEY, ADD n int AUTO_INCREMENT PRIMARY KEY") +
+				"; DELETE FROM orders WHERE id = 2",
+		} {
+			s.run(statements)
+			j.equal(rows)
+			j.state("orders", "following")
+		}
+		j.hasNoKeyTables()
+	})
+}
+
+func TestColumnsThatTheTargetMissedAreCopied(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
+	j.tables = "users"
+	j.start()
+	j.equal("SELECT * FROM users")
+	j.source.run("ALTER TABLE users ADD level int; UPDATE users SET level = 7, mail = 'b'")
+	j.has("SELECT * FROM users", "1 b")
+	if line := j.state("users", "out of sync"); !strings.Contains(line, "level is new") {
+		t.Error(line)
+	}
+	j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+	<-j.ended
+	j.options = "schema-changes.enabled = true"
+	j.restart()
+	j.has("SELECT * FROM users", "1 b 7")
+	j.state("users", "following")
+}

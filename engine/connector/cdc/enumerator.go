@@ -71,7 +71,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 
 // start decides where the log begins.
 func (e *enumerator) start(ctx context.Context) (err error) {
-	e.Tables = e.s.Tables()
+	e.Tables = e.s.capture.Tables()
 	if e.task.First == 0 { // a preview reads only the tables
 		if e.From.Offset, err = e.s.db.Prepare(ctx, e.Tables); err != nil {
 			return fmt.Errorf("prepare the log of the database: %w", err)
@@ -138,7 +138,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			if e.Section > 0 { // a table that comes back may get the same splits again
 				d.Splits[i].ID += fmt.Sprintf("@%d", e.Section)
 			}
-			if err := e.wrap(&d.Splits[i], tables[d.Splits[i].Table]); err != nil {
+			if err := e.wrap(&d.Splits[i], e.s.capture.Visible(tables[d.Splits[i].Table])); err != nil {
 				return d, err
 			}
 			e.Unread[d.Splits[i].ID] = true
@@ -201,13 +201,14 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if len(e.Read) > 0 && e.task.ExactlyOnce && e.s.db.Exact() { // otherwise, the target may have rows that no snapshot had
+	if len(e.Read) > 0 && e.s.db.Exact() {
 		read := map[string][]jdbc.Piece{}
 		for _, s := range e.Read {
 			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
 				continue
 			}
-			if e.From.omits(s.Table) {
+			// Unless each row is written once, the target may have rows that no snapshot had. Changes correct them if it has a key.
+			if e.From.omits(s.Table) || !e.task.ExactlyOnce && e.s.planned[s.Table].PrimaryKey != nil {
 				continue
 			}
 			if _, err := unwrap(&s); err != nil {
@@ -219,7 +220,9 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 			}
 			read[s.Table] = append(read[s.Table], p...)
 		}
-		next.Pieces = map[string]*pieces{}
+		if len(read) > 0 || e.task.ExactlyOnce {
+			next.Pieces = map[string]*pieces{}
+		}
 		tables := byName(e.Tables)
 		for name, p := range read {
 			next.Pieces[name] = piecesOf(tables[name], e.s.capture.Order(name), p)

@@ -19,6 +19,8 @@ func (moreCapture) Only(context.Context, []string, plugin.Task, *plugin.State) (
 
 func (moreCapture) Tables() []*record.Schema { return []*record.Schema{named("t")} }
 
+func (moreCapture) Visible(t *record.Schema) *record.Schema { return t }
+
 func named(table string) *record.Schema {
 	return (&record.Schema{}).Named(record.TablePath{Table: table})
 }

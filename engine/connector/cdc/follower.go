@@ -71,7 +71,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	if sec.Brief && len(split.At.Token) == 0 {
 		return f, f.endAtOnce()
 	}
-	same := sec.delivers(r.s.Tables())
+	same := sec.delivers(r.s.capture.Tables())
 	if !same {
 		if err := f.regroupAtEnd(ctx); err != nil {
 			return nil, err
@@ -270,7 +270,7 @@ func (f *follower) session(ctx context.Context) (err error) {
 				return errors.Join(err, c.flush(ctx, nil))
 			}
 		default:
-			if c.change(e); f.seen > f.skip {
+			if f.add(c, e); f.seen > f.skip {
 				f.at.Cleared = nil
 			}
 		}

@@ -83,7 +83,7 @@ func (f *follower) repeated() bool { return f.seen < f.skip }
 // cleared handles a TRUNCATE. It reports whether the section must end before the next row.
 func (f *follower) cleared(e *Event) bool {
 	name := f.sec.Tables[e.Table].Table()
-	if f.repeated() || f.muted[e.Table] || slices.Contains(f.at.Cleared, name) {
+	if f.repeated() || f.muted[e.Table] || f.r.s.ignoresTruncate || slices.Contains(f.at.Cleared, name) {
 		return false
 	}
 	in := incident{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
@@ -132,7 +132,11 @@ func (f *follower) changed(e *Event) *turn {
 	out.SameRow = same && !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool {
 		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
 	})
-	f.altered(e.Table, effectOf(out, e.Effect), out.described())
+	effect := effectOf(out, e.Effect)
+	if _, visible := f.r.s.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
+		effect |= Rewrites // an excluded column has got a name that is copied
+	}
+	f.altered(e.Table, effect, out.described())
 	if name := t.Table(); f.sec.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
 		f.note(incident{Table: name, Missing: true, What: abridged(out.described())})
 	}

@@ -34,6 +34,8 @@ var Options = []option.Option{
 	{Key: "schema-changes.enabled", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Whether the target follows when columns of a table are added, dropped, renamed or get another type. The same as `schema-changes.policy = evolve`."},
 	{Key: "schema-changes.policy", Group: option.Reading, Type: option.Enum, Choices: []string{string(Evolve), string(Discard), string(Freeze), string(Pause)}, Doc: "What to do when the columns of a table change. `evolve` changes the target as well. With `discard`, the target keeps its columns: new ones are not copied. With `freeze`, the job fails. With `pause`, it waits until it is restored with another policy. The default is `discard`, or `evolve` if `schema-changes.enabled` is set."},
 	{Key: bulkChanges, Group: option.Reading, Type: option.Enum, Choices: []string{"report", "ignore"}, Default: "report", Doc: "What to do about TRUNCATE, dropped or attached partitions and swapped tables in a job without `mirror`. `report` marks the table as out of sync. `ignore` says that the target is meant to keep its rows."},
+	{Key: keylessTables, Group: option.Table, Type: option.Enum, Choices: []string{"append", "reject"}, Doc: "What to do with a table without a key. `append` copies its rows and inserts; an update or a delete puts it out of sync. The default is `append`, but `reject` with `table-pattern`."},
+	{Key: "format", Group: option.Reading, Type: option.Enum, Choices: []string{"default", debeziumJSON}, Default: "default", Doc: "With `compatible_debezium_json`, each change is a row with the columns topic, key and value, as Debezium would write it to Kafka."},
 	{Key: "snapshot.split.size", Group: option.Reading, Type: option.Int, Default: int64(8096), Min: 1, Max: 1 << 30, Doc: "Number of rows per range while the tables are read. If not set, ranges have 100000 rows or more."},
 	{Key: "snapshot.fetch.size", Group: option.Reading, Type: option.Int, Default: int64(1024), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
 	{Key: "incremental.parallelism", Group: option.Reading, Type: option.Int, Default: int64(1), Doc: "Number of readers of the log.", NoEffect: "one reader reads the log for all tables."},
@@ -50,6 +52,9 @@ var Options = []option.Option{
 func CaptureOptions(opts *option.Values, properties map[string]string) jdbc.CaptureOptions {
 	out := jdbc.CaptureOptions{URL: strings.TrimSpace(opts.String("base-url")), User: opts.String("username"), Password: opts.String("password"),
 		Timeout: time.Duration(opts.Int("connect.timeout.ms")) * time.Millisecond, Properties: properties}
+	if writesRecords(opts) { // records have instants in UTC
+		delete(properties, "serverTimezone")
+	}
 	if opts.Given("snapshot.split.size") {
 		out.RangeRows = opts.Int("snapshot.split.size")
 	}

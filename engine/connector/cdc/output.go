@@ -13,12 +13,13 @@ import (
 // output is how the rows of a table leave the reader.
 type output struct {
 	change     *record.SchemaChange // comes before the rows; nil if the writers know the columns
+	schema     *record.Schema       // of the rows
 	projection *projection          // nil if the rows have the columns of the log
 }
 
 // fixed reports whether the rows must have the columns of the plan.
 func (r *reader) fixed() bool {
-	return r.task.FixedColumns || r.task.Transformed && r.s.changes != Evolve
+	return r.records == nil && (r.task.FixedColumns || r.task.Transformed && r.s.changes != Evolve)
 }
 
 func (r *reader) rules(table string) rules { return r.s.rules(r.task, table, r.fixed()) }
@@ -35,17 +36,21 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 		}
 	}
 	evolves := r.s.changes == Evolve
+	if kept != nil && evolves && !r.fixed() {
+		change.Before, change.Changes = kept, schemadiff.Between(kept, t)
+	}
+	change.Before, change.Changes = r.s.visibleChanges(change.Before, t, change.Changes)
 	switch {
 	case r.fixed() && evolves && len(change.Changes) > 0:
 		return out, fmt.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: change the target yourself, and restore the job with schema-changes.policy = discard",
 			name, sec.Changed.described())
 	case r.fixed():
 		to = known
-	case kept != nil && evolves:
-		change.Before, change.Changes = kept, schemadiff.Between(kept, t)
-	case kept != nil:
+	case kept != nil && !evolves:
 		to, change.Changes = kept, nil
 	}
+	to = r.s.capture.Visible(to)
+	out.schema = to
 	if len(change.Changes) > 0 && !r.fixed() || !sameShape(known, to) {
 		change.After, out.change = to, &change
 		r.tables[name] = to
@@ -57,6 +62,25 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 		r.warn("the log does not have some columns of the target; they stay empty in rows that change", "table", name, "columns", strings.Join(names, ", "))
 	}
 	return out, nil
+}
+
+// visibleChanges leaves the excluded columns out of a definition and its changes. A column that gets an excluded name stays in the target.
+func (s *source) visibleChanges(before, after *record.Schema, changes []record.ColumnChange) (*record.Schema, []record.ColumnChange) {
+	from, to := s.capture.Visible(before), s.capture.Visible(after)
+	if from == before && to == after {
+		return before, changes
+	}
+	var out []record.ColumnChange
+	for _, c := range changes {
+		wasHidden, isHidden := before.Index(c.OldName) >= 0 && from.Index(c.OldName) < 0, after.Index(c.Column.Name) >= 0 && to.Index(c.Column.Name) < 0
+		switch {
+		case c.Kind == record.RenameColumn && wasHidden && !isHidden:
+			out = append(out, record.ColumnChange{Kind: record.AddColumn, Column: c.Column})
+		case !wasHidden && !isHidden:
+			out = append(out, c)
+		}
+	}
+	return from, out
 }
 
 // sameShape reports whether writers of one definition can write the rows of another.

@@ -121,11 +121,15 @@ func (f *follower) awaitChange(table int, now *record.Schema) *turn {
 // sendPage passes on the rows of a page, and then the position behind it.
 func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *jdbc.Page) error {
 	t := f.sec.Tables[table]
+	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)
+	if err != nil {
+		return ofTable(t.Table(), plugin.Permanent(err))
+	}
 	w := &window{rejected: p.Rejected}
 	for _, b := range p.Batches {
 		b.Data.Retain()
-		rows := record.NewBatch(t, b.Data)
-		if projection := f.outputs[table].projection; projection != nil {
+		rows := record.NewBatch(f.outputs[table].schema, b.Data)
+		if projection != nil {
 			rows = projection.batch(rows)
 		}
 		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.

@@ -48,14 +48,15 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	if r.fixed() {
 		return r.snapshot.Add(ctx, split)
 	}
-	all := r.s.planned[split.Table]
+	all := r.s.capture.Visible(r.s.planned[split.Table])
 	var columns []record.Column
 	for _, name := range p.Columns {
-		i := all.Index(name)
-		if i < 0 {
+		switch i := all.Index(name); {
+		case i >= 0:
+			columns = append(columns, all.Columns[i])
+		case r.s.planned[split.Table].Index(name) < 0: // else the job was restored without it
 			return r.giveUp(name)
 		}
-		columns = append(columns, all.Columns[i])
 	}
 	to := all.WithColumns(columns)
 	if r.projection, err = project(all, to); err != nil {
@@ -107,7 +108,7 @@ func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range r.s.planned[r.split.Table].Names() {
+	for _, name := range r.s.capture.Visible(r.s.planned[r.split.Table]).Names() {
 		if now.Index(name) < 0 {
 			return errors.Join(r.giveUp(name), r.reopen(ctx))
 		}

@@ -37,6 +37,13 @@ type Pattern struct {
 // NewCapture returns what reads the tables of a job, and its pattern, or nil. A job that runs does not fail because somebody has created a
 // table that matches and cannot be followed, such as one without a key: that is left out.
 func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbc.Connection, o jdbc.CaptureOptions, c Catalog) (*jdbc.Capture, *Pattern, error) {
+	err := checkUnsupported(job, opts)
+	if err == nil {
+		o.Excluded, err = excludedColumns(opts)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
 	read := func(ctx context.Context, tables []jdbc.CapturedTable) (*jdbc.Capture, error) {
 		some := o
 		some.Tables = tables
@@ -57,6 +64,14 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *
 		return nil, nil, err
 	}
 	capture, err := read(ctx, tables)
+	for try := 0; plugin.IsPermanent(err) && p != nil && job.Started && try < 3; try++ { // a table may have vanished since it was found
+		if tables, err = p.usable(ctx, tables, p.leftOut); err == nil {
+			capture, err = read(ctx, tables)
+		}
+	}
+	if err == nil {
+		checkExcluded(opts, capture)
+	}
 	return capture, p, err
 }
 
@@ -129,7 +144,7 @@ func (f *follower) watch(ctx context.Context) {
 		log = slog.New(slog.DiscardHandler)
 	}
 	var known []string
-	for _, t := range s.Tables() {
+	for _, t := range s.capture.Tables() {
 		known = append(known, t.Table())
 	}
 	for clock.Sleep(ctx, s.pattern.every) == nil {

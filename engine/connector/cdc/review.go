@@ -179,7 +179,7 @@ func (e *enumerator) TableReport() plugin.TableReport {
 	for _, name := range e.Reading {
 		reading[name] = true
 	}
-	for _, t := range e.s.Tables() {
+	for _, t := range e.s.capture.Tables() {
 		name := t.Table()
 		s := e.States[name]
 		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.s.noResync(name)}
@@ -193,7 +193,7 @@ func (e *enumerator) TableReport() plugin.TableReport {
 		case s.Differs != "":
 			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
 		case kept != nil && e.s.changes != Evolve && !e.s.chosePolicy:
-			if changes := schemadiff.Between(kept, current[name]); len(changes) > 0 {
+			if changes := schemadiff.Between(e.s.capture.Visible(kept), e.s.capture.Visible(current[name])); len(changes) > 0 {
 				status.State = plugin.TableOutOfSync
 				status.Reason = "the target keeps its columns (" + schemadiff.Describe(changes) + "); restore the job with schema-changes.policy = evolve, or with discard if that is intended"
 			}

@@ -2,8 +2,11 @@ package cdc
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/format/changelog"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,6 +23,8 @@ type Capture interface {
 	Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error)
 	// Current returns the definition that a table has now.
 	Current(ctx context.Context, table string) (*record.Schema, error)
+	// Visible returns a table without the columns that the job leaves out, which no batch has. It returns t if there are none.
+	Visible(t *record.Schema) *record.Schema
 	// NamedKey reports whether the job names the key of a table, so that it does not follow the primary key.
 	NamedKey(table string) bool
 	// Page reads the next rows of a table with the columns of t. after is the Next of the previous page, or nil for the first.
@@ -58,10 +63,13 @@ type source struct {
 	release  func(ctx context.Context, saved bool) error
 	retained string
 
-	planned     map[string]*record.Schema // the tables of capture
-	mirror      bool
-	ignoresBulk bool
-	chosePolicy bool // changes is not merely the default
+	planned         map[string]*record.Schema // the tables of capture
+	visible         []*record.Schema          // the same without excluded columns
+	records         *changelog.Records        // nil if the rows stay as they are
+	mirror          bool
+	ignoresBulk     bool
+	ignoresTruncate bool
+	chosePolicy     bool // changes is not merely the default
 }
 
 // NewSource returns a source that reads the tables of c.Capture and then follows the log.
@@ -71,7 +79,14 @@ func NewSource(c Config) plugin.Source {
 	}
 	s := &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release, retained: c.Retained,
 		planned: byName(c.Capture.Tables()), mirror: c.Mirror}
+	for _, t := range c.Capture.Tables() {
+		s.visible = append(s.visible, c.Capture.Visible(t))
+	}
 	if o := c.Options; o != nil {
+		s.ignoresTruncate = slices.Contains(skippedOperations(o), "t") && !c.Mirror
+		if s.records = recordsOf(o, s.visible); s.records != nil && !o.Given("schema-changes.policy") { // each record has its own columns
+			s.changes = Evolve
+		}
 		s.chosePolicy = o.Given("schema-changes.policy")
 		if c.Mirror {
 			o.Ignore(bulkChanges, "with mirror = true, bulk changes are applied")
@@ -82,11 +97,16 @@ func NewSource(c Config) plugin.Source {
 	return s
 }
 
-func (s *source) Tables() []*record.Schema { return s.capture.Tables() }
+func (s *source) Tables() []*record.Schema {
+	if s.records != nil {
+		return []*record.Schema{changelog.RecordSchema}
+	}
+	return s.visible
+}
 
 func (s *source) Traits() plugin.SourceTraits {
 	return plugin.SourceTraits{Unbounded: s.stop == nil, Replayable: s.db.Exact() && s.capture.Traits().Replayable, Live: true, Stored: true, Varies: true,
-		FindsTables: s.pattern != nil, Evolves: s.changes == Evolve, Resyncs: true}
+		FindsTables: s.pattern != nil, Evolves: s.changes == Evolve && s.records == nil, Resyncs: true}
 }
 
 // Release implements plugin.Releaser.
@@ -114,7 +134,8 @@ type reader struct {
 	projection *projection          // of these rows; nil if they have all columns
 	pass       int                  // of these rows
 
-	delivered []Transaction // that a snapshot may not contain yet, see containsDelivered
+	records   *changelog.Records // see source
+	delivered []Transaction      // that a snapshot may not contain yet, see containsDelivered
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
@@ -123,8 +144,12 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 		return nil, err
 	}
 	r := &reader{s: s, task: task, snapshot: snapshot, tables: map[string]*record.Schema{}}
-	for _, t := range s.Tables() {
+	for _, t := range s.visible {
 		r.tables[t.Table()] = t
+	}
+	if s.records != nil {
+		own := *s.records
+		r.records = &own
 	}
 	return r, nil
 }
@@ -157,6 +182,22 @@ func (r *reader) end(s plugin.Split, token []byte) {
 }
 
 func (r *reader) Poll(ctx context.Context) (record.Event, error) {
+	e, err := r.poll(ctx)
+	switch b := e.Batch; {
+	case r.records == nil:
+	case e.Change != nil:
+		e.Change = nil
+	case b != nil && b.Data != nil:
+		e.Batch = r.records.Of(b, time.Now())
+		b.Release()
+	case b != nil:
+		b.Schema = nil
+	}
+	return e, err
+}
+
+// poll returns the next event with the rows of the tables.
+func (r *reader) poll(ctx context.Context) (record.Event, error) {
 	if len(r.ended) > 0 {
 		b := r.ended[0]
 		r.ended = r.ended[1:]

@@ -52,7 +52,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 		return err
 	}
 	if t.Tables {
-		e.outdated = e.s.pattern != nil && next.delivers(e.s.Tables()) // the reader knows of tables that the plan lacks
+		e.outdated = e.s.pattern != nil && next.delivers(e.s.capture.Tables()) // the reader knows of tables that the plan lacks
 		return e.regroup(ctx, &next)
 	}
 	e.Next = &next
@@ -113,7 +113,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	next.Kept = maps.Clone(next.Kept)
 	maps.DeleteFunc(next.Kept, func(name string, _ *record.Schema) bool { return staying[name] == nil })
-	for _, t := range e.s.Tables() {
+	for _, t := range e.s.capture.Tables() {
 		if staying[t.Table()] == nil && next.States[t.Table()].Failure == "" {
 			tables, added = append(tables, t), append(added, t)
 		}

@@ -32,6 +32,8 @@ type CaptureOptions struct {
 	RangeRows           int64 // number of rows in a split; 0 for the default of the database
 	// Unlogged says that the log has no columns that the database computes, so they are left out.
 	Unlogged bool
+	// Excluded reports whether a column is not read; it may be nil. Capture.Tables has such columns, because the log does.
+	Excluded func(table *record.Schema, column string) bool
 	// Begin starts a read-only transaction, and returns what the database says about the snapshot that it reads.
 	Begin func(ctx context.Context, conn *sql.Conn) (snapshot string, err error)
 }
@@ -125,7 +127,7 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 	s := &source{d: d, c: c.connection, begin: o.Begin, how: splitting{low: 0.05, high: 100, threshold: 1000, rate: 1000, size: o.RangeRows, given: o.RangeRows > 0, parallelism: int64(max(job.Parallelism, 1))}}
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		var err error
-		s.tables, err = capturedTables(ctx, conn, d, o.Tables, o.Unlogged)
+		s.tables, err = capturedTables(ctx, conn, d, o)
 		return err
 	})
 	s.index()
@@ -133,7 +135,8 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 	return &Capture{s, o}, err
 }
 
-func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted []CapturedTable, unlogged bool) ([]*table, error) {
+func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, o CaptureOptions) ([]*table, error) {
+	wanted := o.Tables
 	paths := make([]record.TablePath, len(wanted))
 	for i, w := range wanted {
 		paths[i] = w.Path
@@ -144,19 +147,19 @@ func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, want
 	}
 	tables := make([]*table, len(wanted))
 	for i := range wanted {
-		if tables[i], err = capturedTable(ctx, conn, d, wanted[i], infos[i], unlogged); err != nil {
+		if tables[i], err = capturedTable(ctx, conn, d, wanted[i], infos[i], o); err != nil {
 			return nil, err
 		}
 	}
 	return tables, nil
 }
 
-func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, info *dialect.TableInfo, unlogged bool) (*table, error) {
+func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, info *dialect.TableInfo, o CaptureOptions) (*table, error) {
 	t := &table{path: wanted.Path}
 	if err := t.fromCatalog(ctx, conn, d, info); err != nil {
 		return nil, err
 	}
-	if unlogged && len(t.generated) > 0 {
+	if o.Unlogged && len(t.generated) > 0 {
 		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }))
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
@@ -167,11 +170,39 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		}
 	}
 	t.from += " tmp"
-	t.schema.Freeze()
-	if !wanted.Whole {
+	t.logged = t.schema.Freeze()
+	if t.schema = o.visible(t.logged); t.schema != t.logged {
+		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
+			return nil, plugin.Permanent(fmt.Errorf("table %s: the columns of its key cannot be excluded, nor all of its columns", t.path))
+		}
+		t.key = notNullKey(t.schema)
+		t.unique = len(t.key) > 0
+	}
+	t.checksummed = len(t.key) == 0                  // its rows are appended, so an interrupted split must not start again
+	if !wanted.Whole && t.schema.PrimaryKey != nil { // the changes of other tables are compared with one snapshot
 		t.chooseColumn()
 	}
 	return t, nil
+}
+
+// Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.
+func (c *Capture) Tables() []*record.Schema {
+	out := make([]*record.Schema, len(c.tables))
+	for i, t := range c.tables {
+		out[i] = t.logged
+	}
+	return out
+}
+
+// Visible returns a table without its excluded columns, or t if it has none.
+func (c *Capture) Visible(t *record.Schema) *record.Schema { return c.options.visible(t) }
+
+func (o CaptureOptions) visible(t *record.Schema) *record.Schema {
+	excluded := func(c record.Column) bool { return o.Excluded(t, c.Name) }
+	if o.Excluded == nil || !slices.ContainsFunc(t.Columns, excluded) {
+		return t
+	}
+	return t.WithColumns(slices.DeleteFunc(slices.Clone(t.Columns), excluded))
 }
 
 // replaceKey makes columns the primary key.
@@ -254,6 +285,9 @@ func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
 	}
 	if s.split.At.Rows == 0 {
 		at = place{}
+	}
+	if s.t.checksummed { // this snapshot has the rows before the position, too, or the split fails
+		at.Snapshots = nil
 	}
 	s.snapshots = append(at.Snapshots, passage{After: at.Key, Snapshot: snapshot})
 	at.Snapshots = s.snapshots

@@ -125,7 +125,7 @@ func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, e
 		if f.s.sorted {
 			p.Key, p.Last = nil, p.Key
 		} else if len(f.last) == 0 {
-			p = place{Sum: f.checksum.sum}
+			p = place{Sum: f.checksum.sum, Snapshots: f.s.snapshots}
 		}
 		token, err := json.Marshal(p)
 		if err != nil {

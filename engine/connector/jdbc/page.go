@@ -59,7 +59,7 @@ func (c *Capture) Current(ctx context.Context, name string) (*record.Schema, err
 	if err != nil {
 		return nil, err
 	}
-	return s.tables[0].schema, nil
+	return s.tables[0].logged, nil
 }
 
 // current returns a source that reads one table as it is now in the order of its key, or nil if it does not exist. key replaces a key that
@@ -78,7 +78,7 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 		if err != nil || info == nil {
 			return err
 		}
-		t, err := capturedTable(ctx, conn, c.d, wanted, info, c.options.Unlogged)
+		t, err := capturedTable(ctx, conn, c.d, wanted, info, c.options)
 		s := *c.source
 		s.tables, out = []*table{t}, &s
 		return err
@@ -87,7 +87,7 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 }
 
 // Page reads the rows of a table that follow after, which is the Next of the previous page or nil. It may repeat the last row of that page.
-// The rows have the columns of t; if the table has others, the error is a ChangedError.
+// The rows have the visible columns of t; if the table has others, the error is a ChangedError.
 func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*Page, error) {
 	for try := 1; ; try++ { // the table may change between its description and the query
 		s, err := c.current(ctx, t.Table(), t.PrimaryKey)
@@ -98,13 +98,13 @@ func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*Pa
 			return nil, &ChangedError{}
 		}
 		now := s.tables[0]
-		if !sameColumns(t, now.schema) {
-			return nil, &ChangedError{now.schema}
+		if !sameColumns(t, now.logged) {
+			return nil, &ChangedError{now.logged}
 		}
 		if len(now.key) == 0 {
 			return nil, plugin.Permanent(fmt.Errorf("table %s has no key", t.Table()))
 		}
-		p, err := s.page(ctx, t, after)
+		p, err := s.page(ctx, c.Visible(t), after)
 		if try == 3 || !plugin.IsPermanent(err) && (err != nil || len(p.Rejected) == 0 || try > 1) {
 			return p, err
 		}

@@ -31,6 +31,7 @@ type orderColumn struct {
 type table struct {
 	schema  *record.Schema
 	logical *record.Schema // schema with its usual types if it has others, see readVerbatim; otherwise nil
+	logged  *record.Schema // of a Capture: schema with the excluded columns
 	from    string         // what follows FROM; its alias is tmp
 	// key has columns that are never null. If unique is set, they identify a row.
 	key    []orderColumn

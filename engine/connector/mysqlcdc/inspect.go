@@ -105,7 +105,7 @@ func (db *database) try(ctx context.Context, at offset) error {
 func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t *record.Schema) error {
 	name := sqlName(t.Path)
 	if t.PrimaryKey == nil {
-		i.Wrong(option, "ALTER TABLE "+name+" ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config", "table %s has no primary key, so changes could not be assigned to rows", t.Table())
+		i.Keyless(option, name, t)
 	}
 	const about = "SELECT table_type, COALESCE(engine, '') FROM information_schema.tables WHERE table_schema = ? AND table_name = ?"
 	rows, err := query(ctx, conn, about, t.Path.Database, t.Path.Table)

@@ -25,7 +25,7 @@ func TestACheckSaysWhatIsMissing(t *testing.T) {
 			block string
 			want  []string
 		}{
-			"no key":    {s.block("table-names = [keyless]"), []string{"no primary key", "ALTER TABLE `" + s.name + "`.`keyless` ADD PRIMARY KEY"}},
+			"no key":    {s.block("table-names = [keyless], keyless-tables = reject"), []string{"no primary key", "ALTER TABLE `" + s.name + "`.`keyless` ADD PRIMARY KEY"}},
 			"view":      {s.block("table-names = [v]"), []string{"is a view"}},
 			"no table":  {s.block("table-names = [hiden]"), []string{"did you mean", "hidden"}},
 			"no rights": {weak + "table-names = [seen]", []string{"GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + reader + "'"}},

@@ -50,9 +50,9 @@ func spec() *option.Spec {
 		{Key: "stop.specific-offset.pos", Group: option.Reading, OnlyWith: "stop.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file."},
 		{Key: "server-id", Group: option.Connection, Doc: "ID of the job among the replicas of the server, or a range of IDs. No other replica and no other job may have it. Default: a random one.", Example: "5400-5408"},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone for TIMESTAMP columns, which then become a TIMESTAMP. Without it, they are a TIMESTAMP_TZ.", Example: "Asia/Shanghai"},
-		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: []option.Option{
+		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{
 			{Key: "include.schema.changes", Type: option.Bool, Default: false, Doc: "The same as `schema-changes.enabled`."},
 			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to save the position.", NoEffect: "the position moves although no table changes."},
-		}},
+		}, cdc.DebeziumOptions...)},
 	})
 }

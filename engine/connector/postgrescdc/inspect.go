@@ -151,9 +151,9 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		i.Wrong(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so the log has no changes of it", name)
 	case !f.readable:
 		i.Wrong("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
-	case t.PrimaryKey == nil:
-		i.Wrong(option, "ALTER TABLE "+name+" ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config", "table %s has no primary key, so changes could not be assigned to rows", name)
-	case f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
+	case t.PrimaryKey == nil && (h == nil || !i.AcceptsKeyless()):
+		i.Keyless(option, name, t)
+	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
 		i.Wrong(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
 	case h != nil && e.Publication.Member == "":
 		i.Wrong(option, h.help, wouldBlock, name, h.reason)

@@ -123,7 +123,7 @@ func TestACheckSaysWhatIsMissing(t *testing.T) {
 		block string
 		want  []string
 	}{
-		"no key":         {s.block("table-names = [keyless]"), []string{"no primary key", `ALTER TABLE "public"."keyless" ADD PRIMARY KEY`}},
+		"no key":         {s.block("table-names = [keyless], keyless-tables = reject"), []string{"no primary key", `ALTER TABLE "public"."keyless" ADD PRIMARY KEY`}},
 		"no identity":    {s.block(`table-names = [keyless], table-names-config = [ { table = keyless, primaryKeys = [id] } ]`), []string{`ALTER TABLE "public"."keyless" REPLICA IDENTITY FULL`}},
 		"unlogged":       {s.block("table-names = [fast]"), []string{"SET LOGGED"}},
 		"partition":      {s.block("table-names = [p1]"), []string{"is a partition", "name p"}},

@@ -46,11 +46,11 @@ func spec() *option.Spec {
 		{Key: "slot.name", Group: option.Reading, Main: true, Default: "seatunnel", Doc: "Replication slot, for which the server keeps the changes that the job has not read. It is created if it does not exist. Each job needs its own."},
 		{Key: "decoding.plugin.name", Group: option.Reading, Default: "pgoutput", Doc: "Output plugin of the server.", NoEffect: "every server has pgoutput, which is always used."},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone of the server.", NoEffect: "times are read as they are, with their time zone."},
-		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: []option.Option{
+		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{
 			{Key: "publication.name", Doc: "Publication with the tables of the job. Default: the name of the slot."},
 			{Key: "publication.autocreate.mode", Type: option.Enum, Choices: []string{"filtered", "all_tables", disabled}, Default: "filtered", Doc: "`disabled`: the publication exists, and the job does not change it. Otherwise, it is created with the tables of the job, never with all tables."},
 			{Key: "slot.drop.on.stop", Type: option.Bool, Default: false, Doc: "Drop the slot when the job stops.", NoEffect: "a job that was stopped could not be restored."},
 			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to write to the log.", NoEffect: "the position moves although no table changes."},
-		}},
+		}, cdc.DebeziumOptions...)},
 	})
 }

@@ -14,13 +14,13 @@ import (
 type connectType struct {
 	Type       string            `json:"type"`
 	Optional   bool              `json:"optional"`
-	Name       string            `json:"name"` // of the logical type
-	Field      string            `json:"field"`
-	Parameters map[string]string `json:"parameters"`
-	Fields     []connectType     `json:"fields"` // struct
-	Items      *connectType      `json:"items"`  // array
-	Keys       *connectType      `json:"keys"`   // map
-	Values     *connectType      `json:"values"` // map
+	Name       string            `json:"name,omitempty"` // of the logical type
+	Field      string            `json:"field,omitempty"`
+	Parameters map[string]string `json:"parameters,omitempty"`
+	Fields     []connectType     `json:"fields,omitempty"` // struct
+	Items      *connectType      `json:"items,omitempty"`  // array
+	Keys       *connectType      `json:"keys,omitempty"`   // map
+	Values     *connectType      `json:"values,omitempty"` // map
 }
 
 func (t *connectType) field(name string) *connectType {

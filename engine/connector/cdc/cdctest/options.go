@@ -5,12 +5,13 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
 
 // withTargets are the common options whose effect shows only in a whole job. Package appliance/testbed/resync tests them.
-var withTargets = []string{"bulk-changes"}
+var withTargets = []string{"bulk-changes", "keyless-tables", "format"}
 
 // Options runs a test for each option of a source. It fails if one is missing, unless the option says that it has no effect. The
 // fields of a block are named block.field.
@@ -32,6 +33,9 @@ func Options(t *testing.T, name string, tests map[string]func(t *testing.T)) {
 		}
 	}
 	collect("", f.Spec.Options)
+	for _, o := range cdc.DebeziumOptions { // likewise
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == "debezium."+o.Key })
+	}
 	for _, key := range keys {
 		if tests[key] == nil {
 			t.Errorf("option %s has no test", key)

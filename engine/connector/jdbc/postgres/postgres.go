@@ -181,6 +181,8 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value = "convert_from(" + value + ", 'UTF8')"
 	case from == record.String && to == record.Bytes:
 		value = "convert_to(" + value + ", 'UTF8')"
+	case from == record.String || from != to && !(from.Numeric() && to.Numeric()) && !(from.Temporal() && to.Temporal()): // most such types have no cast
+		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
 	if was.Default != nil {

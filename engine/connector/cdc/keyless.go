@@ -1,0 +1,45 @@
+package cdc
+
+import "seikan/engine/record"
+
+const keylessTables = "keyless-tables"
+
+// AcceptsKeyless reports whether the job takes tables without a key as append-only ones.
+func (f *Findings) AcceptsKeyless() bool {
+	o := f.Options
+	return o.String(keylessTables) == "append" || !o.Given(keylessTables) && !o.Given("table-pattern")
+}
+
+// Keyless reports a table without a key: it is refused, or accepted with a warning. name is the table in SQL.
+func (f *Findings) Keyless(option, name string, t *record.Schema) {
+	help := "ALTER TABLE " + name + " ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config"
+	if f.AcceptsKeyless() {
+		f.Warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
+		return
+	}
+	f.Wrong(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes could not be assigned to rows", t.Table())
+}
+
+// appendOnly reports whether the target cannot find the rows of a table. Records of Debezium say what has changed.
+func (f *follower) appendOnly(table int) bool {
+	t := f.sec.Tables[table]
+	if t.PrimaryKey != nil || f.muted[table] || f.r.task.Overwrites || f.r.records != nil {
+		return false
+	}
+	planned := f.r.s.planned[t.Table()]
+	return planned != nil && planned.PrimaryKey == nil // otherwise, the target keeps the key that the table had
+}
+
+// add collects the rows of an event. Those of an update or a delete of an append-only table are only counted.
+func (f *follower) add(c *collector, e *Event) {
+	if e.Kind == Insert || !f.appendOnly(e.Table) {
+		c.change(e)
+		return
+	}
+	f.muted[e.Table] = true
+	c.change(e)
+	f.muted[e.Table] = false
+	if name := f.sec.Tables[e.Table].Table(); f.sec.States[name].Differs == "" {
+		f.note(incident{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
+	}
+}
