@@ -225,6 +225,9 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 		}
 		tables := byName(e.Tables)
 		for name, p := range read {
+			if e.s.mirror && e.task.Overwrites && tables[name].HasUniqueKey() { // a row may displace a newer one, which its changes bring back
+				continue
+			}
 			next.Pieces[name] = piecesOf(tables[name], e.s.capture.Order(name), p)
 		}
 	}

@@ -30,6 +30,18 @@ func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, err
 	return out, nil
 }
 
+// values returns some columns of a row as arguments.
+func (w *tableWriter) values(b *record.Batch, row int, columns []int) ([]any, error) {
+	cells, err := w.cells(b, columns)
+	args := make([]any, len(cells))
+	for i, cell := range cells {
+		if err == nil && !b.Data.Column(columns[i]).IsNull(row) {
+			args[i], err = cell(row)
+		}
+	}
+	return args, err
+}
+
 // binding binds the rows of a batch to the arguments of one kind of statement.
 type binding struct {
 	w       *tableWriter
@@ -129,9 +141,16 @@ func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) 
 func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }
 
 func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
-	if w.fold.on && w.setApart(b, row) {
-		return
+	switch {
+	case w.fold.on && w.setApart(b, row):
+	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
+		w.collisions = append(w.collisions, collision{b, row, err})
+	default:
+		w.reject(b, row, err)
 	}
+}
+
+func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}

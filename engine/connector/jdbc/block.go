@@ -13,6 +13,8 @@ type block struct {
 	source    *source // nil unless the rows come unchanged from a Jdbc source
 	streaming bool
 	mirror    bool // see plugin.Job
+	captured  bool // see plugin.Job
+	unchanged bool // there are no transforms
 	rejects   bool // env.dirty allows rejected rows
 
 	mu       sync.Mutex
@@ -27,7 +29,8 @@ func (s *sink) join(job plugin.Job) {
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
 	} else {
-		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, mirror: job.Mirror, rejects: job.AllowsRejected}
+		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, mirror: job.Mirror,
+			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
 		s.block.source, _ = job.Source.(*source)
 	}
 	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s

@@ -25,18 +25,43 @@ func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) 
 	return w.bulk, err
 }
 
+// bulkFor returns the bulk writer for n rows, or nil if statements are better.
+func (w *tableWriter) bulkFor(ctx context.Context, n int) (dialect.BulkTable, error) {
+	table, err := w.bulkTable(ctx)
+	if c, ok := table.(dialect.ChangingTable); ok && w.fold.on && n > 1 && c.ForChanges() != nil {
+		return c.ForChanges(), err
+	}
+	if n < minBulk {
+		return nil, err
+	}
+	return table, err
+}
+
 // insert writes the collected rows.
 func (w *tableWriter) insert(ctx context.Context) error {
 	pieces := w.exactPieces(w.inserts, put)
 	w.inserts = w.inserts[:0]
+	err := w.insertPieces(ctx, pieces)
+	for err == nil && len(w.collisions) > 0 {
+		if pieces, err = w.displace(ctx); err == nil {
+			err = w.insertPieces(ctx, pieces)
+		}
+	}
+	return err
+}
+
+func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) error {
 	if len(pieces) == 0 {
 		return nil
 	}
-	table, err := w.bulkTable(ctx)
+	table, err := w.bulkFor(ctx, dialect.CountRows(pieces))
 	if err != nil {
 		return err
 	}
-	if r, ok := table.(dialect.RequiredTable); ok && r.Required() || table != nil && dialect.CountRows(pieces) >= minBulk {
+	if r, ok := w.bulk.(dialect.RequiredTable); ok && r.Required() {
+		table = w.bulk
+	}
+	if table != nil {
 		return w.putAll(ctx, table, pieces)
 	}
 	for _, p := range pieces {

@@ -29,13 +29,12 @@ func (f *folding) reset() {
 
 // folds reports whether the transaction has changes that can be folded.
 func (w *tableWriter) folds() bool {
-	return w.s.own == nil && w.s.Upserts() && !w.fold.never && slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
-		return slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert })
-	})
+	return w.s.own == nil && w.s.Upserts() && !w.fold.never && slices.ContainsFunc(w.pending, isChanges)
 }
 
-// lastStates returns the last row of each key in the order in which they came: those to delete, and those to write.
-func (w *tableWriter) lastStates() (deletes, upserts []dialect.Piece) {
+// lastStates returns the last whole row of each key in the order in which they came: those to delete, and those to write. partial are the
+// updates after them that leave out columns.
+func (w *tableWriter) lastStates() (deletes, upserts, partial []dialect.Piece) {
 	if w.fold.seen == nil {
 		w.fold.seen, w.fold.apart = map[string]struct{}{}, map[string]struct{}{}
 	}
@@ -43,7 +42,7 @@ func (w *tableWriter) lastStates() (deletes, upserts []dialect.Piece) {
 	var buf []byte
 	for _, b := range slices.Backward(w.pending) {
 		key := dialect.Keyer(b, w.s.Keys)
-		var gone, there []int
+		var gone, there, some []int
 		for row := b.Rows() - 1; row >= 0; row-- {
 			kind := b.Kind(row)
 			if kind == record.UpdateBefore {
@@ -54,6 +53,10 @@ func (w *tableWriter) lastStates() (deletes, upserts []dialect.Piece) {
 				_, seen := w.fold.seen[string(buf)]
 				_, apart := w.fold.apart[string(buf)]
 				if seen || apart {
+					continue
+				}
+				if b.Note(row).Unchanged != nil {
+					some = append(some, row)
 					continue
 				}
 				w.fold.seen[string(buf)] = struct{}{}
@@ -67,11 +70,12 @@ func (w *tableWriter) lastStates() (deletes, upserts []dialect.Piece) {
 				w.refuse(b, row, errNullKey)
 			}
 		}
-		deletes, upserts = prepend(deletes, b, gone), prepend(upserts, b, there)
+		deletes, upserts, partial = prepend(deletes, b, gone), prepend(upserts, b, there), prepend(partial, b, some)
 	}
 	slices.Reverse(deletes)
 	slices.Reverse(upserts)
-	return deletes, upserts
+	slices.Reverse(partial)
+	return deletes, upserts, partial
 }
 
 func prepend(pieces []dialect.Piece, b *record.Batch, rows []int) []dialect.Piece {
@@ -92,7 +96,7 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 		}
 		w.fold.refill, w.fold.kept = possible, !possible
 	}
-	deletes, upserts := w.lastStates()
+	deletes, upserts, partial := w.lastStates()
 	apart := len(w.fold.apart)
 	w.fold.on = true
 	defer func() { w.fold.on = false }()
@@ -123,6 +127,13 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 		case back:
 			w.fold.never = true
 			return errAnotherWay
+		}
+	}
+	for _, p := range partial {
+		for _, row := range p.Rows {
+			if err := w.updateRow(ctx, p.Batch, row); err != nil {
+				return err
+			}
 		}
 	}
 	w.fold.on = false
@@ -169,10 +180,13 @@ func (w *tableWriter) writeApart(ctx context.Context) error {
 				continue
 			}
 			var err error
-			if v == put {
+			switch v {
+			case put:
 				w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: []int{row}})
 				err = w.insert(ctx)
-			} else {
+			case change:
+				err = w.updateRow(ctx, b, row)
+			default:
 				err = w.writeRun(ctx, b, v, []int{row})
 			}
 			if err != nil {

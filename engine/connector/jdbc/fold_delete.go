@@ -10,8 +10,8 @@ import (
 
 // keyedTable returns the table's bulk writer if it should look for the keys of n rows, or nil.
 func (w *tableWriter) keyedTable(ctx context.Context, n int) (dialect.KeyedTable, error) {
-	table, err := w.bulkTable(ctx)
-	if k, ok := table.(dialect.KeyedTable); ok && n >= minBulk && k.Keyed() {
+	table, err := w.bulkFor(ctx, n)
+	if k, ok := table.(dialect.KeyedTable); ok && k.Keyed() {
 		return k, err
 	}
 	return nil, err

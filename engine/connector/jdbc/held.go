@@ -27,14 +27,13 @@ func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
 // then could no longer be rejected one by one.
 func (w *tableWriter) mayHold() bool {
 	s := w.s
-	return !w.decided && w.task.Completes && !w.stages() && s.own == nil && s.sharing <= 1 && !s.block.streaming && !s.block.rejects && !w.hasChanges()
-}
-
-// hasChanges reports whether the buffered rows are more than inserts.
-func (w *tableWriter) hasChanges() bool {
-	return slices.ContainsFunc(w.pending, func(b *record.Batch) bool {
-		return slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert })
-	})
+	switch {
+	case w.decided || !w.task.Completes || w.stages() || s.own != nil || s.sharing > 1 || s.block.rejects:
+		return false
+	case s.block.captured:
+		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, func(b *record.Batch) bool { return !b.Consistent })
+	}
+	return !s.block.streaming && !slices.ContainsFunc(w.pending, isChanges)
 }
 
 func isOrphan(d dialect.Dialect, err error) bool {
@@ -44,10 +43,16 @@ func isOrphan(d dialect.Dialect, err error) bool {
 
 // anotherWay returns errAnotherWay if a row that was refused may be accepted when the transaction is written differently.
 func (w *tableWriter) anotherWay(refused error) error {
+	if w.holder != nil {
+		return nil
+	}
 	if isOrphan(w.d, refused) && w.mayHold() {
 		return errors.Join(errAnotherWay, errOrphan, refused)
 	}
-	return w.refills(refused)
+	if again := w.refills(refused); again != nil {
+		return again
+	}
+	return w.outOfOrder(refused)
 }
 
 // hold holds back the rows of those tables of a failed transaction that refer to a table of the job. It reports whether it is worth repeating.
@@ -56,22 +61,15 @@ func (w *writer) hold(ctx context.Context, tables []*tableWriter) (again bool, e
 		if w.writing != nil && w.writing != t || !t.mayHold() { // a deferred key fails at COMMIT, without a table
 			continue
 		}
-		if w.refers == nil {
-			keys, err := foreignKeys(ctx, w.conn, w.sinks)
-			if err != nil {
-				return false, err
-			}
-			w.refers = map[*tableWriter]bool{}
-			for _, k := range keys {
-				if k.From != dialect.Outside && k.To != dialect.Outside {
-					w.refers[w.tables[k.From]] = true
-				}
-			}
+		w.tied = w.tied && (t.refers || w.writing == nil) // the foreign key may be new
+		if err := w.tie(ctx); err != nil {
+			return false, err
 		}
-		if t.decided, again = true, true; w.refers[t] {
+		if t.decided, again = true, true; t.refers {
 			if err := t.startHolding(ctx); err != nil {
 				return false, err
 			}
+			w.holds = w.holds || t.holder != nil
 		}
 	}
 	return again, nil
@@ -87,6 +85,10 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 		return err
 	})
 	switch {
+	case err == nil && w.s.block.captured:
+		w.task.Log.Info("rows arrive before those that they refer to, so they wait in a staging table until all tables are copied", "table", w.s.table(), "staging", held.Path.String())
+		w.holder = w.newHolder()
+		return nil
 	case err == nil:
 		w.task.Log.Info("rows arrive before those that they refer to, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
 		w.held = true
@@ -98,10 +100,10 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 	return err
 }
 
-// stagedTables returns the indexes of the sinks of a batch job whose staging table of a kind exists.
+// stagedTables returns the indexes of the sinks whose staging table of a kind exists.
 func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(s *sink, job string) *sink, job string) (out []int, err error) {
 	first := sinks[0]
-	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming {
+	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming && !first.block.captured {
 		return nil, nil
 	}
 	paths := make([]record.TablePath, len(sinks))
@@ -119,7 +121,7 @@ func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(
 
 // resumeHolding sends rows to the staging tables that earlier attempts have created, so that the last row of a key stays the last one.
 func (w *writer) resumeHolding(ctx context.Context) error {
-	if w.task.Attempt <= 1 {
+	if w.task.Attempt <= 1 || w.first.block.captured {
 		return nil
 	}
 	held, err := stagedTables(ctx, w.conn, w.sinks, (*sink).holding, w.task.JobID)
@@ -163,6 +165,11 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 	}
 	if moves.ForeignKeys, err = foreignKeys(ctx, conn, j.tables); err == nil {
 		err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+			if j.first.block.captured {
+				if err := moves.Cascade(ctx, conn); err != nil {
+					return err
+				}
+			}
 			return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
 		})
 	}
@@ -179,10 +186,13 @@ func (j *joined) Release(ctx context.Context, task plugin.Task) error {
 		return nil
 	}
 	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		var staged []int
+		var err error
 		if j.first.block.streaming {
-			return j.dropKeyTables(ctx, conn, task.JobID)
+			err = j.dropKeyTables(ctx, conn, task.JobID)
+		} else {
+			staged, err = stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
 		}
-		staged, err := stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
 		for _, i := range staged {
 			err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
 		}

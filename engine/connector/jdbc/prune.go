@@ -69,6 +69,9 @@ func (w *writer) act(ctx context.Context) error {
 	if err := w.revive(ctx); err != nil {
 		return err
 	}
+	if err := w.findHolders(ctx); err != nil {
+		return err
+	}
 	rest, err := w.withTables(ctx, w.actions)
 	for w.actions = nil; err == nil && len(rest) > 0; {
 		var failed []action
@@ -112,6 +115,11 @@ func (w *writer) withTables(ctx context.Context, actions []action) (out []action
 func (w *tableWriter) act(ctx context.Context, a record.TableAction) error {
 	s := w.target()
 	if a.Kind == record.Clear { // TRUNCATE would need more privileges, and refuses tables that foreign keys refer to
+		if w.holder != nil {
+			if err := w.holder.act(ctx, a); err != nil {
+				return err
+			}
+		}
 		return w.exec(ctx, "DELETE FROM "+w.d.Table(s.Path))
 	}
 	if err := w.forgetKeys(); err != nil {

@@ -66,16 +66,6 @@ func (s *sink) statement(v verb, n int) string {
 	}
 	next := 0
 	parameter := func() string { next++; return s.Dialect.Parameter(next) }
-	equals := func(columns []int, between string) string {
-		terms := make([]string, len(columns))
-		for i, c := range columns {
-			next++
-			key := s.Input.Columns[c]
-			key.Name = "" // it describes the input, not the table
-			terms[i] = s.Dialect.Quote(s.Columns[c]) + " = " + s.Dialect.Compared(next, key)
-		}
-		return strings.Join(terms, between)
-	}
 	table := s.Dialect.Table(s.Path)
 	switch v {
 	case change:
@@ -83,12 +73,11 @@ func (s *sink) statement(v verb, n int) string {
 		if len(columns) == 0 {
 			columns = s.Keys // there is nothing to update, but the statement must be valid
 		}
-		sets := equals(columns, ", ")
-		return "UPDATE " + table + " SET " + sets + " WHERE " + equals(s.Keys, " AND ")
+		return "UPDATE " + table + " SET " + s.equals(columns, 0, ", ") + " WHERE " + s.equals(s.Keys, len(columns), " AND ")
 	case remove:
 		rows := make([]string, n)
 		for i := range rows {
-			rows[i] = equals(s.Keys, " AND ")
+			rows[i] = s.equals(s.Keys, i*len(s.Keys), " AND ")
 		}
 		return "DELETE FROM " + table + " WHERE " + strings.Join(rows, " OR ")
 	}
@@ -115,6 +104,22 @@ func (s *sink) statement(v verb, n int) string {
 	return b.String()
 }
 
+// equal returns the term that compares an input column with argument n, or sets it.
+func (s *sink) equal(column, n int) string {
+	c := s.Input.Columns[column]
+	c.Name = "" // it describes the input, not the table
+	return s.Dialect.Quote(s.Columns[column]) + " = " + s.Dialect.Compared(n, c)
+}
+
+// equals joins the terms for some columns, whose arguments follow some others.
+func (s *sink) equals(columns []int, others int, between string) string {
+	terms := make([]string, len(columns))
+	for i, c := range columns {
+		terms[i] = s.equal(c, others+i+1)
+	}
+	return strings.Join(terms, between)
+}
+
 // prepared is a prepared statement. It bypasses database/sql, which would copy and convert the arguments.
 type prepared struct {
 	text string
@@ -124,7 +129,7 @@ type prepared struct {
 
 // prepare returns the statement for n rows. It is prepared on first use.
 func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, error) {
-	name := fmt.Sprint(v, n)
+	name := fmt.Sprint(v, n, w.s.Computed)
 	if p := w.statements[name]; p != nil {
 		return p, nil
 	}

@@ -2,6 +2,7 @@ package jdbc
 
 import (
 	"bytes"
+	"context"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -53,4 +54,37 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 		}
 	}
 	return out
+}
+
+// updateRow updates the row with the key of a row of b, if there is one. Its unchanged columns are left out.
+func (w *tableWriter) updateRow(ctx context.Context, b *record.Batch, row int) error {
+	all := w.s
+	defer func() { w.s = all }()
+	some := *all
+	some.Computed = slices.Concat(all.Computed, b.Note(row).Unchanged)
+	w.s = &some
+	return w.writeRun(ctx, b, change, []int{row})
+}
+
+// moveRow gives a row of the table the key of the next row of b, so that foreign keys do what they did in the source. It returns false if
+// the database refuses that.
+func (w *tableWriter) moveRow(ctx context.Context, b *record.Batch, row int) (bool, error) {
+	s := w.s
+	old, oldInvalid := w.values(b, row, s.Keys)
+	next, nextInvalid := w.values(b, row+1, s.Keys)
+	if oldInvalid != nil || nextInvalid != nil || !w.d.Savepoints() { // the delete or the insert is rejected
+		return false, nil
+	}
+	if err := w.exec(ctx, "SAVEPOINT seikan_move"); err != nil {
+		return false, err
+	}
+	statement := "UPDATE " + w.d.Table(s.Path) + " SET " + s.equals(s.Keys, 0, ", ") + " WHERE " + s.equals(s.Keys, len(s.Keys), " AND ")
+	_, err := w.conn.ExecContext(ctx, statement, append(next, old...)...)
+	switch kind := w.d.Classify(err); {
+	case err == nil:
+		return true, w.exec(ctx, "RELEASE SAVEPOINT seikan_move")
+	case kind == dialect.RejectedRow || kind == dialect.Permanent:
+		return false, w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_move")
+	}
+	return false, dialect.Failed(w.d, err, statement)
 }

@@ -34,7 +34,13 @@ type tableWriter struct {
 	fold     folding
 	keys     keyRecorder
 
-	held, decided bool // s is the table of held rows; it is known whether rows are held, see held.go
+	ties
+	untied     bool        // the foreign keys have been read again for this transaction, see keepOrder
+	collisions []collision // see displace.go
+	displaced  bool
+
+	held, decided bool         // s is the table of held rows; it is known whether rows are held, see held.go
+	holder        *tableWriter // writes the held rows of change data capture, see held_changes.go; or nil
 }
 
 func (w *tableWriter) stages() bool { return w.stager != nil }
@@ -68,7 +74,10 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 		return err
 	}
 	err := w.setInfo(info)
-	w.described, w.narrow = true, w.s.narrowColumns(info)
+	if w.described, w.narrow = true, w.s.narrowColumns(info); w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+		w.holder = w.newHolder()
+	}
 	return err
 }
 
@@ -105,14 +114,24 @@ func (w *tableWriter) closeStatements() (err error) {
 	for _, p := range w.statements {
 		err = errors.Join(err, p.stmt.Close())
 	}
+	if w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+	}
 	w.statements, w.bulk, w.bulkOf, w.run, w.inserts, w.fold.seen = nil, nil, nil, nil, nil, nil
 	return errors.Join(err, w.forgetKeys())
 }
 
 // committed ends the table's part of a transaction.
 func (w *tableWriter) committed() {
-	w.careful, w.rejected = false, nil
+	w.careful, w.rejected, w.untied = false, nil, false
 	w.fold.reset()
+	if w.link != nil {
+		w.link.strict = false
+	}
+	if w.holder != nil {
+		w.holder.committed()
+	}
+	w.decided = w.decided && !w.s.block.captured
 	if g := w.stager; g != nil && w.s == g.staging {
 		g.created, g.rows = true, true
 	}
@@ -128,43 +147,31 @@ func (w *tableWriter) release() {
 
 // writeRows writes the buffered rows.
 func (w *tableWriter) writeRows(ctx context.Context) error {
+	if err := w.begin(ctx); err != nil {
+		return err
+	}
+	return w.writePending(ctx)
+}
+
+// begin starts the table's part of a transaction, or starts it again.
+func (w *tableWriter) begin(ctx context.Context) error {
 	if !w.described && w.s.own == nil {
 		if err := w.adapt(nil); err != nil {
 			return err
 		}
 	}
-	w.rejected, w.inserts = nil, w.inserts[:0]
-	if w.bulk != nil {
-		w.bulk.Begin()
+	w.rejected, w.collisions, w.inserts, w.careful = nil, nil, w.inserts[:0], w.careful || w.holder != nil
+	if w.d.Savepoints() && (w.careful || !w.d.AbortsOnError()) { // see transactionOpen
+		return w.exec(ctx, "SAVEPOINT seikan_rows")
 	}
-	if w.d.Savepoints() {
-		if err := w.exec(ctx, "SAVEPOINT seikan_rows"); err != nil {
-			return err
-		}
-	}
-	return w.writePending(ctx)
-}
-
-// writeNested is writeRows in a transaction that has rows of other tables. They stay if this table must be written again.
-func (w *tableWriter) writeNested(ctx context.Context) error {
-	if err := w.exec(ctx, "SAVEPOINT seikan_table"); err != nil {
-		return err
-	}
-	for races := 0; ; {
-		err := w.writeRows(ctx)
-		if errors.Is(err, dialect.ErrRaced) {
-			races++
-		} else if !errors.Is(err, errAnotherWay) || errors.Is(err, errOrphan) {
-			return err
-		}
-		if races == dialect.MaxRaces || w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_table") != nil {
-			return err
-		}
-	}
+	return nil
 }
 
 func (w *tableWriter) writePending(ctx context.Context) error {
-	if w.held && w.hasChanges() {
+	if w.holder != nil {
+		return w.writeHeld(ctx)
+	}
+	if w.held && slices.ContainsFunc(w.pending, isChanges) {
 		return errHeldChange
 	}
 	if err := w.inspectPending(ctx); err != nil {
@@ -192,7 +199,7 @@ func (w *tableWriter) carefully(refused error) error {
 
 // savepoint prepares for a statement that may fail.
 func (w *tableWriter) savepoint(ctx context.Context) error {
-	if !w.careful || !w.s.Dialect.Savepoints() {
+	if !w.careful || !w.s.Dialect.Savepoints() || !w.s.Dialect.AbortsOnError() {
 		return nil
 	}
 	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
@@ -250,7 +257,7 @@ func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	case record.Delete:
 		return remove, true
 	case record.UpdateAfter:
-		if !s.Upsert && !s.InsertOnly {
+		if !s.Upsert && !s.InsertOnly || b.Note(i).Unchanged != nil {
 			return change, true
 		}
 	}
@@ -303,9 +310,16 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 	if err := w.insert(ctx); err != nil {
 		return err
 	}
-	err := w.writeRun(ctx, b, v, rows)
 	w.run = rows[:0]
-	return err
+	if v == remove || b.Notes == nil {
+		return w.writeRun(ctx, b, v, rows)
+	}
+	for _, row := range rows {
+		if err := w.updateRow(ctx, b, row); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {

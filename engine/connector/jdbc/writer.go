@@ -1,7 +1,6 @@
 package jdbc
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,10 +13,12 @@ import (
 )
 
 const (
-	// tablesPerTransaction limits the locks and savepoints of a transaction.
+	// tablesPerTransaction limits the locks and savepoints of a transaction, unless one of the source has more.
 	tablesPerTransaction = 50
 	// maxOpenTables limits the tables that keep prepared statements and buffers between transactions.
 	maxOpenTables = 100
+	// transactionBytes is the size at which a transaction of the source is cut.
+	transactionBytes = 32 << 20
 )
 
 // writer collects the batches of all its tables and writes them in shared transactions, table by table. No transaction stays open between
@@ -36,8 +37,16 @@ type writer struct {
 	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
 	writing *tableWriter          // whose statements are running; nil for those of all tables
 
-	postponed bool                  // see postponeLinked
-	refers    map[*tableWriter]bool // tables with a foreign key to one of the job; nil until a row is refused
+	arrivals  []arrival // the buffered batches
+	window    int       // of the next one
+	changes   bool      // their order matters
+	continues bool      // they end within a transaction of the source
+	tied      bool      // the ties of the tables are known
+	nests     bool      // each unit of the transaction has a savepoint; changes do without until one has failed
+
+	postponed bool   // see postponeLinked
+	log       string // the split for which the holders are known, see held_changes.go
+	holds     bool   // a table has one
 
 	actions []action // see prune.go
 
@@ -105,11 +114,24 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 
 // Write implements plugin.MultiTableWriter.
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
-	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.positions.withinBatch() {
+	if b.FromLog && w.task.Replica == 0 {
+		if err := w.followLog(ctx, b); err != nil {
+			w.failed = true
+			return err
+		}
+	}
+	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.continues && !w.positions.withinBatch() {
 		if err := w.flush(ctx); err != nil {
 			return err
 		}
 	}
+	limit := int64(transactionBytes)
+	if b.Continues && b.Data != nil && !b.To.After(b.From) { // the next batch has rows of another table that came between these
+		limit *= 2
+	} else {
+		defer func() { w.window++ }()
+	}
+	w.continues = b.Continues && w.bytes+b.Bytes < limit
 	if w.positions != nil {
 		return w.writeUnknown(ctx, table, b)
 	}
@@ -127,14 +149,15 @@ func (w *writer) add(table int, b *record.Batch) {
 		w.waiting = append(w.waiting, t)
 	}
 	b.Retain()
-	t.pending = append(t.pending, t.s.rekeyed(b))
+	b = t.s.rekeyed(b)
+	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, arrival{t, b, w.window}), w.changes || isChanges(b)
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes
 }
 
 func (w *writer) flushIfFull(ctx context.Context, last *record.Batch) error {
-	if w.pace.full(w.first.batchRows, w.rows, w.bytes, last.To.Done) {
+	if !w.continues && w.pace.full(w.first.batchRows, w.rows, w.bytes, last.To.Done) {
 		return w.flush(ctx)
 	}
 	return nil
@@ -146,6 +169,9 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		return nil, err
 	}
 	if err := w.act(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.forgetHolders(); err != nil {
 		return nil, err
 	}
 	if barrier.Kind != record.CompletedPoint {
@@ -204,7 +230,17 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	for _, o := range others { // the names of the columns may change
 		o.described = false
 	}
-	return t.changeSchema(ctx, change, others)
+	if len(change.Changes) > 0 {
+		if err := w.findHolders(ctx); err != nil {
+			return err
+		}
+		if t.holder != nil {
+			if err := t.holder.changeSchema(ctx, change, nil); err != nil {
+				return t.blame(err)
+			}
+		}
+	}
+	return t.blame(t.changeSchema(ctx, change, others))
 }
 
 // Close implements plugin.MultiTableWriter.
@@ -240,20 +276,25 @@ func (w *writer) flush(ctx context.Context) error {
 	if err == nil {
 		err = w.openTables(ctx)
 	}
+	if err == nil && w.changes {
+		err = w.tie(ctx)
+	}
 	grows := !slices.ContainsFunc(w.waiting, (*tableWriter).folds)
-	for rest := w.waiting; err == nil; {
-		n := len(rest)
-		if !w.d.Savepoints() { // a table could not be repeated alone; such a database keeps no ledger
-			n = 1
+	commit := func(only *unit, tables []*tableWriter) {
+		if err == nil {
+			err = w.commit(ctx, only)
 		}
-		err = w.commit(ctx, rest[:n])
-		for _, t := range rest[:n] {
+		for _, t := range tables {
 			if grows = grows && t.mayGrow(); err == nil {
 				t.committed()
 			}
 		}
-		if rest = rest[n:]; len(rest) == 0 {
-			break
+	}
+	if w.d.Savepoints() {
+		commit(nil, w.waiting)
+	} else { // a table could not be repeated alone; such a database keeps no ledger
+		for _, u := range w.units() {
+			commit(u, u.tables)
 		}
 	}
 	if err != nil {
@@ -263,7 +304,7 @@ func (w *writer) flush(ctx context.Context) error {
 	w.pace = w.pace.after(began, time.Now(), grows)
 	w.positions.committed()
 	err = w.closeUnused()
-	w.waiting, w.rows, w.bytes = w.waiting[:0], 0, 0
+	w.waiting, w.arrivals, w.rows, w.bytes, w.changes = w.waiting[:0], nil, 0, 0, false
 	return err
 }
 
@@ -286,14 +327,14 @@ func (w *writer) openTables(ctx context.Context) error {
 			return err
 		}
 		if err := t.adapt(infos[i]); err != nil {
-			return err
+			return t.blame(err)
 		}
 	}
 	for _, t := range w.waiting {
 		// In MySQL, creating the staging table would commit the rows of other tables. Elsewhere, writers could deadlock.
 		if g := t.stager; g != nil && !g.created && !g.direct && len(w.waiting) > 1 {
 			if err := t.openStaging(ctx); err != nil {
-				return fmt.Errorf("writing table %s: %w", t.s.table(), err)
+				return t.blame(fmt.Errorf("writing table %s: %w", t.s.table(), err))
 			}
 		}
 	}
@@ -305,88 +346,15 @@ func (w *writer) closeUnused() (err error) {
 	if len(w.open) <= maxOpenTables {
 		return nil
 	}
+	used := make(map[*tableWriter]bool, len(w.waiting))
+	for _, t := range w.waiting {
+		used[t] = true
+	}
 	for t := range w.open {
-		if !slices.Contains(w.waiting, t) {
+		if !used[t] {
 			err = errors.Join(err, t.closeStatements())
 			delete(w.open, t)
 		}
 	}
 	return err
-}
-
-// commit writes the rows of tables in one transaction.
-func (w *writer) commit(ctx context.Context, tables []*tableWriter) error {
-	for try := 0; ; try++ {
-		w.writing = nil
-		err := w.transaction(ctx, func(ctx context.Context) error { return w.writeAll(ctx, tables) })
-		if isOrphan(w.d, err) {
-			again, failed := w.hold(ctx, tables)
-			if err = cmp.Or(failed, err); again {
-				err = errAnotherWay
-			}
-		}
-		switch {
-		case err == nil:
-			return nil
-		case errors.Is(err, errAnotherWay):
-			try--
-		case try < w.first.retries && w.d.Classify(err) == dialect.Locked:
-		case try > 0:
-			return fmt.Errorf("writing %s, %d times: %w", w.subject(tables), try+1, err)
-		default:
-			return fmt.Errorf("writing %s: %w", w.subject(tables), err)
-		}
-	}
-}
-
-// subject names what a failed transaction was writing.
-func (w *writer) subject(tables []*tableWriter) string {
-	switch {
-	case w.writing != nil:
-		return "table " + w.writing.s.table()
-	case len(tables) == 0:
-		return "ledger table " + w.first.ledger
-	case len(tables) == 1:
-		return "table " + tables[0].s.table()
-	}
-	return fmt.Sprintf("table %s and %d more", tables[0].s.table(), len(tables)-1)
-}
-
-func (w *writer) writeAll(ctx context.Context, tables []*tableWriter) error {
-	for _, w.writing = range tables {
-		if w.writing.stages() {
-			if err := w.writing.choose(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	for i, t := range tables {
-		write := t.writeNested
-		if w.writing = t; i == 0 { // repeating the whole transaction costs no more
-			write = t.writeRows
-		}
-		if err := write(ctx); err != nil {
-			return err
-		}
-	}
-	for _, w.writing = range tables {
-		if err := w.writing.recordKeys(ctx); err != nil {
-			return err
-		}
-	}
-	w.writing = nil
-	if w.record != nil {
-		if err := w.record(ctx); err != nil {
-			return err
-		}
-	}
-	for _, w.writing = range tables {
-		for _, row := range w.writing.rejected {
-			if err := w.task.Dirty(ctx, row); err != nil {
-				return err
-			}
-		}
-	}
-	w.writing = nil
-	return nil
 }

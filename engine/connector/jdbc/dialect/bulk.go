@@ -16,8 +16,6 @@ type BulkWriter interface {
 
 // BulkTable writes many rows to a table, inside of a transaction.
 type BulkTable interface {
-	// Begin is called at the start of each transaction.
-	Begin()
 	// Put inserts the rows, or upserts them if the sink has a key. It leaves out rows that it cannot send, and
 	// calls refuse for them. If the database refuses a row, put returns its number among all rows, or -1 if that is not known.
 	Put(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) (bad int, err error)
@@ -59,6 +57,12 @@ var ErrNoBulk = errors.New("the bulk path is closed")
 type GrowingTable interface {
 	// Grows reports whether that is so for the way in which it writes at the moment.
 	Grows() bool
+}
+
+// ChangingTable is a BulkTable that has a better way for rows whose keys differ and probably exist, however few they are.
+type ChangingTable interface {
+	// ForChanges returns that way, or nil.
+	ForChanges() BulkTable
 }
 
 // RequiredTable is a BulkTable that may have to write even a single row.

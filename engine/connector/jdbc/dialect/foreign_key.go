@@ -174,6 +174,45 @@ func (m Moves) findOrphan(ctx context.Context, conn *sql.Conn, k ForeignKey, chi
 		"replace both tables in one sink, or delete such rows first", row, key, k.ParentPath))
 }
 
+// Cascade applies ON DELETE CASCADE and SET NULL to the staged rows whose parents are missing. The database could not do so when these
+// were deleted, and the log of MySQL has no such changes.
+func (m Moves) Cascade(ctx context.Context, conn *sql.Conn) error {
+	d, staged := m.Dialect, map[int]string{}
+	for _, t := range m.Tables {
+		staged[t.Index] = d.Table(t.From)
+	}
+	for again := true; again; {
+		again = false
+		for _, k := range m.ForeignKeys {
+			child := staged[k.From]
+			if child == "" || k.To == Outside || k.OnDelete != "CASCADE" && k.OnDelete != "SET NULL" {
+				continue
+			}
+			columns, statement := QuoteAll(d, k.Columns), "DELETE FROM "+child
+			if k.OnDelete == "SET NULL" {
+				statement = "UPDATE " + child + " SET " + strings.Join(columns, " = NULL, ") + " = NULL"
+			}
+			statement += " WHERE " + strings.Join(columns, " IS NOT NULL AND ") + " IS NOT NULL AND " + lacks(d, d.Table(k.ParentPath), k.ParentColumns, child, k.Columns)
+			if parent := staged[k.To]; parent != "" {
+				if k.To == k.From { // MySQL reads the table that it changes only through a copy
+					parent = "(SELECT DISTINCT " + strings.Join(QuoteAll(d, k.ParentColumns), ", ") + " FROM " + parent + ")"
+				}
+				statement += " AND " + lacks(d, parent, k.ParentColumns, child, k.Columns)
+			}
+			result, err := conn.ExecContext(ctx, statement)
+			if err != nil {
+				return Failed(d, err, statement)
+			}
+			if n, err := result.RowsAffected(); err == nil && n > 0 {
+				again = true
+				m.Log.Warn("copied rows refer to rows that the target does not have, so the action of their foreign key is applied",
+					"table", k.ChildPath.String(), "parent", k.ParentPath.String(), "action", k.OnDelete, "rows", n)
+			}
+		}
+	}
+	return nil
+}
+
 // Drop drops the staging tables.
 func (m Moves) Drop(ctx context.Context, conn *sql.Conn) error {
 	for _, t := range m.Tables {

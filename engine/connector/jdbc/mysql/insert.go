@@ -80,8 +80,6 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 	return t, nil
 }
 
-func (*mysqlTable) Begin() {}
-
 // Required implements dialect.RequiredTable.
 func (t *mysqlTable) Required() bool { return t.required || t.final }
 

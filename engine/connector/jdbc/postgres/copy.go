@@ -8,6 +8,7 @@ import (
 	"hash/fnv"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,10 +34,8 @@ type pgTable struct {
 	straight bool // there is no temporary table: rows with known keys are written by statements
 	repeated bool // keys may occur several times in a COPY
 	staging  string
-	used     map[string]bool // temporary tables that may have rows of this transaction
+	changes  *arrayTable // or nil
 }
-
-func (t *pgTable) Begin() { clear(t.used) }
 
 func (t *pgTable) Grows() bool { return !t.merges && t.d.target.Product == jdbcurl.PostgreSQL }
 
@@ -58,30 +57,34 @@ type pgEncoder interface {
 
 func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (dialect.BulkTable, error) {
 	// COPY refuses views and tables with row-level security, and ignores rules. The types are those below domains.
-	const list = `SELECT a.attname, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END, c.relkind IN ('r', 'p') AND NOT c.relhasrules AND NOT row_security_active(c.oid)
-FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid WHERE c.oid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped`
+	const list = `SELECT a.attname, b.oid, b.typname, c.relkind IN ('r', 'p') AND NOT c.relhasrules AND NOT row_security_active(c.oid)
+FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
+JOIN pg_type b ON b.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END WHERE c.oid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped`
 	rows, err := conn.QueryContext(ctx, list, d.Table(s.Path))
 	if err != nil {
 		return nil, dialect.Failed(d, err, list)
 	}
 	defer rows.Close()
-	types := map[string]uint32{}
+	types, typeNames := map[string]uint32{}, map[string]string{}
 	for rows.Next() {
-		var name string
+		var name, typeName string
 		var oid uint32
 		var possible bool
-		if err := rows.Scan(&name, &oid, &possible); err != nil {
+		if err := rows.Scan(&name, &oid, &typeName, &possible); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
 		if !possible {
 			return nil, rows.Close()
 		}
-		types[name] = oid
+		types[name], typeNames[name] = oid, typeName
 	}
 	if err := rows.Err(); err != nil {
 		return nil, dialect.Failed(d, err, list)
 	}
 	if t := d.copier(conn, s, types); t != nil {
+		if d.target.Product == jdbcurl.PostgreSQL {
+			t.changes = t.arrayTable(typeNames)
+		}
 		return t, nil
 	}
 	return nil, nil
@@ -94,7 +97,7 @@ func (d family) copier(conn *sql.Conn, s *dialect.Target, types map[string]uint3
 	if c == nil {
 		return nil
 	}
-	t := &pgTable{pgCopy: c, s: s, upserts: s.Upserts(), used: map[string]bool{}}
+	t := &pgTable{pgCopy: c, s: s, upserts: s.Upserts()}
 	if t.upserts {
 		t.keys = d.newCopy(conn, s, s.Keys, types)
 		t.merges, t.repeated = deletesFirst(s), deletesFirst(s) // a deferred key would be checked too late to change the way
@@ -178,11 +181,14 @@ const keptTemporaries = 8
 
 // stage prepares an empty temporary table with some of the table's columns.
 func (t *pgTable) stage(ctx context.Context, name, columns string) error {
-	onCommit := "DROP"
+	onCommit, used := "DROP", false
 	_ = t.conn.Raw(func(session any) error { // a lost connection fails below
 		c := session.(*pgConn)
 		if c.kept == nil {
 			c.kept = map[string]bool{}
+		}
+		if used = slices.Contains(c.used, name); !used {
+			c.used = append(c.used, name)
 		}
 		if c.kept[name] || len(c.kept) < keptTemporaries {
 			c.kept[name], onCommit = true, "DELETE ROWS"
@@ -190,7 +196,7 @@ func (t *pgTable) stage(ctx context.Context, name, columns string) error {
 		return nil
 	})
 	prepare := fmt.Sprintf("CREATE TEMPORARY TABLE IF NOT EXISTS %s ON COMMIT %s AS SELECT %s FROM %s WITH NO DATA", name, onCommit, columns, t.d.Table(t.s.Path))
-	if t.used[name] {
+	if used {
 		prepare += "; TRUNCATE pg_temp." + name
 	}
 	if _, err := t.conn.ExecContext(ctx, prepare); err != nil {
@@ -199,7 +205,6 @@ func (t *pgTable) stage(ctx context.Context, name, columns string) error {
 		}
 		return dialect.Failed(t.d, err, prepare)
 	}
-	t.used[name] = true
 	return nil
 }
 

@@ -82,6 +82,7 @@ type pgConn struct {
 	*pgconn.PgConn
 	temporary bool            // there may be temporary tables
 	kept      map[string]bool // temporary tables that outlast their transaction, see pgTable.stage
+	used      []string        // temporary tables that may have rows of this transaction; tables with one target share them
 	local     string          // settings for each transaction, see setUp; empty if the session has them
 	entered   bool
 }
@@ -118,6 +119,9 @@ func (c *pgConn) IsValid() bool { return !c.IsClosed() && c.TxStatus() == 'I' }
 func (c *pgConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
 	if c.IsClosed() {
 		return nil, errLost
+	}
+	if c.TxStatus() == 'I' {
+		c.used = c.used[:0]
 	}
 	c.temporary = c.temporary || strings.HasPrefix(query, "CREATE TEMPORARY")
 	if len(args) == 0 {
