@@ -203,17 +203,17 @@ type dataType struct {
 	Domain   string // the name of the type itself, if it is a domain
 	Required bool   // a domain is NOT NULL
 	Text     bool   // the log has its values as their texts
-	// Unsendable says that the type has a binary format, but contains one that has none. The server then fails to send its values.
-	Unsendable bool
+	Texts    bool   // it is an array of enums or texts
 	// Members are what the texts of values depend on: the labels of the enums in the type, and the fields of its composite types.
 	Members   []string
-	Checksums []uint32 // of the members
+	Checksums []uint32        // of the members
+	labels    map[string]bool // of the enums
 }
 
 var typeQuery = `SELECT c.type, c.modifier, (SELECT to_json(t) FROM (SELECT b.oid::int8 AS base, base.modifier, format_type(b.oid, base.modifier) AS source, base.required,
   CASE WHEN b.oid <> c.type THEN format_type(c.type, c.modifier) END AS domain,
   b.typsend::text IN ('-', 'textsend', 'varcharsend', 'bpcharsend', 'namesend', 'enum_send', 'json_send', 'xml_send') AS text,
-  b.typsend::text <> '-' AND EXISTS (SELECT FROM pg_type WHERE oid = ANY (inside.types) AND typsend::text = '-') AS unsendable,
+  b.typsend::text = 'array_send' AND (SELECT typsend::text IN ('textsend', 'varcharsend', 'enum_send') FROM pg_type WHERE oid = b.typelem) AS texts,
   array(SELECT oid || ' ' || enumlabel FROM pg_enum WHERE enumtypid = ANY (inside.types)
     UNION ALL SELECT attrelid || ' ' || string_agg(attnum::text, ' ' ORDER BY attnum) FROM pg_attribute
     WHERE attrelid = ANY (array(SELECT typrelid FROM pg_type WHERE oid = ANY (inside.types))) AND attnum > 0 AND NOT attisdropped GROUP BY attrelid ORDER BY 1) AS members
@@ -234,10 +234,11 @@ func (s *session) types(ctx context.Context, into map[typeID]*dataType) error {
 		if _, err := fmt.Sscan(string(row[0])+" "+string(row[1]), &id.oid, &id.modifier); err != nil || row[2] == nil {
 			return err
 		}
-		t := new(dataType)
+		t := &dataType{labels: map[string]bool{}}
 		err := json.Unmarshal(row[2], t)
 		for _, m := range t.Members {
-			t.Checksums = append(t.Checksums, crc32.ChecksumIEEE([]byte(m)))
+			_, label, _ := strings.Cut(m, " ")
+			t.Checksums, t.labels[label] = append(t.Checksums, crc32.ChecksumIEEE([]byte(m))), true
 		}
 		into[id] = t
 		return err

@@ -18,27 +18,16 @@ type missing struct {
 	xid    uint32 // of its transaction
 }
 
-// foreign is a value in a binary format that only the server knows.
-type foreign struct {
-	value *[]byte
-	oid   uint32
-}
-
-// Limits of the server: parameters of a statement, and columns of a result.
-const (
-	maxParameters = 65535
-	maxColumns    = 1600
-)
+// maxParameters is the server's limit for a statement.
+const maxParameters = 65535
 
 // complete adds to a chunk what the log does not have.
 func (s *stream) complete(c *chunk) error {
-	for rest := c.foreign; len(rest) > 0; {
-		n := min(len(rest), maxColumns)
-		if err := s.catalog.texts(s.ctx, rest[:n]); err != nil {
-			return err
-		}
-		rest = rest[n:]
+	failed, err := s.convert(c.foreign)
+	if err != nil {
+		return err
 	}
+	defer c.announce(failed, func(table int) string { return s.tables[table].Table() })
 	if len(c.missing) > 0 {
 		if err := s.catalog.awaitVisible(s.ctx, c.missing); err != nil {
 			return err
@@ -56,25 +45,6 @@ func (s *stream) complete(c *chunk) error {
 		rest = rest[n:]
 	}
 	return nil
-}
-
-// texts has the server convert values to the texts that a query returns for them.
-func (s *session) texts(ctx context.Context, values []foreign) error {
-	raw, oids := make([][]byte, len(values)), make([]uint32, len(values))
-	statement := []byte("SELECT ")
-	for i, v := range values {
-		if i > 0 {
-			statement = append(statement, ',')
-		}
-		statement = strconv.AppendInt(append(statement, '$'), int64(i+1), 10)
-		raw[i], oids[i] = *v.value, v.oid
-	}
-	return s.each(ctx, string(statement), raw, oids, nil, func(row [][]byte) error {
-		for i, v := range values {
-			*v.value = append([]byte{}, row[i]...)
-		}
-		return nil
-	})
 }
 
 // current fills in values from the table, as they are by now. The session must see the updates, so that the values are not older

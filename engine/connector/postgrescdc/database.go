@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc"
@@ -16,14 +17,17 @@ import (
 type database struct {
 	conn        *jdbc.Connection
 	job         string // its ID; empty while a file is only checked
+	identity    string // what the same jobs have in common, see claim; empty while a file is only checked
+	resumes     bool   // it has a checkpoint
 	user        string
 	mirror      bool // the job must see every row and every change
 	slot        string
 	keep        bool // the job wants what the slot has, although another job has left it
 	publication publication
 	log         *slog.Logger
-	warned      sync.Map // warnings about tables that log already has
-	reported    sync.Map // by table: when its gap was last reported
+	warned      sync.Map    // warnings about tables that log already has
+	reported    sync.Map    // by table: when its gap was last reported
+	text        atomic.Bool // the log has values that the server cannot send in binary format
 }
 
 // ask returns the only value of a query.

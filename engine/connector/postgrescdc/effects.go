@@ -35,15 +35,15 @@ func (d definition) atCatalog(e *entry, empty map[uint32]bool) *change {
 	} else {
 		c = d.replacedBy(columns)
 	}
-	if d.Doubt {
-		c.note(cdc.Rewrites, "columns were dropped and added, and the log does not tell them apart")
+	if d.Doubt != "" {
+		c.note(cdc.Rewrites, d.Doubt)
 	}
 	for i, a := range columns {
 		c.schema.Columns[i].NotNull = a.NotNull
 	}
 	c.setKeys(c.keys(e))
 	c.adopt(e)
-	c.Last, c.Assumed, c.Doubt = e.Last, false, false
+	c.Last, c.Assumed, c.Doubt = e.Last, false, ""
 	return c
 }
 
@@ -141,7 +141,9 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	} else if c.effect != 0 && e != nil && e.Kind != "p" { // a copy that starts here covers each rewrite up to e
 		c.Parts = []storage{e.Parts[0].storage}
 	}
-	c.OID, c.Doubt = oid, c.Doubt || doubt && same
+	if c.OID = oid; doubt && same {
+		c.Doubt = "columns were dropped and added, and the log does not tell them apart"
+	}
 	key, others := c.schema.PrimaryKey, c.schema.Constraints
 	var next *record.PrimaryKey
 	if e != nil {
@@ -180,7 +182,7 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 	if from >= 0 {
 		was, old := d.Columns[from], d.schema.Columns[from]
 		if a.NotNull = old.NotNull && (a.NotNull || e == nil); was.Type == a.Type && was.Modifier == a.Modifier {
-			a.Stamp, a.Collation, a.typ = was.Stamp, was.Collation, &dataType{Base: was.Base, Text: was.Text, Source: old.Source, Checksums: was.Members}
+			a.Stamp, a.Collation, a.typ = was.Stamp, was.Collation, &dataType{Base: was.Base, Text: was.Text, Texts: was.Texts, Source: old.Source, Checksums: was.Members}
 		}
 	}
 	if a.typ == nil {

@@ -33,8 +33,8 @@ type facts struct {
 
 	// Assumed says that the facts are newer than the columns, because an earlier release stored none.
 	Assumed bool `json:"assumed,omitempty"`
-	// Doubt says that values may have gone into the wrong column, because the log has only the names of columns.
-	Doubt bool `json:"doubt,omitempty"`
+	// Doubt says why rows that the log has given may be wrong by the time it reaches the catalog, which will not show that.
+	Doubt string `json:"doubt,omitempty"`
 	// Since is where the definition begins, if that is within a transaction.
 	Since position `json:"since,omitzero"`
 }
@@ -53,6 +53,7 @@ type columnFacts struct {
 	Modifier  int32    `json:"m"`
 	Base      uint32   `json:"b"`
 	Text      bool     `json:"x,omitempty"`
+	Texts     bool     `json:"a,omitempty"`
 	Collation string   `json:"c,omitempty"`
 	Stamp     string   `json:"s,omitempty"`
 	Members   []uint32 `json:"e,omitempty"` // checksums
@@ -118,7 +119,7 @@ func (t *dataType) declares(c record.Column) bool {
 }
 
 func (a *attribute) facts() columnFacts {
-	return columnFacts{Number: a.Number, Type: a.Type, Modifier: a.Modifier, Base: a.typ.Base, Text: a.typ.Text, Collation: a.Collation, Stamp: a.Stamp, Members: a.typ.Checksums}
+	return columnFacts{Number: a.Number, Type: a.Type, Modifier: a.Modifier, Base: a.typ.Base, Text: a.typ.Text, Texts: a.typ.Texts, Collation: a.Collation, Stamp: a.Stamp, Members: a.typ.Checksums}
 }
 
 // adopt takes the facts of an entry that are not about columns.

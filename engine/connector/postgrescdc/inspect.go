@@ -25,7 +25,25 @@ func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*
 	if err := db.conn.Do(ctx, i.server); err != nil {
 		return err
 	}
+	if err := db.conn.Do(ctx, i.slot); err != nil {
+		return err
+	}
 	return i.tables(ctx, tables, entries)
+}
+
+// slot checks that the job takes no slot from another one. A file that is only checked may be that of the slot's owner.
+func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
+	db := i.db
+	s, err := db.slotState(ctx, conn)
+	if err != nil {
+		return err
+	}
+	if why, help := db.refusal(s); why != "" {
+		i.Wrong("slot.name", help, "%s", why)
+	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keep && s.owner.job != db.job {
+		i.Warn("slot.name", "each job needs a slot.name of its own", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
+	}
+	return nil
 }
 
 // tables checks the tables, and returns all that was found.

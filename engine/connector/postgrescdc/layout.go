@@ -15,7 +15,9 @@ type layout struct {
 	columns      []column
 	from         []int   // where the row in the log has each column of the table
 	straight     bool    // at the same places
-	foreign      []int   // columns whose binary format only the server knows
+	foreign      []int   // columns that the server must convert
+	arrays       []int   // columns for arrayText
+	enums        []int   // columns whose values are labels of an enum
 	key          []int   // columns that identify a row
 	unidentified string  // the first of them that old rows do not have
 	selects      string  // the query for current values, up to the keys
@@ -27,10 +29,9 @@ type layout struct {
 type column struct {
 	oid  uint32 // of the base type, if it is a domain
 	sent uint32 // the type in which the server takes its values back; not the domain, whose constraints they may violate by now
-	text bool   // the log has its text
 }
 
-func layoutOf(d definition, rel *relation) (*layout, error) {
+func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 	t := d.schema
 	l := &layout{table: quoted(rel.schema, rel.name), straight: len(t.Columns) == len(rel.columns), formats: []int16{1}}
 	for i, c := range t.Columns {
@@ -39,9 +40,15 @@ func layoutOf(d definition, rel *relation) (*layout, error) {
 		if at < 0 {
 			return nil, fmt.Errorf("the log does not have column %s", c.Name)
 		}
-		l.from, l.columns, l.straight = append(l.from, at), append(l.columns, column{oid: f.Base, sent: f.Base, text: f.Text}), l.straight && at == i
+		l.from, l.columns, l.straight = append(l.from, at), append(l.columns, column{oid: f.Base, sent: f.Base}), l.straight && at == i
 		format := pgbinary.Formats([]pgbinary.Column{{OID: f.Base, Type: c.Type, Verbatim: c.Verbatim}})[0]
-		if l.formats = append(l.formats, format); format == 0 && !f.Text {
+		switch l.formats = append(l.formats, format); {
+		case f.Text && len(f.Members) > 0:
+			l.enums = append(l.enums, i)
+		case f.Text, asText == (format == 0):
+		case f.Texts && !asText:
+			l.arrays = append(l.arrays, i)
+		default:
 			l.foreign = append(l.foreign, i)
 		}
 	}

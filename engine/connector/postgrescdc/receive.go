@@ -146,21 +146,25 @@ func (r *receiver) row(kind byte, in *input) error {
 			return err
 		}
 	}
-	switch {
-	case k.err != nil:
-		r.broken(k, k.err)
+	start := *in
+	switch err = k.err; {
+	case err != nil:
 	case kind != insertMessage && k.layout.unidentified != "":
-		r.broken(k, fmt.Errorf("the log does not say which rows were changed, because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
-			k.layout.unidentified, k.layout.table))
+		err = fmt.Errorf("the log does not say which rows were changed, because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
+			k.layout.unidentified, k.layout.table)
 	default:
-		if err := r.decode(kind, k, in); err != nil {
-			r.broken(k, err)
-		}
+		err = r.decode(kind, k, in)
+	}
+	if err != nil {
+		r.broken(k, err)
+		r.add(r.counted(kind, k, start.byte()))
+	} else if len(k.layout.enums) > 0 && kind != deleteMessage {
+		return r.checkLabels(k, r.chunk.events[len(r.chunk.events)-1].After)
 	}
 	return nil
 }
 
-// counted returns a change without values. The job has read it before, perhaps with other columns, and only counts its rows.
+// counted returns a change without values. The job only counts its rows: it has read them before, or has stopped the table.
 func (r *receiver) counted(kind byte, k *known, part byte) cdc.Event {
 	row := make([][]byte, len(r.tables[k.table].Columns))
 	switch {
@@ -206,7 +210,7 @@ func (r *receiver) decode(kind byte, k *known, in *input) error {
 			if isUnchanged(v) && e.Before[i] != nil {
 				e.After[i] = e.Before[i]
 				if slices.Contains(k.layout.foreign, i) {
-					r.chunk.foreign = append(r.chunk.foreign, foreign{value: &e.After[i], oid: k.layout.columns[i].sent})
+					r.chunk.foreign = append(r.chunk.foreign, foreign{value: &e.After[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events) - 1})
 				}
 			} else if isUnchanged(v) { // it was not null, but is not in the replica identity of the table or of its partition
 				lacks = true
@@ -236,7 +240,14 @@ func (r *receiver) values(k *known, in *input) (row [][]byte, lacks bool, err er
 	}
 	for _, i := range k.layout.foreign {
 		if v := row[i]; v != nil && !isUnchanged(v) {
-			r.chunk.foreign = append(r.chunk.foreign, foreign{value: &row[i], oid: k.layout.columns[i].sent})
+			r.chunk.foreign = append(r.chunk.foreign, foreign{value: &row[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events)})
+		}
+	}
+	for _, i := range k.layout.arrays {
+		if v := row[i]; v != nil && !isUnchanged(v) {
+			if row[i], err = arrayText(v); err != nil {
+				return nil, false, err
+			}
 		}
 	}
 	return row, lacks, nil

@@ -39,8 +39,8 @@ func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
-	owner, err := db.owner(ctx, conn)
-	if err != nil || owns && owner != db.mark() { // a job cannot mark a publication of somebody else
+	owner, _, err := db.owner(ctx, conn)
+	if err != nil || owns && owner.job != db.job { // a job cannot mark a publication of somebody else
 		return err
 	}
 	if err := db.remove(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers

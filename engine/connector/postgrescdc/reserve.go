@@ -13,50 +13,31 @@ import (
 	"seikan/engine/plugin"
 )
 
-// mark is the comment of a publication, by which a job knows its slot.
-func (db *database) mark() string { return "Seikan job " + db.job }
-
-// owner returns the mark of the job that has created the slot, or "".
-func (db *database) owner(ctx context.Context, conn *sql.Conn) (mark string, err error) {
-	err = db.ask(ctx, conn, &mark, "SELECT coalesce((SELECT obj_description(oid, 'pg_publication') FROM pg_publication WHERE pubname = $1), '')", db.publication.name)
-	return mark, err
-}
-
-// reserve returns where the log of the slot begins. It creates the slot if it does not exist, or if an earlier job has left it behind.
+// reserve returns where the log of the slot begins. It creates the slot if it does not exist, or if the same job has left it behind.
 func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset, err error) {
-	var slot string
-	const find = `SELECT coalesce((SELECT coalesce(confirmed_flush_lsn::text, '') || ' ' || coalesce(plugin, '') || ' ' || (database = current_database()) || ' ' || coalesce(wal_status, '')
-FROM pg_replication_slots WHERE slot_name = $1), '')`
-	if err := db.ask(ctx, conn, &slot, find, db.slot); err != nil {
-		return "", err
-	}
-	owner, err := db.owner(ctx, conn)
+	s, err := db.slotState(ctx, conn)
 	if err != nil {
 		return "", err
 	}
-	marks, err := db.ownsPublication(ctx, conn)
-	if err != nil {
-		return "", err
+	if why, help := db.refusal(s); why != "" {
+		return "", plugin.Permanent(errors.New(why + "; " + help))
 	}
-	marks = marks && db.publication.own // without a mark, the job cannot tell its own slot from that of an earlier job, and continues with it
-	if slot != "" {
-		parts := strings.Split(slot, " ")
-		switch {
-		case parts[1] != "pgoutput" || parts[2] != "true":
-			return "", plugin.Permanent(fmt.Errorf("slot %s is of another database or for another output plugin than pgoutput; set another slot.name, or SELECT pg_drop_replication_slot('%s')", db.slot, db.slot))
-		case parts[0] != "" && (owner == db.mark() || db.keep || !db.publication.own || !marks && parts[3] != "lost"):
-			return cdc.Offset(parts[0]), nil
-		case parts[0] != "" && db.log != nil:
-			db.log.Warn("the job takes over a replication slot; an earlier job that used it can no longer continue", "slot", db.slot, "earlier", owner)
+	if db.continues(s) {
+		if db.keep { // it stays what it was: a slot that somebody else manages
+			return cdc.Offset(s.confirmed), nil
 		}
+		return cdc.Offset(s.confirmed), db.claim(ctx, conn, s)
+	}
+	if s.confirmed != "" && db.log != nil {
+		db.log.Warn("the job starts over and takes over a replication slot; the earlier job that used it can no longer be restored", "slot", db.slot, "earlier", s.owner.job)
+	}
+	if s.exists {
 		if err := db.remove(ctx, conn); err != nil {
 			return "", fmt.Errorf("slot %s: %w", db.slot, err)
 		}
 	}
-	if marks {
-		if err := db.exec(ctx, conn, fmt.Sprintf("COMMENT ON PUBLICATION %s IS %s", quoted(db.publication.name), literal(db.mark()))); err != nil {
-			return "", err
-		}
+	if err := db.claim(ctx, conn, s); err != nil {
+		return "", err
 	}
 	// If the connection breaks, the next attempt knows whose session is still creating the slot.
 	if err := db.exec(ctx, conn, "SET application_name = "+literal(db.mark())); err != nil {

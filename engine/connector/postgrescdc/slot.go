@@ -21,11 +21,11 @@ import (
 const patience = 30 * time.Second
 
 // replicate opens the slot on a connection of its own.
-func (db *database) replicate(ctx context.Context, catalog *session, from lsn) (*pgconn.PgConn, error) {
+func (db *database) replicate(ctx context.Context, catalog *session, from lsn, text bool) (*pgconn.PgConn, error) {
 	if err := db.check(ctx, catalog, from); err != nil {
 		return nil, err
 	}
-	statement := db.statement(from)
+	statement := db.statement(from, text)
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
@@ -51,9 +51,9 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn) (
 }
 
 // statement returns the one that opens the slot. Protocol 1 has whole transactions, in the order of their commits.
-func (db *database) statement(from lsn) string {
+func (db *database) statement(from lsn, text bool) string {
 	publication := strings.ReplaceAll(quoted(db.publication.name), "'", "''")
-	return fmt.Sprintf("START_REPLICATION SLOT %s LOGICAL %s (proto_version '1', publication_names '%s', binary 'true')", quoted(db.slot), from, publication)
+	return fmt.Sprintf("START_REPLICATION SLOT %s LOGICAL %s (proto_version '1', publication_names '%s', binary '%t')", quoted(db.slot), from, publication, !text)
 }
 
 // begin lets the server send the log.

@@ -2,6 +2,7 @@ package postgrescdc
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -51,6 +52,14 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			db.publication.name = name
 		}
 		db.publication.own = d.String("publication.autocreate.mode") != disabled
+	}
+	if job.Reserve != nil && !job.Reserve(fmt.Sprint("replication slot ", db.slot, " of ", c.Target.Hosts)) {
+		p := opts.Problem("slot.name", "", "another source of the job has slot %s, too", db.slot)
+		p.Help = "give each source a slot.name of its own, or list all tables in one source"
+		return nil, p
+	}
+	if err := db.identify(ctx, job); err != nil {
+		return nil, err
 	}
 	o.Begin, o.Unlogged = db.Begin, true
 	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{

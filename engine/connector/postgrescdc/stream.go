@@ -23,6 +23,7 @@ type stream struct {
 	tables  []*record.Schema
 	conn    *pgconn.PgConn
 	catalog *session
+	text    bool // the values come as text
 	ctx     context.Context
 	cancel  context.CancelFunc
 	ended   sync.WaitGroup
@@ -51,9 +52,9 @@ func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{db: db, tables: tables, catalog: catalog, chunks: make(chan *chunk, 1), spare: make(chan *chunk, 3), asked: make(chan struct{}, 1),
+	s := &stream{db: db, tables: tables, catalog: catalog, text: db.text.Load(), chunks: make(chan *chunk, 1), spare: make(chan *chunk, 3), asked: make(chan struct{}, 1),
 		layouts: make([]*layout, len(tables))}
-	if s.conn, err = db.replicate(ctx, catalog, from); err != nil {
+	if s.conn, err = db.replicate(ctx, catalog, from, s.text); err != nil {
 		return nil, errors.Join(err, catalog.close())
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
@@ -193,7 +194,7 @@ func (s *stream) receive(from lsn) error {
 				return err
 			}
 		case *pgproto3.ErrorResponse:
-			return s.db.conn.Failed(pgconn.ErrorResponseToPgError(m), s.db.statement(from))
+			return s.failed(pgconn.ErrorResponseToPgError(m), from)
 		case *pgproto3.CopyDone:
 			return errors.New("the server has ended the replication, because it shuts down")
 		case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus:

@@ -299,7 +299,7 @@ func (r *receiver) relation(id uint32, rel *relation) error {
 			return err
 		}
 	}
-	if k.layout, k.err = layoutOf(r.tables[table].definition, rel); k.err == nil {
+	if k.layout, k.err = layoutOf(r.tables[table].definition, rel, r.s.text); k.err == nil {
 		r.chunk.described = append(r.chunk.described, described{event: len(r.chunk.events), table: table, layout: k.layout})
 	}
 	return nil
@@ -363,4 +363,22 @@ func (r *receiver) truncated(table int) error {
 		}
 	}
 	return r.report(table, c)
+}
+
+// checkLabels notes that a row has a value that its enum no longer has. It may have been added and renamed between two queries.
+func (r *receiver) checkLabels(k *known, row [][]byte) error {
+	t := &r.tables[k.table]
+	unknown := func(i int) bool {
+		a := t.entry.attribute(t.Columns[i].Number)
+		return row[i] != nil && a != nil && a.Type == t.Columns[i].Type && !a.typ.labels[string(row[i])]
+	}
+	if t.Doubt != "" || !slices.ContainsFunc(k.layout.enums, unknown) {
+		return nil
+	}
+	if err := r.refresh(k.table); err != nil || !slices.ContainsFunc(k.layout.enums, unknown) {
+		return err
+	}
+	c := &change{definition: t.definition}
+	c.Doubt = "a value of an enum was renamed"
+	return r.report(k.table, c)
 }

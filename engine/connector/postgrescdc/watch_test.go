@@ -144,6 +144,9 @@ var statementCases = []statementCase{
 	{"collated", plain, `ALTER TABLE t ALTER b TYPE varchar(9) COLLATE "C"`, "~b"},
 	{"enum_added", enumerated, "ALTER TYPE mood ADD VALUE 'glad' BEFORE 'sad' | INSERT INTO t VALUES (2, 'glad', '{glad}')", "row"},
 	{"enum_renamed", enumerated, "ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'", "rewrites"},
+	{"enum_renamed_in_array", enumerated, "INSERT INTO t VALUES (2, NULL, '{ok}') | ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'", "row rewrites"},
+	{"enum_short_lived", enumerated, "ALTER TYPE mood ADD VALUE 'x' | INSERT INTO t VALUES (2, 'x') | ALTER TYPE mood RENAME VALUE 'x' TO 'y'", "row rewrites"},
+	{"field_added", "CREATE TYPE pair AS (x int); CREATE TABLE t (id int PRIMARY KEY, a pair)", "INSERT INTO t VALUES (2, '(1)') | ALTER TYPE pair ADD ATTRIBUTE y int", "broken: does not fit its type"},
 	{"enum_dropped", enumerated, "INSERT INTO t VALUES (2, 'ok') | ALTER TABLE t ALTER a TYPE text, DROP b | DROP TYPE mood", "row -b ~a rewrites"},
 	{"added", plain, "ALTER TABLE t ADD c int | ALTER TABLE t ALTER c SET DEFAULT 7", "+c"},
 	{"added_default", plain, "ALTER TABLE t ADD c boolean NOT NULL DEFAULT true | ALTER TABLE t ALTER c SET DEFAULT false" + insert, "+c=true row"},
@@ -159,7 +162,7 @@ var statementCases = []statementCase{
 	{"null_forbidden", plain, "INSERT INTO t VALUES (2) | UPDATE t SET a = id | ALTER TABLE t ALTER a SET NOT NULL, ADD UNIQUE (a)", "row key(id)unique(a)!id!a"},
 	{"unique_dropped", plain + "; ALTER TABLE t ADD UNIQUE (a)", "ALTER TABLE t DROP CONSTRAINT t_a_key" + insert, "key(id)!id row"},
 	{"key_changed", plain, "ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (a, id) | INSERT INTO t VALUES (1, 2)", "key(a,id)!id!a row"},
-	{"identity_changed", plain + "; ALTER TABLE t ALTER a SET NOT NULL, ADD UNIQUE (a)", "ALTER TABLE t REPLICA IDENTITY USING INDEX t_a_key | UPDATE t SET id = 2", "broken: .*column id is not in the replica identity.*"},
+	{"identity_changed", plain + "; ALTER TABLE t ALTER a SET NOT NULL, ADD UNIQUE (a)", "ALTER TABLE t REPLICA IDENTITY USING INDEX t_a_key | UPDATE t SET id = 2", "broken: column id is not in the replica identity"},
 
 	{"partition_created", partitioned, create + "; INSERT INTO t VALUES (11)", "row"},
 	{"partition_empty", partitioned, attach, ""},
@@ -178,7 +181,7 @@ var statementCases = []statementCase{
 	{"moved_back", plain, "ALTER TABLE t RENAME TO u | INSERT INTO u VALUES (2) | ALTER TABLE u RENAME TO t", "row"},
 	{"swapped", plain, "CREATE TABLE u (id int PRIMARY KEY, a int) | ALTER TABLE t RENAME TO old; ALTER TABLE u RENAME TO t", "-b rewrites adds removes"},
 	{"created_again", plain, "DROP TABLE t | " + plain, "rewrites adds removes"},
-	{"created_without_key", plain, "DROP TABLE t; CREATE TABLE t (id int)", "broken: .*UPDATE and DELETE on it fail.*"},
+	{"created_without_key", plain, "DROP TABLE t; CREATE TABLE t (id int)", "broken: UPDATE and DELETE on it fail"},
 	{"unpublished", plain, "ALTER PUBLICATION $ DROP TABLE t" + insert, "adds removes"},
 	{"published_again", plain, "ALTER PUBLICATION $ DROP TABLE t" + insert + " | ALTER PUBLICATION $ ADD TABLE t", "adds removes"},
 }
@@ -200,7 +203,7 @@ func TestWhatStatementsDo(t *testing.T) {
 		l.catchUp()
 		for _, c := range statementCases {
 			got := strings.Join(l.seen[c.name], " ")
-			if part, broken := strings.CutPrefix(c.want, "broken: .*"); got != c.want && !(broken && strings.Contains(got, strings.TrimSuffix(part, ".*"))) {
+			if part, broken := strings.CutPrefix(c.want, "broken: "); got != c.want && !(broken && strings.Contains(got, part)) {
 				t.Errorf("%s: %q, want %q", c.name, got, c.want)
 			}
 		}

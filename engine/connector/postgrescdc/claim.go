@@ -1,0 +1,138 @@
+package postgrescdc
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/plugin"
+)
+
+// A slot has no comment, so the comment of the publication says which job has created it: one line for each slot.
+
+// mark is the name of the job's sessions, and the beginning of its line.
+func (db *database) mark() string { return jobMark + db.job }
+
+const (
+	jobMark = "Seikan job "
+	// anonymous is the identity of a job that has neither a name nor a file. No other job is the same.
+	anonymous = "none"
+)
+
+// claim says whose a slot is. Its fields are "" if they are not known; release 001bff20 wrote only the job.
+type claim struct{ job, slot, identity string }
+
+func (c claim) String() string {
+	if c.identity == "" {
+		return jobMark + c.job
+	}
+	return jobMark + c.job + " slot " + c.slot + " identity " + c.identity
+}
+
+func parseClaim(line string) (c claim) {
+	_, _ = fmt.Sscanf(line, jobMark+"%s slot %s identity %s", &c.job, &c.slot, &c.identity) // it may end early
+	return c
+}
+
+// identify finds out which earlier jobs are the same as this one, and whether it continues from a checkpoint.
+func (db *database) identify(ctx context.Context, job plugin.Job) error {
+	if job.Saved != nil {
+		state, err := job.Saved(ctx, job.Pipeline)
+		if db.resumes = state != nil; err != nil {
+			return err
+		}
+	}
+	if job.Identity == nil {
+		return nil
+	}
+	name, err := job.Identity(ctx)
+	if db.identity = anonymous; name != "" {
+		db.identity = fmt.Sprintf("%.8x", sha256.Sum256([]byte(name))) // every user of the database can read it
+	}
+	return err
+}
+
+// owner returns the newest claim on the slot, and the other lines in the comment of the job's publication.
+func (db *database) owner(ctx context.Context, conn *sql.Conn) (owner claim, others []string, err error) {
+	const ask = `SELECT p.pubname = $1, d.description FROM pg_publication p JOIN pg_description d ON d.objoid = p.oid AND d.classoid = 'pg_publication'::regclass
+ORDER BY age(d.xmin) DESC`
+	rows, err := conn.QueryContext(ctx, ask, db.publication.name)
+	if err != nil {
+		return owner, nil, db.conn.Failed(err, ask)
+	}
+	defer func() { _ = rows.Close() }() // Err has its error
+	for rows.Next() {
+		var own bool
+		var comment string
+		if err := rows.Scan(&own, &comment); err != nil {
+			return owner, nil, db.conn.Failed(err, ask)
+		}
+		for line := range strings.SplitSeq(comment, "\n") {
+			if c := parseClaim(line); c.slot == db.slot || own && c.job != "" && c.slot == "" {
+				owner = c
+			} else if own {
+				others = append(others, line)
+			}
+		}
+	}
+	return owner, others, db.conn.Failed(rows.Err(), ask)
+}
+
+// slotState is what decides whether a job may use a slot.
+type slotState struct {
+	exists    bool
+	usable    bool   // it is of this database and for pgoutput
+	confirmed string // where its log begins; "" while it is being created
+	lost      bool   // the server has deleted that log
+	owner     claim
+	others    []string // see database.owner
+	markable  bool     // the job can write its claim
+}
+
+func (db *database) slotState(ctx context.Context, conn *sql.Conn) (s slotState, err error) {
+	const ask = `SELECT count(*) > 0, coalesce(bool_and(plugin = 'pgoutput' AND database = current_database()), false), coalesce(min(confirmed_flush_lsn::text), ''),
+  coalesce(bool_or(wal_status = 'lost'), false) FROM pg_replication_slots WHERE slot_name = $1`
+	if err := conn.QueryRowContext(ctx, ask, db.slot).Scan(&s.exists, &s.usable, &s.confirmed, &s.lost); err != nil {
+		return s, db.conn.Failed(err, ask)
+	}
+	if s.owner, s.others, err = db.owner(ctx, conn); err != nil {
+		return s, err
+	}
+	s.markable, err = db.ownsPublication(ctx, conn)
+	s.markable = s.markable && db.publication.own
+	return s, err
+}
+
+// refusal returns why the job must leave a slot alone and what helps, or "".
+func (db *database) refusal(s slotState) (why, help string) {
+	drop := "SELECT pg_drop_replication_slot(" + literal(db.slot) + ")"
+	switch owner := s.owner; {
+	case !s.exists:
+	case !s.usable:
+		return fmt.Sprintf("slot %s is of another database or for another output plugin than pgoutput", db.slot), "set another slot.name, or " + drop
+	case s.lost || s.confirmed == "" || db.resumes || owner.job == db.job || owner.identity == "" || db.identity == "":
+	case owner.identity != db.identity || owner.identity == anonymous:
+		return fmt.Sprintf("slot %s belongs to job %s, which has another name or file and can still be restored", db.slot, owner.job),
+			"set another slot.name; or, to give up that job, " + drop
+	}
+	return "", ""
+}
+
+// continues reports whether the job reads a slot from where it is, rather than creating it anew. A job that cannot write its claim does not
+// know its own slot from that of an earlier job.
+func (db *database) continues(s slotState) bool {
+	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keep || !db.publication.own || !s.markable && !s.lost)
+}
+
+// claim writes the job's line.
+func (db *database) claim(ctx context.Context, conn *sql.Conn, s slotState) error {
+	own := claim{job: db.job, slot: db.slot, identity: db.identity}
+	if !s.markable || s.owner == own {
+		return nil
+	}
+	lines := append(slices.Clip(s.others), own.String())
+	return db.exec(ctx, conn, fmt.Sprintf("COMMENT ON PUBLICATION %s IS %s", quoted(db.publication.name), literal(strings.Join(lines, "\n"))))
+}

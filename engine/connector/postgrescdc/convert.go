@@ -1,0 +1,140 @@
+package postgrescdc
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"seikan/engine/connector/cdc"
+	"seikan/engine/plugin"
+)
+
+// foreign is a value that the log has in another format than a query, and that only the server can convert.
+type foreign struct {
+	value *[]byte
+	oid   uint32
+	event int // of the chunk
+}
+
+// maxColumns is the server's limit for a result.
+const maxColumns = 1600
+
+// convert gives the values of a chunk the format that a query has. Those that the server rejects become null; it returns the errors by event.
+func (s *stream) convert(values []foreign) (failed map[int]error, err error) {
+	failed = map[int]error{}
+	var some func(values []foreign) error
+	some = func(values []foreign) error {
+		err := s.catalog.convert(s.ctx, values, s.text)
+		var rejected *pgconn.PgError
+		switch {
+		case !errors.As(err, &rejected) || !slices.Contains([]string{"22", "23", "42", "XX"}, rejected.Code[:2]): // not about a value or a type
+			return err
+		case len(values) == 1:
+			*values[0].value, failed[values[0].event] = nil, fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
+			return nil
+		}
+		return errors.Join(some(values[:len(values)/2]), some(values[len(values)/2:]))
+	}
+	for part := range slices.Chunk(values, maxColumns) {
+		if err := some(part); err != nil {
+			return nil, err
+		}
+	}
+	return failed, nil
+}
+
+// convert has the server convert values from binary format to text, or the other way round.
+func (s *session) convert(ctx context.Context, values []foreign, toBinary bool) error {
+	raw, oids := make([][]byte, len(values)), make([]uint32, len(values))
+	statement := []byte("SELECT ")
+	for i, v := range values {
+		if i > 0 {
+			statement = append(statement, ',')
+		}
+		statement = strconv.AppendInt(append(statement, '$'), int64(i+1), 10)
+		raw[i], oids[i] = *v.value, v.oid
+	}
+	from, to := []int16{1}, []int16{0}
+	if toBinary {
+		from, to = to, from
+	}
+	return s.scan(s.conn.ExecParams(ctx, string(statement), raw, oids, from, to), "SELECT $1, …", func(row [][]byte) error {
+		for i, v := range values {
+			*v.value = append([]byte{}, row[i]...)
+		}
+		return nil
+	})
+}
+
+// announce puts a Broken event before each event that has failed.
+func (c *chunk) announce(failed map[int]error, name func(table int) string) {
+	for i := len(c.events) - 1; i >= 0 && len(failed) > 0; i-- {
+		if failed[i] == nil {
+			continue
+		}
+		table := c.events[i].Table
+		c.events = slices.Insert(c.events, i, cdc.Event{Kind: cdc.Broken, Table: table, Err: fmt.Errorf("table %s: %w", name(table), failed[i])})
+		for j := range c.described {
+			if c.described[j].event > i {
+				c.described[j].event++
+			}
+		}
+	}
+}
+
+// failed explains an error with which the server has ended the log.
+func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
+	if cause.Code != "42883" || s.text { // "no binary output function": the elements of an array or a row have only a text format
+		return s.db.conn.Failed(cause, s.db.statement(from, s.text))
+	}
+	s.db.text.Store(true)
+	return plugin.Transient(fmt.Errorf("%s; from here on the log is read as text, which is slower", cause.Message))
+}
+
+// arrayText returns the text of an array whose elements are texts in binary format, too. The server would reject the label of an enum
+// that has been renamed since.
+func arrayText(binary []byte) ([]byte, error) {
+	in := input{rest: binary}
+	dimensions := in.uint32()
+	if in.take(8); dimensions > 6 { // flags and the type of the elements
+		return nil, errShort
+	}
+	var out, bounds []byte
+	lengths, shifted := make([]int, dimensions), false
+	for i := range lengths {
+		length, lower := int32(in.uint32()), int32(in.uint32())
+		lengths[i], shifted, bounds = int(length), shifted || lower != 1, fmt.Appendf(bounds, "[%d:%d]", lower, lower+length-1)
+	}
+	if shifted {
+		out = append(bounds, '=')
+	}
+	return appendElements(out, &in, lengths), in.err()
+}
+
+func appendElements(out []byte, in *input, lengths []int) []byte {
+	out = append(out, '{')
+	for i := 0; len(lengths) > 0 && i < lengths[0] && !in.short; i++ {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		if len(lengths) > 1 {
+			out = appendElements(out, in, lengths[1:])
+			continue
+		}
+		size := int(int32(in.uint32()))
+		switch text := in.take(max(size, 0)); {
+		case size < 0:
+			out = append(out, "NULL"...)
+		case size == 0 || bytes.EqualFold(text, []byte("null")) || bytes.ContainsAny(text, "\"\\{}, \t\n\r\v\f"):
+			out = append(append(append(out, '"'), arrayEscapes.Replace(string(text))...), '"')
+		default:
+			out = append(out, text...)
+		}
+	}
+	return append(out, '}')
+}
