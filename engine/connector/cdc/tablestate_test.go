@@ -1,0 +1,57 @@
+package cdc
+
+import (
+	"testing"
+
+	"seikan/engine/record"
+)
+
+func TestStateAfterAnIncident(t *testing.T) {
+	plain, evolving := rules{overwrites: true, prunable: true}, rules{overwrites: true, prunable: true, evolves: true}
+	mirror, shared := rules{mirror: true, overwrites: true, prunable: true}, rules{mirror: true, overwrites: true}
+	archive := rules{overwrites: true, prunable: true, evolves: true, ignoresBulk: true}
+	swap := incident{Effect: Rewrites | Adds | Removes, What: "swap"}
+	const kept = "swap; the target keeps the rows that the source no longer has"
+	for name, c := range map[string]struct {
+		before tableState
+		in     incident
+		rules  rules
+		want   tableState
+	}{
+		"a swap is reported":                    {in: swap, rules: plain, want: tableState{Differs: "swap"}},
+		"schema changes copy, but never delete": {in: swap, rules: evolving, want: tableState{Differs: kept, Pass: 7, Cause: "swap"}},
+		"a rewrite loses no rows":               {in: incident{Effect: Rewrites}, rules: evolving, want: tableState{Pass: 7}},
+		"a new partition is only reported":      {in: incident{Effect: Adds, What: "attach"}, rules: evolving, want: tableState{Differs: "attach"}},
+		"a mirror deletes":                      {before: tableState{Differs: "old"}, in: swap, rules: mirror, want: tableState{Pass: 7, Cause: "swap", Prune: true}},
+		"but not from a shared target":          {in: swap, rules: shared, want: tableState{Differs: kept, Pass: 7, Cause: "swap"}},
+		"files are not written again":           {in: swap, rules: rules{mirror: true}, want: tableState{Differs: "swap"}},
+		"an archive ignores bulk changes":       {in: incident{Effect: Removes}, rules: archive},
+		"and follows rewrites":                  {in: swap, rules: archive, want: tableState{Pass: 7, Cause: "swap"}},
+		"a dropped table keeps its rows":        {in: incident{Effect: Drops, What: "drop"}, rules: mirror, want: tableState{Differs: "drop"}},
+		"an applied TRUNCATE ends a pass":       {before: tableState{Differs: "drop", Pass: 3, Prune: true}, in: incident{Cleared: true}, rules: mirror},
+		"a failure abandons a pass":             {before: tableState{Pass: 3, Prune: true}, in: incident{Failed: true, What: "bad"}, rules: mirror, want: tableState{Failure: "bad", Abandoned: 3}},
+		"a failed table stays failed":           {before: tableState{Failure: "bad"}, in: swap, rules: mirror, want: tableState{Failure: "bad"}},
+		"until a request": {before: tableState{Failure: "bad"}, in: incident{Request: 1, Prune: true}, rules: shared,
+			want: tableState{Pass: 7, Cause: "a resync was requested"}},
+	} {
+		if got := c.before.after(c.in, c.rules, 7); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+// TestOnlyAFinishedPassDeletes: the keys that another pass has recorded are incomplete.
+func TestOnlyAFinishedPassDeletes(t *testing.T) {
+	running := tableState{Pass: 3, Prune: true}
+	for _, after := range []tableState{{}, {Pass: 4, Prune: true}, {Pass: 4}, {Differs: "drop"}} {
+		if got := passActions("t", running, after, false); got[0] != (record.TableAction{Kind: record.AbandonPass, Table: "t", Pass: 3}) {
+			t.Errorf("%+v: %+v", after, got)
+		}
+	}
+	if got := passActions("t", running, tableState{}, true); len(got) != 1 || got[0].Kind != record.EndPass {
+		t.Errorf("%+v", got)
+	}
+	if got := passActions("t", tableState{Pass: 3}, tableState{}, true); got != nil {
+		t.Errorf("a pass that keeps rows: %+v", got)
+	}
+}
