@@ -4,12 +4,17 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/go-mysql-org/go-mysql/mysql"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc"
@@ -28,15 +33,20 @@ type database struct {
 	tables     []*record.Schema  // of the job
 	marked     bool              // the server says which place in the log a snapshot has
 	variables  map[string]string // of the server
-	collations map[int]string    // the character set of each
+	collations map[int]string    // names by ID
+	charsets   map[string]charset
+	codeTables sync.Map // by character set
+	// drops has the tables that the log has dropped, each with the place at which it has come back, or "". It outlives a section of the log.
+	drops sync.Map
 }
 
 // ask asks the server for its settings.
 func (db *database) ask(ctx context.Context) error {
 	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		db.variables, db.collations = map[string]string{}, map[int]string{}
+		db.variables, db.collations, db.charsets = map[string]string{}, map[int]string{}, map[string]charset{}
 		const variables = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_metadata',
-  'binlog_row_value_options', 'gtid_mode', 'server_uuid', 'server_uid', 'hostname', 'port', 'binlog_expire_logs_seconds', 'expire_logs_days', 'lower_case_table_names')`
+  'binlog_row_value_options', 'gtid_mode', 'server_uuid', 'server_uid', 'hostname', 'port', 'binlog_expire_logs_seconds', 'expire_logs_days', 'lower_case_table_names',
+  'explicit_defaults_for_timestamp', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on')`
 		rows, err := query(ctx, conn, variables)
 		if err != nil {
 			return db.conn.Failed(err, variables)
@@ -52,8 +62,16 @@ func (db *database) ask(ctx context.Context) error {
 		for _, r := range rows {
 			var id int
 			if _, err := fmt.Sscan(r[2], &id); err == nil {
-				db.collations[id] = r[1]
+				db.collations[id] = r[0]
 			}
+		}
+		const charsets = "SHOW CHARACTER SET"
+		if rows, err = query(ctx, conn, charsets); err != nil {
+			return db.conn.Failed(err, charsets)
+		}
+		for _, r := range rows {
+			width, _ := strconv.ParseInt(r[3], 10, 64) // a number
+			db.charsets[r[0]] = charset{collation: r[2], width: width}
 		}
 		mark, err := snapshotMark(ctx, conn)
 		db.marked = mark.file != ""
@@ -79,11 +97,28 @@ func (db *database) kept() time.Duration {
 	return time.Duration(cmp.Or(seconds, days*24*60*60)) * time.Second
 }
 
-func (db *database) sameName(a, b string) bool {
+// atLeast reports whether the server has this version or a newer one.
+func (db *database) atLeast(version string) bool {
+	own, _, _ := strings.Cut(db.variables["version"], "-")
+	n, err := mysql.CompareServerVersions(own, version)
+	return err == nil && n >= 0
+}
+
+// isMySQL reports whether the server is MySQL in this version or a newer one.
+func (db *database) isMySQL(version string) bool { return !db.mariadb && db.atLeast(version) }
+
+// showsWidths reports whether the catalog has the display widths of integers.
+func (db *database) showsWidths() bool { return !db.isMySQL("8.0.19") }
+
+// logsCascades reports whether the log has the rows that foreign keys change.
+func (db *database) logsCascades() bool { return db.isMySQL("9.6.0") }
+
+// key returns the name by which the server tells a table from others.
+func (db *database) key(p record.TablePath) record.TablePath {
 	if db.variables["lower_case_table_names"] == "0" {
-		return a == b
+		return p
 	}
-	return strings.EqualFold(a, b)
+	return record.TablePath{Database: strings.ToLower(p.Database), Table: strings.ToLower(p.Table)}
 }
 
 // query returns all rows as texts. Null is empty.
@@ -120,28 +155,35 @@ func (db *database) Open(ctx context.Context, from cdc.Offset, tables []*record.
 	if err != nil {
 		return nil, err
 	}
-	correction, err := db.correctMembers(ctx, at, tables)
+	tables = slices.Clone(tables)
+	var incomplete []*record.Schema
+	for i, t := range tables {
+		if t.Options[factsOption] == "" {
+			tables[i] = t.WithColumns(slices.Clone(t.Columns))
+			incomplete = append(incomplete, tables[i])
+		}
+	}
+	if err := db.addFacts(ctx, incomplete); err != nil {
+		return nil, err
+	}
+	l, err := db.openAt(ctx, at, tables, db.replicaID())
 	if err != nil {
 		return nil, err
 	}
-	l, err := db.openAt(ctx, at, tables)
-	if err != nil {
-		return nil, err
+	l.drops = &db.drops
+	if err := l.correctMembers(ctx, at); err != nil {
+		return nil, errors.Join(err, l.Close())
 	}
-	l.pending = correction
 	return l, nil
 }
 
-// openAt opens the log, and takes the columns of the tables as they are given.
-func (db *database) openAt(ctx context.Context, at offset, tables []*record.Schema) (*log, error) {
-	l := &log{db: db, maps: map[uint64]*table{}, at: at, gtids: parseGTIDs(at.gtids, db.mariadb)}
-	for i, t := range tables {
-		l.tables = append(l.tables, &table{number: i, schema: t})
-	}
-	if metadata := db.variables["binlog_row_metadata"]; metadata == "" || metadata == "NO_LOG" {
-		if err := db.findCharsets(ctx, l.tables); err != nil {
-			return nil, err
-		}
+// openAt opens the log as the replica with an ID, and takes the definitions of the tables as they are given.
+func (db *database) openAt(ctx context.Context, at offset, tables []*record.Schema, id uint32) (*log, error) {
+	l := &log{db: db, at: at, gtids: parseGTIDs(at.gtids, db.mariadb), epoch: 1, drops: new(sync.Map), maps: map[uint64]*table{}, named: map[record.TablePath]*table{},
+		databases: map[string]bool{}, indirect: map[record.TablePath]bool{}, prepared: map[string][]int{}}
+	for i, s := range tables {
+		t, name := &table{number: i, schema: s}, db.key(s.Path)
+		l.tables, l.named[name], l.databases[name.Database] = append(l.tables, t), t, true
 	}
 	byFile, err := db.find(ctx, at)
 	if err != nil {
@@ -152,28 +194,10 @@ func (db *database) openAt(ctx context.Context, at offset, tables []*record.Sche
 	} else if l.searchEnd, err = db.End(ctx); err != nil {
 		return nil, err
 	}
-	d, err := db.start(ctx, at)
+	d, err := db.start(ctx, at, id)
 	if err != nil {
 		return nil, err
 	}
 	l.in, l.at.server = &events{dump: d}, db.server()
 	return l, nil
-}
-
-// findCharsets asks for the character sets of texts, for a log that does not have them.
-func (db *database) findCharsets(ctx context.Context, tables []*table) error {
-	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		for _, t := range tables {
-			const ask = "SELECT column_name, character_set_name FROM information_schema.columns WHERE table_schema = ? AND table_name = ?"
-			rows, err := query(ctx, conn, ask, t.schema.Path.Database, t.schema.Path.Table)
-			if err != nil {
-				return db.conn.Failed(err, ask)
-			}
-			t.charsets = map[string]string{}
-			for _, r := range rows {
-				t.charsets[r[0]] = r[1]
-			}
-		}
-		return nil
-	})
 }

@@ -1,231 +1,209 @@
 package mysqlcdc
 
 import (
-	"strings"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
 
-	jdbcmysql "seikan/engine/connector/jdbc/mysql"
-
+	"seikan/engine/connector/cdc"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// statement is what a statement of the log does to tables. Only what matters to a copy is read, so that statements in a newer or a
-// foreign dialect never stop a job.
-type statement struct {
-	verb    string // ALTER, RENAME, TRUNCATE, CREATE or DROP of tables, or a statement that changes rows; otherwise empty
-	tables  []record.TablePath
-	changes []columnChange // ALTER; the columns of CREATE
-}
-
-// columnChange is a change of a column in ALTER TABLE.
-type columnChange struct {
-	record.ColumnChange
-	first bool // the column becomes the first one
-	moved bool // After is given
-}
-
-// rowVerbs begin statements that change rows. The log must have the rows instead.
-var rowVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD"}
-
-// parse reads a statement that was run with a default database.
-func (db *database) parse(sql, database string) statement {
-	t := tokens(scan(sql))
-	if t.accept("SET") { // MariaDB: SET STATEMENT variable = value FOR statement
-		for len(t) > 0 && !t.accept("FOR") {
-			t.next()
-		}
+// statement reports what a statement does to the tables of the job.
+func (l *log) statement(ctx context.Context, st *statement) error {
+	if st.action == unknown || st.action == changesRows {
+		return l.withoutRows(ctx, st)
 	}
-	verb := strings.ToUpper(t.peek().text)
-	if t.next().kind != word {
-		return statement{}
-	}
-	out := statement{verb: verb}
-	switch verb {
-	case "ALTER":
-		t.skip("ONLINE", "OFFLINE", "IGNORE")
-		if !t.accept("TABLE") {
-			return statement{}
-		}
-		t.skip("IF", "EXISTS")
-		path := t.table(database)
-		out.tables = append(out.tables, path)
-		if t.accept("WAIT") {
-			t.next()
-		}
-		t.skip("NOWAIT")
-		for _, clause := range t.list() {
-			if to, ok := out.clause(db, clause, path.Database); ok {
-				out.tables = append(out.tables, to)
+	clear(l.indirect)
+	if st.action == dropsDatabase {
+		for _, t := range l.tables {
+			if st.defines(l.db.key(t.schema.Path)) {
+				l.dropped(t, st)
 			}
 		}
-	case "RENAME":
-		if !t.accept("TABLE", "TABLES") {
-			return statement{}
-		}
-		t.skip("IF", "EXISTS")
-		for _, one := range t.list() {
-			one.table(database)
-			for len(one) > 0 && !one.accept("TO") {
-				one.next()
-			}
-			out.tables = append(out.tables, one.table(database))
-		}
-	case "TRUNCATE":
-		t.skip("TABLE")
-		out.tables = append(out.tables, t.table(database))
-	case "CREATE", "DROP":
-		t.skip("OR", "REPLACE")
-		if !t.accept("TABLE") { // such as TEMPORARY TABLE, which is not in the log of rows
-			return statement{}
-		}
-		conditional := t.peek().is("IF")
-		t.skip("IF", "NOT", "EXISTS")
-		for _, one := range t.list() {
-			out.tables = append(out.tables, one.table(database))
-			if verb == "CREATE" {
-				if !conditional && one.accept("(") { // MySQL logs IF NOT EXISTS even if the table exists, with other columns
-					out.add(db, one)
-				}
-				break
-			}
-		}
-	default:
-		for _, v := range rowVerbs {
-			if v == verb {
-				out.tables = t.names(database)
-				return out
-			}
-		}
-		return statement{}
 	}
-	return out
+	for _, name := range st.tables {
+		t := l.named[name]
+		if t == nil {
+			continue
+		}
+		var err error
+		switch st.action {
+		case truncatesTable:
+			l.report(cdc.Event{Kind: cdc.Cleared, Table: t.number, Statement: st.text})
+		case repairsTables:
+			if factsOf(t.schema).Engine != "innodb" { // which ignores it
+				l.altered(t, cdc.Removes, st.text)
+			}
+		case dropsTables:
+			l.dropped(t, st)
+		case createsTable:
+			err = l.created(ctx, t, st)
+		case altersTable, renamesTables:
+			err = l.changed(ctx, t, name, st)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// table takes the name of a table.
-func (t *tokens) table(database string) record.TablePath {
-	out := record.TablePath{Database: database, Table: t.next().text}
-	if t.accept(".") {
-		out.Database, out.Table = out.Table, t.next().text
+// withoutRows reports a statement that may have changed rows which the log does not have. Its text is not shown, because it may have secrets.
+func (l *log) withoutRows(ctx context.Context, st *statement) error {
+	captured := func(database string) bool {
+		return l.databases[l.db.key(record.TablePath{Database: database}).Database]
 	}
-	return out
-}
-
-// names returns all names that may be those of changed tables.
-func (t *tokens) names(database string) (out []record.TablePath) {
-	for len(*t) > 0 && !t.peek().is("SET", "VALUES", "VALUE", "SELECT", "WHERE", "(") {
-		if k := t.peek().kind; k == word || k == quoted {
-			out = append(out, t.table(database))
-		} else {
-			t.next()
+	if len(l.tables) == 0 || st.databases != nil && !slices.ContainsFunc(st.databases, captured) {
+		return nil
+	}
+	const cause = "because a session used binlog_format = STATEMENT or MIXED; run SET GLOBAL binlog_format = 'ROW' on the server"
+	known := st.action == changesRows
+	for _, name := range st.tables {
+		switch t := l.named[name]; {
+		case t == nil:
+		case st.action == changesRows:
+			l.broken(t, fmt.Errorf("the log has only a statement (%s) for changed rows of table %s, %s", st.verb, t.schema.Table(), cause))
+		default:
+			known = true
+			l.broken(t, fmt.Errorf("the log has a statement (%s) on table %s that the job does not understand, at %s", st.verb, t.schema.Table(), l.at.place()))
 		}
+		if st.action != changesRows || st.databases == nil && !captured(name.Database) {
+			continue
+		}
+		indirect, asked := l.indirect[name]
+		if !asked {
+			var err error
+			if indirect, err = l.db.changesOthers(ctx, name); err != nil {
+				return err
+			}
+			l.indirect[name] = indirect
+		}
+		known = known && !indirect
 	}
-	return out
+	if known {
+		return nil
+	}
+	return plugin.Permanent(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, as through a function, a view or a trigger. That is usually %s, and %s",
+		st.verb, l.at.place(), cause, again))
 }
 
-// noColumns follow ADD, DROP and RENAME if it is not about a column.
-var noColumns = []string{"INDEX", "KEY", "UNIQUE", "PRIMARY", "CONSTRAINT", "FULLTEXT", "SPATIAL", "VECTOR", "FOREIGN", "CHECK", "PARTITION", "PERIOD", "SYSTEM"}
+func (l *log) dropped(t *table, st *statement) {
+	l.drops.Store(t.schema.Path, "")
+	l.altered(t, cdc.Drops, st.text)
+}
 
-// clause reads one change of ALTER TABLE. It returns the new name of the table if that is the change.
-func (s *statement) clause(db *database, t tokens, database string) (renamed record.TablePath, ok bool) {
-	verb := t.next()
-	if verb.is("RENAME") && !t.peek().is("COLUMN", "INDEX", "KEY") {
-		t.skip("TO", "AS", "=")
-		return t.table(database), true
+// returns reports whether the statement that was just read gives the name of a dropped table to another one.
+func (l *log) returns(t *table) bool {
+	l.drops.CompareAndSwap(t.schema.Path, "", l.at.place())
+	at, _ := l.drops.Load(t.schema.Path)
+	return at == l.at.place()
+}
+
+// created reports a new table with the name of one of the job's.
+func (l *log) created(ctx context.Context, t *table, st *statement) error {
+	if !l.returns(t) && st.conditional && !st.atomic && !l.compound { // MySQL logs it even if the table exists
+		return nil
 	}
-	column := t.accept("COLUMN")
-	if !column && t.peek().is(noColumns...) {
-		return renamed, false
+	l.report(cdc.Event{Kind: cdc.Cleared, Table: t.number, Statement: st.text})
+	if st.like.Table != "" {
+		return l.replaced(ctx, t, st, 0)
 	}
-	t.skip("IF", "NOT", "EXISTS")
+	d, a, err := l.db.created(ctx, st, l.at)
 	switch {
-	case verb.is("ADD") && t.accept("("):
-		s.add(db, t)
-	case verb.is("ADD"):
-		s.changes = append(s.changes, db.defined(record.AddColumn, "", t))
-	case verb.is("DROP"):
-		s.changes = append(s.changes, columnChange{ColumnChange: record.ColumnChange{Kind: record.DropColumn, OldName: t.next().text}})
-	case verb.is("MODIFY"):
-		s.changes = append(s.changes, db.defined(record.ModifyColumn, t.peek().text, t))
-	case verb.is("CHANGE"):
-		old, kind := t.next().text, record.RenameColumn
-		if strings.EqualFold(old, t.peek().text) {
-			kind = record.ModifyColumn
-		}
-		s.changes = append(s.changes, db.defined(kind, old, t))
-	case verb.is("RENAME") && column:
-		old := t.next().text
-		t.skip("TO")
-		s.changes = append(s.changes, columnChange{ColumnChange: record.ColumnChange{Kind: record.RenameColumn, OldName: old, Column: record.Column{Name: t.next().text}}})
+	case err != nil:
+		return err
+	case d == nil: // it may come with rows
+		return l.replaced(ctx, t, st, replacesRows)
 	}
-	return renamed, false
+	l.define(t, d, st.text, a.effect&^cdc.Removes, false)
+	l.warnOfCascades(t, a)
+	return nil
 }
 
-// add reads a list of definitions, up to its closing parenthesis.
-func (s *statement) add(db *database, t tokens) {
-	for _, one := range t.list() {
-		if !one.peek().is(noColumns...) && !one.peek().is("LIKE") {
-			s.changes = append(s.changes, db.defined(record.AddColumn, "", one))
-		}
+// changed reports what ALTER TABLE or RENAME TABLE does to the table with this name.
+func (l *log) changed(ctx context.Context, t *table, name record.TablePath, st *statement) error {
+	from, exists := st.origin(name)
+	switch {
+	case !exists:
+		l.dropped(t, st)
+		return nil
+	case from != name && !l.returns(t) && from.Database == name.Database && slices.Contains(migratedFrom(from.Table), name.Table):
+		return l.replaced(ctx, t, st, cdc.Rewrites)
+	case from != name:
+		return l.replaced(ctx, t, st, replacesRows)
+	case st.action == renamesTables: // there and back
+		return nil
 	}
+	a := l.db.alterationOf(st)
+	switch d := definitionOf(t.schema); {
+	case name == st.tables[0] && a.apply(d) == nil:
+		l.define(t, d, st.text, a.effect, true)
+		l.warnOfCascades(t, a)
+	case a.err != nil:
+		if l.db.log != nil {
+			l.db.log.Warn("the definition of a table is taken from the catalog", "table", t.schema.Table(), "reason", a.err)
+		}
+		return l.replaced(ctx, t, st, replacesRows)
+	case a.partner == replacesRows:
+		return l.replaced(ctx, t, st, replacesRows)
+	case a.partner == cdc.Drops:
+		l.dropped(t, st)
+	default:
+		l.altered(t, a.partner, st.text)
+	}
+	return nil
 }
 
-// synonyms are other names of types.
-var synonyms = map[string]string{"integer": "int", "int1": "tinyint", "int2": "smallint", "int3": "mediumint", "middleint": "mediumint", "int4": "int", "int8": "bigint",
-	"bool": "tinyint(1)", "boolean": "tinyint(1)", "dec": "decimal", "numeric": "decimal", "fixed": "decimal", "number": "decimal", "real": "double", "float4": "float", "float8": "double",
-	"character": "char", "nchar": "char", "national": "varchar", "nvarchar": "varchar", "varcharacter": "varchar", "varchar2": "varchar", "clob": "longtext", "long": "mediumtext",
-	"raw": "varbinary", "serial": "bigint unsigned"}
+// migrationTable matches the tables that gh-ost and pt-online-schema-change create beside the one that they change.
+var migrationTable = regexp.MustCompile(`^(?:_(.+?)(?:_\d{14})?_(?:gho|ghc|ghk|del)|_(.+)_(?:new|old))$`)
 
-// defined reads the definition of a column, such as: price decimal(10,2) NOT NULL DEFAULT 0 AFTER name.
-func (db *database) defined(kind record.ChangeKind, old string, t tokens) (out columnChange) {
-	c := record.Column{Name: t.next().text}
-	typ := strings.ToLower(t.next().text)
-	if other := synonyms[typ]; other != "" {
-		typ = other
+// migratedFrom returns the names of the tables for whose online schema change a table with this name may have been created.
+func migratedFrom(table string) (names []string) {
+	m := migrationTable.FindStringSubmatch(table)
+	if m == nil {
+		return nil
 	}
-	if (typ == "enum" || typ == "set") && t.accept("(") {
-		typ = enumeration(typ, t.list())
-		t.accept(")")
-	} else if t.accept("(") {
-		typ += "("
-		for i, one := range t.list() {
-			if i > 0 {
-				typ += ","
-			}
-			for _, a := range one {
-				typ += a.text
-			}
-		}
-		typ += ")"
-		t.accept(")")
-	} else if typ == "decimal" {
-		typ = "decimal(10,0)"
-	} else if typ == "bit" || typ == "char" || typ == "binary" {
-		typ += "(1)"
+	names = []string{m[1] + m[2]}
+	for name := m[2]; len(name) > 1 && name[0] == '_'; name = name[1:] { // it adds underscores until the name is free
+		names = append(names, name[1:])
 	}
-	out = columnChange{ColumnChange: record.ColumnChange{Kind: kind, OldName: old}}
-	for len(t) > 0 {
-		switch a := t.next(); {
-		case a.is("("):
-			t.list()
-		case a.is("UNSIGNED"):
-			typ += " unsigned"
-		case a.is("NOT") && t.accept("NULL"):
-			c.NotNull = true
-		case a.is("COLLATE"):
-			if name := strings.ToLower(t.next().text); !strings.HasPrefix(name, "uca") { // MariaDB's short names do not say the character set
-				c.Collation = name
-			}
-		case a.is("COMMENT"):
-			c.Comment = t.next().text
-		case a.is("DEFAULT") && t.peek().kind == text:
-			c.Default = t.next().text
-		case a.is("FIRST"):
-			out.first = true
-		case a.is("AFTER"):
-			out.After, out.moved = t.next().text, true
-		}
+	return names
+}
+
+// replaced reports a table whose new definition is not in the statement.
+func (l *log) replaced(ctx context.Context, t *table, st *statement, effect cdc.Effect) error {
+	d, err := l.definitionHere(ctx, t, st)
+	switch {
+	case err != nil:
+		return err
+	case d == nil:
+		l.broken(t, fmt.Errorf("neither the log nor the catalog says how table %s was defined after %.200q, because it has been changed again since", t.schema.Table(), st.text))
+	default:
+		l.define(t, d, st.text, effect, false)
 	}
-	c.Source = typ
-	c.Type, c.Length = jdbcmysql.Type(db.conn.Target, typ)
-	out.Column = c
-	return out
+	return nil
+}
+
+// define gives a table another definition. sameRows says that it keeps its rows, so that the changes of columns add to the effect.
+func (l *log) define(t *table, d *definition, statement string, effect cdc.Effect, sameRows bool) {
+	after := d.schema(t.schema)
+	changes, ofColumns := d.changes(t.schema, after)
+	if sameRows {
+		effect |= ofColumns
+	}
+	if len(changes) == 0 && sameDefinition(t.schema, after) {
+		l.altered(t, effect, statement)
+		return
+	}
+	t.schema, t.raw = after, nil
+	l.report(cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after, Changes: changes, Statement: statement, Effect: effect})
+}
+
+func (l *log) warnOfCascades(t *table, a *alteration) {
+	if a.cascades && !l.db.logsCascades() && l.db.log != nil {
+		l.db.log.Warn("a new foreign key lets the server change rows of a table, and its log does not have these changes; give the target the same foreign key", "table", t.schema.Table())
+	}
 }

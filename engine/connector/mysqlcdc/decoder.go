@@ -13,7 +13,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
-	"golang.org/x/text/encoding"
 
 	"seikan/engine/record"
 )
@@ -31,7 +30,7 @@ type decoder struct {
 }
 
 func (l *log) newDecoder(t *table) (*decoder, error) {
-	d := &decoder{table: t, schema: t.schema, fast: make([]func([]byte) bool, len(t.schema.Columns)), zone: l.db.conn.Target.Zone, into: array.NewRecordBuilder(memory.DefaultAllocator, t.schema.Arrow())}
+	d := &decoder{table: t, schema: t.schema, text: []byte{}, fast: make([]func([]byte) bool, len(t.schema.Columns)), zone: l.db.conn.Target.Zone, into: array.NewRecordBuilder(memory.DefaultAllocator, t.schema.Arrow())}
 	var err error
 	if d.cells, err = jdbcmysql.Appenders(l.db.conn.Target, t.schema, d.into); err != nil {
 		d.into.Release()
@@ -39,8 +38,6 @@ func (l *log) newDecoder(t *table) (*decoder, error) {
 	}
 	return d, nil
 }
-
-func (d *decoder) charset(column int) *encoding.Decoder { return d.table.texts[column] }
 
 // Add implements cdc.Decoder.
 func (d *decoder) Add(row [][]byte) (wrong error) {

@@ -62,8 +62,18 @@ func (db *database) dial(ctx context.Context) (*client.Conn, error) {
 	return nil, failed
 }
 
-// start asks for the log from a place on.
-func (db *database) start(ctx context.Context, from offset) (*dump, error) {
+// replicaID returns the ID with which the job opens the log. The server closes an earlier connection with the same one.
+func (db *database) replicaID() uint32 {
+	if n := db.opened.Add(1); len(db.ids) > 0 {
+		return db.ids[int(n)%len(db.ids)]
+	}
+	return randomID()
+}
+
+func randomID() uint32 { return 1<<31 + rand.Uint32N(1<<30) }
+
+// start asks for the log from a place on, as the replica with an ID.
+func (db *database) start(ctx context.Context, from offset, id uint32) (*dump, error) {
 	conn, err := db.dial(ctx)
 	if err != nil {
 		return nil, err
@@ -85,7 +95,7 @@ func (db *database) start(ctx context.Context, from offset) (*dump, error) {
 		}
 	}
 	conn.ResetSequence()
-	if err := conn.WritePacket(db.request(from, set)); err != nil {
+	if err := conn.WritePacket(db.request(from, set, id)); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	d := &dump{conn: conn.Conn.Conn}
@@ -95,11 +105,7 @@ func (db *database) start(ctx context.Context, from offset) (*dump, error) {
 }
 
 // request returns the command for the log, behind four bytes for the header of the packet.
-func (db *database) request(from offset, set gtidSet) []byte {
-	id := 1<<31 + rand.Uint32N(1<<30)
-	if n := db.opened.Add(1); len(db.ids) > 0 {
-		id = db.ids[int(n)%len(db.ids)]
-	}
+func (db *database) request(from offset, set gtidSet, id uint32) []byte {
 	out := make([]byte, 4)
 	u32, u16 := binary.LittleEndian.AppendUint32, binary.LittleEndian.AppendUint16
 	switch {

@@ -17,9 +17,11 @@ const (
 	rotateEvent        = 4
 	formatEvent        = 15
 	xidEvent           = 16
+	loadQueryEvent     = 18
 	tableMapEvent      = 19
 	writeRowsV1        = 23
 	deleteRowsV1       = 25
+	incidentEvent      = 26
 	heartbeatEvent     = 27
 	writeRowsV2        = 30
 	deleteRowsV2       = 32
@@ -37,7 +39,8 @@ const (
 	mariaDeleteRowsV1  = 168
 	mariaWriteRowsV2   = 169
 	mariaDeleteRowsV2  = 171
-	mariaStandalone    = 1 // flag of a GTID event: the transaction is one statement, without COMMIT
+	mariaStandalone    = 1    // flag of a GTID event: the transaction is one statement, without COMMIT
+	ignorableFlag      = 0x80 // in the header of an event
 	headerSize         = 19
 	maxKeptBuffer      = 1 << 20
 	maxEvent           = 1 << 30
@@ -52,6 +55,18 @@ const (
 	formatChecksumAt   = 5 // from the end
 )
 
+// harmlessEvents say nothing about rows that no other event says.
+var harmlessEvents = map[byte]bool{
+	3:           true, // the server stops
+	formatEvent: true,
+	5:           true, 13: true, 14: true, // values for the next statement
+	9: true, 11: true, 17: true, // the file of LOAD DATA
+	29: true, 160: true, // the statement of the next rows
+	36: true, 37: true, // Group Replication
+	161: true, // MariaDB's crash recovery
+	164: true, // the file is encrypted on disk
+}
+
 // event is an entry of the log. Its body is valid until the next one is read.
 type event struct {
 	kind byte
@@ -59,9 +74,17 @@ type event struct {
 	size uint32
 	end  uint32 // where it ends in the file, modulo 4 GiB; 0 if it does not stand there
 	body []byte
+
+	ignorable bool // the server says that a replica need not understand it
 }
 
-// events reads the log. It unpacks compressed transactions while they arrive.
+// compound reports whether the event is a GTID of MariaDB that stands in place of BEGIN.
+func (e *event) compound() bool {
+	return e.kind == mariaGTIDEvent && len(e.body) > 12 && e.body[12]&mariaStandalone == 0
+}
+
+// events reads the log. It unpacks compressed transactions while they arrive. go-mysql's reader is not used: it holds such a transaction in memory
+// as a whole, and boxes each value of each row, also of other tables, while this package decodes only the job's rows, straight into columns.
 type events struct {
 	dump     *dump
 	buf      []byte
@@ -113,6 +136,7 @@ func (r *events) read(from io.Reader, checksum int) (*event, error) {
 		return nil, err
 	}
 	e := &event{kind: h[4], time: time.Unix(int64(binary.LittleEndian.Uint32(h[:])), 0), size: binary.LittleEndian.Uint32(h[9:]), end: binary.LittleEndian.Uint32(h[13:])}
+	e.ignorable = h[17]&ignorableFlag != 0
 	r.server = binary.LittleEndian.Uint32(h[5:])
 	if e.kind == payloadEvent {
 		return e, nil

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/go-mysql-org/go-mysql/mysql"
-
 	"seikan/engine/connector/cdc"
 	"seikan/engine/option"
 	"seikan/engine/record"
@@ -90,7 +88,7 @@ func (i *inspection) rights(ctx context.Context) error {
 
 // try opens the log, and reads the first event.
 func (db *database) try(ctx context.Context, at offset) error {
-	d, err := db.start(ctx, at)
+	d, err := db.start(ctx, at, db.replicaID())
 	if err != nil {
 		return err
 	}
@@ -133,7 +131,7 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 
 // cascades warns of rows that the server changes by itself. Before MySQL 9.6, the log does not have them.
 func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string, t *record.Schema) error {
-	if n, err := mysql.CompareServerVersions(i.db.variables["version"], "9.6.0"); err == nil && n >= 0 && !i.db.mariadb {
+	if i.db.logsCascades() {
 		return nil
 	}
 	const ask = `SELECT constraint_name, referenced_table_name, CONCAT('ON DELETE ', delete_rule, ' ON UPDATE ', update_rule) FROM information_schema.referential_constraints

@@ -1,25 +1,29 @@
 package mysqlcdc
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"fmt"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // log implements cdc.Log.
 type log struct {
-	db     *database
-	in     *events
-	tables []*table
-	maps   map[uint64]*table // by the ID in the log; nil for tables of others
+	db        *database
+	in        *events
+	tables    []*table
+	named     map[record.TablePath]*table // by database.key
+	databases map[string]bool             // of the tables
+	maps      map[uint64]*table           // by the ID in the transaction; nil for tables whose rows are skipped
+	indirect  map[record.TablePath]bool   // results of changesOthers
+	drops     *sync.Map                   // see database.drops
 
 	at    offset  // the end of the newest transaction
 	gtids gtidSet // the same; nil if not known
@@ -32,44 +36,48 @@ type log struct {
 	warned      time.Time
 	open        bool // a transaction has begun
 	compound    bool // it is not a single statement, so only a commit or a rollback ends it
-	told        bool // Next has returned its beginning
-	rows        *rows
-	out         cdc.Event
+	told        bool // its beginning has been reported
+	undoable    undoable
+	epoch       int              // changes with each transaction and savepoint
+	prepared    map[string][]int // the tables of XA transactions that have not ended
 
-	pending *cdc.Event      // comes before the first event of the log
-	observe func(statement) // is called for each statement on tables; may be nil
+	queue []cdc.Event // come before rows
+	taken int         // of these
+	rows  *rows
+	out   cdc.Event
 }
 
 // Next implements cdc.Log.
 func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) {
-	if e := l.pending; e != nil {
-		l.pending = nil
-		return e, nil
-	}
 	until := time.Now().Add(wait)
 	for {
+		if l.taken < len(l.queue) {
+			l.taken++
+			return &l.queue[l.taken-1], nil
+		}
+		l.queue, l.taken = l.queue[:0], 0
 		if l.rows != nil {
-			if !l.told {
-				l.told = true
-				l.out = cdc.Event{Kind: cdc.Begin, Transaction: l.transaction}
+			more, err := l.rows.next(&l.out)
+			if more {
 				return &l.out, nil
 			}
-			if more, err := l.rows.next(&l.out); more || err != nil {
-				return &l.out, err
+			if err != nil {
+				l.broken(l.rows.t, err)
 			}
 			l.rows = nil
+			continue
 		}
 		e, err := l.in.next(max(time.Until(until), 0))
 		if err != nil {
 			return nil, l.db.explain(err)
 		}
 		if e != nil {
-			if done, err := l.read(ctx, e); done || err != nil {
-				return &l.out, err
+			if err := l.read(ctx, e); err != nil {
+				return nil, err
 			}
-		}
-		if e != nil && (l.open || time.Now().Before(until)) {
-			continue
+			if l.open || len(l.queue) > 0 || time.Now().Before(until) {
+				continue
+			}
 		}
 		if l.moved && !l.open && !l.searching() {
 			l.moved = false
@@ -79,6 +87,32 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 		if e == nil {
 			return nil, nil
 		}
+	}
+}
+
+// tell reports the beginning of the transaction, unless that has been done.
+func (l *log) tell() {
+	if l.open && !l.told {
+		l.told, l.queue = true, append(l.queue, cdc.Event{Kind: cdc.Begin, Transaction: l.transaction})
+	}
+}
+
+func (l *log) report(e cdc.Event) {
+	l.tell()
+	l.queue = append(l.queue, e)
+}
+
+func (l *log) altered(t *table, effect cdc.Effect, statement string) {
+	if effect != 0 {
+		l.report(cdc.Event{Kind: cdc.Altered, Table: t.number, Effect: effect, Statement: statement})
+	}
+}
+
+// broken reports changes that are lost, once in each transaction that has some.
+func (l *log) broken(t *table, err error) {
+	if t.reported != l.epoch {
+		t.reported = l.epoch
+		l.report(cdc.Event{Kind: cdc.Broken, Table: t.number, Err: err})
 	}
 }
 
@@ -92,16 +126,16 @@ func (l *log) searching() bool {
 	return err == nil && l.at.compareFiles(end) < 0
 }
 
-// read takes an event. It reports whether out is the next one for the job.
-func (l *log) read(ctx context.Context, e *event) (bool, error) {
+// read takes an event, and reports what it means for the tables.
+func (l *log) read(ctx context.Context, e *event) (err error) {
 	switch e.kind {
 	case rotateEvent:
-		if len(e.body) > 8 {
-			l.at.file, l.at.pos = string(e.body[8:]), binary.LittleEndian.Uint64(e.body)
-		}
+		l.rotate(e)
 	case gtidEvent, anonymousGTIDEvent, taggedGTIDEvent:
 		l.gtid = ""
-		if e.kind == gtidEvent && len(e.body) > 24 {
+		if e.kind == taggedGTIDEvent {
+			l.gtid, err = taggedGTID(e.body)
+		} else if e.kind == gtidEvent && len(e.body) > 24 {
 			l.gtid = uuid.UUID(e.body[1:17]).String() + ":" + fmt.Sprint(binary.LittleEndian.Uint64(e.body[17:]))
 		}
 		l.begin(e)
@@ -110,11 +144,13 @@ func (l *log) read(ctx context.Context, e *event) (bool, error) {
 			l.gtid = fmt.Sprintf("%d-%d-%d", binary.LittleEndian.Uint32(e.body[8:]), l.in.server, binary.LittleEndian.Uint64(e.body))
 		}
 		l.begin(e)
-		l.compound = len(e.body) > 12 && e.body[12]&mariaStandalone == 0 // in place of BEGIN
-	case queryEvent, mariaQueryEvent:
+		l.compound = e.compound()
+	case queryEvent, mariaQueryEvent, loadQueryEvent:
 		return l.query(ctx, e)
-	case xidEvent, xaPrepareEvent:
-		return l.commit(e), nil
+	case xidEvent:
+		l.commit(e)
+	case xaPrepareEvent:
+		l.prepare(e)
 	case heartbeatEvent:
 		if !l.open {
 			l.forward(e)
@@ -128,17 +164,23 @@ func (l *log) read(ctx context.Context, e *event) (bool, error) {
 	case tableMapEvent:
 		l.open, l.compound = true, true // also if the log was opened inside a transaction
 		return l.describe(ctx, e)
-	case partialUpdateEvent:
-		c := cursor{b: e.body}
-		if t := l.maps[c.uint(6)]; t != nil {
-			return false, plugin.Permanent(fmt.Errorf("the log has only parts of changed JSON values in table %s; run SET GLOBAL binlog_row_value_options = '' on the server, and submit the job again to copy the table anew", t.schema.Table()))
-		}
+	case incidentEvent:
+		return plugin.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event behind %s); %s", l.at.place(), again))
 	default:
 		if how, ok := rowEvents[e.kind]; ok {
-			return false, l.change(e, how)
+			return l.change(e, how)
+		}
+		if !harmlessEvents[e.kind] && !e.ignorable {
+			return plugin.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d behind %s, which may have changed any table; %s", e.kind, l.at.place(), again))
 		}
 	}
-	return false, nil
+	return err
+}
+
+func (l *log) rotate(e *event) {
+	if len(e.body) > 8 {
+		l.at.file, l.at.pos = string(e.body[8:]), binary.LittleEndian.Uint64(e.body)
+	}
 }
 
 // begin notes the start of a transaction. The server may have skipped what is before it.
@@ -175,83 +217,42 @@ func (l *log) forward(e *event) {
 }
 
 // commit notes the end of a transaction.
-func (l *log) commit(e *event) bool {
+func (l *log) commit(e *event) {
 	if l.gtid != "" && l.gtids != nil {
 		if err := l.gtids.Update(l.gtid); err == nil {
 			l.at.gtids = l.gtids.String()
 		}
 	}
+	l.reportUndone()
 	l.forward(e)
-	l.open, l.compound, l.gtid = false, false, ""
-	if !l.told {
-		return false
+	clear(l.maps)
+	if l.told {
+		l.moved = false
+		l.queue = append(l.queue, cdc.Event{Kind: cdc.Commit, Offset: l.at.text()})
 	}
-	l.told, l.moved = false, false
-	l.out = cdc.Event{Kind: cdc.Commit, Offset: l.at.text()}
-	return true
+	l.open, l.compound, l.told, l.gtid = false, false, false, ""
 }
 
 // query reads a statement: the limits of a transaction, a statement inside one, or DDL.
-func (l *log) query(ctx context.Context, e *event) (bool, error) {
-	q, err := l.db.queryOf(e, l.compound) // such as SAVEPOINT, or the CREATE TABLE of CREATE TABLE ... SELECT
+func (l *log) query(ctx context.Context, e *event) error {
+	q, err := l.db.queryOf(ctx, e, l.compound)
 	if err != nil {
-		return false, err
+		return err
 	}
-	switch {
-	case q.text == "BEGIN", strings.HasPrefix(q.text, "XA START"):
-		if !l.open {
-			l.begin(e)
-		}
-		l.compound = true
-		return false, nil
-	case q.text == "COMMIT", q.text == "ROLLBACK":
-		return l.commit(e), nil
-	case l.db.log == nil:
-	case strings.HasPrefix(q.text, "XA ROLLBACK "):
-		l.db.log.Warn("an XA transaction was rolled back after it had been prepared, when the log had its rows already; if it changed tables of this job, seikan verify --repair corrects the target",
-			"transaction", strings.TrimPrefix(q.text, "XA ROLLBACK "))
-	case strings.HasPrefix(q.text, "ROLLBACK TO ") && l.told:
-		l.db.log.Warn("a transaction was rolled back to a savepoint, and the log has the undone rows because it also changed a non-transactional table; seikan verify --repair corrects the target",
-			"transaction", l.gtid)
+	if done, err := l.control(ctx, e, q); done || err != nil {
+		return err
 	}
-	committed := !l.compound && l.commit(e)
-	if st := l.db.parse(q.escaped(), q.database); st.verb != "" {
-		if found, err := l.statement(ctx, st, q.text); found || err != nil {
-			return found, err
-		}
+	if !l.open { // without GTIDs
+		l.begin(e)
 	}
-	return committed, nil
-}
-
-// describe reads the format of the rows that follow. It reports whether the table has other columns than before.
-func (l *log) describe(ctx context.Context, e *event) (bool, error) {
-	id, database, name, rest, err := tableOf(e.body)
-	if err != nil {
-		return false, err
+	l.forward(e)
+	if err := l.statement(ctx, l.db.parse(q)); err != nil || l.compound {
+		return err
 	}
-	t := l.find(string(database), string(name))
-	l.maps[id] = t
-	if t == nil || bytes.Equal(t.raw, rest.b) {
-		return false, nil
-	}
-	raw := bytes.Clone(rest.b)
-	m, err := parseTableMap(database, name, rest)
-	if err != nil {
-		return false, err
-	}
-	if other, err := l.db.adapt(ctx, t.schema, m); other != nil || err != nil {
-		l.out = t.changeTo(other)
-		return true, err
-	}
-	t.raw = raw
-	return false, t.fit(l.db, m)
-}
-
-func (l *log) find(database, name string) *table {
-	for _, t := range l.tables {
-		if l.db.sameName(t.schema.Path.Database, database) && l.db.sameName(t.schema.Path.Table, name) {
-			return t
-		}
+	l.commit(e)
+	// The job opens the log again after Columns. Unless that is the last event of the statement, it has to read the statement again.
+	if n := len(l.queue); n >= 2 && l.queue[n-2].Kind == cdc.Columns {
+		l.queue[n-2].Offset = l.queue[n-1].Offset
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 )
@@ -49,6 +51,30 @@ func mariaText(source string, raw []byte) string {
 	if source == "uuid" {
 		return uuid.UUID(b).String()
 	}
-	address, _ := netip.AddrFromSlice(b)
-	return address.String()
+	if source == "inet4" {
+		return netip.AddrFrom4([4]byte(b)).String()
+	}
+	return inet6Text(b)
+}
+
+// inet6Text writes an address as MariaDB does. Unlike RFC 5952, it also shortens a single group of zeros, and keeps the form ::1.2.3.4.
+func inet6Text(b []byte) string {
+	groups := make([]string, 8)
+	gap, longest, run := 0, 0, 0
+	for i := range groups {
+		groups[i] = strconv.FormatUint(bigUint(b[2*i:2*i+2]), 16)
+		if run++; groups[i] != "0" {
+			run = 0
+		}
+		if run > longest {
+			gap, longest = i+1-run, run
+		}
+	}
+	switch {
+	case longest == 0:
+		return strings.Join(groups, ":")
+	case gap == 0 && (longest == 6 || longest == 5 && groups[5] == "ffff"):
+		groups = append(groups[:6], netip.AddrFrom4([4]byte(b[12:])).String())
+	}
+	return strings.Join(groups[:gap], ":") + "::" + strings.Join(groups[gap+longest:], ":")
 }

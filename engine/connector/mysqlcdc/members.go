@@ -1,6 +1,7 @@
 package mysqlcdc
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,95 +10,85 @@ import (
 )
 
 // The log has the values of ENUM and SET columns as numbers, so each row needs the members that its column had at its time. With
-// binlog_row_metadata = FULL, the table map has them. Otherwise they are those in Column.Source, which follows the statements of the log
-// and is saved with the position. The catalog has today's members, so it counts only if no later statement changes them (lookahead.go).
-
-// typeName returns enum for enum('a','b').
-func typeName(source string) string {
-	name, _, _ := strings.Cut(source, "(")
-	return name
-}
+// binlog_row_metadata = FULL, the table map has them. Otherwise they are those in Column.Source, which follows the statements of the log.
 
 func enumerated(c record.Column) bool {
-	name := typeName(c.Source)
+	name, _, _ := strings.Cut(c.Source, "(")
 	return name == "enum" || name == "set"
 }
 
-// members returns the texts of enum('a','b') and set('a','b'). A plain enum or set has unknown members.
-func members(source string) (out []string) {
-	for _, t := range scan(source) {
-		if t.kind == text {
-			out = append(out, t.text)
-		}
-	}
-	return out
-}
-
-var memberEscapes = strings.NewReplacer("'", "''", `\`, `\\`, "\x00", `\0`, "\n", `\n`, "\r", `\r`)
-
-// enumeration returns the type that a statement defines, as the catalog writes it. Its members are unknown if one is not a plain string.
-func enumeration(name string, list []tokens) string {
-	literals := make([]string, len(list))
-	for i, one := range list {
-		if len(one) != 1 || one[0].kind != text {
-			return name
-		}
-		literals[i] = "'" + memberEscapes.Replace(strings.TrimRight(one[0].text, " ")) + "'"
-	}
-	return name + "(" + strings.Join(literals, ",") + ")"
-}
-
-// sameMember compares a member in the catalog, which has a question mark for each character outside of utf8mb3, with one from the log.
-func sameMember(catalog, logged string) bool {
-	return catalog == logged || catalog == strings.Map(func(r rune) rune {
-		if r > 0xffff {
-			return '?'
-		}
-		return r
-	}, logged)
-}
-
+// sameMembers compares a column in the catalog, which has a question mark for each character outside of utf8mb3, with one from the log.
 func sameMembers(catalog, logged record.Column) bool {
-	return typeName(catalog.Source) == typeName(logged.Source) && slices.EqualFunc(members(catalog.Source), members(logged.Source), sameMember)
+	a, b := typeOf(catalog), typeOf(logged)
+	return a.name == b.name && slices.EqualFunc(a.members, b.members, func(catalog, logged string) bool {
+		return catalog == logged || catalog == strings.Map(func(r rune) rune {
+			if r > 0xffff {
+				return '?'
+			}
+			return r
+		}, logged)
+	})
 }
 
-// onlyAppends reports whether the members in the catalog begin with all earlier ones, so that each number keeps its meaning.
-func onlyAppends(catalog, earlier record.Column) bool {
-	now, before := members(catalog.Source), members(earlier.Source)
-	return len(before) > 0 && len(now) >= len(before) && slices.EqualFunc(now[:len(before)], before, sameMember)
-}
-
-// asLogged returns a column of the catalog, unless that has other members than the log has given it so far.
-func asLogged(catalog, logged record.Column) record.Column {
-	switch {
-	case !enumerated(catalog) && !enumerated(logged):
-	case sameMembers(catalog, logged):
-		catalog.Source = logged.Source
-	default:
-		logged.Name = catalog.Name
-		return logged
-	}
-	return catalog
-}
-
-// loggedMembers returns the members in a table map, or nil if it has none or their character set is not supported.
-func (db *database) loggedMembers(f format) []string {
-	name := db.collations[f.collation]
-	if unicodes[name] {
-		return f.members
-	}
-	if charsets[name] == nil {
-		return nil
-	}
-	var out []string
-	for _, raw := range f.members {
-		member, err := charsets[name].NewDecoder().String(raw)
-		if err != nil {
-			return nil
+// keepMembers gives a definition of the catalog the spelling of members that the log has given before.
+func (d *definition) keepMembers(logged *record.Schema) {
+	for i, c := range d.columns {
+		if old := logged.Index(c.Name); old >= 0 && enumerated(c.Column) && sameMembers(c.Column, logged.Columns[old]) {
+			d.columns[i].Source = logged.Columns[old].Source
 		}
-		out = append(out, member)
 	}
-	return out
+}
+
+// correctMembers gives tables the members of the catalog if the log from here on does not explain why the job has other ones: the change was
+// not logged, or it is before a position that release 001bff20 saved without it.
+func (l *log) correctMembers(ctx context.Context, at offset) error {
+	for _, t := range l.tables {
+		if !slices.ContainsFunc(t.schema.Columns, enumerated) {
+			continue
+		}
+		known, err := l.db.conn.Describe(ctx, t.schema.Path)
+		if err != nil {
+			return err
+		}
+		if known == nil {
+			continue
+		}
+		differing := slices.DeleteFunc(known.Columns, func(c record.Column) bool {
+			i := t.schema.Index(c.Name)
+			return i < 0 || !enumerated(c) || !enumerated(t.schema.Columns[i]) || sameMembers(c, t.schema.Columns[i])
+		})
+		if len(differing) == 0 {
+			continue
+		}
+		_, err = l.db.scoutAhead(ctx, at, func(st *statement) bool {
+			differing = slices.DeleteFunc(differing, func(c record.Column) bool { return l.db.redefines(st, l.db.key(t.schema.Path), c.Name) })
+			return len(differing) > 0
+		})
+		if err != nil {
+			return err
+		}
+		d := definitionOf(t.schema)
+		for _, c := range differing {
+			old := &d.columns[t.schema.Index(c.Name)]
+			now := column{Column: c, was: c.Name, generated: old.generated}
+			now.changed = !l.db.keepsValues(*old, now, false)
+			*old = now
+		}
+		if len(differing) > 0 {
+			l.define(t, d, "", 0, true)
+		}
+	}
+	return nil
+}
+
+// redefines reports whether a statement may give a column another definition.
+func (db *database) redefines(st *statement, table record.TablePath, column string) bool {
+	if !st.defines(table) || st.action != altersTable || st.moves != nil {
+		return st.defines(table)
+	}
+	a := db.alterationOf(st)
+	return a.err != nil || containsFold(a.dropped, column) || a.renamed[strings.ToLower(column)] != "" ||
+		slices.ContainsFunc(a.declared, func(c declaration) bool { return strings.EqualFold(c.old, column) })
 }
 
 func unknownMember(number uint64, known []string) error {

@@ -122,7 +122,7 @@ func membersAsWritten(t *testing.T, s *server, _ bool) {
 	same(t, "members", s.follow("table-names = [t]", saved).Rows(len(want)), want...)
 }
 
-func membersOfASwappedTable(t *testing.T, s *server, full bool) {
+func membersOfASwappedTable(t *testing.T, s *server, _ bool) {
 	swap := func(members string) {
 		s.exec("CREATE TABLE shadow LIKE t", "ALTER TABLE shadow MODIFY state enum("+members+")", "RENAME TABLE t TO old, shadow TO t", "DROP TABLE old")
 	}
@@ -137,12 +137,7 @@ func membersOfASwappedTable(t *testing.T, s *server, full bool) {
 	swap("'open','paid'")
 	s.exec("INSERT INTO t VALUES (4, 'open', 'admin')", "ALTER TABLE t MODIFY state enum('sent','paid','open')")
 	r = s.follow(options, saved)
-	same(t, "created again", r.Rows(1), "+I|3|paid|admin")
-	if full {
-		same(t, "swapped and altered", r.Rows(1), "+I|4|open|admin")
-	} else { // neither the log nor the catalog has the members of that time
-		cdctest.WantError(t, r.Err(), "column state", "binlog_row_metadata")
-	}
+	same(t, "created again, swapped and altered", r.Rows(2), "+I|3|paid|admin", "+I|4|open|admin")
 }
 
 func membersThatAreNotLogged(t *testing.T, s *server, full bool) {

@@ -23,8 +23,11 @@ type offset struct {
 
 // text returns it as FILE:POS SERVER GTIDS.
 func (o offset) text() cdc.Offset {
-	return cdc.Offset(o.file + ":" + strconv.FormatUint(o.pos, 10) + " " + o.server + " " + o.gtids)
+	return cdc.Offset(o.place() + " " + o.server + " " + o.gtids)
 }
+
+// place returns it for a message.
+func (o offset) place() string { return o.file + ":" + strconv.FormatUint(o.pos, 10) }
 
 func parseOffset(text cdc.Offset) (o offset, err error) {
 	place, rest, _ := strings.Cut(string(text), " ")
@@ -50,17 +53,13 @@ func (o offset) sameServer(other offset) bool {
 // gtidSet is a set of transactions.
 type gtidSet = mysql.GTIDSet
 
-// parseGTIDs returns nil for texts that the library cannot read, such as GTIDs with a tag. Files name the place then.
+// parseGTIDs returns nil for an empty or invalid text. Files name the place then.
 func parseGTIDs(text string, mariadb bool) gtidSet {
-	if text == "" {
-		return nil
-	}
-	flavor := mysql.MySQLFlavor
+	var set gtidSet = taggedSet{}
 	if mariadb {
-		flavor = mysql.MariaDBFlavor
+		set = &mysql.MariadbGTIDSet{Sets: map[uint32]map[uint32]*mysql.MariadbGTID{}}
 	}
-	set, err := mysql.ParseGTIDSet(flavor, text)
-	if err != nil {
+	if text == "" || set.Update(text) != nil {
 		return nil
 	}
 	return set
@@ -82,10 +81,7 @@ func resumePoint(text string, mariadb bool) gtidSet {
 // previousGTIDs returns the transactions of all files before one, as its first events have them.
 func previousGTIDs(e *event) gtidSet {
 	if e.kind == previousGTIDsEvent {
-		if set, err := mysql.DecodeMysqlGTIDSet(e.body); err == nil {
-			return set
-		}
-		return nil
+		return decodeTaggedSet(e.body)
 	}
 	c := cursor{b: e.body}
 	var texts []string

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-mysql-org/go-mysql/mysql"
-
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
@@ -64,7 +62,7 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 		return o, err
 	}
 	ask := "SHOW MASTER STATUS"
-	if n, err := mysql.CompareServerVersions(db.variables["version"], "8.2.0"); err == nil && n >= 0 && !db.mariadb {
+	if db.isMySQL("8.2.0") {
 		ask = "SHOW BINARY LOG STATUS"
 	}
 	rows, err := query(ctx, conn, ask)

@@ -11,8 +11,6 @@ import (
 
 	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 
-	"github.com/go-mysql-org/go-mysql/mysql"
-
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
@@ -92,7 +90,7 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 
 // collect reads what the transactions in all do to the rows of the job.
 func (db *database) collect(ctx context.Context, from offset, contained, all gtidSet) (*doubts, error) {
-	l, err := db.openAt(ctx, from, db.tables)
+	l, err := db.openAt(ctx, from, db.tables, randomID())
 	if err != nil {
 		return nil, err
 	}
@@ -115,12 +113,12 @@ func (db *database) collect(ctx context.Context, from offset, contained, all gti
 		case e == nil || e.Kind == cdc.Idle || e.Kind == cdc.Commit:
 		case e.Kind == cdc.Begin:
 			now = nil
-			if one, err := mysql.ParseMysqlGTIDSet(e.Transaction.Name); err == nil && all.Contain(one) {
+			if one := parseGTIDs(e.Transaction.Name, false); one != nil && all.Contain(one) {
 				now = out.begin(e.Transaction.Name, contained.Contain(one))
 			}
-		case e.Kind == cdc.Columns:
-			return nil, fmt.Errorf("%w: the columns of table %s change", errUnresolved, e.Schema.Table())
-		case now != nil && e.Kind != cdc.Cleared:
+		case e.Kind == cdc.Columns, e.Kind == cdc.Broken:
+			return nil, fmt.Errorf("%w: the columns of table %s change", errUnresolved, db.tables[e.Table].Table())
+		case now != nil && e.Kind != cdc.Cleared && e.Kind != cdc.Altered:
 			if rows++; rows > resolveRows {
 				return nil, fmt.Errorf("%w: transaction %s is too large", errUnresolved, now.gtid)
 			}

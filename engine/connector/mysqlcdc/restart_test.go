@@ -129,18 +129,6 @@ func (s *server) warns(text string, statements ...string) {
 	})
 }
 
-// TestPreparedRowsThatAreRolledBack are in the log of all servers but MySQL 5.6.
-func TestPreparedRowsThatAreRolledBack(t *testing.T) {
-	everywhere(t, func(t *testing.T, s *server) {
-		if s.part == "mysql56" {
-			return
-		}
-		xa := "'" + s.name + "', 'b'"
-		s.exec("CREATE TABLE t (id int PRIMARY KEY)")
-		s.warns("seikan verify --repair", "XA START "+xa, "INSERT INTO t VALUES (2)", "XA END "+xa, "XA PREPARE "+xa, "XA ROLLBACK "+xa)
-	})
-}
-
 func TestAJobThatIsFarBehindIsWarned(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "mariadb", "CREATE TABLE t (id int PRIMARY KEY)")

@@ -6,10 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
-
-	"golang.org/x/text/encoding"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
@@ -22,6 +18,7 @@ var rowEvents = map[byte]rowEvent{
 	writeRowsV2: {cdc.Insert, true, false}, writeRowsV2 + 1: {cdc.Update, true, false}, deleteRowsV2: {cdc.Delete, true, false},
 	mariaWriteRowsV1: {cdc.Insert, false, true}, mariaWriteRowsV1 + 1: {cdc.Update, false, true}, mariaDeleteRowsV1: {cdc.Delete, false, true},
 	mariaWriteRowsV2: {cdc.Insert, true, true}, mariaWriteRowsV2 + 1: {cdc.Update, true, true}, mariaDeleteRowsV2: {cdc.Delete, true, true},
+	partialUpdateEvent: {cdc.Update, true, false},
 }
 
 type rowEvent struct {
@@ -37,14 +34,15 @@ type table struct {
 	raw      []byte // the newest map of the table
 	version  int    // of formats
 	formats  []format
-	texts    []*encoding.Decoder // nil for UTF-8
+	texts    []textDecoder // nil for UTF-8
 	unsigned []bool
-	members  [][]string        // of ENUM and SET columns
-	charsets map[string]string // of the columns, for logs that do not have them
-	wire     []format          // as the log has the columns
-	place    []int             // of these columns in the schema
+	members  [][]string // of ENUM and SET columns
+	wire     []format   // as the log has the columns
+	place    []int      // of these columns in the schema; -1 for hidden ones
 	before   [][]byte
 	after    [][]byte
+
+	written, reported int // the newest log.epoch with rows, and with a Broken event
 }
 
 // rows has the rows of an event.
@@ -57,34 +55,41 @@ type rows struct {
 // change begins to read the rows of an event.
 func (l *log) change(e *event, how rowEvent) error {
 	c := cursor{b: e.body}
-	t := l.maps[c.uint(6)]
-	if t == nil {
-		return nil
-	}
+	t, mapped := l.maps[c.uint(6)]
 	c.take(2)
 	if how.extra {
 		c.take(int(c.uint(2)) - 2)
 	}
 	n := c.length()
-	if n != len(t.wire) {
-		return fmt.Errorf("a change of table %s has %d columns; its description in the log has %d", t.schema.Table(), n, len(t.wire))
+	if !mapped && n > 0 { // an event without columns only ends a statement
+		return plugin.Permanent(fmt.Errorf("the log has rows without the name of their table behind %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
+	}
+	if t == nil {
+		return nil
 	}
 	full := all(c.take((n+7)/8), n)
 	if how.kind == cdc.Update {
 		full = all(c.take((n+7)/8), n) && full
 	}
-	if c.bad {
-		return errShort
+	var err error
+	switch {
+	case c.bad:
+		err = fmt.Errorf("table %s: %w", t.schema.Table(), errShort)
+	case e.kind == partialUpdateEvent:
+		err = fmt.Errorf("the log has only parts of changed JSON values in table %s; run SET GLOBAL binlog_row_value_options = '' on the server", t.schema.Table())
+	case n != len(t.wire):
+		err = fmt.Errorf("a change of table %s has %d columns; its description in the log has %d", t.schema.Table(), n, len(t.wire))
+	case !full:
+		err = fmt.Errorf("the log has only some columns of a change in table %s; run SET GLOBAL binlog_row_image = 'FULL' on the server", t.schema.Table())
+	case how.compressed:
+		c.b, err = inflate(c.b)
 	}
-	if !full {
-		return plugin.Permanent(fmt.Errorf("the log has only some columns of a change in table %s; run SET GLOBAL binlog_row_image = 'FULL' on the server, and submit the job again to copy the table anew", t.schema.Table()))
+	if err != nil {
+		l.broken(t, err)
+		return nil
 	}
-	if how.compressed {
-		var err error
-		if c.b, err = inflate(c.b); err != nil {
-			return err
-		}
-	}
+	l.tell()
+	l.write(t)
 	l.rows = &rows{t: t, kind: how.kind, c: c}
 	return nil
 }
@@ -126,15 +131,16 @@ func (r *rows) row(into [][]byte) error {
 		return errShort
 	}
 	for i, f := range r.t.wire {
-		into[r.t.place[i]] = nil
-		if nulls[i/8]&(1<<(i%8)) != 0 {
-			continue
+		var v []byte
+		if nulls[i/8]&(1<<(i%8)) == 0 {
+			var err error
+			if v, err = f.value(&r.c); err != nil {
+				return fmt.Errorf("table %s, column %d: %w", r.t.schema.Table(), i+1, err)
+			}
 		}
-		v, err := f.value(&r.c)
-		if err != nil {
-			return plugin.Permanent(fmt.Errorf("table %s, column %s: %w", r.t.schema.Table(), r.t.schema.Columns[r.t.place[i]].Name, err))
+		if at := r.t.place[i]; at >= 0 {
+			into[at] = v
 		}
-		into[r.t.place[i]] = v
 	}
 	if r.c.bad {
 		return errShort
@@ -156,44 +162,4 @@ func inflate(b []byte) ([]byte, error) {
 	out := make([]byte, n)
 	_, err = io.ReadFull(in, out)
 	return out, err
-}
-
-// fit takes over the format of the rows. The columns have been compared before.
-func (t *table) fit(db *database, m *tableMap) error {
-	n := len(t.schema.Columns)
-	t.version++
-	t.wire, t.place = m.columns, make([]int, n)
-	t.formats, t.texts, t.unsigned = make([]format, n), make([]*encoding.Decoder, n), make([]bool, n)
-	t.members = make([][]string, n)
-	t.before, t.after = make([][]byte, n), make([][]byte, n)
-	for i, f := range m.columns {
-		at := i
-		if m.names != nil {
-			at = t.schema.Index(m.names[i])
-		}
-		c := t.schema.Columns[at]
-		t.place[i], t.formats[at] = at, f
-		if t.unsigned[at] = f.unsigned; !m.signed {
-			t.unsigned[at] = strings.Contains(c.Source, "unsigned")
-		}
-		if f.kind == typeEnum || f.kind == typeSet {
-			if t.members[at] = db.loggedMembers(f); t.members[at] == nil {
-				t.members[at] = members(c.Source)
-			}
-		}
-		if c.Type.Kind != record.String || !slices.Contains(textTypes, f.kind) {
-			continue
-		}
-		charset := db.collations[f.collation]
-		if f.collation == 0 {
-			charset = t.charsets[c.Name]
-		}
-		switch {
-		case charsets[charset] != nil:
-			t.texts[at] = charsets[charset].NewDecoder()
-		case !unicodes[charset]:
-			return plugin.Permanent(fmt.Errorf("column %s of table %s has the character set %s, which is not supported", c.Name, t.schema.Table(), charset))
-		}
-	}
-	return nil
 }

@@ -1,172 +1,160 @@
 package mysqlcdc
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// statement applies a statement of the log to the tables of the job. It reports whether out is the next event.
-func (l *log) statement(ctx context.Context, st statement, sql string) (bool, error) {
-	if l.observe != nil {
-		l.observe(st)
-	}
-	var changed []cdc.Event
-	for i, path := range st.tables {
-		t := l.find(path.Database, path.Table)
-		if t == nil {
-			continue
-		}
-		switch {
-		case slices.Contains(rowVerbs, st.verb):
-			return false, plugin.Permanent(fmt.Errorf("the log has only a statement (%s) for changed rows of table %s, because a session used binlog_format = STATEMENT or MIXED; "+
-				"run SET GLOBAL binlog_format = 'ROW' on the server, and submit the job again to copy the table anew", st.verb, t.schema.Table()))
-		case st.verb == "TRUNCATE":
-			l.out = cdc.Event{Kind: cdc.Cleared, Table: t.number}
-			return true, nil
-		case st.verb == "DROP":
-			continue
-		}
-		var after *record.Schema
-		var changes []record.ColumnChange
-		var err error
-		if i == 0 && st.verb == "ALTER" {
-			after, changes, err = l.db.afterAlter(ctx, t.schema, st)
-		} else {
-			after, err = l.db.afterReplace(ctx, t.schema, st, l.at)
-		}
-		if err != nil {
-			return false, err
-		}
-		if e := t.changeTo(after); !after.SameRow(t.schema) || len(e.Redefined) > 0 {
-			e.Changes, e.Statement = changes, sql
-			changed = append(changed, e)
-		}
-	}
-	if len(changed) == 0 {
-		return false, nil
-	}
-	l.out = changed[0]
-	if len(changed) == 1 && !l.open { // otherwise, the statement is read again for the other tables, or with its transaction
-		l.out.Offset = l.at.text()
-	}
-	return true, nil
-}
-
-// changeTo returns the event that gives the table other columns.
-func (t *table) changeTo(after *record.Schema) cdc.Event {
-	e := cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after}
-	for _, c := range after.Columns {
-		i := t.schema.Index(c.Name)
-		if i < 0 || !t.schema.Columns[i].Type.Equal(c.Type) {
-			continue
-		}
-		old := t.schema.Columns[i]
-		if (enumerated(old) || enumerated(c)) && old.Source != c.Source || old.Collation != "" && c.Collation != "" && old.Collation != c.Collation {
-			e.Redefined = append(e.Redefined, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c})
-		}
-	}
-	return e
-}
-
-// afterAlter returns a table as it is after ALTER TABLE. The catalog knows the columns best, as long as no later statement has changed them.
-func (db *database) afterAlter(ctx context.Context, t *record.Schema, st statement) (*record.Schema, []record.ColumnChange, error) {
-	known, err := db.conn.Describe(ctx, t.Path)
+// describe reads the format of the rows that follow, and compares it with the definition of their table. They differ if a statement was not
+// logged, or if the job has begun at an earlier place than its definitions.
+func (l *log) describe(ctx context.Context, e *event) error {
+	id, path, rest, err := tableOf(e.body)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	after, changes := altered(t, st.changes)
-	if known == nil || !slices.Equal(known.Names(), after.Names()) {
-		return after, changes, nil
+	t := l.named[l.db.key(path)]
+	if l.maps[id] = t; t == nil || t.raw != nil && bytes.Equal(t.raw, rest.b) {
+		return nil
 	}
-	columns := slices.Clone(known.Columns)
-	for i, logged := range after.Columns {
-		columns[i] = asLogged(columns[i], logged)
+	raw := bytes.Clone(rest.b)
+	m, err := parseTableMap(rest, l.db.mariadb)
+	if err == nil {
+		err = l.db.readable(t.schema, m)
 	}
-	for i, c := range changes {
-		if at := known.Index(c.Column.Name); at >= 0 && c.Kind != record.DropColumn {
-			changes[i].Column = columns[at]
+	if err != nil {
+		l.maps[id] = nil
+		l.broken(t, fmt.Errorf("table %s: %w", t.schema.Table(), err))
+		return nil
+	}
+	if !m.fits(t.schema) {
+		if err := l.adapt(ctx, t, m); err != nil {
+			return err
 		}
 	}
-	return after.WithColumns(columns), changes, nil
+	t.raw = raw
+	return t.fit(ctx, l.db, m)
 }
 
-// afterReplace returns a table as it is at a place in the log where a statement has created it, or given its name to another table.
-func (db *database) afterReplace(ctx context.Context, t *record.Schema, st statement, at offset) (*record.Schema, error) {
-	known, err := db.conn.Describe(ctx, t.Path)
-	if err != nil || known == nil {
-		return t, err
+var hashColumn = regexp.MustCompile(`^DB_ROW_HASH_\d+$`)
+
+// readable returns why rows with this map cannot be read, or nil. It marks the hidden columns at their end, through which MariaDB keeps
+// long values unique.
+func (db *database) readable(s *record.Schema, m *tableMap) error {
+	known := factsOf(s)
+	if known.Versioned {
+		return errors.New("it is system-versioned, so the log has the rows of its history among the present ones")
 	}
-	columns := slices.Clone(known.Columns)
-	var doubtful []columnName
-	for i, c := range columns {
-		defined := slices.IndexFunc(st.changes, func(d columnChange) bool { return strings.EqualFold(d.Column.Name, c.Name) })
-		old := t.Index(c.Name)
-		switch {
-		case st.verb == "CREATE" && defined >= 0:
-			columns[i] = asLogged(c, st.changes[defined].Column)
-		case !enumerated(c):
-		case old >= 0 && sameMembers(c, t.Columns[old]):
-			columns[i] = asLogged(c, t.Columns[old])
-		case old < 0 || !onlyAppends(c, t.Columns[old]):
-			doubtful = append(doubtful, columnName{t.Path, c.Name})
+	hashes := len(slices.DeleteFunc(known.Indexes, func(x index) bool { return !x.Hash }))
+	for n := len(m.columns) - 1; db.mariadb && n >= 0 && m.columns[n].kind == typeLongLong; n-- {
+		if m.names == nil && (n < len(s.Columns) || m.hidden == hashes) || m.names != nil && (!hashColumn.MatchString(m.names[n]) || s.Index(m.names[n]) >= 0) {
+			break
+		}
+		m.hidden++
+	}
+	if m.names == nil && !m.fits(s) {
+		return fmt.Errorf("its columns were changed, and the log does not say how: it has %d columns without names, and the job knows %s; "+
+			"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", len(m.columns), strings.Join(s.Names(), ", "))
+	}
+	for i, f := range m.visible() {
+		at := m.place(s, i)
+		if at < 0 {
+			continue
+		}
+		switch c := s.Columns[at]; {
+		case typeOf(c).characters() && c.Collation == "" && db.collations[f.collation] == "":
+			return fmt.Errorf("the character set of column %s at this time is not known; run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", c.Name)
+		case typeOf(c).arg(0) > 0 && (f.kind == typeTime || f.kind == typeDateTime || f.kind == typeTimestamp):
+			return fmt.Errorf("column %s has fractions of seconds in the format of MariaDB 5.3; ALTER TABLE %s FORCE converts it", c.Name, sqlName(s.Path))
 		}
 	}
-	later, err := db.redefinedAfter(ctx, at, doubtful)
-	for _, name := range later {
-		c := &columns[known.Index(name.column)]
-		c.Source, c.Length = typeName(c.Source), nil // with unknown members
-	}
-	return t.WithColumns(columns), err
+	return nil
 }
 
-// adapt returns the columns that the log has for a table if they are not those of t.
-func (db *database) adapt(ctx context.Context, t *record.Schema, m *tableMap) (*record.Schema, error) {
+func (m *tableMap) visible() []format { return m.columns[:len(m.columns)-m.hidden] }
+
+// place returns where a schema has a column of the map, or -1.
+func (m *tableMap) place(s *record.Schema, column int) int {
 	if m.names == nil {
-		for i, f := range m.columns {
-			if len(m.columns) != len(t.Columns) || !f.holds(t.Columns[i]) {
-				return nil, plugin.Permanent(fmt.Errorf("the columns of table %s were changed, and the log does not say how: it has %d columns without names, and the job knows %s; "+
-					"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting, and submit the job again to copy the table anew", t.Table(), len(m.columns), strings.Join(t.Names(), ", ")))
-			}
-		}
-		return nil, nil
+		return column
 	}
-	same := len(m.names) == len(t.Columns)
-	for i, name := range m.names {
-		at := t.Index(name)
-		same = same && at >= 0 && m.columns[i].holds(t.Columns[at])
+	return s.Index(m.names[column])
+}
+
+// fits reports whether the map has the columns of a schema.
+func (m *tableMap) fits(s *record.Schema) bool {
+	same := len(m.visible()) == len(s.Columns)
+	for i, f := range m.visible() {
+		same = same && m.place(s, i) >= 0 && f.holds(s.Columns[m.place(s, i)])
 	}
-	if same {
-		return nil, nil
-	}
-	known, err := db.conn.Describe(ctx, t.Path)
+	return same
+}
+
+// adapt gives a table the columns that a map names.
+func (l *log) adapt(ctx context.Context, t *table, m *tableMap) error {
+	today, err := l.db.conn.Describe(ctx, t.schema.Path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	columns := make([]record.Column, len(m.names))
-	for i, name := range m.names {
-		for _, s := range []*record.Schema{t, known} {
-			if s == nil || s.Index(name) < 0 || columns[i].Name != "" {
-				continue
-			}
-			if c := s.Columns[s.Index(name)]; m.columns[i].holds(c) {
-				columns[i] = c
+	before, d := definitionOf(t.schema), definitionOf(t.schema)
+	d.columns = nil
+	renamed := map[string]string{}
+	for i, f := range m.visible() {
+		name := m.names[i]
+		c := column{Column: record.Column{Name: name, Source: f.source()}, was: name, changed: true}
+		c.Type, c.Length = jdbcmysql.Type(l.db.conn.Target, c.Source)
+		if at := t.schema.Index(name); at >= 0 && f.holds(t.schema.Columns[at]) {
+			c = before.columns[at]
+		} else if today != nil && today.Index(name) >= 0 && f.holds(today.Columns[today.Index(name)]) {
+			c.Column = today.Columns[today.Index(name)]
+		}
+		d.columns, renamed[name] = append(d.columns, c), name
+	}
+	(&alteration{db: l.db}).applyToIndexes(d, renamed)
+	l.define(t, d, "", 0, true)
+	return nil
+}
+
+// fit takes over the format of the rows, which have the columns of the table.
+func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
+	n := len(t.schema.Columns)
+	t.version++
+	t.wire, t.place = m.columns, slices.Repeat([]int{-1}, len(m.columns))
+	t.formats, t.texts, t.unsigned = make([]format, n), make([]textDecoder, n), make([]bool, n)
+	t.members = make([][]string, n)
+	t.before, t.after = make([][]byte, n), make([][]byte, n)
+	for i, f := range m.visible() {
+		at := m.place(t.schema, i)
+		c := t.schema.Columns[at]
+		typ := typeOf(c)
+		t.place[i], t.formats[at], t.members[at] = at, f, typ.members
+		if t.unsigned[at] = f.unsigned; !m.signed {
+			t.unsigned[at] = typ.unsigned
+		}
+		if c.Type.Kind != record.String || !slices.Contains(textTypes, f.kind) && f.members == nil {
+			continue
+		}
+		var err error
+		if t.texts[at], err = db.textDecoder(ctx, charsetOf(cmp.Or(db.collations[f.collation], c.Collation))); err != nil {
+			return err
+		}
+		if f.members != nil {
+			t.members[at] = f.members
+			for j := 0; j < len(f.members) && t.texts[at] != nil; j++ {
+				f.members[j] = string(t.texts[at](nil, []byte(f.members[j])))
 			}
 		}
-		if columns[i].Name == "" {
-			source := m.columns[i].source()
-			columns[i] = record.Column{Name: name, Source: source}
-			columns[i].Type, columns[i].Length = jdbcmysql.Type(db.conn.Target, source)
-		}
 	}
-	return t.WithColumns(columns), nil
+	return nil
 }
 
 // families are types whose values the decoder can read for each other, by their names in the catalog.
@@ -176,11 +164,6 @@ var families = map[byte][]string{
 	typeDate: {"date"}, typeTime: {"time"}, typeTime2: {"time"}, typeDateTime: {"datetime"}, typeDateTime2: {"datetime"},
 	typeTimestamp: {"timestamp"}, typeTimestamp2: {"timestamp"}, typeEnum: {"enum"}, typeSet: {"set"}, typeJSON: {"json"},
 }
-
-var (
-	integers = []string{"tinyint", "smallint", "mediumint", "int", "bigint"}
-	floats   = []string{"float", "double"}
-)
 
 // holds reports whether a column may have values in this format.
 func (f format) holds(c record.Column) bool {

@@ -64,6 +64,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	db.tables = capture.Tables()
+	if err := db.addFacts(ctx, db.tables); err != nil {
+		return nil, err
+	}
 	if !job.Started {
 		if err := db.inspect(ctx, opts, capture.Tables()); err != nil {
 			return nil, err

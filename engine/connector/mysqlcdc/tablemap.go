@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"seikan/engine/record"
 )
 
 // Types of values in row events. Those of MariaDB that only it has begin with maria.
@@ -63,10 +65,10 @@ type format struct {
 
 // tableMap describes the rows that follow it in the log.
 type tableMap struct {
-	database, table string
-	columns         []format
-	names           []string // only with binlog_row_metadata = FULL
-	signed          bool     // whether it says which columns are unsigned
+	columns []format
+	names   []string // only with binlog_row_metadata = FULL
+	signed  bool     // whether it says which columns are unsigned
+	hidden  int      // number of columns at the end that only the server knows
 }
 
 var errShort = errors.New("an event of the binary log is shorter than expected")
@@ -108,23 +110,30 @@ func (c *cursor) length() int {
 	return int(n)
 }
 
+// terminated reads a text up to a zero.
+func (c *cursor) terminated() string {
+	text := c.take(slices.Index(c.b, 0))
+	c.take(1)
+	return string(text)
+}
+
 // tableOf returns the ID and the name of the table in a table map.
-func tableOf(body []byte) (id uint64, database, table []byte, rest cursor, err error) {
+func tableOf(body []byte) (id uint64, path record.TablePath, rest cursor, err error) {
 	c := cursor{b: body}
 	id = c.uint(6)
 	c.take(2)
-	database = c.take(int(c.uint(1)))
+	path.Database = string(c.take(int(c.uint(1))))
 	c.take(1)
-	table = c.take(int(c.uint(1)))
+	path.Table = string(c.take(int(c.uint(1))))
 	c.take(1)
 	if c.bad {
 		err = errShort
 	}
-	return id, database, table, c, err
+	return id, path, c, err
 }
 
-func parseTableMap(database, table []byte, c cursor) (*tableMap, error) {
-	m := &tableMap{database: string(database), table: string(table)}
+func parseTableMap(c cursor, mariadb bool) (*tableMap, error) {
+	m := &tableMap{}
 	kinds := c.take(c.length())
 	meta := cursor{b: c.take(c.length())}
 	c.take((len(kinds) + 7) / 8)
@@ -136,10 +145,10 @@ func parseTableMap(database, table []byte, c cursor) (*tableMap, error) {
 	}
 	for len(c.b) > 0 && !c.bad {
 		field := c.uint(1)
-		m.metadata(field, cursor{b: c.take(c.length())})
+		m.metadata(field, cursor{b: c.take(c.length())}, mariadb)
 	}
 	if m.names != nil && len(m.names) != len(m.columns) {
-		return nil, fmt.Errorf("the log names %d of the %d columns of %s.%s", len(m.names), len(m.columns), database, table)
+		return nil, fmt.Errorf("the log names %d of the %d columns", len(m.names), len(m.columns))
 	}
 	return m, nil
 }
@@ -167,7 +176,7 @@ func formatOf(kind byte, meta *cursor) format {
 	return f
 }
 
-func (m *tableMap) metadata(field uint64, c cursor) {
+func (m *tableMap) metadata(field uint64, c cursor, mariadb bool) {
 	switch field {
 	case metaSignedness:
 		m.signed = true
@@ -180,7 +189,11 @@ func (m *tableMap) metadata(field uint64, c cursor) {
 			}
 		}
 	case metaDefaultCharset, metaColumnCharset:
-		m.collate(m.ofKind(textTypes...), field == metaColumnCharset, c)
+		also := byte(typeVector) // has a character set, too
+		if mariadb {
+			also = typeGeometry
+		}
+		m.collate(m.ofKind(append([]byte{also}, textTypes...)...), field == metaColumnCharset, c)
 	case metaMembersDefaultCharset, metaMembersColumnCharset:
 		m.collate(m.ofKind(typeEnum, typeSet), field == metaMembersColumnCharset, c)
 	case metaSetMembers:

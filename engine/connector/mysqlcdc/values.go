@@ -95,9 +95,9 @@ func (d *decoder) value(column int, raw []byte) (driver.Value, error) {
 		}
 		return raw, nil
 	}
-	if decode := d.charset(column); decode != nil {
-		text, err := decode.Bytes(raw)
-		return text, err
+	if decode := d.table.texts[column]; decode != nil {
+		d.text = decode(d.text[:0], raw)
+		return d.text, nil
 	}
 	return raw, nil
 }
