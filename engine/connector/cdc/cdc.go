@@ -103,8 +103,9 @@ type Event struct {
 	Transaction   Transaction
 	Table         int // among those given to Open
 	Before, After [][]byte
-	Gone          bool  // Update: After lacks values and is left out, because a later event deletes the row or changes its key
-	Unchanged     []int // Update: the columns of After that are nil because they keep their values, see PartialLog
+	Gone          bool     // Update: After lacks values and is left out, because a later event deletes the row or changes its key
+	Unchanged     []int    // Update: the columns of After that are nil because they keep their values, see PartialLog
+	Survivor      [][]byte // Update, Delete: another row that had the key of Before at the same time, as a deferrable key allows
 	Offset        Offset
 	Schema        *record.Schema
 	Changes       []record.ColumnChange // Columns: as the database names them, if it does

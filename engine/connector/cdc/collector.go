@@ -155,11 +155,13 @@ func (c *collector) change(e *Event) {
 			continue
 		}
 		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {
-			c.add(r, one.kind, one.row)
+			if c.add(r, one.kind, one.row); one.kind == record.Delete && e.Survivor != nil && c.f.r.task.Overwrites { // the delete takes it along
+				c.add(r, record.Insert, e.Survivor)
+			}
 		}
 	}
 	switch added := len(r.kinds) - first; {
-	case added == 2 && before == record.Delete:
+	case added == 2 && before == record.Delete && e.Survivor == nil:
 		r.note(first).Moved = true
 	case added > 0 && len(e.Unchanged) > 0:
 		r.note(first + added - 1).Unchanged = r.output.projection.places(e.Unchanged)

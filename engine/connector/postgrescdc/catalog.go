@@ -64,6 +64,7 @@ func (a *attribute) sent() bool { return !a.Generated && !a.Unlisted }
 type index struct {
 	Name            string
 	Primary, Unique bool
+	Deferred        bool // it is DEFERRABLE
 	Columns         []int
 	Options         []int // pg_index.indoption
 }
@@ -88,7 +89,7 @@ var entryQuery = `SELECT pg_current_snapshot(), (SELECT to_json(t) FROM (SELECT 
       a.attgenerated <> '' AS generated, a.attnum <> ALL (m.list) AS unlisted, a.atthasdef OR a.attidentity <> '' AS computed,
       coalesce((SELECT 'd' || oid FROM pg_attrdef WHERE a.atthasdef AND adrelid = c.oid AND adnum = a.attnum), a.xmin::text) AS stamp
     FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped) x) AS attributes,
-  (SELECT json_agg(x ORDER BY oid) FROM (SELECT k.oid, k.relname AS name, i.indisprimary AS "primary", i.indisunique AS "unique",
+  (SELECT json_agg(x ORDER BY oid) FROM (SELECT k.oid, k.relname AS name, i.indisprimary AS "primary", i.indisunique AS "unique", NOT i.indimmediate AS deferred,
       i.indkey[0:i.indnkeyatts - 1] AS columns, i.indoption::int2[] AS options
     FROM pg_index i JOIN pg_class k ON k.oid = i.indexrelid WHERE i.indrelid = c.oid AND i.indpred IS NULL AND i.indisvalid AND k.relam = 403) x) AS indexes,
   (WITH RECURSIVE tree(oid, link) AS (SELECT c.oid, '' UNION ALL SELECT i.inhrelid, i.xmin::text FROM tree JOIN pg_inherits i ON i.inhparent = tree.oid WHERE c.relkind = 'p')

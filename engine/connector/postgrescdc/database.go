@@ -24,6 +24,7 @@ type database struct {
 	slot        string
 	keep        bool // the job wants what the slot has, although another job has left it
 	publication publication
+	omitted     map[string][]string // the keys of the tables whose updates may leave out values
 	log         *slog.Logger
 	warned      sync.Map    // warnings about tables that log already has
 	reported    sync.Map    // by table: when its gap was last reported

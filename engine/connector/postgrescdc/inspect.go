@@ -180,7 +180,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case e.Kind == "p" && !f.keyed:
 		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs a replica identity of its own, or UPDATE and DELETE on it fail", name)
 	case f.identity != "f" && f.large && !generated:
-		i.Warn(option, identify, "the log of table %s leaves out large values that an update does not change; the job reads them from the table, where they may be newer", name)
+		i.Warn(option, identify, "the log of table %s leaves out large values that an update does not change; unless the target keeps them, the job reads them from the table, where they may be newer", name)
 	}
 	if len(i.Errors) > before {
 		return

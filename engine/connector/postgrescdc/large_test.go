@@ -4,6 +4,7 @@ package postgrescdc
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,17 +25,16 @@ func TestLargeValuesThatAnUpdateKeepsAreThere(t *testing.T) {
 		r := s.follow(`table-names = ["public.t"]`, nil)
 		r.Rows(3)
 		s.exec("BEGIN; UPDATE t SET n = 1; UPDATE t SET body = '"+two+"' WHERE id = 2; DELETE FROM t WHERE id = 3; COMMIT", "UPDATE t SET id = 4 WHERE id = 1")
-		got := r.Rows(7)
+		var got []string
+		for len(got) == 0 || !strings.HasPrefix(got[len(got)-1], "+I|4") {
+			got = append(got, r.Rows(1)...)
+		}
 		for i, row := range got {
 			got[i] = strings.NewReplacer(one, "one", two, "two").Replace(row)
 		}
-		// By the time of the first update, the rows 1 and 3 may be gone: then it is a delete, and another one follows.
-		for i, id := range []string{"1", "3"} {
-			if row := got[2*i]; row != "+U|"+id+"|p|1|one|10.0.0.1" && row != "-D|"+id+"|p|1|∅|10.0.0.1" {
-				t.Errorf("update of a row that is gone later: %s", row)
-			}
-		}
-		same(t, "the others", append([]string{got[1]}, got[3:]...), "+U|2|p|1|two|10.0.0.1", "+U|2|p|1|two|10.0.0.1", "-D|3|p|∅|∅|∅", "-D|1|p|∅|∅|∅", "+I|4|p|1|one|10.0.0.1")
+		// By the time of the first update, the rows 1 and 3 may be gone: then it is left out.
+		got = slices.DeleteFunc(got, func(row string) bool { return row == "+U|1|p|1|one|10.0.0.1" || row == "+U|3|p|1|one|10.0.0.1" })
+		same(t, "the others", got, "+U|2|p|1|two|10.0.0.1", "+U|2|p|1|two|10.0.0.1", "-D|3|p|∅|∅|∅", "-D|1|p|∅|∅|∅", "+I|4|p|1|one|10.0.0.1")
 		s.exec("ALTER TABLE t REPLICA IDENTITY FULL", "UPDATE t SET n = 5 WHERE id = 4")
 		got = r.Rows(2)
 		same(t, "with old rows", []string{strings.ReplaceAll(got[1], one, "one")}, "+U|4|p|5|one|10.0.0.1")

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
-	"seikan/engine/record"
 )
 
 // layout says how the rows of a table come in the log.
@@ -20,9 +19,8 @@ type layout struct {
 	enums        []int   // columns whose values are labels of an enum
 	key          []int   // columns that identify a row
 	unidentified string  // the first of them that old rows do not have
-	selects      string  // the query for current values, up to the keys
-	joins        string  // the rest of it
-	formats      []int16 // of its results
+	formats      []int16 // in which a query returns each column
+	definition   definition
 }
 
 // column is a column of the log.
@@ -33,7 +31,7 @@ type column struct {
 
 func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 	t := d.schema
-	l := &layout{table: quoted(rel.schema, rel.name), straight: len(t.Columns) == len(rel.columns), formats: []int16{1}}
+	l := &layout{table: quoted(rel.schema, rel.name), straight: len(t.Columns) == len(rel.columns), definition: d}
 	for i, c := range t.Columns {
 		f := d.Columns[i]
 		at := slices.IndexFunc(rel.columns, func(s relationColumn) bool { return s.name == c.Name && s.oid == f.Type })
@@ -60,21 +58,7 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 			}
 		}
 	}
-	l.query(t)
 	return l, nil
-}
-
-// query prepares the statement for current values: a join of the table with a list of keys.
-func (l *layout) query(t *record.Schema) {
-	var columns, keys, equal []string
-	for _, c := range t.Columns {
-		columns = append(columns, "t."+quoted(c.Name))
-	}
-	for i, k := range l.key {
-		keys, equal = append(keys, fmt.Sprint("k", i)), append(equal, fmt.Sprintf("t.%s = k.k%d", quoted(t.Columns[k].Name), i))
-	}
-	l.selects = "SELECT k.n, " + strings.Join(columns, ", ") + " FROM (VALUES "
-	l.joins = ") k(n, " + strings.Join(keys, ", ") + ") JOIN " + l.table + " t ON " + strings.Join(equal, " AND ")
 }
 
 // quoted returns the parts of a name in quotes.

@@ -15,11 +15,12 @@ type receiver struct {
 	s         *stream
 	chunk     *chunk
 	relations map[uint32]*known
-	described uint32   // the last relation since the last change, or 0
-	at        lsn      // the end of the newest transaction
-	inside    bool     // a transaction
-	xid       uint32   // of that transaction
-	position  position // within it
+	described uint32    // the last relation since the last change, or 0
+	at        lsn       // the end of the newest transaction
+	inside    bool      // a transaction
+	xid       uint32    // of that transaction
+	position  position  // within it
+	taken     takenKeys // by it
 }
 
 // known is a relation of the log and the table that it is.
@@ -191,6 +192,7 @@ func (r *receiver) decode(kind byte, k *known, in *input) error {
 	if kind == deleteMessage {
 		e.Kind = cdc.Delete
 		r.add(e)
+		r.watchKey(k)
 		return nil
 	}
 	if kind == updateMessage {
@@ -217,7 +219,7 @@ func (r *receiver) decode(kind byte, k *known, in *input) error {
 			}
 		}
 	}
-	if lacks {
+	if r.watchKey(k); lacks {
 		r.chunk.missing = append(r.chunk.missing, missing{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
 	}
 	return nil

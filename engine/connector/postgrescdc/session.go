@@ -34,11 +34,6 @@ func (s *session) close() error {
 	return s.conn.Close(ctx)
 }
 
-// each runs a query with arguments in binary format. formats is that of the results; nil for text. A row is valid during f.
-func (s *session) each(ctx context.Context, query string, args [][]byte, oids []uint32, formats []int16, f func(row [][]byte) error) error {
-	return s.scan(s.conn.ExecParams(ctx, query, args, oids, []int16{1}, formats), query, f)
-}
-
 func (s *session) scan(r *pgconn.ResultReader, query string, f func(row [][]byte) error) error {
 	for r.NextRow() {
 		if err := f(r.Values()); err != nil {

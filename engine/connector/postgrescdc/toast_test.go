@@ -150,7 +150,7 @@ func TestTOASTUnderRowLevelSecurity(t *testing.T) {
 
 		// A policy that shows all rows is as good: a row that is not found is gone.
 		s.exec("CREATE POLICY everything ON t FOR SELECT TO "+reader.user+" USING (true)", "UPDATE t SET id = 2 WHERE id = 1")
-		same(t, "changes", shortened(reader.follow(options, saved).Rows(3)), "-D|1|ready|∅", "-D|1|∅|∅", "+I|2|ready|x")
+		same(t, "changes", shortened(reader.follow(options, saved).Rows(2)), "-D|1|∅|∅", "+I|2|ready|x")
 	})
 }
 
@@ -168,4 +168,15 @@ func TestTOASTFromTheOldRow(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTOASTAfterRenames(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "postgres", "CREATE TABLE t (id inet PRIMARY KEY, state text, body text); ALTER TABLE t ALTER body SET STORAGE EXTERNAL", "INSERT INTO t VALUES ('10.0.0.1', 'new', repeat('x', 9000))")
+	r := s.follow(one, nil)
+	r.Rows(1)
+	s.exec("INSERT INTO t VALUES ('10.0.0.2', 'new', '')") // so that the log has begun
+	r.Rows(1)
+	s.exec("UPDATE t SET state = 'ready' WHERE body <> ''; ALTER TABLE t RENAME body TO text; ALTER TABLE t RENAME id TO address")
+	same(t, "changes", shortened(r.Rows(1)), "+U|10.0.0.1|ready|x")
 }

@@ -1,0 +1,62 @@
+//go:build cdc
+
+package resync
+
+import (
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+)
+
+func TestAMirrorOfFilteredRowsWithAnotherKey(t *testing.T) {
+	bothWays(t, func(j *job) {
+		j.source.run("CREATE TABLE orders (id int PRIMARY KEY, code varchar(9), state varchar(9)); INSERT INTO orders VALUES (1, 'a', 'open'), (2, 'b', 'open'), (3, 'c', 'done'), (4, 'd', 'open')")
+		j.tables, j.env, j.sink = "orders", "mirror = true", "primary_keys = [k], multi_table_sink_replica = 3"
+		j.transforms = `Sql { query = "select id, ascii(code) as k from orders where state = 'open'" }`
+		if j.source.kind == "postgres" {
+			out, err := testbed.Command(j.t, j.dir, "check", j.file()).CombinedOutput()
+			if text := string(out); err == nil || !strings.Contains(text, "old value of state") || !strings.Contains(text, "ALTER TABLE orders REPLICA IDENTITY FULL") {
+				j.t.Errorf("check without old rows: %v\n%s", err, out)
+			}
+			j.source.run("ALTER TABLE orders REPLICA IDENTITY FULL")
+		}
+		j.start()
+		j.has("SELECT * FROM orders ORDER BY id", "1 97, 2 98, 4 100")
+		j.source.run("UPDATE orders SET state = 'done' WHERE id = 1; UPDATE orders SET state = 'open' WHERE id = 3; UPDATE orders SET code = 'e' WHERE id = 2; UPDATE orders SET code = 'b' WHERE id = 4")
+		j.has("SELECT * FROM orders ORDER BY id", "2 101, 3 99, 4 98")
+	})
+}
+
+func TestForeignKeysInTheTarget(t *testing.T) {
+	bothWays(t, func(j *job) {
+		const tables = `CREATE TABLE orders (id int PRIMARY KEY, n int);
+CREATE TABLE items (id int PRIMARY KEY, owner int, FOREIGN KEY (owner) REFERENCES orders (id) ON DELETE CASCADE ON UPDATE CASCADE)`
+		const all = "SELECT * FROM orders ORDER BY id; SELECT * FROM items ORDER BY id"
+		j.source.run(tables + "; INSERT INTO orders VALUES (1, 0), (2, 0); INSERT INTO items VALUES (10, 1), (20, 2)")
+		j.target.run(tables)
+		j.tables = "items orders"
+		j.start()
+		j.equal(all)
+		j.source.run(`BEGIN; INSERT INTO items VALUES (11, 1); INSERT INTO orders VALUES (3, 0); INSERT INTO items VALUES (30, 3);
+DELETE FROM orders WHERE id = 1; INSERT INTO orders VALUES (1, 1); UPDATE orders SET id = 4 WHERE id = 2; COMMIT`)
+		j.equal(all)
+	})
+}
+
+func TestValuesThatTheLogOfPostgreSQLLacks(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	j.source.run(`CREATE TABLE docs (id int PRIMARY KEY, n int, body text); ALTER TABLE docs ALTER body SET STORAGE EXTERNAL;
+INSERT INTO docs SELECT i, 0, repeat('x', 9000) FROM generate_series(1, 2) i;
+CREATE TABLE steps (pos int PRIMARY KEY DEFERRABLE, n int); ALTER TABLE steps REPLICA IDENTITY FULL; INSERT INTO steps VALUES (1, 0), (2, 0), (3, 3)`)
+	j.tables = "docs steps"
+	j.start()
+	j.has("SELECT count(*) FROM docs; SELECT count(*) FROM steps", "2, 3")
+	j.target.run("UPDATE docs SET body = 'kept'")
+	j.source.run("UPDATE docs SET n = 1; UPDATE docs SET id = 3 WHERE id = 2; UPDATE steps SET pos = pos + 1")
+	j.has("SELECT id, n, length(body) FROM docs ORDER BY id", "1 1 4, 3 1 9000")
+	j.equal("SELECT * FROM steps ORDER BY pos")
+	j.source.run("BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE steps SET pos = 2 WHERE n = 3; UPDATE steps SET pos = 9 WHERE n = 3; COMMIT")
+	j.equal("SELECT * FROM steps ORDER BY pos")
+}
