@@ -46,6 +46,11 @@ var unsupportedOptions = []unsupported{
 	{key: regexp.MustCompile(`^debezium\.(transforms|post\.processors|converters)$`), instead: "use the transforms of the job"},
 	{key: regexp.MustCompile(`^debezium\.time\.precision\.mode$`), harmless: []string{"adaptive", "adaptive_time_microseconds"}, instead: "times are written as with the default", records: true},
 	{key: regexp.MustCompile(`^debezium\.binary\.handling\.mode$`), harmless: []string{"bytes", "base64"}, instead: "bytes are written in Base64", records: true},
+	{key: regexp.MustCompile(`^debezium\.slot\.stream\.params$`), harmless: []string{""}, instead: "the job reads all changes of its tables"},
+	{key: regexp.MustCompile(`^debezium\.replica\.identity\.autoset\.values$`), harmless: []string{""}, instead: "run ALTER TABLE … REPLICA IDENTITY yourself"},
+	{key: regexp.MustCompile(`^debezium\.skip\.messages\.without\.change$`), harmless: []string{"false"}, instead: "every update is passed on"},
+	{key: regexp.MustCompile(`^debezium\.(hstore|interval)\.handling\.mode$`), instead: "such values are written as PostgreSQL prints them", records: true},
+	{key: regexp.MustCompile(`^debezium\.money\.fraction\.digits$`), harmless: []string{"2"}, instead: "money has two digits after the point"},
 	{key: regexp.MustCompile(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
 }
 
@@ -135,7 +140,10 @@ func checkExcluded(opts *option.Values, capture Capture) {
 	opts.Warn(p)
 }
 
-func writesRecords(opts *option.Values) bool { return opts.String("format") == debeziumJSON }
+// writesRecords also takes the options of a connection form, which lack format.
+func writesRecords(opts *option.Values) bool {
+	return opts.Given("format") && opts.String("format") == debeziumJSON
+}
 
 // recordsOf returns how the rows become records of Debezium, or nil if they stay as they are.
 func recordsOf(opts *option.Values, tables []*record.Schema) *changelog.Records {
