@@ -111,6 +111,7 @@ type Event struct {
 	Changes       []record.ColumnChange // Columns: as the database names them, if it does
 	Statement     string                // Columns, Cleared, Altered: the DDL, or else a description of what has happened
 	Effect        Effect                // Columns, Altered
+	Adopted       bool                  // Columns: the log already uses the new Options, so it need not be opened again for them
 	Err           error                 // Broken: what was found, without advice on how to copy the table again
 	// Redefined are, for Columns, those that keep their name and type but have other values from here on, such as an enumeration with
 	// other members. The log must be opened with them, whatever the policy for schema changes is.

@@ -61,7 +61,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	for _, in := range f.at.Incidents {
 		f.note(in)
 	}
-	f.due = f.noteRequests() || f.due
+	f.due = f.noteRequests() || f.due || len(f.at.Options) > 0
 	events, err := f.open()
 	if err != nil {
 		return nil, err
@@ -201,7 +201,7 @@ func (f *follower) send(ctx context.Context, w *window) bool {
 
 // session opens the log and reads it. It returns nil at the end of the section.
 func (f *follower) session(ctx context.Context) (err error) {
-	log, err := f.r.s.db.Open(ctx, f.at.Offset, f.sec.Tables)
+	log, err := f.r.s.db.Open(ctx, f.at.Offset, f.at.withOptions(f.sec.Tables))
 	if err != nil {
 		return err
 	}

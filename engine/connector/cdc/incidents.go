@@ -124,7 +124,12 @@ func (f *follower) changed(e *Event) *turn {
 			known = append(known, r)
 		}
 	}
-	if sameDefinition(t, &after) && len(e.Redefined) == 0 && (e.Offset == "" || len(known) == 0) {
+	compared := after
+	if e.Adopted {
+		compared.Options = t.Options
+	}
+	if sameDefinition(t, &compared) && len(e.Redefined) == 0 && (e.Offset == "" || len(known) == 0) {
+		f.noteOptions(t, after.Options)
 		f.altered(e.Table, e.Effect, e.Statement)
 		return nil
 	}

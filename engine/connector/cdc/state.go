@@ -19,6 +19,8 @@ type place struct {
 	Cleared []string `json:"cleared,omitempty"`
 	// Pages is how far the passes have come, by table.
 	Pages map[string]page `json:"pages,omitempty"`
+	// Options replace those of the section's tables, by table. See facts.go.
+	Options map[string]map[string]string `json:"options,omitempty"`
 	// Incidents are those of the section so far.
 	Incidents []incident `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.

@@ -28,6 +28,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 		return nil
 	}
 	next := last
+	next.Tables = end.withOptions(last.Tables)
 	next.From = place{Offset: end.Offset, Skip: end.Skip, Omitted: end.Omitted, Cleared: end.Cleared, Pages: end.Pages}
 	next.Changed, next.Actions, next.Brief, next.Unread, next.CopyAgain = nil, nil, false, false, false
 	if e.s.changes == Evolve { // the target has got the columns of last.Tables

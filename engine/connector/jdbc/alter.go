@@ -218,6 +218,13 @@ func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnC
 	if err != nil {
 		return nil, err
 	}
+	if c.Column.Verbatim {
+		native, err := s.nativeColumns(ctx, w.conn, []record.Column{c.Column})
+		if err != nil {
+			return nil, err
+		}
+		c.Column = native[0]
+	}
 	statements, err := s.alterations(table, c, known)
 	if err != nil {
 		return nil, plugin.Permanent(err)

@@ -50,7 +50,7 @@ func (s *sink) alterations(table *record.Schema, change record.ColumnChange, kno
 
 // addition adds a column. Its default fills the rows that exist, as it did in the source, where no change of a row tells of that.
 func (s *sink) addition(alter string, c record.Column) ([]string, error) {
-	typ, err := s.Dialect.Declare(c)
+	typ, err := s.declared(c, false)
 	if err != nil {
 		return nil, err
 	}
@@ -73,6 +73,9 @@ func (s *sink) addition(alter string, c record.Column) ([]string, error) {
 
 // declared returns the type of a column, which may differ in a key.
 func (s *sink) declared(c record.Column, key bool) (string, error) {
+	if c.Verbatim && c.Sink != "" {
+		return c.Sink, nil
+	}
 	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && key {
 		return d.DeclareKey(c, s.Input.Catalog)
 	}
@@ -91,6 +94,9 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 		return nil, err
 	}
 	sameCollation := dialect.Collate(typ, is.Collation) == dialect.Collate(typ, c.Collation)
+	if c.Verbatim && c.Sink != "" && is.Source == c.Source && is.NotNull == c.NotNull {
+		return nil, nil
+	}
 	plain := is
 	plain.Source = ""
 	for _, same := range []record.Column{is, plain} {

@@ -34,6 +34,10 @@ type CaptureOptions struct {
 	Unlogged bool
 	// Excluded reports whether a column is not read; it may be nil. Capture.Tables has such columns, because the log does.
 	Excluded func(table *record.Schema, column string) bool
+	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
+	TargetSystem string
+	// OwnRows leaves out the rows of tables that inherit from one.
+	OwnRows bool
 	// Begin starts a read-only transaction, and returns what the database says about the snapshot that it reads.
 	Begin func(ctx context.Context, conn *sql.Conn) (snapshot string, err error)
 }
@@ -169,6 +173,9 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 			return nil, err
 		}
 	}
+	if o.OwnRows && t.parent {
+		t.from, t.schema.OwnRows = onlyKeyword+t.from, true
+	}
 	t.from += " tmp"
 	t.logged = t.schema.Freeze()
 	if t.schema = o.visible(t.logged); t.schema != t.logged {
@@ -181,6 +188,10 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	t.checksummed = len(t.key) == 0                  // its rows are appended, so an interrupted split must not start again
 	if !wanted.Whole && t.schema.PrimaryKey != nil { // the changes of other tables are compared with one snapshot
 		t.chooseColumn()
+	}
+	if v, ok := d.(dialect.VerbatimReader); ok && v.System() == o.TargetSystem {
+		t.logical, t.logged = t.schema, verbatim(v, t.logged)
+		t.schema = o.visible(t.logged)
 	}
 	return t, nil
 }

@@ -12,11 +12,25 @@ import (
 
 // withNativeTypes returns a sink that declares verbatim columns as their source does, as far as the server can.
 func (s *sink) withNativeTypes(ctx context.Context, conn *sql.Conn) (*sink, error) {
-	d, ok := s.Dialect.(dialect.NativeDeclarer)
-	if !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
+	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
 		return s, nil
 	}
-	types, err := d.DeclareNative(ctx, conn, s.Input.Columns, func(column, missing, instead string) {
+	columns, err := s.nativeColumns(ctx, conn, s.Input.Columns)
+	if err != nil {
+		return nil, err
+	}
+	out := *s
+	out.Input = s.Input.WithColumns(columns)
+	return &out, nil
+}
+
+// nativeColumns returns verbatim columns with the types that the target declares for them.
+func (s *sink) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
+	d, ok := s.Dialect.(dialect.NativeDeclarer)
+	if !ok {
+		return columns, nil
+	}
+	types, err := d.DeclareNative(ctx, conn, columns, func(column, missing, instead string) {
 		if s.runLog != nil {
 			s.runLog.Warn("the target database lacks a type or collation of the source; to keep it, create it there before the table",
 				"table", s.table(), "column", column, "missing", missing, "instead", instead)
@@ -25,11 +39,9 @@ func (s *sink) withNativeTypes(ctx context.Context, conn *sql.Conn) (*sink, erro
 	if err != nil {
 		return nil, err
 	}
-	columns := slices.Clone(s.Input.Columns)
+	columns = slices.Clone(columns)
 	for i := range columns {
 		columns[i].Sink = cmp.Or(columns[i].Sink, types[i])
 	}
-	out := *s
-	out.Input = s.Input.WithColumns(columns)
-	return &out, nil
+	return columns, nil
 }

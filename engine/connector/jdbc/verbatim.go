@@ -38,12 +38,17 @@ func (s *source) readVerbatim(targetSystem string) {
 		return
 	}
 	for _, t := range s.tables {
-		columns := make([]record.Column, len(t.schema.Columns))
-		for i, c := range t.schema.Columns {
-			columns[i] = v.Verbatim(c)
-		}
-		t.logical, t.schema = t.schema, t.schema.WithColumns(columns)
+		t.logical, t.schema = t.schema, verbatim(v, t.schema)
 	}
+}
+
+// verbatim returns a table with types that hold all its values.
+func verbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema {
+	columns := make([]record.Column, len(t.Columns))
+	for i, c := range t.Columns {
+		columns[i] = v.Verbatim(c)
+	}
+	return t.WithColumns(columns)
 }
 
 // orderedByTime reports whether the bounds of ranges or positions may be dates.

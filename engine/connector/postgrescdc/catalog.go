@@ -21,10 +21,10 @@ type entry struct {
 	Last       int    // the highest column number that was ever used
 	Attributes []attribute
 	Indexes    []index
-	Parts      []part // the table itself and its partitions at all levels, ordered by OID
-	Partition  bool   // it is one of another table
-	Inherited  bool   // other tables inherit from it
-	Hidden     bool   // row-level security may hide rows from the user
+	Parts      []part   // the table itself and its partitions at all levels, ordered by OID
+	Partition  bool     // it is one of another table
+	Children   []uint32 // the tables that inherit from it
+	Hidden     bool     // row-level security may hide rows from the user
 
 	Publication struct {
 		Exists   bool
@@ -81,7 +81,7 @@ type part struct {
 // entryQuery reads the tables with the schemas $1 and the names $2 from one snapshot. Except for tables with row-level security, it
 // takes no lock on them, so it does not wait for a long ALTER TABLE.
 var entryQuery = `SELECT pg_current_snapshot(), (SELECT to_json(t) FROM (SELECT c.oid::int8, c.relkind AS kind, c.relnatts AS last, c.relispartition AS partition,
-  c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) AS inherited,
+  array(SELECT inhrelid::int8 FROM pg_inherits WHERE inhparent = c.oid AND c.relkind = 'r' ORDER BY 1) AS children,
   CASE WHEN c.relrowsecurity THEN (` + strings.Replace(postgres.RowsHiddenQuery, "to_regclass($1)", "c.oid", 1) + `) END AS hidden,
   (SELECT json_agg(x ORDER BY number) FROM (SELECT a.attnum AS number, a.attname AS name, a.atttypid::int8 AS type, a.atttypmod AS modifier, a.attnotnull AS "notnull",
       (SELECT ` + postgres.ColumnCollation + ` FROM pg_collation o WHERE o.oid = a.attcollation AND o.oid <> 100) AS collation,

@@ -70,7 +70,7 @@ func (d definition) origins(columns []attribute) (out []int, byName bool) {
 func (d definition) column(a *attribute) record.Column {
 	c := record.Column{Name: a.Name, Source: a.typ.Source, NotNull: a.NotNull, Comment: a.Comment, Native: record.Native{Domain: a.typ.Domain, Collation: a.Collation}}
 	c.Type, c.Length = postgres.Type(a.typ.Base, a.typ.Modifier)
-	if d.schema.Columns[0].Verbatim {
+	if slices.ContainsFunc(d.schema.Columns, func(c record.Column) bool { return c.Verbatim }) {
 		return postgres.Verbatim(c)
 	}
 	return c

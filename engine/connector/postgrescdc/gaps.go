@@ -41,8 +41,8 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	add(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s leaves out some kinds of changes", name)
 	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
-	if e.Inherited {
-		out = append(out, gap{option: "table-names", help: "name the inheriting tables instead, and use their copies",
+	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows
+		out = append(out, gap{option: "table-names", help: "name the inheriting tables as well, and use their copies",
 			text: fmt.Sprintf("other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", table)})
 	}
 	if e.Hidden {

@@ -16,7 +16,8 @@ import (
 // inspection finds out before a job starts what the server or its tables lack. Each finding has the statement that helps.
 type inspection struct {
 	cdc.Findings
-	db *database
+	db   *database
+	oids map[uint32]bool // of the tables
 }
 
 // inspect returns what keeps a job from following the tables, which have these entries.
@@ -50,6 +51,10 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 func (i *inspection) tables(ctx context.Context, tables []*record.Schema, entries []*entry) error {
 	if at := slices.Index(entries, nil); at >= 0 {
 		return plugin.Permanent(fmt.Errorf("table %s no longer exists", tables[at].Table()))
+	}
+	i.oids = map[uint32]bool{}
+	for _, e := range entries {
+		i.oids[e.OID] = true
 	}
 	err := i.db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		facts, err := i.db.facts(ctx, conn, entries)
@@ -194,6 +199,10 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		} else {
 			i.incomplete(g)
 		}
+	}
+	// A running job inspects only its new tables.
+	if i.db.mirror && !i.Quiet && slices.ContainsFunc(e.Children, func(oid uint32) bool { return !i.oids[oid] }) {
+		i.Wrong(option, "name the inheriting tables as well; each copy then has the rows of its own table", "other tables inherit from table %s, and the job does not copy them", name)
 	}
 	for _, a := range e.Attributes {
 		if a.Generated {

@@ -44,6 +44,17 @@ func TestGapsAreRejectedWithMirror(t *testing.T) {
 	cdctest.WantError(t, err, "another source of the job has slot")
 }
 
+func TestAMirrorCopiesInheritedRowsOnce(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "postgres", plain, "CREATE TABLE u (PRIMARY KEY (id)) INHERITS (t); INSERT INTO u VALUES (2)")
+	job := cdctest.Job
+	job.Mirror = true
+	r := cdctest.StartJob(t, job, "Postgres-CDC", s.block("table-names = [t, u]"), nil)
+	same(t, "copied", r.Rows(2), "+I|1|1|x", "+I|2|∅|∅")
+	s.exec("DELETE FROM t")
+	same(t, "followed", r.Rows(2), "-D|1|∅|∅", "-D|2|∅|∅")
+}
+
 func TestNamesWithDots(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres", `CREATE SCHEMA "a.b"; CREATE TABLE "a.b"."log.""2026" (id int PRIMARY KEY); INSERT INTO "a.b"."log.""2026" VALUES (1)`)

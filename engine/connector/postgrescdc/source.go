@@ -61,7 +61,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := db.identify(ctx, job); err != nil {
 		return nil, err
 	}
-	o.Begin, o.Unlogged = db.Begin, true
+	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
+		return nil, err
+	}
+	o.Begin, o.Unlogged, o.OwnRows = db.Begin, true, job.Mirror
 	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]jdbc.CapturedTable, error) { return db.choose(ctx, opts) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {

@@ -267,7 +267,8 @@ func (r *receiver) report(table int, c *change) error {
 		r.byOID[t.OID] = table
 	}
 	t.dirty, r.pending = true, true
-	r.add(cdc.Event{Kind: cdc.Columns, Table: table, Schema: c.schema, Changes: c.steps, Effect: c.effect, Statement: strings.Join(c.reasons, "; ")})
+	r.add(cdc.Event{Kind: cdc.Columns, Table: table, Schema: c.schema, Changes: c.steps, Effect: c.effect, Adopted: true,
+		Statement: strings.Join(c.reasons, "; ")})
 	return nil
 }
 

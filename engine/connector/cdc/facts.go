@@ -1,0 +1,34 @@
+package cdc
+
+import (
+	"maps"
+	"slices"
+
+	"seikan/engine/record"
+)
+
+// noteOptions keeps the new Options of a table in the position, so that one section ends for those of many tables.
+func (f *follower) noteOptions(t *record.Schema, options map[string]string) {
+	if maps.Equal(t.Options, options) && f.at.Options[t.Table()] == nil {
+		return
+	}
+	if f.at.Options == nil {
+		f.at.Options = map[string]map[string]string{}
+	}
+	f.at.Options[t.Table()], f.due = options, true
+}
+
+// withOptions returns tables with the Options that they have at a place.
+func (p *place) withOptions(tables []*record.Schema) []*record.Schema {
+	if len(p.Options) == 0 {
+		return tables
+	}
+	out := slices.Clone(tables)
+	for i, t := range out {
+		if options := p.Options[t.Table()]; options != nil {
+			changed := *t
+			changed.Options, out[i] = options, &changed
+		}
+	}
+	return out
+}

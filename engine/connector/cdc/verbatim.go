@@ -1,0 +1,29 @@
+package cdc
+
+import (
+	"context"
+	"slices"
+
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// TargetSystem returns the jdbc.CaptureOptions.TargetSystem of a job. One that has begun with the usual types keeps them.
+func TargetSystem(ctx context.Context, job plugin.Job, opts *option.Values) (string, error) {
+	switch {
+	case writesRecords(opts):
+		return "", nil
+	case job.Saved == nil || job.TargetSystem == "":
+		return job.TargetSystem, nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	var saved progress
+	if err == nil && state != nil {
+		err = decode(state.Data, &saved, "state", "enumerator")
+	}
+	if slices.ContainsFunc(saved.Tables, func(t *record.Schema) bool { return len(t.Columns) > 0 && !t.Columns[0].Verbatim }) {
+		return "", err
+	}
+	return job.TargetSystem, err
+}
