@@ -29,8 +29,9 @@ type copyRequest struct {
 	replace, print bool
 
 	// For a whole database:
-	tables, exclude []string
-	noConstraints   bool
+	tables, exclude  []string
+	noConstraints    bool
+	follows, cutover bool
 }
 
 func copyCommand(t *terminal) *cobra.Command {
@@ -44,10 +45,13 @@ func copyCommand(t *terminal) *cobra.Command {
 			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
 			"defaults, checks, foreign keys and sequences, and the copy ends with a list of what it has left out. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
+			"With --follow, the copy of a PostgreSQL, MySQL or MariaDB database stays in sync: changes of rows and columns, and new tables,\n" +
+			"are copied until Ctrl-C, which offers a cutover. Rows that the source loses are deleted from the target.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy exports/ exports.parquet\n" +
 			"  seikan copy mysql://app@old/shop postgresql://app@new/shop --exclude 'log_*'\n" +
+			"  seikan copy postgresql://app@old/shop postgresql://app@new/shop --follow\n" +
 			"  seikan copy sqlite:shop.db/customers - | head\n" +
 			"  seikan copy customers.csv sqlite:shop.db/customers --print > job.conf",
 		Args: func(_ *cobra.Command, args []string) error {
@@ -76,6 +80,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.StringSliceVar(&r.exclude, "exclude", nil, "of a database, leave out the tables that match `PATTERN` (repeatable)")
 	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
 	f.BoolVar(&r.run.restart, "restart", false, "start the copy of a database over, instead of resuming one that was interrupted")
+	f.BoolVar(&r.follows, "follow", false, "after the copy of a database, keep the target in sync with it")
+	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	return c
@@ -110,8 +116,8 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if from.IsDatabase() && to.TakesTables() {
 		return r.copyDatabase(ctx, t, from, to)
 	}
-	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart {
-		return exitUsage, errors.New("--tables, --exclude, --no-constraints and --restart are for a copy from a database, without a table in its URL, to a database or a folder")
+	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart || r.follows || r.cutover {
+		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
 	name := r.name(from, to)
 	if from.Stream {

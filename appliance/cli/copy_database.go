@@ -27,10 +27,12 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
 	case r.format != "" && to.URL != "":
 		return exitUsage, errors.New("--format is for files, and the target is a database")
+	case r.cutover && !r.follows:
+		return exitUsage, errors.New("--cutover ends a copy that follows changes: add --follow")
 	case from.Same(ctx, to):
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
-	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format}
+	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows}
 	shown := d
 	if r.print {
 		hidePassword(t, &shown.From, "SOURCE_PASSWORD")
@@ -52,9 +54,15 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	}
 	var leftOut plugin.LeftOut
 	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut
-	r.run.restart = r.run.restart || r.replace // staged rows would be old by then
-	code := runJob(ctx, t, r.run)
+	var code int
+	if r.follows {
+		code = r.follow(ctx, t, d.Slot())
+	} else {
+		r.run.restart = r.run.restart || r.replace // staged rows would be old by then
+		code = runJob(ctx, t, r.run)
+	}
 	switch {
+	case r.follows && !r.run.follow.finished:
 	case code == exitCanceled && to.URL != "":
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
 	case code != exitOK && to.URL == "" && !r.replace:
@@ -88,9 +96,13 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 	}), err
 }
 
-// databaseName returns the name of the job. Copies of other tables may run at the same time.
+// databaseName returns the name of the job. Copies of other tables may run at the same time. One that follows changes is resumed
+// with other tables instead.
 func (r *copyRequest) databaseName(from, to draft.Place) string {
 	words := []string{"copy", secret.Mask(from.Absolute()), "to", secret.Mask(to.Absolute())}
+	if r.follows {
+		return strings.Join(append(words, "--follow"), " ")
+	}
 	for _, flag := range [][2]string{{"--tables", strings.Join(r.tables, ",")}, {"--exclude", strings.Join(r.exclude, ",")}} {
 		if flag[1] != "" {
 			words = append(words, flag[:]...)

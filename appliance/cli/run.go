@@ -43,6 +43,7 @@ type runRequest struct {
 	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
 	byTable   bool            // show the progress of each table
 	leftOut   *plugin.LeftOut // gets that list instead of the terminal; may be nil
+	follow    *following      // nil unless it is a copy that follows changes
 	begun     func(id string) // gets the id of the job that was started or resumed; may be nil
 
 	shown  map[string]string // variables, apart from secret ones
@@ -277,7 +278,10 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	if r.byTable && !r.quiet {
 		stopTables = showTables(t.err, len(p.Pipelines[0].Source.Tables), run.Tables)
 	}
-	out, err := t.wait(ctx, run, p.Env.Streaming)
+	if r.follow != nil {
+		stopTables = r.follow.begin(ctx, t, l.Jobs, run, p, r.quiet)
+	}
+	out, err := t.wait(ctx, run, p.Env.Streaming, r.follow != nil)
 	stopTables()
 	stop(err == nil && out.Job.Status == state.Finished)
 	if r.abandoned != nil {
@@ -298,6 +302,9 @@ func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int
 		reportSuspended(log, r, out, suspended)
 		return exitCanceled
 	}
+	if r.follow != nil {
+		r.follow.finished = status == state.Finished
+	}
 	log.Info(fmt.Sprintf("Job (%s) end with state %s", id, status))
 	if out.Dirty > 0 {
 		log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))
@@ -311,10 +318,10 @@ func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int
 	case !r.quiet:
 		fmt.Fprint(t.out, statisticsBox(out, time.Local))
 	}
-	switch status {
-	case state.Canceled:
+	switch {
+	case status == state.Canceled:
 		return exitCanceled
-	case state.SavepointDone:
+	case status == state.SavepointDone && r.follow == nil:
 		log.Info(fmt.Sprintf("savepoint completed; to resume from it: %s", r.restoreCommand(id)))
 	}
 	return exitOK

@@ -81,7 +81,7 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 	if do == resume && r.text != nil {
 		if resumable, err := resumableCopy(ctx, l, last.ID, file); err != nil {
 			return fail(exitFailed, err)
-		} else if !resumable || r.restart {
+		} else if !resumable && r.follow == nil || r.restart { // starting over would miss deleted rows
 			do, r.abandoned = startNew, &last
 		}
 	}
@@ -102,7 +102,9 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 			if last.Status == state.SavepointDone {
 				ended = "was stopped with a savepoint"
 			} else if strings.HasPrefix(last.Error, new(master.SuspendedError).Error()) {
-				ended = "was stopped by SIGTERM"
+				if ended = "was stopped"; r.follow == nil {
+					ended += " by SIGTERM"
+				}
 			}
 			fmt.Fprintf(t.err, "resuming job %s, which %s at %s\n", last.ID, ended, last.Finished.Local().Format(boxTime))
 		}

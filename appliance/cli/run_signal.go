@@ -11,15 +11,15 @@ import (
 )
 
 // wait runs a job to its end. The end of ctx cancels it, except that SIGTERM suspends a streaming job: service managers send it at
-// every reboot, and a cancel would delete the checkpoints and drop the replication slot.
-func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming bool) (master.Outcome, error) {
+// every reboot, and a cancel would delete the checkpoints and drop the replication slot. With keep, Ctrl-C suspends it as well.
+func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming, keep bool) (master.Outcome, error) {
 	if !streaming {
 		return run.Wait(ctx)
 	}
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() {
-		if syscall.Signal(t.signal.Load()) == syscall.SIGTERM {
+		if keep || syscall.Signal(t.signal.Load()) == syscall.SIGTERM {
 			run.Suspend()
 		} else {
 			cancel()
@@ -32,6 +32,10 @@ func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming boo
 func reportSuspended(log *slog.Logger, r runRequest, out master.Outcome, suspended *master.SuspendedError) {
 	if out.Dirty > 0 {
 		log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))
+	}
+	if r.follow != nil {
+		r.follow.suspended = true
+		return
 	}
 	resume := r.restoreCommand(out.Job.ID)
 	if r.temporary != nil {

@@ -54,6 +54,8 @@ func configError(t *terminal, log *slog.Logger, r runRequest, err error, file *j
 func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error) {
 	resume := "to resume it after fixing the cause: " + r.restoreCommand(id)
 	switch {
+	case r.follow != nil:
+		resume = "after fixing the cause, the same command resumes the copy; with --restart, it starts over"
 	case r.text != nil && r.restore != "" && plugin.IsPermanent(err):
 		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
 	case r.text != nil:

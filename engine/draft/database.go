@@ -26,6 +26,7 @@ type Database struct {
 	Tables, Exclude []string
 	Replace         bool   // delete what the target has of these tables
 	Constraints     bool   // see create_constraints
+	Follow          bool   // keep the target in sync afterwards
 	Format          string // of files; "" for csv
 }
 
@@ -86,10 +87,17 @@ func (d Database) Text() ([]byte, error) {
 			return nil, errors.New("the URL of MySQL names no database; expected mysql://HOST/DATABASE")
 		}
 	}
+	if d.Follow {
+		return d.followText()
+	}
 	env := object("job.name", d.Name, "job.mode", "BATCH")
 	var sink *conf.Field
 	if d.To.URL != "" {
-		if sink = section("sink", "Jdbc", d.databaseSink()); !strings.HasPrefix(d.To.URL, sqlite) {
+		table := "${table_flat_name}"
+		if d.keepsSchemas() {
+			table = "${schema_name}.${table_name}"
+		}
+		if sink = section("sink", "Jdbc", d.databaseSink(table)); !strings.HasPrefix(d.To.URL, sqlite) {
 			env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 		}
 	} else {
@@ -148,12 +156,9 @@ func (d Database) keepsSchemas() bool {
 	return isServer && t != nil && !t.Product.MySQLProtocol()
 }
 
-func (d Database) databaseSink() *conf.Node {
+func (d Database) databaseSink(table string) *conf.Node {
 	_, block := d.To.Source()
-	table, mode := "${table_flat_name}", "UPSERT_DATA"
-	if d.keepsSchemas() {
-		table = "${schema_name}.${table_name}"
-	}
+	mode := "UPSERT_DATA"
 	if d.Replace {
 		mode = "DROP_DATA"
 	}
@@ -164,7 +169,8 @@ func (d Database) databaseSink() *conf.Node {
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
 func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
-	if d.To.URL != "" && (d.Constraints || d.keepsSchemas()) { // with create_constraints, the sink does so
+	apart := d.To.URL != "" && (d.Constraints || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
+	if apart && !(d.Follow && len(d.Tables) > 1) {                 // change data capture would pass over a pattern that matches nothing
 		return nil, nil
 	}
 	factory, _ := plugin.FindSource("Jdbc")
@@ -173,7 +179,7 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 		return nil, nil // the job reports them
 	}
 	source, err := factory.New(ctx, plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}, opts)
-	if err != nil {
+	if err != nil || apart {
 		return nil, err
 	}
 	seen := map[string]string{}

@@ -55,12 +55,26 @@ func resolveText(text string, schema *record.Schema) string {
 		if !reserved(m[1]) {
 			return match
 		}
+		if separator, short := shortNames[m[1]]; short {
+			return shortName(schema.Path, strings.TrimPrefix(m[2], ":"), separator)
+		}
 		value := tablePart(m[1], schema)
 		if value == "" && m[2] != "" {
 			value = m[2][1:]
 		}
 		return value
 	})
+}
+
+// shortNames are the placeholders whose argument is a schema to leave out, with their separators.
+var shortNames = map[string]string{"table_short_name": ".", "table_short_flat_name": "_"}
+
+// shortName returns the name of a table without its database, and without its schema if that is omitted.
+func shortName(path record.TablePath, omitted, separator string) string {
+	if path.Schema == "" || path.Schema == omitted {
+		return path.Table
+	}
+	return path.Schema + separator + path.Table
 }
 
 func tablePart(name string, schema *record.Schema) string {

@@ -11,7 +11,7 @@ import (
 )
 
 // placeholders are names that refer to a sink's table. They are not variables.
-var placeholders = []string{"database_name", "schema_name", "table_name", "schema_full_name", "table_full_name", "table_flat_name", "primary_key", "unique_key", "field_names"}
+var placeholders = []string{"database_name", "schema_name", "table_name", "schema_full_name", "table_full_name", "table_flat_name", "table_short_name", "table_short_flat_name", "primary_key", "unique_key", "field_names"}
 
 func reserved(name string) bool { return slices.Contains(placeholders, name) }
 

@@ -57,6 +57,7 @@ type LocalRun struct {
 	replanned map[int]*plan.Plan // by pipeline, see planOf
 
 	suspending chan struct{} // closed by Suspend
+	finishing  bool          // see Finish
 }
 
 // Outcome is how a job ended.
@@ -290,6 +291,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	if cfg.Task.Requests, err = env.WatchRequests(ctx, cfg.Plan, cfg.Task); err != nil {
 		return "", err
 	}
+	r.passFinish(cfg.Pipeline)
 	a := task.NewAttempt(cfg, r.budget, r.bad)
 	r.mu.Lock()
 	r.attempts[p.ID] = a

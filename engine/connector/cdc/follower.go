@@ -33,6 +33,7 @@ type follower struct {
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
 	// writer has rows from behind it.
 	regroup atomic.Pointer[Offset]
+	finish  Offset // where the source ends, see source.Finish; "" for nowhere
 
 	out    chan *window // complete windows
 	events []record.Event
@@ -74,6 +75,10 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	same := sec.delivers(r.s.capture.Tables())
 	if !same {
 		if err := f.regroupAtEnd(ctx); err != nil {
+			return nil, err
+		}
+	} else if r.s.finishing {
+		if err := f.finishAtEnd(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -240,7 +245,7 @@ func (f *follower) session(ctx context.Context) (err error) {
 		case clearing && (e == nil || !boundary && e.Kind != Cleared): // the event is read again, after the target has deleted the rows
 			end = &turn{}
 		case e == nil:
-			if (f.regroup.Load() != nil || f.sec.CopyAgain) && !inside { // the log may have been at its end already
+			if (f.regroup.Load() != nil || f.sec.CopyAgain || f.finish != "") && !inside { // the log may have been at its end already
 				end = f.endAt(f.at.Offset)
 			}
 		case e.Kind == Begin:
@@ -310,7 +315,7 @@ func (f *follower) moveTo(at Offset) {
 func (f *follower) endAt(at Offset) *turn {
 	switch db, regroup := f.r.s.db, f.regroup.Load(); {
 	case f.sec.Until != "" && !db.Reached(at, f.sec.Until):
-	case f.sec.Stop != "" && db.Reached(at, f.sec.Stop):
+	case f.sec.Stop != "" && db.Reached(at, f.sec.Stop), f.finish != "" && db.Reached(at, f.finish):
 		return &turn{Stopped: true}
 	case regroup != nil && db.Reached(at, *regroup):
 		return &turn{Tables: true}

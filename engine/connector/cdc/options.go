@@ -26,6 +26,7 @@ var Options = []option.Option{
 	{Key: "database-names", Group: option.Table, Main: true, Type: option.List, Doc: "Databases of the tables."},
 	{Key: "table-names", Group: option.Table, Main: true, Type: option.List, Doc: "Tables to copy, with their database and schema."},
 	{Key: "table-pattern", Group: option.Table, Type: option.String, Doc: "Regular expression for the names of the tables, with their database and schema. Tables that are created later are copied, too."},
+	{Key: "table-exclude-pattern", Group: option.Table, Type: option.String, Doc: "Regular expression for the tables that `table-pattern` leaves out."},
 	{Key: "table-discovery.interval-millis", Group: option.Table, Type: option.Long, Default: int64(30000), Min: 0, Max: 86400000, Doc: "How often a running job looks for tables that match `table-pattern`, in milliseconds. With 0, it does so only when it starts again."},
 	{Key: "table-names-config", Group: option.Table, Type: option.Objects, Doc: "Options of single tables.", Fields: []option.Option{
 		{Key: "table", Doc: "Name of the table, as in `table-names`."},
@@ -87,18 +88,23 @@ func ChooseTables(ctx context.Context, conn *jdbc.Connection, opts *option.Value
 	}
 	text := opts.String("table-pattern")
 	if text == "" {
+		opts.Ignore("table-exclude-pattern", "it applies to the tables that table-pattern finds")
 		return out, nil
 	}
 	pattern, err := regexp.Compile("^(?:" + text + ")$")
 	if err != nil {
 		return nil, opts.Problem("table-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is none", text)
 	}
+	excluded, err := regexp.Compile("^(?:" + opts.String("table-exclude-pattern") + ")$")
+	if err != nil {
+		return nil, opts.Problem("table-exclude-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is none", opts.String("table-exclude-pattern"))
+	}
 	names, err := conn.Tables(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		if path, err := record.ParseTablePath(name, schemaFirst); err == nil && pattern.MatchString(full(path).String()) {
+		if path, err := record.ParseTablePath(name, schemaFirst); err == nil && pattern.MatchString(full(path).String()) && !excluded.MatchString(full(path).String()) {
 			add(path)
 		}
 	}

@@ -70,6 +70,7 @@ type source struct {
 	ignoresBulk     bool
 	ignoresTruncate bool
 	chosePolicy     bool // changes is not merely the default
+	finishing       bool // see Finish
 }
 
 // NewSource returns a source that reads the tables of c.Capture and then follows the log.
@@ -136,6 +137,8 @@ type reader struct {
 
 	records   *changelog.Records // see source
 	delivered []Transaction      // that a snapshot may not contain yet, see containsDelivered
+
+	cascadesCopied bool // see finishAtEnd
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {

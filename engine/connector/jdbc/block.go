@@ -8,9 +8,12 @@ import (
 
 // block is what the sinks of all tables of a sink block share.
 type block struct {
-	sinks     []*sink
-	byInput   map[string]*sink
-	source    *source // nil unless the rows come unchanged from a Jdbc source
+	sinks   []*sink
+	byInput map[string]*sink
+	source  *source // nil unless the rows come unchanged from a Jdbc source
+	// defining has the definitions for create_constraints: it is source, or reads the tables of change data capture. It may be nil.
+	defining  *source
+	whole     bool // it reads the tables that match a pattern
 	streaming bool
 	mirror    bool // see plugin.Job
 	captured  bool // see plugin.Job
@@ -31,7 +34,11 @@ func (s *sink) join(job plugin.Job) {
 	} else {
 		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, mirror: job.Mirror,
 			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
-		s.block.source, _ = job.Source.(*source)
+		if source, ok := job.Source.(*source); ok {
+			s.block.source, s.block.defining, s.block.whole = source, source, source.hasPattern()
+		} else if c, ok := job.Source.(Capturer); ok && c.Captured() != nil {
+			s.block.defining, s.block.whole = c.Captured().source, job.Source.Traits().FindsTables
+		}
 	}
 	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s
 }
@@ -46,3 +53,6 @@ func (s *sink) siblings() (out []*sink) {
 	}
 	return out
 }
+
+// follows reports whether the rows come unchanged from change data capture.
+func (b *block) follows() bool { return b.defining != b.source }

@@ -30,7 +30,7 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 	if s.constraints = s.own == nil && opts.Bool(key); !s.constraints {
 		return nil
 	}
-	source := s.block.source
+	source := s.block.defining
 	if source == nil {
 		return opts.Problem(key, "false", "needs a Jdbc source, without a transform in between")
 	}
@@ -52,7 +52,7 @@ func (b *block) definitions(ctx context.Context) (*definitions, error) {
 	if b.defined != nil {
 		return b.defined, nil
 	}
-	s, d := b.source, b.source.d.(dialect.Definer)
+	s, d := b.defining, b.defining.d.(dialect.Definer)
 	out := &definitions{flavor: d.Flavor(), at: map[string]int{}, names: map[string]int{}, referenced: map[int][]dialect.ForeignKey{}}
 	var paths []record.TablePath
 	for _, t := range s.tables {
@@ -62,7 +62,7 @@ func (b *block) definitions(ctx context.Context) (*definitions, error) {
 	}
 	db, conn, err := await(ctx, s.d, s.c)
 	if err == nil {
-		out.Definitions, err = d.Define(ctx, conn, paths, s.hasPattern())
+		out.Definitions, err = d.Define(ctx, conn, paths, b.whole)
 		err = errors.Join(err, release(conn, err == nil), db.Close())
 	}
 	if err != nil {

@@ -61,6 +61,8 @@ func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings [
 	for _, c := range g.source.Clauses {
 		if i := s.inputIndex(c.Column); i >= 0 {
 			g.addClause(i, c)
+		} else if s.block.follows() { // the log does not have it
+			g.leftOut = append(g.leftOut, "column "+c.Column)
 		}
 	}
 	g.addIndexes()

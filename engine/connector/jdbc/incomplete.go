@@ -192,6 +192,11 @@ func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
 	if err := g.create(ctx, conn); err != nil {
 		return err
 	}
+	if s.block.follows() { // the job may never end, so the table gets the indexes that it would get without create_constraints
+		return g.add(ctx, conn, slices.DeleteFunc(g.indexes, func(a addition) bool {
+			return g.native && !slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == a.name })
+		}))
+	}
 	if g.flavor != sqltext.SQLite || defined.referenced[defined.at[s.Input.Table()]] == nil {
 		return nil
 	}

@@ -19,8 +19,11 @@ type namedTable struct {
 	name  string
 }
 
-// ownTable matches the names of the tables that a sink keeps for itself: the default ledger, its lists and staging tables.
-var ownTable = regexp.MustCompile(`(^|\.)(seikan_ledger|` + incomplete + `|` + dialect.Markers + `)$|_seikan_(new|old)_[0-9a-f]{8}$`)
+// OwnTables is a regular expression for the ends of the names of the tables that a sink keeps for itself: the default ledger, its lists and
+// staging tables.
+const OwnTables = `(^|\.)(seikan_ledger|` + incomplete + `|` + dialect.Markers + `)$|_seikan_(new|old|keys_[0-9a-f]{6})_[0-9a-f]{8}$`
+
+var ownTable = regexp.MustCompile(OwnTables)
 
 // namedTables replaces each pattern by the tables that match it, in alphabetical order. The first pattern that matches a table takes it.
 func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection, blocks []*option.Values) ([]namedTable, error) {

@@ -71,6 +71,7 @@ func TestOptions(t *testing.T) {
 		},
 		"table-names":                    rows("table-names = [t, "+s.name+".u]", "+I|1|a", "+I|2"),
 		"table-pattern":                  rows(`table-pattern = "cdc_.*\\.u"`, "+I|2"),
+		"table-exclude-pattern":          rows(`table-pattern = ".*[.][tu]", table-exclude-pattern = ".*[.]t"`, "+I|2"),
 		"table-names-config.table":       refused([]string{"(none)"}, one+`, table-names-config = [ { table = t, primaryKeys = [none] } ]`),
 		"table-names-config.primaryKeys": refused([]string{"(none)"}, one+`, table-names-config = [ { table = t, primaryKeys = [none] } ]`),
 		"snapshot.split.size": func(t *testing.T) {

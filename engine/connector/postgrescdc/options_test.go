@@ -67,6 +67,7 @@ func TestOptions(t *testing.T) {
 			rows(`table-names = [t], schema-name = [other]`, "+I|3")(t)
 			rows(`table-pattern = ".*\\.t", schema-name = [other]`, "+I|3")(t)
 		},
+		"table-exclude-pattern":          rows(`table-pattern = ".*[.][tu]", table-exclude-pattern = ".*[.]t"`, "+I|2"),
 		"table-names-config.table":       refused([]string{`"public"."t" REPLICA IDENTITY FULL`}, one+`, table-names-config = [ { table = "public.t", primaryKeys = [code] } ]`),
 		"table-names-config.primaryKeys": refused([]string{"(none)"}, one+`, table-names-config = [ { table = "public.t", primaryKeys = [none] } ]`),
 		"snapshot.split.size": func(t *testing.T) {

@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/clock"
+	"seikan/engine/master"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// following is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job
+// which catches up and finishes.
+type following struct {
+	cutover bool
+	slot    string // of PostgreSQL, or ""
+
+	job                 string // its ID, once it has started
+	retained            string // see plugin.Releaser
+	suspended, finished bool
+}
+
+// follow runs a copy until it is stopped, and then offers the cutover. It returns an exit code.
+func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int {
+	f := &following{cutover: r.cutover, slot: slot}
+	r.run.follow, r.run.byTable = f, false
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	interrupt := func() { // leaves ctx for the question and the cutover
+		t.onInterrupt.Store(nil)
+		t.home()
+		fmt.Fprintln(t.err, "stopping…")
+		stop()
+	}
+	t.onInterrupt.Store(&interrupt)
+	code := runJob(running, t, r.run)
+	t.onInterrupt.Store(nil)
+	if asked := (&questioner{ctx: ctx, t: t}); f.suspended && !f.cutover && ctx.Err() == nil && asked.possible() {
+		fmt.Fprintln(t.err, "The copy has stopped. A cutover copies the remaining changes, adds the constraints, advances the sequences and ends the copy.\n"+
+			"Stop everything that writes to the source first.")
+		if asked.yes("Cut over now?") {
+			f.cutover, f.suspended, r.run.restart = true, false, false
+			code = runJob(ctx, t, r.run)
+		}
+	}
+	f.report(t, code)
+	return code
+}
+
+// report says how to go on, and what stays on the source server.
+func (f *following) report(t *terminal, code int) {
+	switch {
+	case code == exitConfig:
+		fmt.Fprintln(t.err, "note: --exclude leaves out tables that cannot be followed; seikan copy --tables, without --follow, copies them once")
+	case f.finished:
+		fmt.Fprintln(t.err, "The cutover is complete: later changes of the source are not copied.")
+	case f.suspended, code == exitOK: // or stopped with a savepoint
+		fmt.Fprintln(t.err, "The same command resumes the copy. With --cutover, it catches up and ends the copy.")
+		fallthrough
+	case code == exitFailed:
+		if f.retained != "" {
+			fmt.Fprintln(t.err, f.retained)
+		}
+	}
+}
+
+// begin is called when the job has started. Unless quiet, it says when all tables are copied. The caller must call end.
+func (f *following) begin(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
+	f.job = run.JobID()
+	if source, ok := p.Pipelines[0].Source.Source.(plugin.Releaser); ok {
+		f.retained = source.Retained()
+	}
+	if f.cutover {
+		run.Finish()
+	}
+	if f.cutover || quiet {
+		return func() {}
+	}
+	if f.slot != "" {
+		fmt.Fprintf(t.err, "note: the source keeps the replication slot and the publication %s until the cutover; while the copy is stopped, its WAL grows\n", f.slot)
+	} else {
+		fmt.Fprintln(t.err, "note: nothing is created in the source; a stopped copy can be resumed as long as the server keeps its binary log")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() { f.reportCopied(ctx, t, jobs) })
+	return func() { cancel(); watching.Wait() }
+}
+
+// reportCopied waits until no table is being copied, and says so.
+func (f *following) reportCopied(ctx context.Context, t *terminal, jobs *state.Jobs) {
+	for clock.Sleep(ctx, 500*time.Millisecond) == nil {
+		all, _ := jobs.CountTables(ctx) // read again soon
+		counts := all[f.job]
+		if len(counts) == 0 || counts[state.TableWaiting]+counts[state.TableCopying] > 0 {
+			continue
+		}
+		if unsynced := unsyncedTables(counts[state.TableOutOfSync], counts[state.TableFailed]); unsynced != "" {
+			fmt.Fprintf(t.err, "warning: %s; see seikan jobs show %s\n", unsynced, f.job)
+		}
+		fmt.Fprintf(t.err, "Following the changes of %s. Press Ctrl-C to stop, or to cut over.\n", counted(counts[state.TableFollowing], "table"))
+		return
+	}
+}

@@ -1,0 +1,113 @@
+//go:build cdc
+
+package wholedatabase
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+)
+
+// follow runs a copy, calls changes once all tables are copied, stops the copy with a signal, and returns its output.
+func follow(t *testing.T, state string, args []string, stop syscall.Signal, changes func()) string {
+	t.Helper()
+	output, err := os.Create(filepath.Join(t.TempDir(), "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer output.Close()
+	c := testbed.Command(t, state, args...)
+	c.Stdout, c.Stderr = output, output
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if _ = c.Process.Kill(); t.Failed() {
+			t.Log(read(t, output.Name()))
+		}
+	}()
+	wait.For(t, "all tables to be copied", func() bool { return strings.Contains(read(t, output.Name()), "Following the changes of") })
+	changes()
+	if err := c.Process.Signal(stop); err != nil {
+		t.Fatal(err)
+	}
+	if _ = c.Wait(); c.ProcessState.ExitCode() != 6 {
+		t.Fatalf("exit code %d after %v", c.ProcessState.ExitCode(), stop)
+	}
+	return read(t, output.Name())
+}
+
+// arrives waits until a query returns these rows.
+func (d database) arrives(query, want string) {
+	d.t.Helper()
+	wait.Equal(d.t, query, func() string {
+		if got, _ := d.try(query); got != want {
+			return fmt.Sprintf("got %q, want %q", got, want)
+		}
+		return ""
+	})
+}
+
+// TestTheApplicationCanUseTheCopyAfterTheCutover changes rows, columns and tables while the copy runs and while it is stopped.
+func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
+	t.Parallel()
+	for from, to := range map[string]string{"postgres": "mariadb", "mysql": "postgres", "mariadb": "mariadb"} {
+		t.Run(from, func(t *testing.T) {
+			t.Parallel()
+			source, target, state := newShop(t, from), newDatabase(t, to, ""), t.TempDir()
+			key := map[bool]string{true: "serial", false: "int AUTO_INCREMENT"}[from == "postgres"] + " PRIMARY KEY"
+			source.run("ALTER TABLE visits ADD n " + key + "; CREATE TABLE log (line int); CREATE TABLE notes (id " + key + "); INSERT INTO notes VALUES (1), (2)")
+			args := []string{"copy", source.url, target.url, "--follow"}
+			contains(t, seikan(t, state, 3, args...), "log", "--exclude")
+
+			args = append(args, "--exclude", "log")
+			out := follow(t, state, args, syscall.SIGINT, func() {
+				source.run("TRUNCATE notes; ALTER TABLE notes ADD body varchar(9); INSERT INTO notes VALUES (3, 'c'), (4, 'd')")
+				target.arrives("SELECT id, body FROM notes ORDER BY id", "3 c, 4 d")
+			})
+			contains(t, out, "Following the changes of 4 tables", "The same command resumes the copy")
+			if from == "postgres" {
+				contains(t, out, "pg_drop_replication_slot('seikan_copy_")
+			}
+
+			source.run("DELETE FROM notes WHERE id = 3; CREATE TABLE later (id " + key + ", v int DEFAULT 7); INSERT INTO later (v) VALUES (1)")
+			source.run("INSERT INTO stores (id, code) VALUES (3, 'east'); INSERT INTO visits (store) VALUES (3); DELETE FROM stores WHERE id = 3") // MySQL does not log the cascade
+			contains(t, seikan(t, state, 0, append(args, "--cutover")...), "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit")
+			target.expect("INSERT INTO notes (body) VALUES ('e'); SELECT body FROM notes ORDER BY id; INSERT INTO later (id) VALUES (DEFAULT); SELECT id, v FROM later ORDER BY id", "d, e, 1 1, 2 7")
+			checkShop(target, true)
+			if from == "postgres" {
+				source.expect("SELECT count(*) FROM pg_replication_slots WHERE database = current_database(); SELECT count(*) FROM pg_publication", "0, 0")
+			}
+		})
+	}
+}
+
+// TestAFailedTableDelaysTheCutover also has tables of one name in two schemas, and a target whose default schema is not public.
+func TestAFailedTableDelaysTheCutover(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", "CREATE SCHEMA eu; CREATE TABLE orders (id int PRIMARY KEY); CREATE TABLE eu.orders (id int PRIMARY KEY)")
+	target, state := newDatabase(t, "postgres", "CREATE SCHEMA own; CREATE TABLE own.orders (id int PRIMARY KEY CONSTRAINT small CHECK (id < 9))"), t.TempDir()
+	args := []string{"copy", source.url, target.url + "?currentSchema=own", "--follow"}
+	var job string
+	follow(t, state, args, syscall.SIGTERM, func() {
+		source.run("INSERT INTO orders VALUES (1), (9); INSERT INTO eu.orders VALUES (2)")
+		target.arrives("SELECT id FROM eu.orders", "2")
+		wait.For(t, "the table to fail", func() bool {
+			_, warning, failed := strings.Cut(seikan(t, state, 0, "jobs"), "warning: job ")
+			job, _, _ = strings.Cut(warning, " ")
+			return failed && strings.Contains(warning, "1 table failed")
+		})
+	})
+	args = append(args, "--cutover")
+	contains(t, seikan(t, state, 1, args...), "cannot finish until these tables are resynced", "public.orders", "small")
+	target.run("ALTER TABLE own.orders DROP CONSTRAINT small; INSERT INTO own.orders VALUES (5)")
+	contains(t, seikan(t, state, 0, "job", "resync", job, "public.orders", "--yes"), "deletes the rows of")
+	seikan(t, state, 0, args...)
+	target.expect("SELECT id FROM own.orders ORDER BY id", "1, 9")
+}

@@ -1,0 +1,53 @@
+package cdc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/jdbc"
+	"seikan/engine/plugin"
+)
+
+// Finish lets the readers that are opened from now on end the source, once all tables are copied and the log has been read to its end.
+func (s *source) Finish() { s.finishing = true }
+
+// Captured implements jdbc.Capturer.
+func (s *source) Captured() *jdbc.Capture {
+	if c, ok := s.capture.(jdbc.Capturer); ok {
+		return c.Captured()
+	}
+	return nil
+}
+
+// finishAtEnd lets the source end where the log ends now, unless the section has other work to do first. It fails if a table needs a resync,
+// because the job could not be restored for that afterwards.
+func (f *follower) finishAtEnd(ctx context.Context) (err error) {
+	if f.copier.active() || f.sec.CopyAgain || f.due || len(f.at.Incidents) > 0 { // another section follows
+		return nil
+	}
+	var differing []string
+	for _, name := range f.sec.States.names() {
+		if s := f.sec.States[name]; s.Failure+s.Differs != "" {
+			differing = append(differing, fmt.Sprintf("\n  %s: %s", name, cmp.Or(s.Failure, s.Differs)))
+		}
+	}
+	if len(differing) > 0 {
+		return plugin.Permanent(fmt.Errorf("it cannot finish until these tables are resynced or left out:%s", strings.Join(differing, "")))
+	}
+	if c := f.r.s.Captured(); c != nil && !f.r.cascadesCopied {
+		tables, err := c.Cascading(ctx)
+		if f.r.cascadesCopied = true; err != nil {
+			return err
+		}
+		for _, name := range tables {
+			f.note(incident{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
+		}
+		if f.due = len(tables) > 0; f.due {
+			return nil
+		}
+	}
+	f.finish, err = f.r.s.db.End(ctx)
+	return err
+}
