@@ -29,8 +29,8 @@ sink {
 `)
 })
 
-test('change data capture begins as a streaming job', () => {
-  expect(begin(plugins, { source: 'MySQL-CDC', sink: 'Jdbc' })).toContain('job.mode = "STREAMING"')
+test('change data capture begins as a streaming job that mirrors its source', () => {
+  expect(begin(plugins, { source: 'MySQL-CDC', sink: 'Jdbc' })).toContain('job.mode = "STREAMING"\n  mirror = true\n}')
 })
 
 test('the other end is chosen for the user', () => {

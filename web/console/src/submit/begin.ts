@@ -14,9 +14,10 @@ export function begin(plugins: readonly Plugin[], names: { source?: string; sink
     return plugin && block(plugin)
   })
   if (!source || !sink) return undefined
+  const follows = names.source?.endsWith('-CDC')
   return `env {
   job.name = "${names.source ?? 'FakeSource'}-to-${names.sink ?? 'Console'}"
-  job.mode = "${names.source?.endsWith('-CDC') ? 'STREAMING' : 'BATCH'}"
+  job.mode = "${follows ? 'STREAMING' : 'BATCH'}"${follows ? '\n  mirror = true' : ''}
 }
 
 source {
