@@ -24,7 +24,7 @@ func TestChangesOfATableAreRecordedOnce(t *testing.T) {
 		reason, event string
 	}{
 		{TableWaiting, "", ""},
-		{TableCopying, "", ""},
+		{TableCopying, "it was added to the job", ""},
 		{TableFollowing, "", ""},
 		{TableOutOfSync, "truncated", "TABLE_OUT_OF_SYNC s.a: truncated"},
 		{TableOutOfSync, "swapped", ""},

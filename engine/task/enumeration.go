@@ -85,7 +85,7 @@ func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoi
 		changed: make(chan struct{})}
 	e.handover.news = make(chan struct{}, 1)
 	e.handover.listener, _ = source.(plugin.SplitListener)
-	e.reports.open(source)
+	e.reports.open(source, restored.State != nil)
 	for _, s := range restored.Splits {
 		e.countSplit(s)
 		if s.At.Done && e.handover.listener != nil {

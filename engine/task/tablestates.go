@@ -26,13 +26,15 @@ type tableReports struct {
 	queue   []*plugin.TableReport // to be stored, oldest first
 }
 
-// open takes the report of an enumerator that has just been started or restored.
-func (r *tableReports) open(source plugin.Enumerator) {
+// open begins with an enumerator. Only a restored one has a state to report before its first Snapshot.
+func (r *tableReports) open(source plugin.Enumerator, restored bool) {
 	r.source, _ = source.(plugin.TableReporter)
 	r.news = make(chan struct{}, 1)
-	r.found(r.take())
-	r.snapshot(0)
-	r.complete(0)
+	if restored {
+		r.found(r.take())
+		r.snapshot(0)
+		r.complete(0)
+	}
 }
 
 // take returns the enumerator's present report, or nil.

@@ -104,6 +104,9 @@ func TestAFailedTableDelaysTheCutover(t *testing.T) {
 			return failed && strings.Contains(warning, "1 table failed")
 		})
 	})
+	if shown := seikan(t, state, 0, "jobs", "show", job); strings.Count(shown, " TABLE_") != 1 || !strings.Contains(shown, "public.orders: failed since") {
+		t.Errorf("want the failed table and its event, and none for the first copy:\n%s", shown)
+	}
 	args = append(args, "--cutover")
 	contains(t, seikan(t, state, 1, args...), "cannot finish until these tables are resynced", "public.orders", "small")
 	target.run("ALTER TABLE own.orders DROP CONSTRAINT small; INSERT INTO own.orders VALUES (5)")
