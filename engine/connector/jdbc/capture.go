@@ -176,7 +176,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	if o.OwnRows && t.parent {
 		t.from, t.schema.OwnRows = onlyKeyword+t.from, true
 	}
-	t.from += " tmp"
+	t.from, t.schema = t.from+" tmp", withNulls(d, t.schema)
 	t.logged = t.schema.Freeze()
 	if t.schema = o.visible(t.logged); t.schema != t.logged {
 		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {

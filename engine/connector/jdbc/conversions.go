@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
+	"seikan/engine/record"
 )
 
 // narrowIntegers applies int_type_narrowing = false as the property that means the same, so that no pool is shared with other settings.
@@ -21,20 +22,24 @@ func (c *connection) narrowIntegers(opts *option.Values) {
 	}
 }
 
-// allowNulls removes NOT NULL from the columns in which the dialect may read a value as null, so that a created table accepts it.
+// allowNulls applies withNulls to the tables.
 func (s *source) allowNulls() {
-	d, ok := s.d.(dialect.NullReader)
-	if !ok {
-		return
-	}
 	for _, t := range s.tables {
-		if !slices.ContainsFunc(t.schema.Columns, d.ReadsNull) {
-			continue
+		if schema := withNulls(s.d, t.schema); schema != t.schema {
+			t.logical, t.schema = cmp.Or(t.logical, t.schema), schema
 		}
-		columns := slices.Clone(t.schema.Columns)
-		for i, c := range columns {
-			columns[i].NotNull = c.NotNull && !d.ReadsNull(c)
-		}
-		t.logical, t.schema = cmp.Or(t.logical, t.schema), t.schema.WithColumns(columns)
 	}
+}
+
+// withNulls removes NOT NULL from the columns in which the dialect may read a value as null, so that a created table accepts it.
+func withNulls(d dialect.Dialect, t *record.Schema) *record.Schema {
+	r, ok := d.(dialect.NullReader)
+	if !ok || !slices.ContainsFunc(t.Columns, r.ReadsNull) {
+		return t
+	}
+	columns := slices.Clone(t.Columns)
+	for i, c := range columns {
+		columns[i].NotNull = c.NotNull && !r.ReadsNull(c)
+	}
+	return t.WithColumns(columns)
 }
