@@ -294,11 +294,12 @@ func (f *follower) session(ctx context.Context) (err error) {
 			end.Fixed = f.r.fixed()
 		}
 		idle := (e == nil || boundary) && time.Since(moved) > quiet
-		if end != nil || c.full() || (e == nil || e.Kind == Idle) && c.rows > 0 || idle {
-			moved = time.Now()
+		pause := idle || (e == nil || e.Kind == Idle) && c.rows > 0
+		if end != nil || c.full() || pause && len(f.out) == 0 { // while the targets are busy, the window grows
 			if err := c.flush(ctx, end); err != nil || end != nil {
 				return err
 			}
+			moved = time.Now()
 		}
 	}
 }
