@@ -59,7 +59,10 @@ type TableError struct {
 	Err   error
 }
 
+// Error returns the text of Err.
 func (e *TableError) Error() string { return e.Err.Error() }
+
+// Unwrap returns Err.
 func (e *TableError) Unwrap() error { return e.Err }
 
 // Pruner is a Sink whose writer is a MultiTableActor.

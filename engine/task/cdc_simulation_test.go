@@ -58,7 +58,9 @@ func (c *copying) plan() {
 	for _, s := range capture.schemas {
 		node.Tables = append(node.Tables, plan.SinkTable{Table: s.Table(), Schema: s, Sink: c.target.sink(s)})
 	}
-	p := c.pipeline.plan.Pipelines[0]
+	old := c.pipeline.plan.Pipelines[0]
+	p := &plan.Pipeline{ID: old.ID, Parallelism: old.Parallelism} // a pipeline caches what follows from its tables
+	c.pipeline.plan.Pipelines[0] = p
 	p.Source = &plan.SourceNode{Action: "Source[0]-CDC", Source: source, Tables: capture.schemas}
 	p.Sinks = []*plan.SinkNode{node}
 }

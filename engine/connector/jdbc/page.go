@@ -42,6 +42,7 @@ type ChangedError struct {
 	Now *record.Schema // nil if the table does not exist
 }
 
+// Error implements error.
 func (*ChangedError) Error() string { return "the columns of the table have changed" }
 
 // NamedKey reports whether the job names the key of a table.
