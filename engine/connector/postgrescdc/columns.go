@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // OIDs of types.
@@ -88,13 +89,17 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 		retyped = !a.typ.declares(old)
 	}
 	textual := func(oid uint32) bool { return oid == textOID || oid == varcharOID }
+	rewrites := cdc.Rewrites
+	if slices.Contains(schemadiff.Key(d.schema), old.Name) { // USING may have given the rows other keys
+		rewrites |= cdc.Removes
+	}
 	switch {
 	case retyped && (was.Base != is.Base && !(textual(was.Base) && textual(is.Base)) || d.rewritten(e)):
-		c.note(cdc.Rewrites, fmt.Sprintf("the values of column %s were converted to %s", a.Name, a.typ.Source))
+		c.note(rewrites, fmt.Sprintf("the values of column %s were converted to %s", a.Name, a.typ.Source))
 	case was.Stamp != is.Stamp && was.Stamp != "" && d.rewritten(e):
-		c.note(cdc.Rewrites, fmt.Sprintf("column %s was altered, and the table rewritten", a.Name))
+		c.note(rewrites, fmt.Sprintf("column %s was altered, and the table rewritten", a.Name))
 	case slices.ContainsFunc(was.Members, func(m uint32) bool { return !slices.Contains(is.Members, m) }):
-		c.note(cdc.Rewrites, fmt.Sprintf("a value or a field of the type of column %s was changed", a.Name))
+		c.note(rewrites, fmt.Sprintf("a value or a field of the type of column %s was changed", a.Name))
 	}
 	if retyped || was.Type != 0 && was.Collation != is.Collation {
 		out = d.column(a)

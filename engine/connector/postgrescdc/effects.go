@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 const replaced = cdc.Rewrites | cdc.Adds | cdc.Removes
@@ -138,8 +139,12 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 		if c = d.replacedBy(columns); e != nil {
 			c.adopt(e)
 		}
-	} else if c.effect != 0 && e != nil && e.Kind != "p" { // a copy that starts here covers each rewrite up to e
+	} else if c.effect != 0 && e != nil && e.Kind != "p" && !d.keyAltered(e) { // a copy that starts here covers each rewrite up to e
 		c.Parts = []storage{e.Parts[0].storage}
+	}
+	// A copy keeps the rows that the log gives it, so it must start again behind a statement that may have changed their keys.
+	if c.effect != 0 && e != nil && numbered.rewritten(e) && (!same || d.keyAltered(e)) {
+		c.Doubt = "the table was rewritten, perhaps with other keys"
 	}
 	if c.OID = oid; doubt && same {
 		c.Doubt = "columns were dropped and added, and the log does not tell them apart"
@@ -155,6 +160,23 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	}
 	c.setKeys(keyAt(sent, rel.byPrimaryKey, key, next), others)
 	return c, nil
+}
+
+// keyAltered reports whether a column of the key, in d or in e, was added, altered or dropped between them.
+func (d definition) keyAltered(e *entry) bool {
+	var numbers []int
+	for _, name := range schemadiff.Key(d.schema) {
+		numbers = append(numbers, d.Columns[d.schema.Index(name)].Number)
+	}
+	for _, x := range e.Indexes {
+		if x.Primary {
+			numbers = append(numbers, x.Columns...)
+		}
+	}
+	return slices.ContainsFunc(numbers, func(n int) bool {
+		a := e.attribute(n)
+		return a == nil || !slices.ContainsFunc(d.Columns, func(f columnFacts) bool { return f.Number == n && f.Stamp == a.Stamp })
+	})
 }
 
 // copied returns the columns of a relation without the generated ones, which PostgreSQL 18 can publish.

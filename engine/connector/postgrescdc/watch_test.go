@@ -140,6 +140,7 @@ var statementCases = []statementCase{
 	{"converted", plain, "ALTER TABLE t ALTER a TYPE bigint USING a * 100" + insert, "~a rewrites row"},
 	{"using_same_type", plain, "ALTER TABLE t ALTER a TYPE int USING a * 100" + insert, "row rewrites"},
 	{"using_with_default", plain + "; ALTER TABLE t ALTER a SET DEFAULT 3", "ALTER TABLE t ALTER a TYPE int USING a * 100", "rewrites"},
+	{"key_rewritten_later", plain, "ALTER TABLE t ADD c int DEFAULT 3" + insert + " | ALTER TABLE t ALTER id TYPE int USING id + 5", "+c rewrites row rewrites removes"},
 	{"longer", plain, "ALTER TABLE t ALTER b TYPE varchar(20)", "~b"},
 	{"collated", plain, `ALTER TABLE t ALTER b TYPE varchar(9) COLLATE "C"`, "~b"},
 	{"enum_added", enumerated, "ALTER TYPE mood ADD VALUE 'glad' BEFORE 'sad' | INSERT INTO t VALUES (2, 'glad', '{glad}')", "row"},
