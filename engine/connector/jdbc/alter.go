@@ -225,6 +225,9 @@ func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnC
 		}
 		c.Column = native[0]
 	}
+	if c.Column, err = s.substitute(ctx, w.conn, c.Column); err != nil {
+		return nil, err
+	}
 	statements, err := s.alterations(table, c, known)
 	if err != nil {
 		return nil, plugin.Permanent(err)

@@ -94,15 +94,8 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 		return nil, err
 	}
 	sameCollation := dialect.Collate(typ, is.Collation) == dialect.Collate(typ, c.Collation)
-	if c.Verbatim && c.Sink != "" && is.Source == c.Source && is.NotNull == c.NotNull {
+	if s.hasType(is, c, typ, key) && is.NotNull == c.NotNull && sameCollation {
 		return nil, nil
-	}
-	plain := is
-	plain.Source = ""
-	for _, same := range []record.Column{is, plain} {
-		if old, err := s.declared(same, key); err == nil && strings.EqualFold(old, typ) && is.NotNull == c.NotNull && sameCollation {
-			return nil, nil
-		}
 	}
 	c.Comment = cmp.Or(c.Comment, is.Comment)
 	if c.Default == nil {
@@ -112,4 +105,22 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 		return []string{statement}, nil
 	}
 	return nil, nil
+}
+
+// hasType reports whether a column of the target has the type typ, which was declared for c.
+func (s *sink) hasType(is, c record.Column, typ string, key bool) bool {
+	if c.Verbatim && c.Sink != "" {
+		return is.Source == c.Source && is.Native == c.Native
+	}
+	declares := func(c record.Column) bool {
+		own, err := s.declared(c, key)
+		return err == nil && strings.EqualFold(own, typ)
+	}
+	if declares(is) {
+		return true
+	}
+	// The catalog may spell typ differently. But several types of a database have one engine type, such as CHAR, JSON and TEXT.
+	plain := is
+	plain.Source = ""
+	return c.Source == "" && !strings.HasPrefix(is.Source, "json") && declares(plain)
 }

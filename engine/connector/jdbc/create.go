@@ -145,22 +145,26 @@ func (s *sink) withTypesOf(ctx context.Context, conn *sql.Conn) (*sink, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, ok := s.Dialect.(dialect.TypeSubstituter)
-	if !ok {
+	if _, ok := s.Dialect.(dialect.TypeSubstituter); !ok {
 		return s, nil
 	}
 	columns := slices.Clone(s.Input.Columns)
 	for i, c := range columns {
-		if s.native(c).Source == "" {
-			continue
-		}
-		if columns[i], err = d.Substitute(ctx, conn, s.Path, c); err != nil {
+		if columns[i], err = s.substitute(ctx, conn, c); err != nil {
 			return nil, err
 		}
 	}
 	out := *s
 	out.Input = s.Input.WithColumns(columns)
 	return &out, nil
+}
+
+// substitute returns an input column with a type that this server has.
+func (s *sink) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
+	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.native(c).Source != "" {
+		return d.Substitute(ctx, conn, s.Path, c)
+	}
+	return c, nil
 }
 
 // loggedLayout is layout with its warnings in the log.

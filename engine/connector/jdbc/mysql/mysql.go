@@ -146,6 +146,9 @@ const otherKey = "another row has the same value in a different unique key"
 
 // Constant makes an expression for long texts, which have no other defaults.
 func (family) Constant(value, typ string) string {
+	if strings.EqualFold(typ, "bit(1)") && (value == "0" || value == "1") { // a text would stand for its bytes
+		return value
+	}
 	value = "'" + strings.NewReplacer("'", "''", `\`, `\\`).Replace(value) + "'"
 	if typ = strings.ToUpper(typ); strings.HasSuffix(typ, "TEXT") || typ == "JSON" {
 		return "(" + value + ")"
