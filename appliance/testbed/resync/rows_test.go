@@ -60,3 +60,22 @@ CREATE TABLE steps (pos int PRIMARY KEY DEFERRABLE, n int); ALTER TABLE steps RE
 	j.source.run("BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE steps SET pos = 2 WHERE n = 3; UPDATE steps SET pos = 9 WHERE n = 3; COMMIT")
 	j.equal("SELECT * FROM steps ORDER BY pos")
 }
+
+func TestCoercedValuesAreReported(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run("SET sql_mode = ''; CREATE TABLE t (id int PRIMARY KEY, flag tinyint(1), day date); INSERT INTO t VALUES (1, 5, NULL)")
+	j.tables = "t"
+	j.start()
+	j.logs("read as true", "column=flag")
+	j.source.run("SET sql_mode = ''; INSERT INTO t VALUES (2, 0, '0000-00-00')")
+	j.logs("read as null", "column=day")
+	j.has("SELECT * FROM t ORDER BY id", "1 t NULL, 2 f NULL")
+
+	j.env = "mirror = true"
+	j.restart()
+	j.source.run("INSERT INTO t VALUES (3, 7, NULL)")
+	if line := j.state("t", "failed"); !strings.Contains(line, "int_type_narrowing") {
+		t.Error(line)
+	}
+}

@@ -82,3 +82,21 @@ func TestColumnsThatTheTargetMissedAreCopied(t *testing.T) {
 	j.has("SELECT * FROM users", "1 b 7")
 	j.state("users", "following")
 }
+
+func TestTheTargetFollowsTypesThatTheEngineDoesNotTellApart(t *testing.T) {
+	t.Parallel()
+	for kind, statements := range map[string][2]string{
+		"postgres": {"cid", "ALTER v TYPE text"},
+		"mariadb":  {"char(4)", "MODIFY v varchar(4), ADD u uuid, ADD b bit(1) DEFAULT 1"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			j := newJob(t, kind, strings.Replace(kind, "mariadb", "mysql", 1))
+			j.source.run("CREATE TABLE t (id int PRIMARY KEY, v " + statements[0] + "); INSERT INTO t VALUES (1, '1')")
+			j.tables, j.options = "t", "schema-changes.enabled = true"
+			j.start()
+			j.equal("SELECT * FROM t")
+			j.source.run("ALTER TABLE t " + statements[1] + ", ADD n bigint DEFAULT 9007199254740993; INSERT INTO t (id, v) VALUES (2, 'a ')")
+			j.equal("SELECT t.*, length(v) FROM t ORDER BY id")
+		})
+	}
+}

@@ -2,6 +2,7 @@ package cdc
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -50,29 +51,47 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *
 		return jdbc.NewCapture(ctx, job, conn, some)
 	}
 	var p *Pattern
-	tables, err := c.List(ctx)
-	if err == nil && opts.String("table-pattern") != "" {
-		p = &Pattern{catalog: c, capture: read, every: time.Duration(opts.Int("table-discovery.interval-millis")) * time.Millisecond, leftOut: map[string]error{}}
-		if job.Started {
-			tables, err = p.usable(ctx, tables, p.leftOut)
+	if opts.String("table-pattern") != "" {
+		p = &Pattern{catalog: c, capture: read, every: time.Duration(opts.Int("table-discovery.interval-millis")) * time.Millisecond}
+	}
+	for try := 1; ; try++ {
+		tables, err := c.List(ctx)
+		if err == nil && p != nil && job.Started {
+			tables, err = p.leaveOut(ctx, tables)
 		}
-		if err == nil && len(tables) == 0 && len(p.leftOut) > 0 {
-			err = p.leftOut[slices.Min(slices.Collect(maps.Keys(p.leftOut)))]
+		if err != nil {
+			return nil, nil, err
+		}
+		capture, err := read(ctx, tables)
+		if err == nil {
+			checkExcluded(opts, capture)
+		}
+		vanished := errors.Is(err, jdbc.ErrNoTable) && (p != nil || job.Started) || err == nil && p.missesTable()
+		if !vanished || try == listAttempts || clock.Sleep(ctx, listPause) != nil {
+			return capture, p, err
 		}
 	}
-	if err != nil {
-		return nil, nil, err
+}
+
+// A table may vanish after it was listed, or be missing for a moment while a migration replaces it. The tables are then listed again.
+const (
+	listAttempts = 20
+	listPause    = 100 * time.Millisecond
+)
+
+// leaveOut returns the tables for the plan of a running job.
+func (p *Pattern) leaveOut(ctx context.Context, tables []jdbc.CapturedTable) ([]jdbc.CapturedTable, error) {
+	p.leftOut = map[string]error{}
+	tables, err := p.usable(ctx, tables, p.leftOut)
+	if err == nil && len(tables) == 0 && len(p.leftOut) > 0 {
+		err = p.leftOut[slices.Min(slices.Collect(maps.Keys(p.leftOut)))]
 	}
-	capture, err := read(ctx, tables)
-	for try := 0; plugin.IsPermanent(err) && p != nil && job.Started && try < 3; try++ { // a table may have vanished since it was found
-		if tables, err = p.usable(ctx, tables, p.leftOut); err == nil {
-			capture, err = read(ctx, tables)
-		}
-	}
-	if err == nil {
-		checkExcluded(opts, capture)
-	}
-	return capture, p, err
+	return tables, err
+}
+
+// missesTable reports whether a table was left out because it was not found. p may be nil.
+func (p *Pattern) missesTable() bool {
+	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), func(err error) bool { return errors.Is(err, jdbc.ErrNoTable) })
 }
 
 // usable returns the tables that can be followed, and notes why the others cannot.

@@ -1,9 +1,9 @@
 package cdc
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
-	"math"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -66,7 +66,9 @@ type section struct {
 }
 
 func decode(text []byte, into any, what, split string) error {
-	if err := json.Unmarshal(text, into); err != nil {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber() // a float64 would round the default of a column
+	if err := d.Decode(into); err != nil {
 		return plugin.Permanent(fmt.Errorf("%s of split %s: %w", what, split, err))
 	}
 	return nil
@@ -97,19 +99,34 @@ func (s *section) restoreDefaults() {
 			restoreDefaults(state.Target)
 		}
 	}
-	if c := s.Changed; c != nil && c.Before != nil {
-		restoreDefaults(c.Before)
+	if c := s.Changed; c != nil {
+		if c.Before != nil {
+			restoreDefaults(c.Before)
+		}
+		for i := range c.Changes {
+			restoreDefault(&c.Changes[i].Column)
+		}
 	}
 }
 
 // restoreDefaults gives default values the type again that JSON does not keep, and prepares t to be shared.
 func restoreDefaults(t *record.Schema) {
 	for i := range t.Columns {
-		if f, ok := t.Columns[i].Default.(float64); ok && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
-			t.Columns[i].Default = int64(f)
-		}
+		restoreDefault(&t.Columns[i])
 	}
 	t.Freeze()
+}
+
+func restoreDefault(c *record.Column) {
+	number, ok := c.Default.(json.Number)
+	if !ok {
+		return
+	}
+	if n, err := number.Int64(); err == nil {
+		c.Default = n
+	} else if f, err := number.Float64(); err == nil {
+		c.Default = f
+	}
 }
 
 func byName(tables []*record.Schema) map[string]*record.Schema {

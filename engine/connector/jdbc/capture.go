@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -64,8 +66,21 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
 	c.warnOfParameters(job.Log)
-	c.Target.Coerce = true
+	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
+	if !job.Mirror {
+		c.Target.Coerced = coercionWarner(job.Log)
+	}
 	return &Connection{c}, nil
+}
+
+// coercionWarner returns a jdbcurl.Target.Coerced that warns once for each column. log may be nil.
+func coercionWarner(log *slog.Logger) func(table, column, change string) {
+	var warned sync.Map
+	return func(table, column, change string) {
+		if _, before := warned.LoadOrStore([2]string{table, column}, true); !before && log != nil {
+			log.Warn("the target differs from the source: "+change, "table", table, "column", column)
+		}
+	}
 }
 
 // Do runs f with a session of the database. It waits for a server that is restarting if the job is running.
@@ -124,6 +139,9 @@ func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.C
 func (c *Connection) Failed(err error, statement string) error {
 	return dialect.Failed(serverDialect(c.Target), err, statement)
 }
+
+// ErrNoTable is in the error for a table that the catalog does not describe.
+var ErrNoTable = errors.New("not found")
 
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {
@@ -190,10 +208,30 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		t.chooseColumn()
 	}
 	if v, ok := d.(dialect.VerbatimReader); ok && v.System() == o.TargetSystem {
-		t.logical, t.logged = t.schema, verbatim(v, t.logged)
+		t.logical, t.logged = t.schema, capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
 	}
 	return t, nil
+}
+
+// capturedVerbatim is verbatim, except that instants stay local times if the job has asked for that with a time zone.
+func capturedVerbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema {
+	columns := slices.Clone(verbatim(v, t).Columns)
+	for i, c := range t.Columns {
+		if c.Type.Kind == record.Timestamp && columns[i].Type.Kind == record.TimestampTZ {
+			columns[i].Type, columns[i].Zone = c.Type, c.Zone
+		}
+	}
+	return t.WithColumns(columns)
+}
+
+// Conform gives a definition that a connector has derived from its log the types with which c would read that table.
+func (c *Capture) Conform(t *record.Schema) *record.Schema {
+	t = withNulls(c.d, t)
+	if v, ok := c.d.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
+		t = capturedVerbatim(v, t)
+	}
+	return t
 }
 
 // Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.

@@ -75,7 +75,7 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 				a.convert(&c.Column, d.Collation)
 			}
 			d.columns, renamed[old.Name] = append(d.columns, c), c.Name
-		case !a.declared[i].first && a.declared[i].after == "":
+		default: // it moves later, so that an earlier AFTER finds it here
 			d.columns = append(d.columns, replacement(a.declared[i], old))
 		}
 	}
@@ -89,10 +89,12 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 		case old < 0 && slices.ContainsFunc(a.declared, func(o declaration) bool { return o.old == "" && strings.EqualFold(o.name, c.old) }):
 			a.fail("a statement that both adds and changes column " + c.old)
 			continue
-		case old < 0, !c.first && c.after == "":
+		case old < 0, !c.first && c.after == "", d.find(c.name) < 0:
 			continue
 		default:
-			made = replacement(c, before.columns[old])
+			i := d.find(c.name)
+			made = d.columns[i]
+			d.columns = slices.Delete(d.columns, i, i+1)
 		}
 		at := len(d.columns)
 		if c.first {

@@ -30,10 +30,12 @@ type database struct {
 	ids        []uint32      // for the job as a replica; a random one if there are none
 	opened     atomic.Int64  // how often the log was opened
 	mariadb    bool
-	tables     []*record.Schema  // of the job
-	marked     bool              // the server says which place in the log a snapshot has
-	variables  map[string]string // of the server
-	collations map[int]string    // names by ID
+	tables     []*record.Schema                    // of the job
+	mirror     bool                                // see plugin.Job
+	conform    func(*record.Schema) *record.Schema // see jdbc.Capture.Conform; nil if the types are those of the catalog
+	marked     bool                                // the server says which place in the log a snapshot has
+	variables  map[string]string                   // of the server
+	collations map[int]string                      // names by ID
 	charsets   map[string]charset
 	codeTables sync.Map // by character set
 	// drops has the tables that the log has dropped, each with the place at which it has come back, or "". It outlives a section of the log.
@@ -46,7 +48,7 @@ func (db *database) ask(ctx context.Context) error {
 		db.variables, db.collations, db.charsets = map[string]string{}, map[int]string{}, map[string]charset{}
 		const variables = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_metadata',
   'binlog_row_value_options', 'gtid_mode', 'server_uuid', 'server_uid', 'hostname', 'port', 'binlog_expire_logs_seconds', 'expire_logs_days', 'lower_case_table_names',
-  'explicit_defaults_for_timestamp', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on')`
+  'explicit_defaults_for_timestamp', 'log_slave_updates', 'log_replica_updates', 'wsrep_on')`
 		rows, err := query(ctx, conn, variables)
 		if err != nil {
 			return db.conn.Failed(err, variables)

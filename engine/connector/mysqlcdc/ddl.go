@@ -190,6 +190,9 @@ func (l *log) replaced(ctx context.Context, t *table, st *statement, effect cdc.
 // define gives a table another definition. sameRows says that it keeps its rows, so that the changes of columns add to the effect.
 func (l *log) define(t *table, d *definition, statement string, effect cdc.Effect, sameRows bool) {
 	after := d.schema(t.schema)
+	if l.db.conform != nil {
+		after = l.db.conform(after)
+	}
 	changes, ofColumns := d.changes(t.schema, after)
 	if sameRows {
 		effect |= ofColumns

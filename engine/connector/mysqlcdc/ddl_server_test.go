@@ -81,6 +81,8 @@ func TestDefinitionsAreThoseOfTheCatalog(t *testing.T) {
 		s.exec("CREATE TABLE parent (id int PRIMARY KEY)", "CREATE TABLE t (id int PRIMARY KEY)")
 		var steps []ddlStep
 		for _, statements := range []string{
+			"ALTER TABLE t ADD (a int, b int, c int, d int)",
+			"ALTER TABLE t MODIFY d int AFTER a, MODIFY a int AFTER b",
 			"DROP TABLE t; " + strings.Replace(everyType, "every", "t", 1),
 			"ALTER TABLE t CONVERT TO CHARACTER SET latin1 COLLATE latin1_bin",
 			"ALTER TABLE t ADD late text, CONVERT TO CHARSET utf8mb4, MODIFY ae varchar(10) CHARACTER SET ascii",

@@ -25,12 +25,20 @@ type decoder struct {
 	fast    []func(raw []byte) bool    // see direct
 	cells   []func(driver.Value) error // for all other values
 	version int                        // of the format that fast is for
+	scales  []int                      // the digits with which the server prints a DOUBLE(M,D); -1 for other columns
 	zone    *time.Location
 	text    []byte
 }
 
 func (l *log) newDecoder(t *table) (*decoder, error) {
 	d := &decoder{table: t, schema: t.schema, text: []byte{}, fast: make([]func([]byte) bool, len(t.schema.Columns)), zone: l.db.conn.Target.Zone, into: array.NewRecordBuilder(memory.DefaultAllocator, t.schema.Arrow())}
+	for _, c := range t.schema.Columns {
+		scale := -1
+		if c.Type.Kind == record.Double && len(typeOf(c).args) == 2 {
+			scale = int(typeOf(c).arg(1))
+		}
+		d.scales = append(d.scales, scale)
+	}
 	var err error
 	if d.cells, err = jdbcmysql.Appenders(l.db.conn.Target, t.schema, d.into); err != nil {
 		d.into.Release()

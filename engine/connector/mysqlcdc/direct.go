@@ -46,7 +46,7 @@ func (d *decoder) direct(column int) func(raw []byte) bool {
 	case *array.Int8Builder:
 		return integers(func(n int64) { b.Append(int8(n)) })
 	case *array.Float64Builder:
-		if f.kind == typeDouble {
+		if f.kind == typeDouble && d.scales[column] < 0 {
 			return func(raw []byte) bool { b.Append(math.Float64frombits(binary.LittleEndian.Uint64(raw))); return true }
 		}
 	case *array.Decimal128Builder:

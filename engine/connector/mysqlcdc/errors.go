@@ -26,6 +26,8 @@ func denied(err error) bool {
 	return errors.As(err, &e) && slices.Contains(denials, e.Number)
 }
 
+func noSuchTable(err error) bool { return errors.Is(err, &driver.MySQLError{Number: 1146}) }
+
 // again is what to do when the log cannot continue.
 const again = "submit the job again to copy the tables anew"
 

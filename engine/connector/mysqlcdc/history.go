@@ -23,12 +23,9 @@ func (db *database) scout(ctx context.Context, from, to offset, visit func(st *s
 	defer l.Close()
 	mapped, compound := map[record.TablePath]bool{}, false
 	for first := true; first || l.at.compareFiles(to) < 0; first = false {
-		e, err := l.in.next(silence)
+		e, err := l.awaitEvent()
 		if err != nil {
-			return db.explain(err)
-		}
-		if e == nil {
-			return errors.New("the server has stopped sending its binary log")
+			return err
 		}
 		switch l.forward(e); e.kind {
 		case rotateEvent:
@@ -58,6 +55,15 @@ func (db *database) scout(ctx context.Context, from, to offset, visit func(st *s
 		}
 	}
 	return nil
+}
+
+// awaitEvent returns the next event. At the end of the log, that is a heartbeat.
+func (l *log) awaitEvent() (*event, error) {
+	e, err := l.in.next(silence)
+	if e == nil && err == nil {
+		return nil, errors.New("the server has stopped sending its binary log")
+	}
+	return e, l.db.explain(err)
 }
 
 // scoutAhead visits the statements from a place to the end of the log, and returns that end.

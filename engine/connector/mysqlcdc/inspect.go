@@ -27,6 +27,11 @@ func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*
 			return err
 		}
 	}
+	if len(i.Errors) == 0 {
+		if err := i.replication(ctx); err != nil {
+			return err
+		}
+	}
 	return i.tables(ctx, tables)
 }
 
@@ -35,6 +40,11 @@ func (i *inspection) tables(ctx context.Context, tables []*record.Schema) error 
 	option := "table-names"
 	if !i.Options.Given(option) {
 		option = "table-pattern"
+	}
+	if len(i.Errors) == 0 {
+		if err := i.filters(ctx, option, tables); err != nil {
+			return err
+		}
 	}
 	err := i.db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		for _, t := range tables {
@@ -115,16 +125,20 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 		case strings.Contains(kind, "VIEW"):
 			i.Wrong(option, "", "%s is a view, whose changes are not in the log; name the tables behind it", t.Table())
 			return nil
+		case kind == "SYSTEM VERSIONED":
+			i.Wrong(option, "leave it out, and copy it with the source Jdbc", "table %s is system-versioned, so the log has the rows of its history among the present ones", t.Table())
 		case !slices.Contains([]string{"InnoDB", "RocksDB", "TokuDB", "ndbcluster"}, engine):
 			i.Warn(option, "ALTER TABLE "+name+" ENGINE = InnoDB", "table %s has the engine %s, which has no snapshots: changes during the copy may arrive twice", t.Table(), engine)
 		}
 	}
-	if _, err := query(ctx, conn, "SELECT 1 FROM "+name+" LIMIT 0"); err != nil {
-		if err = i.db.conn.Failed(err, ""); !denied(err) {
+	if _, err := query(ctx, conn, "SELECT * FROM "+name+" LIMIT 0"); err != nil {
+		if err = i.db.conn.Failed(err, ""); noSuchTable(err) { // the log says what has become of it
+			return nil
+		} else if !denied(err) {
 			return err
 		}
 		user := i.Options.String("username")
-		i.Wrong("username", "GRANT SELECT ON "+name+" TO '"+user+"'@'%'", "user %s may not read table %s", user, t.Table())
+		i.Wrong("username", "GRANT SELECT ON "+name+" TO '"+user+"'@'%'", "user %s may not read all columns of table %s", user, t.Table())
 	}
 	return i.cascades(ctx, conn, option, t)
 }

@@ -11,12 +11,13 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
 )
 
 // TestACheckSaysWhatIsMissing has each mistake, and part of the statement that helps.
 func TestACheckSaysWhatIsMissing(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
-		s.exec("CREATE TABLE keyless (id int)", "CREATE TABLE hidden (id int PRIMARY KEY)", "CREATE TABLE seen (id int PRIMARY KEY)", "CREATE VIEW v AS SELECT * FROM hidden")
+		s.exec("CREATE TABLE keyless (id int)", "CREATE TABLE hidden (id int PRIMARY KEY, salary int)", "CREATE TABLE seen (id int PRIMARY KEY)", "CREATE VIEW v AS SELECT * FROM hidden")
 		reader := s.name + "_r"
 		s.exec("CREATE USER "+reader+"@'%' IDENTIFIED BY 'x'", "GRANT SELECT (id) ON hidden TO "+reader+"@'%'", "GRANT SELECT ON seen TO "+reader+"@'%'")
 		t.Cleanup(func() { s.exec("DROP USER " + reader + "@'%'") })
@@ -25,10 +26,11 @@ func TestACheckSaysWhatIsMissing(t *testing.T) {
 			block string
 			want  []string
 		}{
-			"no key":    {s.block("table-names = [keyless], keyless-tables = reject"), []string{"no primary key", "ALTER TABLE `" + s.name + "`.`keyless` ADD PRIMARY KEY"}},
-			"view":      {s.block("table-names = [v]"), []string{"is a view"}},
-			"no table":  {s.block("table-names = [hiden]"), []string{"did you mean", "hidden"}},
-			"no rights": {weak + "table-names = [seen]", []string{"GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + reader + "'"}},
+			"no key":       {s.block("table-names = [keyless], keyless-tables = reject"), []string{"no primary key", "ALTER TABLE `" + s.name + "`.`keyless` ADD PRIMARY KEY"}},
+			"view":         {s.block("table-names = [v]"), []string{"is a view"}},
+			"no table":     {s.block("table-names = [hiden]"), []string{"did you mean", "hidden"}},
+			"some columns": {weak + "table-names = [hidden]", []string{"may not read all columns", "GRANT SELECT ON"}},
+			"no rights":    {weak + "table-names = [seen]", []string{"GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + reader + "'"}},
 		} {
 			t.Run(name, func(t *testing.T) {
 				_, err := cdctest.New(t, plugin.Job{Streaming: true, Parallelism: 1}, "MySQL-CDC", c.block)
@@ -46,12 +48,14 @@ func TestACheckNamesSettingsOfTheServer(t *testing.T) {
 	}{
 		"no log":      {"--skip-log-bin", []string{"set log_bin"}},
 		"other rules": {"--binlog-format=STATEMENT --binlog-row-image=MINIMAL", []string{"SET GLOBAL binlog_format = 'ROW'", "SET GLOBAL binlog_row_image = 'FULL'"}},
+		"filter":      {"--binlog-do-db=billing", []string{"binlog_do_db is billing"}},
+		"replica":     {"--log-replica-updates=OFF", []string{"log_replica_updates is OFF"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			own := parts.Own(t, "mysql", "MYSQL_ARGS="+c.arguments)
-			s := databaseOn(t, "MYSQL", own.Env, "CREATE TABLE t (id int PRIMARY KEY)")
-			_, err := cdctest.New(t, plugin.Job{Streaming: true, Parallelism: 1}, "MySQL-CDC", s.block("table-names = [t]"))
+			s := databaseOn(t, "MYSQL", own.Env, "CREATE TABLE t (id int PRIMARY KEY)", "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1'") // it is never started
+			_, err := cdctest.New(t, plugin.Job{Streaming: true, Parallelism: 1, Mirror: true}, "MySQL-CDC", s.block("table-names = [t]"))
 			cdctest.WantError(t, err, c.want...)
 		})
 	}
@@ -99,4 +103,23 @@ func TestACheckWarnsOfChangesThatTheLogDoesNotHave(t *testing.T) {
 		}
 		cdctest.WantError(t, opts.Unused(), "by the foreign key belongs (ON DELETE CASCADE", "has the engine MyISAM")
 	})
+}
+
+func TestACheckRejectsASystemVersionedTable(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "mariadb", "CREATE TABLE t (id int PRIMARY KEY) WITH SYSTEM VERSIONING")
+	_, err := cdctest.New(t, cdctest.Job, "MySQL-CDC", s.block("table-names = [t]"))
+	cdctest.WantError(t, err, "is system-versioned")
+}
+
+func TestConformance(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "mariadb", "CREATE TABLE t (id int PRIMARY KEY, name text)", "INSERT INTO t SELECT seq, CONCAT('row ', seq) FROM seq_1_to_30", "ANALYZE TABLE t")
+	plugintest.Source(t, plugintest.SourceCase{Rows: 30, New: func(t *testing.T) plugin.Source {
+		source, err := cdctest.New(t, cdctest.Job, "MySQL-CDC", s.block("table-names = [t], snapshot.split.size = 15"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return source
+	}})
 }

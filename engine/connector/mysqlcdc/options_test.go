@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed/wait"
 
@@ -105,6 +106,28 @@ func TestOptions(t *testing.T) {
 			}
 			r.Stop()
 			s.exec("DELETE FROM t WHERE id = 50", "ALTER TABLE t DROP extra")
+		},
+		"database-pattern": func(t *testing.T) {
+			other := newServer(t, "mysql", "CREATE TABLE u (id int PRIMARY KEY)", "INSERT INTO u VALUES (3)")
+			rows(`table-pattern = ".*[.]u", database-pattern = `+other.name, "+I|3")(t)
+			refused([]string{"database-pattern"}, `table-pattern = ".*[.]u", database-pattern = none`)(t)
+		},
+		"int_type_narrowing": func(t *testing.T) {
+			s.exec("CREATE TABLE flags (id int PRIMARY KEY, flag tinyint(1))", "INSERT INTO flags VALUES (1, 5)")
+			rows("table-names = [flags], int_type_narrowing = false", "+I|1|5")(t)
+		},
+		"startup.timestamp": func(t *testing.T) {
+			for _, part := range products {
+				own := newServer(t, part, "CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)")
+				since := time.Now().Truncate(time.Second).Add(time.Second)
+				wait.For(t, "the next second", func() bool { return time.Now().After(since) })
+				own.exec("INSERT INTO t VALUES (2)", "FLUSH BINARY LOGS", "INSERT INTO t VALUES (3)")
+				same(t, part, first(t, 2, own.block(fmt.Sprint("table-names = [t], startup.mode = timestamp, startup.timestamp = ", since.UnixMilli()))), "+I|2", "+I|3")
+				_, err := own.database().firstSince(t.Context(), since.AddDate(-1, 0, 0))
+				cdctest.WantError(t, err, "may lack changes")
+				_, err = own.database().firstSince(t.Context(), since.AddDate(1, 0, 0))
+				cdctest.WantError(t, err, "in the future")
+			}
 		},
 		"server-id": func(t *testing.T) {
 			refused([]string{`"x" is no ID`}, one+", server-id = x")(t)

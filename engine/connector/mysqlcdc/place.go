@@ -61,10 +61,7 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 	if o.gtids, err = db.executed(ctx, conn); err != nil {
 		return o, err
 	}
-	ask := "SHOW MASTER STATUS"
-	if db.isMySQL("8.2.0") {
-		ask = "SHOW BINARY LOG STATUS"
-	}
+	ask := db.statusQuery()
 	rows, err := query(ctx, conn, ask)
 	if err != nil {
 		return o, db.conn.Failed(err, ask)
@@ -77,6 +74,14 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 	}
 	_, err = fmt.Sscan(rows[0][1], &o.pos)
 	return o, err
+}
+
+// statusQuery returns the query for the file and the position of the log, and the databases that it includes and ignores.
+func (db *database) statusQuery() string {
+	if db.isMySQL("8.2.0") {
+		return "SHOW BINARY LOG STATUS"
+	}
+	return "SHOW MASTER STATUS"
 }
 
 // earliest returns the start of the log.

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc"
@@ -42,15 +44,21 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if zone := opts.String("server-time-zone"); zone != "" {
 		properties["serverTimezone"] = zone
 	}
+	if !opts.Bool("int_type_narrowing") {
+		properties["tinyInt1isBit"] = "false"
+	}
 	c, o, err := open(job, opts, properties)
 	if err != nil {
 		return nil, err
 	}
-	db := &database{conn: c, timeout: o.Timeout, log: job.Log}
+	db := &database{conn: c, timeout: o.Timeout, log: job.Log, mirror: job.Mirror}
 	if db.ids, err = replicaIDs(opts); err != nil {
 		return nil, err
 	}
 	if err := db.ask(ctx); err != nil {
+		return nil, err
+	}
+	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
 	o.Begin = db.Begin
@@ -63,7 +71,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
-	db.tables = capture.Tables()
+	db.tables, db.conform = capture.Tables(), capture.Conform
 	if err := db.addFacts(ctx, db.tables); err != nil {
 		return nil, err
 	}
@@ -80,7 +88,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			return o.text(), nil
 		}
 	}
-	begin := map[string]func(context.Context) (cdc.Offset, error){earliest: db.earliest, latest: db.End, specific: at("startup")}[opts.String("startup.mode")]
+	atTime := func(ctx context.Context) (cdc.Offset, error) {
+		return db.firstSince(ctx, time.UnixMilli(opts.Int("startup.timestamp")))
+	}
+	begin := map[string]func(context.Context) (cdc.Offset, error){earliest: db.earliest, latest: db.End, specific: at("startup"), timestamp: atTime}[opts.String("startup.mode")]
 	if begin != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return begin(ctx) }
 	}
@@ -92,11 +103,16 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbc.CaptureOptions) ([]jdbc.CapturedTable, error) {
 	databases, conn := opts.List("database-names"), db.conn
 	first := conn.Target.Database
-	if len(databases) > 0 { // table-pattern is for all databases then
+	pattern, err := regexp.Compile("^(?:" + cmp.Or(opts.String("database-pattern"), ".*") + ")$")
+	if err != nil {
+		return nil, opts.Problem("database-pattern", `a regular expression, such as shop_\\d+`, "%v", err)
+	}
+	if len(databases) > 0 {
 		first = databases[0]
+	}
+	if len(databases) > 0 || opts.Given("database-pattern") { // table-pattern is for all databases then
 		o.Properties = maps.Clone(o.Properties)
 		o.Properties["databaseName"] = ""
-		var err error
 		if conn, err = jdbc.CaptureConnection(job, o); err != nil {
 			return nil, opts.Problem("base-url", "", "%v", err)
 		}
@@ -113,6 +129,14 @@ func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Val
 		if len(tables) == 0 {
 			return nil, opts.Problem("database-names", "", "none of the tables is in %s", strings.Join(databases, ", "))
 		}
+	}
+	if !opts.Given("table-pattern") {
+		opts.Ignore("database-pattern", "it applies to the tables that table-pattern finds")
+		return tables, nil
+	}
+	tables = slices.DeleteFunc(tables, func(t jdbc.CapturedTable) bool { return !pattern.MatchString(t.Path.Database) })
+	if len(tables) == 0 {
+		return nil, opts.Problem("database-pattern", "", "matches the database of none of the tables that table-pattern finds")
 	}
 	return tables, nil
 }

@@ -14,11 +14,12 @@ func init() {
 
 // The startup modes and stop modes.
 const (
-	initial  = "initial"
-	earliest = "earliest"
-	latest   = "latest"
-	specific = "specific"
-	never    = "never"
+	initial   = "initial"
+	earliest  = "earliest"
+	latest    = "latest"
+	specific  = "specific"
+	timestamp = "timestamp"
+	never     = "never"
 )
 
 func spec() *option.Spec {
@@ -33,6 +34,7 @@ func spec() *option.Spec {
 			"The server deletes old files of its log (`binlog_expire_logs_seconds`). A job that was stopped for longer has to copy the tables again.",
 		Rules: []option.Rule{option.Required("base-url", "username", "password"), option.OneOf("table-names", "table-pattern"),
 			option.RequiredIf("startup.mode", []string{specific}, "startup.specific-offset.file", "startup.specific-offset.pos"),
+			option.RequiredIf("startup.mode", []string{timestamp}, "startup.timestamp"),
 			option.RequiredIf("stop.mode", []string{specific}, "stop.specific-offset.file", "stop.specific-offset.pos")},
 		Example: `MySQL-CDC {
   base-url = "jdbc:mysql://localhost:3306/shop"
@@ -42,12 +44,15 @@ func spec() *option.Spec {
 }`,
 	}
 	return s.With(cdc.Options).With([]option.Option{
-		{Key: "startup.mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{initial, earliest, latest, specific}, Default: initial, Doc: "`initial` copies the tables first. `earliest` starts with the oldest change in the log, `latest` with the next change, and `specific` at a position."},
+		{Key: "startup.mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{initial, earliest, latest, specific, timestamp}, Default: initial, Doc: "`initial` copies the tables first. `earliest` starts with the oldest change in the log, `latest` with the next change, `specific` at a position, and `timestamp` at a time."},
+		{Key: "startup.timestamp", Group: option.Reading, OnlyWith: "startup.mode = timestamp", Type: option.Long, Min: 0, Max: 1 << 50, Doc: "Time with which to start, in milliseconds since 1970. The log has whole seconds, so the job starts with the first transaction of that second."},
 		{Key: "startup.specific-offset.file", Group: option.Reading, OnlyWith: "startup.mode = specific", Doc: "File of the binary log with which to start.", Example: "binlog.000012"},
 		{Key: "startup.specific-offset.pos", Group: option.Reading, OnlyWith: "startup.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file. A transaction must begin there."},
 		{Key: "stop.mode", Group: option.Reading, Type: option.Enum, Choices: []string{never, latest, specific}, Default: never, Doc: "`latest` ends the job when it has read the changes up to its start, `specific` at a position. Such a job may run in BATCH mode."},
 		{Key: "stop.specific-offset.file", Group: option.Reading, OnlyWith: "stop.mode = specific", Doc: "File of the binary log with which to stop.", Example: "binlog.000012"},
 		{Key: "stop.specific-offset.pos", Group: option.Reading, OnlyWith: "stop.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file."},
+		{Key: "database-pattern", Group: option.Table, Doc: "Regular expression for the databases in which `table-pattern` looks for tables."},
+		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether TINYINT(1) is a BOOLEAN. If false, it is a TINYINT."},
 		{Key: "server-id", Group: option.Connection, Doc: "ID of the job among the replicas of the server, or a range of IDs. No other replica and no other job may have it. Default: a random one.", Example: "5400-5408"},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone for TIMESTAMP columns, which then become a TIMESTAMP. Without it, they are a TIMESTAMP_TZ.", Example: "Asia/Shanghai"},
 		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{

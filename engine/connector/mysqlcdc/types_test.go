@@ -91,3 +91,13 @@ func TestTypesOfMariaDB(t *testing.T) {
 		columns(t, got, "-D"+want[i][2:])
 	}
 }
+
+func TestADoubleWithAScaleIsReadAsTheServerPrintsIt(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		s.exec("CREATE TABLE t (id int PRIMARY KEY, v double(20,5))", "INSERT INTO t VALUES (1, -0.00001)")
+		r := s.follow("table-names = [t]", nil)
+		want := r.Rows(1)[0]
+		s.exec("DELETE FROM t")
+		columns(t, r.Rows(1)[0], "-D"+want[2:])
+	})
+}

@@ -38,7 +38,11 @@ func (d *decoder) value(column int, raw []byte) (driver.Value, error) {
 	case typeFloat:
 		return float64(math.Float32frombits(binary.LittleEndian.Uint32(raw))), nil
 	case typeDouble:
-		return math.Float64frombits(binary.LittleEndian.Uint64(raw)), nil
+		v := math.Float64frombits(binary.LittleEndian.Uint64(raw))
+		if scale := d.scales[column]; scale >= 0 {
+			return strconv.ParseFloat(strconv.FormatFloat(v, 'f', scale, 64), 64)
+		}
+		return v, nil
 	case typeDecimal:
 		d.text = appendDecimal(d.text[:0], raw, f.a, f.b)
 		return d.text, nil

@@ -58,9 +58,9 @@ type Target struct {
 	YearIsDate   bool
 	Variables    []Variable // of each session
 	MultiQueries bool       // custom_sql may have several statements
-	// Coerce reads a tinyint(1) other than 0 as true and, unless ZeroDates is set, a zero date as null if the column may be null.
-	// Change data capture sets it.
-	Coerce bool
+	// Coerced, unless it is nil, allows reading a tinyint(1) other than 0 as true and, unless ZeroDates is set, a zero date as null if the
+	// column may be null. It is called for each such value.
+	Coerced func(table, column, change string)
 
 	Unknown  []string // parameters that nothing uses, in order
 	Warnings []string // about parameters that apply only in part

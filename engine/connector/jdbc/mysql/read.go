@@ -27,7 +27,7 @@ type mysqlReader struct{ dialect.ValueReader }
 func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
 	r := &mysqlReader{dialect.ValueReader{Schema: schema, Into: into}}
 	for i, c := range schema.Columns {
-		cell, err := d.reader(c, into.Field(i))
+		cell, err := d.reader(schema, c, into.Field(i))
 		if err != nil {
 			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
 		}
@@ -76,7 +76,7 @@ func (r *mysqlReader) Text(column int) string {
 }
 
 // reader returns the function that appends values of a column.
-func (d family) reader(c record.Column, builder array.Builder) (func(driver.Value) error, error) {
+func (d family) reader(table *record.Schema, c record.Column, builder array.Builder) (func(driver.Value) error, error) {
 	t := c.Type
 	other := func(v driver.Value) error {
 		builder.AppendNull()
@@ -99,11 +99,8 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 		return mysqlInts(t, other, func(n int64) { b.Append(int8(n)) }), nil
 	case *array.BooleanBuilder:
 		add := mysqlInts(record.Of(record.BigInt), other, func(n int64) { b.Append(n != 0) })
-		if d.coerces() {
-			return add, nil
-		}
 		return func(v driver.Value) error {
-			if n, ok := v.(int64); ok && n != 0 && n != 1 {
+			if n, ok := v.(int64); ok && n != 0 && n != 1 && !d.coerce(table, c, numberAsTrue) {
 				b.AppendNull()
 				return fmt.Errorf("%d is not a BOOLEAN; set int_type_narrowing = false in the source to read tinyint(1) as a number", n)
 			}
@@ -167,7 +164,7 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 			return other(v)
 		}, nil
 	case *array.Date32Builder:
-		return d.moments(c, builder, other, func(text []byte) bool {
+		return d.moments(table, c, builder, other, func(text []byte) bool {
 			n, ok := convert.ParseDate(text)
 			if ok {
 				b.Append(arrow.Date32(n))
@@ -175,7 +172,7 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 			return ok
 		}), nil
 	case *array.Time64Builder:
-		return d.moments(c, builder, other, func(text []byte) bool {
+		return d.moments(table, c, builder, other, func(text []byte) bool {
 			n, ok := convert.ParseTime(text)
 			if ok {
 				b.Append(arrow.Time64(n / 1e3))
@@ -187,7 +184,7 @@ func (d family) reader(c record.Column, builder array.Builder) (func(driver.Valu
 		if d.target != nil && t.Kind == record.Timestamp && mysqlStamp.MatchString(c.Source) {
 			zone = d.target.Zone
 		}
-		return d.moments(c, builder, other, func(text []byte) bool {
+		return d.moments(table, c, builder, other, func(text []byte) bool {
 			at, ok := convert.ParseDateTime(text)
 			if !ok {
 				return false
@@ -222,10 +219,23 @@ func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) f
 	}
 }
 
-func (d family) coerces() bool { return d.target == nil || d.target.Coerce }
+// The changes that jdbcurl.Target.Coerced allows.
+const (
+	numberAsTrue   = "a tinyint(1) other than 0 and 1 is read as true; int_type_narrowing = false keeps the number in a new job"
+	zeroDateAsNull = "a zero date is read as null; set zeroDateTimeBehavior=CONVERT_TO_NULL in the URL if that is intended"
+)
+
+// coerce reports whether a value of a column may be changed, and notes the change if so.
+func (d family) coerce(table *record.Schema, c record.Column, change string) bool {
+	if d.target == nil || d.target.Coerced == nil {
+		return d.target == nil
+	}
+	d.target.Coerced(table.Table(), c.Name, change)
+	return true
+}
 
 // moments reads dates and times. MySQL can store dates that do not exist, such as 0000-00-00 and 2026-02-00.
-func (d family) moments(c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
+func (d family) moments(table *record.Schema, c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
 	behavior := jdbcurl.ZeroIsUnset
 	if d.target != nil {
 		behavior = d.target.ZeroDates
@@ -248,7 +258,7 @@ func (d family) moments(c record.Column, b array.Builder, other func(driver.Valu
 		case behavior == jdbcurl.ZeroIsUnset && c.Verbatim && c.Type.Kind == record.TimestampTZ:
 			b.(*array.TimestampBuilder).Append(zeroTimestamp)
 			return nil
-		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull && d.coerces():
+		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull && d.coerce(table, c, zeroDateAsNull):
 			b.AppendNull()
 			return nil
 		}

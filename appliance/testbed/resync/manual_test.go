@@ -1,0 +1,58 @@
+//go:build cdc
+
+package resync
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestTheManualOfMySQL runs the statements of cdc-mysql.md, and the commands of cdc.md and cdc-sync.md that follow the first copy. The job's
+// users have only the privileges that these pages grant.
+func TestTheManualOfMySQL(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../../web/docs/cdc-mysql.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, kind := range []string{"mysql", "mariadb"} {
+		t.Run(kind, func(t *testing.T) {
+			j := newJob(t, kind, "postgres")
+			user := j.source.name
+			grant := strings.Replace(regexp.MustCompile(`(?m)^GRANT [^;]*`).FindString(string(page)), "shop_reader", user, 1)
+			j.source.run("CREATE USER " + user + " IDENTIFIED BY 'secret'; " + grant + "; CREATE TABLE orders (id int PRIMARY KEY, total int); INSERT INTO orders VALUES (0, 1)")
+			j.target.run("CREATE USER " + user + " PASSWORD 'secret'; GRANT CREATE ON SCHEMA public TO " + user)
+			t.Cleanup(func() {
+				j.kill()
+				j.source.run("DROP USER " + user)
+				j.target.run("DROP OWNED BY " + user + "; DROP USER " + user)
+			})
+			login := ", username = " + user + ", password = secret"
+			j.source.login, j.target.login = j.source.login+login, j.target.login+login
+			j.tables, j.env, j.options = "orders", "mirror = true", "schema-changes.enabled = true"
+			j.seikan("check", j.file())
+			j.start()
+			const rows = "SELECT * FROM orders ORDER BY id"
+			j.equal(rows)
+			j.state("orders", "following")
+			for _, repair := range [][]string{{"jobs", "resync", "resync", "orders", "--yes"}, {"verify", j.file(), "--repair"}} {
+				j.target.run("UPDATE orders SET id = -1")
+				j.seikan(repair...)
+				j.equal(rows)
+			}
+			j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+			<-j.ended
+			j.restart()
+			for i, m := range regexp.MustCompile("`((?:ALTER|TRUNCATE|DROP) [^`]+)`").FindAllStringSubmatch(string(page), -1) {
+				if j.source.run(m[1]); !strings.HasPrefix(m[1], "DROP") {
+					j.source.run(fmt.Sprintf("INSERT INTO orders (id, total) VALUES (%d, 2)", i+1))
+					j.equal(rows)
+				}
+			}
+			j.state("orders", "out of sync")
+		})
+	}
+}
