@@ -1,4 +1,4 @@
-//go:build databases
+//go:build databases || cdc
 
 package differential
 
@@ -11,7 +11,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed"
 )
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 
 // database is a source or a target, which its own client reads and writes.
 type database interface {
@@ -38,6 +42,13 @@ type database interface {
 	decode(typ string, field []byte) value
 }
 
+// server is a database with a log of changes.
+type server interface {
+	database
+	// try is run for statements that may fail. It stops at the first error.
+	try(script string) (string, error)
+}
+
 // content is a table as a client has read it.
 type content struct {
 	name    string
@@ -61,7 +72,7 @@ func dump(t *testing.T, d database) map[string]*content {
 	var tables []*content
 	for line := range strings.FieldsSeq(d.run(t, d.catalog())) {
 		f := mapped(strings.Split(line, ","), unhex)
-		if strings.HasPrefix(f[0], "seikan_") {
+		if strings.Contains(f[0], "seikan_") {
 			continue
 		}
 		if byName[f[0]] == nil {
@@ -95,15 +106,29 @@ func dump(t *testing.T, d database) map[string]*content {
 // client runs a program with a script as its input, and returns its output.
 func client(t *testing.T, script string, env []string, program string, args ...string) string {
 	t.Helper()
+	out, err := tryClient(script, env, program, args...)
+	return must(t, out, err)
+}
+
+func must(t *testing.T, out string, err error) string {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// tryClient is client for statements that may fail.
+func tryClient(script string, env []string, program string, args ...string) (string, error) {
 	c := exec.Command(program, args...)
 	var stderr strings.Builder
 	c.Stdin, c.Stderr, c.Env = strings.NewReader(script), &stderr, append(os.Environ(), env...)
 	out, err := c.Output()
 	if err != nil {
 		text := stderr.String()
-		t.Fatalf("%s: %v\n%s", program, err, text[max(0, len(text)-1500):])
+		return "", fmt.Errorf("%s: %w\n%s", program, err, text[max(0, len(text)-1500):])
 	}
-	return string(out)
+	return string(out), nil
 }
 
 // databaseName returns a name that no other process uses.

@@ -4,14 +4,10 @@ package differential
 
 import (
 	"math/rand/v2"
-	"os"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
 )
-
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 
 // TestCopyEqualsSourceOrSaysWhereNot checks P9 for every ordered pair of databases. Within a product, values and created columns are
 // equal. Between MySQL and MariaDB, all values arrive. Between others, only a value at the limits of its type may be rejected.

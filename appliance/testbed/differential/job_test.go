@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -21,22 +19,6 @@ import (
 type jobOptions struct {
 	parallelism int
 	splitRows   int // 0: the default
-}
-
-// rowID identifies the rows with one number.
-type rowID struct{ table, number string }
-
-// report is what a job has said.
-type report struct {
-	rejected map[rowID][]string // errors
-	warnings []string
-}
-
-// warnsOf reports whether a warning names a column and its table.
-func (r report) warnsOf(table, column string) bool {
-	return slices.ContainsFunc(r.warnings, func(line string) bool {
-		return strings.Contains(line, table) && (strings.Contains(line+" ", " column="+column+" ") || strings.Contains(line, " column="+strconv.Quote(column)))
-	})
 }
 
 var (
@@ -65,13 +47,7 @@ func runCopy(t *testing.T, from, to database, options jobOptions) report {
 	if err != nil {
 		t.Fatalf("%+v: %v\n%s", options, err, out[max(0, len(out)-1500):])
 	}
-	said := report{rejected: rejectedRows(t, filepath.Join(dir, "rejected"))}
-	for line := range strings.Lines(string(out)) {
-		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") {
-			said.warnings = append(said.warnings, strings.TrimSpace(line))
-		}
-	}
-	return said
+	return report{rejected: rejectedRows(t, filepath.Join(dir, "rejected")), warnings: warningsIn(string(out))}
 }
 
 // rejectedRows reads the output of env.dirty.sink.

@@ -1,4 +1,4 @@
-//go:build databases
+//go:build databases || cdc
 
 package differential
 
@@ -15,10 +15,10 @@ import (
 // mysql is a database of MySQL or MariaDB.
 type mysql struct{ server, address, user, password, name string }
 
-func newMySQL(t *testing.T, server, role string) database {
-	prefix := strings.ToUpper(server)
-	env := parts.Env(t, strings.ToLower(server), prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD")
-	d := mysql{server, env[prefix+"_ADDR"], env[prefix+"_USER"], env[prefix+"_PASSWORD"], databaseName(role)}
+func newMySQL(t *testing.T, product, role string) server {
+	prefix := strings.ToUpper(product)
+	env := parts.Env(t, strings.ToLower(product), prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD")
+	d := mysql{product, env[prefix+"_ADDR"], env[prefix+"_USER"], env[prefix+"_PASSWORD"], databaseName(role)}
 	t.Cleanup(func() { d.admin(t, "DROP DATABASE IF EXISTS "+d.name) })
 	return d
 }
@@ -32,14 +32,24 @@ func (d mysql) url() string {
 
 func (d mysql) admin(t *testing.T, script string) string {
 	t.Helper()
+	out, err := d.tryAdmin(script)
+	return must(t, out, err)
+}
+
+func (d mysql) tryAdmin(script string) (string, error) {
 	host, port, _ := net.SplitHostPort(d.address)
-	return client(t, script, []string{"MYSQL_PWD=" + d.password}, "mariadb", "--no-defaults", "--batch", "--skip-column-names", "--binary-mode",
+	return tryClient(script, []string{"MYSQL_PWD=" + d.password}, "mariadb", "--no-defaults", "--batch", "--skip-column-names", "--binary-mode",
 		"--default-character-set=utf8mb4", "--host="+host, "--port="+port, "--user="+d.user)
 }
 
 func (d mysql) run(t *testing.T, script string) string {
 	t.Helper()
-	return d.admin(t, "USE "+d.name+"; SET time_zone = '+00:00', sql_mode = '';\n"+script)
+	out, err := d.try(script)
+	return must(t, out, err)
+}
+
+func (d mysql) try(script string) (string, error) {
+	return d.tryAdmin("USE " + d.name + "; SET time_zone = '+00:00', sql_mode = '';\n" + script)
 }
 
 func (d mysql) reset(t *testing.T) {

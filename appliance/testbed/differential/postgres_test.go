@@ -1,4 +1,4 @@
-//go:build databases
+//go:build databases || cdc
 
 package differential
 
@@ -10,17 +10,23 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/wait"
 )
 
 type postgres struct{ server, name string }
 
-func newPostgres(t *testing.T, part, role string) database {
+func newPostgres(t *testing.T, part, role string) server {
 	prefix := strings.ToUpper(part)
 	env := parts.Env(t, part, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
 	server := fmt.Sprintf("postgres://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
 	admin, d := postgres{server, env[prefix+"_DB"]}, postgres{server, databaseName(role)}
 	admin.run(t, "CREATE DATABASE "+d.name)
-	t.Cleanup(func() { admin.run(t, "DROP DATABASE "+d.name+" WITH (FORCE)") })
+	t.Cleanup(func() {
+		wait.NoError(t, "the database is dropped", func() error { // once its replication slot is inactive
+			_, err := admin.try("DROP DATABASE " + d.name + " WITH (FORCE)")
+			return err
+		})
+	})
 	return d
 }
 
@@ -30,8 +36,13 @@ func (d postgres) url() string   { return d.server + d.name }
 
 func (d postgres) run(t *testing.T, script string) string {
 	t.Helper()
+	out, err := d.try(script)
+	return must(t, out, err)
+}
+
+func (d postgres) try(script string) (string, error) {
 	env := []string{"PGCLIENTENCODING=UTF8", "PGTZ=UTC", "PGDATESTYLE=ISO", "PGOPTIONS=-c client_min_messages=error -c jit=off"}
-	return client(t, script, env, "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F,", d.url())
+	return tryClient(script, env, "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F,", d.url())
 }
 
 func (d postgres) reset(t *testing.T) { d.run(t, "DROP SCHEMA public CASCADE; CREATE SCHEMA public") }
@@ -51,7 +62,7 @@ func (postgres) catalog() string {
 	return `WITH RECURSIVE base(oid, name) AS (SELECT oid, format_type(oid, NULL) FROM pg_type WHERE typtype <> 'd'
   UNION ALL SELECT t.oid, b.name FROM pg_type t JOIN base b ON b.oid = t.typbasetype)
 SELECT ` + strings.Join(mapped(fields, pgHex), ", ") + ` FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN base b ON b.oid = a.atttypid
-WHERE c.relnamespace = 'public'::regnamespace AND c.relkind = 'r' AND a.attnum > 0 ORDER BY c.oid, a.attnum`
+WHERE c.relnamespace = 'public'::regnamespace AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND a.attnum > 0 ORDER BY c.oid, a.attnum`
 }
 
 func (postgres) selectRows(number int, table *content) string {

@@ -30,7 +30,7 @@ var stages = map[string]stage{
 		"./engine/plugin/connpool", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "sqlite", "pgbouncer", "toxiproxy"}, raced: connectors},
-	"cdc":       {servers: []string{"postgres", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"postgres17", "mysql56"}, raced: connectors},
+	"cdc":       {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors},
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
