@@ -105,7 +105,7 @@ func (c *collector) position(end *turn) (record.Position, error) {
 // A window grows with its tables, because batches and statements with few rows are expensive.
 const (
 	tableBytes   = 16 << 10
-	windowBytes  = 4 * plugin.BatchBytes
+	windowBytes  = 8 * plugin.BatchBytes
 	windowTables = 1024 // a target locks them all in one transaction
 )
 
