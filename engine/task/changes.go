@@ -1,6 +1,7 @@
 package task
 
 import (
+	"cmp"
 	"time"
 
 	"seikan/engine/plan"
@@ -17,7 +18,7 @@ func (c *Subtask) noteTransaction(continues bool) {
 	case !continues:
 		c.uncutUntil = time.Time{}
 	case c.uncutUntil.IsZero():
-		c.uncutUntil = time.Now().Add(min(maxTransactionWait, c.cfg.Env.CheckpointTimeout/3))
+		c.uncutUntil = time.Now().Add(min(maxTransactionWait, cmp.Or(c.cfg.Env.CheckpointTimeout/3, maxTransactionWait)))
 	}
 }
 
