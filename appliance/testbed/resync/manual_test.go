@@ -30,15 +30,20 @@ func TestTheManualOfMySQL(t *testing.T) {
 				j.source.run("DROP USER " + user)
 				j.target.run("DROP OWNED BY " + user + "; DROP USER " + user)
 			})
-			login := ", username = " + user + ", password = secret"
-			j.source.login, j.target.login = j.source.login+login, j.target.login+login
-			j.tables, j.env, j.options = "orders", "mirror = true", "schema-changes.enabled = true"
-			j.seikan("check", j.file())
+			login := "username = " + user + ", password = secret"
+			j.source.login, j.target.login = strings.Split(j.source.login, "username")[0]+login, strings.Split(j.target.login, "username")[0]+login
+			j.source.run("CREATE TABLE carts (id int PRIMARY KEY); CREATE TABLE items (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES carts (id) ON DELETE CASCADE)")
+			j.tables, j.env, j.options = "orders carts items", "mirror = true", "schema-changes.enabled = true"
+			if out := j.seikan("check", j.file()); !strings.Contains(out, "(ON DELETE CASCADE)") {
+				t.Errorf("no warning of the cascade:\n%s", out)
+			}
 			j.start()
 			const rows = "SELECT * FROM orders ORDER BY id"
 			j.equal(rows)
 			j.state("orders", "following")
-			for _, repair := range [][]string{{"jobs", "resync", "resync", "orders", "--yes"}, {"verify", j.file(), "--repair"}} {
+			j.source.run("INSERT INTO carts VALUES (1); SET foreign_key_checks = 0; DELETE FROM carts")
+			j.logs("foreign_key_checks = 0", "carts")
+			for _, repair := range [][]string{{"jobs", "resync", "resync", "orders", "--yes"}, {"verify", j.file(), "--repair", "--yes"}} {
 				j.target.run("UPDATE orders SET id = -1")
 				j.seikan(repair...)
 				j.equal(rows)

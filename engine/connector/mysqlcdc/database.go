@@ -37,6 +37,7 @@ type database struct {
 	variables  map[string]string                   // of the server
 	collations map[int]string                      // names by ID
 	charsets   map[string]charset
+	unchecked  sync.Map // see warnOfUncheckedDelete
 	codeTables sync.Map // by character set
 	// drops has the tables that the log has dropped, each with the place at which it has come back, or "". It outlives a section of the log.
 	drops sync.Map

@@ -11,13 +11,17 @@ import (
 
 // gap reports changes that the log will not have. It rejects a mirror, and warns other jobs.
 func (i *inspection) gap(option, help, format string, args ...any) {
-	switch {
-	case i.db.mirror:
+	if i.db.mirror {
 		i.Wrong(option, help, format, args...)
-	case i.Quiet && i.db.log != nil: // the table may be new
+	} else {
+		i.warnAlways(option, help, format, args...)
+	}
+}
+
+// warnAlways is Warn, except that a running job warns in its log, because the table may be new.
+func (i *inspection) warnAlways(option, help, format string, args ...any) {
+	if i.Warn(option, help, format, args...); i.Quiet && i.db.log != nil {
 		i.db.log.Warn(fmt.Sprintf(format, args...), "help", help)
-	default:
-		i.Warn(option, help, format, args...)
 	}
 }
 

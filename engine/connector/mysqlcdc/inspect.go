@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -148,15 +149,21 @@ func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string
 	if i.db.logsCascades() {
 		return nil
 	}
-	const ask = `SELECT constraint_name, referenced_table_name, CONCAT('ON DELETE ', delete_rule, ' ON UPDATE ', update_rule) FROM information_schema.referential_constraints
-WHERE constraint_schema = ? AND table_name = ? AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))`
-	rows, err := query(ctx, conn, ask, t.Path.Database, t.Path.Table)
+	ask := "SHOW CREATE TABLE " + sqlName(t.Path) // MariaDB's catalog hides foreign keys from a user who may only select
+	rows, err := query(ctx, conn, ask)
+	if noSuchTable(err) || denied(err) { // the latter is reported already
+		return nil
+	}
 	for _, r := range rows {
-		i.Warn(option, "give the target the same foreign key, or let the application change these rows itself; seikan verify finds the difference",
-			"when rows of %s change, the server changes rows of %s by the foreign key %s (%s), but its log does not have these changes", r[1], t.Table(), r[0], r[2])
+		for _, m := range cascadingKey.FindAllStringSubmatch(strings.ReplaceAll(r[1], "`", ""), -1) {
+			i.warnAlways(option, "give the target the same foreign key, or let the application change these rows itself; seikan verify finds the difference",
+				"when rows of %s change, the server changes rows of %s by the foreign key %s (%s), but its log does not have these changes", m[2], t.Table(), m[1], m[3])
+		}
 	}
 	return i.db.conn.Failed(err, ask)
 }
+
+var cascadingKey = regexp.MustCompile(`(?m)^ +CONSTRAINT (.+) FOREIGN KEY .+ REFERENCES (.+) \(.+\) (ON .*(?:CASCADE|SET NULL))`)
 
 // sqlName returns the name of a table for a statement.
 func sqlName(p record.TablePath) string {

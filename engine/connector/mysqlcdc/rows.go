@@ -56,7 +56,7 @@ type rows struct {
 func (l *log) change(e *event, how rowEvent) error {
 	c := cursor{b: e.body}
 	t, mapped := l.maps[c.uint(6)]
-	c.take(2)
+	unchecked := c.uint(2)&noForeignKeyChecks != 0
 	if how.extra {
 		c.take(int(c.uint(2)) - 2)
 	}
@@ -88,10 +88,24 @@ func (l *log) change(e *event, how rowEvent) error {
 		l.broken(t, err)
 		return nil
 	}
+	if unchecked && how.kind == cdc.Delete {
+		l.db.warnOfUncheckedDelete(t.schema.Table())
+	}
 	l.tell()
 	l.write(t)
 	l.rows = &rows{t: t, kind: how.kind, c: c}
 	return nil
+}
+
+// noForeignKeyChecks is a flag of a row event.
+const noForeignKeyChecks = 2
+
+// warnOfUncheckedDelete warns once for each table.
+func (db *database) warnOfUncheckedDelete(table string) {
+	if _, before := db.unchecked.LoadOrStore(table, true); !before && db.log != nil {
+		db.log.Warn("rows were deleted with foreign_key_checks = 0, so the source has kept the rows that refer to them", "table", table,
+			"help", "if a foreign key of the target cascades from this table, resync the referring tables")
+	}
 }
 
 // all reports whether the first n bits are set.

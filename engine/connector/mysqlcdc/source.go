@@ -83,14 +83,11 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	d := opts.Object("debezium")
 	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, d != nil && d.Bool("include.schema.changes")), Mirror: job.Mirror, Options: opts, Pattern: pattern}
 	at := func(mode string) func(context.Context) (cdc.Offset, error) {
-		return func(context.Context) (cdc.Offset, error) {
-			o := offset{file: opts.String(mode + ".specific-offset.file"), pos: uint64(opts.Int(mode + ".specific-offset.pos")), server: db.server()}
-			return o.text(), nil
-		}
+		o := offset{file: opts.String(mode + ".specific-offset.file"), pos: uint64(opts.Int(mode + ".specific-offset.pos")), server: db.server()}
+		return func(context.Context) (cdc.Offset, error) { return o.text(), nil }
 	}
-	atTime := func(ctx context.Context) (cdc.Offset, error) {
-		return db.firstSince(ctx, time.UnixMilli(opts.Int("startup.timestamp")))
-	}
+	since := time.UnixMilli(opts.Int("startup.timestamp"))
+	atTime := func(ctx context.Context) (cdc.Offset, error) { return db.firstSince(ctx, since) }
 	begin := map[string]func(context.Context) (cdc.Offset, error){earliest: db.earliest, latest: db.End, specific: at("startup"), timestamp: atTime}[opts.String("startup.mode")]
 	if begin != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return begin(ctx) }
