@@ -78,8 +78,12 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 
 			source.run("DELETE FROM notes WHERE id = 3; CREATE TABLE later (id " + key + ", v int DEFAULT 7); INSERT INTO later (v) VALUES (1)")
 			source.run("INSERT INTO stores (id, code) VALUES (3, 'east'); INSERT INTO visits (store) VALUES (3); DELETE FROM stores WHERE id = 3") // MySQL does not log the cascade
-			contains(t, seikan(t, state, 0, append(args, "--cutover")...), "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit")
-			target.expect("INSERT INTO notes (body) VALUES ('e'); SELECT body FROM notes ORDER BY id; INSERT INTO later (id) VALUES (DEFAULT); SELECT id, v FROM later ORDER BY id", "d, e, 1 1, 2 7")
+			source.run("ALTER TABLE notes ALTER body SET DEFAULT 'e'; ALTER TABLE notes ADD old int DEFAULT 3; ALTER TABLE notes ALTER old DROP DEFAULT")
+			out = seikan(t, state, 0, append(args, "--cutover")...)
+			if contains(t, out, "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit"); strings.Contains(out, "after the table was created") {
+				t.Errorf("a definition that the target has is reported as missing:\n%s", out)
+			}
+			target.expect("INSERT INTO notes (body) VALUES (DEFAULT); SELECT body, coalesce(old, 0) FROM notes ORDER BY id; INSERT INTO later (id) VALUES (DEFAULT); SELECT id, v FROM later ORDER BY id", "d 3, e 0, 1 1, 2 7")
 			checkShop(target, true)
 			if from == "postgres" {
 				source.expect("SELECT count(*) FROM pg_replication_slots WHERE database = current_database(); SELECT count(*) FROM pg_publication", "0, 0")

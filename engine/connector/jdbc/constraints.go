@@ -85,6 +85,9 @@ func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
 		c.task.Log.Info("adding indexes and constraints", "tables", len(c.designs))
 		leftOut = slices.Clone(c.defined.LeftOut)
 	}
+	if err := c.updateColumns(ctx); err != nil {
+		return nil, err
+	}
 	if err := c.addIndexes(ctx); err != nil {
 		return nil, err
 	}

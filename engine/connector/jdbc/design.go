@@ -33,9 +33,10 @@ type design struct {
 type tablePart struct {
 	about         string
 	column        int
-	clause, typ   string // of the column
-	line          string // after the columns
-	key, keyIndex string // a constraint, or a statement that follows CREATE TABLE, in the place of the usual key
+	kind          dialect.ClauseKind // of clause
+	clause, typ   string             // of the column
+	line          string             // after the columns
+	key, keyIndex string             // a constraint, or a statement that follows CREATE TABLE, in the place of the usual key
 	keyOption     string
 	options       string // after the parentheses
 }
@@ -114,7 +115,7 @@ func (g *design) addTableOptions() {
 func (g *design) addClause(i int, c dialect.ColumnClause) {
 	s, ok := g.s, true
 	column, typ := s.Input.Columns[i], g.layout.Columns[i].Type
-	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i}
+	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i, kind: c.Kind}
 	switch {
 	case g.native:
 		p.clause = c.Native
