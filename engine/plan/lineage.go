@@ -92,6 +92,14 @@ func (p *Pipeline) Prunes(table string) (names []string) {
 	return names
 }
 
+// Shares is plugin.Task.Shares.
+func (p *Pipeline) Shares(table string) bool {
+	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
+		pruner, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.Pruner)
+		return ok && pruner.Shared()
+	})
+}
+
 // Merges returns the action of the first transform or sink that takes the rows of several tables for those of one, or "". These tables
 // change their columns at different times, so schema changes cannot pass it.
 func (p *Pipeline) Merges() string {

@@ -69,11 +69,13 @@ func (e *TableError) Unwrap() error { return e.Err }
 type Pruner interface {
 	// Prunable returns the name of the target table if all its rows come from this sink, so that they may be deleted for it. Otherwise it returns "".
 	Prunable() string
+	// Shared reports whether other tables of the job have the same target table.
+	Shared() bool
 }
 
 // MultiTableActor is a MultiTableWriter that deletes rows without being given their keys.
 type MultiTableActor interface {
-	// Act applies an action by the next Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
+	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
 	// It is repeated after a restart.
 	Act(ctx context.Context, table int, action record.TableAction) error
 }

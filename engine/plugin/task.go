@@ -98,6 +98,8 @@ type Task struct {
 	Requests func() []TableRequest
 	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other tables, else nil. It may be nil.
 	Prunes func(table string) []string
+	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
+	Shares func(table string) bool
 	// Earlier is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	Earlier Earlier
 }

@@ -249,7 +249,7 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 	}
 	c.concurrent = p.Source.Source.Traits().Concurrent
 	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
-	task.Transformed, task.Prunes = len(p.Transforms) > 0, p.Prunes
+	task.Transformed, task.Prunes, task.Shares = len(p.Transforms) > 0, p.Prunes, p.Shares
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
 	c.reader, err = p.Source.Source.Reader(ctx, task)

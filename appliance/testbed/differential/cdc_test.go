@@ -38,7 +38,7 @@ func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
 			t.Run(product+"_to_"+target, func(t *testing.T) {
 				t.Parallel()
 				name := fmt.Sprint(seed, "_", i)
-				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, "s"+name), newServer(t, target, "t"+name), seed%7 != 6, &total)
+				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, "s"+name), newServer(t, target, "t"+name), seed, &total)
 			})
 		}
 	})
@@ -54,12 +54,14 @@ func newServer(t *testing.T, product, role string) server {
 }
 
 // follow runs one job under a generated workload.
-func follow(t *testing.T, r *rand.Rand, from, to server, mirror bool, total *streamCounts) {
+func follow(t *testing.T, r *rand.Rand, from, to server, seed uint64, total *streamCounts) {
+	mirror, duringCopy := seed%7 != 6, seed%3 == 2
 	w := newWorkload(t, r, from, from.family() == to.family(), total)
 	j := newStream(t, r, from, to, w.names(), mirror)
 	total.jobs.Add(1)
-	j.start()
-	j.catchUp()
+	if j.start(); !duringCopy {
+		j.catchUp()
+	}
 	for range 5 {
 		for range 2 {
 			for range r.IntN(5) {

@@ -101,11 +101,14 @@ func TestAFailedTableStopsAloneUntilAResync(t *testing.T) {
 		j.source.run("DELETE FROM sums WHERE id = 2; ALTER TABLE sums ADD note varchar(9) DEFAULT 'new'; INSERT INTO sums VALUES (3, 3, 'x'); INSERT INTO users VALUES (4, 'd')")
 		j.equal("SELECT * FROM users ORDER BY id")
 
-		j.restart()
+		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+		<-j.ended
+		j.source.run("UPDATE sums SET n = n + 1; ALTER TABLE sums ADD late int") // the log has rows with older columns than the resync finds
 		j.target.run("ALTER TABLE sums DROP CONSTRAINT small")
-		j.seikan("jobs", "resync", "resync", "sums", "--yes")
+		j.seikan("jobs", "resync", jobID.FindString(j.log()), "sums", "--yes")
+		j.restart()
 		j.state("sums", "following")
-		j.source.run("INSERT INTO sums VALUES (4, 4, 'y')")
+		j.source.run("INSERT INTO sums VALUES (4, 4, 'y', 5)")
 		j.equal("SELECT * FROM sums ORDER BY id")
 	})
 }
@@ -128,4 +131,35 @@ INSERT INTO large SELECT concat('k', a.d, b.d, c.d, d.d, e.d), e.d FROM digits a
 		j.equal("SELECT count(*), sum(n), max(name) FROM large")
 		j.hasNoKeyTables()
 	})
+}
+
+func TestATruncateIsRepeatedAfterAFailure(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
+	j.tables, j.env = "users", "mirror = true, job.retry.interval.seconds = 1"
+	j.start()
+	j.state("users", "following")
+	j.target.run(`CREATE SEQUENCE tries; CREATE FUNCTION once() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN IF nextval('tries') = 1 THEN RAISE query_canceled; END IF; RETURN NULL; END $$;
+CREATE TRIGGER once BEFORE DELETE ON users EXECUTE FUNCTION once()`)
+	j.source.run("TRUNCATE users; INSERT INTO users VALUES (2, 'b')")
+	j.has("SELECT id, last_value FROM users, tries", "2 2")
+}
+
+func TestATruncateDoesNotCascadeInTheTarget(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	const tables = users + "CREATE TABLE logins (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES users (id) ON DELETE CASCADE); "
+	j.source.run(tables + "INSERT INTO users VALUES (1, 'a'); INSERT INTO logins VALUES (1)")
+	j.target.run(tables)
+	j.tables, j.env = "users logins", "mirror = true"
+	j.start()
+	j.equal("SELECT * FROM logins")
+	j.source.run("SET foreign_key_checks = 0; TRUNCATE users; INSERT INTO users VALUES (1, 'b')")
+	if line := j.state("users", "failed"); !strings.Contains(line, "logins") {
+		t.Error(line)
+	}
+	j.seikan("jobs", "resync", "resync", "users", "--yes")
+	j.equal("SELECT * FROM users, logins")
 }

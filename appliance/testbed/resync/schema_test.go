@@ -100,3 +100,19 @@ func TestTheTargetFollowsTypesThatTheEngineDoesNotTellApart(t *testing.T) {
 		})
 	}
 }
+
+func TestAShardKeepsItsValuesWhenAnotherOneIsAltered(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run("CREATE TABLE a (id int PRIMARY KEY, v decimal(8,3)); CREATE TABLE b LIKE a; INSERT INTO a VALUES (1, 1.111); INSERT INTO b VALUES (2, 2.222)")
+	j.tables, j.options, j.sink = "a b", "schema-changes.enabled = true", "table = merged"
+	j.start()
+	const rows = "SELECT * FROM merged ORDER BY id"
+	j.has(rows, "1 1.111, 2 2.222")
+	j.source.run("ALTER TABLE a MODIFY v decimal(8,1)")
+	j.has(rows, "1 1.100, 2 2.222")
+	j.source.run("ALTER TABLE a ADD site int DEFAULT 100; ALTER TABLE b ADD site int DEFAULT 200")
+	j.has(rows, "1 1.100 100, 2 2.222 200")
+	j.source.run("ALTER TABLE b MODIFY v decimal(8,1)")
+	j.has(rows, "1 1.1 100, 2 2.2 200")
+}

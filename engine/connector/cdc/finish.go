@@ -24,7 +24,7 @@ func (s *source) Captured() *jdbc.Capture {
 // finishAtEnd lets the source end where the log ends now, unless the section has other work to do first. It fails if a table needs a resync,
 // because the job could not be restored for that afterwards.
 func (f *follower) finishAtEnd(ctx context.Context) (err error) {
-	if f.copier.active() || f.sec.CopyAgain || f.due || len(f.at.Incidents) > 0 { // another section follows
+	if f.copier.active() || f.sec.CopyAgain || f.due || f.revival != "" || len(f.at.Incidents) > 0 { // another section follows
 		return nil
 	}
 	var differing []string

@@ -33,6 +33,7 @@ type follower struct {
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
 	// writer has rows from behind it.
 	regroup atomic.Pointer[Offset]
+	revival Offset // where a failed table returns to the log, see noteRequests; "" if none waits
 	finish  Offset // where the source ends, see source.Finish; "" for nowhere
 
 	out    chan *window // complete windows
@@ -62,7 +63,10 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	for _, in := range f.at.Incidents {
 		f.note(in)
 	}
-	f.due = f.noteRequests() || f.due || len(f.at.Options) > 0
+	if err := f.noteRequests(ctx); err != nil {
+		return nil, err
+	}
+	f.due = f.due || len(f.at.Options) > 0
 	events, err := f.open()
 	if err != nil {
 		return nil, err
@@ -280,7 +284,10 @@ func (f *follower) session(ctx context.Context) (err error) {
 			}
 		}
 		if boundary && time.Since(asked) > maxWait/2 {
-			asked, f.due = time.Now(), f.noteRequests() || f.due
+			asked = time.Now()
+			if err := f.noteRequests(ctx); err != nil {
+				return errors.Join(err, c.flush(ctx, nil))
+			}
 		}
 		switch {
 		case end != nil && end.Stopped && len(f.at.Incidents) > 0, end == nil && boundary && f.due:

@@ -2,6 +2,7 @@ package cdc
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"reflect"
@@ -29,18 +30,32 @@ func (f *follower) mute(table string) {
 	}
 }
 
-// noteRequests records the requests that no section has handled. It reports whether there are any.
-func (f *follower) noteRequests() (found bool) {
+// noteRequests records the requests that no section has handled, and lets the section end if there are any.
+//
+// A failed table returns to the log with its present definition, which older rows may not have. So its resync waits until the log has been
+// read to its end, unless a table must be stopped first.
+func (f *follower) noteRequests(ctx context.Context) (err error) {
 	if f.r.task.Requests == nil {
-		return false
+		return nil
 	}
-	for _, r := range f.r.task.Requests() {
-		if r.Number > f.sec.Handled {
-			found = true
-			f.note(incident{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+	requests := slices.DeleteFunc(slices.Clone(f.r.task.Requests()), func(r plugin.TableRequest) bool { return r.Number <= f.sec.Handled })
+	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.sec.States[r.Table].Failure != "" })
+	if revives && !slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" }) {
+		if f.revival == "" {
+			if f.revival, err = f.r.s.db.End(ctx); err != nil {
+				f.revival = ""
+				return err
+			}
+		}
+		if !f.r.s.db.Reached(f.at.Offset, f.revival) {
+			return nil
 		}
 	}
-	return found
+	for _, r := range requests {
+		f.due = true
+		f.note(incident{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+	}
+	return nil
 }
 
 // stopped reports whether the newest request for a table stops it.
@@ -140,6 +155,9 @@ func (f *follower) changed(e *Event) *turn {
 	effect := effectOf(out, e.Effect)
 	if _, visible := f.r.s.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
 		effect |= Rewrites // an excluded column has got a name that is copied
+	}
+	if shares := f.r.task.Shares; shares != nil && shares(t.Table()) && f.r.s.changes == Evolve && schemadiff.Has(out.Changes, record.AddColumn) {
+		effect |= Rewrites // another table may have added the column with another default
 	}
 	f.altered(e.Table, effect, out.described())
 	if name := t.Table(); f.sec.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit

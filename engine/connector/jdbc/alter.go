@@ -60,13 +60,16 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 	})
 	switch {
 	case change.Disposable && w.d.Classify(refused) == dialect.RejectedRow: // the old values are in the way
+		if err := w.checkNoCascade(ctx, []*sink{w.s}); err != nil {
+			return fmt.Errorf("%w; change the table yourself: %w", refused, err)
+		}
 		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)
 		if err := w.exec(ctx, "DELETE FROM "+w.d.Table(w.s.Path)); err != nil {
 			return errors.Join(refused, err)
 		}
 		return w.evolve(ctx, change, after, sharers)
-	case widens:
-		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
+	case widens && !change.Disposable:
+		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse or convert new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
 		return nil
 	}
 	return plugin.Permanent(refused)
@@ -94,6 +97,7 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 		case record.AddColumn:
 			c.Column.NotNull = c.Column.NotNull && len(sharers) == 0
 		case record.ModifyColumn, record.RenameColumn:
+			c.Column = widest(c, sharers)
 			if rekeys { // a column that leaves the key may allow null
 				last = append(last, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Column.Name, Column: c.Column})
 			}

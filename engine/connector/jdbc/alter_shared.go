@@ -57,3 +57,25 @@ func (s *sink) inputNames(input *record.Schema) []string {
 	}
 	return names
 }
+
+// widest returns the column of a change, but with the type of another table with the same target if the new type could change that table's
+// values. So the last of these tables converts the column.
+func widest(c record.ColumnChange, sharers []*tableWriter) record.Column {
+	for _, o := range sharers {
+		if i := max(o.s.Input.Index(c.OldName), o.s.Input.Index(c.Column.Name)); i >= 0 && !holdsValues(c.Column, o.s.Input.Columns[i]) {
+			theirs := o.s.Input.Columns[i]
+			theirs.Name, theirs.NotNull = c.Column.Name, theirs.NotNull && c.Column.NotNull
+			return theirs
+		}
+	}
+	return c.Column
+}
+
+// holdsValues reports whether a conversion to the type of wide neither rounds nor truncates values of narrow. An overflow is an error.
+func holdsValues(wide, narrow record.Column) bool {
+	a, b := wide.Type, narrow.Type
+	if b.Kind.Integer() {
+		return a.Kind.Integer() || a.Kind == record.Decimal
+	}
+	return a.Kind == b.Kind && a.Scale >= b.Scale && (wide.Length == nil || narrow.Length != nil && *wide.Length >= *narrow.Length)
+}

@@ -28,6 +28,9 @@ func (s *sink) Prunable() string {
 	return s.Path.String()
 }
 
+// Shared implements plugin.Pruner.
+func (s *sink) Shared() bool { return s.sharing > 1 }
+
 // keyTableMark is part of the name of each key table of a job.
 func keyTableMark(job string) string {
 	hash := sha256.Sum256([]byte(job))
@@ -73,6 +76,15 @@ func (w *writer) act(ctx context.Context) error {
 		return err
 	}
 	rest, err := w.withTables(ctx, w.actions)
+	var cleared []*sink
+	for _, a := range rest {
+		if a.Kind == record.Clear {
+			cleared = append(cleared, a.table.target())
+		}
+	}
+	if err == nil && cleared != nil {
+		err = w.checkNoCascade(ctx, cleared)
+	}
 	for w.actions = nil; err == nil && len(rest) > 0; {
 		var failed []action
 		for _, a := range rest {
@@ -92,6 +104,26 @@ func (w *writer) act(ctx context.Context) error {
 		rest = failed
 	}
 	w.failed = w.failed || err != nil
+	return err
+}
+
+// checkNoCascade fails if emptying some tables would let a foreign key change rows of another table. The source has not changed those.
+func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
+	keys, err := foreignKeys(ctx, s.conn, emptied)
+	for _, k := range keys {
+		if k.From != dialect.Outside || k.OnDelete == "" || k.OnDelete == "RESTRICT" {
+			continue
+		}
+		refers := false
+		query := "SELECT 1 FROM " + s.d.Table(k.ChildPath) + " WHERE " + strings.Join(dialect.QuoteAll(s.d, k.Columns), " IS NOT NULL AND ") + " IS NOT NULL"
+		err := dialect.Scan(ctx, s.conn, s.d, s.d.First(query, 1), func([]any) { refers = true })
+		if refers {
+			err = plugin.Permanent(fmt.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s", k.ParentPath, k.OnDelete, k.ChildPath))
+		}
+		if err != nil {
+			return &plugin.TableError{Table: emptied[k.To].Input.Table(), Err: err}
+		}
+	}
 	return err
 }
 

@@ -114,6 +114,9 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 
 // Write implements plugin.MultiTableWriter.
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
+	if err := w.act(ctx); err != nil { // a restart does not repeat actions once the ledger has a position behind them
+		return err
+	}
 	if b.FromLog && w.task.Replica == 0 {
 		if err := w.followLog(ctx, b); err != nil {
 			w.failed = true

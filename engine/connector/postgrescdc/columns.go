@@ -17,6 +17,7 @@ import (
 const (
 	textOID    = 25
 	varcharOID = 1043
+	tsqueryOID = 3615
 )
 
 // withColumns returns the change to other columns. e is the entry of the same table, or nil.

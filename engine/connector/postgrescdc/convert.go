@@ -34,6 +34,9 @@ func (s *stream) convert(values []foreign) (failed map[int]error, err error) {
 		switch {
 		case !errors.As(err, &rejected) || !slices.Contains([]string{"22", "23", "42", "XX"}, rejected.Code[:2]): // not about a value or a type
 			return err
+		case len(values) == 1 && values[0].oid == tsqueryOID && string(*values[0].value) == "\x00\x00\x00\x00": // the server cannot read its own empty query
+			*values[0].value = []byte{}
+			return nil
 		case len(values) == 1:
 			*values[0].value, failed[values[0].event] = nil, fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
 			return nil
