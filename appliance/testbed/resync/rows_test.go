@@ -90,3 +90,15 @@ func TestCheckpointsDoNotCutATransaction(t *testing.T) {
 	j.source.run("INSERT INTO t SELECT generate_series(1, 4000)")
 	j.has("SELECT count(*), count(DISTINCT xmin::text) FROM t", "4000 1")
 }
+
+func TestAnUpdateWithoutItsLargeValueKeepsNumbersInJSON(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	j.source.run("CREATE TABLE t (id int PRIMARY KEY, body text, doc jsonb); INSERT INTO t SELECT 1, string_agg(md5(g::text), '') FROM generate_series(1, 300) g")
+	j.target.run("CREATE TABLE t (id int PRIMARY KEY, body text, doc json)")
+	j.tables = "t"
+	j.start()
+	j.state("t", "following")
+	j.source.run(`UPDATE t SET doc = '["it''s?", 9999999999999999.99]'`)
+	j.equal("SELECT md5(body), doc FROM t")
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
@@ -63,7 +64,28 @@ func (w *tableWriter) updateRow(ctx context.Context, b *record.Batch, row int) e
 	some := *all
 	some.Computed = slices.Concat(all.Computed, b.Note(row).Unchanged)
 	w.s = &some
-	return w.writeRun(ctx, b, change, []int{row})
+	d, ok := w.d.(dialect.ExactAssigner)
+	if !ok || some.own != nil {
+		return w.writeRun(ctx, b, change, []int{row})
+	}
+	terms, invalid, err := d.ExactAssignments(ctx, w.conn, &some.Target, b, row)
+	if invalid != nil {
+		w.refuse(b, row, invalid)
+	}
+	if err != nil || invalid != nil {
+		return err
+	}
+	refused := len(w.rejected) + len(w.fold.apart)
+	if err := w.writeRun(ctx, b, change, []int{row}); err != nil || terms == nil || len(w.rejected)+len(w.fold.apart) > refused {
+		return err
+	}
+	key, err := w.values(b, row, some.Keys)
+	if err != nil {
+		return err
+	}
+	update := "UPDATE " + w.d.Table(some.Path) + " SET "
+	_, err = w.conn.ExecContext(ctx, update+strings.Join(terms, ", ")+" WHERE "+some.equals(some.Keys, 0, " AND "), key...)
+	return dialect.Failed(w.d, err, update+"…")
 }
 
 // moveRow gives a row of the table the key of the next row of b, so that foreign keys do what they did in the source. It returns false if

@@ -311,7 +311,7 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 		return err
 	}
 	w.run = rows[:0]
-	if v == remove || b.Notes == nil {
+	if _, exact := w.d.(dialect.ExactAssigner); v == remove || b.Notes == nil && !exact {
 		return w.writeRun(ctx, b, v, rows)
 	}
 	for _, row := range rows {

@@ -42,6 +42,12 @@ type ColumnBinder interface {
 	BindColumn(s *Target, i int) func(arrow.Array) Cell
 }
 
+// ExactAssigner is a dialect whose database would change some values if they were parameters.
+type ExactAssigner interface {
+	// ExactAssignments returns the terms of a SET clause for such values of a row. invalid is set if one cannot be written at all.
+	ExactAssignments(ctx context.Context, conn *sql.Conn, s *Target, b *record.Batch, row int) (terms []string, invalid, err error)
+}
+
 // ParameterTyper is a dialect whose database cannot always infer the types of parameters.
 type ParameterTyper interface {
 	// TypeParameters returns a statement with the casts that it needs. statement makes it from an expression for each parameter. conn is in a

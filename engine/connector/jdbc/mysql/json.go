@@ -2,6 +2,8 @@ package mysql
 
 import (
 	"bytes"
+	"context"
+	"database/sql"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -48,6 +50,30 @@ func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal 
 		}
 		return appendJSONExpression(dst, document, in.Verbatim, backslashes)
 	}
+}
+
+// ExactAssignments implements dialect.ExactAssigner for the documents that jsonLiteral writes as expressions.
+func (d server) ExactAssignments(ctx context.Context, conn *sql.Conn, s *dialect.Target, b *record.Batch, row int) (terms []string, invalid, err error) {
+	for _, i := range s.Others() {
+		literal, values := d.jsonLiteral(s, i, true), b.Data.Column(i)
+		if literal == nil || values.IsNull(row) {
+			continue
+		}
+		if text, invalid := literal(nil, values, row); invalid == nil && !bytes.HasPrefix(text, []byte("CAST(")) {
+			continue
+		}
+		const ask = "SELECT @@sql_mode NOT LIKE '%NO_BACKSLASH_ESCAPES%'"
+		var backslashes bool
+		if err := conn.QueryRowContext(ctx, ask).Scan(&backslashes); err != nil {
+			return nil, nil, dialect.Failed(d, err, ask)
+		}
+		text, invalid := d.jsonLiteral(s, i, backslashes)(nil, values, row)
+		if invalid != nil {
+			return nil, fmt.Errorf("column %s: %w", s.Columns[i], invalid), nil
+		}
+		terms = append(terms, d.Quote(s.Columns[i])+" = "+string(text))
+	}
+	return terms, nil, nil
 }
 
 // jsonToken splits a text after its first string, number, or other byte.
