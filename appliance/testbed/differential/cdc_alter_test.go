@@ -86,7 +86,7 @@ func (w *workload) columnClause(t *liveTable) string {
 	i, fresh := w.r.IntN(len(t.columns)), w.newColumn(t)
 	c := &t.columns[i]
 	name, place := w.quote(c.label), w.either("", oneOf(w.r, []string{"", "", " FIRST", " AFTER tenant"}))
-	switch n := w.r.IntN(13); {
+	switch n := w.r.IntN(16); {
 	case n < 2 && len(t.columns) > 1:
 		t.columns = slices.Delete(t.columns, i, i+1)
 		return "DROP COLUMN " + name
@@ -109,6 +109,10 @@ func (w *workload) columnClause(t *liveTable) string {
 	case n == 10 && (strings.HasPrefix(c.name, "enum(") || strings.HasPrefix(c.name, "set(")):
 		c.name = strings.Replace(c.name, "(", "('new',", 1)
 		return "MODIFY " + name + " " + c.name + nullability(*c)
+	case n > 12: // another length, scale or precision
+		stem := func(c columnType) string { return strings.Split(c.name, "(")[0] }
+		c.columnType = oneOf(w.r, append(slices.DeleteFunc(slices.Clone(w.types), func(o columnType) bool { return stem(o) != stem(c.columnType) }), c.columnType))
+		return w.either("ALTER "+name+" TYPE "+c.name, "MODIFY "+name+" "+c.name+nullability(*c))
 	case n == 10:
 		c.columnType = textType("text", 100, quoteText)
 		return w.either("ALTER "+name+" TYPE text", "MODIFY "+name+" text"+nullability(*c))

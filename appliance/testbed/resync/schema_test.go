@@ -116,3 +116,17 @@ func TestAShardKeepsItsValuesWhenAnotherOneIsAltered(t *testing.T) {
 	j.source.run("ALTER TABLE b MODIFY v decimal(8,1)")
 	j.has(rows, "1 1.1 100, 2 2.2 200")
 }
+
+// TestStagedRowsHaveTheNewDefinition has an array, with which changes reach PostgreSQL through temporary tables.
+func TestStagedRowsHaveTheNewDefinition(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run("CREATE TABLE t (id int PRIMARY KEY, v numeric(8,1), tags inet[]); INSERT INTO t SELECT generate_series(1, 200), 0")
+	j.tables, j.options = "t", "schema-changes.enabled = true"
+	j.start()
+	j.state("t", "following")
+	for _, clause := range []string{"SET (fillfactor = 90)", "ALTER v TYPE numeric(8,3)", "DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (v, id)"} {
+		j.source.run("ALTER TABLE t " + clause + "; UPDATE t SET v = v + 1.111; DELETE FROM t WHERE id < (SELECT min(id) + 40 FROM t)")
+		j.equal("SELECT count(*), sum(v) FROM t")
+	}
+}

@@ -103,9 +103,12 @@ func (d family) copier(conn *sql.Conn, s *dialect.Target, types map[string]uint3
 		t.merges, t.repeated = deletesFirst(s), deletesFirst(s) // a deferred key would be checked too late to change the way
 	}
 	h := fnv.New64a() // sessions are shared, and the columns of a table may change
-	fmt.Fprint(h, d.Table(s.Path), c.names)
+	fmt.Fprint(h, d.Table(s.Path), c.names, s.Keys)
 	for _, i := range columns {
 		fmt.Fprint(h, types[s.Columns[i]], ",")
+		if stored := s.Existing(i); stored != nil { // an older scale would round values
+			fmt.Fprint(h, stored.Source, stored.Native)
+		}
 	}
 	t.staging = fmt.Sprintf("seikan_%x", h.Sum64())
 	return t
