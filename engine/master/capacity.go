@@ -84,6 +84,8 @@ func (r *nodeCapacity) excludes(j JobSnapshot) string {
 		return "with an older version, which cannot replace data together with newer ones"
 	case j.Summary.Mirror && !i.Resyncs:
 		return "with an older version, which ignores env.mirror"
+	case j.Summary.VerbatimLog && !i.Resyncs:
+		return "with an older version, which reads the log with other types"
 	}
 	return ""
 }

@@ -212,6 +212,18 @@ func TestJobsThatReplaceDataNeedNodesOfOneKind(t *testing.T) {
 	}
 }
 
+func TestOlderNodesGetNoChangesThatTheyWouldMisread(t *testing.T) {
+	t.Parallel()
+	for _, s := range []PlanSummary{{}, {Mirror: true}, {VerbatimLog: true}} {
+		for _, n := range facts().node("a").node("b", func(n *NodeSnapshot) { n.Info.Resyncs = true }).Nodes {
+			r := nodeCapacity{id: n.Info.ID, node: &n}
+			if why := r.excludes(JobSnapshot{Summary: &s}); (why != "") != ((s.Mirror || s.VerbatimLog) && !n.Info.Resyncs) {
+				t.Errorf("%+v, node %s: %q", s, n.Info.ID, why)
+			}
+		}
+	}
+}
+
 // P5: whatever makes no progress is ended in time.
 func TestEveryTransientStateEnds(t *testing.T) {
 	t.Parallel()

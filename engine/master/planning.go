@@ -145,7 +145,7 @@ func pluginsOf(p *plan.Plan, holds func(s *plan.SinkNode) bool) (out []string) {
 
 // Summarize reduces a plan to what the master needs of it.
 func Summarize(p *plan.Plan) *PlanSummary {
-	s := &PlanSummary{NoPrepare: !task.HasSaveModes(p), Replaces: replaces(p), Mirror: p.Env.Mirror, RetryTimes: int64(p.Env.RetryTimes), CheckpointTimeoutMS: p.Env.CheckpointTimeout.Milliseconds(), DirtyMaxCount: p.Env.Dirty.MaxCount, RetryWaitMS: p.Env.RetryInterval.Milliseconds(), MemoryBytes: p.Env.MemoryBytes,
+	s := &PlanSummary{NoPrepare: !task.HasSaveModes(p), Replaces: replaces(p), Mirror: p.Env.Mirror, VerbatimLog: slices.ContainsFunc(p.Pipelines, readsLogVerbatim), RetryTimes: int64(p.Env.RetryTimes), CheckpointTimeoutMS: p.Env.CheckpointTimeout.Milliseconds(), DirtyMaxCount: p.Env.Dirty.MaxCount, RetryWaitMS: p.Env.RetryInterval.Milliseconds(), MemoryBytes: p.Env.MemoryBytes,
 		Tags: p.Env.Tags(), EnvOptions: p.Env.Options(), Dag: dag(p), Delivery: deliveryOf(p),
 		Overwrites: pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
 		Ledgers:    pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger })}
@@ -156,4 +156,14 @@ func Summarize(p *plan.Plan) *PlanSummary {
 			NodeBound: bound.Reason, Paths: bound.Paths, Rerun: rerun, Direct: direct})
 	}
 	return s
+}
+
+// readsLogVerbatim reports whether a source of changes saves definitions with verbatim types, by which release 001bff20 cannot decode a log.
+func readsLogVerbatim(p *plan.Pipeline) bool {
+	for _, t := range p.Source.Tables {
+		if len(t.Columns) > 0 && t.Columns[0].Verbatim {
+			return p.Source.Source.Traits().Resyncs
+		}
+	}
+	return false
 }

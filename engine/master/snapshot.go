@@ -100,9 +100,10 @@ func TaskName(role rpc.Role, subtask int) string {
 type PlanSummary struct {
 	Version     int               `json:"version,omitempty"` // see PlanSummaryVersion
 	Pipelines   []PipelineSummary `json:"pipelines"`
-	NoPrepare   bool              `json:"no_prepare,omitempty"` // it has no save modes
-	Replaces    bool              `json:"replaces,omitempty"`   // a sink deletes what its target holds
-	Mirror      bool              `json:"mirror,omitempty"`     // env.mirror
+	NoPrepare   bool              `json:"no_prepare,omitempty"`   // it has no save modes
+	Replaces    bool              `json:"replaces,omitempty"`     // a sink deletes what its target holds
+	Mirror      bool              `json:"mirror,omitempty"`       // env.mirror
+	VerbatimLog bool              `json:"verbatim_log,omitempty"` // see readsLogVerbatim
 	Tags        map[string]string `json:"tags,omitempty"`
 	RetryTimes  int64             `json:"retry_times"`
 	RetryWaitMS int64             `json:"retry_wait_ms"`
