@@ -130,8 +130,8 @@ func (e *enumerator) plan(ctx context.Context) (err error) {
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if e.snapshot != nil {
 		d, err := e.snapshot.Discover(ctx)
-		if err != nil {
-			return d, err
+		if err != nil { // a table may have been altered or replaced, which the next plan will see
+			return d, plugin.Transient(err)
 		}
 		tables := byName(e.Tables)
 		for i := range d.Splits {

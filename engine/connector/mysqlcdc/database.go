@@ -33,6 +33,7 @@ type database struct {
 	tables     []*record.Schema                    // of the job
 	mirror     bool                                // see plugin.Job
 	conform    func(*record.Schema) *record.Schema // see jdbc.Capture.Conform; nil if the types are those of the catalog
+	planned    cdc.Offset                          // the end of the log before tables were described, or ""
 	marked     bool                                // the server says which place in the log a snapshot has
 	variables  map[string]string                   // of the server
 	collations map[int]string                      // names by ID

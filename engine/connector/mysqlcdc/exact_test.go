@@ -3,6 +3,7 @@
 package mysqlcdc
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -135,4 +136,39 @@ func (s *server) drain(r *cdctest.Run, c copied) {
 			s.t.Fatal(err)
 		}
 	}
+}
+
+func TestTransactionsOnATableWithoutAKeyAreUnresolved(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "mysql", "CREATE TABLE t (n int)")
+	db := s.database()
+	db.tables = append(db.tables, s.record("t").describe("t"))
+	end := func() offset {
+		text, err := db.End(t.Context())
+		at, invalid := parseOffset(text)
+		if err != nil || invalid != nil {
+			t.Fatal(err, invalid)
+		}
+		return at
+	}
+	from := end()
+	s.exec("INSERT INTO t VALUES (1)")
+	_, err := db.collect(t.Context(), from, parseGTIDs(from.gtids, false), parseGTIDs(end().gtids, false))
+	if !errors.Is(err, errUnresolved) {
+		t.Errorf("got %v, want %v", err, errUnresolved)
+	}
+}
+
+func TestTheLogBeginsBeforeTheTablesWereDescribed(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		db := s.database()
+		var err error
+		if db.planned, err = db.End(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		s.exec("CREATE TABLE t (n int)")
+		if at, err := db.Prepare(t.Context(), nil); err != nil || !db.Reached(db.planned, at) {
+			t.Errorf("it begins at %s, behind %s: %v", at, db.planned, err)
+		}
+	})
 }

@@ -26,7 +26,7 @@ const (
 	settling = time.Second // after which the changes of a transaction in the log can be seen
 )
 
-// Prepare implements cdc.Database.
+// Prepare implements cdc.Database. The log begins before the tables were described, so that it has every later change of their definitions.
 func (db *database) Prepare(ctx context.Context, _ []*record.Schema) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if db.marked {
@@ -42,6 +42,9 @@ func (db *database) Prepare(ctx context.Context, _ []*record.Schema) (at cdc.Off
 		at = o.text()
 		return err
 	})
+	if db.Reached(at, db.planned) {
+		at = db.planned
+	}
 	return at, err
 }
 

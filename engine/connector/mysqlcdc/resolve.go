@@ -123,6 +123,9 @@ func (db *database) collect(ctx context.Context, from offset, contained, all gti
 				return nil, fmt.Errorf("%w: transaction %s is too large", errUnresolved, now.gtid)
 			}
 			d := decoders[e.Table]
+			if d.schema.PrimaryKey == nil {
+				return nil, fmt.Errorf("%w: table %s has no key", errUnresolved, d.schema.Table())
+			}
 			if e.Before != nil {
 				out.change(now, e.Table, d.keyOf(e.Before), d.values(e.Before), nil)
 			}

@@ -61,6 +61,11 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
+	if db.planned, err = db.End(ctx); err != nil && !plugin.IsPermanent(err) {
+		return nil, err
+	} else if err != nil { // the inspection says what is missing
+		db.planned = ""
+	}
 	o.Begin = db.Begin
 	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]jdbc.CapturedTable, error) { return db.choose(ctx, job, opts, o) },
