@@ -98,7 +98,7 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 		return nil, nil
 	}
 	c.Comment = cmp.Or(c.Comment, is.Comment)
-	if c.Default == nil {
+	if from, to := is.Type.Kind, c.Type.Kind; c.Default == nil && (from == to || to == record.String || from.Numeric() && to.Numeric()) { // else it may not fit
 		c.Default = is.Default
 	}
 	if statement := s.Dialect.Retype(s.Dialect.Table(s.Path), is, c, typ); statement != "" {
