@@ -27,7 +27,7 @@ func spec() *option.Spec {
 		Name:    "Postgres-CDC",
 		Summary: "Copies tables of PostgreSQL, and follows their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the log of the server, and each change arrives once.\n\n" +
-			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Each table needs a primary key, or `primaryKeys` in `table-names-config`. " +
+			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +
 			"Updates have the old row only if the table has `REPLICA IDENTITY FULL`. Targets with a key do not need it.\n\n" +
 			"The replication slot is dropped when a job without a savepoint is canceled. Otherwise it stays, so that the job can be restored. Drop it if you do not need such a job any more, because the server keeps its log for the slot: `SELECT pg_drop_replication_slot('seatunnel')`.",
