@@ -115,13 +115,13 @@ func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*re
 
 // plan opens the enumerator of the tables that are read now.
 func (e *enumerator) plan(ctx context.Context) (err error) {
-	if len(e.Reading) == 0 || e.Planned {
-		return nil
-	}
 	for _, table := range e.Reading {
 		if e.s.planned[table] == nil {
 			e.From.omit(table)
 		}
+	}
+	if len(e.Reading) == 0 || e.Planned {
+		return nil
 	}
 	e.snapshot, err = e.s.capture.Only(ctx, e.Reading, e.task, e.Plan)
 	return err
