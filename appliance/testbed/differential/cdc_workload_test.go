@@ -112,8 +112,11 @@ func (w *workload) try(t *liveTable, script string) bool {
 // step changes the definition of a table, or its rows, or both.
 func (w *workload) step() {
 	t := oneOf(w.r, w.tables)
-	if w.r.IntN(4) > 0 && (w.alter(t) || w.alter(t)) {
-		w.total.alterations.Add(1)
+	for attempts := 2 * min(w.r.IntN(4), 1); attempts > 0; attempts-- {
+		if w.alter(t) {
+			w.total.alterations.Add(1)
+			break
+		}
 	}
 	for range w.r.IntN(3) {
 		if w.try(t, w.transaction(t)) {

@@ -2,7 +2,6 @@ package cdc
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -66,7 +65,7 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *
 		if err == nil {
 			checkExcluded(opts, capture)
 		}
-		vanished := errors.Is(err, jdbc.ErrNoTable) && (p != nil || job.Started) || err == nil && p.missesTable()
+		vanished := jdbc.IsMissingTable(err) && (p != nil || job.Started) || err == nil && p.missesTable()
 		if !vanished || try == listAttempts || clock.Sleep(ctx, listPause) != nil {
 			return capture, p, err
 		}
@@ -91,7 +90,7 @@ func (p *Pattern) leaveOut(ctx context.Context, tables []jdbc.CapturedTable) ([]
 
 // missesTable reports whether a table was left out because it was not found. p may be nil.
 func (p *Pattern) missesTable() bool {
-	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), func(err error) bool { return errors.Is(err, jdbc.ErrNoTable) })
+	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), jdbc.IsMissingTable)
 }
 
 // usable returns the tables that can be followed, and notes why the others cannot.

@@ -140,8 +140,10 @@ func (c *Connection) Failed(err error, statement string) error {
 	return dialect.Failed(serverDialect(c.Target), err, statement)
 }
 
-// ErrNoTable is in the error for a table that the catalog does not describe.
-var ErrNoTable = errors.New("not found")
+type missingTable struct{ error }
+
+// IsMissingTable reports whether an error is about a table that the catalog does not describe.
+func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
 
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {

@@ -206,10 +206,10 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near == t.path.String() {
 				return plugin.Permanent(fmt.Errorf("table %s has no columns that the user may read; leave it out", t.path))
 			} else if near != "" {
-				return plugin.Permanent(fmt.Errorf("table %s %w in the %s database; did you mean %s?", t.path, ErrNoTable, d.Name(), near))
+				return plugin.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near)})
 			}
 		}
-		return plugin.Permanent(fmt.Errorf("table %s %w in the %s database; check table_path", t.path, ErrNoTable, d.Name()))
+		return plugin.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name())})
 	}
 	t.info, t.schema, t.from, t.generated, t.parent = info, info.Schema, d.Table(t.path), info.Generated, info.Parent
 	t.key = notNullKey(info.Schema)
