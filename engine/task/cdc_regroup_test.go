@@ -2,9 +2,12 @@ package task
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"seikan/engine/record"
 )
 
 // eachGuarantee runs a scenario without random faults for each kind of target, and then compares the target with the source.
@@ -66,5 +69,32 @@ func TestTableReturnsBeforeItIsCopied(t *testing.T) {
 		c.savepoint()
 		delete(c.target.tables, "a")
 		c.tables, c.interval = []string{"a", "b"}, time.Second
+	})
+}
+
+// TestAddedTableGetsNoOlderChanges: the position of the job lags behind transactions of other tables. A table that is added must not get
+// these, because they may have other columns than its plan.
+func TestAddedTableGetsNoOlderChanges(t *testing.T) {
+	t.Parallel()
+	eachGuarantee(t, func(c *copying) {
+		insert := func(table int) {
+			c.d.mu.Lock()
+			defer c.d.mu.Unlock()
+			row := values{"id": 0, "v": 1}
+			c.d.next++
+			c.d.log = append(c.d.log, transactionLog{c.d.next, []rowChange{{table: table, schema: c.d.schemas[table], after: row}}})
+			c.d.rows[table][0], c.d.visible[c.d.next] = row, true
+			c.d.tell()
+		}
+		delete(c.d.rows[0], 0)
+		delete(c.d.rows[1], 0)
+		c.tables = []string{"b"}
+		c.attempt(time.Second)
+		c.savepoint()
+		insert(0)
+		a := c.d.schemas[0]
+		c.d.schemas[0] = a.WithColumns(append(slices.Clone(a.Columns), record.Column{Name: "late", Type: record.Of(record.BigInt)}))
+		c.tables = []string{"a", "b"}
+		time.AfterFunc(100*time.Millisecond, func() { insert(1) })
 	})
 }

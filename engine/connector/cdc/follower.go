@@ -325,7 +325,7 @@ func (f *follower) endAt(at Offset) *turn {
 	case f.sec.Until != "" && !db.Reached(at, f.sec.Until):
 	case f.sec.Stop != "" && db.Reached(at, f.sec.Stop), f.finish != "" && db.Reached(at, f.finish):
 		return &turn{Stopped: true}
-	case regroup != nil && db.Reached(at, *regroup):
+	case regroup != nil && db.Reached(f.at.Offset, *regroup): // the position may lag behind at, and older rows of new tables may have other columns
 		return &turn{Tables: true}
 	case f.sec.Pieces != nil || f.sec.CopyAgain:
 		return &turn{Passed: true}
