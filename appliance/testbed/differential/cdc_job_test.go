@@ -23,7 +23,8 @@ type stream struct {
 	from, to server
 	dir      string
 	mirror   bool
-	marks    int // the newest value in the table progress
+	marks    int  // the newest value in the table progress
+	early    bool // it was killed when it may have had no checkpoint
 
 	process *exec.Cmd // nil after kill
 	ended   chan struct{}
@@ -103,7 +104,7 @@ func (j *stream) kill() bool {
 	}
 	_ = j.process.Process.Kill() // it may have just ended
 	<-j.ended
-	j.process = nil
+	j.process, j.early = nil, j.early || j.marks == 0
 	return true
 }
 

@@ -141,8 +141,12 @@ func (j *stream) difference(table *liveTable, source, target *content) string {
 	labels := func(c *content) []string {
 		return slices.Sorted(slices.Values(mapped(c.columns, func(c storedColumn) string { return c.name })))
 	}
-	if want, got := labels(source), labels(target); !slices.Equal(want, got) {
-		return fmt.Sprintf("the columns %q became %q", want, got)
+	columns, copies := labels(source), labels(target)
+	if j.early { // a job that starts over drops no column of an existing table
+		copies = slices.DeleteFunc(copies, func(name string) bool { return !slices.Contains(columns, name) })
+	}
+	if !slices.Equal(columns, copies) {
+		return fmt.Sprintf("the columns %q became %q", columns, copies)
 	}
 	want, got := rowsByKey(table, source), rowsByKey(table, target)
 	for key, rows := range want {
