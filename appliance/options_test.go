@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
 	"seikan/engine/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -101,7 +102,7 @@ func (e *experiment) options(options []option.Option, path []string) {
 		if o.PerTable { // the plugin's options again
 			continue
 		}
-		if len(o.Fields) > 0 {
+		if len(o.Fields) > 0 && o.Key != convert.ColumnFormatsOption.Key { // which has options of the plugin again
 			e.options(o.Fields, append(slices.Clone(path), o.Key))
 			continue
 		}

@@ -11,6 +11,7 @@ func init() {
 	var jobs []string
 	for _, table := range []string{
 		`topic = orders, start_mode = earliest, ` + orderFields,
+		`topic = orders, start_mode = earliest, schema { fields { id = int } }`,
 		`topic = "orders.*", pattern = true, ` + orderFields,
 		`topic = orders, start_mode = timestamp, start_mode.timestamp = 915156000000, ` + orderFields,
 		`topic = orders, start_mode = specific_offsets, start_mode.offsets { orders-0 = 1 }, ` + orderFields,

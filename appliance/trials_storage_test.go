@@ -94,6 +94,15 @@ func fileSource(format string) trial {
 	if format == "text" || format == "csv" { // for null_format_in_strings
 		jobs = append(jobs, strings.Replace(jobs[0], read, read+"\nnull_format = NULL", 1), strings.Replace(jobs[1], read, read+"\nnull_format = NULL", 1))
 	}
+	switch format { // for strictness
+	case "parquet":
+		source = strings.Replace(source, "at = timestamp", "at = timestamp_tz", 1)
+	case "text", "csv", "json", "excel", "xml":
+		source = strings.Replace(source, "[3, null,", `[3, "007",`, 1)
+		for _, job := range jobs[:2] {
+			jobs = append(jobs, strings.NewReplacer("name = string", "name = int", "env { }", "env { dirty.max-count = 9 }").Replace(job))
+		}
+	}
 	if strings.Contains("text csv json excel xml", format) {
 		for _, other := range []string{"name = boolean", "name = double"} { // how values are written matters to the error
 			jobs = append(jobs, strings.Replace(jobs[0], "name = string", other, 1), strings.Replace(jobs[1], "name = string", other, 1))

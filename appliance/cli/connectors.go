@@ -127,7 +127,7 @@ func showConnector(t *terminal, kind, name string) error {
 func printSpec(t *terminal, s *option.Spec) {
 	fmt.Fprintf(t.out, "%s %s: %s\n", s.Kind, s.Name, s.Summary)
 	if s.Doc != "" {
-		fmt.Fprintf(t.out, "\n%s\n", wrap(s.Doc, "", 120))
+		fmt.Fprintf(t.out, "\n%s\n", option.Wrap(s.Doc, "", 120))
 	}
 	if delivery := deliveryOf(s); delivery != "" {
 		fmt.Fprintf(t.out, "\nDelivery: %s\n", delivery)
@@ -151,7 +151,7 @@ func printOptions(t *terminal, options []option.Option, rules []option.Rule, ind
 	for _, o := range options {
 		fmt.Fprintf(t.out, "%s%s (%s)\n", indent, o.Key, strings.Join(notes(&o, rules), ", "))
 		if doc := o.Description(); doc != "" {
-			fmt.Fprintln(t.out, wrap(doc, indent+"    ", 120))
+			fmt.Fprintln(t.out, option.Wrap(doc, indent+"    ", 120))
 		}
 		if o.PerTable { // the same options again
 			printOptions(t, o.Fields[:1], nil, indent+"    ")
@@ -170,7 +170,7 @@ func printOptions(t *terminal, options []option.Option, rules []option.Rule, ind
 func notes(o *option.Option, rules []option.Rule) []string {
 	out := []string{typeText(o)}
 	switch {
-	case required(rules, o.Key):
+	case option.IsRequired(rules, o.Key):
 		out = append(out, "required")
 	case o.Default != nil:
 		out = append(out, "default "+o.DefaultText())
@@ -193,29 +193,4 @@ func typeText(o *option.Option) string {
 		return strings.Join(o.Choices, " | ")
 	}
 	return o.Type.String()
-}
-
-// required reports whether a rule always requires key.
-func required(rules []option.Rule, key string) bool {
-	return slices.ContainsFunc(rules, func(r option.Rule) bool { return r.MustBeGiven() && slices.Contains(r.Keys(), key) })
-}
-
-// wrap breaks text into indented lines of at most width characters. Existing line breaks are kept.
-func wrap(text, indent string, width int) string {
-	var out []string
-	for _, paragraph := range strings.Split(text, "\n") {
-		line := indent
-		for _, word := range strings.Fields(paragraph) {
-			if line != indent && len(line)+1+len(word) > width {
-				out = append(out, line)
-				line = indent
-			}
-			if line != indent {
-				line += " "
-			}
-			line += word
-		}
-		out = append(out, strings.TrimRight(line, " "))
-	}
-	return strings.Join(out, "\n")
 }

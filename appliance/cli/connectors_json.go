@@ -42,7 +42,7 @@ func viewSpecs(specs []*option.Spec, full bool) []specView {
 func viewOptions(options []option.Option, rules []option.Rule) []optionView {
 	var out []optionView
 	for _, o := range options {
-		out = append(out, optionView{Key: o.Key, Type: o.Type.String(), Required: required(rules, o.Key), Default: o.Default,
+		out = append(out, optionView{Key: o.Key, Type: o.Type.String(), Required: option.IsRequired(rules, o.Key), Default: o.Default,
 			Choices: o.Choices, Old: o.Aliases, Sensitive: o.Sensitive, Doc: o.Description(), Example: o.Example,
 			Options: viewOptions(o.Fields, o.Rules), Rules: ruleTexts(o.Rules)})
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,20 +12,19 @@ import (
 
 	"seikan/engine/draft"
 	"seikan/engine/job"
+	"seikan/engine/plugin"
 	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
 
-// copySize is how many bytes copy reads to find out the columns. Smaller data is read to its end.
-const copySize = 256 << 20
-
 // copyRequest is a copy from one place to another.
 type copyRequest struct {
-	run            runRequest
-	source, target string
-	keys           []string
-	format         string
-	replace, print bool
+	run                    runRequest
+	source, target         string
+	keys                   []string
+	format                 string
+	replace, print, evolve bool
+	corrections
 
 	// For a whole database:
 	tables, exclude  []string
@@ -40,8 +38,10 @@ func copyCommand(t *terminal) *cobra.Command {
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy a file, a folder, a table or a whole database, without a job file",
 		Long: "Copy finds out the format and the columns of SOURCE, as look does, and runs a job that writes them to TARGET.\n" +
-			"Both are a file, a folder, or a database with a table; - is standard input or output. The end of a file's name tells\n" +
-			"its format. Nested fields become columns of their own in databases and csv files.\n\n" +
+			"Both are a path or a URL: sqlite:, postgresql://, mysql://, s3://, sftp://, hdfs://, kafka:// and others. - is standard input\n" +
+			"or output. SOURCE may have wildcards, or be a file at https://. The end of a file's name tells its format.\n\n" +
+			"A column gets a type only if all of its values keep their digits, and an existing table decides the types. --type and --set\n" +
+			"correct a guess. Nested fields become columns of their own in databases and csv files.\n\n" +
 			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
 			"defaults, checks, foreign keys and sequences, and the copy ends with a list of what it has left out. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
@@ -49,14 +49,15 @@ func copyCommand(t *terminal) *cobra.Command {
 			"are copied until Ctrl-C, which offers a cutover. Rows that the source loses are deleted from the target.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
-			"  seikan copy exports/ exports.parquet\n" +
+			"  seikan copy 'exports/*.csv' s3://my-bucket/exports.parquet --type zip=string\n" +
+			"  seikan copy sqlite:shop.db totals.xlsx --query 'select city, count(*) from customers group by city'\n" +
 			"  seikan copy mysql://app@old/shop postgresql://app@new/shop --exclude 'log_*'\n" +
 			"  seikan copy postgresql://app@old/shop postgresql://app@new/shop --follow\n" +
 			"  seikan copy sqlite:shop.db/customers - | head\n" +
 			"  seikan copy customers.csv sqlite:shop.db/customers --print > job.conf",
 		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 2 {
-				return coded{exitUsage, errors.New("copy expects two arguments, where the data is and where it should go")}
+			if len(args) != 2 || args[1] == "" {
+				return coded{exitUsage, errors.New("copy expects two arguments, where the data is and where it should go; put a path with wildcards in quotes")}
 			}
 			return nil
 		},
@@ -75,6 +76,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f := c.Flags()
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
 	f.BoolVar(&r.replace, "replace", false, "replace the target's rows or files when the copy is complete")
+	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
+	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
 	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not tell it: csv, json, parquet, orc, excel, xml or text")
 	f.StringSliceVar(&r.tables, "tables", nil, "of a database, copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
 	f.StringSliceVar(&r.exclude, "exclude", nil, "of a database, leave out the tables that match `PATTERN` (repeatable)")
@@ -89,71 +92,48 @@ func copyCommand(t *terminal) *cobra.Command {
 
 // copy returns an exit code. Its error has not been printed.
 func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
-	from, err := draft.ParsePlace(r.source)
+	c, err := r.parse(t, r.source, r.target)
 	if err != nil {
 		return exitUsage, err
 	}
-	to, err := draft.ParsePlace(r.target)
-	if err != nil {
-		return exitUsage, err
-	}
-	if to.Bucket != "" {
-		return exitUsage, fmt.Errorf("%s: copy reads from S3 but does not write to it; seikan init SOURCE S3File writes a job file that does", r.target)
-	}
-	if info, err := os.Stat(to.Path); to.Path != "" && err == nil && info.IsDir() {
-		to.Path = strings.TrimSuffix(to.Path, "/") + "/"
-	}
-	if to.Path != "" && strings.Trim(filepath.Dir(to.Path), "./") == "" { // a sink takes no "." for its directory
-		if to.Path, err = filepath.Abs(to.Path); err != nil {
-			return exitFailed, err
+	if to := &c.To; to.IsLocal() {
+		if info, err := os.Stat(to.Path); err == nil && info.IsDir() {
+			to.Path = strings.TrimSuffix(to.Path, "/") + "/"
+		}
+		if strings.Trim(filepath.Dir(to.Path), "./") == "" { // a sink takes no "." for its directory
+			to.Path = to.Absolute()
 		}
 	}
-	findPassword(t, &from)
-	findPassword(t, &to)
-	if !r.print && strings.Contains(from.Password.Text+" "+to.Password.Text, "${") { // the job file would take it for a variable
+	if !r.print && strings.Contains(c.From.Password.Text+" "+c.To.Password.Text, "${") { // the job file would take it for a variable
 		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
 	}
-	if from.IsDatabase() && to.TakesTables() {
-		return r.copyDatabase(ctx, t, from, to)
+	if c.From.IsDatabase() && c.To.TakesTables() {
+		return r.copyDatabase(ctx, t, c.From, c.To, c.Env)
 	}
 	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart || r.follows || r.cutover {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
-	name := r.name(from, to)
-	if from.Stream {
-		spooled, err := spool(t.in)
-		if err != nil {
-			return exitFailed, err
-		}
-		defer os.Remove(spooled)
-		from.Path = spooled
+	c.Name, c.WriteRequest = r.name(c.From, c.To), plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
+	err = r.copyTable(ctx, t, c)
+	switch failed, reported := errors.AsType[jobError](err); {
+	case err == nil:
+		return exitOK, nil
+	case reported:
+		return failed.code, nil
+	case ctx.Err() != nil:
+		return exitCanceled, nil
+	case errors.As(err, new(draft.UsageError)):
+		return exitUsage, err
 	}
-	sight, err := draft.Look(ctx, from, copySize)
-	if err != nil {
-		return exitFailed, err
-	}
-	if sight.Source == nil {
-		return exitFailed, fmt.Errorf("%s has several tables; copy one of them%s:\n  %s", r.source,
-			map[bool]string{true: ", or all to a database or a folder"}[from.IsDatabase()], strings.Join(append(sight.Parts, sight.Tables...), "\n  "))
-	}
-	j := draft.Job{Name: name, From: sight, Table: from.Name(), To: to, Keys: r.keys, Replace: r.replace, Format: r.format}
-	printNotes(t, sight)
-	if r.print {
-		return r.show(t, j, from)
-	}
-	return r.deliver(ctx, t, j)
-}
-
-// printNotes prints what is in doubt about the data, apart from the output.
-func printNotes(t *terminal, sight *draft.Sight) {
-	for _, note := range sight.Notes {
-		fmt.Fprintln(t.err, "note:", printable(note))
-	}
+	return exitFailed, err
 }
 
 // name returns the name of the job, so that the same copy is the same job wherever it is started.
 func (r *copyRequest) name(from, to draft.Place) string {
 	where := func(p draft.Place, text string) string {
+		if p.Download != "" {
+			return p.Origin()
+		}
 		if absolute, err := filepath.Abs(p.Path); err == nil && p.IsLocal() {
 			return absolute
 		}
@@ -162,93 +142,43 @@ func (r *copyRequest) name(from, to draft.Place) string {
 	return "copy " + where(from, r.source) + " to " + where(to, r.target)
 }
 
-// spool writes standard input to a temporary file, because it is read twice.
-func spool(in io.Reader) (string, error) {
-	f, err := os.CreateTemp("", "seikan-copy-")
-	if err != nil {
-		return "", fmt.Errorf("keep standard input: %w", err)
-	}
-	_, err = io.Copy(f, in)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return "", errors.Join(fmt.Errorf("keep standard input: %w", err), os.Remove(f.Name()))
-	}
-	return f.Name(), nil
+// jobError is the end of a job that runJob has reported.
+type jobError struct {
+	code  int
+	cause error // may be nil
 }
 
-// show prints the job file. Files that only exist during a copy are variables in it.
-func (r *copyRequest) show(t *terminal, j draft.Job, from draft.Place) (int, error) {
-	if from.Stream {
-		j.From.Block.Get("path").Value.Text = "${file}"
-	}
-	if j.To.Stream {
-		j.To = draft.Place{Path: "${folder}/"}
-	}
-	hidePassword(t, &j.From.Place, "SOURCE_PASSWORD")
-	hidePassword(t, &j.To, "TARGET_PASSWORD")
-	text, err := j.Text()
-	if err != nil {
-		return exitUsage, err
-	}
-	return exitOK, t.printJobFile(string(text))
-}
+func (e jobError) Error() string { return fmt.Sprintf("the job ended with exit code %d", e.code) }
+func (e jobError) Unwrap() error { return e.cause }
 
-// deliver runs the job. What goes to standard output, or replaces a file, is complete before it appears there.
-func (r *copyRequest) deliver(ctx context.Context, t *terminal, j draft.Job) (int, error) {
-	target := j.To.Path
-	_, missing := os.Stat(target)
-	switch {
-	case j.To.Stream:
-		r.run.quiet = true
-	case !j.To.IsFile() || missing != nil:
-		return r.execute(ctx, t, j)
-	case !r.replace:
-		return exitUsage, fmt.Errorf("%s exists; add --replace to replace it", target)
-	}
-	within := ""
-	if target != "" {
-		within = filepath.Dir(target)
-	}
-	dir, err := os.MkdirTemp(within, ".seikan-copy-")
+// copyTable runs or prints the copy of a single table.
+func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c draft.Copy) error {
+	reserveHeap()
+	remove, err := fetch(ctx, t, &c.From)
+	defer remove()
 	if err != nil {
-		return exitFailed, fmt.Errorf("make a folder for the copy: %w", err)
+		return err
 	}
-	defer os.RemoveAll(dir)
-	name := "rows." + map[string]string{"": "csv", "json": "jsonl", "excel": "xlsx", "text": "txt"}[r.format]
-	if name == "rows." {
-		name += r.format
-	}
-	if target != "" {
-		name = filepath.Base(target)
-	}
-	j.To = draft.Place{Path: filepath.Join(dir, name)}
-	if code, err := r.execute(ctx, t, j); code != exitOK || err != nil {
-		return code, err
-	}
-	if target != "" {
-		if err := os.Rename(j.To.Path, target); err != nil {
-			return exitFailed, fmt.Errorf("replace %s: %w", target, err)
+	if r.print {
+		j, err := c.Print(ctx)
+		if err != nil {
+			return err
 		}
-		return exitOK, nil
+		printNotes(t, j.Notes...)
+		return t.printJobFile(string(j.Text))
 	}
-	f, err := os.Open(j.To.Path)
-	if err != nil {
-		return exitFailed, err
-	}
-	defer f.Close()
-	if _, err = io.Copy(t.out, f); err != nil {
-		return exitFailed, fmt.Errorf("write to standard output: %w", err)
-	}
-	return exitOK, nil
-}
-
-// execute runs the job file of a copy.
-func (r *copyRequest) execute(ctx context.Context, t *terminal, j draft.Job) (int, error) {
-	text, err := j.Text()
-	if err != nil {
-		return exitUsage, err
-	}
-	r.run.text = text
-	return runJob(ctx, t, r.run), nil
+	r.run.quiet, r.run.appends = r.run.quiet || c.To.Stream, !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
+	return c.Run(ctx, draft.Runner{Out: t.out,
+		Note: func(text string) { printNotes(t, text) },
+		Warn: func(text string) { fmt.Fprintln(t.err, "warning:", withoutControls(text)) },
+		Run: func(ctx context.Context, j *draft.Job) error {
+			var failed jobError
+			r.run.text, r.run.provisional, r.run.cause = j.Text, j.Provisional, &failed.cause
+			if failed.code = runJob(ctx, t, r.run); failed.code != exitOK {
+				return failed
+			}
+			return nil
+		}})
 }
 
 // load returns the job file of a run.

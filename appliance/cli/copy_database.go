@@ -21,10 +21,12 @@ import (
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
-func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to draft.Place) (int, error) {
+func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to draft.Place, env []*conf.Field) (int, error) {
 	switch {
 	case len(r.keys) > 0:
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
+	case len(r.types) > 0:
+		return exitUsage, errors.New("--type is for files and messages; the tables of a database keep their own types")
 	case r.format != "" && to.URL != "":
 		return exitUsage, errors.New("--format is for files, and the target is a database")
 	case r.cutover && !r.follows:
@@ -32,11 +34,12 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	case from.Same(ctx, to):
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
-	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows}
+	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows,
+		Evolve: r.evolve, Env: env}
 	shown := d
 	if r.print {
-		hidePassword(t, &shown.From, "SOURCE_PASSWORD")
-		hidePassword(t, &shown.To, "TARGET_PASSWORD")
+		printNotes(t, shown.From.HidePassword("SOURCE_PASSWORD")...)
+		printNotes(t, shown.To.HidePassword("TARGET_PASSWORD")...)
 	}
 	text, err := shown.Text()
 	if err != nil {

@@ -40,7 +40,7 @@ func TestCopy(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	b.run("copy", orders, "out.doc").check(t, 2, nil, []string{"does not tell the format"})
-	b.run("copy", db, out).check(t, 1, nil, []string{"several tables", "orders"})
+	b.run("copy", db, out, "--replace").check(t, 1, nil, []string{"several tables", "orders"})
 }
 
 func TestCopyPrintsItsJobFile(t *testing.T) {

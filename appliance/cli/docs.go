@@ -161,7 +161,7 @@ func optionTable(b *strings.Builder, options []option.Option, rules []option.Rul
 	for _, o := range options {
 		def := "`" + strings.ReplaceAll(o.DefaultText(), "`", "'") + "`"
 		switch {
-		case required(rules, o.Key):
+		case option.IsRequired(rules, o.Key):
 			def = "**required**"
 		case o.Default == nil:
 			def = ""

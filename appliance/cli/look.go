@@ -2,12 +2,15 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 
 	"github.com/spf13/cobra"
 
 	"seikan/engine/draft"
+	"seikan/engine/format/infer"
 	"seikan/engine/profile"
+	"seikan/engine/record"
 )
 
 // lookSize is how many bytes of large data look reads. It takes about a quarter of a second.
@@ -18,7 +21,7 @@ func lookCommand(t *terminal) *cobra.Command {
 		Use:   "look PLACE",
 		Short: "Show what is in a file, a folder or a table",
 		Long: "Look shows the format of the data, its columns with their types, nulls, smallest and largest values, and the first rows.\n" +
-			"PLACE is a file, a folder, or a database with a table. Of several files, it also says how they differ. Of more than 16 MB,\n" +
+			"PLACE is a path or a URL, as for seikan copy, or - for standard input. Of several files, it also says how they differ. Of more than 16 MB,\n" +
 			"it reads a sample from all parts.",
 		Example: "  seikan look customers.csv\n" +
 			"  seikan look exports/\n" +
@@ -29,13 +32,17 @@ func lookCommand(t *terminal) *cobra.Command {
 		Args: exactlyOne("a file, a folder or a database"),
 	}
 	output := outputFlag(c)
+	var given corrections
+	given.addFlags(c.Flags(), "the source", "that a database runs")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		place, err := draft.ParsePlace(args[0])
+		wanted, err := given.parse(t, args[0], "")
+		if err == nil && wanted.Query != "" {
+			err = errors.New("look runs --query in databases only; for other data, use seikan copy PLACE - --query")
+		}
 		if err != nil {
 			return coded{exitUsage, err}
 		}
-		findPassword(t, &place)
-		v, err := look(c.Context(), place, lookSize)
+		v, err := look(c.Context(), t, wanted.From, wanted.Types)
 		if err != nil {
 			t.show(err, nil)
 			return coded{code: exitFailed}
@@ -51,19 +58,27 @@ func lookCommand(t *terminal) *cobra.Command {
 
 // looked is what look has found.
 type looked struct {
-	place  draft.Place
 	sight  *draft.Sight
 	tables []*profile.Table
 	notes  []string
 }
 
 // look looks at a place, and at a sample of its rows as a job would read them.
-func look(ctx context.Context, place draft.Place, size int64) (*looked, error) {
-	sight, err := draft.Look(ctx, place, size)
+func look(ctx context.Context, t *terminal, place draft.Place, types map[string]record.Type) (*looked, error) {
+	remove, err := fetch(ctx, t, &place)
+	defer remove()
+	if err != nil {
+		return nil, err
+	}
+	sight, err := draft.Look(ctx, place, lookSize, infer.Target{Types: types})
 	if err != nil || sight.Source == nil {
-		return &looked{place: place, sight: sight}, err
+		return &looked{sight: sight}, err
 	}
 	warnings := &warningList{}
-	tables, err := profile.Of(ctx, sight.Source, size, slog.New(warnings))
-	return &looked{place, sight, tables, append(sight.Notes, warnings.texts...)}, err
+	tables, err := profile.Of(ctx, sight.Source, lookSize, slog.New(warnings))
+	notes := append(sight.Notes, warnings.texts...)
+	for i, note := range notes {
+		notes[i] = t.advice(note)
+	}
+	return &looked{sight, tables, notes}, err
 }

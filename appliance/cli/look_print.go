@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -39,14 +40,14 @@ func (v *looked) print(t *terminal) {
 		printColumns(t.out, table)
 		printRows(t.out, table)
 		if table.Rejected > 0 {
-			fmt.Fprintf(t.out, "\n%s cannot be read: %v\n", counted(table.Rejected, "row"), table.Problem)
+			fmt.Fprintf(t.out, "\n%s cannot be read: %v\n", counted(table.Rejected, "row"), t.advice(table.Problem.Error()))
 		}
 	}
 	for i, note := range v.notes {
 		if i == 0 {
 			fmt.Fprintln(t.out)
 		}
-		fmt.Fprintf(t.out, "note: %s\n", printable(note))
+		fmt.Fprintf(t.out, "note: %s\n", withoutControls(note))
 	}
 }
 
@@ -78,19 +79,28 @@ func (v *looked) facts(table *profile.Table) []string {
 		out = append(out, fmt.Sprintf("names in row %d", s.Header))
 	case s.Format == "xml":
 		out = append(out, fmt.Sprintf("rows are the elements %q", s.Block.Get("xml_row_tag").Value.Text))
-	case s.Untyped || s.Sheets != nil:
+	case s.Columns != nil && s.Format != "json":
 		out = append(out, "no row with names")
 	}
 	if len(s.Sheets) > 0 {
-		out = append(out, "sheet "+s.Sheets[0])
+		out = append(out, "sheet "+s.Sheet)
 	}
 	if len(s.Sheets) > 1 {
-		out = append(out, "other sheets: "+strings.Join(s.Sheets[1:], ", "))
+		out = append(out, "other sheets: "+strings.Join(v.sheets()[1:], ", "))
 	}
 	if table.All {
 		return append(out, counted(table.Rows, "row"))
 	}
 	return append(out, fmt.Sprintf("a sample of %s", counted(table.Rows, "row")))
+}
+
+// sheets returns those of a workbook, beginning with the one that is read.
+func (v *looked) sheets() []string {
+	s := v.sight
+	if at := slices.Index(s.Sheets, s.Sheet); at > 0 {
+		return slices.Concat([]string{s.Sheet}, s.Sheets[:at], s.Sheets[at+1:])
+	}
+	return s.Sheets
 }
 
 func printColumns(out io.Writer, table *profile.Table) {
@@ -174,7 +184,7 @@ func (v *looked) view() any {
 		More      bool     `json:"more,omitempty"` // there are more tables
 		Parts     []string `json:"parts,omitempty"`
 		Notes     []string `json:"notes,omitempty"`
-	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sight.Sheets, []table{}, v.sight.More, v.sight.Parts, v.notes}
+	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sheets(), []table{}, v.sight.More, v.sight.Parts, v.notes}
 	for _, name := range v.sight.Tables {
 		out.Tables = append(out.Tables, table{Name: name})
 	}

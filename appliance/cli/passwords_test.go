@@ -206,8 +206,8 @@ sink { Console {} }`)).check(t, 0, []string{"a?token=b"}, nil)
 
 func TestPrintedCopyHasNoPasswordInItsName(t *testing.T) {
 	b := newBench(t)
-	b.run("copy", b.file("in.csv", "id\n1\n"), "postgres://ann:pw@db/shop/t", "--print").
-		check(t, 0, []string{"to postgres://ann:******@db/shop/t", `"jdbc:postgresql://ann:pw@db/shop"`}, []string{"contains a password"})
+	b.run("copy", b.file("in.csv", "id\n1\n"), "postgres://ann:pw@127.0.0.1:1/shop/t", "--print").
+		check(t, 0, []string{"to postgres://ann:******@127.0.0.1:1/shop/t", `"jdbc:postgresql://ann:pw@127.0.0.1:1/shop"`}, []string{"contains a password"})
 }
 
 // upgraded returns a hunt in the directory that testdata/passwords/make.sh has made with release 001bff20. A row has been added

@@ -27,18 +27,22 @@ import (
 
 // runRequest is a job to run, from seikan or seatunnel.sh.
 type runRequest struct {
-	file      string
-	text      []byte // of a job without a file
-	variables []string
-	name      string
-	id        string
-	restore   string
-	from      int64           // of restore: number of the checkpoint; 0: the newest
-	noRepeat  bool            // of restore: not if rows are written a second time
-	quiet     bool            // no progress, no statistics
-	compat    bool            // called as seatunnel.sh: its log lines and blocks
-	cluster   bool            // a cluster runs it
-	console   bool            // serve the web console until Ctrl-C
+	file        string
+	text        []byte // of a job without a file
+	variables   []string
+	name        string
+	id          string
+	restore     string
+	from        int64  // of restore: number of the checkpoint; 0: the newest
+	noRepeat    bool   // of restore: not if rows are written a second time
+	quiet       bool   // no progress, no statistics
+	compat      bool   // called as seatunnel.sh: its log lines and blocks
+	cluster     bool   // a cluster runs it
+	console     bool   // serve the web console until Ctrl-C
+	provisional bool   // see draft.Job; such a failure is not reported
+	cause       *error // gets why the job has failed; may be nil
+	appends     bool   // a copy, which warns if an earlier one wrote the same rows
+
 	restart   bool            // of --restore last: start over in any case
 	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
 	byTable   bool            // show the progress of each table
@@ -269,7 +273,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		t.show(p.Warnings, submit.Excerpts(file))
 	}
 	log.Info(fmt.Sprintf("Submit job finished, job id: %s, job name: %s", run.JobID(), submit.Name(r.name, p.Env.JobName)))
-	if r.restore == "" && r.text == nil && !r.quiet {
+	if r.restore == "" && r.text == nil && !r.quiet || r.appends {
 		warnOfRepeats(ctx, t, l, run.JobID(), p)
 	}
 	stop := showProgress(t, run, r.quiet, progressEvery, log)
@@ -301,6 +305,12 @@ func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int
 	if errors.As(out.Err, &suspended) {
 		reportSuspended(log, r, out, suspended)
 		return exitCanceled
+	}
+	if r.cause != nil {
+		*r.cause = out.Err
+	}
+	if r.provisional && plugin.MismatchOf(out.Err) != nil {
+		return exitFailed
 	}
 	if r.follow != nil {
 		r.follow.finished = status == state.Finished

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/draft"
 	"seikan/engine/job"
 	"seikan/engine/plugin"
 	"seikan/engine/submit"
@@ -58,6 +59,8 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 		resume = "after fixing the cause, the same command resumes the copy; with --restart, it starts over"
 	case r.text != nil && r.restore != "" && plugin.IsPermanent(err):
 		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
+	case r.text != nil && plugin.MismatchOf(err) != nil:
+		resume = draft.SkipAdvice
 	case r.text != nil:
 		resume = "after fixing the cause, run the same command again"
 	case !r.compat && !r.cluster:

@@ -7,6 +7,8 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -27,6 +29,8 @@ type terminal struct {
 	above    io.Writer    // the writer of the progress bars, nil without bars
 	log      *slog.Logger // also logs the errors that are shown; may be nil
 	signal   atomic.Int32 // the signal that ended the command; 0: none
+	// advice rewrites the error output of a command without a job file. It may be nil, and is set before any job runs.
+	advice func(text string) string
 	// onInterrupt is what Ctrl-C does; nil: it ends the command.
 	onInterrupt atomic.Pointer[func()]
 }
@@ -56,7 +60,11 @@ func (s *stream) Write(p []byte) (int, error) {
 	if s != s.t.err {
 		return s.write(p)
 	}
-	if _, err := s.write([]byte(secret.Mask(string(p)))); err != nil {
+	text := secret.Mask(string(p))
+	if s.t.advice != nil {
+		text = s.t.advice(text)
+	}
+	if _, err := s.write([]byte(text)); err != nil {
 		return 0, err
 	}
 	return len(p), nil
@@ -122,6 +130,16 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 			level = slog.LevelWarn
 		}
 		t.log.Log(context.Background(), level, err.Error())
+	}
+	if is && t.advice != nil { // the user has never seen the job file
+		for _, p := range ps {
+			parts := slices.DeleteFunc([]string{p.Message, p.Label, p.Help}, func(text string) bool { return text == "" || text == "here" || text == "missing in this block" })
+			if p.Option != "" && p.Option != "path" && p.Option != "url" && p.Option != "query" && !p.Warning {
+				parts = append(parts, "to change it, set "+p.Option)
+			}
+			fmt.Fprintln(t.err, map[bool]string{false: "error:", true: "warning:"}[p.Warning], strings.Join(parts, "\n  "))
+		}
+		return
 	}
 	if is {
 		if conf.Render(t.err, ps, text, t.err.color()) == nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/engine/master"
+	"seikan/engine/option"
 	"seikan/engine/task"
 )
 
@@ -74,7 +75,7 @@ func TestJobIDsAreNumbers(t *testing.T) {
 
 func TestWrapKeepsWordsAndOwnLines(t *testing.T) {
 	t.Parallel()
-	got := wrap("one two three\n\nfour", "  ", 10)
+	got := option.Wrap("one two three\n\nfour", "  ", 10)
 	if got != "  one two\n  three\n\n  four" {
 		t.Errorf("%q", strings.ReplaceAll(got, " ", "."))
 	}

@@ -4,6 +4,7 @@ package conf
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -116,7 +117,7 @@ func TextAt(pos Pos, text string) *Node {
 	return &Node{Kind: String, Text: text, Quoted: true, Pos: pos}
 }
 
-// Entry returns a Field for text that is written by a program. value is a string, a bool, an int or a *Node.
+// Entry returns a Field for text that is written by a program. value is a string, a bool, an int, a []string or a *Node.
 func Entry(key string, value any) *Field {
 	switch v := value.(type) {
 	case string:
@@ -125,8 +126,31 @@ func Entry(key string, value any) *Field {
 		return &Field{Key: key, Value: &Node{Kind: Bool, Text: strconv.FormatBool(v)}}
 	case int:
 		return &Field{Key: key, Value: &Node{Kind: Number, Text: strconv.Itoa(v)}}
+	case []string:
+		list := &Node{Kind: List}
+		for _, item := range v {
+			list.Items = append(list.Items, TextAt(Pos{}, item))
+		}
+		return &Field{Key: key, Value: list}
 	case *Node:
 		return &Field{Key: key, Value: v}
 	}
 	panic(fmt.Sprintf("no value of a configuration: %T", value))
+}
+
+// ObjectOf returns an object with pairs of a key and a value, as Entry takes them.
+func ObjectOf(pairs ...any) *Node {
+	out := &Node{Kind: Object}
+	for i := 0; i < len(pairs); i += 2 {
+		out.Fields = append(out.Fields, Entry(pairs[i].(string), pairs[i+1]))
+	}
+	return out
+}
+
+// Put is Set for a value as Entry takes it.
+func (v *Node) Put(key string, value any) { v.Set(key, Pos{}, Entry(key, value).Value) }
+
+// Remove deletes a field of an object, if it has it.
+func (v *Node) Remove(key string) {
+	v.Fields = slices.DeleteFunc(v.Fields, func(f *Field) bool { return f.Key == key })
 }

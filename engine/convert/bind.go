@@ -40,20 +40,19 @@ func bindValue(t record.Type, o Options, col arrow.Array) func(dst []byte, row i
 		values := col.(*array.Float64).Float64Values()
 		return func(dst []byte, row int) []byte { return AppendDouble(dst, values[row]) }
 	case record.Decimal:
-		values := col.(*array.Decimal128).Values()
-		return func(dst []byte, row int) []byte { return AppendDecimal(dst, values[row], t.Scale) }
+		values, scale := col.(*array.Decimal128).Values(), t.Scale
+		return func(dst []byte, row int) []byte { return AppendDecimal(dst, values[row], scale) }
 	case record.Date:
 		values := col.(*array.Date32).Date32Values()
 		sep := [...]byte{'-', '.', '/'}[o.Date]
 		return func(dst []byte, row int) []byte { return appendDate(dst, int64(values[row]), sep) }
 	case record.Timestamp:
 		values := col.(*array.Timestamp).TimestampValues()
-		perSecond := int64(1e6)
 		if t.Nanos() {
-			perSecond = 1e9
+			return nil
 		}
 		return func(dst []byte, row int) []byte {
-			return AppendDateTime(dst, instantOf(int64(values[row]), perSecond), o.DateTime)
+			return AppendDateTime(dst, instantOf(int64(values[row]), 1e6), o.DateTime)
 		}
 	case record.String:
 		values := col.(*array.String)

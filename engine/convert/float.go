@@ -1,7 +1,9 @@
 package convert
 
 import (
+	"encoding/binary"
 	"math"
+	"math/bits"
 	"strconv"
 	"unsafe"
 )
@@ -109,7 +111,20 @@ func textOf(s []byte) string { return unsafe.String(unsafe.SliceData(s), len(s))
 
 // AppendDouble formats f like Java's Double.toString: the shortest digits that parse as f, such as 1.0, with an
 // exponent (1.0E10) from ten million on and below a thousandth, or NaN or Infinity.
-func AppendDouble(dst []byte, f float64) []byte { return appendFloat(dst, f, 64) }
+func AppendDouble(dst []byte, f float64) []byte {
+	// At most one number with up to 15 digits parses as f, so one that does is the shortest.
+	abs := math.Abs(f)
+	scaled := int64(abs*1e7 + 0.5)
+	if !(abs < 1e7) || float64(scaled)/1e7 != abs || uint64(scaled-1) < 1e4-1 {
+		return appendFloat(dst, f, 64)
+	}
+	if math.Signbit(f) {
+		dst = append(dst, '-')
+	}
+	dst = AppendUint(dst, uint64(scaled)/1e7)
+	fraction := eightDigits(uint64(scaled) % 1e7) // its leading zero becomes the point
+	return binary.LittleEndian.AppendUint64(dst, fraction+'0'*eachByte-('0'-'.'))[:len(dst)+8-bits.LeadingZeros64(fraction|1<<8)/8]
+}
 
 // AppendFloat formats f like Java's Float.toString.
 func AppendFloat(dst []byte, f float32) []byte { return appendFloat(dst, float64(f), 32) }

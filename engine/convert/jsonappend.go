@@ -67,8 +67,8 @@ func jsonValueAppender(t record.Type, o Options) Append {
 	o.Base64 = true
 	inText := Appender(t, o)
 	scalar := inText
-	if t.Kind.Numeric() { // numbers of JSON itself are always written alike
-		scalar = Appender(t, Options{})
+	if k := t.Kind; k.Numeric() || k.Temporal() || k == record.String || k == record.Boolean {
+		inText, scalar = formAppender(t, o, Text), formAppender(t, o, Typed)
 	}
 	return func(b array.Builder, raw []byte) (err error) {
 		if scratch, err = JSONScalar(scratch[:0], raw, t); err != nil {
@@ -115,22 +115,25 @@ func jsonRowAppender(t record.Type, o Options) Append {
 	fields := make([]Append, len(t.Fields))
 	index := make(map[string]int, len(t.Fields))
 	for i, f := range t.Fields {
-		fields[i] = JSONPart(f.Type, o)
+		fields[i] = JSONPart(f.Type, o.Field(f.Name))
 		index[f.Name] = i
 	}
 	found := make([][]byte, len(fields))
 	return func(b array.Builder, raw []byte) error {
 		clear(found)
 		var err error
-		switch raw[0] {
-		case '{':
+		switch {
+		case raw[0] == '{':
 			err = members(raw, func(key, v []byte) error {
-				if i, ok := index[string(key)]; ok {
+				switch i, ok := index[string(key)]; {
+				case o.Strictness != Lenient && (!ok || found[i] != nil):
+					return UnknownField(string(key), ok)
+				case ok:
 					found[i] = v
 				}
 				return nil
 			})
-		case '[':
+		case raw[0] == '[' && o.Strictness == Lenient:
 			n := 0
 			err = JSONElements(raw, func(v []byte) error {
 				if n < len(found) {

@@ -169,3 +169,6 @@ func toEscape(s string, i int) int {
 	}
 	return i
 }
+
+// NeedsJSONEscape reports whether a text has a byte that a JSON string must escape.
+func NeedsJSONEscape(text []byte) bool { return toEscape(textOf(text), 0) < len(text) }

@@ -61,6 +61,9 @@ func Unexpected(data []byte, i int, expected string) error {
 }
 
 func scanWord(data []byte, i int, word string) (int, error) {
+	if len(data)-i < len(word) && string(data[i:]) == word[:len(data)-i] { // a buffer may end anywhere
+		return len(data), ErrJSONEnd
+	}
 	if len(data)-i < len(word) || string(data[i:i+len(word)]) != word {
 		return i, Unexpected(data, i, "a JSON value")
 	}

@@ -49,10 +49,20 @@ func readNotation(opts *option.Values) (*notation, error) {
 	if decimal == thousands {
 		return nil, opts.Problem(ThousandsSeparatorOption.Key, "another character than decimal_separator", "%q also stands before the fraction", thousands)
 	}
+	return notationOf(decimal, thousands), nil
+}
+
+// NumberReader returns what Options.Canonical does for numbers with these separators and Literal strictness. thousands may be "".
+func NumberReader(decimal, thousands string) func(text []byte) []byte {
+	return Options{numbers: notationOf(decimal, thousands), Strictness: Literal}.Canonical(record.Of(record.Double))
+}
+
+// notationOf returns nil for the usual notation.
+func notationOf(decimal, thousands string) *notation {
 	n := &notation{decimal: decimal, example: "1" + thousands + "234" + decimal + "5"}
 	switch {
 	case thousands == "" && decimal == ".":
-		return nil, nil
+		return nil
 	case slices.Contains(blanks, thousands):
 		n.thousands = blanks
 	case slices.Contains(apostrophes, thousands):
@@ -60,7 +70,7 @@ func readNotation(opts *option.Values) (*notation, error) {
 	case thousands != "":
 		n.thousands = []string{thousands}
 	}
-	return n, nil
+	return n
 }
 
 // group returns the length of the thousands separator that text starts with, or 0.
@@ -75,7 +85,8 @@ func (n *notation) group(text []byte) int {
 
 // canonical returns a function that rewrites numbers in the usual notation. It returns nil for text that does not follow
 // n, which must not be read as another number. The result is only valid until the next call.
-func (n *notation) canonical() func(text []byte) []byte {
+// regular demands groups of three digits.
+func (n *notation) canonical(regular bool) func(text []byte) []byte {
 	var out []byte
 	return func(text []byte) []byte {
 		text = bytes.TrimSpace(text)
@@ -97,7 +108,7 @@ func (n *notation) canonical() func(text []byte) []byte {
 			if size == 0 {
 				break
 			}
-			if digits == 0 || digits > 3 || groups > 0 && digits < 2 { // 12,34,567 is usual in India
+			if digits == 0 || digits > 3 || groups > 0 && (digits < 2 || regular && digits < 3) { // 12,34,567 is usual in India
 				return nil
 			}
 			i += size - 1

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"encoding/binary"
 	"math/bits"
 	"strconv"
 
@@ -191,14 +192,13 @@ func AppendDecimal(dst []byte, n decimal128.Num, scale int) []byte {
 		if scale == 0 {
 			return AppendUint(dst, lo)
 		}
+		if scale == 2 { // a fast path for amounts of money
+			r := 2 * (lo % 100)
+			return append(AppendUint(dst, lo/100), '.', pairs[r], pairs[r+1])
+		}
 		unit := uint64(pow10[scale])
 		whole := lo / unit
-		dst = AppendUint(dst, whole)
-		if scale == 2 { // a fast path for amounts of money
-			r := 2 * (lo - whole*100)
-			return append(dst, '.', pairs[r], pairs[r+1])
-		}
-		dst = append(dst, '.')
+		dst = append(AppendUint(dst, whole), '.')
 		return appendPadded(dst, lo-whole*unit, scale)
 	}
 	var buf [40]byte // 2^127 has 39 digits
@@ -244,13 +244,22 @@ func appendPadded(dst []byte, v uint64, width int) []byte {
 
 // AppendUint appends v in decimal.
 func AppendUint(dst []byte, v uint64) []byte {
-	if v < 10 {
-		return append(dst, byte('0'+v))
+	if v >= 1e8 {
+		return strconv.AppendUint(dst, v, 10)
 	}
-	if v < 100 {
-		return append(dst, pairs[2*v], pairs[2*v+1])
-	}
-	return strconv.AppendUint(dst, v, 10)
+	digits := eightDigits(v)
+	leading := bits.TrailingZeros64(digits|1<<56) / 8
+	return binary.LittleEndian.AppendUint64(dst, digits>>(8*leading&63)|'0'*eachByte)[:len(dst)+8-leading]
+}
+
+// eightDigits returns the digits of a number below 1e8, one in each byte, with the first in the lowest. It divides all lanes of a word at
+// once (Khuong, "How to print integers really fast", 2017).
+func eightDigits(v uint64) uint64 {
+	w := v/1e4 | v%1e4<<32
+	high := w * 10486 >> 20 & 0x7f0000007f
+	w = (w-100*high)<<16 | high
+	high = w * 103 >> 10 & 0x000f000f000f000f
+	return (w-10*high)<<8 | high
 }
 
 // AppendInt appends v in decimal.

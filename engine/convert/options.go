@@ -39,18 +39,21 @@ func FormatOptions() []option.Option {
 }
 
 // SourceFormatOptions returns the options of sources for how values are written.
-func SourceFormatOptions() []option.Option {
+func SourceFormatOptions() []option.Option { return append(valueOptions(), ColumnFormatsOption) }
+
+// valueOptions returns the options that apply to all columns of a source, or to one.
+func valueOptions() []option.Option {
 	out := FormatOptions()
 	for i := range out {
 		out[i].Doc = "Java pattern of values that are not written in one of these formats, which are recognized without it, such as `dd.MM.yyyy`."
 	}
-	return append(out, DecimalSeparatorOption, ThousandsSeparatorOption, TrueValuesOption, FalseValuesOption)
+	return append(out, DecimalSeparatorOption, ThousandsSeparatorOption, TrueValuesOption, FalseValuesOption, StrictnessOption)
 }
 
 // FromSourceOptions reads the SourceFormatOptions of a plugin block.
 func FromSourceOptions(opts *option.Values) (Options, error) {
-	out, err := FromOptions(opts)
-	if err != nil {
+	var out Options
+	if err := out.override(opts); err != nil {
 		return Options{}, err
 	}
 	for key, known := range map[string][]string{DateFormatOption.Key: dateFormats, DateTimeFormatOption.Key: dateTimeFormats, TimeFormatOption.Key: timeFormats} {
@@ -58,11 +61,7 @@ func FromSourceOptions(opts *option.Values) (Options, error) {
 			opts.Ignore(key, "a source recognizes this format by itself")
 		}
 	}
-	out = Options{patterns: out.patterns}
-	if out.numbers, err = readNotation(opts); err != nil {
-		return Options{}, err
-	}
-	out.truths, err = readTruths(opts)
+	err := out.readColumns(opts)
 	return out, err
 }
 

@@ -57,6 +57,14 @@ func AppendDate(dst []byte, days int32, f DateFormat) []byte {
 }
 
 func appendDate(dst []byte, days int64, sep byte) []byte {
+	if n := uint64(days + 719468); n < 3652365 && sep != 0 { // from March of the year 0 to 9999
+		// Neri and Schneider, "Euclidean affine functions and their application to calendar algorithms", 2022.
+		century, rest := (4*n+3)/146097, 2939745*((4*n+3)%146097|3)
+		monthDay := monthDays[uint32(rest)/(4*2939745)]
+		year := 100*century + rest>>32 + uint64(monthDay[4])
+		a, b := 2*(year/100), 2*(year%100)
+		return append(dst, pairs[a], pairs[a+1], pairs[b], pairs[b+1], sep, monthDay[0], monthDay[1], sep, monthDay[2], monthDay[3])
+	}
 	year, month, day := dateOf(days)
 	if year < 0 || year > 9999 {
 		dst = strconv.AppendInt(dst, year, 10)
@@ -69,6 +77,15 @@ func appendDate(dst []byte, days int64, sep byte) []byte {
 	}
 	return append(dst, sep, pairs[2*month], pairs[2*month+1], sep, pairs[2*day], pairs[2*day+1])
 }
+
+// monthDays has, for each day from March 1, the digits of its month and day, and 1 if it is in the next year.
+var monthDays = func() (out [366][5]byte) {
+	for i := range out {
+		year, month, day := dateOf(int64(424 + i)) // from March 1971
+		out[i] = [5]byte{pairs[2*month], pairs[2*month+1], pairs[2*day], pairs[2*day+1], byte(year - 1971)}
+	}
+	return out
+}()
 
 // AppendTime formats nanoseconds since midnight.
 func AppendTime(dst []byte, nanos int64, f TimeFormat) []byte {

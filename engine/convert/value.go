@@ -40,6 +40,12 @@ type Options struct {
 	patterns *patterns // take precedence over Date, DateTime and Time
 	numbers  *notation // only for parsing; nil means the usual one
 	truths   *truths   // only for parsing; nil means true and false
+
+	Strictness      Strictness          // only for parsing
+	SeparatorsGiven bool                // the job says how numbers are written, even if that is the usual way
+	null            string              // see IsNull
+	columns         *map[string]Options // by path, see Field
+	path            string              // of the row that these options are for, with a dot at its end
 }
 
 // Append parses text and appends the value to b, which must build t.Arrow(). It always appends exactly one entry;
@@ -67,20 +73,36 @@ func Appender(t record.Type, o Options) Append {
 	case record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
 		return appendBase64
 	}
-	add := scalarAppender(t)
-	if canonical := o.Canonical(t); canonical != nil {
-		expected := o.Expected(t)
-		return func(b array.Builder, text []byte) error {
-			usual := canonical(text)
-			if usual == nil {
-				b.AppendEmptyValue()
-			} else if add(b, usual) == nil {
-				return nil
-			}
-			return Wrong(text, t, expected)
-		}
+	return formAppender(t, o, Untyped)
+}
+
+// formAppender returns the Append for scalars of one form.
+func formAppender(t record.Type, o Options, form Form) Append {
+	add, canonical := scalarAppender(t), o.Canonical(t)
+	if form == Typed && t.Kind.Numeric() { // JSON has its own notation
+		canonical = nil
 	}
-	return add
+	if canonical == nil && o.Strictness == Lenient && o.null == "" {
+		return add
+	}
+	expected := o.Expected(t)
+	return func(b array.Builder, text []byte) error {
+		if o.IsNull(text) && t.Kind != record.String {
+			b.AppendNull()
+			return nil
+		}
+		usual := text
+		if canonical != nil {
+			usual = canonical(text)
+		}
+		switch {
+		case add(b, usual) != nil:
+			return Wrong(text, t, expected)
+		case !o.Strictness.Allows(&t, usual, form):
+			return Changed(text, t)
+		}
+		return nil
+	}
 }
 
 // Printer returns the Print for a type.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -24,19 +23,21 @@ type Database struct {
 	From, To Place
 	// Tables and Exclude are patterns with * and ? for the names of tables, with or without their schema. No Tables means all.
 	Tables, Exclude []string
-	Replace         bool   // delete what the target has of these tables
-	Constraints     bool   // see create_constraints
-	Follow          bool   // keep the target in sync afterwards
-	Format          string // of files; "" for csv
+	Replace         bool          // delete what the target has of these tables
+	Evolve          bool          // see evolve_schema
+	Env             []*conf.Field // options that the user has set
+	Constraints     bool          // see create_constraints
+	Follow          bool          // keep the target in sync afterwards
+	Format          string        // of files; "" for csv
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
-func (p Place) IsDatabase() bool { return p.URL != "" && p.Table == "" }
+func (p Place) IsDatabase() bool { return p.URL != "" && p.Table == "" && !p.sets("query") }
 
 // TakesTables reports whether the place is a database or a folder, which can have several tables.
 func (p Place) TakesTables() bool {
 	k, err := kindOf(p.Path, "")
-	return p.IsDatabase() || p.IsLocal() && err == nil && k.extension == ""
+	return p.IsDatabase() || p.Path != "" && err == nil && k.extension == ""
 }
 
 // Absolute returns the path or the URL of a place, which does not depend on the working directory.
@@ -46,6 +47,8 @@ func (p Place) Absolute() string {
 		prefix, path = sqlite, file
 	} else if p.URL != "" {
 		return p.URL
+	} else if !p.IsLocal() {
+		return p.Scheme.Names[0] + ":" + p.Options.Fields[0].Value.Text + p.Path
 	}
 	if absolute, err := filepath.Abs(path); err == nil {
 		path = absolute
@@ -90,7 +93,7 @@ func (d Database) Text() ([]byte, error) {
 	if d.Follow {
 		return d.followText()
 	}
-	env := object("job.name", d.Name, "job.mode", "BATCH")
+	env := conf.ObjectOf("job.name", d.Name, "job.mode", "BATCH")
 	var sink *conf.Field
 	if d.To.URL != "" {
 		table := "${table_flat_name}"
@@ -101,27 +104,20 @@ func (d Database) Text() ([]byte, error) {
 			env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 		}
 	} else {
-		folder := Job{To: Place{Path: filepath.Join(d.To.Path, "${table_full_name}") + "/"}, Replace: d.Replace, Format: d.Format}
-		var err error
-		if sink, _, err = folder.sink(); err != nil {
+		folder := d.To
+		folder.Path = filepath.Join(d.To.Path, "${table_full_name}") + "/"
+		block, err := folder.sinkBlock(plugin.WriteRequest{Replace: d.Replace, Evolve: d.Evolve, Format: d.Format})
+		if err != nil {
 			return nil, err
 		}
-		block := sink.Value.Items[0]
+		sink = section("sink", d.To.Scheme.Plugin, block)
 		if block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true)); !d.Replace { // a checkpoint would replace the old files early
 			block.Fields = append(block.Fields, conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS"))
 			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
 		}
 	}
+	apply(env, d.Env)
 	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", "Jdbc", d.source()), sink}}), nil
-}
-
-// object returns an object with pairs of keys and values.
-func object(pairs ...any) *conf.Node {
-	out := &conf.Node{Kind: conf.Object}
-	for i := 0; i < len(pairs); i += 2 {
-		out.Fields = append(out.Fields, conf.Entry(pairs[i].(string), pairs[i+1]))
-	}
-	return out
 }
 
 var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
@@ -130,16 +126,16 @@ var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
 func expression(pattern string) string { return wildcards.Replace(regexp.QuoteMeta(pattern)) }
 
 func (d Database) source() *conf.Node {
-	_, block := d.From.Source()
+	block := conf.ObjectOf()
 	tables, excluded := &conf.Node{Kind: conf.List}, &conf.Node{Kind: conf.List}
 	for _, pattern := range d.Tables {
-		tables.Items = append(tables.Items, object("table_path", expression(pattern), "use_regex", true))
+		tables.Items = append(tables.Items, conf.ObjectOf("table_path", expression(pattern), "use_regex", true))
 	}
 	for _, pattern := range d.Exclude {
 		excluded.Items = append(excluded.Items, conf.TextAt(conf.Pos{}, expression(pattern)))
 	}
 	if d.Tables == nil {
-		block.Fields = append(block.Fields, object("table_path", ".*", "use_regex", true).Fields...)
+		block.Fields = append(block.Fields, conf.ObjectOf("table_path", ".*", "use_regex", true).Fields...)
 	} else {
 		block.Fields = append(block.Fields, conf.Entry("table_list", tables))
 	}
@@ -147,7 +143,7 @@ func (d Database) source() *conf.Node {
 		block.Fields = append(block.Fields, conf.Entry("exclude_tables", excluded))
 	}
 	block.Fields = append(block.Fields, conf.Entry("resume_without_key", true))
-	return block
+	return d.From.block(block)
 }
 
 // keepsSchemas reports whether the target has schemas within a database.
@@ -157,13 +153,15 @@ func (d Database) keepsSchemas() bool {
 }
 
 func (d Database) databaseSink(table string) *conf.Node {
-	_, block := d.To.Source()
 	mode := "UPSERT_DATA"
 	if d.Replace {
 		mode = "DROP_DATA"
 	}
-	block.Fields = append(block.Fields, object("generate_sink_sql", true, "table", table, "create_constraints", d.Constraints, "data_save_mode", mode).Fields...)
-	return block
+	block := conf.ObjectOf("generate_sink_sql", true, "table", table, "create_constraints", d.Constraints, "data_save_mode", mode)
+	if d.Evolve {
+		block.Put("evolve_schema", true)
+	}
+	return d.To.block(block)
 }
 
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
@@ -178,7 +176,7 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 	if problems.Err() != nil {
 		return nil, nil // the job reports them
 	}
-	source, err := factory.New(ctx, plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}, opts)
+	source, err := factory.New(ctx, unlogged, opts)
 	if err != nil || apart {
 		return nil, err
 	}
@@ -195,7 +193,7 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 		}
 		seen[name] = t.Table()
 		for _, c := range t.Columns {
-			if d.To.URL == "" && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && (!scalar(c.Type) || c.Type.Kind == record.Bytes) {
+			if d.To.URL == "" && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && c.Type.Kind == record.Bytes {
 				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can", t.Table(), c.Name, c.Type))
 			}
 		}

@@ -1,20 +1,22 @@
 package draft
 
 import (
+	"slices"
 	"strings"
 
 	"seikan/engine/record"
 )
 
-// flat turns the schema of a source into one for targets whose columns hold single values. Lists and maps become
-// strings, with their JSON. It returns the query that makes a column of each field of a row, or "" if there are none.
-func flat(columns []record.Column, table string) (declared []record.Column, query string) {
+// FlatQuery returns the query that makes a column of each nested field, for targets whose columns hold single values. It is "" if the
+// columns need no change. A row stays whole if the target has a column of its name.
+func (s *Sight) FlatQuery(table string, existing []record.Column) string {
+	columns := s.Source.Tables()[0].Columns
 	var fields []string
 	taken := map[string]bool{}
 	nested := false
 	var add func(expression, name string, t record.Type)
 	add = func(expression, name string, t record.Type) {
-		if t.Kind == record.Row {
+		if t.Kind == record.Row && !slices.ContainsFunc(existing, func(c record.Column) bool { return strings.EqualFold(c.Name, name) }) {
 			nested = true
 			for _, f := range t.Fields {
 				add(expression+"."+quoted(f.Name), name+"_"+f.Name, f.Type)
@@ -24,36 +26,18 @@ func flat(columns []record.Column, table string) (declared []record.Column, quer
 		for taken[strings.ToLower(name)] {
 			name += "_"
 		}
-		taken[strings.ToLower(name)] = true
-		if expression != quoted(name) {
+		if taken[strings.ToLower(name)] = true; expression != quoted(name) {
 			expression += " as " + quoted(name)
 		}
 		fields = append(fields, expression)
 	}
 	for _, c := range columns {
-		c.Type = single(c.Type)
-		declared = append(declared, c)
 		add(quoted(c.Name), c.Name, c.Type)
 	}
 	if !nested {
-		return declared, ""
+		return ""
 	}
-	return declared, "select " + strings.Join(fields, ", ") + " from " + quoted(table)
-}
-
-// single replaces lists and maps by strings.
-func single(t record.Type) record.Type {
-	switch t.Kind {
-	case record.Array, record.Map:
-		return record.Of(record.String)
-	case record.Row:
-		fields := make([]record.Field, len(t.Fields))
-		for i, f := range t.Fields {
-			fields[i] = record.Field{Name: f.Name, Type: single(f.Type)}
-		}
-		return record.RowOf(fields...)
-	}
-	return t
+	return "select " + strings.Join(fields, ", ") + " from " + quoted(table)
 }
 
 // quoted writes a name for a query, in backquotes unless it is plain.

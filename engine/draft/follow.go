@@ -64,7 +64,7 @@ func (d Database) followText() ([]byte, error) {
 	if d.Exclude != nil {
 		excluded = anyOf(d.Exclude) + "|" + excluded
 	}
-	source := object("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
+	source := conf.ObjectOf("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
 	if d.From.setPassword(source); d.Slot() != "" {
 		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
 	}
@@ -72,9 +72,11 @@ func (d Database) followText() ([]byte, error) {
 	if d.keepsSchemas() {
 		table = "${table_short_name:" + schema + "}"
 	}
-	env := object("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
+	env := conf.ObjectOf("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
 	if !strings.HasPrefix(d.To.URL, sqlite) {
 		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 	}
+	apply(env, d.Env)
+	apply(source, d.From.Settings)
 	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", plugin, source), section("sink", "Jdbc", d.databaseSink(table))}}), nil
 }

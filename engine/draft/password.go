@@ -20,8 +20,11 @@ type Password struct {
 }
 
 // FindPassword looks for a password where psql and mysql do, if the place is a server whose URL has none: in PGPASSWORD and the password
-// file, or in MYSQL_PWD. It is for the person who runs a command; a node must not lend its own to a job. The error says why a file is ignored.
+// file, in MYSQL_PWD, or in the variable of its scheme. It is for the person who runs a command; a node must not lend its own to a job. The error says why a file is ignored.
 func (p *Place) FindPassword() error {
+	if variable := p.Scheme.PasswordVariable; variable != "" && p.Options.Get(p.Scheme.PasswordKey) == nil {
+		p.Password = Password{os.Getenv(variable), variable}
+	}
 	t, isServer, err := jdbcurl.Parse(p.URL, nil)
 	if !isServer || err != nil || t.Password != "" { // the connector reports an invalid URL
 		return nil
@@ -67,4 +70,15 @@ func passwordInFile(t *jdbcurl.Target) (string, error) {
 		password = found
 	}
 	return password, nil
+}
+
+// HidePassword replaces the password that FindPassword has found by a reference to the environment, for a job file that is printed, and
+// returns a note about that. variable is the name to use for a password from a file.
+func (p *Place) HidePassword(variable string) (notes []string) {
+	if p.Password.Text == "" {
+		return nil
+	}
+	variable = cmp.Or(p.Password.Variable, variable)
+	p.Password.Text = "${env:" + variable + "}"
+	return []string{"the job file takes a password from the environment variable " + variable}
 }

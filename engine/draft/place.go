@@ -2,94 +2,151 @@
 package draft
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"seikan/engine/conf"
-	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc"
+	"seikan/engine/plugin"
 )
 
-// Place is where data is or should go, as people write it on a command line: a file, a folder, or a database and one
-// of its tables.
+// Place is where data is or should go, as people write it on a command line: a path, or a URL with the scheme of a connector.
 type Place struct {
-	Path   string // file or folder; "" for a database
-	Bucket string // of S3 that has Path; "" for the local disk
-	URL    string // JDBC URL of a database
-	Table  string // of the database, or ""
-	Stream bool   // standard input or output
-
-	Password Password // see FindPassword
+	plugin.Location
+	Scheme   *plugin.Scheme
+	URL      string        // JDBC URL, if it is a database
+	Stream   bool          // standard input or output
+	Download string        // URL of a file on a web server, see Fetch
+	Settings []*conf.Field // options that the user has set
+	Password Password      // see FindPassword
 }
 
-// sqlite is the start of the URLs of SQLite.
-const sqlite = "jdbc:sqlite:"
+const sqlite = jdbc.SQLitePrefix
 
-// ParsePlace reads a place: "-", a path, s3://BUCKET/PATH, sqlite:FILE/TABLE, or the URL of a server with /DATABASE/TABLE, with or without
-// jdbc: before it.
+var schemeName = regexp.MustCompile(`^([a-zA-Z][a-zA-Z0-9]+)(\+\w+)?:|^([\w.+-]+)://`)
+
+// ParsePlace reads a place: "-", a path, which may have wildcards, or a URL.
 func ParsePlace(text string) (Place, error) {
+	m := schemeName.FindStringSubmatch(text)
 	switch {
 	case text == "":
-		return Place{}, fmt.Errorf("a place is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
+		return Place{}, errors.New("a place is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
 	case text == "-":
-		return Place{Stream: true}, nil
-	}
-	url := text
-	if !strings.HasPrefix(url, "jdbc:") {
-		url = "jdbc:" + strings.Replace(url, "postgres://", "postgresql://", 1)
-	}
-	if file, ok := strings.CutPrefix(url, sqlite); ok {
-		p := sqlitePlace(file)
-		if p.URL == sqlite {
-			return p, fmt.Errorf("%s names no file; expected sqlite:FILE/TABLE, such as sqlite:shop.db/customers", text)
-		}
+		p := Local("")
+		p.Stream = true
+		return p, nil
+	case m == nil && (isSQLite(text) || isSQLite(filepath.Dir(text))):
+		return ParsePlace(sqlite + text)
+	case m == nil:
+		return Local(text), nil
+	case strings.EqualFold(m[1], "http") || strings.EqualFold(m[1], "https"):
+		p := Local("")
+		p.Download = text
 		return p, nil
 	}
-	if slices.ContainsFunc(jdbcurl.Prefixes(), func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }) {
-		return serverPlace(url), jdbcurl.CheckPassword(url)
-	}
-	if scheme, rest, ok := strings.Cut(text, "://"); ok {
-		if bucket, path, _ := strings.Cut(rest, "/"); bucket != "" && (scheme == "s3" || scheme == "s3a") {
-			return Place{Bucket: bucket, Path: "/" + path}, nil
+	scheme := plugin.FindScheme(m[1])
+	if scheme == nil {
+		if _, err := os.Stat(text); err == nil {
+			return Local(text), nil
 		}
-		return Place{}, fmt.Errorf("%s: no connector reads %s:// here; expected a file, a folder, s3://BUCKET/PATH or a database such as sqlite:shop.db/customers", text, scheme)
+		return Place{}, fmt.Errorf("no connector has the scheme %s; expected a path (write ./ before one with a colon), https://HOST/FILE, %s",
+			m[0], strings.Join(plugin.SchemeForms(), ", "))
 	}
-	if strings.HasPrefix(text, "jdbc:") {
-		return Place{}, fmt.Errorf("%s: no connector for this database; expected jdbc:sqlite: or one of %s", text, strings.Join(jdbcurl.Prefixes(), ", "))
+	at, err := scheme.Parse(text)
+	if err != nil {
+		return Place{}, fmt.Errorf("%w; expected %s", err, scheme.Form)
 	}
-	return Place{Path: text}, nil
+	p := Place{Location: at, Scheme: scheme}
+	if scheme.Plugin == "Jdbc" {
+		p.URL = at.Options.Get("url").Value.Text
+	}
+	return p, nil
 }
 
-// sqlitePlace splits FILE/TABLE. The file may not exist yet.
-func sqlitePlace(text string) Place {
-	file, parameters, _ := strings.Cut(text, "?")
-	if parameters != "" {
-		parameters = "?" + parameters
-	}
-	dir, table := filepath.Split(file)
-	dir = strings.TrimSuffix(dir, "/")
-	info, err := os.Stat(dir)
-	isFile := slices.Contains([]string{".db", ".sqlite", ".sqlite3", ".db3"}, strings.ToLower(filepath.Ext(table)))
-	if dir == "" || err == nil && info.IsDir() || err != nil && isFile {
-		return Place{URL: sqlite + file + parameters}
-	}
-	return Place{URL: sqlite + dir + parameters, Table: table}
+// Local returns the place of a file or folder on this machine.
+func Local(path string) Place {
+	return Place{Scheme: plugin.FindScheme("file"), Location: plugin.Location{Options: conf.ObjectOf(), Path: path}}
 }
 
-// serverPlace splits jdbc:postgresql://HOST/DATABASE/TABLE?PARAMETERS.
-func serverPlace(url string) Place {
-	address, parameters, found := strings.Cut(url, "?")
-	if found {
-		parameters = "?" + parameters
+func isSQLite(path string) bool {
+	const magic = "SQLite format 3\x00"
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
 	}
-	parts := strings.SplitN(address, "/", 5) // jdbc:postgresql:, "", host, database, table
-	if len(parts) < 5 || parts[4] == "" {
-		return Place{URL: url}
+	f, err := os.Open(path)
+	if err != nil {
+		return false
 	}
-	return Place{URL: strings.Join(parts[:4], "/") + parameters, Table: parts[4]}
+	defer f.Close()
+	head, _ := io.ReadAll(io.LimitReader(f, int64(len(magic))))
+	return string(head) == magic
+}
+
+// IsLocal reports whether the place is a file or a folder of this machine.
+func (p Place) IsLocal() bool { return p.Path != "" && p.Scheme == plugin.FindScheme("file") }
+
+// hasFiles reports whether the connector of the place reads and writes files, not tables.
+func (p Place) hasFiles() bool { return p.Scheme.Read == nil }
+
+// block returns the options of the connection, then some others, and then the user's.
+func (p Place) block(others *conf.Node) *conf.Node {
+	block := p.Options.Clone()
+	p.setPassword(block)
+	block.Fields = append(block.Fields, others.Fields...)
+	apply(block, p.Settings)
+	return block
+}
+
+// apply sets options in a block.
+func apply(block *conf.Node, settings []*conf.Field) {
+	for _, f := range settings {
+		block.Put(f.Key, f.Value.Clone())
+	}
+}
+
+// sets reports whether the user has set an option.
+func (p Place) sets(key string) bool {
+	return slices.ContainsFunc(p.Settings, func(f *conf.Field) bool { return f.Key == key })
+}
+
+// sourceBlock returns the options of the source that reads the place.
+func (p Place) sourceBlock() *conf.Node {
+	_, missing := os.Stat(p.Path)
+	switch {
+	case p.hasFiles() && (missing != nil || !p.IsLocal()) && strings.ContainsAny(p.Path, "*?"):
+		return p.block(globOptions(p.Path))
+	case p.hasFiles():
+		return p.block(conf.ObjectOf("path", p.Path))
+	case p.Table != "" && !p.sets("query"):
+		return p.block(p.Scheme.Read(p.Table))
+	}
+	return p.block(conf.ObjectOf())
+}
+
+var globWildcards = strings.NewReplacer(`\*\*/`, "(.*/)?", `\*`, "[^/]*", `\?`, "[^/]")
+
+// globOptions returns the options that select the files of a path with wildcards: ? and * within a name, and ** for any directories.
+func globOptions(glob string) *conf.Node {
+	dir, _ := path.Split(glob[:strings.IndexAny(glob, "*?")])
+	root, pattern := path.Clean(dir), globWildcards.Replace(regexp.QuoteMeta(glob[len(dir):]))
+	if !strings.Contains(glob[len(dir):], "/") {
+		return conf.ObjectOf("path", root, "file_filter_pattern", pattern, "recursive_file_scan", false)
+	}
+	return conf.ObjectOf("path", root, "file_filter_pattern", regexp.QuoteMeta(strings.TrimSuffix(root, "/")+"/")+pattern)
+}
+
+// setPassword writes the place's password, if it has one, into the block of a source or sink.
+func (p Place) setPassword(block *conf.Node) {
+	if p.Password.Text != "" {
+		block.Put(p.Scheme.PasswordKey, p.Password.Text)
+	}
 }
 
 // Database returns the name of the database in the URL of a server, or "".
@@ -101,45 +158,13 @@ func (p Place) Database() string {
 	return ""
 }
 
-// Source returns the plugin that reads the place, and its block.
-func (p Place) Source() (plugin string, block *conf.Node) {
-	block = &conf.Node{Kind: conf.Object}
-	if p.Bucket != "" {
-		block.Fields = append(block.Fields, conf.Entry("bucket", "s3a://"+p.Bucket), conf.Entry("fs.s3a.endpoint", s3Endpoint()), conf.Entry("path", p.Path))
-		return "S3File", block
-	}
-	if p.URL == "" {
-		block.Fields = append(block.Fields, conf.Entry("path", p.Path))
-		return "LocalFile", block
-	}
-	block.Fields = append(block.Fields, conf.Entry("url", p.URL))
-	p.setPassword(block)
-	if p.Table != "" {
-		block.Fields = append(block.Fields, conf.Entry("table_path", p.Table))
-	}
-	return "Jdbc", block
-}
-
-// setPassword writes the place's password, if it has one, into the block of a Jdbc source or sink.
-func (p Place) setPassword(block *conf.Node) {
-	if p.Password.Text != "" {
-		block.Set("password", conf.Pos{}, conf.TextAt(conf.Pos{}, p.Password.Text))
-	}
-}
-
-// s3Endpoint returns the store that the variables of the AWS command line name. S3File takes the keys from them by itself.
-func s3Endpoint() string {
-	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1")
-	return cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), "s3."+region+".amazonaws.com")
-}
-
-// IsLocal reports whether the place is a file or a folder of this machine.
-func (p Place) IsLocal() bool { return p.Path != "" && p.Bucket == "" }
-
 // Name returns a short name for the data: that of the table, or of the file without its extensions.
 func (p Place) Name() string {
 	if p.Table != "" {
 		return p.Table[strings.LastIndexByte(p.Table, '.')+1:]
+	}
+	if p.URL != "" && p.sets("query") {
+		return "rows"
 	}
 	name := filepath.Base(strings.TrimSuffix(strings.TrimPrefix(p.URL, sqlite), "/"))
 	if p.URL == "" {

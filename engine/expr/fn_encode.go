@@ -3,6 +3,8 @@ package expr
 import (
 	"bytes"
 	"crypto/md5"
+	"crypto/sha256"
+	"crypto/sha512"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
@@ -20,13 +22,18 @@ import (
 )
 
 var encodingFunctions = []builtin{
-	{name: "MD5", params: "s:bytes", doc: "MD5 hash of a text or of bytes, as 32 hexadecimal digits.", make: func(k *call) (*node, error) {
-		return k.rows(record.String, func(r *row) error {
-			sum := md5.Sum(r.text(0))
-			r.out.data = hex.AppendEncode(r.out.data, sum[:])
-			return nil
-		})
-	}},
+	{name: "MD5", params: "s:bytes", doc: "MD5 hash of a text or of bytes, as 32 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+		sum := md5.Sum(data)
+		return hex.AppendEncode(dst, sum[:])
+	})},
+	{name: "SHA256", params: "s:bytes", doc: "SHA-256 hash of a text or of bytes, as 64 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+		sum := sha256.Sum256(data)
+		return hex.AppendEncode(dst, sum[:])
+	})},
+	{name: "SHA512", params: "s:bytes", doc: "SHA-512 hash of a text or of bytes, as 128 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+		sum := sha512.Sum512(data)
+		return hex.AppendEncode(dst, sum[:])
+	})},
 	{name: "MURMUR64", params: "s:bytes", doc: "64-bit hash of a text or of bytes: the first half of MurmurHash3 x64 128 with seed 0, as Guava gives it.", make: func(k *call) (*node, error) {
 		return k.rows(record.BigInt, func(r *row) error { r.setInt(int64(murmur64(r.text(0)))); return nil })
 	}},
@@ -130,4 +137,14 @@ func murmur64(data []byte) uint64 {
 	h2 += h1
 	h1, h2 = mix(h1), mix(h2)
 	return h1 + h2
+}
+
+// digest returns the function that hashes its argument with appendHash.
+func digest(appendHash func(dst, data []byte) []byte) func(*call) (*node, error) {
+	return func(k *call) (*node, error) {
+		return k.rows(record.String, func(r *row) error {
+			r.out.data = appendHash(r.out.data, r.text(0))
+			return nil
+		})
+	}
 }

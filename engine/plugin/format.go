@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 
-	"seikan/engine/conf"
 	"seikan/engine/option"
 	"seikan/engine/record"
 )
@@ -90,24 +89,6 @@ type Format interface {
 	Writing(opts *option.Values, schema *record.Schema) (FileWriting, error)
 }
 
-// Recognizer is a Format that finds out by itself how to read a file: for jobs that are yet to be written.
-type Recognizer interface {
-	// Recognize looks at the start of a file, up to size bytes of text. It returns nil if the file is of another format.
-	Recognize(ctx context.Context, f File, size int) (*Recognized, error)
-}
-
-// Recognized says how to read a file.
-type Recognized struct {
-	Options   []*conf.Field   // to set, besides file_format_type and the schema
-	Columns   []record.Column // nil if the format needs no schema
-	Untyped   bool            // all columns are strings, whose values may have other types
-	Encoding  string          // character set of text files
-	Delimiter string          // between the fields, or ""
-	Header    int             // number of the row with the names of the columns, or 0
-	Sheets    []string        // of a workbook; the first one is read
-	Notes     []string        // what is in doubt, in whole sentences
-}
-
 // Range is a piece of a file that can be read on its own: [From, To) in bytes, row groups or
 // stripes, as the format likes. To < 0 means to the end.
 type Range struct {
@@ -138,9 +119,9 @@ type FileWriting interface {
 
 // RowChecker is a FileWriting that cannot write all values, for example because of its character set.
 type RowChecker interface {
-	// Check returns an error for each row that cannot be written, and a warning, or "", about rows that can be written,
+	// Check returns an error for each row that cannot be written, and warnings about rows that can be written,
 	// but not read back as they were.
-	Check(b *record.Batch) (rejected map[int]error, warning string)
+	Check(b *record.Batch) (rejected map[int]error, warnings []string)
 }
 
 // BufferingEncoder is a FileEncoder that collects many rows in memory, such as a row group.

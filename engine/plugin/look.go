@@ -4,23 +4,83 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"seikan/engine/conf"
+	"seikan/engine/format/infer"
+	"seikan/engine/option"
 	"seikan/engine/record"
 )
 
-// Look finds out how to read the data that a block names, for jobs that are yet to be written. It reads about size bytes.
+// Look finds out how to read the data that a block names, for jobs that are yet to be written. It reads about size bytes, or
+// all with WholeData. Options that the block has are not guessed.
 type Look func(ctx context.Context, job Job, block *conf.Node, size int64) (*Sight, error)
 
 // Sight is what Look has found.
 type Sight struct {
-	Block *conf.Node // with all options that the source needs
+	Block *conf.Node // with all options that the source needs, except for those that Values decides
 	Recognized
-	Format string // file_format_type
-	Files  int
-	Bytes  int64
+	Values  *infer.Table // nil if the data has a schema of its own
+	Sampled bool         // Values has not seen all rows
+	Rejects bool         // some of the rows that were seen cannot be read
+	Format  string       // file_format_type
+	Files   int
+	Bytes   int64
 	// Parts describes each of the files that were looked at if they are not one table. Then nothing else is known.
 	Parts []string
+}
+
+// WholeData is a size of a sample that includes all data.
+const WholeData = math.MaxInt64
+
+// Recognizer is a Format that finds out by itself how to read a file: for jobs that are yet to be written.
+type Recognizer interface {
+	// Recognize looks at a file. It returns nil if the file is of another format.
+	Recognize(ctx context.Context, f File, p Probe) (*Recognized, error)
+}
+
+// Probe is what a Recognizer is given.
+type Probe struct {
+	Options *option.Values // of the source, as far as the user has set them
+	Size    int64          // how many bytes to read if the start of the file does not show all columns
+	Values  *infer.Table   // of all files of this format, see Recognized.Observed
+}
+
+// Recognized says how to read a file.
+type Recognized struct {
+	Options  []*conf.Field // to set, besides file_format_type and the schema
+	Columns  []string      // nil if the format needs no schema
+	Optional int           // see infer.Header
+	// Observed says that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
+	Observed bool
+	// Partial says that Probe.Size was too small, and that a reader would not notice if the rest of the file had other columns.
+	Partial   bool
+	Encoding  string   // character set of text files
+	Delimiter string   // between the fields, or ""
+	Header    int      // number of the row with the names of the columns, or 0
+	Sheet     string   // of a workbook, which is read
+	Sheets    []string // all of its sheets that are not hidden, in order
+	Hidden    []string // its hidden sheets
+	Notes     []string // what is in doubt, in whole sentences
+}
+
+// Observer is a FileReading whose rows say more about their types than their columns do as strings.
+type Observer interface {
+	// Observe makes the readers add each row to a table. Only one of them may run at a time.
+	Observe(values *infer.Table)
+}
+
+type mismatch struct{ error }
+
+func (m mismatch) Unwrap() error { return m.error }
+
+// Mismatch marks the error for data that does not fit the schema or the options of a source, which may have been inferred from a sample.
+func Mismatch(err error) error { return mismatch{err} }
+
+// MismatchOf returns the error in a chain that was marked by Mismatch, or nil.
+func MismatchOf(err error) error {
+	m, _ := errors.AsType[mismatch](err)
+	return m.error
 }
 
 // Sampler is a Source that chooses what to read of large data, so that a sample shows all of it.
@@ -55,7 +115,12 @@ func sampleSplits(ctx context.Context, task Task, s Source, size int64) ([]Split
 		return nil, false, err
 	}
 	found, err := e.Discover(ctx)
-	return found.Splits, found.Done, errors.Join(err, e.Close())
+	splits := found.Splits
+	for err == nil && !found.Done && size == WholeData {
+		found, err = e.Discover(ctx)
+		splits = append(splits, found.Splits...)
+	}
+	return splits, found.Done, errors.Join(err, e.Close())
 }
 
 // readSome reads a split until it has read size bytes. It returns their number, and whether the split has ended.

@@ -20,6 +20,8 @@ const (
 	TimeMillis
 	DateAndTimeMillis
 	Bold
+	InUTC // a cell has no time zone, so its format names it
+	InUTCMillis
 )
 
 // Empty is a cell without a value.
@@ -47,7 +49,9 @@ func AppendMoment(dst []byte, seconds, nanos int64, style Style) ([]byte, bool) 
 	if nanos%1e6 != 0 || seconds < firstDate || seconds >= behind {
 		return dst, false
 	}
-	if nanos != 0 {
+	if nanos != 0 && style == InUTC {
+		style = InUTCMillis
+	} else if nanos != 0 {
 		style = DateAndTimeMillis
 	}
 	return AppendSerial(dst, epoch1900+float64(seconds*1000+nanos/1e6)/86400e3, style), true

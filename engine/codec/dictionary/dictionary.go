@@ -3,6 +3,7 @@ package dictionary
 
 import (
 	"hash/maphash"
+	"slices"
 )
 
 // Ints numbers values of up to eight bytes. Reset it before the first use.
@@ -26,29 +27,43 @@ func (d *Ints) Reset() {
 
 // Number appends the number of each value to dst, and adds new values to the dictionary.
 func (d *Ints) Number(dst []uint32, values []int64) []uint32 {
-	for _, v := range values {
-		mask := uint64(len(d.slots) - 1)
-		h := uint64(v) * 0x9e3779b97f4a7c15 >> d.shift
-		for {
-			s := d.slots[h&mask]
-			if s == 0 {
-				s = d.insert(v, h&mask)
-			} else if d.values[s-1] != v {
-				h++
-				continue
-			}
-			dst = append(dst, s-1)
-			break
+	dst = slices.Grow(dst, len(values))[:len(dst)+len(values)]
+	for out := dst[len(dst)-len(values):]; ; {
+		n, free := d.known(out, values)
+		if out, values = out[n:], values[n:]; len(values) == 0 {
+			return dst
 		}
+		d.insert(values[0], free)
 	}
-	return dst
 }
 
-func (d *Ints) insert(v int64, slot uint64) uint32 {
+// known numbers values up to the first new one. It returns how many these are, and the slot for the new one.
+func (d *Ints) known(out []uint32, values []int64) (n int, free uint64) {
+	slots, entries, shift := d.slots, d.values, d.shift&63
+	out = out[:len(values)]
+	for i, v := range values {
+		for h := uint64(v) * 0x9e3779b97f4a7c15 >> shift; ; h = (h + 1) & uint64(len(slots)-1) {
+			number := slots[h] - 1
+			if uint(number) >= uint(len(entries)) {
+				return i, h
+			}
+			if entries[number] == v {
+				out[i] = number
+				break
+			}
+		}
+	}
+	return len(values), 0
+}
+
+// crowded reports whether a hash table should grow. Small ones stay sparse, because each collision costs a mispredicted branch.
+func crowded(entries, slots int) bool { return entries*2 > slots || entries*8 > slots && slots < 1<<14 }
+
+func (d *Ints) insert(v int64, slot uint64) {
 	d.values = append(d.values, v)
 	n := uint32(len(d.values))
 	d.slots[slot] = n
-	if len(d.values)*2 > len(d.slots) {
+	if crowded(len(d.values), len(d.slots)) {
 		d.slots = make([]uint32, 2*len(d.slots))
 		d.shift--
 		mask := uint64(len(d.slots) - 1)
@@ -60,14 +75,13 @@ func (d *Ints) insert(v int64, slot uint64) uint32 {
 			d.slots[h&mask] = uint32(i) + 1
 		}
 	}
-	return n
 }
 
 // Bytes numbers byte strings. Reset it before the first use.
 type Bytes struct {
 	slots []bytesSlot
 	data  []byte
-	ends  []int32 // end of each entry in data
+	ends  []int32 // 0, and the end of each entry in data
 }
 
 type bytesSlot struct{ hash, number uint32 } // number + 1, or 0 if free
@@ -76,7 +90,7 @@ type bytesSlot struct{ hash, number uint32 } // number + 1, or 0 if free
 var seed = maphash.MakeSeed()
 
 // Len is the number of entries.
-func (d *Bytes) Len() int { return len(d.ends) }
+func (d *Bytes) Len() int { return max(len(d.ends)-1, 0) }
 
 // Size is the length of all entries together, in bytes.
 func (d *Bytes) Size() int { return len(d.data) }
@@ -87,21 +101,23 @@ func (d *Bytes) Reset() {
 		d.slots = make([]bytesSlot, 1024)
 	}
 	clear(d.slots)
-	d.data, d.ends = d.data[:0], d.ends[:0]
+	d.data, d.ends = d.data[:0], append(d.ends[:0], 0)
 }
 
 // Entry is the byte string with number i.
-func (d *Bytes) Entry(i uint32) []byte {
-	from := int32(0)
-	if i > 0 {
-		from = d.ends[i-1]
-	}
-	return d.data[from:d.ends[i]]
-}
+func (d *Bytes) Entry(i uint32) []byte { return d.data[d.ends[i]:d.ends[i+1]] }
 
 // Number returns the number of v, and adds v to the dictionary if it is new.
 func (d *Bytes) Number(v []byte) uint32 {
-	hash := uint32(maphash.Bytes(seed, v))
+	var hash uint32
+	if len(v) > short {
+		hash = uint32(maphash.Bytes(seed, v))
+	} else {
+		var padded [short]byte
+		copy(padded[:], v)
+		a, b, c, e := words(&padded, len(v))
+		hash = shortHash(a, b, c, e, len(v))
+	}
 	mask := uint32(len(d.slots) - 1)
 	for at := hash & mask; ; at = (at + 1) & mask {
 		switch s := d.slots[at]; {
@@ -114,11 +130,11 @@ func (d *Bytes) Number(v []byte) uint32 {
 }
 
 func (d *Bytes) insert(v []byte, hash, slot uint32) uint32 {
-	d.data = append(d.data, v...)
+	d.data = append(slices.Grow(d.data, len(v)+short), v...)
 	d.ends = append(d.ends, int32(len(d.data)))
-	n := uint32(len(d.ends))
+	n := uint32(d.Len())
 	d.slots[slot] = bytesSlot{hash: hash, number: n}
-	if len(d.ends)*2 > len(d.slots) {
+	if crowded(len(d.ends), len(d.slots)) {
 		old := d.slots
 		d.slots = make([]bytesSlot, 2*len(old))
 		mask := uint32(len(d.slots) - 1)

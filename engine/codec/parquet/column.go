@@ -201,7 +201,11 @@ func (c *column) byteStrings(data []byte, offsets, at []int32) {
 	if at != nil {
 		n = len(at)
 	}
-	c.seen += max(n, 0)
+	if c.seen += max(n, 0); c.numbered && at == nil && n > 0 {
+		c.numbers = c.strings.NumberAll(c.numbers, data, offsets)
+		c.plainSize += int(offsets[n]-offsets[0]) + 4*n
+		return
+	}
 	for i := range n {
 		p := i
 		if at != nil {

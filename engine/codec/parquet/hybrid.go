@@ -16,8 +16,11 @@ func appendHybrid[T uint8 | uint32](dst []byte, values []T, width int) []byte {
 		end := packed
 		run := 0
 		for end < len(values) {
-			if run = runLength(values[end:]); run >= minRun {
-				break
+			// Looking at six values at once rules out most places with one branch that the processor can predict.
+			if v := values[end:]; len(v) >= minRun && v[0]^v[3]|(v[0]^v[6])|(v[0]^v[9])|(v[0]^v[12])|(v[0]^v[15]) == 0 {
+				if run = runLength(v); run >= minRun {
+					break
+				}
 			}
 			run = 0
 			end = min(end+8, len(values))
@@ -54,6 +57,11 @@ func runLength[T uint8 | uint32](values []T) int {
 func appendPacked[T uint8 | uint32](dst []byte, values []T, width int) []byte {
 	groups := (len(values) + 7) / 8
 	dst = binary.AppendUvarint(dst, uint64(groups)<<1|1)
+	for w := uint(width); w <= 16 && len(values) >= 8; values, groups = values[8:], groups-1 {
+		low := uint64(values[0]) | uint64(values[1])<<w | (uint64(values[2])|uint64(values[3])<<w)<<(2*w&63)
+		high := uint64(values[4]) | uint64(values[5])<<w | (uint64(values[6])|uint64(values[7])<<w)<<(2*w&63)
+		dst = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(dst, low|high<<(4*w)), high>>(64-4*w))[:len(dst)+width]
+	}
 	var acc uint64
 	used := 0
 	for _, v := range values {

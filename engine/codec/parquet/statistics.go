@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"math"
 	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow"
 )
 
 // bounds are the minimum and maximum of a column chunk.
@@ -33,16 +35,17 @@ func (b *bounds) ints(values []int64) {
 
 // floats updates the bounds with floating-point numbers, given as bits. It skips NaN, which has no order.
 func (b *bounds) floats(values []int64, width int) {
+	lo, hi := floatOf(b.min, width), floatOf(b.max, width)
 	for _, v := range values {
 		f := floatOf(v, width)
-		if f != f {
+		if b.known && f >= lo && f <= hi || f != f {
 			continue
 		}
-		if !b.known || f < floatOf(b.min, width) {
-			b.min = v
+		if !b.known || f < lo {
+			b.min, lo = v, f
 		}
-		if !b.known || f > floatOf(b.max, width) {
-			b.max = v
+		if !b.known || f > hi {
+			b.max, hi = v, f
 		}
 		b.known = true
 	}
@@ -156,10 +159,7 @@ func appendPlain(dst []byte, values []int64, n *node) []byte {
 			at += 4
 		}
 	default:
-		for _, v := range values {
-			binary.LittleEndian.PutUint64(dst[at:], uint64(v))
-			at += 8
-		}
+		at += copy(dst[at:], arrow.GetBytes(values)) // all supported processors are little-endian
 	}
 	return dst[:at]
 }

@@ -3,8 +3,10 @@ package cosfile
 
 import (
 	"context"
+	"os"
 	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/objects"
 	"seikan/engine/option"
@@ -36,6 +38,7 @@ var connector = file.Connector{
 		{Key: "secret_id", Group: option.Connection, Main: true, Type: option.String, Doc: "The ID of the API key."},
 		{Key: "secret_key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the API key."},
 	},
+	Scheme: scheme,
 	Open: func(ctx context.Context, _ plugin.Job, opts *option.Values) (file.System, error) {
 		region := opts.String("region")
 		if strings.Trim(region, "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
@@ -47,3 +50,8 @@ var connector = file.Connector{
 		}, "")
 	},
 }
+
+var scheme = &plugin.Scheme{Names: []string{"cos", "cosn"}, Form: "cos://BUCKET/PATH", PasswordKey: "secret_key", PasswordVariable: "TENCENTCLOUD_SECRET_KEY",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		return file.Given("bucket", "cosn://"+a.Host, "region", os.Getenv("TENCENTCLOUD_REGION"), "secret_id", os.Getenv("TENCENTCLOUD_SECRET_ID"))
+	})}

@@ -17,6 +17,7 @@ func filterOptions() []option.Option {
 	return []option.Option{
 		{Key: "read_partitions", Group: option.Reading, Type: option.List, Doc: "Read only files whose path contains one of these strings.", Example: `["dt=2024-01-01"]`},
 		{Key: "file_filter_pattern", Group: option.Reading, Main: true, Type: option.String, Doc: "Regular expression that the whole file name must match. One that contains a `/` may match the whole path instead.", Example: `.*\.csv`},
+		{Key: "recursive_file_scan", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to read the files in the directories below `path`, too."},
 		{Key: "filename_extension", Group: option.Reading, Type: option.String, Doc: "Read only files whose names end in this extension, in any case.", Example: ".csv"},
 		{Key: "file_filter_modified_start", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified at this time or later: `yyyy-MM-dd HH:mm:ss` in the time zone of the node, or with an offset such as `+01:00` after it.", Example: "2024-05-01 00:00:00"},
 		{Key: "file_filter_modified_end", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified before this time.", Example: "2024-06-01 00:00:00"},
@@ -25,6 +26,7 @@ func filterOptions() []option.Option {
 
 // filter selects the files to read below a path.
 type filter struct {
+	shallow    bool            // directories below the path are left out
 	partitions []string        // the path must contain one of them, if there are any
 	name       *regexp2.Regexp // must match the whole file name; nil matches all
 	paths      bool            // name may match the whole path instead
@@ -33,7 +35,7 @@ type filter struct {
 }
 
 func newFilter(opts *option.Values) (filter, error) {
-	f := filter{partitions: opts.List("read_partitions")}
+	f := filter{shallow: !opts.Bool("recursive_file_scan"), partitions: opts.List("read_partitions")}
 	if e := strings.ToLower(strings.TrimPrefix(opts.String("filename_extension"), ".")); e != "" {
 		f.extension = "." + e
 	}

@@ -36,7 +36,7 @@ func (f found) leftOut() string {
 func (f filter) list(ctx context.Context, sys System, root string) (found, error) {
 	var out found
 	info, err := sys.Stat(ctx, root)
-	if l, ok := sys.(Lister); ok && err == nil && info.Dir {
+	if l, ok := sys.(Lister); ok && err == nil && info.Dir && !f.shallow {
 		err = l.Files(ctx, root, func(i Info) error { return f.below(root, i, &out) })
 	} else if err == nil && info.Dir {
 		err = f.walk(ctx, sys, root, 0, &out)
@@ -74,7 +74,7 @@ func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out
 	for _, e := range entries {
 		if !e.Dir {
 			err = f.file(e, out)
-		} else if !hidden(path.Base(e.Path)) {
+		} else if !hidden(path.Base(e.Path)) && !f.shallow {
 			err = f.walk(ctx, sys, e.Path, depth+1, out)
 		}
 		if err != nil {

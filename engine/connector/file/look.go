@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,14 +11,15 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/infer"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -26,25 +28,31 @@ import (
 // look returns the function that finds out how to read the files at the path of a block.
 func (c Connector) look(spec *option.Spec) plugin.Look {
 	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Sight, error) {
-		loose := *spec
-		loose.Rules = nil
-		opts, problems := loose.Parse(block)
-		if err := problems.Err(); err != nil {
+		l := &looker{connector: c, spec: spec, job: job, size: size}
+		if err := l.use(block); err != nil {
 			return nil, err
 		}
-		s, err := c.sight(ctx, job, opts, size)
-		if err != nil || !s.Untyped {
+		var err error
+		if l.sys, l.root, l.found, err = c.find(ctx, job, l.opts); err != nil {
+			return nil, err
+		}
+		if l.found.files.len() == 0 {
+			return nil, fmt.Errorf("%s has no file to read: %s", l.root, l.found.leftOut())
+		}
+		s, err := l.sight(ctx)
+		if !errors.Is(err, delimited.ErrNotUTF8) {
 			return s, err
 		}
-		return s, c.types(ctx, job, spec, s, size)
+		notes, err := l.chooseEncoding(ctx)
+		if err == nil {
+			s, err = l.sight(ctx)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.Notes = append(notes, s.Notes...)
+		return s, nil
 	}
-}
-
-// seen is a file that was looked at.
-type seen struct {
-	Info
-	format string
-	*plugin.Recognized
 }
 
 // find lists the files of a block that is not a table yet.
@@ -61,55 +69,119 @@ func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values
 	return sys, root, all, c.unusable(opts, root, err)
 }
 
-// sight looks at the files and compares them.
-func (c Connector) sight(ctx context.Context, job plugin.Job, opts *option.Values, size int64) (*plugin.Sight, error) {
-	sys, root, found, err := c.find(ctx, job, opts)
+// looker looks at the files of a block.
+type looker struct {
+	connector Connector
+	spec      *option.Spec
+	job       plugin.Job
+	size      int64
+	opts      *option.Values
+	sys       System
+	root      string
+	found     found
+}
+
+// use parses a block that may lack required options.
+func (l *looker) use(block *conf.Node) error {
+	loose := *l.spec
+	loose.Rules = nil
+	var problems conf.Diagnostics
+	l.opts, problems = loose.Parse(block)
+	return problems.Err()
+}
+
+func (l *looker) file(i Info) *input {
+	return &input{sys: l.sys, info: i, relative: relative(l.root, i.Path)}
+}
+
+// chooseEncoding sets the character set that all files seem to have. It looks at each of them, because a reader cannot tell that a file is
+// not in a character set such as windows-1252.
+func (l *looker) chooseEncoding(ctx context.Context) (notes []string, _ error) {
+	var name, example string
+	for f := range l.found.files.all() {
+		switch guess, err := delimited.GuessCharset(ctx, compress.Detect(l.file(f))); {
+		case err != nil:
+			return nil, err
+		case name == "":
+			name, example = guess, f.Path
+		case guess != "" && guess != name:
+			return nil, fmt.Errorf("the files differ in their encoding: %s looks like %s, and %s like %s; copy them separately, or set encoding if they have the same", example, name, f.Path, guess)
+		}
+	}
+	if name = cmp.Or(name, "UTF-8"); name != "UTF-8" {
+		notes = []string{fmt.Sprintf("%s is not in UTF-8. Its letters look like %s. If some of them are wrong, set encoding.", example, name)}
+	}
+	block := l.opts.Raw().Clone()
+	block.Put(delimited.Encoding.Key, name)
+	return notes, l.use(block)
+}
+
+// sight looks at the files, compares them and reads their values.
+func (l *looker) sight(ctx context.Context) (*plugin.Sight, error) {
+	given, err := convert.FromSourceOptions(l.opts)
 	if err != nil {
 		return nil, err
 	}
-	if found.files.len() == 0 {
-		return nil, fmt.Errorf("%s has no file to read: %s", root, found.leftOut())
-	}
 	var all []seen
 	var skipped []string
-	choices := chosen(&found.files, found.bytes() <= size && found.files.len() <= samplePieces)
+	every := l.found.within(l.size)
+	choices := chosen(&l.found.files, every)
+	probe := plugin.Probe{Options: l.opts, Size: l.size / int64(min(len(choices), samplePieces)), Values: infer.NewTable(given)}
 	for _, choice := range choices {
-		f := &input{sys: sys, info: choice.Info, relative: relative(root, choice.Path)}
-		format, r, err := recognize(ctx, f, int(min(size/int64(len(choices)), delimited.MaxRow)))
-		if err != nil {
-			if len(choices) == 1 {
-				return nil, err
-			}
+		switch format, r, err := recognize(ctx, l.file(choice.Info), probe); {
+		case err == nil:
+			all = append(all, seen{choice.Info, format, r})
+		case len(choices) == 1 || ctx.Err() != nil || errors.Is(err, delimited.ErrNotUTF8):
+			return nil, err
+		default:
 			skipped = append(skipped, fmt.Sprintf("%s cannot be read: %v.", choice.Path, err))
-			continue
 		}
-		all = append(all, seen{choice.Info, format, r})
 	}
 	if len(all) == 0 {
-		return nil, errors.New(strings.Join(skipped, "\n"))
+		return nil, errors.New(strings.Join(skipped[:min(len(skipped), samplePieces)], "\n"))
 	}
 	if parts := apart(all); parts != nil {
-		return &plugin.Sight{Files: found.files.len(), Bytes: found.bytes(), Parts: append(parts, skipped...)}, nil
+		return &plugin.Sight{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
 	}
 	s := compare(all)
-	s.Notes = append(skipped, s.Notes...)
-	s.Files, s.Bytes = found.files.len(), found.bytes()
-	s.Block = opts.Raw().Clone()
-	s.Block.Set("file_format_type", conf.Pos{}, conf.TextAt(conf.Pos{}, s.Format))
-	if extension := onlyOf(all, &found.files, s.Format); extension != "" && !opts.Given("filename_extension") {
-		s.Block.Set("filename_extension", conf.Pos{}, conf.TextAt(conf.Pos{}, extension))
+	s.Notes, s.Files, s.Bytes = append(skipped, s.Notes...), l.found.files.len(), l.found.bytes()
+	if len(choices) < s.Files && (s.Observed || s.Format == "xml" || s.Header > 1) {
+		s.Partial = true
 	}
-	for _, o := range s.Options {
-		if s.Block.Get(o.Key) == nil {
-			s.Block.Fields = append(s.Block.Fields, o)
-		}
+	l.complete(s, onlyOf(all, &l.found.files, s.Format))
+	switch {
+	case s.Columns == nil:
+	case len(s.Columns) > infer.MaxColumns:
+		return nil, infer.ErrTooWide
+	case s.Observed || len(s.Columns) == 0:
+		s.Values, s.Sampled = probe.Values, s.Partial
+	default:
+		s.Values = infer.NewTable(given)
+		return s, l.survey(ctx, s)
 	}
-	declare(s)
 	return s, nil
 }
 
+// complete sets the block of a sight. extension is that of the files to read, or "" for all.
+func (l *looker) complete(s *plugin.Sight, extension string) {
+	s.Block = l.opts.Raw().Clone()
+	s.Block.Put("file_format_type", s.Format)
+	if extension != "" && !l.opts.Given("filename_extension") {
+		s.Block.Put("filename_extension", extension)
+		s.Notes = append(s.Notes, fmt.Sprintf("Only the files that end in %s are read. To read others, set filename_extension.", extension))
+	}
+	for _, o := range s.Options {
+		if !l.opts.Given(o.Key) {
+			s.Block.Fields = append(s.Block.Fields, o)
+		}
+	}
+}
+
+// formatsByName are the formats that a file must have if its name says so. As text, they would be read without an error.
+var formatsByName = map[string]string{".json": "json", ".jsonl": "json", ".ndjson": "json", ".geojson": "json", ".xml": "xml"}
+
 // recognize finds out the format of a file.
-func recognize(ctx context.Context, f *input, size int) (string, *plugin.Recognized, error) {
+func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.Recognized, error) {
 	r, err := f.Open(ctx)
 	if err != nil {
 		return "", nil, err
@@ -119,23 +191,27 @@ func recognize(ctx context.Context, f *input, size int) (string, *plugin.Recogni
 	if err = errors.Join(ignoreEnd(err), r.Close()); err != nil {
 		return "", nil, fmt.Errorf("read %s: %w", f.Name(), err)
 	}
-	name := compress.FormatOf(head[:n])
+	candidates := []string{"xml", "json", "csv", "text"}
+	known := cmp.Or(p.Options.String("file_format_type"), compress.FormatOf(head[:n]), formatsByName[path.Ext(strings.TrimSuffix(strings.ToLower(f.Name()), ".gz"))])
+	if known != "" {
+		candidates = []string{known}
+	}
 	text := compress.Detect(f)
-	for _, format := range []string{"parquet", "orc", "excel", "xml", "json", "csv", "text"} {
-		if name != "" && name != format || name == "" && !slices.Contains(lineFormats, format) {
-			continue
-		}
+	for _, format := range candidates {
 		recognizer, ok := findFormat(format).(plugin.Recognizer)
 		if !ok {
 			return format, &plugin.Recognized{}, nil // it has its own schema
 		}
 		content := text
-		if name != "" {
+		if !slices.Contains(lineFormats, format) {
 			content = f
 		}
-		if found, err := recognizer.Recognize(ctx, content, size); err != nil || found != nil {
+		if found, err := recognizer.Recognize(ctx, content, p); err != nil || found != nil {
 			return format, found, err
 		}
+	}
+	if known != "" {
+		return "", nil, plugin.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
 	}
 	return "", nil, plugin.Permanent(fmt.Errorf("%s is neither text nor in a known format; they are %s", f.Name(), strings.Join(formatNames(), ", ")))
 }
@@ -147,221 +223,49 @@ func ignoreEnd(err error) error {
 	return err
 }
 
-// compare returns what the files have in common. The most frequent format is read, and all columns of its files.
-func compare(all []seen) *plugin.Sight {
-	counts := map[string]int{}
-	for _, f := range all {
-		counts[f.format]++
+// survey reads a sample with columns of strings, and adds the values to the sight.
+func (l *looker) survey(ctx context.Context, s *plugin.Sight) error {
+	fields := conf.ObjectOf()
+	for _, name := range s.Columns {
+		fields.Fields = append(fields.Fields, conf.Entry(name, "string"))
 	}
-	first := all[0]
-	for _, f := range all {
-		if counts[f.format] > counts[first.format] {
-			first = f
-		}
-	}
-	s := &plugin.Sight{Format: first.format, Recognized: *first.Recognized}
-	s.Options, s.Columns = slices.Clone(s.Options), slices.Clone(s.Columns)
-	for _, f := range all {
-		if f.format != s.Format {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s is a %s file, not %s.", f.Path, f.format, s.Format))
-			continue
-		}
-		if f.Path == first.Path {
-			continue
-		}
-		// What differs is left out, because sources find the header and the delimiter of each file by themselves.
-		// Those of xml are needed.
-		s.Options = slices.DeleteFunc(s.Options, func(o *conf.Field) bool {
-			same := slices.ContainsFunc(f.Options, func(p *conf.Field) bool { return p.Key == o.Key && p.Value.Text == o.Value.Text })
-			if !same {
-				s.Notes = append(s.Notes, fmt.Sprintf("%s has another %s than %s.", f.Path, o.Key, first.Path))
-			}
-			return !same && o.Key != delimited.Encoding.Key && s.Format != "xml"
-		})
-		var added []string
-		if s.Columns, added = union(s.Columns, f.Columns); len(added) > 0 {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s also has %s.", f.Path, strings.Join(added, ", ")))
-		}
-		if _, lacks := union(f.Columns, s.Columns); len(lacks) > len(added) {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s lacks %s, which will be null.", f.Path, strings.Join(lacks, ", ")))
-		}
-	}
-	return s
-}
-
-// apart describes the files if they have different tables: if some have less than half of their columns in common with the
-// first one of the same format.
-func apart(all []seen) []string {
-	first := map[string]seen{}
-	different := false
-	for _, f := range all {
-		other, ok := first[f.format]
-		if !ok {
-			first[f.format] = f
-			continue
-		}
-		_, added := union(other.Columns, f.Columns)
-		different = different || 2*len(added) > len(f.Columns)
-	}
-	if !different {
-		return nil
-	}
-	parts := make([]string, len(all))
-	for i, f := range all {
-		names := make([]string, len(f.Columns))
-		for n, c := range f.Columns {
-			names[n] = c.Name
-		}
-		parts[i] = fmt.Sprintf("%s: %s, %s", f.Path, f.format, strings.Join(names, ", "))
-	}
-	return parts
-}
-
-// union adds the columns of another file, with types that fit both.
-func union(columns, other []record.Column) (all []record.Column, added []string) {
-	all = slices.Clone(columns)
-	for _, c := range other {
-		i := slices.IndexFunc(all, func(a record.Column) bool { return strings.EqualFold(a.Name, c.Name) })
-		if i < 0 {
-			all, added = append(all, c), append(added, c.Name)
-			continue
-		}
-		all[i].Type = common(all[i].Type, c.Type)
-	}
-	return all, added
-}
-
-// common returns the type that has the values of both.
-func common(a, b record.Type) record.Type {
-	switch {
-	case a.Equal(b) || b.Kind == record.Null:
-		return a
-	case a.Kind == record.Null:
-		return b
-	case a.Kind.Numeric() && b.Kind.Numeric():
-		return record.Of(record.Double)
-	case a.Kind == record.Array && b.Kind == record.Array:
-		return record.ArrayOf(common(*a.Elem, *b.Elem))
-	case a.Kind == record.Row && b.Kind == record.Row:
-		fields := slices.Clone(a.Fields)
-		for _, f := range b.Fields {
-			if i := slices.IndexFunc(fields, func(o record.Field) bool { return o.Name == f.Name }); i >= 0 {
-				fields[i].Type = common(fields[i].Type, f.Type)
-			} else {
-				fields = append(fields, f)
-			}
-		}
-		return record.RowOf(fields...)
-	}
-	return record.Of(record.String)
-}
-
-// onlyOf returns the extension that all files of a format have and no others, or "" if all files have the format.
-func onlyOf(all []seen, files *files, format string) string {
-	extension := ""
-	for _, f := range all {
-		if f.format == format {
-			extension = strings.ToLower(path.Ext(f.Path))
-		}
-	}
-	for _, f := range all {
-		if (f.format == format) != strings.EqualFold(path.Ext(f.Path), extension) {
-			return ""
-		}
-	}
-	for f := range files.all() {
-		if !strings.EqualFold(path.Ext(f.Path), extension) {
-			return extension
-		}
-	}
-	return ""
-}
-
-// declare writes the columns into the block.
-func declare(s *plugin.Sight) {
-	if s.Columns == nil {
-		return
-	}
-	for i := range s.Columns {
-		s.Columns[i].Type = valued(s.Columns[i].Type)
-	}
-	schema := s.Block.Get("schema")
-	if schema == nil {
-		schema = conf.Entry("schema", &conf.Node{Kind: conf.Object})
-		s.Block.Fields = append(s.Block.Fields, schema)
-	}
-	schema.Value.Set("fields", conf.Pos{}, job.FieldsOf(s.Columns))
-}
-
-// valued replaces the type of columns without values.
-func valued(t record.Type) record.Type {
-	switch t.Kind {
-	case record.Null:
-		return record.Of(record.String)
-	case record.Array:
-		return record.ArrayOf(valued(*t.Elem))
-	case record.Row:
-		fields := slices.Clone(t.Fields)
-		for i := range fields {
-			fields[i].Type = valued(fields[i].Type)
-		}
-		return record.RowOf(fields...)
-	}
-	return t
-}
-
-// types reads a sample as texts and finds out their types.
-func (c Connector) types(ctx context.Context, job plugin.Job, spec *option.Spec, s *plugin.Sight, size int64) error {
-	opts, problems := spec.Parse(s.Block)
+	block := s.Block.Clone()
+	block.Put("schema", conf.ObjectOf("fields", fields))
+	block.Put(convert.StrictnessOption.Key, convert.Exact.String())
+	block.Remove("read_columns")
+	opts, problems := l.spec.Parse(block)
 	if err := problems.Err(); err != nil {
 		return err
 	}
-	source, err := c.newSource(spec)(ctx, job, opts)
+	t, err := l.connector.newTable(ctx, l.job, opts)
 	if err != nil {
 		return err
 	}
-	columns := make([]infer.Column, len(s.Columns))
-	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: slog.New(slog.DiscardHandler), Now: time.Now,
-		Dirty: func(context.Context, plugin.DirtyRow) error { return nil }} // reported with the final types
-	_, err = plugin.ReadSample(ctx, task, source, size, func(b *record.Batch) {
-		for i := range columns {
-			values := b.Data.Column(i).(*array.String)
-			for row := range values.Len() {
-				if values.IsValid(row) {
-					columns[i].Add([]byte(values.Value(row)))
-				}
+	var columns []*infer.Column
+	if o, ok := t.reading.(plugin.Observer); ok {
+		o.Observe(s.Values)
+	} else {
+		columns = s.Values.Columns(s.Columns)
+	}
+	s.Values.Hint = map[string]infer.Hint{",": infer.DecimalPoint, ";": infer.DecimalComma}[strings.TrimSpace(s.Delimiter)]
+	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, BatchRows: 512, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+		Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+			if s.Rejects = true; !utf8.Valid(row.Raw) && !l.opts.Given(delimited.Encoding.Key) {
+				return delimited.ErrNotUTF8
+			}
+			return s.Values.Err()
+		}}
+	all, err := plugin.ReadSample(ctx, task, &source{connector: l.connector, tables: []*table{t}}, l.size, func(b *record.Batch) {
+		for i, c := range columns {
+			texts := b.Data.Column(i).(*array.String)
+			data, offsets := texts.ValueBytes(), texts.ValueOffsets()
+			for row := range texts.Len() {
+				c.Add(data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]], convert.Untyped) // null is empty
 			}
 		}
 	})
-	if err != nil {
-		return err
-	}
-	var spelling infer.Spelling
-	var marked []string // columns in which a text stands for null
-	for i := range columns {
-		t := columns[i].Type()
-		if t.Null != "" && s.Format == "xml" { // it has no null_format
-			t = infer.Type{Type: record.Of(record.String), Doubt: fmt.Sprintf("it has the value %q", t.Null)}
-		}
-		if s.Columns[i].Type = spelling.Take(t); t.Doubt != "" {
-			s.Notes = append(s.Notes, fmt.Sprintf("Column %s is read as text, because %s.", s.Columns[i].Name, t.Doubt))
-		}
-		if t.Null != "" && s.Columns[i].Type.Kind != record.String {
-			marked = append(marked, s.Columns[i].Name)
-		}
-	}
-	if len(marked) > 0 {
-		where := "column " + marked[0]
-		if len(marked) > 1 {
-			where += fmt.Sprintf(" and %d more", len(marked)-1)
-		}
-		s.Notes = append(s.Notes, fmt.Sprintf("%q is read as null in %s. In columns of type string it stays text.", spelling.Null, where))
-	}
-	for _, o := range spelling.Options() {
-		s.Block.Set(o.Key, conf.Pos{}, o.Value)
-	}
-	schema := s.Block.Get("schema")
-	s.Block.Fields = append(slices.DeleteFunc(s.Block.Fields, func(f *conf.Field) bool { return f == schema }), schema)
-	declare(s)
-	return nil
+	s.Values.DropEmpty(s.Optional)
+	s.Sampled = !all || s.Partial
+	s.Partial = s.Partial || s.Sampled && s.Format == "xml"
+	return cmp.Or(s.Values.Err(), err)
 }

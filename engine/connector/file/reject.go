@@ -17,10 +17,9 @@ func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.
 	}
 	body := w.project(b)
 	defer body.Release()
-	bad, warning := checker.Check(body)
-	if warning != "" && !w.warnedOfRows {
-		w.task.Log.Warn(warning, "table", b.Schema.Table(), "path", w.sink.dir)
-		w.warnedOfRows = true
+	bad, warnings := checker.Check(body)
+	for _, warning := range warnings {
+		w.sink.warned.Warn(w.task.Log, warning, warning, "table", b.Schema.Table(), "path", w.sink.dir)
 	}
 	if len(bad) == 0 {
 		b.Retain()

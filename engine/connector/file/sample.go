@@ -30,7 +30,7 @@ func (s *source) Sample(ctx context.Context, size int64) ([]plugin.Split, bool, 
 }
 
 func (e *enumerator) sample(ctx context.Context, t *table, size int64) (out []plugin.Split, all bool, err error) {
-	all = t.found.bytes() <= size && t.found.files.len() <= sampledFiles
+	all = t.found.within(size)
 	for _, c := range chosen(&t.found.files, all) {
 		pieces := []plugin.Range{{From: 0, To: -1}}
 		if c.times > 1 && t.archive == "" && t.codec.None() {
@@ -43,6 +43,11 @@ func (e *enumerator) sample(ctx context.Context, t *table, size int64) (out []pl
 		}
 	}
 	return out, all, nil
+}
+
+// within reports whether a sample of some bytes includes all files.
+func (f found) within(size int64) bool {
+	return size == plugin.WholeData || f.bytes() <= size && f.files.len() <= sampledFiles
 }
 
 // choice is a file to look at, and in how many places.

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
 	"seikan/engine/format/excel"
+	"seikan/engine/format/infer"
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -30,7 +32,8 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 		return nil, opts.Problem(excel.SheetName.Key, "name one sheet", "%s has no workbook whose sheets could be read", root)
 	}
 	book := &input{sys: sys, info: found.files.at(0), relative: relative(root, found.files.at(0).Path)}
-	first, err := (excel.Format{}).Recognize(ctx, book, 0)
+	defaults, _ := spec.Parse(conf.ObjectOf()) // it lacks what a workbook does not need
+	first, err := (excel.Format{}).Recognize(ctx, book, plugin.Probe{Options: defaults, Values: infer.NewTable(convert.Options{})})
 	if err != nil {
 		return nil, err
 	}
@@ -44,21 +47,10 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 			schema = declared.Clone()
 		}
 		if schema.Lookup("fields") == nil && schema.Lookup("columns") == nil {
-			r, err := (excel.Format{Sheet: sheet}).Recognize(ctx, book, sheetSample)
-			if err != nil {
+			if filled, err := inferSheet(ctx, book, spec, block, schema); err != nil {
 				return nil, err
-			}
-			if len(r.Columns) == 0 {
+			} else if !filled {
 				continue
-			}
-			for i := range r.Columns {
-				r.Columns[i].Type = valued(r.Columns[i].Type)
-			}
-			schema.Set("fields", opts.Pos(), job.FieldsOf(r.Columns))
-			for _, o := range r.Options {
-				if !opts.Given(o.Key) {
-					block.Fields = append(block.Fields, o)
-				}
 			}
 		}
 		schema.Set("table", opts.Pos(), conf.TextAt(opts.Pos(), strings.ReplaceAll(sheet, ".", "_"))) // a dot would end the name of a database
@@ -73,4 +65,27 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 		return nil, opts.Problem(excel.SheetName.Key, "", "all sheets of %s are empty", book.Name())
 	}
 	return out, nil
+}
+
+// inferSheet adds the columns of the block's sheet to a schema, and the options that they need to the block. It returns false for an empty sheet.
+func inferSheet(ctx context.Context, book plugin.File, spec *option.Spec, block, schema *conf.Node) (bool, error) {
+	opts, _ := spec.Parse(block) // it was checked with another name of the sheet
+	given, err := convert.FromSourceOptions(opts)
+	if err != nil {
+		return false, err
+	}
+	values := infer.NewTable(given)
+	r, err := (excel.Format{}).Recognize(ctx, book, plugin.Probe{Options: opts, Size: sheetSample, Values: values})
+	if err != nil || len(r.Columns) == 0 {
+		return false, err
+	}
+	for _, o := range r.Options {
+		if !opts.Given(o.Key) {
+			block.Fields = append(block.Fields, o)
+		}
+	}
+	d, err := values.Declare(infer.Target{Strictness: given.Strictness})
+	schema.Set("fields", opts.Pos(), job.FieldsOf(d.Columns))
+	d.AddFormats(block)
+	return true, err
 }

@@ -28,20 +28,21 @@ type sink struct {
 	layout      *layout        // nil if there are no partitions
 	columns     []int          // of the table, in file order
 	schema      *record.Schema // of the file
-	batchSize   int64          // rows per part
-	single      bool           // single_file_mode
-	createEmpty bool           // create_empty_file_when_no_data
+	warned      *plugin.Once
+	batchSize   int64 // rows per part
+	single      bool  // single_file_mode
+	createEmpty bool  // create_empty_file_when_no_data
 	replaces    replacing
 	sharing     int      // number of sinks of the job that write to dir, including this one; 0 if not known
 	others      []string // directories of other sinks below dir
 }
 
 func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
-	s := &sink{connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
+	s := &sink{warned: new(plugin.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		dir: opts.String("path"), temp: opts.String("tmp_path"), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
 	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
-	if strings.Trim(s.dir, "/. ") == "" {
+	if strings.Trim(s.dir, "/. ") == "" && (s.dir == "" || !s.single || s.replacedByOptions() != replacesNothing) {
 		return nil, opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", s.dir)
 	}
 	own := s.format.WriteOptions()

@@ -97,6 +97,8 @@ type Connector struct {
 	MultiTable bool
 	// NodeBound is why only one node can access the files, or "" if all nodes can.
 	NodeBound string
+	// Scheme describes the URLs of the files, if they have any. Its Plugin is set by Register.
+	Scheme *plugin.Scheme
 	// Open creates the System for a plugin block. It may connect later.
 	Open func(ctx context.Context, job plugin.Job, opts *option.Values) (System, error)
 }
@@ -121,4 +123,8 @@ func (c Connector) bound(roots ...string) plugin.NodeAffinity {
 func Register(c Connector) {
 	plugin.RegisterSource(SourceFactory(c))
 	plugin.RegisterSink(SinkFactory(c))
+	if connectors[c.Name] = c; c.Scheme != nil {
+		c.Scheme.Plugin = c.Name
+		plugin.RegisterScheme(c.Scheme)
+	}
 }

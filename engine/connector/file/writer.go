@@ -30,18 +30,17 @@ type writer struct {
 	home     string // "" until findHome
 	distinct string // distinguishes the files of several writers if the expression does not
 
-	checkpoint   int64 // the checkpoint that will end the transaction
-	transaction  transaction
-	name         string
-	open         map[string]*part  // by directory, or by file for binary rows
-	next         map[string]int    // number of the next part, by directory
-	unfinished   map[string]int64  // sizes of binary files that may continue after the last transaction
-	renamed      map[string]string // names of binary files in path, with custom_filename
-	wrote        bool              // whether there were rows in any transaction
-	warned       bool
-	warnedOfRows bool            // about values that the format cannot separate
-	replaces     replacing       // not what the sink says if an earlier version of the program began the run
-	replaced     map[string]bool // directories in Replace of all transactions so far
+	checkpoint  int64 // the checkpoint that will end the transaction
+	transaction transaction
+	name        string
+	open        map[string]*part  // by directory, or by file for binary rows
+	next        map[string]int    // number of the next part, by directory
+	unfinished  map[string]int64  // sizes of binary files that may continue after the last transaction
+	renamed     map[string]string // names of binary files in path, with custom_filename
+	wrote       bool              // whether there were rows in any transaction
+	warned      bool
+	replaces    replacing       // not what the sink says if an earlier version of the program began the run
+	replaced    map[string]bool // directories in Replace of all transactions so far
 }
 
 // writerState is the checkpointed state of a writer.

@@ -4,6 +4,7 @@ package ftpfile
 import (
 	"context"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -40,7 +41,16 @@ var connector = file.Connector{
 	},
 	Required:   []string{host, user, password},
 	MultiTable: true,
+	Scheme:     scheme,
 	Open: func(_ context.Context, _ plugin.Job, opts *option.Values) (file.System, error) {
 		return newSystem(opts), nil
 	},
 }
+
+var scheme = &plugin.Scheme{Names: []string{"ftp"}, Form: "ftp://USER@HOST/PATH", PasswordKey: password, PasswordVariable: "FTP_PASSWORD",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		if a.User == "" {
+			a.User, a.Password = "anonymous", "anonymous"
+		}
+		return a.Server()
+	})}

@@ -4,10 +4,12 @@ package hdfsfile
 import (
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -43,6 +45,7 @@ var connector = file.Connector{
 		{Key: krb5, Group: option.Connection, Type: option.String, Path: true, Default: "/etc/krb5.conf", Doc: "Configuration of Kerberos."},
 	},
 	Required: []string{defaultFS},
+	Scheme:   scheme,
 	Open: func(_ context.Context, job plugin.Job, opts *option.Values) (file.System, error) {
 		c, err := configure(job, opts)
 		if err != nil {
@@ -92,3 +95,8 @@ func configure(job plugin.Job, opts *option.Values) (hdfs.Config, error) {
 	}
 	return c, opts.Problem(key, "", "%s", options.Replace(wrong.Problem))
 }
+
+var scheme = &plugin.Scheme{Names: []string{"hdfs"}, Form: "hdfs://HOST:PORT/PATH",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		return file.Given(defaultFS, "hdfs://"+a.Host, user, a.User, site, os.Getenv("HADOOP_CONF_DIR"))
+	})}

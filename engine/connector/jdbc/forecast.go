@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -60,5 +61,34 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 		return err == nil
 	}
 	var one int
-	return errors.Is(conn.QueryRowContext(ctx, "SELECT 1 FROM "+s.Dialect.Table(s.Path)).Scan(&one), sql.ErrNoRows)
+	return errors.Is(conn.QueryRowContext(ctx, s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)).Scan(&one), sql.ErrNoRows)
+}
+
+// Inspect implements plugin.Inspector.
+func (s *sink) Inspect(ctx context.Context) (plugin.Stored, error) {
+	out := plugin.Stored{Holds: func(t record.Type) bool {
+		d, rounds := s.Dialect.(dialect.Rounder)
+		declared, err := s.Dialect.Declare(record.Column{Type: t})
+		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)
+	}}
+	c := s.c
+	c.Write, c.Probe, c.pool = false, true, nil
+	file := s.Dialect.File(c.Endpoint)
+	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.schemaMode == recreateSchema {
+		return out, nil
+	}
+	db, conn, err := connect(ctx, s.Dialect, c)
+	if err != nil {
+		return out, err
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if info != nil {
+		out.Columns, out.HasRows = info.Schema.Columns, !s.empty(ctx, conn)
+	}
+	for i, c := range out.Columns {
+		if c.Source == "" || s.Dialect.AltersText(c) {
+			out.Columns[i].Type = record.Type{}
+		}
+	}
+	return out, errors.Join(err, release(conn, false), db.Close())
 }

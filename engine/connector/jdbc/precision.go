@@ -137,41 +137,10 @@ func textTest(p dialect.Precision) func(text []byte) bool {
 	return func(text []byte) bool { return exactTime(text, p) }
 }
 
-// significand appends the digits of a number without leading and trailing zeros, and returns the power of ten of the last one. There are no
-// digits for zero and for a text that is not a number.
-func significand(dst, text []byte) (digits []byte, exponent int) {
-	fraction := false
-scan:
-	for i, c := range text {
-		switch {
-		case c >= '0' && c <= '9':
-			if c != '0' || len(dst) > 0 {
-				dst = append(dst, c)
-			}
-			if fraction {
-				exponent--
-			}
-		case c == '.' && !fraction:
-			fraction = true
-		case c == 'e' || c == 'E':
-			n, err := strconv.ParseInt(string(text[i+1:]), 10, 32)
-			if err != nil {
-				return nil, 0
-			}
-			exponent += int(n)
-			break scan
-		case i > 0 || c != '-' && c != '+':
-			return nil, 0
-		}
-	}
-	digits = bytes.TrimRight(dst, "0")
-	return digits, exponent + len(dst) - len(digits)
-}
-
 // exactNumber takes a floating-point number for exact if it prints as the same digits, as 0.1 does.
 func exactNumber(text []byte, p dialect.Precision) bool {
 	var given, printed, kept [48]byte
-	digits, exponent := significand(given[:0], text)
+	digits, exponent := convert.Significand(given[:0], text)
 	switch {
 	case len(digits) == 0:
 		return true
@@ -188,7 +157,7 @@ func exactNumber(text []byte, p dialect.Precision) bool {
 		return !p.Integers
 	}
 	for _, places := range []int{-1, len(digits) - 1} {
-		if d, e := significand(kept[:0], strconv.AppendFloat(printed[:0], f, 'e', places, p.Bits)); e == exponent && bytes.Equal(d, digits) {
+		if d, e := convert.Significand(kept[:0], strconv.AppendFloat(printed[:0], f, 'e', places, p.Bits)); e == exponent && bytes.Equal(d, digits) {
 			return true
 		}
 	}

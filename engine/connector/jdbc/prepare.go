@@ -103,6 +103,9 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 		if err == nil && infos[i] == nil {
 			err = p.createSchema(ctx, s, schemas)
 		}
+		if err == nil && infos[i] != nil && s.evolves {
+			infos[i], err = s.evolveTable(ctx, p.conn, infos[i], p.task.Log)
+		}
 		if err == nil && s.schemaMode != recreateSchema {
 			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
 		}

@@ -142,7 +142,7 @@ func (s *sink) fits(info *dialect.TableInfo) error {
 			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("table %s has no column %s; it has %s. Add it, or leave it out in a transform",
+		return fmt.Errorf("table %s has no column %s; it has %s. To add it, set evolve_schema = true, or leave it out in a transform",
 			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
 	}
 	if len(s.Keys) == 0 || !s.Upsert || s.InsertOnly {

@@ -68,6 +68,7 @@ type sink struct {
 	runLog *slog.Logger // for warnings outside of a task; may be nil
 
 	schemaMode, dataMode, customSQL string
+	evolves                         bool // see evolveTable
 	index, constraints              bool
 	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
 	block                           *block
@@ -96,6 +97,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
 	s.rounding, s.runLog, s.UpdatesKey = opts.String("rounding"), job.Log, s.dataMode == upsertData
+	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))
 	}

@@ -3,7 +3,10 @@ package localfile
 
 import (
 	"context"
+	"errors"
+	"net/url"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -21,6 +24,13 @@ var connector = file.Connector{
 		"Then the job resumes there. A node that loses the mount gets no tasks of the job until the file system is mounted again.",
 	MultiTable: true,
 	NodeBound:  "LocalFile reads and writes the file system of one node",
+	Scheme: &plugin.Scheme{Names: []string{"file"}, Form: "file:///PATH", Parse: func(text string) (plugin.Location, error) {
+		at, err := url.Parse(text)
+		if err != nil || at.Path == "" || at.Host+at.RawQuery+at.Fragment != "" {
+			return plugin.Location{}, errors.New("the URL is not that of a local file")
+		}
+		return plugin.Location{Options: conf.ObjectOf(), Path: at.Path}, nil
+	}},
 	Open: func(_ context.Context, job plugin.Job, _ *option.Values) (file.System, error) {
 		return System{Private: job.Guard}, nil
 	},

@@ -3,8 +3,10 @@ package obsfile
 
 import (
 	"context"
+	"os"
 	"regexp"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/objects"
 	"seikan/engine/option"
@@ -37,6 +39,7 @@ var connector = file.Connector{
 		{Key: "access_key", Group: option.Connection, Main: true, Type: option.String, Doc: "The access key ID."},
 		{Key: "access_secret", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the access key."},
 	},
+	Scheme: scheme,
 	Open: func(ctx context.Context, _ plugin.Job, opts *option.Values) (file.System, error) {
 		given := map[string]string{"s3.bucket": objects.BucketName(opts, "obs")}
 		if m := huaweiHost.FindStringSubmatch(opts.String("endpoint")); m != nil {
@@ -45,3 +48,8 @@ var connector = file.Connector{
 		return objects.S3(ctx, opts, settings, given, "")
 	},
 }
+
+var scheme = &plugin.Scheme{Names: []string{"obs"}, Form: "obs://BUCKET/PATH", PasswordKey: "access_secret", PasswordVariable: "OBS_SECRET_ACCESS_KEY",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		return file.Given("bucket", "obs://"+a.Host, "endpoint", os.Getenv("OBS_ENDPOINT"), "access_key", os.Getenv("OBS_ACCESS_KEY_ID"))
+	})}

@@ -3,7 +3,9 @@ package ossfile
 
 import (
 	"context"
+	"os"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/objects"
 	"seikan/engine/option"
@@ -11,7 +13,9 @@ import (
 )
 
 func init() {
-	file.Register(connector("OssFile", "", true))
+	c := connector("OssFile", "", true)
+	c.Scheme = scheme
+	file.Register(c)
 	file.Register(connector("OssJindoFile", " It is the same connector as OssFile: it needs no JindoSDK.", false))
 }
 
@@ -43,3 +47,8 @@ func connector(name, remark string, multiTable bool) file.Connector {
 		},
 	}
 }
+
+var scheme = &plugin.Scheme{Names: []string{"oss"}, Form: "oss://BUCKET/PATH", PasswordKey: "access_secret", PasswordVariable: "OSS_ACCESS_KEY_SECRET",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		return file.Given("bucket", "oss://"+a.Host, "endpoint", os.Getenv("OSS_ENDPOINT"), "region", os.Getenv("OSS_REGION"), "access_key", os.Getenv("OSS_ACCESS_KEY_ID"))
+	})}

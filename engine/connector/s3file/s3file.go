@@ -2,8 +2,11 @@
 package s3file
 
 import (
+	"cmp"
 	"context"
+	"os"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/objects"
 	"seikan/engine/option"
@@ -44,6 +47,7 @@ var connector = file.Connector{
 		{Key: "secret_key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the access key."},
 		{Key: properties, Group: option.Connection, Type: option.Map, Sensitive: true, Doc: "More settings of Hadoop's S3A, such as `fs.s3a.path.style.access` or `fs.s3a.session.token`."},
 	},
+	Scheme: scheme,
 	Open: func(ctx context.Context, _ plugin.Job, opts *option.Values) (file.System, error) {
 		given := map[string]string{}
 		for _, p := range opts.Map(properties) {
@@ -52,3 +56,11 @@ var connector = file.Connector{
 		return objects.S3(ctx, opts, settings, given, properties)
 	},
 }
+
+// scheme reads the variables of the AWS command line. The connector takes the keys from them by itself.
+var scheme = &plugin.Scheme{Names: []string{"s3", "s3a", "s3n"}, Form: "s3://BUCKET/PATH",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+		endpoint := cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), "s3."+cmp.Or(region, "us-east-1")+".amazonaws.com")
+		return file.Given("bucket", "s3a://"+a.Host, "fs.s3a.endpoint", endpoint, "region", region)
+	})}

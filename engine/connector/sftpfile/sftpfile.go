@@ -2,8 +2,12 @@
 package sftpfile
 
 import (
+	"cmp"
 	"context"
+	"os"
+	"path/filepath"
 
+	"seikan/engine/conf"
 	"seikan/engine/connector/file"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -45,7 +49,26 @@ var connector = file.Connector{
 	},
 	Required:   []string{host, user},
 	MultiTable: true,
+	Scheme:     scheme,
 	Open: func(_ context.Context, job plugin.Job, opts *option.Values) (file.System, error) {
 		return newSystem(job, opts)
 	},
 }
+
+// scheme uses the known hosts of ssh and, without a password, its key.
+var scheme = &plugin.Scheme{Names: []string{"sftp"}, Form: "sftp://USER@HOST/PATH", PasswordKey: password, PasswordVariable: "SFTP_PASSWORD",
+	Parse: file.ParseURL(func(a file.Address) *conf.Node {
+		a.User = cmp.Or(a.User, os.Getenv("USER"))
+		block := a.Server()
+		useIfExists := func(key, name string) {
+			home, err := os.UserHomeDir()
+			if _, missing := os.Stat(filepath.Join(home, ".ssh", name)); err == nil && missing == nil {
+				block.Put(key, filepath.Join(home, ".ssh", name))
+			}
+		}
+		if useIfExists(knownHosts, "known_hosts"); a.Password+os.Getenv("SFTP_PASSWORD") == "" {
+			useIfExists(keyFile, "id_rsa")
+			useIfExists(keyFile, "id_ed25519")
+		}
+		return block
+	})}

@@ -3,8 +3,10 @@ package csv
 
 import (
 	"context"
+	"path"
 	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/format/delimited"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -129,10 +131,24 @@ func delimiter(opts *option.Values, quote byte, end []byte) ([]byte, error) {
 }
 
 // Recognize implements plugin.Recognizer. Files with a single column only count as csv by their name.
-func (Format) Recognize(ctx context.Context, f plugin.File, _ int) (*plugin.Recognized, error) {
-	r, err := delimited.Recognize(ctx, f)
-	if err != nil || r == nil || r.Delimiter == "\x01" || r.Delimiter == "" && !strings.Contains(strings.ToLower(f.Name()), ".csv") {
+func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
+	lines, _, err := scanner(p.Options, nil)
+	if err != nil {
 		return nil, err
+	}
+	if !p.Options.Given(delimited.FieldDelimiter.Key) {
+		lines.Delim = nil
+	}
+	r, err := delimited.Recognize(ctx, f, p.Options, *lines)
+	if err != nil || r == nil || p.Options.Given("file_format_type") {
+		return r, err
+	}
+	name := strings.ToLower(path.Base(f.Name()))
+	switch {
+	case r.Delimiter == "" && strings.Contains(name, ".tsv"):
+		r.Options = append(r.Options, conf.Entry(delimited.FieldDelimiter.Key, "\t"))
+	case r.Delimiter == "\x01", r.Delimiter == "" && !strings.Contains(name, ".csv"):
+		return nil, nil
 	}
 	return r, nil
 }

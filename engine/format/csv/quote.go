@@ -58,9 +58,13 @@ func quotingOf(opts *option.Values, rowDelim string) (*quoting, error) {
 
 // row returns a function that prints the rows of b.
 func (q *quoting) row(b *record.Batch, o convert.Options) delimited.RowPrinter {
-	cells := make([]delimited.RowPrinter, len(b.Schema.Columns))
+	cells := make([]delimited.Part, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
-		cells[i] = q.bind(c.Type, o, b.Data.Column(i))
+		if texts, ok := b.Data.Column(i).(*array.String); ok && q.mode == quoteMinimal && q.needsNone(texts) {
+			cells[i].Texts = texts
+		} else {
+			cells[i].Print = q.bind(c.Type, o, b.Data.Column(i))
+		}
 	}
 	return delimited.Join(cells, string(q.delim))
 }
@@ -92,28 +96,30 @@ func (q *quoting) bind(t record.Type, o convert.Options, col arrow.Array) delimi
 	}
 }
 
-func (q *quoting) bindString(col *array.String) delimited.RowPrinter {
-	raw := col.ValueBytes()
-	for _, c := range q.special {
-		if bytes.IndexByte(raw, c) < 0 {
-			continue
-		}
-		return func(dst []byte, row int) []byte {
-			if col.IsNull(row) {
-				return dst
-			}
-			return q.append(dst, col.Value(row))
-		}
+// needsNone reports whether no text of a column needs quotes, and nulls take no bytes.
+func (q *quoting) needsNone(col *array.String) bool {
+	if col.Len() == 0 || slices.ContainsFunc(q.special, func(c byte) bool { return bytes.IndexByte(col.ValueBytes(), c) >= 0 }) {
+		return false
 	}
-	return func(dst []byte, row int) []byte { // no special byte in the whole column
+	data, offsets := delimited.TextBuffers(col)
+	nulls, from := 0, offsets[0]
+	for row, to := range offsets[1:] {
+		if from == to && col.IsNull(row) {
+			nulls++
+		} else if from == to || data[from] <= ' ' || data[to-1] <= ' ' || data[from] == delimited.HiveNull[0] {
+			return false
+		}
+		from = to
+	}
+	return nulls == col.NullN()
+}
+
+func (q *quoting) bindString(col *array.String) delimited.RowPrinter {
+	return func(dst []byte, row int) []byte {
 		if col.IsNull(row) {
 			return dst
 		}
-		s := col.Value(row)
-		if len(s) == 0 || s[0] <= ' ' || s[len(s)-1] <= ' ' || s == delimited.HiveNull {
-			return quoted(dst, s)
-		}
-		return append(dst, s...)
+		return q.append(dst, col.Value(row))
 	}
 }
 

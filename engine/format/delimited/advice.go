@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/convert"
 	"seikan/engine/format/infer"
 	"seikan/engine/record"
 )
@@ -75,7 +76,7 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 	text := string(bytes.TrimSpace(data[cell.From : cell.From+cell.N&length]))
 	kind := r.schema.Columns[i].Type.Kind
 	switch {
-	case kind == record.String:
+	case kind == record.String, errors.Is(f.err, convert.ErrChanged):
 		return f.err
 	case len(text) > 1 && (text[0] == '"' || text[0] == '\'') && text[len(text)-1] == text[0] && cell.N&Quoted == 0:
 		return fmt.Errorf("%w. If quotes enclose the values, %s", f.err, r.layout.remedy(text[0]))

@@ -32,13 +32,15 @@ type builder struct {
 // builder returns a builder for the rows of a file with the given layout. f is nil for messages.
 func (s *Source) builder(schema *record.Schema, l *Layout, f plugin.File) (*builder, error) {
 	b := &builder{schema: schema, charset: s.Charset, null: s.Null, grid: newGrid(l.Width)}
-	for _, c := range schema.Columns {
-		i := slices.Index(s.Cells, c.Name)
+	for i, c := range schema.Columns {
+		if i >= len(s.Cells) || s.Cells[i] != c.Name {
+			i = slices.Index(s.Cells, c.Name)
+		}
 		if i < 0 {
 			return nil, fmt.Errorf("no column %q among those of the rows: %q", c.Name, s.Cells)
 		}
 		if i = l.Fields[i]; i >= 0 {
-			b.columns = append(b.columns, newColumn(c.Name, c.Type, l.Rules, s.Values))
+			b.columns = append(b.columns, newColumn(c.Name, c.Type, l.Rules, s.Values.Field(c.Name)))
 			if c.Type.Kind != record.String || !s.keepsStrings {
 				b.nullable = append(b.nullable, i)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/codec/blocks"
 	"seikan/engine/convert"
 	"seikan/engine/record"
 )
@@ -79,6 +80,9 @@ func (c *base) text(b *block, row int, cell Cell) (s []byte, ok bool) {
 		}
 		s = c.scratch
 	}
+	if c.typ.Kind == record.String && c.opts.Strictness != convert.Lenient {
+		return s, cell.N != 0
+	}
 	if cell.N&Quoted == 0 || c.rules.QuotedBlankIsNull && c.typ.Kind != record.String && c.typ.Kind != record.Bytes {
 		return s, !convert.Blank(s)
 	}
@@ -90,6 +94,17 @@ func plain(data []byte, cell Cell) bool {
 	return cell.N-1 < length && data[cell.From] > ' '
 }
 
+// form returns what the file says about the type of a cell.
+func (c *base) form(cell Cell) convert.Form {
+	switch {
+	case !c.rules.JSON:
+		return convert.Untyped
+	case cell.N&Quoted != 0:
+		return convert.Text
+	}
+	return convert.Typed
+}
+
 func (c *base) wrong(b *block, row int, s []byte) {
 	b.Fail(row, c.name, convert.Wrong(s, c.typ, c.opts.Expected(c.typ)))
 }
@@ -97,27 +112,25 @@ func (c *base) wrong(b *block, row int, s []byte) {
 // fixed is a column of fixed-width values.
 type fixed[T any] struct {
 	base
-	values  []T
-	rowHint int // number of rows to allocate memory for
-	parse   func(s []byte) (T, bool)
-	inText  func(s []byte) (T, bool) // parses JSON strings if they are written in another way than JSON numbers, or nil
+	values    []T
+	rowHint   int // number of rows to allocate memory for
+	parse     func(s []byte) (T, bool)
+	usual     usualCells[T]         // may be nil
+	canonical func(s []byte) []byte // see convert.Options.Canonical
 }
 
-// written makes c read numbers in the job's own notation, if it has one.
-func (c *fixed[T]) written() *fixed[T] {
-	switch own := c.opts.Canonical(c.typ); {
-	case own == nil:
-	case c.rules.JSON:
-		c.inText = canonical(own, c.parse)
-	default:
-		c.parse = canonical(own, c.parse)
+// newFixed returns a column whose values are parsed from the usual notation.
+func newFixed[T any](b base, parse func([]byte) (T, bool), usual usualCells[T]) *fixed[T] {
+	c := &fixed[T]{base: b, parse: parse, canonical: b.opts.Canonical(b.typ)}
+	if c.canonical == nil && !b.opts.HasNull() {
+		c.usual = usual
 	}
 	return c
 }
 
 func (c *fixed[T]) room(rows int) []T {
 	if c.values == nil {
-		c.values = unzeroed[T](c.rowHint)
+		c.values = blocks.Unzeroed[T](c.rowHint)
 	}
 	c.rows += rows
 	c.values = slices.Grow(c.values, rows)[:c.rows]
@@ -128,49 +141,52 @@ func (c *fixed[T]) add(b *block, col int) {
 	start := c.rows
 	out := c.room(b.Rows)
 	cells := b.Cells[col*b.Max:][:len(out)]
-	quotes := uint32(Quoted) // which do not matter, unless texts are written in another way
-	if c.inText != nil {
-		quotes = 0
-	}
-	for i, cell := range cells {
-		if n := cell.N &^ quotes; plain(b.data, Cell{cell.From, n}) {
-			if v, ok := c.parse(b.data[cell.From : cell.From+n]); ok {
-				out[i] = v
-				continue
+	for i := 0; i < len(cells); i++ {
+		if c.usual != nil {
+			if i += c.usual(out[i:], cells[i:], b.data); i == len(cells) {
+				break
 			}
 		}
-		c.addSlow(b, out, i, start, cell)
+		var ok bool
+		if out[i], ok = c.value(b, i, cells[i]); !ok {
+			c.null(start + i)
+		}
 	}
 }
 
-// addSlow handles a cell that is null, quoted or invalid.
-func (c *fixed[T]) addSlow(b *block, out []T, i, start int, cell Cell) {
-	parse := c.parse
-	if c.inText != nil && cell.N&Quoted != 0 {
-		parse = c.inText
+// value converts any cell. It returns false if the cell is null or was rejected.
+func (c *fixed[T]) value(b *block, row int, cell Cell) (zero T, _ bool) {
+	s, ok := c.text(b, row, cell)
+	if !ok || c.opts.IsNull(s) {
+		return zero, false
 	}
-	if s, ok := c.text(b, i, cell); ok {
-		v, ok := parse(s)
-		if trimmed := bytes.TrimSpace(s); !ok && len(trimmed) > 0 {
-			if v, ok = parse(trimmed); !ok && c.typ.Kind.Numeric() && !c.rules.JSON {
-				v, ok = parse(signFirst(whole(trimmed, c.typ.Kind)))
-			} else if !ok && c.typ.Kind == record.Timestamp && len(trimmed) <= len("2024-12-31") { // a day is its midnight
-				v, ok = parse(append(bytes.Clone(trimmed), " 00:00:00"...))
-			} else if !ok && c.typ.Kind == record.TimestampTZ {
-				v, ok = parse(joinZone(trimmed))
-			}
+	form, usual := c.form(cell), s
+	parse := func(text []byte) (T, bool) {
+		if usual = text; c.canonical != nil && (form != convert.Typed || c.typ.Kind.Temporal()) {
+			usual = c.canonical(text)
 		}
-		if ok {
-			out[i] = v
-			return
-		}
-		if len(b.null) == 0 || cell.N&Quoted != 0 || !bytes.Equal(bytes.TrimSpace(s), b.null) { // with blanks around it
-			c.wrong(b, i, s)
+		return c.parse(usual)
+	}
+	v, ok := parse(s)
+	if !ok && c.opts.Strictness != convert.Literal && len(bytes.TrimSpace(s)) > 0 {
+		trimmed := bytes.TrimSpace(s)
+		if v, ok = parse(trimmed); !ok && c.typ.Kind.Numeric() && !c.rules.JSON {
+			v, ok = parse(signFirst(whole(trimmed, c.typ.Kind)))
+		} else if !ok && c.typ.Kind == record.Timestamp && len(trimmed) <= len("2024-12-31") { // a day is its midnight
+			v, ok = parse(append(bytes.Clone(trimmed), " 00:00:00"...))
+		} else if !ok && c.typ.Kind == record.TimestampTZ {
+			v, ok = parse(joinZone(trimmed))
 		}
 	}
-	var zero T
-	out[i] = zero
-	c.null(start + i)
+	switch {
+	case ok && c.opts.Strictness.Allows(&c.typ, usual, form):
+		return v, true
+	case ok:
+		b.Fail(row, c.name, convert.Changed(s, c.typ))
+	case len(b.null) == 0 || cell.N&Quoted != 0 || !bytes.Equal(bytes.TrimSpace(s), b.null): // with blanks around it
+		c.wrong(b, row, s)
+	}
+	return zero, false
 }
 
 // joinZone returns an instant such as 2024-12-31 23:59:58 +0100, or one that ends with UTC, without the blank.
@@ -215,54 +231,6 @@ func (c *fixed[T]) build() arrow.Array {
 	return c.data(nil, memory.NewBufferBytes(raw))
 }
 
-// ints is a column of integers.
-type ints[T int8 | int16 | int32 | int64] struct{ fixed[T] }
-
-func (c *ints[T]) add(b *block, col int) {
-	start := c.rows
-	out := c.room(b.Rows)
-	cells := b.Cells[col*b.Max:][:len(out)]
-	data := b.data
-	for i, cell := range cells {
-		if n := cell.N; n-1 < 18 {
-			var v uint64
-			for _, d := range data[cell.From : cell.From+n] {
-				if d -= '0'; d > 9 {
-					goto addSlow
-				}
-				v = v*10 + uint64(d)
-			}
-			if w := T(v); uint64(w) == v && w >= 0 {
-				out[i] = w
-				continue
-			}
-		}
-	addSlow:
-		c.addSlow(b, out, i, start, cell)
-	}
-}
-
-// decimals is a column of DECIMAL.
-type decimals struct {
-	fixed[decimal128.Num]
-	precision, scale int
-}
-
-func (c *decimals) add(b *block, col int) {
-	start := c.rows
-	out := c.room(b.Rows)
-	cells := b.Cells[col*b.Max:][:len(out)]
-	for i, cell := range cells {
-		if plain(b.data, cell) {
-			if v, ok := convert.ParseDecimal(b.data[cell.From:cell.From+cell.N], c.precision, c.scale); ok {
-				out[i] = v
-				continue
-			}
-		}
-		c.addSlow(b, out, i, start, cell)
-	}
-}
-
 // newColumn returns the column for a type.
 func newColumn(name string, t record.Type, rules *Rules, opts convert.Options) column {
 	b := base{name: name, typ: t, rules: rules, opts: opts}
@@ -276,20 +244,15 @@ func newColumn(name string, t record.Type, rules *Rules, opts convert.Options) c
 	case record.BigInt:
 		return newInts[int64](b)
 	case record.Float:
-		return (&fixed[float32]{base: b, parse: convert.ParseFloat}).written()
+		return newFixed(b, convert.ParseFloat, nil)
 	case record.Double:
-		return (&fixed[float64]{base: b, parse: convert.ParseDouble}).written()
+		return newFixed(b, convert.ParseDouble, usualDoubles(rules, opts.Strictness))
 	case record.Decimal:
-		parse := func(s []byte) (decimal128.Num, bool) { return convert.ParseDecimal(s, t.Precision, t.Scale) }
-		column := (&fixed[decimal128.Num]{base: b, parse: parse}).written()
-		if opts.Canonical(t) != nil && !rules.JSON {
-			return column
-		}
-		return &decimals{*column, t.Precision, t.Scale}
+		return newFixed(b, func(s []byte) (decimal128.Num, bool) { return convert.ParseDecimal(s, t.Precision, t.Scale) }, usualDecimals(rules, t))
 	case record.Date:
-		return &fixed[int32]{base: b, parse: canonical(opts.Canonical(t), convert.ParseDate)}
+		return newFixed(b, convert.ParseDate, usualDates)
 	case record.Timestamp, record.TimestampTZ:
-		return &fixed[int64]{base: b, parse: canonical(opts.Canonical(t), func(s []byte) (int64, bool) { return convert.ParseTimestamp(s, t) })}
+		return newFixed(b, func(s []byte) (int64, bool) { return convert.ParseTimestamp(s, t) }, usualTimestamps(t))
 	case record.String:
 		return &texts{base: b}
 	}
@@ -298,21 +261,13 @@ func newColumn(name string, t record.Type, rules *Rules, opts convert.Options) c
 		out.append = convert.JSONPart(t, opts)
 	} else {
 		out.append = convert.Appender(t, opts)
-		out.truths = t.Kind == record.Boolean && opts.Canonical(t) == nil
+		out.truths = t.Kind == record.Boolean && opts.Canonical(t) == nil && opts.Strictness != convert.Literal
 	}
 	return out
 }
 
-// canonical converts text in the job's own format before it is parsed. convert is nil if there is no such format.
-func canonical[T any](convert func([]byte) []byte, parse func([]byte) (T, bool)) func([]byte) (T, bool) {
-	if convert == nil {
-		return parse
-	}
-	return func(s []byte) (T, bool) { return parse(convert(s)) }
-}
-
 func newInts[T int8 | int16 | int32 | int64](b base) column {
-	return &ints[T]{*(&fixed[T]{base: b, parse: parseInt[T](b.rules)}).written()}
+	return newFixed(b, parseInt[T](b.rules), usualInts[T](b.rules))
 }
 
 func parseInt[T int8 | int16 | int32 | int64](rules *Rules) func(s []byte) (T, bool) {

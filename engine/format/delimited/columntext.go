@@ -3,12 +3,14 @@ package delimited
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/codec/blocks"
 	"seikan/engine/convert"
 	"seikan/engine/record"
 )
@@ -24,24 +26,31 @@ type texts struct {
 func (c *texts) add(b *block, col int) {
 	if c.offsets == nil {
 		c.offsets = make([]int32, 1, c.rowHint+1)
-		c.values = unzeroed[byte](c.byteHint)
+		c.values = blocks.Unzeroed[byte](c.byteHint)
 	}
 	start := c.rows
 	c.rows += b.Rows
-	values, offsets, json := c.values, c.offsets, c.rules.JSON
-	for i, cell := range b.Cells[col*b.Max:][:b.Rows] {
-		if cell.N&(Quoted|Escaped) == Quoted || plain(b.data, cell) && !json {
-			values = append(values, b.data[cell.From:cell.From+cell.N&length]...)
-		} else if s, ok := c.text(b, i, cell); !ok {
+	c.offsets = slices.Grow(c.offsets, b.Rows)[:c.rows+1]
+	values, ends, json, cells := c.values, c.offsets[start+1:], c.rules.JSON, b.Cells[col*b.Max:][:b.Rows]
+	for i := 0; i < len(cells); i++ {
+		var n int
+		values, n = usualTexts(values, ends[i:], cells[i:], b.data, json)
+		if i += n; i == len(cells) {
+			break
+		}
+		cell := cells[i]
+		if s, ok := c.text(b, i, cell); !ok {
 			c.null(start + i)
 		} else if json && cell.N&Quoted == 0 {
-			values, _ = convert.JSONScalar(values, s, c.typ)
+			if values, _ = convert.JSONScalar(values, s, c.typ); c.opts.Strictness == convert.Literal {
+				b.Fail(i, c.name, fmt.Errorf("%.60s is not a JSON string", s))
+			}
 		} else {
 			values = append(values, s...)
 		}
-		offsets = append(offsets, int32(len(values)))
+		ends[i] = int32(len(values))
 	}
-	c.values, c.offsets = values, offsets
+	c.values = values
 	if b.valid {
 		return
 	}
@@ -92,7 +101,7 @@ func (c *built) addCell(b *block, i int, cell Cell) {
 		switch {
 		case c.truths:
 			s = truth(s)
-		case c.typ.Kind == record.Time && len(s) > 1 && s[1] == ':': // 9:05
+		case c.typ.Kind == record.Time && c.opts.Strictness != convert.Literal && len(s) > 1 && s[1] == ':': // 9:05
 			s = append([]byte{'0'}, s...)
 		}
 	} else {

@@ -3,6 +3,7 @@ package delimited
 import (
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
@@ -10,16 +11,16 @@ import (
 )
 
 // Check implements plugin.RowChecker.
-func (w *Writing) Check(b *record.Batch) (map[int]error, string) {
-	warning := ""
+func (w *Writing) Check(b *record.Batch) (map[int]error, []string) {
+	warnings := []string{w.fractions.warning(b)}
 	if w.Warn != nil {
-		warning = w.Warn(b)
+		warnings = append(warnings, w.Warn(b))
 	}
 	bad := w.Charset.Check(b)
 	if w.Reject != nil {
 		bad = joined(bad, w.Reject(b))
 	}
-	return bad, warning
+	return bad, slices.DeleteFunc(warnings, func(text string) bool { return text == "" })
 }
 
 // joined returns the errors of both maps. It may change the first one.

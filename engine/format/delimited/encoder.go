@@ -7,6 +7,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/codec/blocks"
 	"seikan/engine/record"
 )
 
@@ -22,29 +25,63 @@ var chunks = sync.Pool{New: func() any {
 // RowPrinter appends the text of a row to dst.
 type RowPrinter func(dst []byte, row int) []byte
 
-// Join returns a printer for the cells of a row, separated by delim.
-func Join(cells []RowPrinter, delim string) RowPrinter {
-	if len(delim) == 1 {
-		d := delim[0]
-		return func(dst []byte, row int) []byte {
-			for i, cell := range cells {
-				if i > 0 {
-					dst = append(dst, d)
-				}
-				dst = cell(dst, row)
-			}
-			return dst
-		}
+// Part is one value of a row. Either Print or Texts is set.
+type Part struct {
+	Print RowPrinter
+	Texts *array.String // written as they are; null must be empty
+}
+
+// Join returns a printer for the parts of a row, separated by delim.
+func Join(parts []Part, delim string) RowPrinter {
+	around := make([]string, len(parts)+1)
+	for i := 1; i < len(parts); i++ {
+		around[i] = delim
 	}
+	return Interleave(parts, around)
+}
+
+// Interleave returns a printer for the parts of a row. around has the text before each of them, and that after the last one.
+func Interleave(parts []Part, around []string) RowPrinter {
+	type step struct {
+		before  [blocks.Slack]byte
+		length  int // of before
+		print   RowPrinter
+		texts   []byte
+		offsets []int32
+	}
+	var steps []step
+	for i, p := range parts {
+		s, before := step{print: p.Print}, around[i]
+		if len(before) > len(s.before) {
+			steps = append(steps, step{print: func(dst []byte, _ int) []byte { return append(dst, before...) }})
+		} else {
+			s.length = copy(s.before[:], before)
+		}
+		if p.Texts != nil && p.Texts.Len() > 0 {
+			s.texts, s.offsets = TextBuffers(p.Texts)
+		}
+		steps = append(steps, s)
+	}
+	last := around[len(parts)]
 	return func(dst []byte, row int) []byte {
-		for i, cell := range cells {
-			if i > 0 {
-				dst = append(dst, delim...)
+		for i := range steps {
+			s := &steps[i]
+			if dst = blocks.Append(dst, s.before[:], 0, s.length); s.print != nil {
+				dst = s.print(dst, row)
+			} else {
+				dst = blocks.Append(dst, s.texts, int(s.offsets[row]), int(s.offsets[row+1]))
 			}
-			dst = cell(dst, row)
 		}
-		return dst
+		return append(dst, last...)
 	}
+}
+
+// TextBuffers returns the memory of a column that has rows. Value i is data[offsets[i]:offsets[i+1]].
+func TextBuffers(texts *array.String) (data []byte, offsets []int32) {
+	if b := texts.Data().Buffers()[2]; b != nil {
+		data = b.Bytes()
+	}
+	return data, texts.ValueOffsets()
 }
 
 // Encoder is a plugin.FileEncoder for rows separated by a delimiter.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/convert"
 	"seikan/engine/format/header"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -42,6 +43,7 @@ type Fields struct {
 	ownNumbers bool // the job says how numbers are written
 	// Escaped are the rules for files in which \" is a quote inside a quoted field, or nil if such files are not recognized.
 	Escaped *Rules
+	strict  bool   // fields that the schema lacks are errors
 	anyNull bool   // the job does not say how null is written
 	end     []byte // see Source.End
 	folder  *header.Folder
@@ -53,7 +55,7 @@ var usual = []string{",", ";", "\t", "|", "\x01", " "}
 // FindFields makes the source find the columns in each file by its header and its first rows. scanner returns the
 // scanner for a delimiter.
 func (s *Source) FindFields(opts *option.Values, scanner func(delim string) Splitter) {
-	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), anyNull: s.guessed, end: s.End,
+	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), strict: s.Values.Strictness != convert.Lenient, anyNull: s.guessed, end: s.End,
 		ownNumbers: s.Values.Canonical(record.Of(record.Double)) != nil}
 	for _, c := range s.Rows.Columns {
 		if c.Type.Kind.Numeric() {
@@ -79,6 +81,7 @@ type found struct {
 	scanner  Splitter
 	width    int  // number of fields that all rows have, or 0 if they differ
 	fits     bool // the first row has as many fields as there are columns, and most others, too
+	surplus  bool // a row has a value after the last column
 	rowNames bool // rows have one field more than the header
 }
 
@@ -87,6 +90,9 @@ func (f *found) named() bool { return f.Header != nil && len(f.Missing) == 0 }
 
 // look changes the layout of a file to what its first rows show.
 func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
+	if at, _ := FindEnd(h.Text, c.end); at < 0 && h.Grows { // the header may be cut off
+		return ErrShortHead
+	}
 	m, err := c.match(h, l)
 	if err != nil {
 		return err
@@ -113,7 +119,28 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 	if m.Doubt != nil {
 		l.Note("doubt", header.DoubtText, "file", h.File.Name(), "row", strings.Join(m.Doubt, ", "))
 	}
-	return c.complete(ctx, h.File, &m, l)
+	if err := c.complete(ctx, h.File, &m, l); err != nil || !c.strict || m.rowNames {
+		return err
+	}
+	return l.findUnread()
+}
+
+// findUnread sets Unnamed, and fails if the header has a name that the schema lacks.
+func (l *Layout) findUnread() error {
+	read := map[int]bool{}
+	for _, field := range l.Fields {
+		read[field] = true
+	}
+	for field, name := range l.Header {
+		switch {
+		case read[field]:
+		case strings.TrimSpace(name) != "":
+			return convert.UnknownField(name, false)
+		default:
+			l.Unnamed = append(l.Unnamed, field)
+		}
+	}
+	return nil
 }
 
 // match finds the delimiter and the columns of a file.
@@ -191,6 +218,7 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (found, error) {
 	}
 	m, err := header.Find(c.Columns, sample, c.Mode)
 	f := found{Match: m, scanner: s, width: max(width, 0), fits: fit > 0 && fit >= rest}
+	f.surplus = slices.ContainsFunc(sample.Rows, func(row []string) bool { return strings.Join(row[min(len(row), len(c.Columns)):], "") != "" })
 	if err == nil && len(rows) > m.Skip && !slices.ContainsFunc(rows, func(row []byte) bool { return len(row) > 0 && row[0] != '"' }) {
 		f.rowNames = f.RowNames(sample.Rows[m.Skip:]) // R puts them in quotes, like the header
 	}
@@ -249,6 +277,13 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *found, l *Layou
 	missing := m.Missing
 	if m.Header == nil && m.width > 0 && m.width < len(c.Columns) { // all rows are too short
 		missing = c.Columns[m.width:]
+	}
+	if lines, ok := m.scanner.(*Lines); m.Header == nil && m.surplus && !c.strict && (!ok || lines.Quote == 0) {
+		if m.width > 0 {
+			l.Width = m.width
+			l.Note("surplus", "the lines have more fields than the schema has columns; only the first ones are read", "file", f.Name(), "fields", m.width)
+		}
+		l.Whole = m.width == 0 // a short first piece might not show that the rows differ
 	}
 	if len(missing) == 0 {
 		return nil

@@ -19,18 +19,27 @@ var (
 		Doc: "How many rows to leave out at the start of every file."}
 	EnableHeader = option.Option{Key: "enable_header_write", Main: true, Type: option.Bool, Default: false,
 		Doc: "Whether the first row of every file holds the names of the columns written."}
+	NestedFormat = option.Option{Key: "nested_format", Type: option.Enum, Default: "DELIMITED", Choices: []string{"DELIMITED", "JSON"},
+		Doc: "csv and text: how arrays, maps and rows are written. DELIMITED separates their parts by control characters, as Hive does, and cannot tell null from an empty part."}
 	Encoding = option.Option{Key: "encoding", Type: option.String, Default: "UTF-8",
 		Doc: "The files' character set, by its IANA or Java name: UTF-8, GBK, ISO-8859-1, UTF-16LE, …", Example: "GBK"}
 )
 
 // ReadOptions returns the options of csv and text sources.
 func ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, NullInStrings, Encoding)
+	return append(convert.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, NullInStrings, NestedFormat, Encoding)
 }
 
 // WriteOptions returns the options of csv and text sinks.
 func WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), FieldDelimiter, RowDelimiter, EnableHeader, Encoding)
+	return append(convert.FormatOptions(), FieldDelimiter, RowDelimiter, EnableHeader, NestedFormat, Encoding)
+}
+
+func nesting(opts *option.Values) convert.Nesting {
+	if opts.String(NestedFormat.Key) == "JSON" {
+		return convert.JSON
+	}
+	return convert.Levels
 }
 
 // NewSource checks ReadOptions. The caller must set the Scanner of the result and, if needed, Rules.
@@ -39,7 +48,7 @@ func NewSource(opts *option.Values, declared *record.Schema, columns []string) (
 	if err != nil {
 		return nil, err
 	}
-	values.Nested = convert.Levels
+	values.Nested = nesting(opts)
 	charset, err := CharsetOption(opts)
 	if err != nil {
 		return nil, err
@@ -65,6 +74,8 @@ type Writing struct {
 	// Warn and Reject are the parts of plugin.RowChecker that depend on the format. They may be nil.
 	Warn   func(b *record.Batch) string
 	Reject func(b *record.Batch) map[int]error
+
+	fractions cutFractions
 }
 
 // NewWriting checks WriteOptions, and whether files support the schema. The caller must set Header and Bind, and use
@@ -74,12 +85,12 @@ func NewWriting(format plugin.Format, opts *option.Values, schema *record.Schema
 	if err != nil {
 		return nil, values, err
 	}
-	values.Nested = convert.Levels
+	values.Nested = nesting(opts)
 	charset, err := CharsetOption(opts)
 	if err != nil {
 		return nil, values, err
 	}
-	w := &Writing{Suffix: format.Suffix(), Charset: charset, RowDelimiter: control(opts.String(RowDelimiter.Key))}
+	w := &Writing{fractions: cutFractionsOf(opts), Suffix: format.Suffix(), Charset: charset, RowDelimiter: control(opts.String(RowDelimiter.Key))}
 	return w, values, Supported(schema, values)
 }
 

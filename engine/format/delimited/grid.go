@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"seikan/engine/convert"
 )
 
 // Cell is the position of a value's text in a block: N bytes at offset From. The zero Cell is null.
@@ -81,6 +83,17 @@ func (g *Grid) Stop(at int, err error) { g.stop = &stop{at, err} }
 
 // FailWidth rejects the row that is being added, because it has too few or too many fields.
 func (g *Grid) FailWidth() { g.Fail(g.Rows, "", errFields) }
+
+// rejectValues rejects the rows that have a value in one of some fields.
+func (g *Grid) rejectValues(fields []int) {
+	for _, c := range fields {
+		for row, cell := range g.Cells[c*g.Max:][:g.Rows] {
+			if cell.N&length != 0 {
+				g.Fail(row, "", convert.UnknownField(fmt.Sprint(c+1), false))
+			}
+		}
+	}
+}
 
 // FailRow counts the row in bytes [from, to) and rejects it.
 func (g *Grid) FailRow(from, to int, err error) {

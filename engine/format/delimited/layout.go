@@ -20,7 +20,11 @@ type Head struct {
 	Skipped [][]byte // the last rows that were left out
 	Text    []byte   // begins with a row
 	Last    bool     // nothing follows Text in the file
+	Grows   bool     // see ErrShortHead
 }
+
+// ErrShortHead is what Source.Look returns to be called again with more text, if the Head grows.
+var ErrShortHead = errors.New("the start of the file is too short")
 
 // Layout says how to read the rows of a file.
 type Layout struct {
@@ -29,6 +33,7 @@ type Layout struct {
 	Fields  []int    // index of the field for each of Source.Cells, or -1 if the file does not have it
 	Width   int      // number of fields in a row
 	Header  []string // names of the fields, if the columns are read by name
+	Unnamed []int    // fields that must be empty, because no column gets them
 	Skip    int      // bytes of Head.Text before the first row of data
 	Whole   bool     // the file cannot be cut
 	Notes   []Note
@@ -73,15 +78,23 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 			return nil, fmt.Errorf("reading %s: %w", f.Name(), err)
 		}
 	}
-	head.Skipped, head.Text, head.Last = skipped, in.data(), in.eof
+
 	l := s.byPosition()
 	look := s.Look
 	if s.Fields != nil {
 		look = s.Fields.look
 	}
-	if look != nil {
-		if err := look(ctx, head, l); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+	for look != nil {
+		head.Skipped, head.Text, head.Last, head.Grows = skipped, in.data(), in.eof, !in.eof && !in.full()
+		err := look(ctx, head, l)
+		if err == nil {
+			break
+		}
+		if err != ErrShortHead {
+			return nil, plugin.Permanent(plugin.Mismatch(fmt.Errorf("%s: %w", f.Name(), err)))
+		}
+		if err := in.fill(); err != nil {
+			return nil, fmt.Errorf("reading %s: %w", f.Name(), err)
 		}
 	}
 	in.consumeRows(l.Skip)

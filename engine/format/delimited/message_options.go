@@ -44,7 +44,7 @@ func NewMessages(opts *option.Values, declared *record.Schema) (*Messages, error
 	}
 	values.Nested = convert.Levels
 	return &Messages{Rows: declared, Cells: len(declared.Columns) + 1, Values: values, Charset: charset,
-		Null: []byte(cmp.Or(opts.String(NullFormat.Key), HiveNull))}, Supported(declared, values)
+		Null: []byte(cmp.Or(opts.String(NullFormat.Key), HiveNull))}, cmp.Or(Supported(declared, values), convert.CheckColumnFormats(opts, declared))
 }
 
 // NewMessageWriting checks MessageWriteOptions. The caller must set Bind, and use the returned options to print values.
@@ -58,7 +58,7 @@ func NewMessageWriting(opts *option.Values, schema *record.Schema) (*MessageWrit
 	if err != nil {
 		return nil, values, err
 	}
-	return &MessageWriting{Charset: charset}, values, Supported(schema, values)
+	return &MessageWriting{Charset: charset, fractions: cutFractionsOf(opts)}, values, Supported(schema, values)
 }
 
 // Width checks the number of fields in messages. Fields may be missing at the end, since older messages often lack new ones.

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/text/transform"
 
+	"seikan/engine/codec/blocks"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -20,7 +21,8 @@ type MessageWriting struct {
 	Warn func(b *record.Batch) string
 	Log  *slog.Logger
 
-	warned plugin.Once
+	fractions cutFractions
+	warned    plugin.Once
 }
 
 // Encoder implements plugin.MessageWriting.
@@ -46,13 +48,16 @@ func (e *messageEncoder) Encode(_ context.Context, b *record.Batch, messages []p
 	if e.Reject != nil {
 		bad = joined(bad, e.Reject(b))
 	}
+	if text := e.fractions.warning(b); text != "" {
+		e.warned.Warn(e.Log, text, text)
+	}
 	if e.Warn != nil {
 		if text := e.Warn(b); text != "" {
 			e.warned.Warn(e.Log, "text", text)
 		}
 	}
 	rows, print := b.Rows(), e.Bind(b)
-	text := unzeroed[byte](rows * max(e.size+e.size/8, 64))
+	text := blocks.Unzeroed[byte](rows * max(e.size+e.size/8, 64))
 	e.ends = e.ends[:0]
 	for row := range rows {
 		switch {

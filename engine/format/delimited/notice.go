@@ -55,10 +55,10 @@ func (c *Fields) notice(h Head, l *Layout) {
 		all = all || inQuotes == len(fields)
 	}
 	note := func(kind, text string) { l.Note(kind, text, "file", h.File.Name()) }
-	if commas && groups && !c.ownNumbers {
+	if commas && groups && !c.ownNumbers && !c.strict {
 		note("point", `some numbers have decimal commas, but 1.234 is read as 1.234, not as 1234; if points separate thousands, set decimal_separator = "," and thousands_separator = "."`)
 	}
-	if null && c.anyNull {
+	if null && c.anyNull && !c.strict {
 		note("NULL", "the text NULL is read as text; if it stands for null, set null_format = NULL")
 	}
 	if all || quotes > 1 && quotes == len(rows) {

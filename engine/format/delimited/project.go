@@ -1,6 +1,7 @@
 package delimited
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -19,7 +20,7 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o c
 		declared = &record.Schema{Columns: []record.Column{{Name: Content, Type: record.Of(record.String)}}}
 		declared.Freeze()
 	}
-	if err := Supported(declared, o); err != nil {
+	if err := cmp.Or(Supported(declared, o), convert.CheckColumnFormats(opts, declared)); err != nil {
 		return nil, nil, err
 	}
 	cells = declared.Names()

@@ -2,154 +2,133 @@ package delimited
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"seikan/engine/conf"
 	"seikan/engine/format/infer"
+	"seikan/engine/option"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
-// ReadHead returns the start of a file, up to size bytes in UTF-8, and its character set. Without a byte order mark,
-// the bytes of its letters tell that. Text is nil if the file is no text.
-func ReadHead(ctx context.Context, f plugin.File, size int) (Head, *Charset, error) {
-	h, charset, err := readHead(ctx, f, nil, size)
-	if err != nil || charset.recodes() || utf8.Valid(h.whole()) {
-		return h, charset, err
-	}
-	if charset, err = FindCharset(foreignCharset(h.Text)); err != nil {
-		return h, charset, err
-	}
-	return readHead(ctx, f, charset, size)
-}
-
-func readHead(ctx context.Context, f plugin.File, c *Charset, size int) (Head, *Charset, error) {
-	in, err := openInput(ctx, f, c, -1, size)
+// ReadHead returns the start of a file in UTF-8, as long as necessary to be enough, and its character set: that of the options or of a
+// byte order mark. Text is nil if the file is no text.
+func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough func(Head) bool) (Head, *Charset, error) {
+	c, err := CharsetOption(opts)
 	if err != nil {
 		return Head{}, nil, err
 	}
+	in, err := openInput(ctx, f, c, -1, headSize)
+	if err != nil {
+		return Head{}, nil, err
+	}
+	defer in.close.Close()
 	in.findLineEnds()
-	h := Head{File: f, Text: in.data(), Last: in.eof}
-	if bytes.IndexByte(h.Text, 0) >= 0 {
-		h.Text = nil
-	}
-	return h, in.charset, in.close.Close()
-}
-
-// whole returns the text without a last line that may be cut.
-func (h *Head) whole() []byte {
-	if h.Last {
-		return h.Text
-	}
-	return h.Text[:bytes.LastIndexByte(h.Text, '\n')+1]
-}
-
-// foreignCharset returns the character set of a text that is not in UTF-8. Chinese characters have two bytes in GBK,
-// nearly always both above 0x80, while letters with accents in windows-1252 stand alone.
-func foreignCharset(text []byte) string {
-	pairs, alone := 0, 0
-	for i := 0; i < len(text); i++ {
-		if text[i] < utf8.RuneSelf {
-			continue
+	for {
+		h := Head{File: f, Text: in.data(), Last: in.eof}
+		if bytes.IndexByte(h.Text, 0) >= 0 {
+			return Head{File: f}, in.charset, nil
 		}
-		if i+1 < len(text) && text[i+1] >= utf8.RuneSelf {
-			pairs++
-			i++
-		} else {
-			alone++
+		if h.Last || in.full() || enough(h) {
+			if !opts.Given(Encoding.Key) && !utf8.Valid(wholeRunes(h.Text, h.Last)) {
+				err = fmt.Errorf("%s: %w", f.Name(), ErrNotUTF8)
+			}
+			return h, in.charset, err
+		}
+		if err := in.fill(); err != nil {
+			return Head{}, nil, err
 		}
 	}
-	if pairs > 4*alone {
-		return "GBK"
-	}
-	return "windows-1252"
 }
 
 // Recognize finds out how to read a file with one row per line. It returns nil if the file is no text. Without a
-// delimiter, the file has one column.
-func Recognize(ctx context.Context, f plugin.File) (*plugin.Recognized, error) {
-	h, charset, err := ReadHead(ctx, f, headSize)
+// delimiter, the file has one column. given has the delimiter, if the user has set one, and the quotes.
+func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Lines) (*plugin.Recognized, error) {
+	wanted := GivenHeader(opts)
+	given.End = endOption(opts)
+	h, charset, err := ReadHead(ctx, f, opts, func(h Head) bool {
+		return bytes.Count(h.Text, []byte(cmp.Or(string(given.End), "\n"))) > wanted.Skip+5
+	})
 	if err != nil || h.Text == nil {
 		return nil, err
 	}
-	r := &plugin.Recognized{Untyped: true, Encoding: charset.Name()}
-	delim, rows := h.fields()
-	separator := 0
-	if len(rows) > 0 && separatorLine([][]byte{[]byte(strings.Join(rows[0], delim))}) {
-		separator = 1
+	delim, rows, err := h.fields(given, 100+max(wanted.Skip, 0))
+	if err != nil {
+		return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 	}
-	head := infer.FindHeader(rows[separator:])
+	if len(rows) > 0 && separatorLine([][]byte{[]byte(strings.Join(rows[0], delim))}) {
+		rows[0] = nil
+	}
+	head := infer.FindHeader(rows, wanted)
+	r := &plugin.Recognized{Encoding: charset.Name(), Columns: head.Names, Optional: head.Optional, Header: head.At + 1, Notes: head.Notes(f.Name(), rows, wanted)}
 	if len(head.Names) > 1 {
 		r.Delimiter = delim
-	}
-	for _, name := range head.Names {
-		r.Columns = append(r.Columns, record.Column{Name: name, Type: record.Of(record.String)})
 	}
 	if len(delim) > 0 && delim != "," {
 		r.Options = append(r.Options, conf.Entry(FieldDelimiter.Key, delim))
 	}
+	if head.First > 0 {
+		r.Options = append(r.Options, conf.Entry(SkipHeader.Key, head.First))
+	}
 	if head.At >= 0 {
-		r.Header = separator + head.At + 1
-	}
-	if skip := separator + head.First; skip > 0 {
-		r.Options = append(r.Options, conf.Entry(SkipHeader.Key, skip))
-	}
-	if charset.recodes() && !marked(charset) {
-		r.Options = append(r.Options, conf.Entry(Encoding.Key, charset.Name()))
-		r.Notes = append(r.Notes, fmt.Sprintf("%s is not in UTF-8. Its letters look like %s. If some of them are wrong, set %s.", f.Name(), charset.Name(), Encoding.Key))
+		r.Options = append(r.Options, conf.Entry(UseHeader.Key, true))
 	}
 	return r, nil
 }
 
-// marked reports whether readers recognize a character set by themselves.
-func marked(c *Charset) bool {
-	for _, m := range marks {
-		if m.name == c.name {
-			return true
-		}
+// GivenHeader returns what the options of a source say about the header.
+func GivenHeader(opts *option.Values) infer.Given {
+	given := infer.Given{Mode: HeaderMode(opts), Skip: -1}
+	if opts.Given(SkipHeader.Key) {
+		given.Skip = int(opts.Int(SkipHeader.Key))
 	}
-	return false
+	return given
 }
 
 // fields splits the first rows with the delimiter that fits best: the one that gives most rows the same number of
 // fields, and of several, the one that gives more fields. The delimiter is "" if none fits.
-func (h *Head) fields() (delim string, rows [][]string) {
-	const most = 100 // rows to look at
-
-	split := func(delim string) (rows [][]string) {
-		l := &Lines{Delim: []byte(delim), Quote: '"'}
-		g := newGrid(1)
-		g.Max = most
-		l.Scan(h.Text, h.Last, g)
-		for _, span := range g.Spans[:g.Rows] {
-			rows = append(rows, l.Split(h.Text[span.From:span.From+span.N]))
+func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ error) {
+	const maxFields = 20 * infer.MaxColumns // of all rows
+	split := func(delim string) (lines [][]byte, rows [][]string) {
+		l, g, fields := given, newGrid(1), 0
+		l.Delim = []byte(delim)
+		for text := h.Text; len(rows) < most && fields < maxFields; g.reset() {
+			g.Max = 1
+			n := l.Scan(text, h.Last, g)
+			if g.Rows == 0 {
+				break
+			}
+			line := text[g.Spans[0].From:][:g.Spans[0].N]
+			lines, rows, text = append(lines, line), append(rows, l.splitN(line, infer.MaxColumns+1)), text[n:]
+			fields += len(rows[len(rows)-1])
 		}
-		return rows
+		return lines, rows
 	}
+	delim = string(given.Delim)
 	best, width := 0.5, 1
 	for _, d := range usual {
-		if d == " " {
-			continue // texts have blanks, too
+		if d == " " || given.Delim != nil { // texts have blanks, too
+			continue
 		}
-		these := split(d)
+		lines, these := split(d)
 		if share, n := regular(these); n > 1 && (share > best || share == best && delim != "" && n > width) {
-			best, width, delim, rows = share, n, d, these
+			best, width, delim = share, n, d
+			if _, every := spaced(lines, &Lines{Delim: []byte(d)}); every {
+				delim += " "
+			}
 		}
 	}
-	if delim == "" {
-		return "", split("\x00")
+	switch _, rows = split(cmp.Or(delim, "\x00")); {
+	case len(rows) == 0 && !h.Last:
+		return "", nil, fmt.Errorf("the first row is longer than %d MiB", MaxRow>>20)
+	case slices.ContainsFunc(rows, func(row []string) bool { return len(row) > infer.MaxColumns }):
+		return "", nil, infer.ErrTooWide
 	}
-	var lines [][]byte
-	for _, row := range rows {
-		lines = append(lines, []byte(strings.Join(row, delim)))
-	}
-	if _, every := spaced(lines, &Lines{Delim: []byte(delim)}); every {
-		return delim + " ", split(delim + " ")
-	}
-	return delim, rows
+	return delim, rows, nil
 }
 
 // regular returns the most frequent number of fields, and the share of the rows that have it.

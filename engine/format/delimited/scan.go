@@ -2,7 +2,6 @@ package delimited
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"math/bits"
 )
@@ -46,28 +45,22 @@ func (l *Lines) Scan(data []byte, last bool, g *Grid) int {
 		return l.scanSlow(data, last, g)
 	}
 	var (
-		delim  = l.Delim[0]
-		delims = ones * uint64(delim)
-		n      = len(data)
-		row    = 0 // start of the row
-		start  = 0 // start of the field
-		cell   = g.Rows
-		end    = g.Columns*g.Max + g.Rows
-		i      = 0
+		delim = l.Delim[0]
+
+		n     = len(data)
+		row   = 0 // start of the row
+		start = 0 // start of the field
+		cell  = g.Rows
+		end   = g.Columns*g.Max + g.Rows
+		i     = 0
 	)
 	if q := l.Quote; q != 0 && n > 0 && data[0] == q {
 		goto quoted
 	}
 scan:
-	for i+8 <= n {
-		// Bytes that equal the delimiter or a line feed become zero in x or y. The usual test for zero bytes can also
-		// mark the byte after one, so each mark is checked.
-		w := binary.LittleEndian.Uint64(data[i:])
-		x, y := w^delims, w^(ones*'\n')
-		marks := ((x-ones)&^x | (y-ones)&^y) & highs
-		for marks != 0 {
-			k := i + bits.TrailingZeros64(marks)>>3
-			marks &= marks - 1
+	for i+markedBytes <= n {
+		for marks := separators64((*[markedBytes]byte)(data[i:]), delim); marks != 0; marks &= marks - 1 {
+			k := i + bits.TrailingZeros64(marks)
 			switch data[k] {
 			case delim:
 				if cell < end {
@@ -90,7 +83,7 @@ scan:
 				goto quoted
 			}
 		}
-		i += 8
+		i += markedBytes
 	}
 	for ; i < n; i++ {
 		switch data[i] {

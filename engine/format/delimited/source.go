@@ -290,6 +290,7 @@ func (r *reader) convert(ctx context.Context, data []byte) error {
 	}
 	if r.layout.Header != nil {
 		r.findHeaders(data)
+		r.grid.rejectValues(r.layout.Unnamed)
 	}
 	for _, row := range r.add(data) {
 		if r.grid.failed[row].err == errHeader {
@@ -315,7 +316,7 @@ func (r *reader) reject(ctx context.Context, row int, data []byte) error {
 	} else {
 		failed.err = r.advise(failed, row, data)
 	}
-	err = failed.at(place)
+	err = plugin.Mismatch(failed.at(place))
 	if r.task.Dirty == nil {
 		return plugin.Permanent(err)
 	}

@@ -1,6 +1,9 @@
 package delimited
 
-import "bytes"
+import (
+	"bytes"
+	"math"
+)
 
 // Splitter is a Scanner for rows with fields in order, which can also split a single row.
 type Splitter interface {
@@ -19,9 +22,12 @@ func (l *Lines) AnyWidth() Splitter {
 }
 
 // Split implements Splitter.
-func (l *Lines) Split(row []byte) []string {
+func (l *Lines) Split(row []byte) []string { return l.splitN(row, math.MaxInt) }
+
+// splitN returns the first n fields of a row.
+func (l *Lines) splitN(row []byte, n int) []string {
 	var fields []string
-	for start := 0; ; {
+	for start := 0; len(fields) < n; {
 		if l.Quote != 0 && start < len(row) && row[start] == l.Quote {
 			if c, next, state := l.quotedField(row, start, true); state == fieldClosed {
 				text := bytes.ReplaceAll(row[c.From:c.From+c.N&length], []byte{l.Quote, l.Quote}, []byte{l.Quote})
@@ -41,4 +47,5 @@ func (l *Lines) Split(row []byte) []string {
 		fields = append(fields, string(row[start:start+i]))
 		start += i + len(l.Delim)
 	}
+	return fields
 }

@@ -9,6 +9,9 @@ import (
 func validUTF8(text []byte) bool {
 	const piece = 64
 	for len(text) > 0 {
+		for le := binary.LittleEndian; len(text) >= 32 && (le.Uint64(text)|le.Uint64(text[8:])|le.Uint64(text[16:])|le.Uint64(text[24:]))&highs == 0; {
+			text = text[32:]
+		}
 		for len(text) >= 8 && binary.LittleEndian.Uint64(text)&highs == 0 {
 			text = text[8:]
 		}

@@ -86,7 +86,7 @@ func (s *scanner) moment(f float64, c *cell, t record.Type) ([]byte, error) {
 		ok = ok && (f >= 1 || s.book.since1904) && shows&numfmt.Elapsed == 0 && (f >= year || shows&numfmt.Day != 0)
 	}
 	switch {
-	case t.Kind == record.Time, !ok, t.Kind == record.Date && clock != 0 && shows != numfmt.Day:
+	case t.Kind == record.Time, !ok, t.Kind == record.Date && clock != 0 && (shows != numfmt.Day || s.reading.values.Strictness != convert.Lenient):
 		text, err := s.shown(c)
 		if err != nil {
 			return nil, err

@@ -36,9 +36,7 @@ var (
 )
 
 // Format is the plugin.Format.
-type Format struct {
-	Sheet string // that Recognize reads, or "" for the first one that is not hidden
-}
+type Format struct{}
 
 // Name implements plugin.Format.
 func (Format) Name() string { return "excel" }

@@ -95,6 +95,9 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 	if err != nil {
 		return nil, nil, err
 	}
+	if r.mode == header.ByName {
+		pad(first.Skipped, len(r.names)) // the last columns may have no names
+	}
 	m, err := header.Find(r.names, first, r.mode)
 	if err != nil {
 		return nil, nil, plugin.Permanent(err)
@@ -121,6 +124,13 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 		missing = r.names[width:]
 	}
 	return l, missing, nil
+}
+
+// pad adds empty cells to rows that have fewer than width.
+func pad(rows [][]string, width int) {
+	for i, row := range rows {
+		rows[i] = append(row, make([]string, max(0, width-len(row)))...)
+	}
 }
 
 func (l *layout) note(kind, text string, attrs ...any) {

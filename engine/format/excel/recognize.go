@@ -1,12 +1,16 @@
 package excel
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/infer"
 	"seikan/engine/format/numfmt"
@@ -15,93 +19,119 @@ import (
 )
 
 // Recognize implements plugin.Recognizer.
-func (x Format) Recognize(ctx context.Context, f plugin.File, size int) (*plugin.Recognized, error) {
+func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
 	b, err := openBook(ctx, f)
 	if err != nil {
 		return nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), err)
 	}
-	r, err := recognize(b, x.Sheet, size)
+	r, err := recognize(b, p)
 	if err = errors.Join(err, b.Close()); err != nil {
 		return nil, fmt.Errorf("workbook %s: %w", f.Name(), err)
 	}
 	return r, nil
 }
 
-func recognize(b *book, sheet string, size int) (*plugin.Recognized, error) {
-	from, err := b.find(sheet)
+func recognize(b *book, p plugin.Probe) (*plugin.Recognized, error) {
+	from, err := b.sheetWithData(p.Options.String(SheetName.Key))
 	if err != nil {
 		return nil, err
 	}
-	first, numbers, err := (&reading{}).sample(b, from)
+	given := delimited.GivenHeader(p.Options)
+	first, numbers, err := (&reading{skip: int64(max(given.Skip-1, 0))}).sample(b, from)
 	if err != nil {
 		return nil, err
 	}
-	out := &plugin.Recognized{Sheets: []string{from.name}}
+	out := &plugin.Recognized{Sheet: from.name, Observed: true, Columns: []string{}}
 	for i := range b.sheets {
-		if s := &b.sheets[i]; s != from && !s.hidden {
+		if s := &b.sheets[i]; s != from && s.hidden {
+			out.Hidden = append(out.Hidden, s.name)
+		} else {
 			out.Sheets = append(out.Sheets, s.name)
 		}
 	}
-	head := infer.FindHeader(first.Rows)
-	if len(head.Names) == 0 {
+	if len(first.Rows) == 0 {
 		return out, nil
 	}
-	data := int64(1)
+	if usual, _ := b.find(""); usual != from {
+		out.Options = append(out.Options, conf.Entry(SheetName.Key, from.name))
+	}
+	if given.Skip > 0 { // count only the rows of the sample
+		given.Skip, _ = slices.BinarySearch(numbers, int64(given.Skip)+1)
+	}
+	pad(first.Rows, width(first.Rows))
+	head := infer.FindHeader(first.Rows, given)
+	out.Columns, out.Notes = head.Names, head.Notes("Sheet "+from.name, first.Rows, given)
+	data := numbers[0]
 	if head.First > 0 {
 		data = numbers[head.First-1] + 1
 		out.Options = append(out.Options, conf.Entry(delimited.SkipHeader.Key, int(data-1)))
 	}
 	if head.At >= 0 {
-		out.Header = int(numbers[head.At])
+		out.Header, out.Options = int(numbers[head.At]), append(out.Options, conf.Entry(delimited.UseHeader.Key, true))
 	}
-	columns, err := b.columns(from, len(head.Names), data, size)
-	if err != nil {
-		return nil, err
-	}
-	var spelling infer.Spelling
-	for i, name := range head.Names {
-		out.Columns = append(out.Columns, record.Column{Name: name, Type: spelling.Take(columns[i].Type())})
-	}
-	out.Options = append(out.Options, spelling.Options()...)
-	return out, nil
+	return out, b.observe(from, data, p, out)
 }
 
-// columns looks at the cells of a sheet from a row on, until they have size bytes.
-func (b *book) columns(from *sheet, n int, data int64, size int) ([]infer.Column, error) {
-	columns := make([]infer.Column, n)
+func width(rows [][]string) (n int) {
+	for _, row := range rows {
+		n = max(n, len(row))
+	}
+	return n
+}
+
+// sheetWithData returns the sheet of a name. Without one, it passes over sheets that have no more than a few lines of text.
+func (b *book) sheetWithData(name string) (*sheet, error) {
+	for i := 0; name == "" && len(b.sheets) > 1 && i < len(b.sheets); i++ {
+		first, _, err := (&reading{}).sample(b, &b.sheets[i])
+		if err == nil && !b.sheets[i].hidden && (width(first.Rows) > 1 || len(first.Rows) > 3) {
+			return &b.sheets[i], nil
+		}
+	}
+	return b.find(name)
+}
+
+// observe adds the cells of a sheet from a row on to the probe. Cells to the right of the header get columns of their own.
+func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Recognized) error {
 	rows, err := from.open()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer rows.Close()
-	s := &scanner{book: b, sheet: from, rows: rows, row: row{all: true}}
-	for size > 0 {
+	columns := p.Values.Columns(out.Columns)
+	s := &scanner{book: b, sheet: from, rows: rows, row: row{all: true}, reading: &reading{values: convert.Options{Strictness: convert.Exact}}}
+	for size := p.Size; !out.Partial && p.Values.Err() == nil; out.Partial = size < 0 {
 		if err := rows.next(&s.row); err == io.EOF {
 			break
 		} else if err != nil {
-			return nil, fmt.Errorf("%s: %w", s.Place(), err)
+			return fmt.Errorf("%s: %w", s.Place(), err)
 		}
-		if s.row.number < data {
-			continue
-		}
-		for i := range s.row.cells[:min(n, len(s.row.cells))] {
-			size -= len(s.row.cells[i].text) + 8
-			s.learn(&columns[i], &s.row.cells[i])
+		for i := len(s.row.cells) - 1; i >= 0 && s.row.number >= data; i-- {
+			c := &s.row.cells[i]
+			if size -= int64(len(c.text) + 8); len(c.text) == 0 {
+				continue
+			}
+			if i >= len(columns) {
+				out.Columns = infer.Distinct(append(out.Columns, make([]string, i+1-len(columns))...))
+				columns = p.Values.Columns(out.Columns)
+			}
+			s.learn(columns[i], c)
 		}
 	}
-	return columns, b.texts.err
+	return cmp.Or(b.texts.err, p.Values.Err())
 }
 
-// learn adds a cell to its column. Cells with errors are left to the job.
+// learn adds a cell to its column.
 func (s *scanner) learn(column *infer.Column, c *cell) {
 	text, err := s.stored(c)
-	if err != nil || len(text) == 0 {
+	if err != nil { // such as #DIV/0!, see exactText
+		column.Add(c.text, convert.Text)
+	}
+	if len(text) == 0 {
 		return
 	}
-	column.Floats = true
 	switch c.kind {
 	case "b":
-		column.Add(boolean(c, "false", "true"))
+		column.Add(boolean(c, "false", "true"), convert.Typed)
 	case "", "n", "d":
 		f, err := number(text)
 		if c.kind == "d" {
@@ -120,19 +150,32 @@ func (s *scanner) learn(column *infer.Column, c *cell) {
 			}
 			if as, err := s.moment(f, c, record.Of(t.kind)); err != nil {
 				continue
+			} else if t.kind == record.Date && s.inUTC(c) {
+				continue
 			} else if t.kind == record.Date {
 				column.AddDay()
+			} else if as = bytes.Clone(as); s.inUTC(c) {
+				column.Add(append(as, 'Z'), convert.Text)
 			} else {
-				column.AddText(as)
+				column.Add(as, convert.Text)
 			}
 			return
 		}
-		if err != nil || shows != 0 {
-			column.AddText([]byte("text"))
+		if err != nil || shows != 0 || s.zeroPadded(c, f) {
+			column.Add(c.text, convert.Text)
 			return
 		}
-		column.Add(numfmt.AppendGeneral(nil, f))
+		if _, whole := convert.ParseInt(text); !whole {
+			text = numfmt.AppendGeneral(nil, f)
+		}
+		column.Add(text, convert.Typed)
 	default:
-		column.AddText(text)
+		column.Add(text, convert.Text)
 	}
+}
+
+// inUTC reports whether the format of a cell says that it is an instant, see workbook.InUTC.
+func (s *scanner) inUTC(c *cell) bool {
+	text, _ := s.shown(c)
+	return bytes.HasSuffix(text, []byte(" UTC"))
 }

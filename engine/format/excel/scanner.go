@@ -30,7 +30,7 @@ type scanner struct {
 func newScanner(b *book, r *reading, l *layout, schema *record.Schema) (*scanner, error) {
 	s := &scanner{book: b, sheet: l.sheet, reading: r, first: l.first, row: row{cells: make([]cell, len(schema.Columns))}, fixed: make([][]byte, len(schema.Columns))}
 	for i, from := range r.from {
-		s.appends = append(s.appends, r.appender(schema.Columns[i].Type, r.values))
+		s.appends = append(s.appends, r.appender(schema.Columns[i].Type, r.values.Field(schema.Columns[i].Name)))
 		s.plain = append(s.plain, r.appender(schema.Columns[i].Type, convert.Options{}))
 		if s.fixed[i] = l.fixed[from]; l.fields[from] < 0 {
 			continue

@@ -14,6 +14,9 @@ import (
 
 // value returns the value of a cell as text for the type of its column, or nil for null.
 func (s *scanner) value(c *cell, t record.Type) ([]byte, error) {
+	if t.Kind == record.String && s.reading.values.Strictness != convert.Lenient {
+		return s.exactText(c)
+	}
 	if t.Kind == record.String {
 		return s.shown(c)
 	}
@@ -122,6 +125,34 @@ func (s *scanner) shown(c *cell) ([]byte, error) {
 		return nil, fmt.Errorf("the cell shows ####, because %s is not a date", c.text)
 	}
 	return s.buf, nil
+}
+
+// exactText is like shown, but keeps errors such as #DIV/0!, and returns the stored value where its format would hide a part of it.
+func (s *scanner) exactText(c *cell) ([]byte, error) {
+	if c.kind == "e" && string(c.text) != "#N/A" {
+		return c.text, nil
+	}
+	f, err := number(c.text)
+	if c.kind != "" && c.kind != "n" || err != nil {
+		return s.shown(c)
+	}
+	if shows := s.book.format(c.style).Shows(f); shows&numfmt.Day != 0 && f != math.Trunc(f) {
+		if text, err := s.moment(f, c, record.Of(record.Timestamp)); err == nil {
+			return text, nil
+		}
+	} else if shows == 0 && !s.zeroPadded(c, f) {
+		return strconv.AppendFloat(s.buf[:0], f, 'f', -1, 64), nil
+	}
+	return s.shown(c)
+}
+
+// zeroPadded reports whether a cell shows a whole number with leading zeros, like a postal code.
+func (s *scanner) zeroPadded(c *cell, f float64) bool {
+	if f != math.Trunc(f) || s.book.format(c.style).Plain() {
+		return false
+	}
+	text, _ := s.shown(c)
+	return len(text) > 1 && text[0] == '0' && text[1]-'0' <= 9
 }
 
 // number parses a number. Some programs write blanks around it.

@@ -30,7 +30,7 @@ type encoder struct {
 }
 
 func newEncoder(w *writing, out io.Writer) (*encoder, error) {
-	book, err := workbook.New(out, workbook.Options{Sheet: w.sheet})
+	book, err := workbook.New(out, workbook.Options{Sheet: w.sheet, Widths: widths(w.schema)})
 	if err != nil {
 		return nil, err
 	}
@@ -41,6 +41,16 @@ func newEncoder(w *writing, out io.Writer) (*encoder, error) {
 		}
 	}
 	return e, e.end()
+}
+
+// widths returns widths at which Excel shows the names of the columns, and dates instead of ####.
+func widths(schema *record.Schema) []float64 {
+	needed := map[record.Kind]int{record.String: 20, record.BigInt: 14, record.Decimal: 14, record.Timestamp: 23, record.TimestampTZ: 27}
+	out := make([]float64, len(schema.Columns))
+	for i, c := range schema.Columns {
+		out[i] = float64(min(max(needed[c.Type.Kind], len(c.Name)+2, 12), 50))
+	}
+	return out
 }
 
 // end writes the row.
@@ -136,10 +146,10 @@ func printer(t record.Type, col arrow.Array, delimiter string) cellPrinter {
 		}
 	case *array.Decimal128:
 		return func(dst []byte, row int) ([]byte, error) {
-			if t.Precision > workbook.ExactDigits {
-				if buf = print(buf[:0], row); len(buf) > workbook.ExactDigits {
-					return workbook.AppendText(dst, string(buf))
-				}
+			buf = print(buf[:0], row)
+			var room [40]byte
+			if digits, exponent := convert.Significand(room[:0], buf); len(digits)+max(exponent, 0) > workbook.ExactDigits {
+				return workbook.AppendText(dst, string(buf))
 			}
 			return asNumber(dst, row)
 		}
@@ -160,8 +170,9 @@ func printer(t record.Type, col arrow.Array, delimiter string) cellPrinter {
 			return workbook.AppendSerial(dst, float64(v)/float64(perSecond*86400), style), nil
 		}
 	case *array.Timestamp:
-		if t.Kind == record.TimestampTZ { // a date cell has no time zone
-			return asText
+		style := workbook.DateAndTime
+		if t.Kind == record.TimestampTZ {
+			style = workbook.InUTC
 		}
 		return func(dst []byte, row int) ([]byte, error) {
 			v := int64(c.Value(row))
@@ -169,7 +180,7 @@ func printer(t record.Type, col arrow.Array, delimiter string) cellPrinter {
 			if v%perSecond < 0 {
 				seconds--
 			}
-			return moment(dst, seconds, (v-seconds*perSecond)*(1e9/perSecond), workbook.DateAndTime, row)
+			return moment(dst, seconds, (v-seconds*perSecond)*(1e9/perSecond), style, row)
 		}
 	case *array.Struct:
 		if t.Kind == record.Row && delimiter != "" {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-
-	"seikan/engine/plugin"
 )
 
 // maxFiles is the number of files in which to look for a column.
@@ -13,8 +11,8 @@ const maxFiles = 1000
 
 // Folder knows which columns the files of a table have. A column that some files lack was added later, or removed.
 type Folder struct {
-	files []plugin.File
-	names func(context.Context, plugin.File) ([]string, error)
+	files int
+	names func(ctx context.Context, file int) ([]string, error)
 
 	mu    sync.Mutex
 	found []string
@@ -22,8 +20,8 @@ type Folder struct {
 }
 
 // NewFolder returns a Folder. names returns the header of a file.
-func NewFolder(files []plugin.File, names func(context.Context, plugin.File) ([]string, error)) *Folder {
-	return &Folder{files: files, names: names}
+func NewFolder[File any](files []File, names func(context.Context, File) ([]string, error)) *Folder {
+	return &Folder{files: len(files), names: func(ctx context.Context, i int) ([]string, error) { return names(ctx, files[i]) }}
 }
 
 // Lacks returns the columns that no file has. It reads files until it has found all.
@@ -37,11 +35,11 @@ func (f *Folder) Lacks(ctx context.Context, columns []string) ([]string, error) 
 		lacks := slices.DeleteFunc(slices.Clone(columns), func(column string) bool {
 			return slices.ContainsFunc(f.found, func(name string) bool { return Same(name, column) })
 		})
-		if len(lacks) == 0 || f.read == min(len(f.files), maxFiles) {
+		if len(lacks) == 0 || f.read == min(f.files, maxFiles) {
 			return lacks, nil
 		}
 		f.read++
-		names, err := f.names(ctx, f.files[len(f.files)-f.read])
+		names, err := f.names(ctx, f.files-f.read)
 		if ctx.Err() != nil {
 			f.read--
 			return nil, ctx.Err()

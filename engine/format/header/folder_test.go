@@ -5,24 +5,17 @@ import (
 	"errors"
 	"slices"
 	"testing"
-
-	"seikan/engine/format/formattest"
-	"seikan/engine/plugin"
 )
 
 func TestOtherFilesMayHaveAColumn(t *testing.T) {
 	names := map[string][]string{"a": {"id"}, "c": {"id", "City"}, "d": {"id", "name"}}
-	var files []plugin.File
-	for _, name := range []string{"a", "b", "c", "d"} {
-		files = append(files, formattest.File(name, nil))
-	}
-	reads := 0
-	f := NewFolder(files, func(_ context.Context, file plugin.File) ([]string, error) {
+	files, reads := []string{"a", "b", "c", "d"}, 0
+	f := NewFolder(files, func(_ context.Context, file string) ([]string, error) {
 		reads++
-		if names[file.Name()] == nil {
+		if names[file] == nil {
 			return nil, errors.New("damaged")
 		}
-		return names[file.Name()], nil
+		return names[file], nil
 	})
 	for _, c := range []struct {
 		columns, lacks []string

@@ -70,16 +70,17 @@ func Find(columns []string, s Sample, mode Mode) (Match, error) {
 	}
 	m.Header, m.Width = rows[at], len(rows[at])
 	data := max(at+1, first)
-	if data < len(rows) && underline(rows[data]) {
+	if data < len(rows) && Underline(rows[data]) {
 		data++
 	}
 	m.Skip = data - first
+	fields := positions(m.Header)
 	for i, name := range columns {
 		if ordered >= 0 {
 			break
 		}
 		var err error
-		if m.Fields[i], err = index(m.Header, name, i); err != nil {
+		if m.Fields[i], err = index(m.Header, fields[Fold(name)], name, i); err != nil {
 			return m, err
 		}
 		if m.Fields[i] < 0 {
@@ -138,10 +139,19 @@ func firstFilled(rows [][]string, first int) int {
 	return slices.IndexFunc(rows, func(row []string) bool { return filled(row) > 0 })
 }
 
+// positions returns the indexes of the fields of a row by their Fold.
+func positions(row []string) map[string][]int {
+	out := make(map[string][]int, len(row))
+	for i, field := range row {
+		out[Fold(field)] = append(out[Fold(field)], i)
+	}
+	return out
+}
+
 func count(columns, row []string) int {
-	n := 0
+	n, fields := 0, positions(row)
 	for _, name := range columns {
-		if slices.ContainsFunc(row, func(field string) bool { return Same(field, name) }) {
+		if fields[Fold(name)] != nil {
 			n++
 		}
 	}
@@ -164,21 +174,16 @@ const DoubtText = "the first row has the name of a column, but is read as data. 
 
 // Same reports whether a field of a header is the name of a column. Case, surrounding blanks and single quotes do not
 // matter.
-func Same(field, column string) bool {
-	return strings.EqualFold(strings.Trim(strings.TrimSpace(field), "'"), strings.Trim(strings.TrimSpace(column), "'"))
+func Same(field, column string) bool { return Fold(field) == Fold(column) }
+
+// Fold returns what names have in common if they are the Same.
+func Fold(name string) string {
+	return strings.ToLower(strings.ToUpper(strings.Trim(strings.TrimSpace(name), "'")))
 }
 
-// index returns the field with a name, or -1. position is used if the name appears several times.
-func index(header []string, name string, position int) (int, error) {
-	var found, exact []int
-	for i, field := range header {
-		if Same(field, name) {
-			found = append(found, i)
-			if strings.TrimSpace(field) == name {
-				exact = append(exact, i)
-			}
-		}
-	}
+// index returns the field with a name among those found, or -1. position is used if the name appears several times.
+func index(header []string, found []int, name string, position int) (int, error) {
+	exact := slices.DeleteFunc(slices.Clone(found), func(i int) bool { return strings.TrimSpace(header[i]) != name })
 	if len(exact) > 0 {
 		found = exact
 	}

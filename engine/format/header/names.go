@@ -19,6 +19,8 @@ type Names struct {
 	Rows    int // number of rows, counted by the reader
 	// Mixed says that the rows come from several programs, which may write the names in different case.
 	Mixed bool
+	// Exact says that names in another case are other names.
+	Exact bool
 
 	index map[string]int // by name in the file; -1 for names that are no column
 	found []bool
@@ -48,7 +50,10 @@ func (n *Names) Column(name []byte) int {
 }
 
 func (n *Names) resolve(name string) int {
-	column := slices.IndexFunc(n.Columns, func(c string) bool { return Same(name, c) })
+	column := -1
+	if !n.Exact {
+		column = slices.IndexFunc(n.Columns, func(c string) bool { return Same(name, c) })
+	}
 	if column >= 0 && n.found[column] && !n.Mixed {
 		column = -1
 	}

@@ -10,11 +10,11 @@ import (
 // last skipped row with a value, or the first row after them.
 func inOrder(columns []string, rows [][]string, first int) int {
 	at := firstFilled(rows, first)
-	if at < 0 || at > first || len(rows[at]) != len(columns) || len(columns) < 2 {
+	if at < 0 || at > first || len(rows[at]) < len(columns) || filled(rows[at][len(columns):]) > 0 || len(columns) < 2 {
 		return -1
 	}
 	same := 0
-	for i, field := range rows[at] {
+	for i, field := range rows[at][:len(columns)] {
 		switch {
 		case Same(field, columns[i]):
 			same++
@@ -28,8 +28,8 @@ func inOrder(columns []string, rows [][]string, first int) int {
 	return at
 }
 
-// underline reports whether a row has only lines of dashes, which database clients print below the names.
-func underline(row []string) bool {
+// Underline reports whether a row has only lines of dashes, which database clients print below the names.
+func Underline(row []string) bool {
 	dashes := 0
 	for _, field := range row {
 		field = strings.TrimSpace(field)

@@ -1,12 +1,10 @@
 // Package infer finds out the columns of data that comes without a schema: where the header is, and which type the
-// values of a column have. It only concludes what holds for all values that it is shown.
+// values of a column have. A column gets a type only if all values that it is shown can be written back without loss.
 package infer
 
 import (
-	"bytes"
-	"math/bits"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"seikan/engine/convert"
@@ -16,198 +14,181 @@ import (
 // NullWords are texts that programs write for null, in lower case.
 var NullWords = []string{"null", "na", "n/a", "#n/a", "none", "nil", "nan", "-", "--", `\n`}
 
-// kinds is a set of types that a text may be a value of.
+// kinds is a set of ways to read a text.
 type kinds uint32
 
 const (
 	boolean kinds = 1 << iota
-	whole
-	number
-	comma   // 1.234,50
-	grouped // 1,234.50
 	date
 	clock
 	moment
 	instant
-	firstPattern // and those of the other patterns
+	number                                  // in the first of the notations; the others follow
+	firstPattern = number << len(notations) // the other patterns follow
+
+	temporal = date | clock | moment | instant
+	numeric  = firstPattern - number
+	anyKind  = ^kinds(0)
 )
 
-// maxOdds is up to how many values are called exceptions.
-const maxOdds = 3
-
-const temporal = date | clock | moment | instant
+const (
+	// classified is the number of values that are classified even if the column is known to be text, to say why.
+	classified = 100
+	// maxTyped is the length of the longest text that may be anything else.
+	maxTyped = 64
+)
 
 // Column derives the type of a column from its values. The zero Column is ready to use.
 type Column struct {
-	Values int64 // that are not null
-	Floats bool  // fractions are binary, so their number of digits means nothing
+	given *givenFormats // nil if the user has named none
 
-	common kinds    // types that all values have
-	words  int64    // number of values that are the text null
-	null   string   // one of NullWords, as written, or ""
-	styles [3]style // of numbers, as in notations
-	shown  string   // the first value
+	values   int64   // that are neither null nor the marker
+	excluded kinds   // by some value
+	forms    [3]bool // by convert.Form
+	marker   string  // one of NullWords, as written, or ""
+	longest  int     // bytes of the longest value
 
-	lost kinds  // types that the first values had in common, up to odd
-	odd  string // the first value that is of none of them
-	odds int64  // number of such values, up to maxOdds and one more
+	numbers [len(notations)]numberStyle
+	times   timeStyle
+
+	first string // for notes
+	odd   string // the value that made the column text
+	typed int64  // values that could have had a type, as far as they were classified
+	coded bool   // the odd value is a number with a leading zero or the like
 }
 
-// Add adds a value that is written as text. If it is null in the job, it must not be added.
-func (c *Column) Add(text []byte) { c.add(text, false) }
+// givenFormats convert values by the options that the user has set. Each function may be nil.
+type givenFormats struct {
+	options convert.Options
+	number  func([]byte) []byte
+	times   []func([]byte) []byte
+}
 
-// AddText adds a value that the file marks as text, so that it is neither a number nor a boolean.
-func (c *Column) AddText(text []byte) { c.add(text, true) }
-
-func (c *Column) add(text []byte, marked bool) {
-	c.Values++
-	if c.shown == "" {
-		c.shown = string(text[:min(len(text), 40)])
+func formatsOf(o convert.Options) *givenFormats {
+	g := &givenFormats{options: o, number: o.Canonical(record.Of(record.Double))}
+	for _, k := range []record.Kind{record.Date, record.Time, record.Timestamp} {
+		if f := o.Canonical(record.Of(k)); f != nil {
+			g.times = append(g.times, f)
+		}
 	}
-	if !marked && c.isNull(text) {
-		c.words++
+	return g
+}
+
+// converts reports whether the user has named any format.
+func (g *givenFormats) converts() bool {
+	return g.number != nil || g.times != nil || g.options.HasNull()
+}
+
+// Add adds a value. If it is null in the job, it must not be added.
+func (c *Column) Add(text []byte, form convert.Form) {
+	c.forms[form], c.longest = true, max(c.longest, len(text))
+	if c.excluded == anyKind && c.values >= classified {
 		return
 	}
-	first := c.Values-c.words == 1
-	if c.common != 0 || first {
-		before := c.common
-		if c.merge(c.kinds(text, marked, first), first); c.common == 0 && !first {
-			c.lost, c.odd, c.odds = before, string(text[:min(len(text), 40)]), 1
-		}
-	} else if c.odds > 0 && c.odds <= maxOdds && (&Column{}).kinds(text, marked, true)&c.lost == 0 {
-		c.odds++
+	if form == convert.Untyped && convert.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == convert.Untyped && c.isMarker(text) {
+		return
 	}
+	if c.values++; c.values == 1 {
+		c.first = excerpt(text)
+	}
+	wanted := ^c.excluded
+	if wanted == 0 {
+		wanted = anyKind
+	}
+	found := c.classify(text, form, wanted)
+	if found != 0 {
+		c.typed++
+	}
+	if c.excluded != anyKind && found&wanted == 0 {
+		_, parses := convert.ParseDouble(text)
+		_, plain := convert.ScanNumeral(text)
+		c.odd, c.coded = excerpt(text), parses && !plain && form == convert.Untyped && text[len(text)-1] <= '9'
+	}
+	c.excluded |= ^found
 }
 
 // AddDay adds a date that is also the timestamp of its midnight, as in workbooks.
 func (c *Column) AddDay() {
-	c.Values++
-	c.merge(date|moment, c.Values-c.words == 1)
+	c.values, c.typed, c.excluded = c.values+1, c.typed+1, c.excluded|^(date|moment)
 }
 
-func (c *Column) merge(found kinds, first bool) {
-	if first {
-		c.common = found
-	} else {
-		c.common &= found
-	}
-}
+func excerpt(text []byte) string { return fmt.Sprintf("%.40q", text[:min(len(text), 160)]) }
 
-// isNull reports whether a value is the text that stands for null in this column.
-func (c *Column) isNull(text []byte) bool {
-	if len(text) == 0 || len(text) > 4 {
+// isMarker reports whether a value is the text that stands for null in this column. There is only one, so that no distinction is lost.
+func (c *Column) isMarker(text []byte) bool {
+	if len(text) > 4 || text[len(text)-1]-'0' <= 9 {
 		return false
 	}
-	if c.null == "" && slices.Contains(NullWords, strings.ToLower(string(text))) {
-		c.null = string(text)
+	if c.marker == "" && slices.Contains(NullWords, strings.ToLower(string(text))) {
+		c.marker = string(text)
 	}
-	return string(text) == c.null
+	return string(text) == c.marker
 }
 
-func (c *Column) kinds(text []byte, marked, first bool) kinds {
-	if len(text) == 0 || len(text) > 40 {
+// classify returns the ways to read a text, and at least those among wanted.
+func (c *Column) classify(text []byte, form convert.Form, wanted kinds) kinds {
+	if len(text) == 0 || len(text) > maxTyped {
 		return 0
 	}
-	var out kinds
-	if _, ok := convert.ParseBool(text); ok && !marked {
-		return boolean
-	}
-	if !marked {
-		for i, n := range notations {
-			if parsed, ok := n.parse(text); ok && (first || c.common&n.kind != 0) {
-				out |= n.kind
-				c.styles[i].add(parsed, first)
-			}
-		}
-		if _, ok := convert.ParseInt(text); ok && out&number != 0 {
-			out |= whole
-		}
-		if out != 0 {
-			return out
-		}
-	}
-	if text[0] < '0' || text[0] > '9' || !bytes.ContainsAny(text, "-/.:年T") {
-		return 0
-	}
-	if _, ok := convert.ParseDate(text); ok {
-		out |= date
-	}
-	if _, ok := convert.ParseTime(text); ok {
-		out |= clock
-	}
-	if _, ok := convert.ParseDateTime(text); ok {
-		out |= moment
-	}
-	if _, ok := convert.ParseInstant(text); ok {
-		out |= instant
-	}
-	if out != 0 {
-		return out
-	}
-	for i := range patterns {
-		if p := firstPattern << i; first || c.common&p != 0 {
-			if patterns[i].matches(string(text)) {
-				out |= p
+	if c.given != nil && form != convert.Typed {
+		for _, canonical := range c.given.times {
+			if usual := canonical(text); &usual[0] != &text[0] {
+				return c.times.add(usual, wanted)
 			}
 		}
 	}
-	return out
+	if form != convert.Text {
+		if _, ok := convert.ParseBool(text); ok {
+			return boolean
+		}
+		if wanted&numeric != 0 {
+			if found := c.addNumber(text, form, wanted); found != 0 {
+				return found
+			}
+		}
+	}
+	if form == convert.Typed {
+		return 0
+	}
+	return c.times.add(text, wanted)
 }
 
-// Type is what a column is.
+// Type is a way to read a column.
 type Type struct {
 	record.Type
 	Pattern string // Java pattern of its dates and times, if a source needs one
-	Null    string // the text that stands for null, or ""
-	// Decimal and Group are the separators in its numbers, or "" if it has none.
+	Marker  string // the text that stands for null, or ""
+	// Decimal and Group are the separators in its numbers, or "" if they are written as usual.
 	Decimal, Group string
-	Doubt          string // why a column of texts may be something else, or ""
+	// Irregular says that the values are not all spelled like those of the type, see convert.Literal.
+	Irregular bool
+
+	Doubt  string      // why the column is text although it looks like something else, or ""
+	Remedy string      // the option that resolves the doubt, if the values are ambiguous
+	Likely record.Kind // the type that the column may be meant to have, if there is a doubt
 }
 
-// Type returns the type of the column: NULL if it has no values.
-func (c *Column) Type() Type {
-	if c.Values == 0 {
-		return Type{}
+var stringType = record.Of(record.String)
+
+// Type returns the type of the column. hint is what the rest of the file says about its numbers.
+func (c *Column) Type(hint Hint) Type {
+	out := Type{Type: stringType}
+	switch common := ^c.excluded; {
+	case c.values == 0:
+	case common&boolean != 0:
+		out.Type = record.Of(record.Boolean)
+	case common&numeric != 0:
+		out = c.numberType(hint)
+	case common != 0:
+		out = c.times.typeOf(common, c.first)
+	case c.coded:
+		out.Doubt, out.Likely = "a number would change values such as "+c.odd, record.BigInt
+	case 3*c.typed > 2*c.values && c.odd != "":
+		out.Doubt = "values such as " + c.odd + " are unlike the others"
+	case c.forms[convert.Typed]:
+		out.Doubt = "its values have different types"
 	}
-	out := Type{Type: record.Of(record.String)}
-	if c.Values > c.words {
-		out.Type, out.Pattern, out.Doubt = c.kind()
-	}
-	if out.Kind.Numeric() && c.common&whole == 0 {
-		i := slices.IndexFunc(notations[:], func(n notation) bool { return c.common&n.kind != 0 })
-		out.Decimal, out.Group = c.styles[i].separators(notations[i])
-	}
-	if c.words > 0 && out.Kind != record.String {
-		out.Null = c.null
-	}
+	out.Marker = c.marker
+	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[convert.Typed]
 	return out
-}
-
-func (c *Column) kind() (t record.Type, pattern, doubt string) {
-	switch {
-	case c.common&boolean != 0:
-		return record.Of(record.Boolean), "", ""
-	case c.common&whole != 0:
-		return record.Of(record.BigInt), "", ""
-	case c.common&(comma|grouped) == comma|grouped && c.common&number == 0:
-		return record.Of(record.String), "", "the comma in " + c.shown + " may separate thousands or the fraction. If it is a number, set decimal_separator or thousands_separator, and its type"
-	case c.common&(number|comma|grouped) != 0:
-		i := slices.IndexFunc(notations[:], func(n notation) bool { return c.common&n.kind != 0 })
-		return c.styles[i].typeOf(c.Floats), "", ""
-	case c.common&temporal != 0:
-		return record.Of(map[kinds]record.Kind{date: record.Date, clock: record.Time, moment: record.Timestamp, instant: record.TimestampTZ}[c.common&-c.common]), "", ""
-	case c.common >= firstPattern:
-		first := bits.TrailingZeros32(uint32(c.common / firstPattern))
-		p := &patterns[first]
-		for i := range patterns {
-			if c.common&(firstPattern<<i) != 0 && patterns[i].monthFirst != p.monthFirst {
-				return record.Of(record.String), "", "values such as " + c.shown + " may begin with the day or the month. If they are dates, set date_format and the type date"
-			}
-		}
-		return record.Of(p.kind), p.text, ""
-	}
-	if c.odds > 0 && c.odds <= maxOdds && c.Values > 3*c.odds {
-		return record.Of(record.String), "", "some values, such as " + strconv.Quote(c.odd) + ", are not like the others"
-	}
-	return record.Of(record.String), "", ""
 }

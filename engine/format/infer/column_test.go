@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/convert"
 	"seikan/engine/record"
 )
 
@@ -15,15 +16,26 @@ func TestTypeOfColumn(t *testing.T) {
 		{"1.5|2.5|3.5", "double"}, // one digit may be chance
 		{"120.50|8.25", "decimal(18,2)"},
 		{"99999999999999999999|1", "decimal(20,0)"},
-		{"1e5|2", "double"},
-		{"00123|00124", "string"}, // as numbers, they would lose their zeros
+		{"1e-05|1.0E10|2", "double"},
+		{"12E3|2", "string ?"},
+		{"250.10|250.1", "string ?"},
+		{"12345678901234567.5|0.25", "decimal(19,2)"},
+		{"9223372036854775807|1", "bigint"},
+		{"2.315|887", "string ?"},
+		{"1 234,50|12,00", "decimal(18,2) ,  "},
+		{"123 456 789", "string ?"},
+		{"192.168.100.200", "string"},
+		{"10:00:00.000000001", "time(9)"},
+		{"15 Jan 2024", "date d MMM yyyy"},
+		{"2024-01-31T10:00:00Z|2024-01-31T10:00:00", "string ?"},
+		{"00123|00124", "string ?"}, // as numbers, they would lose their zeros
 		{"0|0.5", "double"},
 		{"+49 30 1234|+49 89 1234", "string"},
-		{"1.234,50|12,00|7", "double , ."},
+		{"1.234,50|12,00|7", "decimal(18,2) , ."},
 		{"1.234,50|12,00", "decimal(18,2) , ."},
-		{"12,5|7", "double ,"},
+		{"12,5|7", "double , ."},
 		{"1,234.50|12.00", "decimal(18,2) . ,"},
-		{"1.234.567|12", "bigint ."},
+		{"1.234.567|12", "bigint , ."},
 		{"1,234|5,678", "string ?"},
 		{"192.168.0.1", "string"},
 		{"true|FALSE", "boolean"},
@@ -43,18 +55,18 @@ func TestTypeOfColumn(t *testing.T) {
 		{"Ann|NA", "string"},
 		{"NULL", "string"},
 		{"1|2|3|Total", "string ?"},
-		{"1|2|a|b|c|d|5|6|7|8|9|10|11|12|13", "string"},
+		{"1|2|a|b|c|d|5|6|7|8|9|10|11|12|13", "string ?"},
 		{"a|1", "string"},
 		{"1|a", "string"},
-		{"", "null"},
+		{"", "string"},
 	} {
 		var column Column
 		if c.values != "" {
 			for _, v := range strings.Split(c.values, "|") {
-				column.Add([]byte(v))
+				column.Add([]byte(v), convert.Untyped)
 			}
 		}
-		got := column.Type()
+		got := column.Type(NoHint)
 		text := got.Text()
 		if got.Pattern != "" {
 			text += " " + got.Pattern
@@ -65,8 +77,8 @@ func TestTypeOfColumn(t *testing.T) {
 		if got.Group != "" {
 			text += " " + got.Group
 		}
-		if got.Null != "" {
-			text += " null=" + got.Null
+		if got.Marker != "" && got.Kind != record.String {
+			text += " null=" + got.Marker
 		}
 		if got.Doubt != "" {
 			text += " ?"
@@ -80,28 +92,8 @@ func TestTypeOfColumn(t *testing.T) {
 func TestMarkedTextsAreNoNumbers(t *testing.T) {
 	t.Parallel()
 	var column Column
-	column.AddText([]byte("12"))
-	if got := column.Type(); got.Kind != record.String {
+	column.Add([]byte("12"), convert.Text)
+	if got := column.Type(NoHint); got.Kind != record.String {
 		t.Errorf("%v", got)
-	}
-}
-
-func TestColumnsShareOneSpelling(t *testing.T) {
-	t.Parallel()
-	var s Spelling
-	date := func(pattern string) Type { return Type{Type: record.Of(record.Date), Pattern: pattern} }
-	for _, c := range []struct {
-		column Type
-		want   record.Kind
-	}{
-		{date("dd.MM.yyyy"), record.Date}, {date("dd/MM/yyyy"), record.String}, {date(""), record.Date}, {date("dd.MM.yyyy"), record.Date},
-		{Type{Type: record.Of(record.BigInt), Null: "NA"}, record.BigInt}, {Type{Type: record.Of(record.BigInt), Null: "-"}, record.String},
-	} {
-		if got := s.Take(c.column); got.Kind != c.want {
-			t.Errorf("%+v becomes %v", c.column, got)
-		}
-	}
-	if o := s.Options(); len(o) != 3 || o[0].Key != "date_format" || o[1].Value.Text != "NA" || o[2].Key != "null_format_in_strings" {
-		t.Errorf("%+v", s)
 	}
 }

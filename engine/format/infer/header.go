@@ -5,44 +5,79 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/record"
+	"seikan/engine/convert"
+	"seikan/engine/format/header"
 )
 
 // Header says where the columns of a file are.
 type Header struct {
-	Names []string // of the columns; made up where the file has none
-	At    int      // index of the row with the names, or -1
-	First int      // index of the first row of data
+	Names    []string // of the columns; made up where the file has none
+	At       int      // index of the row with the names, or -1
+	First    int      // index of the first row of data
+	Optional int      // number of columns at the end without a name
+}
+
+// Given is what the user says about the header.
+type Given struct {
+	Mode header.Mode
+	Skip int // rows before the data, or -1
 }
 
 // FindHeader finds the header among the first rows of a file, which may begin with empty rows and titles.
-func FindHeader(rows [][]string) Header {
+func FindHeader(rows [][]string, given Given) Header {
 	typical := usualWidth(rows)
 	first := slices.IndexFunc(rows, func(row []string) bool { return 2*filled(row) > typical })
 	if first < 0 {
 		return Header{At: -1}
 	}
-	h := Header{At: -1, First: first}
-	below := rows[first+1:]
-	if isHeader(rows[first], below) {
-		h.At, h.First = first, first+1
-		if len(below) > 0 && underline(below[0]) {
-			h.First = first + 2
+	h := Header{At: -1}
+	switch {
+	case given.Mode == header.ByPosition:
+	case given.Skip > 0 && given.Skip <= len(rows):
+		if at := given.Skip - 1; given.Mode == header.ByName || 2*filled(rows[at]) > typical && isHeader(rows[at], rows[at+1:]) {
+			h.At = at
+		} else if isHeader(rows[first], rows[first+1:]) {
+			h.At = first
 		}
+	case given.Mode == header.ByName, given.Skip < 0 && isHeader(rows[first], rows[first+1:]):
+		h.At = first
 	}
-	width := 0
-	for _, row := range rows[first:] {
-		for len(row) > width && strings.TrimSpace(row[len(row)-1]) == "" { // as spreadsheets add them
-			row = row[:len(row)-1]
-		}
-		width = max(width, min(len(row), max(typical, len(rows[first]))))
+	if h.First = max(h.At+1, given.Skip); h.At >= 0 && h.First < len(rows) && header.Underline(rows[h.First]) {
+		h.First++
 	}
-	names := make([]string, width)
+	for given.Skip < 0 && h.At < 0 && h.First < first && len(rows[h.First]) != len(rows[first]) { // a title
+		h.First++
+	}
+	if h.At >= 0 {
+		first = h.At
+	} else if h.First < len(rows) {
+		first = max(first, h.First)
+	}
+	names := make([]string, len(rows[first]))
 	if h.At >= 0 {
 		copy(names, rows[first])
 	}
-	h.Names = distinct(names)
+	for h.Optional < len(names) && strings.TrimSpace(rows[first][len(names)-1-h.Optional]) == "" && h.At >= 0 { // as spreadsheets add them
+		h.Optional++
+	}
+	h.Names = Distinct(names)
 	return h
+}
+
+// Notes says what is left out above the data of a file, and if the columns have no names.
+func (h Header) Notes(file string, rows [][]string, given Given) (notes []string) {
+	above := h.First
+	if h.At >= 0 {
+		above = h.At
+	}
+	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
+		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is left out. If the data starts in another row, set skip_header_row_number.",
+			file, strings.TrimSpace(strings.Join(rows[i], " "))))
+	}
+	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {
+		notes = append(notes, fmt.Sprintf("%s has no header. If its first row has the names of the columns, set csv_use_header_line = true.", file))
+	}
+	return notes
 }
 
 // usualWidth returns the median of the number of values in the rows that have any.
@@ -60,31 +95,37 @@ func usualWidth(rows [][]string) int {
 	return widths[len(widths)/2]
 }
 
-// isHeader reports whether a row has the names of the columns below it: texts that are neither numbers nor dates, and
-// that do not appear as values.
+// isHeader reports whether a row has the names of the columns below it: texts that are neither numbers nor dates. They must stand above
+// a column that is no text, or mostly not appear as values.
 func isHeader(row []string, below [][]string) bool {
-	years := 0
+	below = slices.DeleteFunc(slices.Clone(below), func(r []string) bool { return slices.Equal(r, row) })
+	years, repeated, typed := 0, 0, false
 	for i, name := range row {
-		name = strings.TrimSpace(name)
-		if name == "" {
+		if name = strings.TrimSpace(name); name == "" {
 			continue
 		}
 		beneath := func(same func(string) bool) bool {
-			return slices.ContainsFunc(below, func(r []string) bool { return i < len(r) && same(r[i]) && !slices.Equal(r, row) })
+			return slices.ContainsFunc(below, func(r []string) bool { return i < len(r) && same(r[i]) })
 		}
-		if i > 0 && isYear(name) && !beneath(isYear) { // a column for each year
+		switch {
+		case i > 0 && isYear(name) && !beneath(isYear): // a column for each year
 			years++
-			continue
-		}
-		var c Column
-		if c.Add([]byte(name)); c.Type().Kind != record.String || c.words > 0 {
+		case isValue(name):
 			return false
-		}
-		if beneath(func(value string) bool { return value == name }) {
-			return false
+		case beneath(func(value string) bool { return value == name }), slices.Contains(NullWords, strings.ToLower(name)):
+			repeated++
+		default:
+			typed = typed || beneath(isValue)
 		}
 	}
-	return years == 0 || years > 1
+	return typed || years != 1 && 2*repeated < filled(row)
+}
+
+// isValue reports whether a text is a number, a date or a truth value.
+func isValue(text string) bool {
+	var c Column
+	c.Add([]byte(text), convert.Untyped)
+	return c.typed > 0 || c.coded
 }
 
 func isYear(text string) bool {
@@ -102,16 +143,12 @@ func filled(row []string) int {
 	return n
 }
 
-// underline reports whether a row has only lines of dashes, which database clients print below the names.
-func underline(row []string) bool {
-	return len(strings.Join(row, "")) > 1 && strings.Trim(strings.Join(row, ""), "-=+: ") == ""
-}
-
-// distinct returns the names of columns. Empty and repeated ones get a number.
-func distinct(names []string) []string {
+// Distinct returns the names of columns. Empty and repeated ones get a number.
+func Distinct(names []string) []string {
 	out := make([]string, len(names))
-	taken := func(name string) bool {
-		return slices.ContainsFunc(out, func(o string) bool { return strings.EqualFold(o, name) })
+	given, taken, numbers := map[string]bool{}, map[string]bool{}, map[string]int{}
+	for _, name := range names {
+		given[header.Fold(name)] = true
 	}
 	for i, name := range names {
 		name = strings.Trim(strings.TrimSpace(name), "'")
@@ -119,10 +156,11 @@ func distinct(names []string) []string {
 		if name == "" {
 			name, plain = fmt.Sprintf("column%d", i+1), "column"
 		}
-		for n := 2; taken(name); n++ {
-			name = fmt.Sprintf("%s_%d", plain, n)
+		for taken[header.Fold(name)] || name != plain && given[header.Fold(name)] {
+			numbers[plain]++
+			name = fmt.Sprintf("%s_%d", plain, numbers[plain]+1)
 		}
-		out[i] = name
+		out[i], taken[header.Fold(name)] = name, true
 	}
 	return out
 }

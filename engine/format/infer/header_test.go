@@ -28,8 +28,8 @@ func TestFindHeader(t *testing.T) {
 		for _, row := range strings.Split(c.rows, "/") {
 			rows = append(rows, strings.Split(row, ","))
 		}
-		h := FindHeader(rows)
-		if names := strings.Join(h.Names, ","); names != c.names || h.At != c.at || h.First != c.first {
+		h := FindHeader(rows, Given{Skip: -1})
+		if names := strings.Join(h.Names[:len(h.Names)-h.Optional], ","); names != c.names || h.At != c.at || h.First != c.first {
 			t.Errorf("%s: %+v", name, h)
 		}
 	}

@@ -6,10 +6,14 @@ import (
 
 	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
+	"seikan/engine/format/infer"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
+
+var rowField = option.Option{Key: "json_row_field", Type: option.String, Example: "data",
+	Doc: "json: the array with the rows, if each file is an object around them. By default, it is found by the columns of the schema, unless `strictness` is set."}
 
 // Format is the plugin.Format.
 type Format struct{}
@@ -22,7 +26,7 @@ func (Format) Suffix() string { return ".json" }
 
 // ReadOptions implements plugin.Format.
 func (Format) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), delimited.Encoding)
+	return append(convert.SourceFormatOptions(), rowField, delimited.Encoding)
 }
 
 // WriteOptions implements plugin.Format.
@@ -47,10 +51,21 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	if err != nil {
 		return nil, err
 	}
-	return &delimited.Source{
-		Scanner: &lines{newRowScanner(rows)}, Rules: rules, Values: values, Rows: rows, Cells: rows.Names(), Charset: charset, Look: look(rows),
-	}, nil
+	r := &files{field: opts.String(rowField.Key), findsField: !opts.Given(rowField.Key) && values.Strictness == convert.Lenient}
+	r.Source = &delimited.Source{Scanner: &lines{newRowScanner(rows)}, Rules: rules, Values: values, Rows: rows, Cells: rows.Names(), Charset: charset, Look: r.look}
+	return r, nil
 }
+
+// files is the plugin.FileReading.
+type files struct {
+	*delimited.Source
+	field      string // see rowField
+	findsField bool
+	observed   *infer.Table
+}
+
+// Observe implements plugin.Observer.
+func (r *files) Observe(values *infer.Table) { r.observed = values }
 
 // rules are the rules for cells found by this package's scanners.
 var rules = delimited.Rules{Unescape: convert.UnescapeJSON, JSON: true}

@@ -14,38 +14,43 @@ import (
 	"seikan/engine/record"
 )
 
-// look returns the function that chooses the scanner for a file: one for a row per line, which is faster and can start
+// look chooses the scanner for a file: one for a row per line, which is faster and can start
 // at any line, or one for all other files, such as a single array of objects.
-func look(rows *record.Schema) func(context.Context, delimited.Head, *delimited.Layout) error {
-	return func(_ context.Context, h delimited.Head, l *delimited.Layout) error {
-		s := newRowScanner(rows)
-		s.fixed = true
-		skip, spread := s.arrangement(h)
-		field := ""
-		if i := convert.SkipSpace(h.Text, 0); i < len(h.Text) && h.Text[i] == '{' {
-			if name, at := s.wrapped(h.Text, i, h.Last); at > 0 {
-				field, skip, spread = name, at, true
-			}
+func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (err error) {
+	s := newRowScanner(r.Rows)
+	s.fixed, s.observed, s.names.Exact = true, r.observed, r.Values.Strictness != convert.Lenient
+	s.nested = s.nested && !s.strict()
+	skip, spread := s.arrangement(h)
+	field := ""
+	switch i := convert.SkipSpace(h.Text, 0); {
+	case i == len(h.Text) || h.Text[i] != '{':
+	case r.field != "":
+		field, spread = r.field, true
+		if skip, err = enter(h.Text, i, field); errors.Is(err, convert.ErrJSONEnd) && h.Grows {
+			return delimited.ErrShortHead
+		} else if err != nil {
+			return err
 		}
-		if spread {
-			l.Skip, l.Whole = skip, true
+	case r.findsField:
+		if name, at := s.wrapped(h.Text, i, h.Last); at > 0 {
+			field, skip, spread = name, at, true
 		}
-		fromPath(rows, h, l, spread)
-		if !spread {
-			l.Scanner = &lines{s}
-			l.End = func(f plugin.File) (*delimited.Note, error) { return missing(f, s.names, l.Fields) }
-			return nil
-		}
-		o := &objects{rowScanner: s, array: skip > 0, field: field}
-		l.Scanner = o
-		l.End = func(f plugin.File) (*delimited.Note, error) {
-			if o.array && !o.ended {
-				return nil, errOpenArray
-			}
-			return missing(f, s.names, l.Fields)
-		}
-		return nil
 	}
+	o := &objects{rowScanner: s, array: skip > 0, field: field}
+	if l.Scanner = (&lines{s}); spread {
+		l.Scanner, l.Skip, l.Whole = o, skip, true
+	}
+	fromPath(r.Rows, h, l, spread)
+	l.End = func(f plugin.File) (*delimited.Note, error) {
+		switch {
+		case o.array && !o.ended:
+			return nil, errOpenArray
+		case s.strict(): // a column is not missing because the file has another name for it
+			return nil, nil
+		}
+		return missing(f, s.names, l.Fields)
+	}
+	return nil
 }
 
 // arrangement reports whether rows are in an array or spread over lines, and returns the offset of the first one.

@@ -1,6 +1,7 @@
 package json
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -45,7 +46,7 @@ func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, de
 	}
 	m := reading(declared, values)
 	m.Charset, m.Text = charset, withoutSchemaID
-	return m, delimited.Supported(declared, values)
+	return m, cmp.Or(delimited.Supported(declared, values), convert.CheckColumnFormats(opts, declared))
 }
 
 // withoutSchemaID returns the JSON in a message. Serializers that use a schema registry write a zero byte and the four bytes of the
@@ -60,7 +61,8 @@ func withoutSchemaID(message []byte) []byte {
 func reading(rows *record.Schema, values convert.Options) *delimited.Messages {
 	scanner := func() delimited.MessageScanner {
 		s := newRowScanner(rows)
-		s.names.Mixed = true
+		s.names.Mixed, s.names.Exact = true, values.Strictness != convert.Lenient
+		s.nested = s.nested && !s.strict()
 		return &message{rowScanner: s}
 	}
 	return &delimited.Messages{Rows: rows, Scanner: scanner, Rules: rules, Values: values}

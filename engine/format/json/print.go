@@ -11,45 +11,27 @@ import (
 // Printer returns a function that prints the rows of b as objects with all columns, in order. o has the formats for dates
 // and times.
 func Printer(b *record.Batch, o convert.Options) delimited.RowPrinter {
-	type cell struct {
-		before []byte // comma, name and colon
-		print  delimited.RowPrinter
-	}
-	cells := make([]cell, len(b.Schema.Columns))
+	parts, around := make([]delimited.Part, len(b.Schema.Columns)), []string{"{"}
 	for i, c := range b.Schema.Columns {
-		before := byte(',')
-		if i == 0 {
-			before = '{'
+		col, quote := b.Data.Column(i), ""
+		switch k := c.Type.Kind; {
+		case col.NullN() > 0 || col.Len() == 0:
+		case k == record.Int, k == record.BigInt, k == record.Decimal:
+			parts[i].Print = convert.Bind(c.Type, convert.Options{}, col)
+		case (k == record.Date || k == record.Timestamp) && !o.HasPattern(c.Type):
+			parts[i].Print, quote = convert.Bind(c.Type, o, col), `"`
+		case k == record.String && !convert.NeedsJSONEscape(col.(*array.String).ValueBytes()):
+			parts[i].Texts, quote = col.(*array.String), `"`
 		}
-		cells[i].before = append(convert.AppendJSONString([]byte{before}, c.Name), ':')
-		col := b.Data.Column(i)
-		if col.NullN() == 0 {
-			switch c.Type.Kind {
-			case record.Int, record.BigInt, record.Decimal:
-				cells[i].print = convert.Bind(c.Type, convert.Options{}, col)
-				continue
-			case record.Date, record.Timestamp:
-				if !o.HasPattern(c.Type) {
-					text := convert.Bind(c.Type, o, col)
-					cells[i].print = func(dst []byte, row int) []byte { return append(text(append(dst, '"'), row), '"') }
-					continue
-				}
-			case record.String:
-				texts := col.(*array.String)
-				cells[i].print = func(dst []byte, row int) []byte { return convert.AppendJSONString(dst, texts.Value(row)) }
-				continue
-			}
+		if parts[i].Print == nil && parts[i].Texts == nil {
+			parts[i].Print = func(dst []byte, row int) []byte { return convert.AppendJSONAs(dst, c.Type, col, row, o) }
 		}
-		cells[i].print = func(dst []byte, row int) []byte { return convert.AppendJSONAs(dst, c.Type, col, row, o) }
+		if i > 0 {
+			around[i] += ","
+		}
+		around[i] += string(convert.AppendJSONString(nil, c.Name)) + ":" + quote
+		around = append(around, quote)
 	}
-	return func(dst []byte, row int) []byte {
-		for i := range cells {
-			dst = append(dst, cells[i].before...)
-			dst = cells[i].print(dst, row)
-		}
-		if len(cells) == 0 {
-			dst = append(dst, '{')
-		}
-		return append(dst, '}')
-	}
+	around[len(parts)] += "}"
+	return delimited.Interleave(parts, around)
 }

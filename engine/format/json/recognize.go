@@ -3,166 +3,125 @@ package json
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
 	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
-// Recognize implements plugin.Recognizer. The columns are the names in all objects that it reads.
-func (Format) Recognize(ctx context.Context, f plugin.File, size int) (*plugin.Recognized, error) {
-	h, charset, err := delimited.ReadHead(ctx, f, size)
-	if err != nil {
+// Recognize implements plugin.Recognizer. The columns are those of the first rows; see Observe for the others.
+func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
+	h, charset, err := delimited.ReadHead(ctx, f, p.Options, hasRow)
+	i := convert.SkipSpace(h.Text, 0)
+	if err != nil || i == len(h.Text) || h.Text[i] != '{' && h.Text[i] != '[' {
 		return nil, err
 	}
-	rows := findRows(h.Text, h.Last)
-	if rows == nil || len(rows.members) == 0 {
+	r := &plugin.Recognized{Encoding: charset.Name(), Columns: []string{}}
+	field := p.Options.String(rowField.Key)
+	if h.Text[i] == '[' {
+		i++
+	} else if !p.Options.Given(rowField.Key) {
+		field = findRowField(h, i)
+	}
+	if field != "" {
+		r.Options, r.Notes = []*conf.Field{conf.Entry(rowField.Key, field)}, outerNotes(h, i, field)
+		if i, err = enter(h.Text, i, field); err != nil {
+			return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+		}
+	}
+	names, rows, err := firstRows(h.Text, i)
+	switch {
+	case len(names) > infer.MaxColumns:
+		err = infer.ErrTooWide
+	case rows > 0 && len(names) > 0, err == nil && (field != "" || bytes.HasPrefix(h.Text[convert.SkipSpace(h.Text, i):], []byte("]"))):
+		r.Columns = append(r.Columns, names...)
+		return r, nil
+	case len(names) == 0:
 		return nil, nil
+	case errors.Is(err, convert.ErrJSONEnd) && !h.Last:
+		err = fmt.Errorf("it is longer than %d MiB", delimited.MaxRow>>20)
 	}
-	var spelling infer.Spelling
-	r := &plugin.Recognized{Encoding: charset.Name()}
-	for _, m := range rows.members {
-		r.Columns = append(r.Columns, record.Column{Name: m.name, Type: m.typeOf(&spelling)})
-	}
-	r.Options = append(r.Options, spelling.Options()...)
-	if !h.Last {
-		r.Notes = append(r.Notes, fmt.Sprintf("The columns come from the first %d MB of %s. Fields that it has only later are left out.", len(h.Text)/1_000_000, f.Name()))
-	}
-	return r, nil
+	return nil, plugin.Permanent(fmt.Errorf("%s, first row: %w", f.Name(), err))
 }
 
-// findRows returns what the rows of a text have in common, or nil if it has none. They are its objects, those in its
-// array, or those in an array of its only object, as web services answer.
-func findRows(text []byte, last bool) *value {
-	i := convert.SkipSpace(text, 0)
-	if i == len(text) || text[i] != '{' && text[i] != '[' {
-		return nil
+// hasRow reports whether the start of a file shows how its rows are arranged.
+func hasRow(h delimited.Head) bool {
+	i := convert.SkipSpace(h.Text, 0)
+	if i < len(h.Text) && h.Text[i] == '[' {
+		i = convert.SkipSpace(h.Text, i+1)
 	}
-	rows := &value{}
-	if text[i] == '[' {
-		list := &value{}
-		list.add(text, i)
-		return list.element
-	}
-	count := 0
-	for ; i < len(text) && text[i] == '{'; count++ {
-		end, err := convert.ScanJSON(text, i)
-		if err != nil && count > 0 {
-			break // cut, or damaged, which its reader will report
-		}
-		rows.add(text, i)
-		if err != nil {
+	end, _ := convert.ScanJSON(h.Text, i)
+	return convert.SkipSpace(h.Text, end) < len(h.Text)
+}
+
+// firstRows returns the names in the first objects at text[i], how many of them are whole, and the error in the next one.
+func firstRows(text []byte, i int) (names []string, rows int, err error) {
+	seen := map[string]bool{}
+	for i = convert.SkipSpace(text, i); i < len(text) && text[i] == '{' && (rows < 100 || names == nil); rows++ {
+		_ = members(text, i, func(name string, _ int) { // ScanJSON finds the same error
+			if !seen[name] && len(names) <= infer.MaxColumns {
+				seen[name], names = true, append(names, name)
+			}
+		})
+		if i, err = convert.ScanJSON(text, i); err != nil {
 			break
 		}
-		i = convert.SkipSpace(text, end)
-	}
-	if count > 1 {
-		return rows
-	}
-	var inside *member
-	for _, m := range rows.members {
-		if m.element != nil && len(m.element.members) > 0 && (inside == nil || m.lists+m.element.objects > inside.lists+inside.element.objects) {
-			inside = m
+		if i = convert.SkipSpace(text, i); i < len(text) && text[i] == ',' {
+			i = convert.SkipSpace(text, i+1)
 		}
 	}
-	if inside == nil || inside.element.objects < 2 && last || slices.ContainsFunc(inside.element.members, func(m *member) bool {
-		return slices.ContainsFunc(rows.members, func(o *member) bool { return header.Same(o.name, m.name) })
-	}) {
-		return rows
+	return names, rows, err
+}
+
+// envelopes are the usual names of the array with the rows in the answer of a web service.
+var envelopes = []string{"data", "results", "result", "records", "rows", "items", "features", "value", "hits"}
+
+// findRowField returns the name of the array with the rows, if the file is a single object around them. An object with an ID is a row
+// itself, unless it is too long for one.
+func findRowField(h delimited.Head, i int) (field string) {
+	end, err := convert.ScanJSON(h.Text, i)
+	if err == nil && convert.SkipSpace(h.Text, end) < len(h.Text) {
+		return ""
 	}
-	return inside.element
-}
-
-// value is what the values at one place of the rows have in common.
-type value struct {
-	objects, lists int64
-	scalars        infer.Column
-	members        []*member // of objects, in the order in which they appear
-	index          map[string]*member
-	element        *value // of lists
-}
-
-type member struct {
-	name string
-	value
-}
-
-// add adds the value at text[i], as far as it is in the text.
-func (v *value) add(text []byte, i int) {
-	if i >= len(text) {
-		return
+	outer, _, _ := firstRows(h.Text, i)
+	if err == nil && slices.ContainsFunc(outer, isID) || len(outer) > infer.MaxColumns {
+		return ""
 	}
-	switch text[i] {
-	case '{':
-		v.objects++
-		_ = members(text, i, func(name string, at int) { v.member(name).add(text, at) }) // the reader reports errors
-	case '[':
-		v.lists++
-		if v.element == nil {
-			v.element = &value{}
-		}
-		for i = convert.SkipSpace(text, i+1); i < len(text) && text[i] != ']'; i = convert.SkipSpace(text, i) {
-			v.element.add(text, i)
-			end, err := convert.ScanJSON(text, i)
-			if err != nil {
-				return
-			}
-			if i = convert.SkipSpace(text, end); i < len(text) && text[i] == ',' {
-				i++
-			}
-		}
-	default:
-		end, err := convert.ScanJSON(text, i)
-		if err != nil || text[i] == 'n' {
+	most := -1
+	_ = members(h.Text, i, func(name string, at int) { // the reader reports errors
+		if at == len(h.Text) || h.Text[at] != '[' {
 			return
 		}
-		v.scalars.Floats = true
-		if text[i] != '"' {
-			v.scalars.Add(text[i:end])
-			return
+		inner, rows, _ := firstRows(h.Text, at+1)
+		empty := bytes.HasPrefix(h.Text[convert.SkipSpace(h.Text, at+1):], []byte("]"))
+		tree := err == nil && slices.ContainsFunc(inner, func(name string) bool { return slices.Contains(outer, name) })
+		if rows > most && (rows > 1 && !tree || (rows > 0 || empty) && slices.Contains(envelopes, strings.ToLower(name))) {
+			field, most = name, rows
 		}
-		plain := text[i+1 : end-1]
-		if bytes.IndexByte(plain, '\\') >= 0 {
-			plain, _ = convert.UnescapeJSON(nil, plain)
-		}
-		v.scalars.AddText(plain)
-	}
+	})
+	return field
 }
 
-func (v *value) member(name string) *member {
-	m := v.index[name]
-	if m == nil {
-		if v.index == nil {
-			v.index = map[string]*member{}
-		}
-		m = &member{name: name}
-		v.index[name] = m
-		v.members = append(v.members, m)
-	}
-	return m
+func isID(name string) bool {
+	lower := strings.ToLower(name)
+	return (lower == "id" || strings.HasSuffix(lower, "_id") || strings.HasSuffix(name, "Id")) && !strings.HasPrefix(lower, "request")
 }
 
-// maxMembers is the number of names from which on an object is a map: its names are data.
-const maxMembers = 500
-
-// typeOf returns the type. Values of different kinds, and objects without members, are texts.
-func (v *value) typeOf(s *infer.Spelling) record.Type {
-	switch {
-	case v.objects > 0 && v.lists == 0 && v.scalars.Values == 0 && len(v.members) > 0 && len(v.members) < maxMembers:
-		fields := make([]record.Field, len(v.members))
-		for i, m := range v.members {
-			fields[i] = record.Field{Name: m.name, Type: m.typeOf(s)}
-		}
-		return record.RowOf(fields...)
-	case v.lists > 0 && v.objects == 0 && v.scalars.Values == 0:
-		return record.ArrayOf(v.element.typeOf(s))
-	case v.objects == 0 && v.lists == 0:
-		return s.Take(v.scalars.Type())
+// outerNotes names the fields beside the rows in the object at h.Text[i].
+func outerNotes(h delimited.Head, i int, field string) []string {
+	others, _, _ := firstRows(h.Text, i)
+	if others = slices.DeleteFunc(others, func(name string) bool { return name == field }); !h.Last {
+		others = append(others, "any that follow the rows")
 	}
-	return record.Of(record.String)
+	if len(others) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf(`The rows are those in the field %s. The fields beside it are left out: %s. To read the whole object as one row, set %s = "".`,
+		field, infer.List(others), rowField.Key)}
 }

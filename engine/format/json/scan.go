@@ -9,19 +9,23 @@ import (
 	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/header"
+	"seikan/engine/format/infer"
 	"seikan/engine/record"
 )
 
 // rowScanner finds the values of one row. It is used by one reader, because it remembers the names in the file.
 type rowScanner struct {
-	names  *header.Names
-	keys   []string // each name in quotes with a colon, which is what usually precedes a value
-	scalar []bool   // whether a column has a type without parts
-	nested bool     // the value of the first column may be an object
-	loose  bool     // the last name is not exactly that of its column
-	object int      // number of objects so far
-	exact  []int    // the last object that has the exact name of each column
-	fixed  bool     // reject arrays with another number of values than there are columns
+	names    *header.Names
+	keys     []string      // each name in quotes with a colon, which is what usually precedes a value
+	usual    [2][]usualKey // without and with blanks, see usualRow
+	full     bool          // such a row was found, which has all columns
+	scalar   []bool        // whether a column has a type without parts
+	nested   bool          // the value of the first column may be an object
+	loose    bool          // the last name is not exactly that of its column
+	object   int           // number of objects so far
+	exact    []int         // the last object that has the exact name of each column
+	fixed    bool          // reject arrays with another number of values than there are columns
+	observed *infer.Table  // gets the rows; may be nil
 }
 
 func newRowScanner(rows *record.Schema) *rowScanner {
@@ -31,12 +35,16 @@ func newRowScanner(rows *record.Schema) *rowScanner {
 		k := c.Type.Kind
 		s.scalar = append(s.scalar, k == record.String || k.Numeric() || k.Temporal())
 	}
+	s.usual = [2][]usualKey{usualKeys(s.keys, ""), usualKeys(s.keys, " ")}
 	if len(rows.Columns) > 0 {
 		k := rows.Columns[0].Type.Kind
 		s.nested = k == record.Row || k == record.Map || k == record.SparseFloatVector
 	}
 	return s
 }
+
+// strict reports whether rows are rejected if one of their fields would be lost.
+func (s *rowScanner) strict() bool { return s.names.Exact }
 
 // lines is the scanner for files with one row per line.
 type lines struct{ *rowScanner }
@@ -69,6 +77,14 @@ func (l *lines) Scan(data []byte, last bool, g *delimited.Grid) int {
 }
 
 func (l *lines) line(data []byte, from, end int, g *delimited.Grid) error {
+	if l.observed == nil && len(l.keys) > 0 && (usualRow(l.usual[1], data, from, end, g) == end || usualRow(l.usual[0], data, from, end, g) == end) {
+		for c := 0; !l.full && c < len(l.keys); c++ {
+			l.names.Occurs(c)
+		}
+		l.names.Rows, l.full = l.names.Rows+1, true
+		count(g, from, end)
+		return nil
+	}
 	behind, err := l.row(data[:end], from, g)
 	switch {
 	case errors.Is(err, convert.ErrJSONEnd):
@@ -91,10 +107,14 @@ func (s *rowScanner) row(data []byte, i int, g *delimited.Grid) (int, error) {
 	}
 	var behind int
 	var err error
-	switch data[i] {
-	case '{':
-		behind, err = s.members(data, i, g)
-	case '[':
+	switch {
+	case data[i] == '{':
+		if behind, err = s.members(data, i, g); err == nil && s.observed != nil && s.observed.Err() == nil {
+			err = s.observed.AddJSON(data[i:behind])
+		}
+	case s.strict():
+		return i, fmt.Errorf("%.20q is not a row: expected a JSON object", data[i:])
+	case data[i] == '[':
 		behind, err = s.values(data, i, g)
 	default:
 		return i, fmt.Errorf("%.20q is not a row: expected a JSON object, or an array of the values in order", data[i:])
@@ -136,8 +156,12 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 		if err != nil {
 			return behind, err
 		}
+		if s.strict() && (column < 0 && s.observed == nil || column >= 0 && s.exact[column] == s.object) {
+			end, _ := convert.ScanString(data, at) // key has checked it
+			g.Fail(g.Rows, "", convert.UnknownField(string(data[at+1:end-1]), column >= 0))
+		}
 		if column >= 0 {
-			if data[i] == '{' && s.scalar[column] {
+			if data[i] == '{' && s.scalar[column] && !s.strict() {
 				cell = extended(data, i, cell)
 			}
 			if !s.loose {

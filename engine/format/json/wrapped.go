@@ -100,5 +100,5 @@ func enter(text []byte, i int, field string) (int, error) {
 	case err != nil:
 		return i, err
 	}
-	return i, fmt.Errorf("an object without the array %q, which has the rows of the one before", field)
+	return i, fmt.Errorf("an object without the array %q, which should have its rows", field)
 }

@@ -27,8 +27,8 @@ type file struct {
 	blocks []columnar.Block
 }
 
-// openFile reads the footer.
-func openFile(in *columnar.Source, size int64) (columnar.File, error) {
+// openFile reads the footer. instants says that they are not read as wall clock times.
+func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, error) {
 	props := pq.NewReaderProperties(memory.DefaultAllocator)
 	props.BufferedStreamEnabled = true // otherwise arrow-go reads whole column chunks, which may have gigabytes
 	props.BufferSize = 256 << 10
@@ -52,7 +52,9 @@ func openFile(in *columnar.Source, size int64) (columnar.File, error) {
 	}
 	for _, field := range schema.Fields() {
 		t := asWallClock(field.Type)
-		f.types = append(f.types, t)
+		if f.types = append(f.types, t); instants {
+			t = field.Type
+		}
 		f.fields = append(f.fields, arrow.Field{Name: field.Name, Type: asMaps(t), Nullable: true})
 	}
 	columnar.Distinct(f.fields)

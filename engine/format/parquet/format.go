@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/codec/parquet"
+	"seikan/engine/convert"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
 	"seikan/engine/option"
@@ -33,7 +34,9 @@ func (Format) Name() string { return "parquet" }
 func (Format) Suffix() string { return ".parquet" }
 
 // ReadOptions implements plugin.Format. compress_codec has no effect, because each file specifies its codec.
-func (Format) ReadOptions() []option.Option { return []option.Option{compress.ReadOption()} }
+func (Format) ReadOptions() []option.Option {
+	return []option.Option{compress.ReadOption(), convert.StrictnessOption}
+}
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option {
@@ -52,8 +55,10 @@ var codecs = []columnar.Codec[parquet.Codec]{
 }
 
 // Reading implements plugin.Format.
-func (f Format) Reading(_ *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
-	r := &columnar.Reading{Format: f.Name(), OpenFile: openFile, Projection: columnar.Projection{Declared: declared, Columns: columns}}
+func (f Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
+	instants := convert.StrictnessOf(opts) != convert.Lenient
+	open := func(in *columnar.Source, size int64) (columnar.File, error) { return openFile(in, size, instants) }
+	r := &columnar.Reading{Format: f.Name(), OpenFile: open, Projection: columnar.Projection{Declared: declared, Columns: columns}}
 	return r, r.Projection.Check()
 }
 

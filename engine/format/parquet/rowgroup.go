@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 
+	pqfile "github.com/apache/arrow-go/v18/parquet/file"
+
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
@@ -89,7 +91,18 @@ func (f *file) openColumn(ctx context.Context, c columnar.Column, group int) (co
 	if f.int96(c.Index) && !c.Type.Nanos() {
 		return newInt96(reader, field.ColIndex, group), nil
 	}
-	if len(field.Children) > 0 {
+	general := func() (columnReader, error) { return f.openGeneral(ctx, reader, c, group, leaves) }
+	if reader == f.reader {
+		if flat, err := f.openFlat(c.Index, group); flat != nil {
+			return &fallbackColumn{columnReader: flat, general: general}, err
+		}
+	}
+	return general()
+}
+
+// openGeneral opens any column with arrow-go.
+func (f *file) openGeneral(ctx context.Context, reader *pqfile.Reader, c columnar.Column, group int, leaves map[int]bool) (_ columnReader, err error) {
+	if len(f.arrow.Manifest.Fields[c.Index].Children) > 0 {
 		// GetFieldReader opens the fields of structs in goroutines, where we cannot recover from a panic. To detect
 		// damage safely, open each leaf here first.
 		for leaf := range leaves {

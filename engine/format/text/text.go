@@ -73,9 +73,9 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 
 // Printer returns a function that prints the rows of b, with delim between the fields.
 func Printer(b *record.Batch, delim string, o convert.Options) delimited.RowPrinter {
-	cells := make([]delimited.RowPrinter, len(b.Schema.Columns))
+	cells := make([]delimited.Part, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
-		cells[i] = convert.Bind(c.Type, o, b.Data.Column(i))
+		cells[i].Print = convert.Bind(c.Type, o, b.Data.Column(i))
 	}
 	return delimited.Join(cells, delim)
 }
@@ -97,15 +97,21 @@ func separators(b *record.Batch, delims ...string) string {
 }
 
 // Recognize implements plugin.Recognizer. Files without a delimiter have one column, content, with the lines.
-func (Format) Recognize(ctx context.Context, f plugin.File, _ int) (*plugin.Recognized, error) {
-	r, err := delimited.Recognize(ctx, f)
+func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
+	var given delimited.Lines
+	if literal, _, _ := delimited.Pattern(p.Options.String(delimited.FieldDelimiter.Key)); literal != "" { // the reader reports an error
+		given.Delim = []byte(literal)
+	}
+	r, err := delimited.Recognize(ctx, f, p.Options, given)
 	if err != nil || r == nil {
 		return nil, err
 	}
 	if r.Delimiter == "" {
-		return &plugin.Recognized{Encoding: r.Encoding, Notes: r.Notes, Options: slices.DeleteFunc(r.Options, func(o *conf.Field) bool { return o.Key != delimited.Encoding.Key })}, nil
+		return &plugin.Recognized{Encoding: r.Encoding, Notes: []string{f.Name() + " is read as text, with one line in each row. If it has columns, set field_delimiter or set file_format_type."}}, nil
 	}
-	if r.Delimiter == defaultDelimiter {
+	if r.Delimiter == "," {
+		r.Options = append(r.Options, conf.Entry(delimited.FieldDelimiter.Key, ","))
+	} else if r.Delimiter == defaultDelimiter {
 		r.Options = slices.DeleteFunc(r.Options, func(o *conf.Field) bool { return o.Key == delimited.FieldDelimiter.Key })
 	}
 	return r, nil

@@ -216,7 +216,7 @@ func TestTextsWithDelimitersAreNoticed(t *testing.T) {
 		t.Fatal(err)
 	}
 	for row, want := range map[string]string{`{"a":"plain, text"}`: "", `{"a":"ash|elm"}`: `column "a" has the delimiter "|"`, `{"a":"ash\nelm"}`: `"\n"`} {
-		if _, warning := w.(plugin.RowChecker).Check(batch(t, s, row)); !strings.Contains(warning, want) || want == "" && warning != "" {
+		if _, warning := w.(plugin.RowChecker).Check(batch(t, s, row)); !strings.Contains(strings.Join(warning, ""), want) || want == "" && len(warning) > 0 {
 			t.Errorf("%s: %q", row, warning)
 		}
 	}

@@ -34,11 +34,14 @@ type scanner struct {
 	appends []convert.Append
 	types   []record.Type
 
-	path  []string // open elements
-	open  []*row   // rows among the open elements, outermost first
-	row   *row     // the current row
-	free  []*row
-	found int64
+	path    []string        // open elements
+	attrs   [][]xml.Attr    // of each of them
+	own     int             // column for the text of the row itself, or -1
+	parents map[string]bool // fields whose attributes may be columns
+	open    []*row          // rows among the open elements, outermost first
+	row     *row            // the current row
+	free    []*row
+	found   int64
 
 	places  [2]bool  // whether there were fields in child elements, and in attributes
 	recodes bool     // U+FFFD stands for bytes that could not be decoded
@@ -62,13 +65,20 @@ type cell struct {
 	text      []byte
 	given     bool
 	attribute bool // the text is from an attribute
+	borrowed  bool // no field has the name of the column so far
 }
 
 func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Schema, warn func(kind, text string, attrs ...any)) *scanner {
-	s := &scanner{in: in, file: f, reading: r, names: header.NewNames(schema.Names()), warn: warn}
+	s := &scanner{in: in, file: f, reading: r, names: header.NewNames(schema.Names()), warn: warn,
+		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}}
 	for _, c := range schema.Columns {
 		s.types = append(s.types, c.Type)
-		s.appends = append(s.appends, convert.Appender(c.Type, r.values))
+		s.appends = append(s.appends, convert.Appender(c.Type, r.values.Field(c.Name)))
+		for i := range c.Name {
+			if c.Name[i] == '_' {
+				s.parents[c.Name[:i]] = true
+			}
+		}
 	}
 	s.limit = rowwise.NewLimit(in)
 	text := s.text()
@@ -177,6 +187,9 @@ func (s *scanner) check() error {
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
 		s.warn("place", fmt.Sprintf("all fields are in the other place; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
+	if other := strings.Join(s.names.Other(), ", "); other != "" && s.reading.values.Strictness != convert.Lenient {
+		s.warn("other "+other, "fields that the schema lacks are left out", "file", s.file.Name(), "fields", other)
+	}
 	if len(missing) > 0 {
 		list := strings.Join(missing, ", ")
 		s.warn("missing "+list, header.MissingText, "file", s.file.Name(), "columns", list, "other names", strings.Join(s.names.Other(), ", "))
@@ -199,16 +212,53 @@ func (s *scanner) start(t xml.StartElement) error {
 	if len(s.path) >= maxDepth {
 		return fmt.Errorf("elements are nested deeper than %d", maxDepth)
 	}
+	s.attrs = append(s.attrs[:len(s.path)], t.Attr)
 	s.path = append(s.path, full)
 	if n := len(s.open); n > 0 {
-		s.open[n-1].child(s, t.Name.Local, len(s.path))
+		r := s.open[n-1]
+		if r.child(s, t.Name.Local, len(s.path)); len(s.path) == r.depth+1 {
+			s.fieldAttributes(r, t)
+		}
 	}
-	if full == s.reading.tag || t.Name.Local == s.reading.tag {
-		s.begin(t)
+	if s.atRow() {
+		s.begin()
 	} else if s.found == 0 && len(s.tags) < 10 && !slices.Contains(s.tags, full) {
 		s.tags = append(s.tags, full)
 	}
 	return nil
+}
+
+// textSuffix follows the name of a row's element in the name of the column with its own text.
+const textSuffix = "_text"
+
+func local(name string) string { return name[strings.LastIndexByte(name, ':')+1:] }
+
+// atRow reports whether the innermost open element is a row.
+func (s *scanner) atRow() bool {
+	is := func(full, wanted string) bool { return full == wanted || local(full) == wanted }
+	last, outer := len(s.path)-1, s.reading.outer
+	return is(s.path[last], s.reading.tag) && last >= len(outer) && slices.EqualFunc(s.path[last-len(outer):last], outer, is)
+}
+
+// fieldAttributes reads the attributes of a field of a row: that in <price currency="USD"> is the column price_currency.
+func (s *scanner) fieldAttributes(r *row, field xml.StartElement) {
+	for _, a := range field.Attr {
+		if a.Name.Local == "nil" && a.Value == "true" && !isData(a) && r.in >= 0 && s.reading.values.Strictness != convert.Lenient {
+			r.cells[r.in].given = false
+		}
+		if !s.parents[field.Name.Local] || !isData(a) {
+			continue
+		}
+		if column := s.names.Column([]byte(field.Name.Local + "_" + a.Name.Local)); column >= 0 && !r.cells[column].given {
+			r.cells[column] = cell{text: append(r.cells[column].text, a.Value...), given: true, borrowed: true}
+			r.bytes += len(a.Value)
+		}
+	}
+}
+
+// isData reports whether an attribute is not one of XML itself.
+func isData(a xml.Attr) bool {
+	return a.Name.Space != "xmlns" && a.Name.Local != "xmlns" && a.Name.Space != "xsi"
 }
 
 // child handles the start of an element inside the row.
@@ -223,7 +273,7 @@ func (r *row) child(s *scanner, local string, depth int) {
 		switch {
 		case c.attribute && s.reading.attributes:
 			return
-		case c.attribute:
+		case c.attribute, c.borrowed:
 			*c = cell{text: c.text[:0]}
 		case c.given:
 			r.fail(fmt.Errorf("element %s appears twice in the row", local))
@@ -241,7 +291,7 @@ func (r *row) fail(err error) {
 }
 
 // begin starts a row.
-func (s *scanner) begin(t xml.StartElement) {
+func (s *scanner) begin() {
 	var r *row
 	if n := len(s.free); n > 0 {
 		r, s.free = s.free[n-1], s.free[:n-1]
@@ -256,7 +306,10 @@ func (s *scanner) begin(t xml.StartElement) {
 	r.depth, r.in, r.number = len(s.path), -1, s.found
 	r.line, _ = s.decoder.InputPos()
 	s.open = append(s.open, r)
-	for _, a := range t.Attr {
+	for _, a := range slices.Concat(s.attrs[len(s.path)-1-len(s.reading.outer):]...) {
+		if !isData(a) && s.reading.values.Strictness != convert.Lenient {
+			continue
+		}
 		column := s.names.Column([]byte(a.Name.Local))
 		if column < 0 {
 			continue
@@ -306,14 +359,19 @@ func (s *scanner) characters(text []byte) {
 		return
 	}
 	r := s.open[n-1]
-	if r.in < 0 || len(s.path) != r.depth+1 {
+	column := r.in
+	if len(s.path) == r.depth && s.own >= 0 && (r.cells[s.own].borrowed || !r.cells[s.own].given && !convert.Blank(text)) {
+		column = s.own
+		r.cells[column].given, r.cells[column].borrowed = true, true
+		s.names.Occurs(column)
+	} else if column < 0 || len(s.path) != r.depth+1 {
 		return
 	}
 	if r.bytes += len(text); r.bytes > delimited.MaxRow {
 		r.fail(fmt.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
 		return
 	}
-	c := &r.cells[r.in]
+	c := &r.cells[column]
 	c.text = append(c.text, text...)
 }
 

@@ -11,6 +11,10 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/convert"
+	"seikan/engine/format/delimited"
+	"seikan/engine/format/header"
+	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -18,7 +22,9 @@ import (
 // element is what all elements with the same path have in common.
 type element struct {
 	name       string // as xml_row_tag takes it
-	depth      int
+	parent     *element
+	parents    int  // number of parents that have one
+	text       bool // some have a text of their own
 	count      int
 	children   []*element // in the order in which they appear first
 	attributes []string
@@ -32,7 +38,7 @@ func (e *element) child(name string) *element {
 			return c
 		}
 	}
-	c := &element{name: name, depth: e.depth + 1}
+	c := &element{name: name, parent: e}
 	e.children = append(e.children, c)
 	return c
 }
@@ -43,15 +49,19 @@ func (e *element) hasFields() bool {
 }
 
 // Recognize implements plugin.Recognizer. Rows are the outermost elements with fields that appear several times in their parent.
-func (Format) Recognize(ctx context.Context, f plugin.File, size int) (*plugin.Recognized, error) {
+func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
+	charset, err := delimited.CharsetOption(p.Options)
+	if err != nil {
+		return nil, err
+	}
 	in, err := f.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := newScanner(in, f, &reading{}, &record.Schema{}, func(string, string, ...any) {})
+	s := newScanner(in, f, &reading{charset: charset, given: p.Options.Given(delimited.Encoding.Key)}, &record.Schema{}, func(string, string, ...any) {})
 	var root *element
 	if s.begins() {
-		root, err = s.structure(ctx, int64(size))
+		root, err = s.structure(ctx, p.Size)
 	}
 	if err = errors.Join(err, in.Close()); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name(), err)
@@ -59,11 +69,19 @@ func (Format) Recognize(ctx context.Context, f plugin.File, size int) (*plugin.R
 	if root == nil {
 		return nil, nil
 	}
-	rows := findRows(root)
-	if rows == nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: no element has attributes or child elements that could be columns", f.Name()))
+	tag := p.Options.String(readRowTag.Key)
+	if tag == "" {
+		tag = findRows(root).tag(root)
 	}
-	return describe(f.Name(), rows), nil
+	path := strings.Split(tag, "/")
+	rows := root.find(path)
+	if rows == nil {
+		return nil, plugin.Permanent(fmt.Errorf("%s: no rows were found; set xml_row_tag to the name of elements with attributes or child elements", f.Name()))
+	}
+	out := describe(root, rows, len(path)-1)
+	out.Options = slices.Insert(out.Options, 0, conf.Entry(readRowTag.Key, tag))
+	out.Partial = s.decoder.InputOffset() >= p.Size
+	return out, nil
 }
 
 // begins reports whether the first character is one of xml, in any character set. The decoder would search a large file for it.
@@ -76,7 +94,7 @@ func (s *scanner) begins() bool {
 func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 	top := &element{}
 	path := []*element{top}
-	declared := false
+	declared, names := false, 0
 	for s.decoder.InputOffset() < size {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -99,22 +117,34 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 			if len(path) == 1 && len(bytes.TrimSpace(t)) > 0 {
 				return nil, nil
 			}
+			path[len(path)-1].text = path[len(path)-1].text || !convert.Blank(t)
 		case xml.StartElement:
 			parent := path[len(path)-1]
-			if len(path) > maxDepth || parent == top && top.count > 0 {
+			if len(path) > maxDepth {
+				return nil, plugin.Permanent(fmt.Errorf("elements are nested deeper than %d", maxDepth))
+			}
+			if parent == top && top.count > 0 {
 				return nil, nil
 			}
 			if parent == top {
 				top.count = 1
 			}
 			e := parent.child(name(t.Name))
-			e.count++
+			if e.count++; e.count == 1 {
+				names++
+			}
+			if e.last != parent.count {
+				e.parents++
+			}
 			e.repeats = e.repeats || e.last == parent.count
 			e.last = parent.count
 			for _, a := range t.Attr {
-				if a.Name.Space != "xmlns" && a.Name.Local != "xmlns" && a.Name.Space != "xsi" && !slices.Contains(e.attributes, a.Name.Local) {
-					e.attributes = append(e.attributes, a.Name.Local)
+				if isData(a) && names <= infer.MaxColumns && !slices.Contains(e.attributes, a.Name.Local) {
+					e.attributes, names = append(e.attributes, a.Name.Local), names+1
 				}
+			}
+			if names > infer.MaxColumns {
+				return nil, plugin.Permanent(infer.ErrTooWide)
 			}
 			path = append(path, e)
 		case xml.EndElement:
@@ -155,31 +185,102 @@ func findRows(root *element) *element {
 	return single
 }
 
-// describe returns the options and columns for the rows. Child elements that are not a single text cannot be columns.
-func describe(file string, rows *element) *plugin.Recognized {
-	out := &plugin.Recognized{Untyped: true}
-	add := func(name string) {
-		if !slices.ContainsFunc(out.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) }) {
-			out.Columns = append(out.Columns, record.Column{Name: name, Type: record.Of(record.String)})
+// tag returns the xml_row_tag for rows. If they only group other elements, those are the rows, and get the attributes of their group.
+func (e *element) tag(root *element) string {
+	if e == nil {
+		return ""
+	}
+	path, top, attributes := []string{e.name}, e, e.attributes
+	for len(e.children) == 1 && !e.text {
+		c := e.children[0]
+		if !c.repeats || !c.hasFields() || c.parents < e.count || slices.ContainsFunc(c.attributes, func(a string) bool { return slices.Contains(attributes, a) }) {
+			break
 		}
+		path, e, attributes = append(path, c.name), c, slices.Concat(attributes, c.attributes)
 	}
-	for _, a := range rows.attributes {
-		add(a)
+	for top != root && root.find(path)[0] != e { // outer elements have the same name
+		top = top.parent
+		path = slices.Insert(path, 0, top.name)
 	}
-	var left []string
-	elements := 0
-	for _, c := range rows.children {
-		if c.repeats || len(c.children) > 0 {
-			left = append(left, c.name)
-			continue
-		}
-		elements++
-		add(c.name[strings.LastIndex(c.name, ":")+1:])
+	return strings.Join(path, "/")
+}
+
+// find returns the elements at or below e whose path ends in some names, outer ones first.
+func (e *element) find(path []string) (out []*element) {
+	n := len(path)
+	for at := e; n > 0 && at.parent != nil && (at.name == path[n-1] || local(at.name) == path[n-1]); at = at.parent {
+		n--
 	}
-	if len(left) > 0 {
-		out.Notes = append(out.Notes, fmt.Sprintf("%s: elements in %s that repeat or contain others are left out: %s. To read one of them as rows, set %s to its name.",
-			file, rows.name, strings.Join(left, ", "), readRowTag.Key))
+	if n == 0 {
+		out = append(out, e)
 	}
-	out.Options = []*conf.Field{conf.Entry(readRowTag.Key, rows.name), conf.Entry(readAttributes.Key, elements == 0)}
+	for _, c := range e.children {
+		out = append(out, c.find(path)...)
+	}
 	return out
+}
+
+// describe returns the columns of rows that inherit the attributes of some outer elements, and a note on all other content.
+func describe(root *element, rows []*element, outer int) *plugin.Recognized {
+	out := &plugin.Recognized{Columns: []string{}}
+	origins, read := map[string]string{}, map[*element]bool{} // origins has what each column is read from
+	var left []string
+	add := func(name, origin string) {
+		if first, taken := origins[header.Fold(name)]; !taken {
+			origins[header.Fold(name)], out.Columns = origin, append(out.Columns, name)
+		} else if first != origin {
+			left = append(left, "one of "+first+" and "+origin)
+		}
+	}
+	attributesOnly := true
+	for _, row := range rows {
+		var attributes []string
+		for e, n := row, 0; n <= outer; e, n = e.parent, n+1 {
+			attributes, read[e] = slices.Concat(e.attributes, attributes), e == row || !e.text
+		}
+		for _, a := range attributes {
+			add(a, "@"+a)
+		}
+		if row.text {
+			add(local(row.name)+textSuffix, "the text of "+row.name)
+		}
+		for _, c := range row.children {
+			if c.repeats || len(c.children) > 0 {
+				continue
+			}
+			if read[c] = true; c.text || len(c.attributes) == 0 {
+				add(local(c.name), c.name)
+				attributesOnly = false
+			}
+			for _, a := range c.attributes {
+				add(local(c.name)+"_"+a, c.name+"/@"+a)
+			}
+		}
+	}
+	if others, _ := root.unread(read); len(left)+len(others) > 0 {
+		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside of them, repeats or is nested in them is left out: %s. To read other rows, set %s to their name.",
+			rows[0].name, infer.List(append(left, others...)), readRowTag.Key)}
+	}
+	out.Options = []*conf.Field{conf.Entry(readAttributes.Key, attributesOnly)}
+	return out
+}
+
+// unread names the content at or below e that is in no column. partly says that some other content is.
+func (e *element) unread(read map[*element]bool) (names []string, partly bool) {
+	if partly = read[e]; !partly {
+		for _, a := range e.attributes {
+			names = append(names, e.name+"/@"+a)
+		}
+		if e.text {
+			names = append(names, "the text of "+e.name)
+		}
+	}
+	for _, c := range e.children {
+		more, some := c.unread(read)
+		names, partly = append(names, more...), partly || some
+	}
+	if !partly && len(names) > 0 {
+		return []string{e.name}, false
+	}
+	return names, partly
 }

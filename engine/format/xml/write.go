@@ -23,7 +23,7 @@ type encoder struct {
 	rows int64
 }
 
-// Write implements plugin.FileEncoder. Null and the empty string are both written as empty text.
+// Write implements plugin.FileEncoder.
 func (e *encoder) Write(b *record.Batch) error {
 	cells := make([]func([]byte, int) []byte, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
@@ -36,6 +36,9 @@ func (e *encoder) Write(b *record.Batch) error {
 			e.buf = append(e.buf, '>')
 		}
 		for i, c := range b.Schema.Columns {
+			if e.omitsNull && b.Data.Column(i).IsNull(row) {
+				continue
+			}
 			e.text = cells[i](e.text[:0], row)
 			if e.attributes {
 				e.buf = append(append(append(e.buf, ' '), c.Name...), `="`...)

@@ -20,9 +20,11 @@ var (
 	readAttributes = option.Option{Key: "xml_use_attr_format", Type: option.Bool,
 		Doc: "xml: where fields are: true for attributes of the row's element, false for its child elements. A field that is not there is taken from the other place. Needed for xml."}
 	readRowTag = option.Option{Key: "xml_row_tag", Type: option.String,
-		Doc: "xml: name of the elements that are rows, at any depth. Needed to read; a sink writes RECORD when it is not set."}
+		Doc: "xml: name of the elements that are rows, at any depth. With a path such as `day/rate`, rows also have the attributes of the outer elements in it. Needed to read; a sink writes RECORD when it is not set."}
 	writeRowTag = option.Option{Key: "xml_row_tag", Type: option.String, Default: "RECORD",
 		Doc: "xml: name of the elements that are rows."}
+	omitNull = option.Option{Key: "xml_omit_null", Type: option.Bool, Default: false,
+		Doc: "xml: whether to leave out a field that is null. Otherwise, it is written like an empty text."}
 	rootTag = option.Option{Key: "xml_root_tag", Type: option.String, Default: "RECORDS",
 		Doc: "xml: name of the element around all rows."}
 	attributes = option.Option{Key: "xml_use_attr_format", Type: option.Bool,
@@ -45,7 +47,7 @@ func (Format) ReadOptions() []option.Option {
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), rootTag, writeRowTag, attributes, delimited.Encoding)
+	return append(convert.FormatOptions(), rootTag, writeRowTag, attributes, omitNull, delimited.Encoding)
 }
 
 // Reading implements plugin.Format.
@@ -68,7 +70,8 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	if err != nil {
 		return nil, err
 	}
-	r := &reading{tag: tag, attributes: opts.Bool(attributes.Key), schema: rows, values: values}
+	path := strings.Split(tag, "/")
+	r := &reading{tag: path[len(path)-1], outer: path[:len(path)-1], attributes: opts.Bool(attributes.Key), schema: rows, values: values}
 	if opts.Given(delimited.Encoding.Key) {
 		r.given = true
 		if r.charset, err = delimited.CharsetOption(opts); err != nil {
@@ -79,6 +82,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 }
 
 type reading struct {
+	outer      []string // names of the elements around a row, as far as they are given
 	tag        string
 	attributes bool
 	schema     *record.Schema
@@ -113,7 +117,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	if !opts.Given(attributes.Key) {
 		return nil, opts.Problem(attributes.Key, "true or false", "is needed for xml")
 	}
-	w := &writing{root: opts.String(rootTag.Key), row: opts.String(writeRowTag.Key), attributes: opts.Bool(attributes.Key)}
+	w := &writing{omitsNull: opts.Bool(omitNull.Key), root: opts.String(rootTag.Key), row: opts.String(writeRowTag.Key), attributes: opts.Bool(attributes.Key)}
 	for key, name := range map[string]string{rootTag.Key: w.root, writeRowTag.Key: w.row} {
 		if !isName(name) {
 			return nil, opts.Problem(key, "a letter or _, then letters, digits, - . _", "%q cannot be the name of an element", name)
@@ -138,6 +142,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 }
 
 type writing struct {
+	omitsNull  bool
 	root, row  string
 	attributes bool
 	charset    *delimited.Charset
@@ -148,7 +153,7 @@ type writing struct {
 func (w *writing) Extension() string { return Format{}.Suffix() }
 
 // Check implements plugin.RowChecker.
-func (w *writing) Check(b *record.Batch) (map[int]error, string) { return w.charset.Check(b), "" }
+func (w *writing) Check(b *record.Batch) (map[int]error, []string) { return w.charset.Check(b), nil }
 
 // Create implements plugin.FileWriting.
 func (w *writing) Create(out io.Writer) (plugin.FileEncoder, error) {

@@ -103,7 +103,7 @@ func (c *Client) once(ctx context.Context, body []byte) ([]byte, error) {
 	req.Header.Set("Content-Type", "application/json")
 	switch {
 	case c.apiKey == "" || c.provider == qianfan || c.provider == custom:
-	case c.provider == microsoft:
+	case c.provider == microsoft && !strings.HasPrefix(c.apiKey, "eyJ"): // a token of Entra ID is a JWT, and is sent like those of other providers
 		req.Header.Set("api-key", c.apiKey)
 	default:
 		req.Header.Set("Authorization", "Bearer "+c.apiKey)

@@ -56,7 +56,7 @@ var (
 // kindOf judges a response with an error status.
 func kindOf(status int, body []byte) kind {
 	switch {
-	case status == http.StatusUnauthorized, status == http.StatusNotFound, noCredit.Match(body):
+	case status == http.StatusUnauthorized, status == http.StatusNotFound, status == http.StatusNotImplemented, noCredit.Match(body):
 		return hopeless
 	case status == http.StatusRequestEntityTooLarge, aboutItem.Match(body):
 		return refused

@@ -64,6 +64,7 @@ func TestRequestsByProvider(t *testing.T) {
 	for _, c := range []struct{ name, options, answer, want string }{
 		{"chat", "model_provider = OPENAI\nmodel = m\napi_key = k1", good, `/ Bearer k1 {"messages":[{"role":"system","content":"p"},{"role":"user","content":"in"}],"model":"m"}`},
 		{"chat", "model_provider = LOCAL\nmodel = m", good, `/  {"messages":[{"role":"system","content":"p"},{"role":"user","content":"in"}],"model":"m"}`},
+		{"chat", "model_provider = MICROSOFT\nmodel = m\napi_key = eyJ0.eyJ1.c2ln", good, `/ Bearer eyJ0.eyJ1.c2ln {"messages":[{"role":"system","content":"p"},{"role":"user","content":"in"}],"model":"m"}`},
 		{"chat", "model_provider = MICROSOFT\nmodel = m\napi_key = k2", good, `/ k2 {"messages":[{"role":"system","content":"p"},{"role":"user","content":"in"}],"model":"m"}`},
 		{"chat", "model_provider = DEEPSEEK\nmodel = \"a/b c\"\napi_key = k4\napi_path = \"URL/${model}/chat\"", good, `/a/b%20c/chat Bearer k4 {"messages":[{"role":"system","content":"p"},{"role":"user","content":"in"}],"model":"a/b c"}`},
 		{"chat", "model_provider = CUSTOM\nmodel = m\ncustom_config { custom_response_parse = \"$.out[*]\", custom_request_headers { X-Custom = h }, custom_request_body { x = \"${model}\", n = 1.50, q = [ { a = \"${prompt}!\" }, { b = \"${input}\" } ] } }",

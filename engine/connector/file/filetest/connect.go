@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/file"
+	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
 )
 
@@ -67,7 +68,8 @@ func look(t *testing.T, c Case) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Format != "csv" || s.Files != 2 || len(s.Columns) != 2 || s.Columns[1].Name != "day" || s.Columns[1].Type.String() != "DATE" {
+	d, err := s.Values.Declare(infer.Target{})
+	if err != nil || s.Format != "csv" || s.Files != 2 || len(d.Columns) != 2 || d.Columns[1].Name != "day" || d.Columns[1].Type.String() != "DATE" {
 		t.Errorf("%+v", s)
 	}
 }

@@ -62,3 +62,9 @@ type Inheritor interface {
 	// OwnRows returns a where_condition that leaves out the rows of the tables that inherit from one.
 	OwnRows(path record.TablePath) string
 }
+
+// Widener is a dialect whose Retype does not keep everything else about a column, or does not change its type.
+type Widener interface {
+	// Widen returns the statements that give a column a type which holds all of its values.
+	Widen(ctx context.Context, conn *sql.Conn, table *TableInfo, column, typ string) ([]string, error)
+}

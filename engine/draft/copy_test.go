@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"seikan/engine/draft"
+	"seikan/engine/plugin"
 )
 
 func TestJobFile(t *testing.T) {
 	t.Parallel()
 	dir := write(t, map[string]string{"orders.jsonl": `{"id":1,"who":{"name":"Ann","order":2},"n":[1,2]}`})
-	from := draft.Place{Path: filepath.Join(dir, "orders.jsonl")}
+	from := draft.Local(filepath.Join(dir, "orders.jsonl"))
 	for _, c := range []struct {
 		to    string
 		keys  []string
@@ -23,18 +24,15 @@ func TestJobFile(t *testing.T) {
 		{"a.parquet", nil, []string{`n="array<bigint>"`, `path="."`, `file_format_type="parquet"`}},
 		{"out/", nil, []string{`path="out/"file_format_type="csv"`, `enable_header_write=true}`}},
 	} {
-		sight, err := draft.Look(t.Context(), from, 1<<20)
-		if err != nil {
-			t.Fatal(err)
-		}
 		to, err := draft.ParsePlace(c.to)
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := draft.Job{Name: "copy", From: sight, Table: from.Name(), To: to, Keys: c.keys}.Text()
+		j, err := draft.Copy{Name: "copy", From: from, To: to, WriteRequest: plugin.WriteRequest{Keys: c.keys}}.Print(t.Context())
 		if err != nil {
-			t.Errorf("%s: %v", c.to, err)
+			t.Fatalf("%s: %v", c.to, err)
 		}
+		text := j.Text
 		for _, part := range c.parts {
 			if !strings.Contains(squeezed(string(text)), part) {
 				t.Errorf("%s: no %s in\n%s", c.to, part, text)
@@ -42,11 +40,11 @@ func TestJobFile(t *testing.T) {
 		}
 	}
 	for to, want := range map[string]string{"a.parquet.gz": "compressed inside", "a.doc": "does not tell the format"} {
-		if _, err := (draft.Job{From: &draft.Sight{}, To: draft.Place{Path: to}}).Text(); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (draft.Copy{From: from, To: draft.Local(to)}).Print(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", to, err)
 		}
 	}
-	if _, err := (draft.Job{To: draft.Place{Path: "a.csv"}, Keys: []string{"id"}}).Text(); err == nil {
+	if _, err := (draft.Copy{From: from, To: draft.Local("a.csv"), WriteRequest: plugin.WriteRequest{Keys: []string{"id"}}}).Print(t.Context()); err == nil {
 		t.Error("a file has a key")
 	}
 }

@@ -1,0 +1,121 @@
+package cli_test
+
+import (
+	"archive/zip"
+	"fmt"
+	"io/fs"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// A copy either keeps what a file says, or names what it has changed and the flag that decides it.
+func TestCopyGuesses(t *testing.T) {
+	b := newBench(t)
+	wide := strings.Repeat("c,", 10_000) + "c\n"
+	for i, c := range []struct {
+		name, text, flags string
+		code              int
+		out, said         string
+	}{
+		{"csv", "a,b\n12345678901234567.5,250.10\n0.25,250.1\n", "", 0, `{"a":12345678901234567.50,"b":"250.10"}`, "--type b=double"},
+		{"csv", "a,b\n1,250.10\n2,250.1\n", "--type b=double --type a=text", 0, `{"a":"1","b":250.1}`, ""},
+		{"csv", "a\n1\n", "--type b=int", 1, "", `column "b"`},
+		{"csv", "a,b\n1,\"2,10\"\n2,3\n", "", 0, `"b":"2,10"`, "--set 'decimal_separator=,'"},
+		{"csv", "a;b\n1;6.270\n2;887\n", "", 0, `"b":"6.270"`, "--set 'thousands_separator=.'"},
+		{"csv", "a;b\n1;6.270\n2;887\n", "--set thousands_separator=.", 0, `"b":6270`, ""},
+		{"csv", "a;b;c;d\n1.234,50;1,234.50;31.12.2024;12/31/2024\nNA;-;;\n", "", 0, `{"a":1234.50,"b":1234.50,"c":"2024-12-31","d":"2024-12-31"}` + "\n" + `{"a":null,"b":null,`, `"-" is read as null in column b`},
+		{"csv", "a,b\n1,01/02/2024\n", "--set date_format=MM/dd/yyyy", 0, "2024-01-02", ""},
+		{"csv", "\"a\",\"b\"\n\"1\",\"\"\n\"2\",\"3\"\n", "", 0, `{"a":1,"b":null}`, ""},
+		{"csv", "id,Full\n1,Full\n2,Half\n", "", 0, `{"id":1,"Full":"Full"}`, ""},
+		{"csv", "a,b\nc,d\n", "--set csv_use_header_line=false", 0, `{"column1":"a","column2":"b"}`, ""},
+		{"csv", "id,1\n5,6\n", "--set csv_use_header_line=true", 0, `{"id":5,"1":6}`, ""},
+		{"csv", "Report,,,,\n,,x,x,y\n,,A,B,C\nq,Fee,3,4,5\n", "", 0, "Fee", `title, "Report"`},
+		{"csv", "a,b,\n" + strings.Repeat("1,2,\n", 200) + "1,2,late\n", "", 0, `"column3":"late"`, ""},
+		{"csv", "a,b\n1,x\n2,y\n", "--query select\tupper(b)\tB\tfrom\tany_name\twhere\ta=2", 0, `{"B":"Y"}`, ""},
+		{"csv", "a,b\n1,2\n3\n4,5\n", "", 1, "", "--set dirty.max-count=N"},
+		{"csv", "a,b\n1,2\n3\n4,5\n", "--set dirty.max-count=1", 0, `{"a":4,"b":5}`, "1 rejected"},
+		{"csv", "a\n1\n", "--set encodng=GBK", 2, "", "did you mean encoding"},
+		{"csv", wide + wide, "", 1, "", "more than 10000 columns"},
+		{"json", "// note\n[{\"a\":1}]", "", 1, "", "--set file_format_type="},
+		{"json", `{"id":7,"items":[{"n":1},{"n":2}]}`, "", 0, `{"id":7,"items":[{"n":1},{"n":2}]}`, ""},
+		{"json", `{"type":"C","features":[{"type":"F"}],"bbox":[1]}`, "", 0, `{"type":"F"}` + "\n", "left out: type, bbox"},
+		{"json", `{"total":1,"data":[{"a":1}]}`, "--set json_row_field=", 0, `{"total":1,"data":[{"a":1}]}`, ""},
+		{"json", `[{"a":{"b":"10:30"},"A":1,"${x}":2,"c.d":3}]`, "", 0, `{"a":{"b":"10:30"},"A":1,"${x}":2,"c.d":3}`, ""},
+		{"json", `{"a":1,"a":2}`, "", 1, "", "--set strictness=LENIENT"},
+		{"json", strings.Repeat(`{"a":`, 100) + "1" + strings.Repeat("}", 100), "", 0, `\"a\":1}`, "deeper than 60"},
+		{"json", strings.Repeat(`{"a":`, 100_000), "", 1, "", "deeper than 128"},
+		{"xml", `<o><r><p cur="USD">5</p></r><r><p cur="JPY">6</p></r><by>me</by></o>`, "", 0, `{"p":6,"p_cur":"JPY"}`, "left out: by."},
+		{"xml", `<C><C day="1"><C n="a">5</C><C n="b">6</C></C><C day="2"><C n="c">7</C></C></C>`, "", 0, `{"day":2,"n":"c","C_text":7}`, ""},
+	} {
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			flags := strings.FieldsFunc(c.flags, func(r rune) bool { return r == ' ' })
+			r := b.run(append([]string{"copy", b.file("in."+c.name, c.text), "-", "--format", "json"}, flags...)...)
+			if r.check(t, c.code, []string{c.out}, []string{c.said}); c.said == "" && r.err != "" {
+				t.Errorf("unexpected message: %s", r.err)
+			}
+		})
+	}
+}
+
+func TestCopyStartsOverForWhatTheSampleLacks(t *testing.T) {
+	b := newBench(t)
+	filler := strings.Repeat("x", 200)
+	for i, c := range [][3]string{ // usual and odd value, and what becomes of the odd one
+		{"80331", "01067", `"01067"`}, {"1.25", "1.255", "1.255"}, {"1.5", "1.10", `"1.10"`}, {"0.5", "12345678901234567.5", "12345678901234567.5"},
+		{"true", "1", `"1"`}, {"5", "NA", "null"}, {"2024-01-31", "20240131", `"20240131"`}, {"31.01.2024", "31.02.2024", `"31.02.2024"`}, {"a", "J\xf6rg", `"Jörg"`},
+		{"10:00:00", "10:00:00.123456789", `"10:00:00.123456789"`}, {"2024-01-31T10:00:00Z", "2024-01-31T10:00:00", `"2024-01-31T10:00:00"`},
+		{":1", `:1,"new":2`, `1,"new":2`}, {`:{"a":1}`, `:{"a":1,"b":2}`, `{"a":1,"b":2}`}, {":1", `:"7"`, `"7"`}, {":[1]", ":[1.5]", "[1.5]"},
+	} {
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			name, text, row := "in.csv", "k,v\n", "%s,%s\n"
+			if c[0][0] == ':' {
+				name, text, row = "in.jsonl", "", `{"k":%q,"v"%s}`+"\n"
+			}
+			usual := fmt.Sprintf(row, filler, c[0])
+			text += strings.Repeat(usual, 1500) + fmt.Sprintf(row, "odd", c[1]) + strings.Repeat(usual, 18_499)
+			r := b.run("copy", b.file(name, text), "-", "--format", "json")
+			if strings.Count(r.out, "\n") != 20_000 || !strings.Contains(r.out, `{"k":"odd","v":`+c[2]+"}") || !strings.Contains(r.err, "starts over") {
+				t.Errorf("%s: %d rows, %s\n%s", c, strings.Count(r.out, "\n"), regexp.MustCompile(`"odd".*`).FindString(r.out), r.err)
+			}
+		})
+	}
+}
+
+func TestCopyRefusesAFolderWithTwoEncodings(t *testing.T) {
+	b := newBench(t)
+	b.file("a.csv", "id,name\n1,J\xf6rg\n")
+	b.file("b.csv", "id,name\n2,Ann\n")
+	b.run("copy", b.dir+"/*.csv", "-").check(t, 0, []string{"1,Jörg\n2,Ann"}, []string{"--set encoding="})
+	b.file("c.csv", "id,name\n3,Jörg\n")
+	b.run("copy", b.dir+"/*.csv", "-").check(t, 1, nil, []string{"c.csv like UTF-8"})
+}
+
+func TestCopyWritesListsAndCells(t *testing.T) {
+	b := newBench(t)
+	in := b.file("in.jsonl", `{"tags":["a",null],"home":{"city":"Ulm"},"n":1.5,"at":"2024-01-31T12:00:00Z"}`)
+	b.run("copy", in, b.dir+"/a.parquet", "--type", "n=decimal(38,18)").check(t, 0, nil, nil)
+	b.run("copy", b.dir+"/a.parquet", "-", "--set", "field_delimiter=;").check(t, 0, []string{"tags;home_city;n;at\n" + `"[""a"",null]";Ulm;`, "12:00:00Z"}, nil)
+	b.run("copy", b.dir+"/a.parquet", b.dir+"/a.xlsx").check(t, 0, nil, nil)
+	book, err := zip.OpenReader(b.dir + "/a.xlsx")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer book.Close()
+	if sheet, err := fs.ReadFile(book, "xl/worksheets/sheet1.xml"); err != nil || !regexp.MustCompile(`<v>1\.50*</v>.*<v>45322\.5</v>`).Match(sheet) {
+		t.Errorf("%s, %v", sheet, err)
+	}
+}
+
+func TestAJobFileWarnsOnceOfCutFractions(t *testing.T) {
+	b := newBench(t)
+	for at, warnings := range map[string]int{"10:00:00.5": 1, "10:00:00": 0} {
+		in := b.file("in.csv", strings.Repeat("2024-01-31 "+at+"\n", 10_000))
+		r := b.run("run", b.file("job.conf", fmt.Sprintf(`env {}, source { LocalFile { path = %q, file_format_type = csv, schema { fields { at = timestamp } } } }
+sink { LocalFile { path = %q } }`, in, b.dir+"/out")))
+		if r.code != 0 || strings.Count(r.err, "fractions of seconds are cut off") != warnings {
+			t.Errorf("%s: %+v", at, r)
+		}
+	}
+}

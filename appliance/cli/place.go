@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"seikan/engine/conf"
+	"seikan/engine/draft"
+)
+
+// findPassword gives a place the password that the user keeps for the database's own client.
+func findPassword(t *terminal, p *draft.Place) {
+	if err := p.FindPassword(); err != nil {
+		fmt.Fprintln(t.err, "warning:", err)
+	}
+}
+
+// corrections are the flags with which users correct what a command infers about their data.
+type corrections struct {
+	settings, types []string
+	query           string
+}
+
+func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
+	f.StringArrayVar(&c.settings, "set", nil, "set `KEY=VALUE`, an option of "+settings+" (repeatable)")
+	f.StringArrayVar(&c.types, "type", nil, "read a column as a type, `COLUMN=TYPE`, such as zip=string or 'price=decimal(10,2)' (repeatable)")
+	f.StringVar(&c.query, "query", "", "`SELECT` statement "+query)
+}
+
+// parse returns the copy between two places, with the corrections. target is "" for a command that only reads. From here on, messages
+// name flags instead of the options of job files.
+func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy, err error) {
+	t.advice = draft.AsFlags
+	if out.From, err = draft.ParsePlace(source); err != nil {
+		return out, err
+	}
+	findPassword(t, &out.From)
+	var to *draft.Place
+	if target != "" {
+		if out.To, err = draft.ParsePlace(target); err != nil {
+			return out, err
+		}
+		to = &out.To
+		findPassword(t, to)
+	}
+	if out.Env, err = draft.ParseSettings(c.settings, &out.From, to); err != nil {
+		return out, err
+	}
+	if out.Query = c.query; out.Query != "" && out.From.URL != "" {
+		out.From.Settings, out.Query = append(out.From.Settings, conf.Entry("query", c.query)), ""
+	}
+	out.Types, err = draft.ParseTypes(c.types)
+	return out, err
+}
+
+// fetch is Place.Fetch. From here on, messages name where the data came from instead of its temporary file.
+func fetch(ctx context.Context, t *terminal, p *draft.Place) (remove func(), err error) {
+	if remove, err = p.Fetch(ctx, t.in); err == nil && p.IsTemporary() {
+		names := strings.NewReplacer(p.Path, p.Origin())
+		t.advice = func(text string) string { return draft.AsFlags(names.Replace(text)) }
+	}
+	return remove, err
+}
+
+// printNotes prints what is in doubt about the data, apart from the output.
+func printNotes(t *terminal, notes ...string) {
+	for _, note := range notes {
+		fmt.Fprintln(t.err, "note:", withoutControls(note))
+	}
+}

@@ -1,0 +1,92 @@
+package parquet
+
+import (
+	"encoding/binary"
+	"errors"
+	"math"
+)
+
+// HybridReader decodes Parquet's RLE / bit-packed hybrid encoding.
+type HybridReader struct {
+	data   []byte // after the current run
+	width  uint
+	left   int    // values in the current run
+	value  uint32 // of a repeated run
+	packed []byte // the current run and what follows it, if it is bit-packed
+	bit    uint   // of its next value
+}
+
+var errRuns = errors.New("the file is damaged: a page has fewer levels or dictionary indexes than it claims")
+
+// NewHybridReader returns a reader for values of width bits.
+func NewHybridReader(data []byte, width uint) HybridReader {
+	return HybridReader{data: data, width: width}
+}
+
+func (h *HybridReader) nextRun() error {
+	for h.left == 0 {
+		head, n := binary.Uvarint(h.data)
+		if n <= 0 || head > math.MaxUint32 || h.width > 32 {
+			return errRuns
+		}
+		data, size := h.data[n:], int(h.width+7)/8
+		if h.left, h.value, h.packed = int(head>>1), 0, nil; head&1 != 0 && h.width > 0 {
+			size = min(h.left*int(h.width), len(data)) // some writers leave out the padding
+			h.left, h.packed, h.bit = size*8/int(h.width), data, 0
+		} else if head&1 != 0 {
+			h.left *= 8
+		} else if size > len(data) {
+			h.left = 0
+			return errRuns
+		}
+		for i := 0; h.packed == nil && i < size; i++ {
+			h.value |= uint32(data[i]) << (8 * i)
+		}
+		h.data = data[size:]
+	}
+	return nil
+}
+
+// SkipRun skips n values if they are all in one run of a value, and reports whether it did.
+func (h *HybridReader) SkipRun(n int, value uint32) bool {
+	if h.nextRun() != nil || h.packed != nil || h.value != value || h.left < n {
+		return false
+	}
+	h.left -= n
+	return true
+}
+
+// Read fills out with the next values.
+func (h *HybridReader) Read(out []uint32) error {
+	for len(out) > 0 {
+		if err := h.nextRun(); err != nil {
+			return err
+		}
+		some := out[:min(len(out), h.left)]
+		if out, h.left = out[len(some):], h.left-len(some); h.packed != nil {
+			h.bit = unpack(some, h.packed, h.bit, h.width)
+			continue
+		}
+		for i, v := 0, h.value; i < len(some); i++ {
+			some[i] = v
+		}
+	}
+	return nil
+}
+
+// unpack reads values from a bit of data on, and returns the bit after them.
+func unpack(out []uint32, data []byte, bit, width uint) uint {
+	mask := uint32(1<<width - 1)
+	for ; width <= 14 && len(out) >= 4 && bit/8+8 <= uint(len(data)); out, bit = out[4:], bit+4*width {
+		w := binary.LittleEndian.Uint64(data[bit/8:bit/8+8]) >> (bit % 8)
+		out[0], out[1], out[2], out[3] = uint32(w)&mask, uint32(w>>width)&mask, uint32(w>>width>>width)&mask, uint32(w>>width>>width>>width)&mask
+	}
+	for i := range out {
+		word := data[bit/8:]
+		if len(word) < 8 {
+			word = append(word[:len(word):len(word)], 0, 0, 0, 0, 0, 0, 0)
+		}
+		out[i], bit = uint32(binary.LittleEndian.Uint64(word)>>(bit%8))&mask, bit+width
+	}
+	return bit
+}

@@ -1,0 +1,70 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/plugin"
+)
+
+// Address is what precedes the path in the URL of a file.
+type Address struct {
+	User, Password string
+	Host           string // or bucket, with the port if there is one
+}
+
+// Server returns the options host, port, user and password, as far as the address has them.
+func (a Address) Server() *conf.Node {
+	at := url.URL{Host: a.Host}
+	return Given("host", at.Hostname(), "port", at.Port(), "user", a.User, "password", a.Password)
+}
+
+// Given returns the pairs of a key and a value whose value is not empty.
+func Given(pairs ...string) *conf.Node {
+	out := conf.ObjectOf()
+	for pair := range slices.Chunk(pairs, 2) {
+		if pair[1] != "" {
+			out.Put(pair[0], pair[1])
+		}
+	}
+	return out
+}
+
+// ParseURL returns the Parse of a plugin.Scheme for URLs such as sftp://USER@HOST/PATH. The path is taken literally. One that
+// begins with /~/ is relative.
+func ParseURL(options func(Address) *conf.Node) func(string) (plugin.Location, error) {
+	return func(text string) (plugin.Location, error) {
+		_, rest, _ := strings.Cut(text, "://")
+		authority, path, _ := strings.Cut(rest, "/")
+		at, err := url.Parse("//" + authority)
+		if err != nil || at.Host == "" || strings.ContainsAny(authority, "?#") { // the error would show the password
+			return plugin.Location{}, errors.New("the URL has no valid host or bucket (in a password, write / as %2F, ? as %3F and # as %23)")
+		}
+		path, relative := strings.CutPrefix("/"+path, "/~/")
+		if relative && path == "" {
+			path = "./"
+		}
+		password, _ := at.User.Password()
+		return plugin.Location{Options: options(Address{at.User.Username(), password, at.Host}), Path: path}, nil
+	}
+}
+
+var connectors = map[string]Connector{}
+
+// OpenSystem returns the file system that a block of the sink of a registered connector leads to.
+func OpenSystem(ctx context.Context, job plugin.Job, name string, block *conf.Node) (System, error) {
+	opts, problems := plugin.FindSpec("sink", name).Parse(block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	return connectors[name].Open(ctx, job, opts)
+}
+
+// IgnoresOption reports whether an option of file sources is for other formats than the given one.
+func IgnoresOption(format, key string) bool {
+	return isFormatOption(key) && !has(findFormat(format).ReadOptions(), key)
+}

@@ -1,0 +1,93 @@
+package kafka
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/conf"
+	"seikan/engine/convert"
+	"seikan/engine/format/infer"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+func init() {
+	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Kafka", Names: []string{"kafka"}, Form: "kafka://BROKER/TOPIC", Parse: parseURL, Write: writeOptions,
+		Read: func(topic string) *conf.Node {
+			return conf.ObjectOf("topic", topic, "start_mode", earliest, "commit_on_checkpoint", false)
+		}})
+}
+
+func parseURL(url string) (plugin.Location, error) {
+	_, rest, _ := strings.Cut(url, "://")
+	brokers, topic, _ := strings.Cut(rest, "/")
+	if brokers == "" || strings.ContainsAny(rest, "@?") {
+		return plugin.Location{}, errors.New("the URL must have brokers, and neither a user nor parameters (for a login, set kafka.config)")
+	}
+	if !strings.ContainsAny(brokers, ":,") {
+		brokers += ":9092"
+	}
+	return plugin.Location{Options: conf.ObjectOf("bootstrap.servers", brokers), Table: topic}, nil
+}
+
+func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
+	if r.Replace || r.Evolve {
+		return nil, errors.New("a topic is append-only and has no columns, so --replace and --evolve do not apply")
+	}
+	block := conf.ObjectOf("topic", r.Table, "format", cmp.Or(r.Format, "json"))
+	if len(r.Keys) > 0 {
+		block.Put("partition_key_fields", r.Keys)
+	}
+	if r.Format == "csv" || r.Format == "text" {
+		block.Put(convert.DateTimeFormatOption.Key, convert.ExactDateTime)
+		block.Put(convert.TimeFormatOption.Key, convert.ExactTime)
+	}
+	return block, nil
+}
+
+// look finds the columns of a topic whose messages are JSON objects. Other formats know their columns, or have a single one.
+func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Sight, error) {
+	opts, problems := plugin.FindSpec("source", "Kafka").Parse(block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	s := &plugin.Sight{Block: block}
+	if !opts.Given("message_columns") && !strings.EqualFold(opts.String("format"), (native{}).Name()) {
+		s.Notes = []string{"Only the values of the messages are read. For a column with their keys, set message_columns.key = key."}
+	}
+	if opts.String("format") != "json" || opts.Given("schema") {
+		return s, nil
+	}
+	given, err := convert.FromSourceOptions(opts)
+	if err != nil {
+		return nil, err
+	}
+	source, err := newSource(ctx, job, opts)
+	if err != nil {
+		return nil, err
+	}
+	values, objects := infer.NewTable(given), true
+	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: job.Log, Now: time.Now,
+		Dirty: func(context.Context, plugin.DirtyRow) error { s.Rejects = true; return nil }}
+	all, err := plugin.ReadSample(ctx, task, source, size, func(b *record.Batch) {
+		texts := b.Data.Column(0).(*array.String)
+		for row := 0; row < texts.Len() && objects; row++ {
+			if text := bytes.TrimSpace([]byte(texts.Value(row))); len(text) > 0 {
+				end, err := convert.ScanJSON(text, 0)
+				objects = err == nil && end == len(text) && text[0] == '{' && values.AddJSON(text) == nil
+			}
+		}
+	})
+	if !objects {
+		s.Notes = append(s.Notes, "Some messages are not JSON objects, so each message is read as one text. For another format, set format.")
+	} else if len(values.Names()) > 0 {
+		s.Values, s.Sampled, s.Partial = values, !all, !all
+	}
+	return s, cmp.Or(values.Err(), err)
+}

@@ -1,0 +1,40 @@
+package delimited
+
+import (
+	"fmt"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/convert"
+	"seikan/engine/option"
+	"seikan/engine/record"
+)
+
+// cutFractions finds values that lose their fractions of a second, because the job has left their format at SeaTunnel's default.
+type cutFractions struct{ timestamps, times bool }
+
+func cutFractionsOf(opts *option.Values) cutFractions {
+	return cutFractions{!opts.Given(convert.DateTimeFormatOption.Key), !opts.Given(convert.TimeFormatOption.Key)}
+}
+
+// warning returns a warning if a batch has such a value, else "".
+func (c cutFractions) warning(b *record.Batch) string {
+	for i, column := range b.Schema.Columns {
+		key, exact, second := convert.DateTimeFormatOption.Key, convert.ExactDateTime, int64(1e6)
+		if column.Type.Kind == record.Time && c.times {
+			key, exact = convert.TimeFormatOption.Key, convert.ExactTime
+		} else if column.Type.Kind != record.Timestamp || !c.timestamps {
+			continue
+		}
+		if column.Type.Nanos() {
+			second = 1e9
+		}
+		values := b.Data.Column(i)
+		for row, v := range arrow.GetValues[int64](values.Data(), 1) {
+			if v%second != 0 && values.IsValid(row) {
+				return fmt.Sprintf("fractions of seconds are cut off, as in column %q; to keep them, set %s = %q", column.Name, key, exact)
+			}
+		}
+	}
+	return ""
+}

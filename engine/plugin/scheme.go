@@ -1,0 +1,81 @@
+package plugin
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/record"
+)
+
+// Scheme is a kind of URL that leads to the data of a connector, for commands that take no job file.
+type Scheme struct {
+	Plugin string   // name of the source and the sink
+	Names  []string // what stands before the colon, in lower case
+	Form   string   // for messages: "s3://BUCKET/PATH"
+	// Parse reads a URL. It may look at the environment and the files of the user, so a node must not call it for someone else.
+	Parse func(url string) (Location, error)
+	// PasswordKey is the option that gets the value of the environment variable PasswordVariable if the URL has no password. Both may be "".
+	PasswordKey, PasswordVariable string
+
+	// Read returns the options with which the source reads all of a table and changes nothing. It is nil for files.
+	Read func(table string) *conf.Node
+	// Write returns the options of the sink. It is nil for files.
+	Write func(WriteRequest) (*conf.Node, error)
+	// Flat says that the columns of a table hold single values.
+	Flat bool
+}
+
+// Location is what a URL says.
+type Location struct {
+	Options *conf.Node // of the connection, for the source and the sink
+	Path    string     // of a file or a folder; "" for tables
+	Table   string     // or topic; "" for all of them, and for files
+}
+
+// WriteRequest says how to write a table.
+type WriteRequest struct {
+	Table   string
+	Keys    []string // columns that identify a row
+	Replace bool     // delete the rows that it has
+	Evolve  bool     // add and widen columns
+	Format  string   // of messages, or ""
+}
+
+var schemes []*Scheme
+
+// RegisterScheme makes a scheme known. Call it from init.
+func RegisterScheme(s *Scheme) { schemes = append(schemes, s) }
+
+// FindScheme returns the scheme with a name in any case, or nil.
+func FindScheme(name string) *Scheme {
+	if i := slices.IndexFunc(schemes, func(s *Scheme) bool { return slices.Contains(s.Names, strings.ToLower(name)) }); i >= 0 {
+		return schemes[i]
+	}
+	return nil
+}
+
+// SchemeForms returns the Form of all schemes, sorted.
+func SchemeForms() (forms []string) {
+	for _, s := range schemes {
+		forms = append(forms, s.Form)
+	}
+	slices.Sort(forms)
+	return forms
+}
+
+// Inspector is a Sink whose target has columns of its own.
+type Inspector interface {
+	// Inspect looks at the target without changing it.
+	Inspect(ctx context.Context) (Stored, error)
+}
+
+// Stored is the target of a sink as it is now.
+type Stored struct {
+	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
+	Columns []record.Column
+	HasRows bool
+	// Holds reports whether a new column of a type keeps all values of that type.
+	Holds func(record.Type) bool
+}
