@@ -21,7 +21,7 @@ DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 .PHONY: help build home run test stages $(STAGES:=-test) check lint go-lint comments fuzz soak bench generate parts parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
-	go build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
+	GOGC=400 go build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
 	install -m 0755 packaging/home/bin/*seatunnel*.sh bin/
 
 home: build ## build/home: a ready SEATUNNEL_HOME

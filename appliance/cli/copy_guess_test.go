@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"fmt"
 	"io/fs"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -118,4 +119,21 @@ sink { LocalFile { path = %q } }`, in, b.dir+"/out")))
 			t.Errorf("%s: %+v", at, r)
 		}
 	}
+}
+
+func TestCopyKeepsTheLeadingZerosOfParquetFiles(t *testing.T) {
+	b := newBench(t)
+	number, code, table := b.file("number.csv", "v\n7\n"), b.file("code.csv", "v\n007\n"), "sqlite:"+b.dir+"/a.db/t"
+	for from, to := range map[string]string{number: "/f/00.parquet", code: "/f/01.parquet"} {
+		b.run("copy", from, b.dir+to).check(t, 0, nil, nil)
+	}
+	for i := 2; i < 100; i++ {
+		if err := os.Link(b.dir+"/f/00.parquet", fmt.Sprintf("%s/f/%02d.parquet", b.dir, i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.run("copy", b.dir+"/f", "-").check(t, 1, nil, []string{"--type v=string"})
+	b.run("copy", b.dir+"/f", "-", "--type", "v=string").check(t, 0, []string{"\n007\n"}, nil)
+	b.run("copy", number, table).check(t, 0, nil, nil)
+	b.run("copy", b.dir+"/f/01.parquet", table).check(t, 1, nil, []string{`"007"`, "--evolve"})
 }

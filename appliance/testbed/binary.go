@@ -60,7 +60,7 @@ func compile(tree, name, tags string) (string, error) {
 		return "", err
 	}
 	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", kept, "seikan/appliance")
-	c.Dir = tree
+	c.Dir, c.Env = tree, append(os.Environ(), "GOGC=400") // the compiler spends less time collecting garbage
 	if out, err := c.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", name, err, out)
 	}

@@ -121,8 +121,8 @@ func (c Copy) look(ctx context.Context, from Place, size int64, printed bool) (t
 	if c.Query == "" { // otherwise, the columns of the target are not those of the source
 		target.Existing, target.Flat, target.Verbatim = t.stored.Columns, c.flat(), c.verbatim()
 	}
-	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp
-		target.Holds = func(t record.Type) bool { return t.Kind != record.Time }
+	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
+		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	}
 	if !printed {
 		target.Strictness = convert.Literal
@@ -138,10 +138,23 @@ func (c Copy) look(ctx context.Context, from Place, size int64, printed bool) (t
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
 		default:
-			t.Notes = append(t.Notes, notes...)
+			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Sight))
 			return t, nil
 		}
 	}
+}
+
+// formatNotes names the columns that the format of the source or the target does not keep exactly.
+func (c Copy) formatNotes(s *Sight) (notes []string) {
+	for _, column := range s.Source.Tables()[0].Columns {
+		switch t := column.Type; {
+		case s.Format == "orc" && (t.Kind == record.Timestamp || t.Kind == record.TimestampTZ) && !t.Nanos():
+			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, infer.ShellWord(column.Name+"="+t.Text()+"(9)")))
+		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():
+			notes = append(notes, fmt.Sprintf("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
+		}
+	}
+	return notes
 }
 
 // flat reports whether the columns of the target hold single values.

@@ -69,13 +69,13 @@ func TestAClockThatIsReadAllTheTimeIsShifted(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
+	said := bufio.NewScanner(out)
+	said.Scan() // Start may return before the kernel has mapped the vDSO
 	c, err := Of(cmd.Process.Pid)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	said := bufio.NewScanner(out)
-	said.Scan()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for i := range 30 {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -26,8 +25,7 @@ type stream struct {
 	marks    int  // the newest value in the table progress
 	early    bool // it was killed when it may have had no checkpoint
 
-	process *exec.Cmd // nil after kill
-	ended   chan struct{}
+	process *testbed.Background // nil after kill
 }
 
 var (
@@ -64,46 +62,24 @@ func (j *stream) start() {
 		return
 	}
 	args := []string{"run", filepath.Join(j.dir, "job.conf")}
-	if j.ended != nil {
+	if j.log() != "" {
 		args = append(args, "--restore", "last")
 	}
-	log, err := os.OpenFile(filepath.Join(j.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		j.t.Fatal(err)
-	}
-	defer log.Close()
-	c, ended := testbed.Command(j.t, j.dir, args...), make(chan struct{})
-	c.Stdout, c.Stderr = log, log
 	const submitted = "Submit job finished"
 	before := strings.Count(j.log(), submitted)
-	if err := c.Start(); err != nil {
-		j.t.Fatal(err)
-	}
-	j.process, j.ended = c, ended
-	go func() {
-		defer close(ended)
-		_ = c.Wait() // the log says why
-	}()
+	j.process = testbed.StartBackground(j.t, j.dir, filepath.Join(j.dir, "log"), args...)
 	// A submit needs all tables, which the next statements may drop for a moment.
 	wait.For(j.t, "the job is submitted", func() bool { return strings.Count(j.log(), submitted) > before || !j.running() })
 }
 
-func (j *stream) running() bool {
-	select {
-	case <-j.ended:
-		return false
-	default:
-		return j.process != nil
-	}
-}
+func (j *stream) running() bool { return j.process.Running() }
 
 // kill reports whether the job was running. One that has failed is not restored.
 func (j *stream) kill() bool {
 	if !j.running() {
 		return false
 	}
-	_ = j.process.Process.Kill() // it may have just ended
-	<-j.ended
+	j.process.Kill()
 	j.process, j.early = nil, j.early || j.marks == 0
 	return true
 }

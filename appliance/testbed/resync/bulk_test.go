@@ -57,7 +57,7 @@ func TestWithoutMirrorTruncatedRowsStay(t *testing.T) {
 			j.has("SELECT count(*) FROM users", fmt.Sprint(3+i))
 		}
 		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
-		<-j.ended
+		<-j.process.Ended
 		if n := strings.Count(j.log(), "the table is out of sync"); n != 1 {
 			j.t.Errorf("%d warnings, want only that of the first TRUNCATE", n)
 		}
@@ -102,7 +102,7 @@ func TestAFailedTableStopsAloneUntilAResync(t *testing.T) {
 		j.equal("SELECT * FROM users ORDER BY id")
 
 		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
-		<-j.ended
+		<-j.process.Ended
 		j.source.run("UPDATE sums SET n = n + 1; ALTER TABLE sums ADD late int") // the log has rows with older columns than the resync finds
 		j.target.run("ALTER TABLE sums DROP CONSTRAINT small")
 		j.seikan("jobs", "resync", jobID.FindString(j.log()), "sums", "--yes")

@@ -93,8 +93,7 @@ type job struct {
 	t              *testing.T
 	source, target database
 	dir            string
-	process        *exec.Cmd
-	ended          chan struct{}
+	process        *testbed.Background
 
 	// The parts of its file.
 	tables, env, options, transforms, sink string
@@ -145,30 +144,10 @@ func (j *job) table(name string) string {
 
 func (j *job) start(args ...string) {
 	j.t.Helper()
-	log, err := os.OpenFile(filepath.Join(j.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		j.t.Fatal(err)
-	}
-	defer log.Close()
-	c, ended := testbed.Command(j.t, j.dir, append([]string{"run", j.file()}, args...)...), make(chan struct{})
-	c.Stdout, c.Stderr = log, log
-	if err := c.Start(); err != nil {
-		j.t.Fatal(err)
-	}
-	j.process, j.ended = c, ended
-	go func() {
-		defer close(ended)
-		_ = c.Wait() // the log says why
-	}()
+	j.process = testbed.StartBackground(j.t, j.dir, filepath.Join(j.dir, "log"), append([]string{"run", j.file()}, args...)...)
 }
 
-func (j *job) kill() {
-	if j.process != nil {
-		_ = j.process.Process.Kill() // it may have ended
-		<-j.ended
-		j.process = nil
-	}
-}
+func (j *job) kill() { j.process.Kill() }
 
 // restart kills the job, and restores it with its file as it is now.
 func (j *job) restart() {
@@ -188,7 +167,7 @@ func (j *job) await(what string, difference func() string) {
 	wait.Equal(j.t, what, func() string {
 		found := difference()
 		select {
-		case <-j.ended:
+		case <-j.process.Ended:
 			if found = difference(); found != "" {
 				j.t.Fatalf("%s: %s, and the job has ended", what, found)
 			}

@@ -49,7 +49,7 @@ func TestTheManualOfMySQL(t *testing.T) {
 				j.equal(rows)
 			}
 			j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
-			<-j.ended
+			<-j.process.Ended
 			j.restart()
 			for i, m := range regexp.MustCompile("`((?:ALTER|TRUNCATE|DROP) [^`]+)`").FindAllStringSubmatch(string(page), -1) {
 				if j.source.run(m[1]); !strings.HasPrefix(m[1], "DROP") {

@@ -22,7 +22,7 @@ func TestSchemaChangesPassThroughTransforms(t *testing.T) {
 
 		j.source.run("ALTER TABLE users RENAME COLUMN mail TO address; INSERT INTO users VALUES (4, 'd', 'Rome', 6)")
 		j.logs("Transform[0]-Sql cannot follow a schema change")
-		<-j.ended
+		<-j.process.Ended
 		j.transforms = `Sql { query = "select id, address as mail, town, level, upper(address) as loud from users", ` + renamed
 		j.restart()
 		j.has("SELECT * FROM users WHERE u_id > 2 ORDER BY 1", "3 c Lyon C 5, 4 d Rome D 6")
@@ -76,7 +76,7 @@ func TestColumnsThatTheTargetMissedAreCopied(t *testing.T) {
 		t.Error(line)
 	}
 	j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
-	<-j.ended
+	<-j.process.Ended
 	j.options = "schema-changes.enabled = true"
 	j.restart()
 	j.has("SELECT * FROM users", "1 b 7")

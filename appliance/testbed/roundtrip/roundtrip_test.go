@@ -21,8 +21,9 @@ var sources = []string{"in.csv", "in.tsv", "in.jsonl", "in.xml"}
 // trip is a series of copies.
 type trip struct {
 	*testing.T
-	dir  string
-	said string // their error output
+	dir      string
+	said     string // their error output
+	zoneless bool   // the target stores an instant as its time in UTC
 }
 
 func newTrip(t *testing.T) *trip {
@@ -57,6 +58,9 @@ func (p *trip) copy(args ...string) []byte {
 
 // noted reports whether a note has announced the change of a value.
 func (p *trip) noted(column, want, got string) bool {
+	if p.zoneless && same(want, got+"Z") {
+		return true
+	}
 	if got != "" && !same(strings.Replace(want, ",", ".", 1), got) {
 		return false
 	}

@@ -35,7 +35,10 @@ func TestServers(t *testing.T) {
 			}
 			run("CREATE DATABASE " + schema)
 			t.Cleanup(func() { run("DROP DATABASE " + schema) })
-			target := func(*trip) string { return fmt.Sprintf("%s%s/t%d", url, schema, tables.Add(1)) }
+			target := func(p *trip) string {
+				p.zoneless = kind != "postgres"
+				return fmt.Sprintf("%s%s/t%d", url, schema, tables.Add(1))
+			}
 			t.Run("new", func(t *testing.T) { thereAndBack(t, target) })
 			t.Run("drift", func(t *testing.T) { drift(t, target) })
 		})

@@ -4,7 +4,6 @@ package wholedatabase
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -17,30 +16,22 @@ import (
 // follow runs a copy, calls changes once all tables are copied, stops the copy with a signal, and returns its output.
 func follow(t *testing.T, state string, args []string, stop syscall.Signal, changes func()) string {
 	t.Helper()
-	output, err := os.Create(filepath.Join(t.TempDir(), "output"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer output.Close()
-	c := testbed.Command(t, state, args...)
-	c.Stdout, c.Stderr = output, output
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	output := filepath.Join(t.TempDir(), "output")
+	c := testbed.StartBackground(t, state, output, args...)
 	defer func() {
-		if _ = c.Process.Kill(); t.Failed() {
-			t.Log(read(t, output.Name()))
+		if c.Kill(); t.Failed() {
+			t.Log(read(t, output))
 		}
 	}()
-	wait.For(t, "all tables to be copied", func() bool { return strings.Contains(read(t, output.Name()), "Following the changes of") })
+	wait.For(t, "all tables to be copied", func() bool { return strings.Contains(read(t, output), "Following the changes of") })
 	changes()
 	if err := c.Process.Signal(stop); err != nil {
 		t.Fatal(err)
 	}
-	if _ = c.Wait(); c.ProcessState.ExitCode() != 6 {
+	if <-c.Ended; c.ProcessState.ExitCode() != 6 {
 		t.Fatalf("exit code %d after %v", c.ProcessState.ExitCode(), stop)
 	}
-	return read(t, output.Name())
+	return read(t, output)
 }
 
 // arrives waits until a query returns these rows.

@@ -79,6 +79,7 @@ func (d *Ints) insert(v int64, slot uint64) {
 
 // Bytes numbers byte strings. Reset it before the first use.
 type Bytes struct {
+	tiny  *tinyCache // nil before NumberAll
 	slots []bytesSlot
 	data  []byte
 	ends  []int32 // 0, and the end of each entry in data
@@ -101,7 +102,7 @@ func (d *Bytes) Reset() {
 		d.slots = make([]bytesSlot, 1024)
 	}
 	clear(d.slots)
-	d.data, d.ends = d.data[:0], append(d.ends[:0], 0)
+	d.tiny, d.data, d.ends = nil, d.data[:0], append(d.ends[:0], 0)
 }
 
 // Entry is the byte string with number i.

@@ -39,7 +39,7 @@ func (d *Bytes) NumberAll(dst []uint32, data []byte, offsets []int32) []uint32 {
 	n := len(offsets) - 1
 	dst = slices.Grow(dst, n)[:len(dst)+n]
 	out := dst[len(dst)-n:]
-	for i := 0; i < n; i++ {
+	for i := d.numberTiny(out, data, offsets); i < n; i++ {
 		if i += d.known(out[i:], data, offsets[i:]); i < n {
 			out[i] = d.Number(data[offsets[i]:offsets[i+1]])
 		}
@@ -70,6 +70,37 @@ func (d *Bytes) known(out []uint32, data []byte, offsets []int32) int {
 			return i
 		}
 		out[i] = number - 1
+	}
+	return len(out)
+}
+
+// tinyCache has the numbers of recent texts of up to seven bytes, such as codes and flags. Its keys are such a text and a bit after it.
+type tinyCache [128]struct {
+	key    uint64
+	number uint32
+}
+
+// numberTiny numbers values as long as they are tiny and mostly in the cache, and returns how many these are.
+func (d *Bytes) numberTiny(out []uint32, data []byte, offsets []int32) int {
+	if d.tiny == nil {
+		d.tiny = new(tinyCache)
+	}
+	cache, misses := d.tiny, 0
+	for i := range out {
+		from, n := int(offsets[i]), uint(offsets[i+1]-offsets[i])
+		if n > 7 || from+8 > len(data) {
+			return i
+		}
+		end := uint64(1) << (8 * n & 63)
+		key := binary.LittleEndian.Uint64(data[from:from+8])&(end-1) | end
+		e := &cache[key*0x9e3779b97f4a7c15>>57]
+		if e.key != key {
+			if misses++; misses > 32+i/8 {
+				return i
+			}
+			e.key, e.number = key, d.Number(data[from:from+int(n)])
+		}
+		out[i] = e.number
 	}
 	return len(out)
 }

@@ -10,8 +10,8 @@ func TestNumberAllNumbersLikeAMap(t *testing.T) {
 	t.Parallel()
 	r, numbers := rand.New(rand.NewPCG(1, 2)), map[string]uint32{}
 	data, offsets, want := []byte{}, []int32{0}, []uint32{}
-	for range 50_000 {
-		text := make([]byte, r.IntN(2*short)) // zeros, like the padding
+	for i := range 50_000 {
+		text := make([]byte, r.IntN(1+i/800)) // zeros, like the padding
 		if len(text) > 0 {
 			text[r.IntN(len(text))] = byte(r.IntN(3))
 		}

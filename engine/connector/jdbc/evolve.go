@@ -53,10 +53,15 @@ func (s *sink) widening(ctx context.Context, conn *sql.Conn, info *dialect.Table
 	if !needed || slices.Contains(info.Generated, stored.Name) {
 		return nil, nil
 	}
-	key := slices.Contains(slices.Concat(dialect.KeysOf(info.Schema)...), stored.Name)
+	key := slices.Contains(slices.Concat(dialect.KeysOf(info.Schema)...), stored.Name) || slices.ContainsFunc(info.Schema.Constraints, func(k record.ConstraintKey) bool {
+		return slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == stored.Name })
+	})
 	typ, err := s.declared(wide, key)
 	if err != nil || strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
 		return nil, plugin.Permanent(err)
+	}
+	if p := dialect.PrecisionOf(typ, 0); p.Kind == record.String && stored.Length != nil && int64(p.Scale) <= *stored.Length { // the limit of a key
+		return nil, nil
 	}
 	if d, ok := s.Dialect.(dialect.Widener); ok {
 		statements, err := d.Widen(ctx, conn, info, stored.Name, typ)

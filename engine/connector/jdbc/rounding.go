@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
 	"seikan/engine/record"
@@ -72,6 +75,11 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 				c.length = p.Scale
 			}
 			out = append(out, c)
+		}
+		if s.rounding == roundReject && in.Type.Kind == record.String && in.Numeral == nil && p.Kind == record.Decimal && !slices.Contains(s.Keys, i) && stored != nil && stored.Type.Kind.Numeric() {
+			out = append(out, &narrowColumn{index: i, declared: declared, exact: func(column arrow.Array, row int) bool { // leading zeros
+				return convert.Exact.Allows(&record.Type{Kind: record.Decimal}, dialect.ViewBytes(column.(*array.String).Value(row)), convert.Untyped)
+			}})
 		}
 		if slices.Contains(s.Keys, i) {
 			out = append(out, s.numericKeyTests(i, stored, declared, p)...)

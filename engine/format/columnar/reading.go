@@ -3,6 +3,7 @@ package columnar
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"seikan/engine/format/compress"
@@ -12,6 +13,7 @@ import (
 
 // Reading is the plugin.FileReading of a columnar format.
 type Reading struct {
+	Exact      bool   // see checkTypes
 	Format     string // name of the format, for messages
 	OpenFile   func(in *Source, size int64) (File, error)
 	Projection Projection
@@ -85,9 +87,26 @@ func (r *Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 	if err == nil {
 		r.warn(task.Log, in, rows.out.columns, schema)
 	}
+	if err == nil && r.Exact && !r.Projection.declares() {
+		err = checkTypes(in, rows.out.columns, schema)
+	}
 	if err != nil {
 		in.source.Close()
 		return nil, in.source.Fail(err)
 	}
 	return rows, nil
+}
+
+// checkTypes fails if a file that was not surveyed has a column whose values would change in the type that the other files have.
+func checkTypes(in *input, columns []Column, schema *record.Schema) error {
+	for i, c := range columns {
+		if c.Index < 0 {
+			continue
+		}
+		want := schema.Columns[i]
+		if own, err := in.Type(c.Index); err == nil && !record.Wider(want.Type, own).Equal(want.Type) {
+			return fmt.Errorf("column %q is %s here, but %s in other files; declare the column as string, or with another type that holds both", want.Name, own.Text(), want.Type.Text())
+		}
+	}
+	return nil
 }

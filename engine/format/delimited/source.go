@@ -209,7 +209,8 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 		return nil, plugin.ErrEnd
 	}
 	r.consumed = 0
-	maxRows := r.task.MaxRows()
+	const maxCells = 1 << 19 // nulls take memory in a batch, but next to none in the file
+	maxRows := min(r.task.MaxRows(), 1+maxCells/max(len(r.columns), 1))
 	for r.rows < maxRows && r.consumed < plugin.BatchBytes {
 		r.grid.Max = min(gridRows, maxRows-r.rows)
 		n, ok, err := r.scan(ctx)

@@ -183,6 +183,9 @@ func (c *Column) Type(hint Hint) Type {
 		out = c.times.typeOf(common, c.first)
 	case c.coded:
 		out.Doubt, out.Likely = "a number would change values such as "+c.odd, record.BigInt
+		if c.numbers[0].places > 0 || strings.ContainsAny(c.odd, ".eE") {
+			out.Likely = record.Double
+		}
 	case 3*c.typed > 2*c.values && c.odd != "":
 		out.Doubt = "values such as " + c.odd + " are unlike the others"
 	case c.forms[convert.Typed]:

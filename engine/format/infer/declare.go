@@ -142,6 +142,9 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 	case !v.isScalar():
 		return d.declareNested(v, path, flat, old)
 	case old != nil && (old.Type.Kind < record.Bytes || old.Type.Kind.Temporal()) && old.Type.Kind != record.Null:
+		if guess.Kind == record.TimestampTZ && old.Type.Kind == record.Timestamp && v.times.offsets {
+			d.share(path, "The table has no time zone in %s, so times with an offset are converted to that of the connection, by default UTC.")
+		}
 		return d.read(path, guess, d.adopt(v, guess, old.Type), convert.Exact)
 	case d.Verbatim == VerbatimAll && (guess.Kind == record.String || guess.Pattern+guess.Decimal+guess.Marker == "") && !v.given.converts():
 		guess = Type{Type: stringType, Irregular: !v.forms[convert.Untyped]}
@@ -212,7 +215,7 @@ func (d *declarer) read(path string, guess Type, t record.Type, limit convert.St
 	case t.Kind == record.String:
 		guess.Marker, limit = "", max(limit, convert.Exact)
 	case guess.Remedy != "":
-		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s", path, t.Text(), guess.Doubt, guess.Remedy))
+		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s, or use --type COLUMN=string with --evolve", path, t.Text(), guess.Doubt, guess.Remedy))
 	case guess.Pattern != "" && t.Kind == guess.Kind:
 		set(patternKey(t.Kind), guess.Pattern)
 	case guess.Decimal != "" && t.Kind.Numeric():

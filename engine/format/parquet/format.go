@@ -58,7 +58,7 @@ var codecs = []columnar.Codec[parquet.Codec]{
 func (f Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
 	instants := convert.StrictnessOf(opts) != convert.Lenient
 	open := func(in *columnar.Source, size int64) (columnar.File, error) { return openFile(in, size, instants) }
-	r := &columnar.Reading{Format: f.Name(), OpenFile: open, Projection: columnar.Projection{Declared: declared, Columns: columns}}
+	r := &columnar.Reading{Format: f.Name(), OpenFile: open, Exact: instants, Projection: columnar.Projection{Declared: declared, Columns: columns}}
 	return r, r.Projection.Check()
 }
 

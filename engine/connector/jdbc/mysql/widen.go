@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
@@ -24,7 +25,11 @@ func (d server) Widen(ctx context.Context, conn *sql.Conn, info *dialect.TableIn
 		for item.At(i).Text == "(" || item.At(i).Is("UNSIGNED", "ZEROFILL") {
 			i = item.Next(i)
 		}
-		return []string{"ALTER TABLE " + table + " MODIFY COLUMN " + d.Quote(column) + " " + typ + create[item[i-1].End:item[len(item)-1].End]}, nil
+		rest := create[item[i-1].End:item[len(item)-1].End]
+		if value := item.At(item.Find("DEFAULT") + 1).Text; strings.HasSuffix(typ, "TEXT") && strings.HasPrefix(value, "'") { // which must be an expression
+			rest = strings.Replace(rest, "DEFAULT "+value, "DEFAULT ("+value+")", 1)
+		}
+		return []string{"ALTER TABLE " + table + " MODIFY COLUMN " + d.Quote(column) + " " + typ + rest}, nil
 	}
 	return nil, fmt.Errorf("its definition was not found; change the type to %s yourself", typ)
 }
