@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/format/compress"
@@ -104,9 +105,22 @@ func checkTypes(in *input, columns []Column, schema *record.Schema) error {
 			continue
 		}
 		want := schema.Columns[i]
-		if own, err := in.Type(c.Index); err == nil && !record.Wider(want.Type, own).Equal(want.Type) {
+		if own, err := in.Type(c.Index); err == nil && !holdsAll(want.Type, own) {
 			return fmt.Errorf("column %q is %s here, but %s in other files; declare the column as string, or with another type that holds both", want.Name, own.Text(), want.Type.Text())
 		}
 	}
 	return nil
+}
+
+// holdsAll reports whether type t has the values and the nested fields of another type.
+func holdsAll(t, other record.Type) bool {
+	switch {
+	case t.Kind == record.Row && other.Kind == record.Row:
+		return !slices.ContainsFunc(other.Fields, func(o record.Field) bool {
+			return !slices.ContainsFunc(t.Fields, func(f record.Field) bool { return strings.EqualFold(f.Name, o.Name) && holdsAll(f.Type, o.Type) })
+		})
+	case t.Elem != nil && other.Elem != nil:
+		return holdsAll(*t.Elem, *other.Elem)
+	}
+	return record.Wider(t, other).Equal(t)
 }
