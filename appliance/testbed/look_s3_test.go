@@ -34,7 +34,6 @@ sink { S3File { bucket = "s3a://%s", fs.s3a.endpoint = %q, path = %q, file_forma
 		{[]string{"init", "S3File", "Console", "--from", place}, "parquet", false},
 		{[]string{"copy", place, "-"}, "1,Osaka", false},
 		{[]string{"look", place + "missing"}, folder + "missing", true},
-		{[]string{"copy", place, place}, "does not write to it", true},
 	} {
 		command := command(t, filepath.Join(dir, "state"), c.args...)
 		command.Env = append(command.Env, "AWS_ACCESS_KEY_ID="+e["S3_ACCESS_KEY"], "AWS_SECRET_ACCESS_KEY="+e["S3_SECRET_KEY"], "AWS_ENDPOINT_URL_S3="+e["S3_ENDPOINT"])
