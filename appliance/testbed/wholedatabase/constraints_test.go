@@ -119,13 +119,13 @@ INSERT INTO t (a, id, p, url) VALUES (1, 5, ST_GeomFromText('POINT(1 2)', 4326),
 
 func TestDifferencesBetweenKindsAreKeptOrReported(t *testing.T) {
 	t.Parallel()
-	source := newDatabase(t, "postgres", `CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE t (id int PRIMARY KEY, s varchar(9) CHECK (s <> 'a'), p int, tags text[]);
+	source := newDatabase(t, "postgres", `CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE t (id int PRIMARY KEY, s varchar(9) CHECK (s <> 'a'), p int, tags text[], photo bytea);
 INSERT INTO t VALUES (1, 'A', 9); ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES p NOT VALID`)
 	mysql, sqlite := newDatabase(t, "mariadb", ""), newDatabase(t, "sqlite", "CREATE TABLE p (id INT PRIMARY KEY); CREATE TRIGGER touch AFTER INSERT ON p BEGIN SELECT 1; END")
 	seikan(t, t.TempDir(), 0, "copy", source.url, mysql.url)
 	mysql.refuses("INSERT INTO t (id, s) VALUES (2, 'a')", "constraint")
 	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, strings.TrimSuffix(sqlite.url, "?foreign_keys=on")), "trigger touch", "1 rows of table t refer to rows that table p lacks")
-	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, t.TempDir()), "table t, column tags: these files cannot hold")
+	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, t.TempDir()), "table t, column photo: these files cannot hold")
 	contains(t, seikan(t, t.TempDir(), 2, "copy", source.url, strings.Replace(source.url, "127.0.0.1", "localhost", 1), "--replace"), "the same database")
 }
 
