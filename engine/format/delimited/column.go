@@ -183,7 +183,7 @@ func (c *fixed[T]) value(b *block, row int, cell Cell) (zero T, _ bool) {
 		return v, true
 	case ok:
 		b.Fail(row, c.name, convert.Changed(s, c.typ))
-	case len(b.null) == 0 || cell.N&Quoted != 0 || !bytes.Equal(bytes.TrimSpace(s), b.null): // with blanks around it
+	case len(b.null) == 0 || cell.N&Quoted != 0 || !bytes.Equal(bytes.TrimSpace(s), b.null): // with spaces around it
 		c.wrong(b, row, s)
 	}
 	return zero, false

@@ -17,7 +17,7 @@ import (
 type rowScanner struct {
 	names    *header.Names
 	keys     []string      // each name in quotes with a colon, which is what usually precedes a value
-	usual    [2][]usualKey // without and with blanks, see usualRow
+	usual    [2][]usualKey // without and with spaces, see usualRow
 	full     bool          // such a row was found, which has all columns
 	scalar   []bool        // whether a column has a type without parts
 	nested   bool          // the value of the first column may be an object
