@@ -76,7 +76,8 @@ func (h *hunt) startNode() *process {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	h.home = testbed.Home{Dir: filepath.Join(h.dir, "node"), Shared: h.dir, Bin: testbed.Seikan(h.t), Cluster: "passwords", Ports: free[:1], Port: free[0], HTTP: free[1], Interval: 1000}
+	h.home = testbed.Home{Dir: filepath.Join(h.dir, "node"), Shared: h.dir, Bin: testbed.Seikan(h.t), Cluster: "passwords", Ports: free[:1], Port: free[0], HTTP: free[1], Interval: 1000,
+		Engine: []string{"history-job-expire-minutes: 52560000"}} // the jobs of the stored sample must not expire
 	if err := h.home.Write(); err != nil {
 		h.t.Fatal(err)
 	}
