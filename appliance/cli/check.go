@@ -48,7 +48,7 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	p, err := plan.Build(ctx, file, plugin.Job{NeedsTargets: true, Log: slog.New(newLogHandler(t, slog.LevelWarn))})
+	p, err := plan.Build(ctx, file, plugin.Job{NeedsTargets: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelWarn))})
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

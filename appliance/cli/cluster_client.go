@@ -14,7 +14,9 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
+	"seikan/db/state"
 	"seikan/engine/conf"
+	"seikan/engine/submit"
 )
 
 // place is the cluster, or the node of it, that a command talks to.
@@ -135,4 +137,42 @@ func withCluster(ctx context.Context, t *terminal, p place, f func(jobStore) err
 		return err
 	}
 	return f(clusterJobs{c})
+}
+
+// scope says whose jobs or connections a command is about: this user's or a cluster's.
+type scope struct {
+	*place
+	where *choice
+}
+
+// scopeFlags adds -m and the flags that choose the cluster.
+func scopeFlags(c *cobra.Command, byDefault, usage string) *scope {
+	s := &scope{placeFlags(c), &choice{value: byDefault, choices: []string{"local", "cluster"}}}
+	c.PersistentFlags().VarP(s.where, "master", "m", usage+": local or cluster")
+	return s
+}
+
+func (p *scope) cluster() bool { return p.where.value == "cluster" || *p.place != (place{}) }
+
+func (p *scope) withJobs(ctx context.Context, t *terminal, f func(jobStore) error) error {
+	if p.cluster() {
+		return withCluster(ctx, t, *p.place, f)
+	}
+	return withLocal(ctx, t, f)
+}
+
+// withCode gives the error of a service its exit code.
+func withCode(err error) error {
+	switch {
+	case errors.Is(err, state.ErrNotFound):
+		return coded{exitNotFound, err}
+	case errors.Is(err, submit.ErrInvalid):
+		return coded{exitConfig, err}
+	}
+	return err
+}
+
+// namedCommand returns a command whose argument is a name.
+func namedCommand(use, short string, do func(ctx context.Context, name string) error) *cobra.Command {
+	return &cobra.Command{Use: use + " NAME", Short: short, Args: exactlyOne("a name"), RunE: func(c *cobra.Command, args []string) error { return withCode(do(c.Context(), args[0])) }}
 }

@@ -165,7 +165,7 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c draft.Copy) 
 			return err
 		}
 		printNotes(t, j.Notes...)
-		return t.printJobFile(string(j.Text))
+		return t.printJobFile(draft.WithConnections(j.Text, c.From, c.To))
 	}
 	r.run.quiet, r.run.appends = r.run.quiet || c.To.Stream, !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
 	return c.Run(ctx, draft.Runner{Out: t.out,

@@ -10,49 +10,84 @@ import (
 	"seikan/db/state"
 )
 
-func jobCommand(t *terminal) *cobra.Command {
+// jobCommand returns seikan job, or its alias jobs, for which -m local is the default.
+func jobCommand(t *terminal, name string) *cobra.Command {
 	c := &cobra.Command{
-		Use:   "job",
-		Short: "Submit jobs to a cluster; list, show, stop and restore them",
+		Use:   name,
+		Short: "Submit, save, list, show, stop and restore jobs",
+		Long:  "Job works with the jobs of a cluster or, with -m local, with those that ran on this machine without one.\nseikan jobs is short for seikan job -m local.",
 		Example: "  seikan job submit job.conf --wait\n" +
+			"  seikan job save job.conf --schedule \"0 2 * * *\"\n" +
 			"  seikan job list\n" +
 			"  seikan job logs -f ID\n" +
-			"  seikan job savepoint ID && seikan job restore ID",
+			"  seikan job savepoint ID && seikan job restore ID\n" +
+			"  seikan jobs -o json | jq -r '.[] | select(.status == \"FAILED\") | .id'",
 		Args: knownCommand,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	p, output := placeFlags(c), outputFlag(c)
-	c.AddCommand(submitCommand(t, p, output), restoreCommand(t, p, output), logsCommand(t, p, output), diffCommand(t, p, output))
-	c.AddCommand(&cobra.Command{Use: "list", Short: "List the jobs, newest first", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error {
-		return withCluster(c.Context(), t, *p, func(b jobStore) error { return listJobs(c.Context(), t, b, *output) })
-	}})
-	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(b jobStore) error) error { return withCluster(ctx, t, *p, f) }))
+	where, stop := "cluster", []string{"stop", "cancel"}
+	if name == "jobs" {
+		c.Short, where, stop = "Short for job -m local: the jobs that ran on this machine", "local", []string{"cancel", "stop"}
+	}
+	s, output := scopeFlags(c, where, "whose jobs"), outputFlag(c)
+	list := func(c *cobra.Command, _ []string) error {
+		return s.withJobs(c.Context(), t, func(b jobStore) error { return listJobs(c.Context(), t, b, *output) })
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if name == "job" && c.Flags().NFlag() == 0 {
+			return c.Help()
+		}
+		return list(c, args)
+	}
+	c.AddCommand(&cobra.Command{Use: "list", Short: "List the runs, newest first", Args: cobra.NoArgs, RunE: list})
+	c.AddCommand(triggerCommands(t, s, output)...)
+	for _, sub := range []*cobra.Command{submitCommand(t, s.place, output), restoreCommand(t, s.place, output), logsCommand(t, s.place, output), diffCommand(t, s.place, output),
+		saveCommand(t, s.place, output), versionsCommand(t, s.place, output)} {
+		sub.Hidden = name == "jobs"
+		sub.PreRunE = func(sub *cobra.Command, _ []string) error {
+			if s.cluster() {
+				return nil
+			}
+			return coded{exitUsage, fmt.Errorf("%s needs a cluster: add -m cluster, or use seikan run or seikan schedule", sub.Name())}
+		}
+		c.AddCommand(sub)
+	}
+	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(b jobStore) error) error { return s.withJobs(ctx, t, f) }))
 	c.AddCommand(resyncCommand(t, output, func(ctx context.Context, job string, f func(b jobStore) error) error {
-		if *p == (place{}) && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
+		if *s.place == (place{}) && !c.PersistentFlags().Changed("master") && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
 			return withLocal(ctx, t, f)
 		}
-		return withCluster(ctx, t, *p, f)
+		return s.withJobs(ctx, t, f)
 	}))
-	one := func(use, short string, f func(ctx context.Context, b jobStore, id string) error, aliases ...string) {
-		c.AddCommand(&cobra.Command{Use: use + " ID", Aliases: aliases, Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
-			if err := jobID(args[0]); err != nil {
+	one := func(names []string, short string, fits func(state.Status) bool, f func(ctx context.Context, b jobStore, id string) error) {
+		sub := &cobra.Command{Use: names[0] + " ID", Aliases: names[1:], Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
+			if err := jobID(args[0]); err != nil && s.cluster() {
 				return err
 			}
-			return withCluster(c.Context(), t, *p, func(b jobStore) error { return f(c.Context(), b, args[0]) })
-		}})
+			return s.withJobs(c.Context(), t, func(b jobStore) error { return f(c.Context(), b, args[0]) })
+		}}
+		if name == "jobs" {
+			sub.ValidArgsFunction = completeJobs(fits)
+		}
+		c.AddCommand(sub)
 	}
-	one("show", "Show a job with its pipelines, tables, checkpoints, runs and events", func(ctx context.Context, b jobStore, id string) error { return showJob(ctx, t, b, id, *output) })
-	end := func(want state.Desired) func(ctx context.Context, b jobStore, id string) error {
+	one([]string{"show"}, "Show a job with its pipelines, tables, checkpoints, runs and events", func(state.Status) bool { return true },
+		func(ctx context.Context, b jobStore, id string) error { return showJob(ctx, t, b, id, *output) })
+	end := func(want state.Desired, localAdvice string) func(ctx context.Context, b jobStore, id string) error {
 		return func(ctx context.Context, b jobStore, id string) error {
 			j, err := stopJob(ctx, b, id, want)
-			if err != nil {
-				return err
+			switch {
+			case err != nil:
+			case s.cluster() || *output == "json":
+				err = printJob(t, j, *output)
+			default:
+				fmt.Fprintf(t.out, "job %s: %s%s\n", id, j.Status, localAdvice)
 			}
-			return printJob(t, j, *output)
+			return err
 		}
 	}
-	one("stop", "Cancel a job; committed data stays", end(state.WantCancel), "cancel")
-	one("savepoint", "Stop a job with a savepoint, from which restore resumes it", end(state.WantSavepoint))
+	live := func(s state.Status) bool { return !s.Ended() }
+	one(stop, "Cancel a job; committed data stays", live, end(state.WantCancel, ""))
+	one([]string{"savepoint"}, "Stop a job with a savepoint, from which it can be restored", live, end(state.WantSavepoint, "; resume it with: seikan run FILE --restore ID"))
 	return c
 }
 

@@ -14,46 +14,6 @@ import (
 	"seikan/db/state"
 )
 
-func jobsCommand(t *terminal) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "jobs",
-		Short: "List the jobs that ran on this machine without a cluster; show, cancel or savepoint one",
-		Example: "  seikan jobs                   # all jobs, newest first\n" +
-			"  seikan jobs show ID           # status, pipelines, checkpoints, earlier runs, events\n" +
-			"  seikan jobs savepoint ID      # stop it; seikan run FILE --restore ID resumes it\n" +
-			"  seikan jobs -o json | jq -r '.[] | select(.status == \"FAILED\") | .id'",
-		Args: knownCommand,
-	}
-	output := outputFlag(c)
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		return withLocal(c.Context(), t, func(l jobStore) error { return listJobs(c.Context(), t, l, *output) })
-	}
-	one := func(use, short string, which func(state.Status) bool, f func(ctx context.Context, l jobStore, id string) error) {
-		c.AddCommand(&cobra.Command{Use: use + " ID", Short: short, Args: exactlyOne("a job id"), ValidArgsFunction: completeJobs(which),
-			RunE: func(c *cobra.Command, args []string) error {
-				return withLocal(c.Context(), t, func(l jobStore) error { return f(c.Context(), l, args[0]) })
-			}})
-	}
-	live := func(s state.Status) bool { return !s.Ended() }
-	one("show", "Show a job with its pipelines, tables, checkpoints, runs and events", func(state.Status) bool { return true },
-		func(ctx context.Context, l jobStore, id string) error { return showJob(ctx, t, l, id, *output) })
-	end := func(want state.Desired, after string) func(ctx context.Context, l jobStore, id string) error {
-		return func(ctx context.Context, l jobStore, id string) error {
-			j, err := stopJob(ctx, l, id, want)
-			if err != nil {
-				return err
-			}
-			fmt.Fprintf(t.out, "job %s: %s%s\n", id, j.Status, after)
-			return nil
-		}
-	}
-	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(l jobStore) error) error { return withLocal(ctx, t, f) }))
-	c.AddCommand(resyncCommand(t, output, func(ctx context.Context, _ string, f func(l jobStore) error) error { return withLocal(ctx, t, f) }))
-	one("cancel", "Cancel a running job; committed data stays", live, end(state.WantCancel, ""))
-	one("savepoint", "Stop a running job with a savepoint", live, end(state.WantSavepoint, "; resume it with: seikan run FILE --restore ID"))
-	return c
-}
-
 func withLocal(ctx context.Context, t *terminal, f func(l jobStore) error) error {
 	dir, err := local.StateDir()
 	if err != nil {

@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 )
@@ -66,4 +69,29 @@ func printResult(t *terminal, output, result string) error {
 	}
 	fmt.Fprintln(t.out, result)
 	return nil
+}
+
+// printTable prints items as JSON, or as a table with a row for each.
+func printTable[T any](t *terminal, output string, items []T, header string, row func(T) []any) error {
+	if output == "json" {
+		return printJSON(t, items)
+	}
+	w := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, header)
+	for _, item := range items {
+		var cells []string
+		for _, cell := range row(item) {
+			cells = append(cells, cmp.Or(withoutControls(strings.Join(strings.Fields(fmt.Sprint(cell)), " ")), "-"))
+		}
+		fmt.Fprintln(w, strings.Join(cells, "\t"))
+	}
+	return w.Flush()
+}
+
+// timeText formats milliseconds since 1970, and 0 as "".
+func timeText(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(ms).Format(boxTime)
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -16,6 +17,20 @@ func findPassword(t *terminal, p *draft.Place) {
 	if err := p.FindPassword(); err != nil {
 		fmt.Fprintln(t.err, "warning:", err)
 	}
+}
+
+// parsePlace reads a path, a URL, or @NAME with an optional table or path. A file whose name begins with @ takes precedence.
+func (t *terminal) parsePlace(text string) (draft.Place, error) {
+	first, rest, _ := strings.Cut(text, "/")
+	name, named := strings.CutPrefix(first, "@")
+	if _, err := os.Stat(first); err == nil || !named {
+		return draft.ParsePlace(text)
+	}
+	spec, values, err := t.findConnection(context.Background(), name)
+	if err != nil {
+		return draft.Place{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
+	}
+	return draft.NamedPlace(name, spec, values, rest)
 }
 
 // corrections are the flags with which users correct what a command infers about their data.
@@ -34,13 +49,13 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 // name flags instead of the options of job files.
 func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy, err error) {
 	t.advice = draft.AsFlags
-	if out.From, err = draft.ParsePlace(source); err != nil {
+	if out.From, err = t.parsePlace(source); err != nil {
 		return out, err
 	}
 	findPassword(t, &out.From)
 	var to *draft.Place
 	if target != "" {
-		if out.To, err = draft.ParsePlace(target); err != nil {
+		if out.To, err = t.parsePlace(target); err != nil {
 			return out, err
 		}
 		to = &out.To

@@ -78,6 +78,9 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 	if found {
 		do = afterLast(last.Status)
 	}
+	if do == resume && r.text == nil && r.restart {
+		do = startNew
+	}
 	if do == resume && r.text != nil {
 		if resumable, err := resumableCopy(ctx, l, last.ID, file); err != nil {
 			return fail(exitFailed, err)

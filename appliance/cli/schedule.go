@@ -13,11 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/appliance/alert"
 	"seikan/appliance/local"
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
+	"seikan/engine/alert"
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/schedule"
@@ -45,8 +45,7 @@ func scheduleCommand(t *terminal) *cobra.Command {
 			"  seikan schedule pause sales",
 	}
 	output := outputFlag(c)
-	p := &schedulePlace{placeFlags(c), &choice{value: "local", choices: []string{"local", "cluster"}}}
-	c.PersistentFlags().VarP(p.where, "master", "m", "where the jobs are scheduled: local or cluster")
+	p := scopeFlags(c, "local", "where the jobs are scheduled")
 	c.Args = func(c *cobra.Command, args []string) error {
 		switch {
 		case len(args) == 1 && !strings.ContainsAny(args[0], "./"):
@@ -74,6 +73,7 @@ func scheduleCommand(t *terminal) *cobra.Command {
 	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringVar(&r.environment, "env-file", "", "`FILE` with environment variables for the job, one NAME=VALUE a line")
+	r.afterFailure = afterFailureFlag(c)
 	c.AddCommand(scheduleSubcommands(t, p, output)...)
 	return c
 }
@@ -89,6 +89,7 @@ type scheduledRun struct {
 
 type scheduleRequest struct {
 	file, times, zone, alert, name, environment string
+	afterFailure                                *string
 	variables                                   []string
 }
 
@@ -101,7 +102,7 @@ func (r scheduleRequest) create(ctx context.Context, t *terminal, output string)
 	}
 	times, err := schedule.Parse(r.times, r.zone)
 	if err == nil {
-		err = alert.Check(r.alert)
+		err = alert.CheckHook(r.alert)
 	}
 	if err != nil {
 		return coded{exitUsage, err}
@@ -137,7 +138,7 @@ func (r scheduleRequest) create(ctx context.Context, t *terminal, output string)
 		if err := l.MaskName(ctx, r.name); err != nil {
 			return err
 		}
-		return l.Jobs.SaveSchedule(ctx, state.Schedule{Name: name, Times: r.times, Zone: r.zone, Job: string(text), Alert: r.alert})
+		return l.Jobs.SaveSchedule(ctx, state.SavedJob{Name: name, Times: r.times, Zone: r.zone, Job: string(text), Alert: r.alert, AfterFailure: *r.afterFailure})
 	}); err != nil {
 		return err
 	}

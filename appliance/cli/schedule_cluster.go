@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,20 +13,10 @@ import (
 	"seikan/db/state"
 	"seikan/engine/conf"
 	"seikan/engine/job"
-	"seikan/engine/plan"
 	"seikan/engine/schedule"
-	"seikan/engine/submit"
 )
 
-// schedulePlace says whose schedules a command is about: this user's or a cluster's.
-type schedulePlace struct {
-	*place
-	where *choice
-}
-
-func (p *schedulePlace) cluster() bool { return p.where.value == "cluster" || *p.place != (place{}) }
-
-func (p *schedulePlace) list(ctx context.Context, t *terminal, output string) error {
+func (p *scope) list(ctx context.Context, t *terminal, output string) error {
 	var views []schedules.View
 	var err error
 	if p.cluster() {
@@ -59,34 +48,24 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p pla
 	if err != nil {
 		return coded{exitUsage, err}
 	}
-	file, err := t.loadFile(r.file, append(startVariables(times.Next(time.Now())), r.variables...), false)
-	if err == nil {
-		err = plan.Check(file)
-	}
-	if err == nil { // the same with references, which each start fills in
-		vars, _ := job.ParseVariables(r.variables) // they are valid
-		for name, reference := range map[string]string{job.RunDate: schedule.DateReference, job.RunTime: schedule.TimeReference} {
-			vars[name] = cmp.Or(vars[name], reference)
-		}
-		opts := job.Local(vars)
-		opts.Specs = submit.Specs
-		file, err = job.Load(r.file, opts)
-	}
+	file, err := t.loadToSave(r.file, r.variables, times.Next(time.Now()))
 	if err != nil {
-		t.show(err, submit.Excerpts(file))
-		return coded{code: exitConfig}
+		return err
 	}
 	request := runRequest{file: r.file, name: r.name, cluster: true}.request()
 	request.Text, request.Format, request.Filled = string(conf.JSON(file.Plain())), "json", true
 	request.Source, request.SourceFormat = string(file.Text), job.FormatOf(file.Name)
 	var v schedules.View
-	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert}, &v); err != nil {
+	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {
 		return err
 	}
 	return printScheduled(t, v, output)
 }
 
 func printScheduled(t *terminal, v schedules.View, output string) error {
+	if v.Times == "" && !v.Paused {
+		return printResult(t, output, fmt.Sprintf("job %s is resumed", v.Job))
+	}
 	if v.Next == nil {
 		return printResult(t, output, fmt.Sprintf("job %s is paused", v.Job))
 	}

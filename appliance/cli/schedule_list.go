@@ -21,10 +21,11 @@ import (
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
+	"seikan/engine/saved"
 	"seikan/engine/schedule"
 )
 
-func scheduleSubcommands(t *terminal, p *schedulePlace, output *string) []*cobra.Command {
+func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command {
 	one := func(use, short string, f func(ctx context.Context, name string) error) *cobra.Command {
 		return &cobra.Command{Use: use + " JOB", Short: short, Args: exactlyOne("a scheduled job"), ValidArgsFunction: completeSchedules(t),
 			RunE: func(c *cobra.Command, args []string) error {
@@ -65,7 +66,7 @@ func scheduleSubcommands(t *terminal, p *schedulePlace, output *string) []*cobra
 	due := false
 	start := one("start", "Run a scheduled job now, as its timer does, and report a failure", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return coded{exitUsage, errors.New("on a cluster, seikan job submit FILE runs a job now")}
+			return withCode(actOnSaved(ctx, t, *p.place, saved.Action{Name: name, Action: saved.Run}, *output))
 		}
 		return startScheduled(ctx, t, name, due)
 	})
@@ -95,7 +96,7 @@ func withState(ctx context.Context, t *terminal, f func(*local.State) error) err
 
 // scheduledAs returns the name under which a job is scheduled, from its name or its file.
 func scheduledAs(ctx context.Context, jobs *state.Jobs, job string) (string, error) {
-	all, err := jobs.Schedules(ctx)
+	all, err := jobs.SavedJobs(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -154,7 +155,7 @@ func pauseSchedule(ctx context.Context, t *terminal, name string, pause bool, ou
 	if err != nil {
 		return err
 	}
-	var s state.Schedule
+	var s state.SavedJob
 	err = withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
 		s, err = schedules.Pause(ctx, jobs, name, pause)
 		return err
@@ -184,13 +185,13 @@ func removeSchedule(ctx context.Context, t *terminal, name, output string) error
 		return err
 	}
 	err = withSchedules(ctx, t, func(jobs *state.Jobs) error {
-		if _, err := jobs.Schedule(ctx, name); err != nil {
+		if _, err := jobs.SavedJob(ctx, name); err != nil {
 			return err
 		}
 		if err := timers.Remove(ctx, unitOf(name)); err != nil {
 			return err
 		}
-		return jobs.RemoveSchedule(ctx, name)
+		return jobs.RemoveSavedJob(ctx, name)
 	})
 	if err != nil {
 		return err
@@ -216,7 +217,7 @@ func completeSchedules(t *terminal) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
 		if len(args) == 0 {
 			_ = withSchedules(c.Context(), t, func(jobs *state.Jobs) error { // without them, nothing is completed
-				all, err := jobs.Schedules(c.Context())
+				all, err := jobs.SavedJobs(c.Context())
 				for _, s := range all {
 					names = append(names, s.Name)
 				}

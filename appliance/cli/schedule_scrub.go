@@ -17,7 +17,7 @@ import (
 // which contain the name. Commands that a timer runs must not call it. A failure is a warning: the old timer still works.
 func scrubSchedules(ctx context.Context, t *terminal) {
 	err := withState(ctx, t, func(l *local.State) error {
-		all, err := l.Jobs.Schedules(ctx)
+		all, err := l.Jobs.SavedJobs(ctx)
 		for _, s := range all {
 			if err == nil && secret.Contains(s.Name) {
 				err = scrubSchedule(ctx, t, l, s)
@@ -30,7 +30,7 @@ func scrubSchedules(ctx context.Context, t *terminal) {
 	}
 }
 
-func scrubSchedule(ctx context.Context, t *terminal, l *local.State, s state.Schedule) error {
+func scrubSchedule(ctx context.Context, t *terminal, l *local.State, s state.SavedJob) error {
 	if status, _, err := schedules.Outcome(ctx, l.Jobs, s); err != nil || status != "" && !status.Ended() {
 		return err // the run records its end under the old name
 	}

@@ -27,7 +27,7 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 	if err := settleScheduled(ctx, t, name); err != nil { // the process of the last run may have been killed
 		return err
 	}
-	var before, s state.Schedule
+	var before, s state.SavedJob
 	var times schedule.Times
 	err := withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
 		before, s, err = beginStart(ctx, t, jobs, name, due)
@@ -55,7 +55,7 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 	ctx = context.WithoutCancel(ctx) // a canceled run is recorded, too
 	if code == exitRunning && due {  // somebody has started the job by hand
 		return withSchedules(ctx, t, func(jobs *state.Jobs) error {
-			_, err := jobs.ChangeSchedule(ctx, name, func(s *state.Schedule) error {
+			_, err := jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
 				s.Started, s.JobID, s.Problem, s.Skipped = before.Started, before.JobID, before.Problem, before.Skipped+1
 				return nil
 			})
@@ -70,40 +70,36 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 }
 
 // beginStart records that a start happens, before it does: whatever comes in between, it does not happen twice.
-func beginStart(ctx context.Context, t *terminal, jobs *state.Jobs, name string, due bool) (before, s state.Schedule, err error) {
+func beginStart(ctx context.Context, t *terminal, jobs *state.Jobs, name string, due bool) (before, s state.SavedJob, err error) {
 	now := time.Now().Truncate(time.Second).UTC()
 	id := state.NewJobIDs(time.Now, uint16(os.Getpid())).Next()
 	skipped := ""
-	s, err = jobs.ChangeSchedule(ctx, name, func(s *state.Schedule) error {
+	s, err = jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
 		before, skipped = *s, ""
-		times, err := schedule.Parse(s.Times, s.Zone)
-		if err != nil {
-			return err
-		}
-		start := now
-		if due {
-			planned, is := times.Due(s.Done, now)
-			if !is || s.Paused {
-				return errNotDue
-			}
-			start = planned.UTC()
-		}
 		status, _, err := schedules.Outcome(ctx, jobs, *s)
 		if err != nil {
 			return err
 		}
-		if status != "" && !status.Ended() {
-			skipped = fmt.Sprintf("the run that started at %s, job %s, has not ended", startText(s.Started.In(times.Zone())), s.JobID)
-			if !due {
-				return errors.New(skipped)
+		if !due {
+			s.Request = state.RequestRun
+		}
+		running := status != "" && !status.Ended()
+		action, next, err := schedule.Decide(*s, schedule.Facts{Now: now, Running: running}) // the run itself looks for a failed one to resume
+		if running {
+			skipped = fmt.Sprintf("the run that started at %s, job %s, has not ended", startIn(s.Zone, s.Started.Local()), s.JobID)
+		}
+		switch *s = next; {
+		case err != nil:
+			return err
+		case running && !due:
+			return errors.New(skipped)
+		case action == schedule.Wait:
+			return errNotDue
+		case action == schedule.Start:
+			if s.JobID, s.Problem = id, "the process ended before the job began"; !due {
+				s.Started = now
 			}
-			s.Done, s.Skipped = start, s.Skipped+1
-			return nil
 		}
-		if start.After(s.Done) {
-			s.Done = start
-		}
-		s.Started, s.JobID, s.Problem, s.Skipped = start, id, "the process ended before the job began", 0
 		return nil
 	})
 	if err == nil && skipped != "" {
@@ -114,7 +110,7 @@ func beginStart(ctx context.Context, t *terminal, jobs *state.Jobs, name string,
 }
 
 // run runs the job in its directory and environment, as if it were started there by hand.
-func (r scheduledRun) run(ctx context.Context, t *terminal, s state.Schedule, times schedule.Times, said io.Writer) (code int, err error) {
+func (r scheduledRun) run(ctx context.Context, t *terminal, s state.SavedJob, times schedule.Times, said io.Writer) (code int, err error) {
 	if err := os.Chdir(r.Dir); err != nil {
 		return 0, fmt.Errorf("enter the directory of the job: %w", err)
 	}
@@ -147,7 +143,7 @@ func (r scheduledRun) run(ctx context.Context, t *terminal, s state.Schedule, ti
 				fmt.Fprintf(t.err, "warning: the schedule does not show the resumed job: %v\n", err)
 			}
 		}
-		code = runJob(ctx, t, runRequest{file: r.File, name: r.Name, id: s.JobID, restore: restoreLast, variables: append(startVariables(start), r.Variables...), begun: begun})
+		code = runJob(ctx, t, runRequest{file: r.File, name: r.Name, id: s.JobID, restore: restoreLast, restart: !schedule.Resumes(s, true), variables: append(startVariables(start), r.Variables...), begun: begun})
 		if code != exitOK || id == s.JobID {
 			return code, nil
 		}
@@ -158,8 +154,8 @@ func (r scheduledRun) run(ctx context.Context, t *terminal, s state.Schedule, ti
 }
 
 // setJob records which job the newest start runs: first the one that it resumes, then its own.
-func setJob(ctx context.Context, jobs *state.Jobs, start state.Schedule, id string) error {
-	_, err := jobs.ChangeSchedule(ctx, start.Name, func(s *state.Schedule) error {
+func setJob(ctx context.Context, jobs *state.Jobs, start state.SavedJob, id string) error {
+	_, err := jobs.ChangeSavedJob(ctx, start.Name, func(s *state.SavedJob) error {
 		if s.Started.Equal(start.Started) {
 			s.JobID = id
 		}
@@ -169,8 +165,8 @@ func setJob(ctx context.Context, jobs *state.Jobs, start state.Schedule, id stri
 }
 
 // endStart records the end of a run and the starts that were skipped during it.
-func endStart(ctx context.Context, t *terminal, jobs *state.Jobs, s state.Schedule, times schedule.Times, said string) error {
-	recorded, err := jobs.Schedule(ctx, s.Name)
+func endStart(ctx context.Context, t *terminal, jobs *state.Jobs, s state.SavedJob, times schedule.Times, said string) error {
+	recorded, err := jobs.SavedJob(ctx, s.Name)
 	if err == nil {
 		_, err = jobs.Job(ctx, recorded.JobID)
 	}
@@ -186,7 +182,7 @@ func endStart(ctx context.Context, t *terminal, jobs *state.Jobs, s state.Schedu
 	if skipped > 0 {
 		fmt.Fprintf(t.err, "warning: %s skipped because the job was still running\n", counted(skipped, "start"))
 	}
-	_, err = jobs.ChangeSchedule(ctx, s.Name, func(n *state.Schedule) error {
+	_, err = jobs.ChangeSavedJob(ctx, s.Name, func(n *state.SavedJob) error {
 		if !n.Started.Equal(s.Started) {
 			return nil // another start has begun
 		}

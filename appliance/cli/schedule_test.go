@@ -42,14 +42,14 @@ func (s scheduling) start(args ...string) *process {
 func (s scheduling) run(args ...string) result { s.t.Helper(); return s.start(args...).wait() }
 
 // change changes the state of a schedule as time would.
-func (s scheduling) change(name string, change func(*state.Schedule)) {
+func (s scheduling) change(name string, change func(*state.SavedJob)) {
 	s.t.Helper()
 	l, err := local.Open(s.t.Context(), s.state, slog.New(slog.DiscardHandler))
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := l.Jobs.ChangeSchedule(s.t.Context(), name, func(row *state.Schedule) error { change(row); return nil }); err != nil {
+	if _, err := l.Jobs.ChangeSavedJob(s.t.Context(), name, func(row *state.SavedJob) error { change(row); return nil }); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -97,7 +97,7 @@ func TestMissedStartsOfAScheduleHappenOnce(t *testing.T) {
 	if len(s.files("out")) > 0 {
 		t.Fatal("it started before its time")
 	}
-	s.change("nightly", func(row *state.Schedule) { row.Done = row.Done.AddDate(0, 0, -3) })
+	s.change("nightly", func(row *state.SavedJob) { row.Done = row.Done.AddDate(0, 0, -3) })
 	s.run("start", "--due", "nightly").check(t, 0, []string{"Total Write Count         :                   2"}, nil)
 	s.run("start", "--due", "nightly").check(t, 0, nil, nil)
 	planned := time.Now().UTC().Add(-2 * time.Hour).Format(time.DateOnly)
@@ -150,7 +150,7 @@ func TestAScheduleSkipsStartsDuringARunAndReportsAKilledOne(t *testing.T) {
 	s.run("slow.conf", "0 2 * * *", "--on-failure", "cat >> alerts").check(t, 0, nil, nil)
 	p := s.start("start", "slow")
 	p.waitPublished()
-	s.change("slow", func(row *state.Schedule) { row.Done = row.Done.AddDate(0, 0, -2) })
+	s.change("slow", func(row *state.SavedJob) { row.Done = row.Done.AddDate(0, 0, -2) })
 	s.run("start", "--due", "slow").check(t, 0, nil, []string{"the start is skipped"})
 	if all := s.list(); all[0].Skip != 1 || all[0].Status != "RUNNING" {
 		t.Errorf("%+v", all)

@@ -80,7 +80,7 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 		return r.follow(ctx, t, nil, on(false), on(true))
 	}
 	file, err := t.loadJob(ctx, what, r.variables)
-	common := plugin.Job{Log: slog.New(newLogHandler(t, slog.LevelError))}
+	common := plugin.Job{FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
 	common.Connections = connpool.New(connpool.Idle, connpool.Most, common.Log)
 	defer common.Connections.Close()
 	var p *plan.Plan

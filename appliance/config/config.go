@@ -47,8 +47,9 @@ type Config struct {
 	History                 History
 	State                   StateSize
 	SQL                     SQL
-	JobScheduleStrategy     string // REJECT or WAIT
-	KeepWarm                bool   // keep connections open for the next job
+	JobScheduleStrategy     string   // REJECT or WAIT
+	AllowedFolders          []string // to which jobs are limited; empty: no limit
+	KeepWarm                bool     // keep connections open for the next job
 	PrintExecutionInfoEvery time.Duration
 	PrintJobMetricsEvery    time.Duration // the client's progress table
 
@@ -108,6 +109,7 @@ type HTTP struct {
 	ContextPath             string // "" or "/x", without a slash at the end
 	AllowRemoteWithoutLogin bool
 	RequireLogin            bool
+	PublicURL               string         // for links in alerts; may be empty
 	MetricsFrom             []netip.Prefix // hosts that may read metrics without a login
 	MaxBodyBytes            int64
 	Cert, Key               string // paths of the port's own certificate; "": that of TLS, if any

@@ -151,6 +151,10 @@ func (l *loader) http(v, s *option.Values) {
 			l.problems.Add(v.Problem("context-path", "expected /name", "%q is not a path", v.String("context-path")))
 		}
 	}
+	h.PublicURL = strings.TrimSuffix(strings.TrimRight(own.String("public-url"), "/"), "/console")
+	if h.PublicURL != "" && !strings.HasPrefix(h.PublicURL, "http://") && !strings.HasPrefix(h.PublicURL, "https://") {
+		l.problems.Add(own.Problem("public-url", "expected https://HOST", "%q is not a URL", h.PublicURL))
+	}
 	for i, text := range own.List("metrics-from") {
 		p, err := addresses(text)
 		if err != nil {

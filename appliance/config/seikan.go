@@ -61,6 +61,11 @@ func (l *loader) seikan(s *option.Values) {
 	c.Network.BindAddress = s.String("bind-address")
 	c.Lease, c.VoterReplace = millis(s, "lease-ms"), seconds(s, "voter-replace-seconds")
 	c.Drain = seconds(s, "drain-seconds")
+	for i, folder := range s.List("allowed-folders") {
+		if c.AllowedFolders = append(c.AllowedFolders, folder); !filepath.IsAbs(folder) {
+			l.fail(itemPos(s, "allowed-folders")(i), codeValue, "such as /srv/data", "allowed-folders expects absolute paths, not %q", folder)
+		}
+	}
 	if c.Witness = s.Bool("witness"); c.Witness && (c.Role == Hybrid || c.Role == Worker) {
 		c.Witness = false
 		l.warn(s.ValuePos("witness"), codeConflict, "start the node with -r master", "seikan.witness has no effect: this node has the role %s", c.Role)

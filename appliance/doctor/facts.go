@@ -35,6 +35,7 @@ type Facts struct {
 
 	Nodes  []Node             // every known node
 	Status *api.ClusterStatus // nil: no node answered
+	Jobs   *JobFacts          // nil: unknown
 	Down   string             // why not
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
+	"seikan/engine/conf"
 	"seikan/engine/master"
 	"seikan/engine/submit"
 )
@@ -61,6 +62,10 @@ func tablesOf(metrics string, before map[string]int64) []views.TableCounters {
 	return countersOf(counters, before)
 }
 
+func isRowCount(counter string) bool {
+	return counter == "SourceReceivedCount" || counter == "SinkWriteCount"
+}
+
 func countersOf(counters, before map[string]int64) []views.TableCounters {
 	type key struct{ side, table string }
 	all := map[key]*views.TableCounters{}
@@ -81,13 +86,19 @@ func countersOf(counters, before map[string]int64) []views.TableCounters {
 				c.BytesBefore = n
 			case strings.HasSuffix(what, "Bytes"):
 				c.Bytes = n
-			case what == "DirtyCount" && !earlier:
-				c.Rejected = n
-			case what == "DirtyCount":
-			case earlier:
+			case isRowCount(what) && earlier:
 				c.RowsBefore = n
-			default:
+			case isRowCount(what):
 				c.Rows = n
+			case earlier:
+			case what == "DirtyCount":
+				c.Rejected = n
+			case strings.HasSuffix(what, "Inserts"):
+				c.Inserts = n
+			case strings.HasSuffix(what, "Updates"):
+				c.Updates = n
+			case strings.HasSuffix(what, "Deletes"):
+				c.Deletes = n
 			}
 		}
 	}
@@ -99,6 +110,7 @@ func countersOf(counters, before map[string]int64) []views.TableCounters {
 		if c.Counters == (views.Counters{}) && other != nil && other.Counters != (views.Counters{}) {
 			continue // a table that is only read has counters of a sink, too
 		}
+		c.Inserts = max(0, min(c.Inserts, c.Rows-c.Updates-c.Deletes)) // without those that the target has rejected
 		out = append(out, *c)
 	}
 	return out
@@ -110,7 +122,7 @@ func configOf(id string, text state.StoredText) (*views.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &views.Config{Format: "hocon", Masked: submit.Shown(file)}, nil
+	return &views.Config{Format: "hocon", Masked: submit.Shown(file), JSON: string(conf.JSON(submit.Redact(file.Root)))}, nil
 }
 
 // addPlan adds what only the job's row knows of its present run.
@@ -145,10 +157,12 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 		parallelism[int64(p.ID)] = int64(p.Parallelism)
 		g.Tasks += int64(p.Parallelism) + 1
 	}
-	pipeline := map[int64]int64{}
+	pipeline, queue := map[int64]int64{}, map[int64]int64{}
 	for _, v := range dag.Vertices {
 		id := int64(v.ID)
-		pipeline[id] = v.Pipeline()
+		if pipeline[id] = v.Pipeline(); v.Type == views.Sink {
+			queue[id] = s.MemoryBytes
+		}
 		g.Vertices = append(g.Vertices, views.Vertex{ID: id, Pipeline: v.Pipeline(), Kind: v.Type, Plugin: v.Plugin(), Name: v.Name,
 			Parallelism: parallelism[v.Pipeline()], Tables: v.TablePaths})
 	}
@@ -156,7 +170,7 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 		for _, e := range edges {
 			from, _ := strconv.ParseInt(e.Input, 10, 64)
 			to, _ := strconv.ParseInt(e.Target, 10, 64)
-			g.Edges = append(g.Edges, views.Edge{From: from, To: to, Pipeline: pipeline[from]})
+			g.Edges = append(g.Edges, views.Edge{From: from, To: to, Pipeline: pipeline[from], Queue: queue[to]})
 		}
 	}
 	return g

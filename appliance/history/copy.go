@@ -22,6 +22,7 @@ type Copy struct {
 	Now  func() time.Time
 
 	started     bool
+	lists       copiedLists
 	seq         int64 // of the newest write that was copied
 	event       int64 // the newest event that was copied
 	rest        *rest // what this node has missed of the state; nil: nothing
@@ -45,6 +46,9 @@ const (
 func (c *Copy) Pass(ctx context.Context) error {
 	ctx = db.Stale(ctx)
 	err := c.pass(ctx)
+	if err == nil {
+		err = c.copyLists(ctx)
+	}
 	if err == nil && c.rest != nil {
 		err = c.copyRest(ctx)
 	}

@@ -64,10 +64,12 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 		if e.Kind != string(state.ReasonMoved) {
 			out.Severity = "warning"
 			x := exceptionOf(e, out.N)
-			b.Exceptions, out.Node = append(b.Exceptions, x), x.Node
+			b.Exceptions, out.Node, out.Message = append(b.Exceptions, x), x.Node, firstLine(x.RootCause)
 		}
 	case state.RestoredKind:
 		out.Type, out.Severity, out.Message = "restored", "warning", e.Message
+	case state.AlertFiredKind:
+		out.Type, out.Severity, out.Message = "alert_fired", "warning", e.Message
 	case state.WarningKind:
 		out.Type, out.Severity, out.Message = "job_warning", "warning", e.Message
 	case state.TableOutOfSyncKind, state.TableFailedKind:

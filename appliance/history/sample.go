@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -50,7 +51,7 @@ type place struct {
 
 // amount is what happened at a place.
 type amount struct {
-	in, out, bytes          int64
+	in, out, bytes, bytesIn int64
 	hasIn, hasOut, hasBytes bool
 	busy, blocked, elapsed  int64
 	rows                    int64 // of all tables of the vertex
@@ -188,12 +189,13 @@ func (s *Sampler) add(sums map[place]*amount, r rpc.TaskReport) {
 			all := load
 			all.out, all.bytes, all.hasOut, all.hasBytes = rows.out, rows.bytes, true, true
 			if len(tables) == 1 {
-				all.in, all.hasIn = l.RowsIn-e.RowsIn, true
+				all.in, all.bytesIn, all.hasIn = l.RowsIn-e.RowsIn, l.BytesIn-e.BytesIn, true
 			}
 			sumsAt(sums, p).merge(&all)
 		}
 		if len(tables) == 0 {
 			load.in, load.out, load.hasIn, load.hasOut = l.RowsIn-e.RowsIn, l.RowsOut-e.RowsOut, true, true
+			load.bytesIn = l.BytesIn - e.BytesIn
 			sumsAt(sums, p).merge(&load)
 		}
 	}
@@ -233,7 +235,7 @@ func (s *Sampler) byTable(r rpc.TaskReport, gained map[string]int64) map[int]map
 		if strings.HasPrefix(what, "Sink") {
 			v = vertexOf(table)
 		}
-		if n == 0 || v == 0 || what == "DirtyCount" {
+		if n == 0 || v == 0 || !isRowCount(what) && !strings.HasSuffix(what, "Bytes") {
 			continue
 		}
 		if out[v] == nil {
@@ -256,6 +258,7 @@ func (a *amount) merge(o *amount) {
 	a.hasIn, a.hasOut, a.hasBytes = a.hasIn || o.hasIn, a.hasOut || o.hasOut, a.hasBytes || o.hasBytes
 	a.busy, a.blocked, a.elapsed, a.rows = a.busy+o.busy, a.blocked+o.blocked, a.elapsed+o.elapsed, a.rows+o.rows
 	a.queue, a.queues = a.queue+o.queue, a.queues+o.queues
+	a.bytesIn += o.bytesIn
 	a.lags = append(a.lags, o.lags...)
 }
 
@@ -269,7 +272,7 @@ func samplesOf(sums map[place]*amount) []views.Sample {
 	}
 	for p, a := range sums {
 		s := views.Sample{JobID: p.job, Pipeline: p.pipeline, Vertex: p.vertex, Table: p.table, RowsIn: known(a.in, a.hasIn), RowsOut: known(a.out, a.hasOut),
-			BytesOut: known(a.bytes, a.hasBytes), Busy: share(a.busy, a.elapsed), Backpressured: share(a.blocked, a.elapsed)}
+			BytesIn: known(a.bytesIn, a.hasIn), BytesOut: known(a.bytes, a.hasBytes), Busy: share(a.busy, a.elapsed), Backpressured: share(a.blocked, a.elapsed)}
 		if a.queues > 0 {
 			s.Queue = known(a.queue/a.queues, true)
 		}
@@ -299,10 +302,10 @@ func (s *Sampler) taskOf(r rpc.TaskReport, now, ended time.Time) views.Task {
 		began = now
 	}
 	t := views.Task{JobID: r.JobID, Pipeline: int64(r.Pipeline), Attempt: r.Attempt, Role: string(r.Role), Subtask: int64(r.Subtask), Node: s.Node,
-		Slots: int64(r.Slots), Status: string(r.State), StartMS: ms(began), FinishMS: ms(ended), Error: firstLine(r.Error)}
+		Slots: int64(r.Slots), Status: string(r.State), ScheduleMS: ms(cmp.Or(r.Assigned, began)), StartMS: ms(began), FinishMS: ms(ended), Error: firstLine(r.Error)}
 	bytes := s.bytesOf(r)
 	for _, l := range r.Load {
-		v := views.TaskLoad{Vertex: int64(l.Vertex), RowsIn: l.RowsIn, RowsOut: l.RowsOut, BusyMS: l.Busy / 1000, BackpressuredMS: l.Backpressured / 1000, ElapsedMS: l.Elapsed / 1000}
+		v := views.TaskLoad{Vertex: int64(l.Vertex), RowsIn: l.RowsIn, RowsOut: l.RowsOut, BytesIn: new(l.BytesIn), BusyMS: l.Busy / 1000, BackpressuredMS: l.Backpressured / 1000, ElapsedMS: l.Elapsed / 1000}
 		if n, ok := bytes[l.Vertex]; ok {
 			v.BytesOut = &n
 		}

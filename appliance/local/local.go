@@ -175,7 +175,7 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 			pool.Close()
 		}
 	}()
-	common := plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool}
+	common := plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
 	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err

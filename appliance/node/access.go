@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +24,7 @@ func (s *httpServer) openAccounts() *auth.Accounts {
 
 // site describes the cluster and how to open the console.
 func (s *httpServer) site() consoleapi.Access {
-	out := consoleapi.Access{Cluster: s.Config.ClusterName, Version: s.Version}
+	out := consoleapi.Access{Cluster: s.Config.ClusterName, Version: s.Version, AllowedFolders: s.Config.AllowedFolders}
 	out.Remote, out.Addresses = s.reach()
 	out.OwnCertificate = s.https.selfSigned()
 	return out
@@ -51,7 +52,7 @@ func (s *httpServer) adminAPI() http.Handler {
 		switch {
 		case proven:
 			answer.ServeHTTP(w, r)
-		case s.Config.HTTP.RequireLogin || strings.HasPrefix(r.URL.Path, api.Path+"user."):
+		case s.Config.HTTP.RequireLogin || forAdmins(strings.TrimPrefix(r.URL.Path, api.Path)):
 			sendError(w, fmt.Errorf("%w: run it on the host of a node as root or as the node's user, or put the key of the nodes into this host's configuration directory", api.ErrKey))
 		default:
 			open.ServeHTTP(w, r)
@@ -89,4 +90,9 @@ func (s *Server) offerSetup(ctx context.Context, show func(url string)) {
 		}
 		return
 	}
+}
+
+// forAdmins reports whether a method of the admin API requires the cluster key, whichever host calls it.
+func forAdmins(method string) bool {
+	return strings.HasPrefix(method, "user.") || strings.HasPrefix(method, "channel.") || slices.Contains([]string{"connection.save", "connection.remove", "connection.probe"}, method)
 }

@@ -9,5 +9,5 @@ func (s *Server) info() rpc.NodeInfo {
 	}
 	folder := s.folder.current()
 	return rpc.NodeInfo{CheckpointFolder: folder.identity, Waits: folder.waits, LowDisk: s.diskRoom().Warning(), ID: s.Raft.ID(), Incarnation: s.Incarnation, Addr: s.Raft.Addr(), Role: string(s.Config.Role), Version: s.Version, Commit: s.commit,
-		Tags: s.placement.tags.get(), Slots: slots, MemoryBytes: memoryLimit(s.Config), Draining: s.placement.draining.Load(), Files: s.files, StateBlobs: true, ReplacesAtCommit: true, Completes: true, Resyncs: true}
+		Tags: s.placement.tags.get(), Slots: slots, MemoryBytes: memoryLimit(s.Config), Draining: s.placement.draining.Load(), Files: s.files, StateBlobs: true, ReplacesAtCommit: true, Completes: true, Resyncs: true, SavedJobs: true}
 }

@@ -20,8 +20,11 @@ var _ consoleapi.Control = consoleControl{}
 
 // Plugins implements consoleapi.Control.
 func (c consoleControl) Plugins() plugin.Job {
-	return plugin.Job{Guard: c.s.jobAPI.private, Connections: c.s.jobAPI.warm}
+	return plugin.Job{Guard: c.s.jobAPI.private, Connections: c.s.jobAPI.warm, FindConnection: c.s.services.Connections.Find}
 }
+
+// Services implements consoleapi.Control.
+func (c consoleControl) Services() consoleapi.Services { return c.s.services }
 
 // Submit implements consoleapi.Control.
 func (c consoleControl) Submit(ctx context.Context, j *submit.Job) (string, error) {

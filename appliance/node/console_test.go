@@ -236,7 +236,25 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"GET /search":              {{"/search?q=or", "", 200}, {"/search", "", 200}},
 		"GET /stream":              {{"/stream?topics=x", "", 400}, {"/stream", "", 400}, {"/stream?topics=job:x", "", 400}, {"/stream?topics=jobs%3Fx=1", "", 400}},
 
-		"GET /manual/pictures/{picture}": {{"/manual/pictures/none.webp", "", 404}},
+		"GET /job-summaries":              {{"/job-summaries", "", 200}, {"/job-summaries?show=x", "", 400}},
+		"GET /saved-jobs":                 {{"/saved-jobs", "", 200}},
+		"POST /saved-jobs":                {{"/saved-jobs", `{"name":"a/b","schedule":"0 2 29 2 *","text":"env {}\nsource { FakeSource { schema { fields { id = int } } } }\nsink { Console {} }"}`, 200}, {"/saved-jobs", `{"dryrun":true}`, 400}},
+		"GET /saved-jobs/{name}":          {{"/saved-jobs/a%2Fb", "", 200}, {"/saved-jobs/a%2Fb?version=9", "", 404}},
+		"DELETE /saved-jobs/{name}":       {{"/saved-jobs/none", "", 404}},
+		"POST /saved-jobs/{name}/actions": {{"/saved-jobs/a%2Fb/actions", `{"action":"pause"}`, 200}},
+		"GET /next-starts":                {{"/next-starts?schedule=@daily", "", 200}},
+		"GET /connection-types":           {{"/connection-types", "", 200}},
+		"GET /connections":                {{"/connections", "", 200}},
+		"POST /connections":               {{"/connections", `{"name":"shop","plugin":"Jdbc","force":true,"options":{"url":"jdbc:sqlite:/tmp/none.db"}}`, 200}},
+		"DELETE /connections/{name}":      {{"/connections/none", "", 404}},
+		"POST /connections/{name}/test":   {{"/connections/shop/test", "", 200}},
+		"GET /alerts":                     {{"/alerts", "", 200}},
+		"POST /alerts/channels":           {{"/alerts/channels", `{"name":"team","kind":"slack","settings":{"url":"http://127.0.0.1:1/"}}`, 204}},
+		"DELETE /alerts/channels/{name}":  {{"/alerts/channels/team", "", 204}},
+		"POST /alerts/test":               {{"/alerts/test", `{"name":"team"}`, 404}},
+		"POST /alerts/rules":              {{"/alerts/rules", `{"name":"late","kind":"lag"}`, 204}},
+		"DELETE /alerts/rules/{name}":     {{"/alerts/rules/late", "", 204}},
+		"GET /manual/pictures/{picture}":  {{"/manual/pictures/none.webp", "", 404}},
 	}
 	setup := web.APIRoute{Method: "POST", Path: "/setup", Do: &consoleapi.CreateAdmin}
 	c.call(setup, "/setup", `{"token":"`+token+`","name":"ana","password":"correct horse"}`, 200)

@@ -9,25 +9,31 @@ import (
 	"seikan/appliance/joblog"
 	"seikan/db/state"
 	"seikan/db/views"
+	"seikan/engine/alert"
+	"seikan/engine/connection"
+	"seikan/engine/saved"
 	"seikan/engine/worker"
+	consoleapi "seikan/web/api"
 	"seikan/web/rest"
 )
 
 // core is what the parts of a node share in addition to cluster.Env.
 type core struct {
 	*cluster.Env
-	jobs    *state.Jobs // forwards to the leader
-	worker  *worker.Worker
-	logs    *joblog.Logs // nil: this node writes no log files
-	figures figures
-	serving sync.WaitGroup // servers, which stop after all background work has ended
-	started time.Time
+	jobs     *state.Jobs // forwards to the leader
+	worker   *worker.Worker
+	logs     *joblog.Logs // nil: this node writes no log files
+	figures  figures
+	services consoleapi.Services
+	serving  sync.WaitGroup // servers, which stop after all background work has ended
+	started  time.Time
 }
 
 // assemble creates the parts of a node. Start fills in what they share.
 func assemble(c *core) *Server {
 	e := c.Env
 	s := &Server{core: c}
+	c.services = consoleapi.Services{Saved: &saved.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}}
 	s.peers = cluster.NewPeers(e)
 	s.network = &cluster.Network{Env: e}
 	s.gossip = &cluster.Gossip{Env: e, Network: s.network}

@@ -56,6 +56,12 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 	}
 	out.Unknown = f.unknown.Load()
 	var err error
+	if out.Rates, err = b.s.Master.Rates(); err != nil {
+		b.s.Log.Debug("metrics lack lag", "error", err)
+	}
+	if out.Alerts, err = b.s.jobs.Alerts(ctx, 0); err != nil {
+		b.s.Log.Debug("metrics lack alerts", "error", err)
+	}
 	if out.Tables, err = b.s.jobs.CountTables(ctx); err != nil {
 		b.s.Log.Debug("metrics lack tables", "error", err)
 	}

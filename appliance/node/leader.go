@@ -87,6 +87,8 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 	l.keepHistory(ctx, &wg)
 	wg.Go(func() { besides(ctx, l.Log, "removing stored passwords", l.scrubState) })
 	wg.Go(func() { l.schedules(ctx, l.Master.Jobs) })
+	wg.Go(func() { l.startSavedJobs(ctx) })
+	wg.Go(func() { l.monitorAlerts(ctx) })
 	if l.Config.EarlyDeathProof {
 		wg.Go(func() { l.quorum.ProveDeaths(ctx) })
 	}

@@ -58,26 +58,27 @@ func (l *leader) watchNodes(ctx context.Context) {
 	}
 }
 
-func (l *leader) nodeFacts() []history.NodeFacts {
+// members describes the nodes, without their tasks.
+func (l *leader) members() []history.NodeFacts {
 	members, err := l.Raft.Members()
 	if err != nil {
 		return nil
 	}
-	online, tasks := map[string]bool{l.Raft.ID(): true}, map[string]int{}
+	online := map[string]bool{l.Raft.ID(): true}
 	for _, m := range l.quorum.Gossip.Members() {
 		online[m.NodeID] = true
 	}
-	workers, _ := l.Master.Nodes() // none while this node becomes master
-	for _, v := range workers {
-		for _, t := range v.Tasks {
-			if !t.State.Ended() {
-				tasks[v.Info.ID]++
-			}
-		}
-	}
 	out := make([]history.NodeFacts, len(members))
 	for i, m := range members {
-		out[i] = history.NodeFacts{ID: m.ID, Addr: m.Addr, Online: online[m.ID], Stopped: l.goodbyes.has(m.ID), Master: m.ID == l.Raft.ID(), Tasks: tasks[m.ID]}
+		out[i] = history.NodeFacts{ID: m.ID, Addr: m.Addr, Online: online[m.ID], Stopped: l.goodbyes.has(m.ID), Master: m.ID == l.Raft.ID()}
+	}
+	return out
+}
+
+func (l *leader) nodeFacts() []history.NodeFacts {
+	out, tasks := l.members(), l.Master.TaskCounts()
+	for i := range out {
+		out[i].Tasks = tasks[out[i].ID]
 	}
 	return out
 }

@@ -16,5 +16,5 @@ func privateOf(c *config.Config) pathguard.Paths {
 			paths = append(paths, filepath.Dir(f.Path))
 		}
 	}
-	return pathguard.Of(paths...)
+	return pathguard.Of(paths...).Within(c.AllowedFolders...)
 }

@@ -9,6 +9,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/state"
 	"seikan/engine/master"
+	"seikan/engine/rpc"
 )
 
 // resync requests a resync, unless a node that would ignore it could run the job.
@@ -28,9 +29,13 @@ const goneAfter = time.Minute
 
 // allResync returns an error if a node runs an earlier release. A master of such a release says so of all nodes.
 func allResync(nodes []master.NodeView) error {
+	return allCan(nodes, "resync tables", func(i rpc.NodeInfo) bool { return i.Resyncs })
+}
+
+func allCan(nodes []master.NodeView, what string, can func(rpc.NodeInfo) bool) error {
 	for _, n := range nodes {
-		if i := n.Info; !i.Resyncs && i.Addr != "" && i.Role != string(config.Master) && n.Heard < goneAfter {
-			return fmt.Errorf("%w: node %s or the master runs an earlier release, which cannot resync tables; upgrade all nodes first", errUpgrading{}, i.Addr)
+		if i := n.Info; !can(i) && i.Addr != "" && i.Role != string(config.Master) && n.Heard < goneAfter {
+			return fmt.Errorf("%w: node %s or the master runs an earlier release, which cannot %s; upgrade all nodes first", errUpgrading{}, i.Addr, what)
 		}
 	}
 	return nil

@@ -5,18 +5,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
-	"seikan/appliance/alert"
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
+	"seikan/engine/alert"
 	"seikan/engine/clock"
 	"seikan/engine/conf"
 	"seikan/engine/delivered"
 	"seikan/engine/job"
+	"seikan/engine/saved"
 	"seikan/engine/schedule"
 	"seikan/engine/submit"
 )
@@ -30,7 +30,14 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 		if err != nil {
 			return v, err
 		}
-		row, err := schedules.Pause(ctx, s.jobs, name, q.Pause)
+		action := saved.Action{Name: name, Action: saved.Resume}
+		if q.Pause {
+			action.Action = saved.Pause
+		}
+		if _, err := s.services.Saved.Act(ctx, action); err != nil {
+			return v, err
+		}
+		row, err := s.jobs.SavedJob(ctx, name)
 		if err != nil {
 			return v, err
 		}
@@ -41,14 +48,14 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 		if err != nil {
 			return api.Empty{}, err
 		}
-		return api.Empty{}, s.jobs.RemoveSchedule(ctx, name)
+		return api.Empty{}, s.services.Saved.Remove(ctx, name)
 	})
 }
 
-// saveSchedule schedules a job. It is checked with the date of its first start, and stored as a start submits it.
+// saveSchedule saves a job with a schedule, for seikan schedule.
 func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v schedules.View, err error) {
 	invalid := func(err error) error { return fmt.Errorf("%w: %w", api.ErrRequest, err) }
-	times, err := schedule.Parse(q.Times, q.Zone)
+	_, err = schedule.Parse(q.Times, q.Zone)
 	switch {
 	case err != nil:
 		return v, invalid(err)
@@ -57,14 +64,8 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 	case q.Alert != "" && !alert.IsURL(q.Alert):
 		return v, invalid(errors.New("the alert of a cluster's job is sent to a URL: nodes run no commands"))
 	}
-	if err := alert.Check(q.Alert); err != nil {
+	if err := alert.CheckHook(q.Alert); err != nil {
 		return v, invalid(err)
-	}
-	first := *q.Job
-	next := times.Next(time.Now())
-	first.Text = strings.NewReplacer(schedule.DateReference, next.Format(time.DateOnly), schedule.TimeReference, next.Format(time.TimeOnly)).Replace(first.Text)
-	if _, err := submit.Parse(first); err != nil {
-		return v, err
 	}
 	file, err := job.Parse("job."+q.Job.Format, []byte(q.Job.Text), job.Options{Decoded: true})
 	if err != nil {
@@ -84,23 +85,16 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 	if _, err := delivered.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil {
 		return v, err
 	}
-	by, _ := state.ActorOf(ctx)
-	row, err := j.Row(by.Name, a.keys.Seal)
+	hook, err := a.sealAlert(q.Alert)
 	if err != nil {
 		return v, err
 	}
-	text, err := json.Marshal(row)
+	if _, err := a.services.Saved.Save(ctx, saved.Request{Name: name, Text: q.Job.Source, Format: q.Job.SourceFormat, Resolved: string(conf.JSON(file.Plain())), Hook: &hook,
+		Settings: saved.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure}}); err != nil {
+		return v, err
+	}
+	s, err := a.jobs.SavedJob(ctx, name)
 	if err != nil {
-		return v, err
-	}
-	s := state.Schedule{Name: name, Times: q.Times, Zone: q.Zone, Job: string(text), Owner: by.Name}
-	if s.Alert, err = a.sealAlert(q.Alert); err != nil {
-		return v, err
-	}
-	if err := a.jobs.SaveSchedule(ctx, s); err != nil {
-		return v, err
-	}
-	if s, err = a.jobs.Schedule(ctx, name); err != nil {
 		return v, err
 	}
 	return schedules.Show(ctx, a.jobs, s)
@@ -158,7 +152,7 @@ func (a *jobAPI) reportSchedules(ctx context.Context, jobs *state.Jobs) {
 	sending := map[string]chan error{}
 	failed := map[string]time.Time{}
 	for ; ctx.Err() == nil; _ = clock.Sleep(ctx, reportEvery) {
-		all, err := jobs.ScheduleTimes(ctx)
+		all, err := jobs.SavedJobHeads(ctx)
 		if err != nil {
 			continue // the next look may succeed; during an upgrade there are none
 		}

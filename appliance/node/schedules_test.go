@@ -12,10 +12,10 @@ import (
 
 	"seikan/appliance/testbed/wait"
 
-	"seikan/appliance/alert"
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
+	"seikan/engine/alert"
 	"seikan/engine/submit"
 )
 
@@ -23,9 +23,9 @@ import (
 func TestTheMasterStartsScheduledJobs(t *testing.T) {
 	t.Parallel()
 	c, ctx := startCluster(t, 3), t.Context()
-	alerts := make(chan alert.Message, 10)
+	alerts := make(chan alert.HookMessage, 10)
 	chat := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		var m alert.Message
+		var m alert.HookMessage
 		text, _ := io.ReadAll(r.Body)
 		if err := json.Unmarshal(text, &m); err != nil {
 			t.Error(err)
@@ -49,12 +49,12 @@ func TestTheMasterStartsScheduledJobs(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 	save("broken", "/dev/null/x")
-	if row, err := a.jobs.Schedule(ctx, "nightly"); err != nil || strings.Contains(row.Alert, chat.URL) {
+	if row, err := a.jobs.SavedJob(ctx, "nightly"); err != nil || strings.Contains(row.Alert, chat.URL) {
 		t.Errorf("the URL is stored in clear text: %q, %v", row.Alert, err)
 	}
 	planned := time.Now().UTC().Add(-2 * time.Hour).Format(time.DateOnly)
 	for _, name := range []string{"nightly", "broken"} { // two nights pass
-		if _, err := a.jobs.ChangeSchedule(ctx, name, func(s *state.Schedule) error { s.Done = s.Done.AddDate(0, 0, -2); return nil }); err != nil {
+		if _, err := a.jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Done = s.Done.AddDate(0, 0, -2); return nil }); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -97,6 +97,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.checkpointHandlers(s.admin)
 	s.userHandlers(s.admin)
 	s.scheduleHandlers(s.admin)
+	s.serviceHandlers(s.admin)
 	if o.Config.KeepWarm {
 		s.jobAPI.warm = connpool.New(connpool.Idle, connpool.Most, o.Log)
 	}
@@ -146,8 +147,9 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	forwarding := state.New(s.Raft.Forwarding(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped)
 	s.jobs = forwarding.FailFast()
 	s.jobAPI.ids = state.NewJobIDs(time.Now, nodeNumber(s.Raft.ID()))
+	s.startServices()
 	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks,
-		NewID: s.jobAPI.ids.Next, Node: s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
+		Node: s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
 	s.worker = worker.New(worker.Config{Info: s.info, Volume: volumeOf, Jobs: forwarding, Blobs: s.Blobs, Owner: s.Owner, Plan: s.jobAPI.planStarted, Dial: s.peers.Dial, Master: s.MasterAddr, MasterChanges: s.Raft.LeaderChanges,
 		Explain: unit.Explain, Event: s.record.event(s.taskEvents()), Ended: s.record.ended, JobLog: s.jobLog, Log: s.Log, Interval: s.Config.Checkpoint.Interval, Timeout: s.Config.Checkpoint.Timeout, Retained: s.Config.Checkpoint.MaxRetained})
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))

@@ -12,7 +12,7 @@ import (
 // StoredName returns the name under which the schedule of a job is stored, or is to be stored. Passwords in names are masked,
 // except in schedules of earlier releases that have not been scrubbed yet.
 func StoredName(ctx context.Context, jobs *state.Jobs, name string) (string, error) {
-	all, err := jobs.ScheduleTimes(ctx)
+	all, err := jobs.SavedJobHeads(ctx)
 	stored := secret.Mask(name)
 	for _, s := range all {
 		if s.Name == name {
@@ -33,7 +33,7 @@ func MaskedName(ctx context.Context, jobs *state.Jobs, name string) (string, err
 		return name, nil
 	}
 	for n, free := 2, masked; ; n, free = n+1, fmt.Sprintf("%s (%d)", masked, n) {
-		switch _, err := jobs.Schedule(ctx, free); {
+		switch _, err := jobs.SavedJob(ctx, free); {
 		case errors.Is(err, state.ErrNotFound):
 			return free, nil
 		case err != nil:

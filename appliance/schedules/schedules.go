@@ -5,10 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
-	"seikan/appliance/alert"
 	"seikan/db/state"
+	"seikan/engine/alert"
 	"seikan/engine/schedule"
 	"seikan/engine/secret"
 )
@@ -29,7 +30,8 @@ type View struct {
 
 // List returns all scheduled jobs by name.
 func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
-	all, err := jobs.ScheduleTimes(ctx)
+	all, err := jobs.SavedJobHeads(ctx)
+	all = slices.DeleteFunc(all, func(s state.SavedJob) bool { return s.Times == "" })
 	out := make([]View, len(all))
 	for i, s := range all {
 		if out[i], err = Show(ctx, jobs, s); err != nil {
@@ -40,8 +42,11 @@ func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
 }
 
 // Show returns a scheduled job with its next start and the outcome of the last one.
-func Show(ctx context.Context, jobs *state.Jobs, s state.Schedule) (View, error) {
+func Show(ctx context.Context, jobs *state.Jobs, s state.SavedJob) (View, error) {
 	v := View{Job: secret.Mask(s.Name), Times: s.Times, Timezone: s.Zone, Paused: s.Paused, LastID: s.JobID, Skipped: s.Skipped}
+	if s.Times == "" {
+		return v, nil
+	}
 	times, err := schedule.Parse(s.Times, s.Zone)
 	if err != nil {
 		return v, fmt.Errorf("schedule of %s: %w", s.Name, err)
@@ -60,7 +65,7 @@ func Show(ctx context.Context, jobs *state.Jobs, s state.Schedule) (View, error)
 }
 
 // Outcome returns how the newest start of a schedule has ended, "" if it is not known.
-func Outcome(ctx context.Context, jobs *state.Jobs, s state.Schedule) (status state.Status, problem string, err error) {
+func Outcome(ctx context.Context, jobs *state.Jobs, s state.SavedJob) (status state.Status, problem string, err error) {
 	if s.JobID == "" {
 		return "", "", nil
 	}
@@ -77,8 +82,8 @@ func Outcome(ctx context.Context, jobs *state.Jobs, s state.Schedule) (status st
 }
 
 // Pause changes whether a job starts at its times. Those that pass meanwhile are skipped.
-func Pause(ctx context.Context, jobs *state.Jobs, name string, pause bool) (state.Schedule, error) {
-	return jobs.ChangeSchedule(ctx, name, func(s *state.Schedule) error {
+func Pause(ctx context.Context, jobs *state.Jobs, name string, pause bool) (state.SavedJob, error) {
+	return jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
 		if s.Paused && !pause {
 			s.Done = time.UnixMilli(time.Now().UnixMilli()).UTC()
 		}
@@ -90,7 +95,7 @@ func Pause(ctx context.Context, jobs *state.Jobs, name string, pause bool) (stat
 // Report sends an alert if the newest run of a schedule has ended and that is a change: the first failure, or the first success after
 // one. where is the machine or the cluster; open decrypts the target of the alert.
 func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func(string) (string, error)) error {
-	s, err := jobs.Schedule(ctx, name)
+	s, err := jobs.SavedJob(ctx, name)
 	if err != nil || s.Alert == "" {
 		return err
 	}
@@ -106,16 +111,16 @@ func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func
 	if err != nil {
 		return err
 	}
-	if err := alert.Send(ctx, to, messageOf(s, status, problem, where)); err != nil {
+	if err := alert.SendHook(ctx, to, messageOf(s, status, problem, where)); err != nil {
 		return err
 	}
-	_, err = jobs.ChangeSchedule(ctx, name, func(s *state.Schedule) error { s.Alerted = failed; return nil })
+	_, err = jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Alerted = failed; return nil })
 	return err
 }
 
-func messageOf(s state.Schedule, status state.Status, problem, where string) alert.Message {
+func messageOf(s state.SavedJob, status state.Status, problem, where string) alert.HookMessage {
 	s.Name, problem = secret.Mask(s.Name), secret.Mask(problem)
-	m := alert.Message{Job: s.Name, ID: s.JobID, Status: string(status), Error: problem, Start: s.Started}
+	m := alert.HookMessage{Job: s.Name, ID: s.JobID, Status: string(status), Error: problem, Start: s.Started}
 	switch status {
 	case state.Finished, state.SavepointDone:
 		m.Text = fmt.Sprintf("Seikan job %s on %s works again.", s.Name, where)

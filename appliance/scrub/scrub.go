@@ -125,14 +125,14 @@ func withoutPasswords(command, variables, text string) (string, string) {
 
 // ClusterSchedules scrubs the names and the jobs of a cluster's schedules.
 func (s State) ClusterSchedules(ctx context.Context) error {
-	all, err := s.Jobs.Schedules(ctx)
+	all, err := s.Jobs.SavedJobs(ctx)
 	for _, old := range all {
 		err = errors.Join(err, s.clusterSchedule(ctx, old))
 	}
 	return err
 }
 
-func (s State) clusterSchedule(ctx context.Context, old state.Schedule) error {
+func (s State) clusterSchedule(ctx context.Context, old state.SavedJob) error {
 	var before state.Submit
 	if err := json.Unmarshal([]byte(old.Job), &before); err != nil {
 		return fmt.Errorf("read the schedule of %s: %w", old.Name, err)

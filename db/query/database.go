@@ -32,6 +32,8 @@ type database struct {
 type Preparation struct {
 	// Once registers functions with the driver: once in a process, before the first connection opens.
 	Once func()
+	// Rewrite returns the text to run for a statement, and may change its arguments. It may be nil.
+	Rewrite func(text string, args []any) string
 	// Connection prepares each connection before the guards are on. It may attach databases in memory, which users can read.
 	Connection func(ctx context.Context, conn *sql.Conn) error
 }

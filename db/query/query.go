@@ -22,6 +22,9 @@ type Query struct {
 // Dialect is a variety of SQL.
 type Dialect string
 
+// SQLite is the default dialect.
+const SQLite Dialect = ""
+
 // Postgres adds what clients of PostgreSQL expect: its catalog and functions. See web/postgres.
 const Postgres Dialect = "postgres"
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 	"sync"
 )
 
@@ -146,7 +147,18 @@ func (d *database) answer(r request, a *answer, stop <-chan struct{}) (err error
 
 func (d *database) query(r request, a *answer, watch *watch) error {
 	d.guard.begin()
-	s, err := d.prepare(r.SQL)
+	args, err := readValues(r.Args, len(r.Names))
+	if err != nil {
+		return err
+	}
+	text := r.SQL
+	if rewrite := dialects[r.Dialect].Rewrite; rewrite != nil {
+		text = rewrite(text, args)
+	}
+	s, err := d.prepare(text)
+	if known, ok := errors.AsType[*Error](err); ok && known.Offset >= 0 && !strings.HasPrefix(r.SQL, text[:min(known.Offset, len(text))]) {
+		known.Offset = max(0, known.Offset+len(r.SQL)-len(text)) // it follows what was rewritten
+	}
 	if err != nil {
 		return err
 	}
@@ -154,11 +166,7 @@ func (d *database) query(r request, a *answer, watch *watch) error {
 	if !s.readsOnly() {
 		return errReadOnly
 	}
-	args, err := readValues(r.Args, len(r.Names))
-	if err == nil {
-		err = s.bind(args, r.Names)
-	}
-	if err != nil {
+	if err := s.bind(args, r.Names); err != nil {
 		return err
 	}
 	a.begin(s.names(), d.guard.kinds)

@@ -47,12 +47,23 @@ const (
 	SchedulePaused  = "schedule_paused"
 	ScheduleResumed = "schedule_resumed"
 	ScheduleRemoved = "schedule_removed"
+	JobSaved        = "job_saved" // this and the next three are for saved jobs without a schedule
+	JobPaused       = "job_paused"
+	JobResumed      = "job_resumed"
+	JobRemoved      = "job_removed"
+
+	ConnectionSaved   = "connection_saved" // this and the following have the name in Data
+	ConnectionRemoved = "connection_removed"
+	ChannelSaved      = "alert_channel_saved"
+	ChannelRemoved    = "alert_channel_removed"
+	RuleSaved         = "alert_rule_saved"
+	RuleRemoved       = "alert_rule_removed"
 )
 
 // Actor is who does something.
 type Actor struct {
 	Name    string `json:"actor,omitempty"`     // of the user; empty: nobody has signed in
-	Client  string `json:"client,omitempty"`    // console, rest or cli
+	Client  string `json:"client,omitempty"`    // console, rest, cli, or the trigger of a saved job
 	Address string `json:"client_ip,omitempty"` // of the client, without port
 }
 
@@ -79,7 +90,7 @@ type AuditDetail struct {
 	Node  string `json:"node,omitempty"`  // its ID
 	Data  string `json:"data,omitempty"`  // what was read
 	Count int    `json:"count,omitempty"`
-	// Schedule is the name of the scheduled job.
+	// Schedule is the name of the saved job.
 	Schedule string `json:"schedule,omitempty"`
 	// Table is the table of a resync, which deletes rows from the target tables in Prunes.
 	Table  string `json:"table,omitempty"`
@@ -117,4 +128,27 @@ func (j *Jobs) audit(action, jobID string, d AuditDetail) db.Statement {
 		panic("state: texts are always JSON: " + err.Error())
 	}
 	return j.event(jobID, AuditKind, action, string(detail))
+}
+
+// writeNamed changes a connection, a channel or a rule, and records who did.
+func (j *Jobs) writeNamed(ctx context.Context, action, name string, decide func() ([]db.Statement, error)) error {
+	by, _ := ActorOf(ctx)
+	return j.do(ctx, "change "+name, func() ([]db.Statement, error) {
+		if _, err := j.query(ctx, hasSavedJobs); err != nil {
+			return nil, err
+		}
+		statements, err := decide()
+		return append(statements, j.audit(action, "", AuditDetail{Actor: by, Data: name})), err
+	})
+}
+
+// removeNamed deletes the row with a name, or returns ErrNotFound.
+func (j *Jobs) removeNamed(ctx context.Context, action, table, name string, also ...db.Statement) error {
+	return j.writeNamed(ctx, action, name, func() ([]db.Statement, error) {
+		rows, err := j.query(ctx, "SELECT 1 FROM "+table+" WHERE name = ?", name)
+		if err == nil && len(rows) == 0 {
+			err = ErrNotFound
+		}
+		return append(also, db.S("DELETE FROM "+table+" WHERE name = ?", name)), err
+	})
 }

@@ -1,9 +1,11 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"seikan/db"
@@ -83,6 +85,41 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 		case ReasonMoved:
 			out.Moved = n
 		}
+	}
+	return out, err
+}
+
+// Cause returns one line that says why a run ended with an error: the root cause if it is recorded, otherwise the start of the error.
+func (j *Jobs) Cause(ctx context.Context, jobID string, runNo int64, message string) (string, error) {
+	if message == "" {
+		return "", nil
+	}
+	rows, err := j.query(ctx, "SELECT detail FROM event WHERE job_id = ? AND run_no = ? AND kind = ? AND instr(?, message) > 0 ORDER BY id DESC LIMIT 1",
+		jobID, runNo, string(ReasonFailure), message)
+	var f Failure
+	if len(rows) > 0 && json.Unmarshal([]byte(rows[0].text()), &f) == nil && f.RootCause != "" {
+		message = f.RootCause
+	}
+	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
+	return line, err
+}
+
+// FailingJob is a job whose last run has failed.
+type FailingJob struct {
+	Name  string `json:"name"`
+	JobID string `json:"job_id"`
+	Cause string `json:"cause"`
+}
+
+// Failing returns up to 20 jobs whose last run has failed: saved ones that are not paused, and others within the last day.
+func (j *Jobs) Failing(ctx context.Context) ([]FailingJob, error) {
+	jobs, err := list(ctx, j, scanJob, "SELECT "+jobHeadColumns+` FROM job WHERE status = 'FAILED'
+		AND COALESCE((SELECT NOT paused FROM schedule s WHERE s.name = job.name), finish_ms > ?)
+		AND NOT EXISTS (SELECT 1 FROM job n WHERE n.name = job.name AND n.submit_ms > job.submit_ms) ORDER BY finish_ms DESC LIMIT 20`, ms(j.now().AddDate(0, 0, -1)))
+	out := make([]FailingJob, len(jobs))
+	for i, job := range jobs {
+		cause, unknown := j.Cause(ctx, job.ID, job.RunNo, job.Error)
+		out[i], err = FailingJob{job.Name, job.ID, cause}, cmp.Or(err, unknown)
 	}
 	return out, err
 }

@@ -119,6 +119,8 @@ func (j *Jobs) end(ctx context.Context, id string, to Status) ([]db.Statement, e
 		out = db.Guard(allAcknowledged, id)
 	}
 	return append(out,
+		db.S(`UPDATE pipeline SET status = CASE WHEN ? AND error <> '' THEN 'FAILED' ELSE 'CANCELED' END
+			WHERE job_id = ? AND status = 'FINISHED' AND instr(placement, ?) = 1`, to == Failed, id, settling),
 		db.S("UPDATE checkpoint SET status = 'ABORTED', error = 'the job ended' WHERE job_id = ? AND status = 'PENDING'", id),
 		db.S(`INSERT INTO job_run(job_id, run_no, run_id, restored_from, name, mode, status, text, text_format, submit_ms,
 			start_ms, finish_ms, error, owner, metrics_json)
@@ -134,52 +136,54 @@ func (j *Jobs) end(ctx context.Context, id string, to Status) ([]db.Statement, e
 // the newest, the run gets a new ID, so that sink ledgers start over, and newer checkpoints are
 // discarded.
 func (j *Jobs) Restart(ctx context.Context, s Submit, op string) (Job, error) {
-	_, err := once(ctx, j, "restart job "+s.ID, op, func() (d decision[struct{}], err error) {
-		job, err := j.mustFind(ctx, s.ID)
-		switch {
-		case err != nil:
-			return d, err
-		case job.submitOp == op:
-			return d, nil
-		case !job.Status.Ended():
-			return d, fmt.Errorf("%w: job %s is %s; only ended jobs can be restarted", ErrConflict, s.ID, job.Status)
-		}
-		runID := s.RunID
-		if runID == "" {
-			runID = job.RunID
-		}
-		restoredFrom, back := s.RestoredFrom, []db.Statement(nil)
-		if s.From > 0 {
-			if back, err = j.discardNewer(ctx, s.ID, s.From); err != nil {
-				return d, err
-			}
-		}
-		if len(back) > 0 {
-			restoredFrom = fmt.Sprintf("checkpoint %d", s.From)
-			if s.RunID == "" {
-				runID = j.newID()
-			}
-		}
-		d.statements = append(db.Guard("(SELECT version FROM job WHERE id = ?) = ?", s.ID, job.Version), j.keepSource(ctx, s)...)
-		d.statements = append(d.statements,
-			db.S(`UPDATE job SET name = ?, mode = ?, status = ?, desired = ?, run_no = run_no + 1, run_id = ?,
-				restored_from = ?, text = ?, text_format = ?, submit_ms = ?, start_ms = NULL, finish_ms = NULL, error = '', allowed_ms = 0,
-				owner = ?, epoch = ?, version = version + 1, submit_op = ?, op_id = ?, metrics_json = '', shape = '' WHERE id = ?`,
-				s.Name, s.Mode, string(Initializing), string(WantRun), runID, restoredFrom, s.Text, s.TextFormat,
-				j.now().UnixMilli(), s.Owner, j.epoch, op, op, s.ID),
-			j.statusEvent(s.ID, Initializing, ""))
-		d.statements = append(d.statements, j.auditOf(ctx, JobRestored, s.ID)...)
-		d.statements = append(d.statements, back...)
-		switch {
-		case s.Repeats != "":
-			d.statements = append(d.statements, j.event(s.ID, RestoredKind, s.Repeats, ""))
-		case len(back) > 0:
-			d.statements = append(d.statements, j.event(s.ID, RestoredKind, fmt.Sprintf("from checkpoint %d, which is not the newest, as a new run", s.From), ""))
-		}
-		return d, nil
-	})
+	_, err := once(ctx, j, "restart job "+s.ID, op, func() (decision[struct{}], error) { return j.restart(ctx, s, op) })
 	if err != nil {
 		return Job{}, err
 	}
 	return j.recorded(ctx, s.ID)
+}
+
+func (j *Jobs) restart(ctx context.Context, s Submit, op string) (d decision[struct{}], err error) {
+	job, err := j.mustFind(ctx, s.ID)
+	switch {
+	case err != nil:
+		return d, err
+	case job.submitOp == op:
+		return d, nil
+	case !job.Status.Ended():
+		return d, fmt.Errorf("%w: job %s is %s; only ended jobs can be restarted", ErrConflict, s.ID, job.Status)
+	}
+	runID := s.RunID
+	if runID == "" {
+		runID = job.RunID
+	}
+	restoredFrom, back := s.RestoredFrom, []db.Statement(nil)
+	if s.From > 0 {
+		if back, err = j.discardNewer(ctx, s.ID, s.From); err != nil {
+			return d, err
+		}
+	}
+	if len(back) > 0 {
+		restoredFrom = fmt.Sprintf("checkpoint %d", s.From)
+		if s.RunID == "" {
+			runID = j.newID()
+		}
+	}
+	d.statements = append(db.Guard("(SELECT version FROM job WHERE id = ?) = ?", s.ID, job.Version), j.keepSource(ctx, s)...)
+	d.statements = append(d.statements,
+		db.S(`UPDATE job SET name = ?, mode = ?, status = ?, desired = ?, run_no = run_no + 1, run_id = ?,
+				restored_from = ?, text = ?, text_format = ?, submit_ms = ?, start_ms = NULL, finish_ms = NULL, error = '', allowed_ms = 0,
+				owner = ?, epoch = ?, version = version + 1, submit_op = ?, op_id = ?, metrics_json = '', shape = '' WHERE id = ?`,
+			s.Name, s.Mode, string(Initializing), string(WantRun), runID, restoredFrom, s.Text, s.TextFormat,
+			j.now().UnixMilli(), s.Owner, j.epoch, op, op, s.ID),
+		j.statusEvent(s.ID, Initializing, ""))
+	d.statements = append(d.statements, j.auditOf(ctx, JobRestored, s.ID)...)
+	d.statements = append(d.statements, back...)
+	switch {
+	case s.Repeats != "":
+		d.statements = append(d.statements, j.event(s.ID, RestoredKind, s.Repeats, ""))
+	case len(back) > 0:
+		d.statements = append(d.statements, j.event(s.ID, RestoredKind, fmt.Sprintf("from checkpoint %d, which is not the newest, as a new run", s.From), ""))
+	}
+	return d, nil
 }

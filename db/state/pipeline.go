@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"seikan/db"
@@ -75,6 +76,9 @@ func (j *Jobs) PlaceAttempt(ctx context.Context, jobID string, id, after int64, 
 	return j.startAttempt(ctx, jobID, id, &after, placement, allowed)
 }
 
+// settling begins the placement of an attempt that only cleans up after a failed or canceled pipeline. It is not a restart.
+const settling = `{"settle":`
+
 func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *int64, placement string, allowed time.Duration) (Pipeline, error) {
 	op := j.newID()
 	return guarded(ctx, j, fmt.Sprintf("start pipeline %d of job %s", id, jobID), op, func(ctx context.Context) (d decision[Pipeline], err error) {
@@ -100,6 +104,9 @@ func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *
 			LastCheckpoint: old.LastCheckpoint, Placement: placement, Allowed: allowed}
 		if found && old.RunNo == job.RunNo {
 			out.Restores, out.Started = old.Restores+1, old.Started
+			if strings.HasPrefix(placement, settling) {
+				out.Restores, out.Error, out.Permanent = old.Restores, old.Error, old.Permanent
+			}
 		}
 		batch := append(notEnded(jobID), db.Guard("(SELECT run_no FROM job WHERE id = ?) = ?", jobID, job.RunNo)...)
 		batch = append(batch, db.Guard("COALESCE((SELECT attempt FROM pipeline WHERE job_id = ? AND id = ?), 0) = ?",
@@ -110,8 +117,8 @@ func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *
 				error, placement, epoch, op_id) VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, NULL, '', ?, ?, ?)
 				ON CONFLICT (job_id, id) DO UPDATE SET run_no = excluded.run_no, status = excluded.status, allowed_ms = excluded.allowed_ms,
 				restores = excluded.restores, attempt = excluded.attempt, start_ms = excluded.start_ms, finish_ms = NULL,
-				error = '', permanent = 0, final_kind = '', placement = excluded.placement, epoch = excluded.epoch, op_id = excluded.op_id`,
-				jobID, id, job.RunNo, string(out.Status), allowed.Milliseconds(), out.Restores, out.Attempt, ms(out.Started), placement, j.epoch, op),
+				error = ?, permanent = ?, final_kind = '', placement = excluded.placement, epoch = excluded.epoch, op_id = excluded.op_id`,
+				jobID, id, job.RunNo, string(out.Status), allowed.Milliseconds(), out.Restores, out.Attempt, ms(out.Started), placement, j.epoch, op, out.Error, out.Permanent),
 			db.S(`UPDATE checkpoint SET status = 'ABORTED', error = 'the pipeline was started again'
 				WHERE job_id = ? AND pipeline_id = ? AND status = 'PENDING'`, jobID, id))
 		return d, nil

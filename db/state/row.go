@@ -2,6 +2,7 @@ package state
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 	"time"
@@ -79,4 +80,20 @@ func ms(t time.Time) any {
 		return nil
 	}
 	return t.UnixMilli()
+}
+
+// decode reads a value that detailOf has encoded. An empty text leaves into unchanged.
+func (r *row) decode(into any) { _ = json.Unmarshal([]byte(r.text()), into) }
+
+// list returns the rows of a query, never nil. A table that an upgrade has yet to create is empty.
+func list[T any](ctx context.Context, j *Jobs, scan func(*row) T, sql string, args ...any) ([]T, error) {
+	rows, err := j.query(ctx, sql, args...)
+	if errors.Is(err, ErrUpgrading) {
+		err = nil
+	}
+	out := make([]T, len(rows))
+	for i, r := range rows {
+		out[i] = scan(r)
+	}
+	return out, err
 }

@@ -146,9 +146,9 @@ func (j *Jobs) Rename(ctx context.Context, from, to string) error {
 
 // ReplaceSchedule gives a schedule another name and job, and keeps its times and its newest start. It returns ErrConflict if the
 // job is no longer that of old.
-func (j *Jobs) ReplaceSchedule(ctx context.Context, old Schedule, name, job string) error {
+func (j *Jobs) ReplaceSchedule(ctx context.Context, old SavedJob, name, job string) error {
 	return j.do(ctx, "rewrite the schedule of "+name, func() ([]db.Statement, error) {
-		now, err := j.Schedule(ctx, old.Name)
+		now, err := j.SavedJob(ctx, old.Name)
 		if err != nil {
 			return nil, err
 		}

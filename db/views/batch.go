@@ -11,6 +11,7 @@ type Batch struct {
 	AsOf        time.Time        `json:"-"` // the views show everything until then
 	Marks       map[string]int64 `json:"-"`
 	Runs        []Run            `json:"runs,omitempty"`
+	Lists       map[List][][]any `json:"-"` // replace all rows
 	Files       []JobFile        `json:"-"`
 	Totals      []Totals         `json:"-"`
 	Pipelines   []Pipeline       `json:"pipelines,omitempty"`
@@ -115,11 +116,6 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 				return fmt.Errorf("checkpoint %d of job %s: %w", c.ID, c.JobID, err)
 			}
 		}
-		for _, e := range b.Events {
-			if err := w.putEvent(ctx, e); err != nil {
-				return fmt.Errorf("event %d: %w", e.N, err)
-			}
-		}
 		for _, x := range b.Exceptions {
 			if err := w.exec(ctx, `INSERT INTO exception(n, run, at_ms, pipeline, vertex, subtask, node, code, class, message, root_cause, fingerprint, is_root, stack, line)
 				SELECT ?2, n, ?3, ?4, ?5, ?6, COALESCE((SELECT node_id FROM node WHERE addr = ?7 AND addr <> ''), ?7), ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15 FROM run WHERE run_id = ?1 ON CONFLICT DO NOTHING`,
@@ -129,6 +125,14 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 			if err := w.exec(ctx, "UPDATE run SET cause = ?2 WHERE run_id = ?1 AND COALESCE(cause, 0) < ?2", x.RunID(), x.N); err != nil {
 				return fmt.Errorf("exception %d: %w", x.N, err)
 			}
+		}
+		for _, e := range b.Events {
+			if err := w.putEvent(ctx, e); err != nil {
+				return fmt.Errorf("event %d: %w", e.N, err)
+			}
+		}
+		if err := w.putLists(ctx, b.Lists); err != nil {
+			return err
 		}
 		if err := w.putMeasured(ctx, b); err != nil {
 			return err
@@ -186,6 +190,9 @@ func (w *Writer) putEvent(ctx context.Context, e Event) error {
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, COALESCE((SELECT node_id FROM node WHERE addr = ?10 AND addr <> ''), ?10), ?, ?) ON CONFLICT DO NOTHING`,
 		e.N, e.AtMS, e.Severity, e.Type, e.Actor, e.Client, e.ClientIP, e.JobID, e.StartNo, e.Node, e.Message, e.Attrs); err != nil {
 		return err
+	}
+	if e.Type == "job_failed" {
+		return w.exec(ctx, "UPDATE event SET message = COALESCE((SELECT nullif("+errorSummary+", '') FROM run r WHERE run_id = ?), message) WHERE n = ?", e.RunID(), e.N)
 	}
 	if e.Type != EventSubmitted && e.Type != EventRestored {
 		return nil

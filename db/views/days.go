@@ -98,12 +98,15 @@ func (w *Writer) closeDay(ctx context.Context, now time.Time) (more bool, err er
 // upkeepWithin is how long Upkeep works at once.
 const upkeepWithin = 200 * time.Millisecond
 
-// Upkeep does a part of what makes queries fast: it computes statistics of days that are over, and moves rows from tables of an
+// Upkeep does a part of what makes queries fast: it computes statistics of days that are over, thins out checkpoints, and moves rows from tables of an
 // earlier version. It reports whether there is more to do.
 func (w *Writer) Upkeep(ctx context.Context, now time.Time) (more bool, err error) {
 	for began := time.Now(); time.Since(began) < upkeepWithin; {
 		if more, err = w.closeDay(ctx, now); err == nil && !more {
 			more, err = w.moveOld(ctx)
+		}
+		if err == nil && !more {
+			more, err = w.thinCheckpoints(ctx, now)
 		}
 		if err != nil {
 			return false, fmt.Errorf("update the tables of the history: %w", err)

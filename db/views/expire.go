@@ -18,7 +18,7 @@ type Limits struct {
 const runsAtOnce = 500
 
 // ofRun are the tables whose rows belong to a run.
-var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "checkpoint", "exception"}
+var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span", "checkpoint", "checkpoint_day", "exception"}
 
 // Expire deletes what is older.
 func (w *Writer) Expire(ctx context.Context, l Limits) error {
@@ -54,6 +54,7 @@ func (w *Writer) Expire(ctx context.Context, l Limits) error {
 	const since = "(SELECT n FROM run WHERE submit_ms < ?1 AND (finish_ms IS NULL OR finish_ms > ?1 - 7200000)) AND "
 	for query, before := range map[string]int64{
 		"DELETE FROM day WHERE date_utc < strftime('%Y-%m-%d', ?1 / 1000, 'unixepoch')": runs,
+		"DELETE FROM checkpoint_day WHERE date_utc < date(?1 / 1000, 'unixepoch')":      runs,
 		"DELETE FROM sample_5s WHERE at < ?1":                                           steps,
 		"DELETE FROM sample_1m WHERE at < ?1":                                           minutes,
 		"DELETE FROM node_metric_5s WHERE at < ?1":                                      steps,

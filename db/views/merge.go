@@ -136,7 +136,7 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		WHERE run.finish_ms IS NULL AND excluded.finish_ms IS NOT NULL`, c, strings.ReplaceAll(c, ", ", ", s."), strings.Join(set, ", ")),
 		"UPDATE main.run SET run_no = s.run_no FROM src.run s WHERE s.run_id = run.run_id AND run.run_no <> s.run_no",
 		"UPDATE of_run SET new = (SELECT n FROM main.run r WHERE r.run_id = of_run.run_id)")
-	for _, t := range []string{"pipeline", "task", "task_load", "table_stat", "checkpoint", "exception"} {
+	for _, t := range ofRun {
 		c := list(t, "run")
 		when := ""
 		if at := map[string]string{"checkpoint": "trigger_ms", "exception": "at_ms"}[t]; at != "" {

@@ -25,8 +25,8 @@ func someHistory(now int64, finish int64) Batch {
 	long := StartKey{"2", 1}
 	g := &Graph{Vertices: []Vertex{{ID: 1, Pipeline: 1, Kind: Source, Plugin: "Jdbc", Parallelism: 1, Tables: []string{"a"}}}}
 	b := Batch{AsOf: time.UnixMilli(now), Nodes: []Node{{ID: "n1", Addr: "a:1", State: "online"}, {ID: "n2", Addr: "b:1", State: "online"}},
-		Runs: []Run{{StartKey: old, JobKey: "k", Status: "FINISHED", SubmitMS: now - 2*day, FinishMS: now - 2*day + 5, Config: &Config{"json", "{}"}, Graph: g, Tables: []TableCounters{{Sink, "a", Counters{Rows: 7}}}},
-			{StartKey: long, JobKey: "k", Status: "RUNNING", SubmitMS: now - 2*day, Config: &Config{"json", "{}"}, Graph: g}},
+		Runs: []Run{{StartKey: old, JobKey: "k", Status: "FINISHED", SubmitMS: now - 2*day, FinishMS: now - 2*day + 5, Config: &Config{"json", "{}", "{}"}, Graph: g, Tables: []TableCounters{{Sink, "a", Counters{Rows: 7}}}},
+			{StartKey: long, JobKey: "k", Status: "RUNNING", SubmitMS: now - 2*day, Config: &Config{"json", "{}", "{}"}, Graph: g}},
 		Pipelines: []Pipeline{{StartKey: long, Pipeline: 1, Status: "RUNNING", Attempt: 1}},
 		Events:    []Event{{N: 1, AtMS: now - 2*day, StartKey: old}, {N: 2, AtMS: now - 10, StartKey: long}}}
 	if finish > 0 {

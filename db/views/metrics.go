@@ -50,18 +50,19 @@ type Sample struct {
 
 // Task is a task of an attempt of a pipeline. It belongs to the run of its job that was submitted last when it started.
 type Task struct {
-	JobID    string     `json:"job"`
-	Pipeline int64      `json:"p"`
-	Attempt  int64      `json:"attempt"`
-	Role     string     `json:"role"`
-	Subtask  int64      `json:"subtask,omitempty"`
-	Node     string     `json:"node"`
-	Slots    int64      `json:"slots,omitempty"`
-	Status   string     `json:"status"`
-	StartMS  int64      `json:"start"`
-	FinishMS int64      `json:"finish,omitempty"`
-	Error    string     `json:"error,omitempty"`
-	Vertices []TaskLoad `json:"vertices,omitempty"`
+	JobID      string     `json:"job"`
+	Pipeline   int64      `json:"p"`
+	Attempt    int64      `json:"attempt"`
+	Role       string     `json:"role"`
+	Subtask    int64      `json:"subtask,omitempty"`
+	Node       string     `json:"node"`
+	Slots      int64      `json:"slots,omitempty"`
+	Status     string     `json:"status"`
+	ScheduleMS int64      `json:"scheduled,omitempty"`
+	StartMS    int64      `json:"start"`
+	FinishMS   int64      `json:"finish,omitempty"`
+	Error      string     `json:"error,omitempty"`
+	Vertices   []TaskLoad `json:"vertices,omitempty"`
 }
 
 // TaskLoad is what a task has done for a vertex. Nil: unknown.
@@ -137,7 +138,7 @@ func (w *Writer) putNode(ctx context.Context, n Node) error {
 		state = COALESCE(nullif(?5, ''), state), is_leader = CASE ?5 WHEN '' THEN is_leader ELSE ?6 END, version = COALESCE(nullif(?7, ''), version),
 		os = COALESCE(nullif(?8, ''), os), arch = COALESCE(nullif(?9, ''), arch), cpu_cores = COALESCE(nullif(?10, 0), cpu_cores),
 		mem_total = COALESCE(nullif(?11, 0), mem_total), slots = CASE ?10 WHEN 0 THEN slots ELSE ?12 END, tags_json = COALESCE(nullif(?13, ''), tags_json),
-		first_ms = min(COALESCE(first_ms, ?14), ?14), last_ms = max(COALESCE(last_ms, ?14), ?14)`,
+		first_ms = COALESCE(min(first_ms, excluded.first_ms), first_ms, excluded.first_ms), last_ms = COALESCE(max(last_ms, excluded.last_ms), last_ms, excluded.last_ms)`,
 		n.ID, n.Addr, n.HTTPAddr, n.Role, n.State, n.Master, n.Version, n.OS, n.Arch, n.Cores, n.Memory, n.Slots, n.Tags, n.SeenMS); err != nil {
 		return err
 	}
@@ -182,10 +183,10 @@ func (w *Writer) putTask(ctx context.Context, t Task) error {
 		return nil
 	}
 	if err := w.exec(ctx, `INSERT INTO task(run, pipeline, attempt, role, subtask, node, slots, status, schedule_ms, start_ms, finish_ms, error)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULL, nullif(?, 0), nullif(?, 0), ?) ON CONFLICT DO UPDATE SET status = excluded.status, node = excluded.node,
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), nullif(?, 0), nullif(?, 0), ?) ON CONFLICT DO UPDATE SET status = excluded.status, node = excluded.node,
 		slots = max(slots, excluded.slots), start_ms = COALESCE(start_ms, excluded.start_ms), finish_ms = excluded.finish_ms, error = excluded.error
 		WHERE task.finish_ms IS NULL`,
-		run, t.Pipeline, t.Attempt, t.Role, t.Subtask, t.Node, t.Slots, t.Status, t.StartMS, t.FinishMS, t.Error); err != nil {
+		run, t.Pipeline, t.Attempt, t.Role, t.Subtask, t.Node, t.Slots, t.Status, t.ScheduleMS, t.StartMS, t.FinishMS, t.Error); err != nil {
 		return err
 	}
 	for _, v := range t.Vertices {
@@ -234,6 +235,11 @@ func (w *Writer) putMeasures(ctx context.Context, m Measures) error {
 			left.Jobs = append(left.Jobs, s)
 			continue
 		}
+		if !m.Minute {
+			if err := w.putSpan(ctx, run, m.AtMS, s); err != nil {
+				return err
+			}
+		}
 		series, err := w.seriesOf(ctx, seriesKey{run, node, s.Pipeline, s.Vertex, s.Table})
 		if err != nil {
 			return err
@@ -248,6 +254,19 @@ func (w *Writer) putMeasures(ctx context.Context, m Measures) error {
 		w.later.Measures = append(w.later.Measures, left)
 	}
 	return nil
+}
+
+// putSpan extends the time in which rows of a table passed a source or a sink by a step of 5 seconds.
+func (w *Writer) putSpan(ctx context.Context, run, at int64, s Sample) error {
+	if s.BytesOut == nil || s.RowsOut == nil || *s.RowsOut == 0 {
+		return nil
+	}
+	side := Source
+	if s.Queue != nil {
+		side = Sink
+	}
+	return w.exec(ctx, `INSERT INTO table_span(run, side, table_path, first_ms, last_ms) VALUES (?1, ?2, ?3, ?4, ?4 + 5000)
+		ON CONFLICT DO UPDATE SET first_ms = min(first_ms, excluded.first_ms), last_ms = max(last_ms, excluded.last_ms)`, run, side, s.Table, at)
 }
 
 // seriesKey is what is measured.

@@ -30,7 +30,7 @@ type Run struct {
 }
 
 // Config is a job file with secrets masked.
-type Config struct{ Format, Masked string }
+type Config struct{ Format, Masked, JSON string }
 
 // Graph are the vertices and edges of a run.
 type Graph struct {
@@ -48,11 +48,11 @@ type Vertex struct {
 	Tables             []string
 }
 
-// Edge joins two vertices.
-type Edge struct{ From, To, Pipeline int64 }
+// Edge joins two vertices. Queue is how many bytes may wait between them, 0 without a queue.
+type Edge struct{ From, To, Pipeline, Queue int64 }
 
 // Counters are rows and bytes. Before is what earlier runs of the job ID had counted.
-type Counters struct{ Rows, Bytes, Rejected, RowsBefore, BytesBefore int64 }
+type Counters struct{ Rows, Bytes, Rejected, RowsBefore, BytesBefore, Inserts, Updates, Deletes int64 }
 
 // TableCounters are those of a table that a run reads (Side source) or writes (Side sink).
 type TableCounters struct {
@@ -83,7 +83,8 @@ func (w *Writer) putRun(ctx context.Context, r Run) error {
 	var err error
 	if r.Config != nil {
 		config = hashOf(r.Config.Masked)
-		err = w.exec(ctx, "INSERT INTO config(sha256, format, masked, created_ms) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING", config, r.Config.Format, r.Config.Masked, r.SubmitMS)
+		err = w.exec(ctx, "INSERT INTO config(sha256, format, masked, resolved, created_ms) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET resolved = excluded.resolved WHERE resolved = ''",
+			config, r.Config.Format, r.Config.Masked, r.Config.JSON, r.SubmitMS)
 	}
 	if err == nil && r.Graph != nil {
 		graph, err = w.putGraph(ctx, r.Graph)
@@ -175,9 +176,9 @@ func (w *Writer) putTables(ctx context.Context, runID string, tables []TableCoun
 		return err
 	}
 	for _, t := range tables {
-		if err := w.exec(ctx, `INSERT OR REPLACE INTO table_stat(run, side, table_path, rows, bytes, rejected_rows, rows_before, bytes_before)
-			SELECT n, ?2, ?3, ?4, ?5, ?6, ?7, ?8 FROM run WHERE run_id = ?1`,
-			runID, t.Side, t.Table, t.Rows, t.Bytes, t.Rejected, t.RowsBefore, t.BytesBefore); err != nil {
+		if err := w.exec(ctx, `INSERT OR REPLACE INTO table_stat(run, side, table_path, rows, bytes, rejected_rows, rows_before, bytes_before, inserts, updates, deletes)
+			SELECT n, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11 FROM run WHERE run_id = ?1`,
+			runID, t.Side, t.Table, t.Rows, t.Bytes, t.Rejected, t.RowsBefore, t.BytesBefore, t.Inserts, t.Updates, t.Deletes); err != nil {
 			return err
 		}
 	}
@@ -231,7 +232,7 @@ func (w *Writer) putGraph(ctx context.Context, g *Graph) (hash string, err error
 		}
 	}
 	for _, e := range g.Edges {
-		if err := w.exec(ctx, "INSERT INTO graph_edge(graph, from_v, to_v, pipeline) SELECT n, ?2, ?3, ?4 FROM graph WHERE sha256 = ?1", hash, e.From, e.To, e.Pipeline); err != nil {
+		if err := w.exec(ctx, "INSERT INTO graph_edge(graph, from_v, to_v, pipeline, queue) SELECT n, ?2, ?3, ?4, nullif(?5, 0) FROM graph WHERE sha256 = ?1", hash, e.From, e.To, e.Pipeline, e.Queue); err != nil {
 			return "", err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -143,6 +144,7 @@ func TestAFileThatCannotBeUsedIsPutAside(t *testing.T) {
 // versions must open it with everything that it has.
 func TestFilesOfEarlierVersionsOpen(t *testing.T) {
 	t.Parallel()
+	sinceVersion3 := []string{"daily_checkpoint_stats", "saved_jobs", "schedules", "job_versions", "connections", "alert_channels", "alert_rules", "alerts"}
 	for i := range steps {
 		name := fmt.Sprintf("history_v%d.sql", i+1)
 		t.Run(name, func(t *testing.T) {
@@ -173,7 +175,7 @@ func TestFilesOfEarlierVersionsOpen(t *testing.T) {
 				}
 			}
 			for _, v := range all() {
-				if got := w.text(t, "SELECT count(*) FROM "+v.name); got == "0" {
+				if got := w.text(t, "SELECT count(*) FROM "+v.name); got == "0" && (i >= 2 || !slices.Contains(sinceVersion3, v.name)) {
 					t.Errorf("%s has no rows", v.name)
 				}
 			}

@@ -16,6 +16,14 @@ func cause(column string) string {
 	return "CASE r.status WHEN 'FAILED' THEN (SELECT x." + column + " FROM exception x WHERE x.n = r.cause) END"
 }
 
+// errorSummary is SQL for the root cause of the error of run r, as state.Jobs.Cause returns it.
+var errorSummary = "CASE r.error WHEN '' THEN '' ELSE COALESCE((SELECT " + firstLine("x.root_cause") +
+	" FROM exception x WHERE x.run = r.n AND instr(r.error, x.message) > 0 ORDER BY x.n DESC LIMIT 1), " + firstLine("r.error") + ") END"
+
+func firstLine(text string) string {
+	return "substr(" + text + ", 1, instr(" + text + " || '\n', '\n') - 1)"
+}
+
 // asOf is SQL for the time of the newest copy.
 const asOf = "(SELECT value FROM mark WHERE name = '" + MarkAsOf + "')"
 
@@ -60,7 +68,7 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		millis("queue_ms", "COALESCE(r.start_ms, r.finish_ms, "+asOf+") - r.submit_ms", "time from the submit to the start"),
 		millis("duration_ms", "COALESCE(r.finish_ms, "+asOf+") - r.start_ms", "time from the start to the end, or until now"),
 		text("submitted_by", "r.submitted_by", "who submitted it; empty if nobody was signed in"),
-		text("client", "r.client", "rest, cli or console; empty if unknown"),
+		text("client", "r.client", "what started it: rest, cli, console, schedule or continuous; empty if unknown"),
 		text("config_sha256", "(SELECT sha256 FROM config c WHERE c.n = r.config)", "its job file in job_configs"),
 		text("engine_version", "r.version", "version of Seikan"),
 		text("master_node_id", "r.master", "node that was master when it started"),
@@ -69,8 +77,8 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		count("task_count", graph("tasks"), "tasks"),
 		text("source_plugins", "COALESCE("+graph("source_plugins")+", '')", "connectors that it reads from, separated by commas"),
 		text("sink_plugins", "COALESCE("+graph("sink_plugins")+", '')", "connectors that it writes to, separated by commas"),
-		count("source_rows", "r.source_rows", "rows read"),
-		count("sink_rows", "r.sink_rows", "rows written"),
+		count("source_rows", "r.source_rows", "rows read, including rejected ones"),
+		count("sink_rows", "r.sink_rows", "rows that the targets accepted"),
 		bytes("source_bytes", "r.source_bytes", "size of the rows read"),
 		bytes("sink_bytes", "r.sink_bytes", "size of the rows written"),
 		real("avg_source_qps", "rows/s", perSecond("r.source_rows", "r.source_rows_before"), "mean rows read per second"),
@@ -79,12 +87,13 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		real("avg_sink_bytes_per_s", "bytes/s", perSecond("r.sink_bytes", "r.sink_bytes_before"), "mean bytes written per second"),
 		count("rows_delta", "r.source_rows - r.sink_rows", "rows read minus rows written"),
 		count("rejected_rows", "r.rejected_rows", "rows that could not be written and were left out"),
-		count("checkpoint_ok", "(SELECT count(1) FROM checkpoint c WHERE c.run = r.n AND c.status = 'COMPLETED')", "completed checkpoints"),
+		count("checkpoint_ok", "(SELECT count(1) FROM checkpoint c WHERE c.run = r.n AND c.status = 'COMPLETED') + "+
+			"COALESCE((SELECT sum(d.completed) FROM checkpoint_day d WHERE d.run = r.n), 0)", "completed checkpoints"),
 		count("checkpoint_failed", "(SELECT count(1) FROM checkpoint c WHERE c.run = r.n AND c.status = 'FAILED')", "failed checkpoints"),
 		count("restart_count", "r.restarts", "restarts of its pipelines"),
 		text("error_code", "COALESCE("+cause("code")+", '')", "code of the error that it failed with, such as CFG-081; empty if it has none"),
 		text("error_class", "COALESCE("+cause("class")+", '')", "kind of the error: configuration, database, node or panic; empty if it is another one"),
-		text("error_summary", "CASE WHEN instr(r.error, '\n') THEN substr(r.error, 1, instr(r.error, '\n') - 1) ELSE r.error END", "first line of the error"),
+		text("error_summary", errorSummary, "root cause of the error, in one line"),
 		count("failed_vertex_id", cause("vertex"), "vertex that failed"),
 		text("failed_node_id", "COALESCE("+cause("node")+", '')", "node on which it failed; empty if unknown"),
 		text("stop_reason", "r.stop_reason", "why it was stopped: CANCEL, SAVEPOINT or STOP; empty if nobody asked"),
@@ -94,7 +103,7 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		text("config_sha256", "c.sha256", "hash of the file with secrets masked"),
 		text("format", "c.format", "hocon, json or sql"),
 		text("config_masked", "c.masked", "the file, secrets masked"),
-		text("resolved_json", "CASE WHEN c.format = 'json' THEN c.masked ELSE '' END", "the file as JSON, variables filled in; empty if it has another format"),
+		text("resolved_json", "CASE WHEN c.format = 'json' THEN c.masked ELSE c.resolved END", "the file as JSON, variables filled in and secrets masked"),
 		instant("created", "c.created_ms", "when a run used it first"),
 	}, "config c"},
 
@@ -110,7 +119,7 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		count("vertex_count", "(SELECT count(1) FROM graph_vertex v WHERE v.graph = r.graph AND v.pipeline = p.pipeline)", "vertices"),
 		count("task_count", "(SELECT count(1) FROM task t WHERE t.run = p.run AND t.pipeline = p.pipeline AND t.attempt = p.attempt)", "tasks of its last attempt"),
 		count("restore_count", "p.restores", "how often it was restarted"),
-		text("error_summary", "p.error", "its last error"),
+		text("error_summary", "CASE WHEN p.error <> '' AND instr(r.error, p.error) > 0 THEN "+errorSummary+" ELSE p.error END", "its last error"),
 		count("slots", "(SELECT sum(t.slots) FROM task t WHERE t.run = p.run AND t.pipeline = p.pipeline AND t.attempt = p.attempt)", "slots that the tasks of its last attempt took"),
 	}, "pipeline p JOIN run r ON r.n = p.run WHERE p.pipeline > 0"},
 

@@ -43,7 +43,7 @@ var taskViews = []view{
 			// a node may stop a task that is done before it has reported so
 			"WHEN t.status = 'STOPPED' AND p.status = 'FINISHED' AND t.attempt = p.attempt THEN 'FINISHED' ELSE t.status END",
 			"STARTING, RUNNING, FINISHED, FAILED or STOPPED; LOST if its node did not report the end"),
-		instant("scheduled", "t.schedule_ms", "when it was assigned to the node; not recorded yet"),
+		instant("scheduled", "t.schedule_ms", "when it was assigned to the node"),
 		instant("started", "t.start_ms", "when it ran"),
 		instant("finished", "t.finish_ms", "when it ended"),
 		millis("duration_ms", "COALESCE(t.finish_ms, "+asOf+") - t.start_ms", "time from the start to the end, or until now"),
@@ -67,14 +67,26 @@ var taskViews = []view{
 		count("rejected_rows", "s.rejected_rows", "rows that could not be written and were left out"),
 		real("avg_qps", "rows/s", perSecond("s.rows", "s.rows_before"), "mean rows per second"),
 		real("avg_bytes_per_s", "bytes/s", perSecond("s.bytes", "s.bytes_before"), "mean bytes per second"),
-		count("inserts", "NULL", "inserted rows; not recorded yet"),
-		count("updates", "NULL", "updated rows; not recorded yet"),
-		count("deletes", "NULL", "deleted rows; not recorded yet"),
-		instant("first_row", "NULL", "when the first row passed; not recorded yet"),
-		instant("last_row", "NULL", "when the last row passed; not recorded yet"),
-	}, "table_stat s JOIN run r ON r.n = s.run"},
+		count("inserts", changes("inserts"), "inserted rows; NULL if unknown"),
+		count("updates", changes("updates"), "updated rows, each of which may count twice in rows; NULL if unknown"),
+		count("deletes", changes("deletes"), "deleted rows; NULL if unknown"),
+		instant("first_row", withinRun("t.first_ms"), "when the first row passed, to 5 seconds; NULL if unknown"),
+		instant("last_row", withinRun("t.last_ms"), "when the last row passed, to 5 seconds; NULL if unknown"),
+	}, "table_stat s JOIN run r ON r.n = s.run LEFT JOIN table_span t ON t.run = s.run AND t.side = s.side AND t.table_path = s.table_path"},
 
-	{"checkpoints", "Checkpoints and savepoints.", [][]column{
+	{"daily_checkpoint_stats", "Routine checkpoints that are no longer in checkpoints, by day and pipeline.", [][]column{
+		text("date_utc", "d.date_utc", "day on which they began"),
+		text("run_id", "r.run_id", "the run"),
+		text("job_id", "r.job_id", "the job ID"),
+		count("pipeline_id", "d.pipeline", "the pipeline"),
+		count("completed", "d.completed", "checkpoints"),
+		millis("avg_duration_ms", "d.total_ms / d.completed", "their mean duration"),
+		millis("max_duration_ms", "d.max_ms", "the longest duration"),
+		bytes("total_state_bytes", "d.total_bytes", "sum of the sizes of their manifests"),
+		bytes("max_state_bytes", "d.max_bytes", "size of the largest manifest"),
+	}, "checkpoint_day d JOIN run r ON r.n = d.run"},
+
+	{"checkpoints", "Checkpoints and savepoints. After a day, routine checkpoints move to daily_checkpoint_stats.", [][]column{
 		text("run_id", "r.run_id", "the run"),
 		text("job_id", "r.job_id", "the job ID"),
 		count("pipeline_id", "c.pipeline", "its pipeline"),
@@ -114,4 +126,15 @@ var taskViews = []view{
 // part is SQL for the part of the time that the tasks of vertex v spent.
 func part(time string) string {
 	return "(SELECT sum(" + time + ") * 1.0 / nullif(sum(l.elapsed_ms), 0) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)"
+}
+
+// changes is SQL for a count of table s by kind of change, which earlier releases did not record.
+func changes(column string) string {
+	return "CASE WHEN s.inserts + s.updates + s.deletes > 0 OR s.rows = 0 THEN s." + column + " END"
+}
+
+// withinRun is SQL that limits a time to the duration of run r.
+func withinRun(at string) string {
+	const end = "COALESCE(r.finish_ms, " + asOf + ")"
+	return "CASE WHEN " + at + " < r.start_ms THEN r.start_ms WHEN " + at + " > " + end + " THEN " + end + " ELSE " + at + " END"
 }

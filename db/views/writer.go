@@ -22,11 +22,14 @@ var tablesV1 string
 //go:embed tables_v2.sql
 var tablesV2 string
 
+//go:embed tables_v3.sql
+var tablesV3 string
+
 //go:embed statistics.sql
 var statistics string
 
 // steps create the tables, and change them from one version of the file to the next. Never edit a released step.
-var steps = []string{tablesV1, tablesV2}
+var steps = []string{tablesV1, tablesV2, tablesV3}
 
 // Writer is the only writer of a history file. It is not safe for concurrent use.
 type Writer struct {

@@ -13,3 +13,13 @@ type observerKey struct{}
 func Observed(ctx context.Context, o Observer) context.Context {
 	return context.WithValue(ctx, observerKey{}, o)
 }
+
+// Idle notifies the Observer of ctx, if any, of a wait that lasts until done is called.
+func Idle(ctx context.Context) (done func()) {
+	o, ok := ctx.Value(observerKey{}).(Observer)
+	if !ok {
+		return func() {}
+	}
+	o.Sleeping(true)
+	return func() { o.Sleeping(false) }
+}

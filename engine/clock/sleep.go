@@ -11,10 +11,7 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()
 	}
-	if o, ok := ctx.Value(observerKey{}).(Observer); ok {
-		o.Sleeping(true)
-		defer o.Sleeping(false)
-	}
+	defer Idle(ctx)()
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

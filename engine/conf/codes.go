@@ -41,6 +41,7 @@ var Codes = []Code{
 	{"CFG-055", "Variable without a value", "The job file has `${name}`, and neither `-i`, a default nor the environment gives it a value. As a warning, it stays as text.", "Pass `-i name=value`, or write a default: `${name:value}`. See [variables](../job-files.md#variables)."},
 	{"CFG-056", "Value that cannot be meant as it stands", "The value is in single or typographic quotes, which HOCON takes as part of it; or a path begins with `~` or a blank, or has invisible characters.", "Follow the message. See [quotes, blanks and paths](../job-files.md#quotes-blanks-and-paths)."},
 	{"CFG-057", "Hidden value that is not known", "An edited job file has `******` at an option that the job before has no value for, such as the password of a new sink. Or a draft of the console has `******(re-enter)`, because the browser keeps no secrets.", "Enter the value, or use a variable."},
+	{"CFG-058", "Connection cannot be used", "A block names a connection that does not exist or is for another connector, or sets an option that belongs to the connection.", "Create the connection, or remove the option from the block."},
 	// The plan.
 	{"CFG-060", "Unbounded source in a batch job", "The source never ends, and `job.mode` is `BATCH`.", "Set `job.mode = STREAMING` in `env`."},
 	{"CFG-062", "Inputs with different columns", "A transform or sink has several inputs, and their columns differ.", "Make the columns equal with a transform, or use one sink for each input."},

@@ -22,7 +22,9 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL or MariaDB; the source is none of them")
 	case d.To.URL == "":
 		return nil, errors.New("--follow keeps a database in sync, and the target is a folder")
-	case t.Database == "" || t.User == "":
+	case d.From.Options.Get("properties") != nil:
+		return nil, errors.New("--follow cannot use the properties of a connection; put them into its URL")
+	case t.Database == "" || t.User == "" && d.From.Options.Get("user") == nil:
 		return nil, errors.New("--follow needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE")
 	}
 	return t, nil
@@ -65,6 +67,11 @@ func (d Database) followText() ([]byte, error) {
 		excluded = anyOf(d.Exclude) + "|" + excluded
 	}
 	source := conf.ObjectOf("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
+	for from, to := range map[string]string{"user": "username", "password": "password"} { // of a named connection
+		if f := d.From.Options.Get(from); f != nil {
+			source.Put(to, f.Value)
+		}
+	}
 	if d.From.setPassword(source); d.Slot() != "" {
 		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
 	}

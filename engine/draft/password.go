@@ -22,6 +22,9 @@ type Password struct {
 // FindPassword looks for a password where psql and mysql do, if the place is a server whose URL has none: in PGPASSWORD and the password
 // file, in MYSQL_PWD, or in the variable of its scheme. It is for the person who runs a command; a node must not lend its own to a job. The error says why a file is ignored.
 func (p *Place) FindPassword() error {
+	if p.Connection != "" {
+		return nil
+	}
 	if variable := p.Scheme.PasswordVariable; variable != "" && p.Options.Get(p.Scheme.PasswordKey) == nil {
 		p.Password = Password{os.Getenv(variable), variable}
 	}

@@ -20,12 +20,13 @@ import (
 // Place is where data is or should go, as people write it on a command line: a path, or a URL with the scheme of a connector.
 type Place struct {
 	plugin.Location
-	Scheme   *plugin.Scheme
-	URL      string        // JDBC URL, if it is a database
-	Stream   bool          // standard input or output
-	Download string        // URL of a file on a web server, see Fetch
-	Settings []*conf.Field // options that the user has set
-	Password Password      // see FindPassword
+	Scheme     *plugin.Scheme
+	URL        string        // JDBC URL, if it is a database
+	Stream     bool          // standard input or output
+	Download   string        // URL of a file on a web server, see Fetch
+	Settings   []*conf.Field // options that the user has set
+	Password   Password      // see FindPassword
+	Connection string        // name of the connection that Options are from, or ""
 }
 
 const sqlite = jdbc.SQLitePrefix

@@ -42,3 +42,6 @@ var (
 	JoinPoints = []string{"id.before", "id.after", "join.before", "join.cleared", "join.after", "identity.before", "identity.after"}
 	SeatPoints = []string{"seat.before", "seat.after"}
 )
+
+// SavedPoints are the failpoints of a master that starts a saved job and reports its failure, in order.
+var SavedPoints = []string{"saved.start.before", "saved.start.after", "alert.record.before", "alert.send.before"}

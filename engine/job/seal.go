@@ -71,11 +71,7 @@ func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*c
 		if !whole && (!secret.Contains(text) || strings.Contains(text, "${"+RunDate+"}") || strings.Contains(text, "${"+RunTime+"}")) {
 			return text, nil
 		}
-		nonce := make([]byte, s.aead.NonceSize())
-		if _, err := rand.Read(nonce); err != nil {
-			return "", err
-		}
-		closed := sealed + base64.StdEncoding.EncodeToString(s.aead.Seal(nonce, nonce, []byte(text), []byte(e.Key)))
+		closed := s.SealText(e.Key, text)
 		if !whole {
 			shown = append(shown, conf.Entry(previewKey(closed), secret.Mask(text)))
 		}
@@ -117,22 +113,33 @@ func (s *Sealer) Open(v *conf.Node) (*conf.Node, error) {
 	out := v.Clone()
 	cutPreviews(out)
 	return out, changeIn(out, "", "", func(_, _ string, e *conf.Field) (string, error) {
-		key, text := e.Key, e.Value.Text
-		rest, is := strings.CutPrefix(text, sealed)
-		if !is {
-			return text, nil
-		}
-		data, err := base64.StdEncoding.DecodeString(rest)
-		if err != nil || len(data) < s.aead.NonceSize() {
-			return "", fmt.Errorf("the sealed value of %q is damaged", key)
-		}
-		n := s.aead.NonceSize()
-		clear, err := s.aead.Open(nil, data[:n], data[n:], []byte(key))
-		if err != nil {
-			return "", fmt.Errorf("the sealed value of %q cannot be read with this node's cluster key: every node needs the same seikan-cluster.key", key)
-		}
-		return string(clear), nil
+		return s.OpenText(e.Key, e.Value.Text)
 	})
+}
+
+// SealText encrypts the value of a key.
+func (s *Sealer) SealText(key, text string) string {
+	nonce := make([]byte, s.aead.NonceSize())
+	_, _ = rand.Read(nonce) // it never fails
+	return sealed + base64.StdEncoding.EncodeToString(s.aead.Seal(nonce, nonce, []byte(text), []byte(key)))
+}
+
+// OpenText decrypts what SealText returned for the same key. It returns other text unchanged.
+func (s *Sealer) OpenText(key, text string) (string, error) {
+	rest, is := strings.CutPrefix(text, sealed)
+	if !is {
+		return text, nil
+	}
+	data, err := base64.StdEncoding.DecodeString(rest)
+	if err != nil || len(data) < s.aead.NonceSize() {
+		return "", fmt.Errorf("the sealed value of %q is damaged", key)
+	}
+	n := s.aead.NonceSize()
+	clear, err := s.aead.Open(nil, data[:n], data[n:], []byte(key))
+	if err != nil {
+		return "", fmt.Errorf("the sealed value of %q cannot be read with this node's cluster key: every node needs the same seikan-cluster.key", key)
+	}
+	return string(clear), nil
 }
 
 // changeIn gives each option below v that has a scalar value the text that f returns. path leads to it from its plugin.

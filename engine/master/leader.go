@@ -8,7 +8,7 @@
 //
 // Workers connect in session.go: they report their tasks, and each answer renews their lease (lease.go).
 // pipeline.go has the rules for one pipeline, placement.go and capacity.go choose its nodes, stop.go ends a job,
-// schedules.go starts jobs at their times, retry.go and timelimits.go say when to retry and to give up. local.go runs
+// retry.go and timelimits.go say when to retry and to give up. local.go runs
 // a job without a cluster.
 package master
 
@@ -39,8 +39,7 @@ type Cluster struct {
 	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
 	// Missing says what a job needs that this node does not have, "" if nothing; may be nil.
 	Missing func(jobID string) string
-	// NewID returns the ID of a new job.
-	NewID func() string
+
 	Node  string // this node's ID
 	Lease time.Duration
 	Wait  bool // job-schedule-strategy WAIT
@@ -96,7 +95,6 @@ func (c *Cluster) Run(ctx context.Context) error {
 	group.Go(func() error { return l.sweep(inner) })
 	group.Go(func() error { return l.counters.countFinals(inner) })
 	group.Go(func() error { return l.logStats(inner) })
-	group.Go(func() error { return l.keepSchedules(inner) })
 	return group.Wait()
 }
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"time"
 
+	"seikan/engine/plugin"
 	"seikan/engine/rpc"
 )
 
@@ -36,9 +37,11 @@ type LiveVertex struct {
 
 // JobRate is the throughput of a running job in the last seconds.
 type JobRate struct {
-	SourceRowsPerS float64 `json:"source_rows_per_s"`
-	SinkRowsPerS   float64 `json:"sink_rows_per_s"`
-	LagMS          int64   `json:"lag_ms"` // of the sink that is furthest behind; -1: unknown
+	SourceRowsPerS float64            `json:"source_rows_per_s"`
+	SinkRowsPerS   float64            `json:"sink_rows_per_s"`
+	LagMS          int64              `json:"lag_ms"`               // of the sink that is furthest behind; -1: unknown
+	StalledMS      int64              `json:"stalled_ms,omitempty"` // see rpc.Load
+	Log            plugin.RetainedLog `json:"log,omitzero"`         // of the source that is nearest to its limit
 }
 
 // Live returns what the tasks of a running job do; nil if this master has not heard of them. On other nodes the error is

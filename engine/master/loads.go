@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/plugin"
 	"seikan/engine/rpc"
 )
 
@@ -311,6 +312,12 @@ func (j *jobLoad) rate(at time.Time) (JobRate, bool) {
 			if v.QueueFillRatio >= 0 {
 				r.SinkRowsPerS += v.RowsPerS
 				r.LagMS = max(r.LagMS, v.LagMS)
+			}
+		}
+		for _, l := range t.reports[len(t.reports)-1] {
+			r.StalledMS = max(r.StalledMS, l.Stalled)
+			if r.Log == (plugin.RetainedLog{}) || l.Log.Used(r.LagMS) > r.Log.Used(r.LagMS) {
+				r.Log = l.Log
 			}
 		}
 	}

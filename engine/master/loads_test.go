@@ -35,7 +35,7 @@ func key(subtask int, attempt int64) rpc.TaskKey {
 
 func (l *loadTest) wantRate(source, sink float64) {
 	l.t.Helper()
-	if got, known := l.rates()["1"]; !known || got != (JobRate{source, sink, 70}) {
+	if got, known := l.rates()["1"]; !known || got != (JobRate{SourceRowsPerS: source, SinkRowsPerS: sink, LagMS: 70}) {
 		l.t.Errorf("%+v, %v", got, known)
 	}
 }

@@ -21,9 +21,10 @@ func (r *LocalRun) planOf(pipeline int) *plan.Plan {
 	return r.plan
 }
 
-// replan plans the job again for the next attempt of a pipeline whose source may find other tables by now, and prepares their targets.
+// replan plans the job again for the next attempt of a pipeline whose tables or named connections may have changed, and prepares new targets.
 func (r *LocalRun) replan(ctx context.Context, p *plan.Pipeline, attempt int64, log *slog.Logger) error {
-	if !p.Source.Source.Traits().FindsTables || r.local.Plan == nil {
+	findsTables := p.Source.Source.Traits().FindsTables
+	if !findsTables && !r.plan.UsesConnections || r.local.Plan == nil {
 		return nil
 	}
 	next, err := r.local.Plan(ctx)
@@ -33,6 +34,9 @@ func (r *LocalRun) replan(ctx context.Context, p *plan.Pipeline, attempt int64, 
 	r.mu.Lock()
 	r.replanned[p.ID] = next
 	r.mu.Unlock()
+	if !findsTables {
+		return nil
+	}
 	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: attempt, Completes: true, Log: log, Now: time.Now}
 	return task.SaveModesOf(ctx, r.local.Jobs, next, next.Pipelines[p.ID-1], identity, ctx.Err)
 }

@@ -37,6 +37,23 @@ func (c *Cluster) Nodes() ([]NodeView, error) {
 	return out, nil
 }
 
+// TaskCounts returns how many tasks run on each node, by ID. It is empty on other nodes than the master.
+func (c *Cluster) TaskCounts() map[string]int {
+	out := map[string]int{}
+	if l := c.current(); l != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		for id, n := range l.workers.nodes {
+			for _, t := range n.snapshot.Tasks {
+				if !t.State.Ended() {
+					out[id]++
+				}
+			}
+		}
+	}
+	return out
+}
+
 // CheckpointFolders returns which directory each worker has its checkpoints in, by address. On other nodes the error
 // is ErrNotMaster.
 func (c *Cluster) CheckpointFolders() (map[string]string, error) {

@@ -10,12 +10,13 @@ import (
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
 	"seikan/engine/rpc"
+	"seikan/engine/schedule"
 )
 
 // simSchedule is a scheduled job, as the store has it, that starts every minute. A second of the simulation is a minute of the
 // clocks, which differ between the nodes.
 type simSchedule struct {
-	row     state.Schedule
+	row     state.SavedJob
 	version int
 	starts  map[int64]int // jobs of each planned start
 	busy    map[*simLeadership]bool
@@ -28,25 +29,26 @@ func (n *simNode) date() time.Time {
 	return simMidnight.Add(60 * (n.w.now + time.Duration(n.index-1)*700*time.Millisecond))
 }
 
-// keepSchedule does what leadership.keepSchedule does.
+// keepSchedule does what saved.Service.step does.
 func (r *simLeadership) keepSchedule() {
 	w, s := r.n.w, r.n.w.schedule
 	if s.busy[r] {
 		return
 	}
 	s.busy[r] = true
-	var row state.Schedule
+	var row state.SavedJob
 	version := 0
 	w.read(r.n, r.epoch, func() { row, version = s.row, s.version }, func(err error) {
 		s.busy[r] = false
 		if err != nil || r.ended() {
 			return
 		}
-		start, _, err := dueStart(row, r.n.date())
+		action, next, err := schedule.Decide(row, schedule.Facts{Now: r.n.date()})
+		start := next.Started
 		if err != nil {
 			w.fail("%v", err)
 		}
-		if start.IsZero() {
+		if action != schedule.Start {
 			return
 		}
 		s.busy[r] = true
@@ -71,7 +73,7 @@ func (r *simLeadership) keepSchedule() {
 func newScheduleWorld(seed uint64, m mutant) *world {
 	w := &world{random: rand.New(rand.NewPCG(seed, 12)), seed: seed, mutant: m, store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{},
 		hung: map[string]bool{}, faulty: true, slow: 1, lease: simLease, live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}},
-		schedule: &simSchedule{row: state.Schedule{Times: "* * * * *", Zone: "UTC", Done: simMidnight}, starts: map[int64]int{}, busy: map[*simLeadership]bool{}}}
+		schedule: &simSchedule{row: state.SavedJob{Times: "* * * * *", Zone: "UTC", Done: simMidnight}, starts: map[int64]int{}, busy: map[*simLeadership]bool{}}}
 	w.raft.leader = -1
 	for i := range simVoters {
 		w.nodes = append(w.nodes, &simNode{w: w, index: i, addr: string(rune('a' + i)), id: string(rune('a' + i)), rate: 0.95 + 0.1*w.random.Float64()})

@@ -32,6 +32,9 @@ func connectionOnly(options []Option, rules []Rule) (kept []Option, concerned []
 // Pick returns a copy of a plugin's block with the options that s describes, and no others.
 func (s *Spec) Pick(block *conf.Node) *conf.Node {
 	out := &conf.Node{Kind: conf.Object, Pos: block.Pos}
+	if s.ConnectionName(block) != "" {
+		out.Fields = append(out.Fields, block.Get(ConnectionKey))
+	}
 	for _, o := range s.Options {
 		for _, name := range append([]string{o.Key}, o.Aliases...) {
 			if f := block.Lookup(name); f != nil {

@@ -19,7 +19,7 @@ func (s *Spec) Parse(v *conf.Node) (*Values, conf.Diagnostics) {
 	if v == nil {
 		v = &conf.Node{Kind: conf.Object}
 	}
-	p := &parser{spec: s}
+	p := &parser{spec: s, connection: s.ConnectionName(v)}
 	owner := s.Kind + " " + s.Name
 	if s.Kind == s.Name {
 		owner = s.Name
@@ -50,9 +50,10 @@ func (s *Spec) onlyPerTable(v *conf.Node) bool {
 }
 
 type parser struct {
-	spec     *Spec
-	problems conf.Diagnostics
-	path     string // of the block that is being read, such as "schema."; "" for the plugin's own
+	spec       *Spec
+	connection string // the named connection that has yet to supply its options; "" if there is none
+	problems   conf.Diagnostics
+	path       string // of the block that is being read, such as "schema."; "" for the plugin's own
 }
 
 // add reports a problem with the option key of the current block, or with the block if key is "".
@@ -99,6 +100,10 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 		out.given[o.Key] = g
 	}
 	p.unknown(v, options, used, owner, top)
+	if p.connection != "" {
+		p.refuseShared(v, options)
+		rules = withoutShared(rules, options)
+	}
 	for _, r := range rules {
 		p.rule(out, r, owner, v.Pos)
 	}
@@ -111,7 +116,7 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 // unknown warns about keys that are not options. A nested block counts as known if a dotted option was found in it.
 func (p *parser) unknown(v *conf.Node, options []Option, used map[*conf.Field]bool, owner string, top bool) {
 	for _, f := range v.Fields {
-		if used[f] || holdsUsed(f, used) || top && slices.Contains(common, f.Key) {
+		if used[f] || holdsUsed(f, used) || top && (slices.Contains(common, f.Key) || f.Key == ConnectionKey && p.connection != "") {
 			continue
 		}
 		if o := find(options, f.Key); o != nil { // both names are given

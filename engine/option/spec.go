@@ -62,7 +62,11 @@ type Option struct {
 	PerTable bool
 	// Group is the heading of the option in forms and lists, such as Connection. Options without one come last.
 	Group string
-	Main  bool // most jobs set it, so forms and lists show it at first
+	// PerJob says that an option of the group Connection belongs to the job, and not to a named connection.
+	PerJob bool
+	// JobKeys, for a Map of a named connection, are the beginnings of the keys that a job may add. They must not affect address or login.
+	JobKeys []string
+	Main    bool // most jobs set it, so forms and lists show it at first
 }
 
 // The groups of options.
@@ -142,6 +146,8 @@ type Spec struct {
 	Options []Option
 	Rules   []Rule
 	Example string // a complete block
+	// ConnectionOf is the plugin whose named connections this one uses; "" for its own.
+	ConnectionOf string
 }
 
 // Find returns the option with the name or old name key, or nil.

@@ -34,7 +34,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
 	for _, n := range slices.Concat(sources, transforms, sinks) {
-		known = n.canonical(&problems) && known
+		known = n.canonical(&problems) && b.connect(n) && known
 	}
 	order := wire(sources, transforms, sinks, &problems)
 	wired := known && problems.Err() == nil
@@ -61,7 +61,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	plan.Warnings = problems
+	plan.Warnings, plan.UsesConnections = problems, b.connected
 	return plan, nil
 }
 
@@ -79,9 +79,21 @@ type builder struct {
 	env       Env
 	common    plugin.Job
 	problems  *conf.Diagnostics
+	connected bool // a block uses a named connection
 	tables    map[*node][]*record.Schema
 	source    map[*node]*SourceNode
 	transform map[*node]*TransformNode
+}
+
+// connect gives a node the options of its named connection, or reports why that is not possible.
+func (b *builder) connect(n *node) bool {
+	block, err := b.common.Resolve(b.ctx, n.spec(), n.block)
+	if err != nil {
+		b.problems.AddErr(n.at, err)
+		return false
+	}
+	b.connected, n.block = b.connected || block != n.block, block
+	return true
 }
 
 func (b *builder) job(par int) plugin.Job {

@@ -121,7 +121,7 @@ func (b *builder) dirtyNode() *node {
 
 func (b *builder) dirtySink() *SinkNode {
 	n := b.dirtyNode()
-	if !n.canonical(b.problems) {
+	if !n.canonical(b.problems) || !b.connect(n) {
 		return nil
 	}
 	schema := DirtySchema()

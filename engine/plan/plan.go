@@ -12,6 +12,9 @@ import (
 
 // Plan is a job that is ready to run, with one Pipeline for each source.
 type Plan struct {
+	// UsesConnections says that each attempt needs a new plan, because a named connection may have changed.
+	UsesConnections bool
+
 	Env       Env
 	Pipelines []*Pipeline
 	Dirty     *SinkNode        // receives rejected rows; if nil, they are only counted

@@ -46,3 +46,27 @@ type Keyed interface {
 	// KeepsUnchanged reports whether it can apply updates that leave out values, see record.RowNote.Unchanged.
 	KeepsUnchanged() bool
 }
+
+// LogRetainer is a Source that depends on a log which its server keeps for a limited size or time.
+type LogRetainer interface {
+	// RetainedLog returns the latest measurement. It does not block, and is safe for concurrent use.
+	RetainedLog() RetainedLog
+}
+
+// RetainedLog is the log that a server keeps for a job. Zero means unknown or unlimited.
+type RetainedLog struct {
+	Bytes      int64 `json:"bytes,omitempty"`
+	LimitBytes int64 `json:"limit_bytes,omitempty"`
+	LifetimeMS int64 `json:"lifetime_ms,omitempty"` // age at which the server deletes changes
+}
+
+// Used returns the share of the limit that a job with this lag has used up.
+func (l RetainedLog) Used(lagMS int64) float64 {
+	switch {
+	case l.LimitBytes > 0:
+		return float64(l.Bytes) / float64(l.LimitBytes)
+	case l.LifetimeMS > 0:
+		return float64(max(lagMS, 0)) / float64(l.LifetimeMS)
+	}
+	return 0
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/conf"
 	"seikan/engine/option"
 )
 
@@ -32,4 +33,24 @@ func (c *Connection) List(names []string) {
 // Wanted reports whether a search finds a name: whether the name contains it, in any case.
 func Wanted(name, search string) bool {
 	return strings.Contains(strings.ToLower(name), strings.ToLower(search))
+}
+
+// Resolve returns a block with the options of its named connection, if it has one. The error has the position of the reference.
+func (j Job) Resolve(ctx context.Context, spec *option.Spec, block *conf.Node) (*conf.Node, error) {
+	name := spec.ConnectionName(block)
+	if name == "" {
+		return block, nil
+	}
+	problem := conf.Diagnostic{Code: option.CodeConnection, Pos: block.Get(option.ConnectionKey).Value.Pos, Message: "named connections are not available here"}
+	if j.FindConnection == nil {
+		return nil, conf.Diagnostics{problem}
+	}
+	of, values, err := j.FindConnection(ctx, name)
+	if err != nil {
+		if problem.Message = err.Error(); !IsPermanent(err) {
+			problem.Cause = Transient(err)
+		}
+		return nil, conf.Diagnostics{problem}
+	}
+	return spec.Connect(block, of, values)
 }

@@ -56,6 +56,14 @@ func FindScheme(name string) *Scheme {
 	return nil
 }
 
+// SchemeOf returns the scheme of a connector, or nil.
+func SchemeOf(plugin string) *Scheme {
+	if i := slices.IndexFunc(schemes, func(s *Scheme) bool { return s.Plugin == plugin }); i >= 0 {
+		return schemes[i]
+	}
+	return nil
+}
+
 // SchemeForms returns the Form of all schemes, sorted.
 func SchemeForms() (forms []string) {
 	for _, s := range schemes {

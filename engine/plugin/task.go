@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/engine/conf"
+	"seikan/engine/option"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/record"
@@ -56,6 +57,8 @@ type Job struct {
 	// done so. It may be nil.
 	Reserve func(resource string) bool
 
+	// FindConnection returns the plugin and the options of a named connection. nil finds none.
+	FindConnection func(ctx context.Context, name string) (*option.Spec, *conf.Node, error)
 	// Guard refuses the node's own configuration, keys and state. A plugin that opens local files
 	// asks it about each path first. The zero Guard allows every path: on the command line a job
 	// has the rights of the person who runs it.

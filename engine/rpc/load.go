@@ -1,5 +1,7 @@
 package rpc
 
+import "seikan/engine/plugin"
+
 // Load is what a vertex of a subtask has done since the subtask opened its plugins. The time that is left is idle.
 type Load struct {
 	Vertex        int   `json:"vertex"`        // its ID in the job's graph (master.DagVertex.ID)
@@ -15,7 +17,11 @@ type Load struct {
 	QueueRows  int64 `json:"queue_rows,omitempty"` // in all its queues
 	// Blocking is how many microseconds the vertices before it waited for a place in its queue.
 	Blocking int64 `json:"blocking_us,omitempty"`
-	// Lag is the age in milliseconds of the rows that a sink writes, or has written last, counted from when they were
-	// read or, where the source knows it, made; -1: unknown.
+	BytesIn  int64 `json:"bytes_in,omitempty"` // size of RowsIn
+	// Lag is the age in milliseconds of the oldest row that a sink has yet to write, counted from when it was read or, where the source
+	// knows it, changed. It is 0 if there is none, and -1 if unknown.
 	Lag int64 `json:"lag_ms,omitempty"`
+	// Stalled is for how many milliseconds rows have waited for a sink that has written none; 0 below the limit for a stall.
+	Stalled int64              `json:"stalled_ms,omitempty"`
+	Log     plugin.RetainedLog `json:"log,omitzero"` // of a source
 }

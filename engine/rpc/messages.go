@@ -5,6 +5,7 @@ package rpc
 
 import (
 	"fmt"
+	"time"
 
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
@@ -96,7 +97,8 @@ type TaskReport struct {
 	Dirty        int64            `json:"dirty,omitempty"`
 	Load         []Load           `json:"load,omitempty"` // of a subtask
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
-	SinceGeneration uint64 `json:"-"`
+	SinceGeneration uint64    `json:"-"`
+	Assigned        time.Time `json:"-"` // when its worker received it
 }
 
 // NodeInfo is what a worker reports of its node.
@@ -122,6 +124,8 @@ type NodeInfo struct {
 	Completes bool `json:"completes,omitempty"`
 	// Resyncs: its program knows env.mirror, and serves plugin.Task.Requests.
 	Resyncs bool `json:"resyncs,omitempty"`
+	// SavedJobs: its program knows named connections, alerts, and saved jobs without a schedule.
+	SavedJobs bool `json:"saved_jobs,omitempty"`
 	// Volumes: its program answers DesiredTasks.Paths.
 	Volumes bool `json:"volumes,omitempty"`
 	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.

@@ -5,6 +5,7 @@ package schedule
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	cron "github.com/netresearch/go-cron"
@@ -57,15 +58,22 @@ func Parse(expression, zone string) (Times, error) {
 	return t, nil
 }
 
+// zones are the time zones that were loaded, which reads a file.
+var zones sync.Map
+
 // zoneOf returns a time zone, that of this host for "".
 func zoneOf(name string) (*time.Location, error) {
 	if name == "" {
 		return time.Local, nil
 	}
+	if known, ok := zones.Load(name); ok {
+		return known.(*time.Location), nil
+	}
 	location, err := time.LoadLocation(name)
 	if err != nil || name == "Local" {
 		return nil, fmt.Errorf("time zone %q is unknown: expected a name such as Europe/Berlin or UTC", name)
 	}
+	zones.Store(name, location)
 	return location, nil
 }
 

@@ -5,6 +5,7 @@ package submit
 
 import (
 	"errors"
+	"regexp"
 
 	"seikan/db/state"
 	"seikan/engine/secret"
@@ -57,4 +58,20 @@ func givenName(flag, env string) string {
 		return env
 	}
 	return flag
+}
+
+// Invalid returns an ErrInvalid whose text is the message alone.
+func Invalid(format string, args ...any) error { return refuse(ErrInvalid, format, args...) }
+
+// Conflict returns a state.ErrConflict whose text is the message alone.
+func Conflict(format string, args ...any) error { return refuse(state.ErrConflict, format, args...) }
+
+var validName = regexp.MustCompile(`^[\pL\pN_][\pL\pN_.-]{0,62}$`)
+
+// CheckName returns an ErrInvalid unless name is valid for a connection, an alert channel or an alert rule.
+func CheckName(name string) error {
+	if !validName.MatchString(name) {
+		return Invalid("invalid name %.70q: expected up to 63 letters, digits, dots, hyphens and underscores", name)
+	}
+	return nil
 }

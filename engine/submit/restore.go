@@ -220,6 +220,12 @@ func compare(before, after *job.File) (misfits, notes []string) {
 	return misfits, notes
 }
 
+// Misfits returns the changes of a job file that keep a run from resuming with it.
+func Misfits(before, after *job.File) []string {
+	misfits, _ := compare(before, after)
+	return misfits
+}
+
 func plural(word string, n int) string {
 	if n == 1 {
 		return word

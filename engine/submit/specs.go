@@ -1,6 +1,9 @@
 package submit
 
 import (
+	"slices"
+
+	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -12,4 +15,17 @@ func Specs(kind, name string) *option.Spec {
 		return plan.EnvSpec
 	}
 	return plugin.FindSpec(kind, name)
+}
+
+// Connections returns the names of the connections that a job file uses, sorted.
+func Connections(file *job.File) (names []string) {
+	for _, s := range sectionsOf(file, file) {
+		for _, block := range s.now {
+			if spec := Specs(s.kind, pluginName(block)); spec != nil && spec.ConnectionName(block) != "" {
+				names = append(names, spec.ConnectionName(block))
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }

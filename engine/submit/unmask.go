@@ -3,6 +3,7 @@ package submit
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/conf"
@@ -16,11 +17,7 @@ import (
 // system that it was entered for: if a plugin now connects to something else, its masked values are problems, too.
 func Unmask(file, before *job.File) conf.Diagnostics {
 	var problems conf.Diagnostics
-	for _, s := range []struct {
-		kind      string
-		now, then []*conf.Node
-	}{{"source", file.Source, before.Source}, {"transform", file.Transform, before.Transform}, {"sink", file.Sink, before.Sink},
-		{"sink", dirtySink(file.Env), dirtySink(before.Env)}} {
+	for _, s := range sectionsOf(file, before) {
 		for i, block := range s.now {
 			spec := Specs(s.kind, pluginName(block))
 			old := counterpart(spec, s.now, s.then, i)
@@ -183,6 +180,8 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 		return v
 	case !strings.Contains(v.Text, job.Masked):
 		return v
+	case !hidesSecret(v.Text) && (old == nil || !isMask(v, old)):
+		return v
 	case u.moved == key && key != "":
 		p.Message = fmt.Sprintf("option %q was changed, so its hidden part must be entered again", key)
 	case u.moved != "":
@@ -196,6 +195,44 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 	}
 	u.problems.Add(p)
 	return v
+}
+
+// hidesSecret reports whether the asterisks in a text stand where a secret would, unlike those in a query that masks a column.
+func hidesSecret(text string) bool {
+	return strings.HasPrefix(text, job.Masked) || strings.Contains(text, job.Masked+"@") || secret.Contains(strings.ReplaceAll(text, job.Masked, "secret"))
+}
+
+// MaskOmitted gives each block of a file a masked value for each secret that it omits and has in before, for Unmask to fill in.
+func MaskOmitted(file, before *job.File) {
+	for _, s := range sectionsOf(file, before) {
+		for i, block := range s.now {
+			spec := Specs(s.kind, pluginName(block))
+			old := counterpart(spec, s.now, s.then, i)
+			if spec == nil || old == nil || spec.ConnectionName(block) != "" {
+				continue
+			}
+			for k := range spec.Options {
+				o := &spec.Options[k]
+				_, now := given(block, o)
+				if key, then := given(old, o); o.Sensitive && now == nil && then != nil && (!then.Scalar() || then.Text != "") {
+					at := slices.IndexFunc(old.Fields, func(f *conf.Field) bool { return f.Key == key }) // so that an unchanged file compares equal
+					block.Remove(key)
+					block.Fields = slices.Insert(block.Fields, min(max(at, 0), len(block.Fields)), &conf.Field{Key: key, KeyPos: block.Pos, Value: conf.TextAt(block.Pos, job.Masked)})
+				}
+			}
+		}
+	}
+}
+
+// section has the blocks of one kind in an edited file and in the file before.
+type section struct {
+	kind      string
+	now, then []*conf.Node
+}
+
+func sectionsOf(file, before *job.File) []section {
+	return []section{{"source", file.Source, before.Source}, {"transform", file.Transform, before.Transform}, {"sink", file.Sink, before.Sink},
+		{"sink", dirtySink(file.Env), dirtySink(before.Env)}}
 }
 
 // codeMasked is the code of a masked value that cannot be filled in.

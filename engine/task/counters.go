@@ -4,6 +4,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"seikan/engine/record"
 )
 
 // Counters counts rows and bytes for each table.
@@ -13,10 +15,31 @@ type Counters struct {
 	parts  []*Counters
 }
 
-// Counter counts one table's rows and their size in memory.
+// Counter counts one table's rows and their size in memory. Read includes rows that are rejected, and Written only those that the
+// target has accepted.
 type Counter struct {
 	Read, ReadBytes, Written, WrittenBytes, Dirty atomic.Int64
+	readKinds, writtenKinds                       kindCounter
 }
+
+// kindCounter counts changes by kind. The two rows of an update count once.
+type kindCounter struct{ inserts, updates, deletes atomic.Int64 }
+
+func (k *kindCounter) add(b *record.Batch) {
+	var rows [4]int64
+	if b.Kinds == nil {
+		rows[record.Insert] = int64(b.Rows())
+	}
+	for _, kind := range b.Kinds {
+		rows[kind&3]++
+	}
+	k.inserts.Add(rows[record.Insert])
+	k.updates.Add(rows[record.UpdateAfter])
+	k.deletes.Add(rows[record.Delete])
+}
+
+// alwaysReported is how many of a Counter's fields Map returns even if they are zero.
+const alwaysReported = 5
 
 // NewCounters starts from a map that Map returned; nil for zero.
 func NewCounters(restored map[string]int64) *Counters {
@@ -40,7 +63,9 @@ type field struct {
 
 func (t *Counter) fields() []field {
 	return []field{{"SourceReceivedCount", &t.Read}, {"SourceReceivedBytes", &t.ReadBytes},
-		{"SinkWriteCount", &t.Written}, {"SinkWriteBytes", &t.WrittenBytes}, {"DirtyCount", &t.Dirty}}
+		{"SinkWriteCount", &t.Written}, {"SinkWriteBytes", &t.WrittenBytes}, {"DirtyCount", &t.Dirty},
+		{"SourceInserts", &t.readKinds.inserts}, {"SourceUpdates", &t.readKinds.updates}, {"SourceDeletes", &t.readKinds.deletes},
+		{"SinkInserts", &t.writtenKinds.inserts}, {"SinkUpdates", &t.writtenKinds.updates}, {"SinkDeletes", &t.writtenKinds.deletes}}
 }
 
 // Table returns the counter of a table.
@@ -64,10 +89,12 @@ func (c *Counters) Table(table string) *Counter {
 func (c *Counters) Map() map[string]int64 {
 	sums := map[string]*Counter{}
 	c.addTo(sums)
-	out := make(map[string]int64, len(sums)*len(new(Counter).fields()))
+	out := make(map[string]int64, len(sums)*alwaysReported)
 	for table, t := range sums {
-		for _, f := range t.fields() {
-			out[f.name+"#"+table] = f.value.Load()
+		for i, f := range t.fields() {
+			if n := f.value.Load(); n != 0 || i < alwaysReported {
+				out[f.name+"#"+table] = n
+			}
 		}
 	}
 	return out
@@ -137,4 +164,11 @@ func Sum(counters map[string]int64, name string) int64 {
 		}
 	}
 	return n
+}
+
+// countKinds counts the changes of a batch once all nodes are upgraded: release 001bff20 takes any unknown counter for a row count.
+func (c *Subtask) countKinds(k *kindCounter, b *record.Batch) {
+	if c.cfg.Task.Completes {
+		k.add(b)
+	}
 }

@@ -66,7 +66,7 @@ func judge(budget plan.Dirty, counters map[string]int64) error {
 	if budget.MaxCount > 0 && bad > budget.MaxCount {
 		return plugin.Permanent(fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount))
 	}
-	if share := float64(bad) / float64(read+bad); budget.MaxRatio > 0 && share > budget.MaxRatio {
+	if share := float64(bad) / float64(max(read, bad)); budget.MaxRatio > 0 && share > budget.MaxRatio {
 		return plugin.Permanent(fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio))
 	}
 	return nil

@@ -84,6 +84,7 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 			return err
 		}
 		meter.rows[i+1].in.Add(int64(b.Rows()))
+		meter.rows[i+1].bytesIn.Add(b.Bytes)
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"seikan/engine/plan"
-	"seikan/engine/record"
+	"seikan/engine/plugin"
 	"seikan/engine/rpc"
 )
 
@@ -66,7 +66,7 @@ type readMeter struct {
 	last  time.Time // when the newest batch was read
 }
 
-type rowCount struct{ in, out atomic.Int64 }
+type rowCount struct{ in, out, bytesIn atomic.Int64 }
 
 func newReadMeter(now func() time.Time, p *plan.Pipeline) *readMeter {
 	vertices := 1 + len(p.Transforms)
@@ -116,54 +116,13 @@ func (m *readMeter) Sleeping(now bool) {
 type writeMeter struct {
 	*meter
 	rows rowCount
-	from time.Time     // when the rows that it writes now were read; guarded by meter.mu
-	lag  time.Duration // of the rows written last; -1: unknown
 }
 
 // writing is the stage in which a sink works.
 const writing = 1
 
 func newWriteMeter(now func() time.Time) *writeMeter {
-	return &writeMeter{meter: newMeter(now, 2), lag: -1}
-}
-
-// begin notes that the sink starts to work on an item.
-func (m *writeMeter) begin(i item) {
-	now := m.now()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.move(writing, now)
-	if i.Batch != nil && i.Batch.Rows() > 0 {
-		m.from = made(i.Batch, i.read)
-	}
-}
-
-// end notes that the sink has finished the item.
-func (m *writeMeter) end() {
-	now := m.now()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.move(idle, now)
-	if !m.from.IsZero() {
-		m.lag, m.from = max(0, now.Sub(m.from)), time.Time{}
-	}
-}
-
-func (m *writeMeter) age() time.Duration {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.from.IsZero() {
-		return m.lag
-	}
-	return max(0, m.now().Sub(m.from))
-}
-
-// made returns when the rows of a batch were made, if the source knows it, or else when they were read.
-func made(b *record.Batch, read time.Time) time.Time {
-	if b.Events != nil {
-		return b.Events.Max
-	}
-	return read
+	return &writeMeter{meter: newMeter(now, 2)}
 }
 
 // Load returns what each vertex has done, nil until all plugins are open.
@@ -175,7 +134,7 @@ func (c *Subtask) Load() []rpc.Load {
 	out := make([]rpc.Load, 0, len(c.meter.rows)+len(c.runners))
 	for v := range c.meter.rows {
 		l := rpc.Load{Vertex: c.cfg.FirstVertex + v, Busy: spent[workOf(v)].Microseconds(), Elapsed: elapsed.Microseconds(),
-			RowsIn: c.meter.rows[v].in.Load(), RowsOut: c.meter.rows[v].out.Load()}
+			RowsIn: c.meter.rows[v].in.Load(), RowsOut: c.meter.rows[v].out.Load(), BytesIn: c.meter.rows[v].bytesIn.Load()}
 		var blocked time.Duration
 		for _, stage := range c.meter.after[v] {
 			blocked += spent[stage]
@@ -183,8 +142,11 @@ func (c *Subtask) Load() []rpc.Load {
 		l.Backpressured = blocked.Microseconds()
 		out = append(out, l)
 	}
+	if source, ok := c.cfg.Pipeline.Source.Source.(plugin.LogRetainer); ok {
+		out[0].Log = source.RetainedLog()
+	}
 	for i, rs := range c.runners {
-		l := sinkLoad(rs)
+		l := c.sinkLoad(rs)
 		l.Vertex, l.Elapsed, l.Blocking = c.cfg.FirstVertex+len(out), elapsed.Microseconds(), spent[c.meter.waitFor(i)].Microseconds()
 		out = append(out, l)
 	}
@@ -192,8 +154,9 @@ func (c *Subtask) Load() []rpc.Load {
 }
 
 // sinkLoad adds up the writers of a sink.
-func sinkLoad(rs []*sinkRunner) rpc.Load {
-	l := rpc.Load{Lag: -1}
+func (c *Subtask) sinkLoad(rs []*sinkRunner) rpc.Load {
+	now := c.meter.now()
+	l := rpc.Load{Lag: max(0, c.lag.read(now).Milliseconds())}
 	fullest := -1.0
 	for _, r := range rs {
 		spent, _ := r.meter.read()
@@ -201,8 +164,12 @@ func sinkLoad(rs []*sinkRunner) rpc.Load {
 		l.RowsIn += r.meter.rows.in.Load()
 		l.RowsOut += r.meter.rows.out.Load()
 		l.QueueRows += r.queue.rows.Load()
-		if age := r.meter.age(); age >= 0 {
-			l.Lag = max(l.Lag, age.Milliseconds())
+		l.BytesIn += r.meter.rows.bytesIn.Load()
+		lag, waited := r.queue.backlog.read(now)
+		l.Lag = max(l.Lag, lag.Milliseconds())
+		collecting := !c.unbounded && r.activity.Load() == "idle" // the writer waits for more rows of a slow source
+		if waited >= c.stallLimit() && !collecting {
+			l.Stalled = max(l.Stalled, waited.Milliseconds())
 		}
 		bytes, limit := r.queue.size()
 		if fill := float64(bytes) / float64(limit); fill > fullest {

@@ -11,7 +11,6 @@ import (
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 	"seikan/engine/rpc"
 )
 
@@ -23,7 +22,7 @@ func (c *fakeClock) pass(d time.Duration) { c.at = c.at.Add(d) }
 
 // A source that feeds two transforms; the first feeds sink 0, the second sink 1.
 func branching() *plan.Pipeline {
-	return &plan.Pipeline{Transforms: []*plan.TransformNode{{Inputs: []int{0}}, {Inputs: []int{0}}},
+	return &plan.Pipeline{Source: &plan.SourceNode{}, Transforms: []*plan.TransformNode{{Inputs: []int{0}}, {Inputs: []int{0}}},
 		Sinks: []*plan.SinkNode{{Inputs: []int{1}}, {Inputs: []int{2}}}}
 }
 
@@ -31,7 +30,7 @@ func TestVertexIsBackpressuredWhileLaterOnesWork(t *testing.T) {
 	t.Parallel()
 	clock := &fakeClock{time.Unix(1000, 0)}
 	m := newReadMeter(clock.now, branching())
-	c := &Subtask{meter: m, cfg: SubtaskConfig{FirstVertex: 7}}
+	c := &Subtask{meter: m, cfg: SubtaskConfig{Pipeline: p, FirstVertex: 7}}
 	c.activity.Store("reading")
 	clock.pass(time.Second) // idle
 	for stage, d := range map[int]time.Duration{workOf(0): 2, workOf(1): 3, workOf(2): 4, m.waitFor(0): 5} {
@@ -53,40 +52,6 @@ func TestVertexIsBackpressuredWhileLaterOnesWork(t *testing.T) {
 	if got := c.Load(); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)
 	}
-}
-
-func TestLagOfSink(t *testing.T) {
-	t.Parallel()
-	clock := &fakeClock{time.Unix(1000, 0)}
-	m := newWriteMeter(clock.now)
-	want := func(d time.Duration) {
-		t.Helper()
-		if got := m.age(); got != d {
-			t.Errorf("%v, not %v", got, d)
-		}
-	}
-	want(-1)
-	rows := (&fakeReader{source: &fakeSource{schema: table("t")}, splits: []plugin.Split{split(0, 1)}})
-	e, err := rows.Poll(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer e.Batch.Release()
-	i := item{Event: e, read: clock.now()}
-	clock.pass(time.Second) // in the queue
-	m.begin(i)
-	clock.pass(time.Second)
-	want(2 * time.Second) // it grows while a write hangs
-	m.end()
-	clock.pass(time.Hour) // and not while no rows come
-	want(2 * time.Second)
-	m.begin(item{Event: record.Event{Barrier: &record.Barrier{}}})
-	m.end()
-	want(2 * time.Second)
-	e.Batch.Events = &record.TimeRange{Max: clock.now().Add(-time.Minute)}
-	m.begin(i)
-	m.end()
-	want(time.Minute)
 }
 
 func TestQueueIsFullWithManySmallBatches(t *testing.T) {

@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"sync/atomic"
-	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -24,19 +23,19 @@ func NewBudget(size int64) *Budget { return &Budget{sem: semaphore.NewWeighted(s
 // queue carries events from a reader to one writer, in order. Invariant 5: its contents count against the job's
 // budget; a batch larger than the whole budget counts as all of it.
 type queue struct {
-	items  chan item
-	budget *Budget
-	bytes  atomic.Int64 // in the queue, and in the batch being written
-	rows   atomic.Int64
-	reader *readMeter // measures how long a push waits; may be nil
-	sink   int        // which one, for reader
+	items   chan item
+	backlog backlog
+	budget  *Budget
+	bytes   atomic.Int64 // in the queue, and in the batch being written
+	rows    atomic.Int64
+	reader  *readMeter // measures how long a push waits; may be nil
+	sink    int        // which one, for reader
 }
 
 // item is an event, or a function for the writer's goroutine.
 type item struct {
 	record.Event
 	bytes int64
-	read  time.Time                       // when the batch was read
 	call  func(ctx context.Context) error // called between two batches
 }
 
@@ -51,8 +50,8 @@ func newQueue(b *Budget) *queue { return &queue{items: make(chan item, queueLeng
 // push takes over the batch's reference, even when it fails.
 func (q *queue) push(ctx context.Context, e record.Event) error {
 	i := item{Event: e, bytes: min(e.Bytes(), q.budget.size)}
-	if q.reader != nil {
-		i.read = q.reader.last
+	if q.reader != nil && e.Batch != nil && e.Batch.Rows() > 0 {
+		q.backlog.enqueue(e.Batch, q.reader.last, q.reader.now())
 	}
 	if i.bytes > 0 {
 		if !q.budget.sem.TryAcquire(i.bytes) {

@@ -82,9 +82,11 @@ func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", c.cfg.Pipeline.Source.Action, err)
 	}
+	c.lag.polled(e.Batch, c.meter.now())
 	switch {
 	case e.Batch != nil:
 		err = c.processBatch(ctx, e.Batch)
+		c.lag.sent()
 	case e.Change != nil:
 		err = c.processSchemaChange(ctx, e.Change)
 	case e.Action != nil:
@@ -99,6 +101,7 @@ func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
 // wait blocks until there may be a split, a barrier or a completed checkpoint.
 func (c *Subtask) wait(ctx context.Context) error {
 	c.meter.enter(idle)
+	c.lag.polled(nil, time.Time{})
 	c.activity.Store("idle")
 	changed := c.cfg.Splits.Changed()
 	if !c.stopped {
@@ -183,6 +186,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		t := c.reading.Table(b.Schema.Table())
 		t.Read.Add(int64(n))
 		t.ReadBytes.Add(b.Bytes)
+		c.countKinds(&t.readKinds, b)
 		c.meter.rows[0].out.Add(int64(n))
 	}
 	id, to, continues := b.Split, b.To, b.Continues

@@ -51,6 +51,7 @@ func (s *silence) over() bool {
 // flush lets the writers write what they have collected.
 func (r *sinkRunner) flush(ctx context.Context) error {
 	r.activity.Store("writing")
+	defer r.meter.enter(r.meter.enter(writing))
 	for _, g := range r.groups {
 		if f, ok := g.plugin.(plugin.Flusher); ok {
 			if err := f.Flush(ctx); err != nil {

@@ -17,18 +17,19 @@ import (
 
 // sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each group of tables.
 type sinkRunner struct {
-	subtask  *Subtask
-	node     *plan.SinkNode
-	index    int
-	replica  int
-	queue    *queue
-	meter    *writeMeter
-	groups   []*groupWriter
-	tables   map[string]*sinkTable
-	activity atomic.Value
-	passed   atomic.Int64        // newest barrier for which it has prepared
-	counters *Counters           // included in the subtask's counters
-	unstored []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
+	subtask   *Subtask
+	node      *plan.SinkNode
+	index     int
+	replica   int
+	queue     *queue
+	meter     *writeMeter
+	groups    []*groupWriter
+	tables    map[string]*sinkTable
+	unwritten []*sinkTable // tables with rows in a writer, oldest first
+	activity  atomic.Value
+	passed    atomic.Int64        // newest barrier for which it has prepared
+	counters  *Counters           // included in the subtask's counters
+	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
 }
 
 func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity.Load().(string) }
@@ -38,9 +39,14 @@ func (r *sinkRunner) run(ctx context.Context) error {
 	s := silence{timer: time.NewTimer(0), wanted: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
 	defer s.timer.Stop()
 	for {
+		var recount <-chan time.Time
+		if len(r.unwritten) > 0 && len(r.queue.items) == 0 {
+			recount = time.After(recountEvery)
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-recount:
 		case i := <-r.queue.items:
 			s.heard(i.Event)
 			if err := r.take(ctx, i); err != nil {
@@ -54,14 +60,14 @@ func (r *sinkRunner) run(ctx context.Context) error {
 				return err
 			}
 		}
+		r.countAccepted(false)
 		r.activity.Store("idle")
 	}
 }
 
 func (r *sinkRunner) take(ctx context.Context, i item) error {
 	defer r.queue.done(i) // always, because the job's budget outlives the attempt
-	r.meter.begin(i)
-	defer r.meter.end()
+	defer r.meter.enter(r.meter.enter(writing))
 	return r.handle(ctx, i)
 }
 
@@ -109,18 +115,21 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	}
 	g := t.group
 	had, rows := g.taken(), int64(b.Rows())
-	buffered := g.bufferedRows(t)
+	if rows > 0 {
+		r.queue.backlog.take()
+		r.meter.rows.bytesIn.Add(b.Bytes)
+	}
 	if err := g.writer.Write(ctx, t.index, b); err != nil {
-		t.counter.Written.Add(max(0, g.bufferedRows(t)-buffered)) // close subtracts them
 		return r.wrap(g, err)
 	}
 	if g.ledger != nil { // rows that the target already had were counted before
 		rows = g.taken() - had
 	}
-	t.counter.Written.Add(rows)
+	r.given(t, rows)
 	r.meter.rows.out.Add(rows)
 	if rows > 0 {
 		t.counter.WrittenBytes.Add(b.Bytes)
+		r.subtask.countKinds(&t.counter.writtenKinds, b)
 	}
 	return nil
 }
@@ -180,7 +189,12 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 		return err
 	}
 	r.passed.Store(b.Checkpoint)
-	return r.subtask.collectAck(ctx, b, states, saved, r.counters.Map(), failed)
+	r.countAccepted(true)
+	var counts map[string]int64
+	if r.node != r.subtask.cfg.Dirty {
+		counts = r.counters.Map()
+	}
+	return r.subtask.collectAck(ctx, b, states, saved, counts, failed)
 }
 
 // resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind the rows
@@ -306,7 +320,7 @@ func (r *sinkRunner) close() error {
 	var first error
 	for _, g := range r.groups {
 		for _, t := range g.tables {
-			t.counter.Written.Add(-g.bufferedRows(t))
+			t.countAccepted(false)
 		}
 		if err := g.writer.Close(); err != nil && first == nil {
 			first = r.wrap(g, err)

@@ -33,6 +33,7 @@ type SubtaskConfig struct {
 	Budget     *Budget
 	Counters   *Counters
 	Bad        *BadRows
+	Interval   time.Duration // of checkpoints, if Env has none
 	// FirstVertex is the ID of the pipeline's source in the job's graph; the other vertices follow. (plan.FirstVertex)
 	FirstVertex int
 	// Ack receives the answer to a barrier. It must not block.
@@ -62,6 +63,8 @@ type Subtask struct {
 	dirty      *deadLetters
 	limit      limits
 	meter      *readMeter
+	lag        sourceLag
+	unbounded  bool // the source's trait
 
 	barriers chan record.Barrier // newest barrier requested
 	complete chan int64          // newest completed checkpoint
@@ -247,8 +250,14 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 		}
 		c.dirty = newDeadLetters(r, c.cfg.Dirty.Tables[0].Schema, c.cfg.Task.Now)
 	}
-	c.concurrent = p.Source.Source.Traits().Concurrent
+	traits := p.Source.Source.Traits()
+	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
 	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
+	reject := task.Dirty
+	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		c.reading.Table(row.Table).Read.Add(1) // it will be in no batch
+		return reject(ctx, row)
+	}
 	task.Transformed, task.Prunes, task.Shares = len(p.Transforms) > 0, p.Prunes, p.Shares
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
@@ -270,7 +279,15 @@ func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica i
 	r := &sinkRunner{subtask: c, node: s, index: index, replica: replica, queue: newQueue(budget), meter: newWriteMeter(c.cfg.Task.Now), counters: c.cfg.Counters.part()}
 	r.activity.Store("idle")
 	task := c.task(s.Action, replica, r.counters, &r.passed)
-	if s == c.cfg.Dirty { // a dead letter that cannot be written is an error, not another dead letter
+	reject := task.Dirty
+	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		if t := r.find(row.Table); t != nil {
+			t.rejected.Add(1)
+		}
+		return reject(ctx, row)
+	}
+	if s == c.cfg.Dirty { // dead letters do not count as written, and one that cannot be written is an error
+		r.counters = NewCounters(nil)
 		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
 	}
 	if err := r.open(ctx, task); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"seikan/engine/checkpoint"
 	"seikan/engine/plan"
@@ -31,6 +32,10 @@ type sinkTable struct {
 	index    int // in the group
 	position int // in the tables of the sink
 	counter  *Counter
+
+	unwritten int64        // rows that the writer has taken and that are not counted yet
+	rejected  atomic.Int64 // those of them that it has rejected
+	listed    bool         // in sinkRunner.unwritten
 }
 
 func (g *groupWriter) taken() int64 {

@@ -88,7 +88,7 @@ func (r *running) runSubtask(ctx context.Context, shared *planned) error {
 	}
 	counters := task.NewCounters(nil)
 	subtask := task.NewSubtask(task.SubtaskConfig{Pipeline: shared.plan.Pipelines[r.spec.Pipeline-1], Env: shared.plan.Env, Dirty: shared.plan.Dirty,
-		Task: r.identity(shared), Splits: coordinator, Writers: welcome.Writers, StateBlobs: r.stateBlobs(shared, welcome.StateBlobLimit), Budget: shared.budget, Counters: counters, Bad: shared.bad, FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
+		Task: r.identity(shared), Splits: coordinator, Writers: welcome.Writers, StateBlobs: r.stateBlobs(shared, welcome.StateBlobLimit), Budget: shared.budget, Counters: counters, Bad: shared.bad, Interval: r.w.cfg.Interval, FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
 		Ack: func(a checkpoint.Ack) { _ = coordinator.send(rpc.SubtaskMessage{Kind: rpc.Answer, Ack: &a}) }})
 	r.mu.Lock()
 	r.subtask, r.counters = subtask, counters

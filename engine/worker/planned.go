@@ -44,7 +44,7 @@ func (p *planned) failed() bool {
 	}
 }
 
-// outdated says that the plan was made for another attempt than that of a task whose source finds its tables itself.
+// outdated says that the plan was made for another attempt than that of a task whose tables or named connections may have changed.
 func (p *planned) outdated(t rpc.TaskKey) bool {
 	select {
 	case <-p.done:
@@ -54,7 +54,7 @@ func (p *planned) outdated(t rpc.TaskKey) bool {
 	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) || t.Pipeline == p.first.Pipeline && t.Attempt == p.first.Attempt {
 		return false
 	}
-	return p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
+	return p.plan.UsesConnections || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
 }
 
 // shared returns what the tasks of a job's run share on this node; w.mu is held. The task then waits in

@@ -18,11 +18,12 @@ import (
 
 // running is one task on this node.
 type running struct {
-	w      *Worker
-	spec   rpc.TaskSpec
-	log    *slog.Logger
-	cancel context.CancelCauseFunc
-	ended  chan struct{}
+	w        *Worker
+	spec     rpc.TaskSpec
+	assigned time.Time
+	log      *slog.Logger
+	cancel   context.CancelCauseFunc
+	ended    chan struct{}
 
 	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
 
@@ -52,7 +53,7 @@ const stopsWithin = 10 * time.Second
 func (w *Worker) start(spec rpc.TaskSpec) *running {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	log := w.cfg.JobLog(spec.JobID).With("pipeline", spec.Pipeline, "attempt", spec.Attempt)
-	r := &running{w: w, spec: spec, log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, changed: make(chan struct{})}
+	r := &running{w: w, spec: spec, assigned: time.Now(), log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, changed: make(chan struct{})}
 	shared := w.shared(spec)
 	go func() {
 		var kind record.BarrierKind
@@ -172,7 +173,7 @@ func (r *running) setWaitingFor(what string) {
 func (r *running) report() rpc.TaskReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
+	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
 	if r.err != nil {
 		out.Error, out.Permanent, out.Link = r.err.Error(), plugin.IsPermanent(r.err), errors.Is(r.err, errLink)
 		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))

@@ -15,7 +15,8 @@ type Access struct {
 	Remote bool `json:"remote"`
 	// OwnCertificate: Seikan made the certificate, so browsers warn about it.
 	OwnCertificate bool     `json:"own_certificate"`
-	Addresses      []string `json:"addresses"` // URLs of the console, as other hosts see it if Remote
+	Addresses      []string `json:"addresses"`                 // URLs of the console, as other hosts see it if Remote
+	AllowedFolders []string `json:"allowed_folders,omitempty"` // to which jobs on this node are limited; shown to admins
 }
 
 // User is somebody who can sign in.

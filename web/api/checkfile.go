@@ -16,6 +16,7 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/saved"
 	"seikan/engine/secret"
 	"seikan/engine/submit"
 )
@@ -31,18 +32,27 @@ func (a *API) parse(ctx context.Context, f *JobFile, opts job.Options) (*job.Fil
 	if opts.Variables = f.Variables; opts.Variables == nil {
 		opts.Variables = map[string]string{}
 	}
+	now := a.now().UTC()
+	if f.Saved != "" {
+		opts.Variables = saved.WithStart(opts.Variables, now)
+	}
 	file, err := job.Parse("job."+f.Format, []byte(f.Text), opts)
 	if err != nil || !strings.Contains(f.Text, job.Masked) {
 		return file, err
 	}
-	if err := unknownSecrets(file, f.BasedOn != "").Err(); err != nil || f.BasedOn == "" {
+	if err := unknownSecrets(file, f.BasedOn+f.Saved != "").Err(); err != nil || f.BasedOn+f.Saved == "" {
 		return file, err
 	}
 	control, err := a.control()
 	if err != nil {
 		return file, err
 	}
-	before, err := control.File(ctx, f.BasedOn)
+	var before *job.File
+	if f.Saved != "" {
+		before, err = control.Services().Saved.File(ctx, f.Saved, now)
+	} else {
+		before, err = control.File(ctx, f.BasedOn)
+	}
 	if err != nil {
 		return file, refused(err)
 	}
@@ -127,6 +137,8 @@ func (a *API) checkJobFile(c *Call) error {
 		}
 	}
 	if file != nil && file.Env != nil {
+		env, _ := plan.ParseEnv(file.Env) // its problems are listed above
+		out.Streaming = env.Streaming
 		if f := file.Env.Get("job.name"); f != nil && f.Value.Scalar() {
 			out.JobName = secret.Mask(f.Value.Text)
 		}

@@ -5,8 +5,10 @@ import "seikan/engine/rpc"
 // Overview is what needs attention, and how the cluster is doing.
 type Overview struct {
 	AtMS           int64            `json:"at_ms"`
-	Counts         map[JobState]int `json:"counts"` // of the last 24 hours, and of all jobs that have not ended
-	Issues         []Issue          `json:"issues"` // at most five, the worst first
+	Counts         map[JobState]int `json:"counts"`                // of the last 24 hours, and of all jobs that have not ended
+	Issues         []Issue          `json:"issues"`                // at most five, the worst first
+	MoreIssues     []Issue          `json:"more_issues,omitempty"` // the next 100
+	AlertsFiring   int              `json:"alerts_firing,omitempty"`
 	IssueCount     int              `json:"issue_count"`
 	SourceRowsPerS float64          `json:"source_rows_per_s"`
 	SinkRowsPerS   float64          `json:"sink_rows_per_s"`
@@ -32,6 +34,7 @@ type IssueKind string
 const (
 	IssueJobFailed          IssueKind = "job_failed"
 	IssueNodeOffline        IssueKind = "node_offline"
+	IssueJobStalled         IssueKind = "job_stalled"
 	IssueHighLag            IssueKind = "high_lag"
 	IssueJobWaiting         IssueKind = "job_waiting"
 	IssueCheckpointsFailing IssueKind = "checkpoints_failing"
@@ -40,20 +43,22 @@ const (
 )
 
 // IssueKinds are all kinds of issues, the worst first.
-var IssueKinds = []IssueKind{IssueStateFull, IssueJobFailed, IssueNodeOffline, IssueCheckpointsFailing, IssueHighLag, IssueJobWaiting, IssueNoStandby}
+var IssueKinds = []IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled, IssueCheckpointsFailing, IssueHighLag, IssueJobWaiting}
 
 // Issue is something that needs attention.
 type Issue struct {
-	Kind    IssueKind `json:"kind"`
-	AtMS    int64     `json:"at_ms"`
-	JobID   string    `json:"job_id,omitempty"`
-	JobName string    `json:"job_name,omitempty"`
-	Node    string    `json:"node,omitempty"`   // its address
-	Detail  string    `json:"detail,omitempty"` // an error or a reason, in English
-	LagMS   int64     `json:"lag_ms,omitempty"`
-	Count   int       `json:"count,omitempty"`  // moved tasks, failed checkpoints
-	Vertex  string    `json:"vertex,omitempty"` // the bottleneck's plugin
-	Busy    float64   `json:"busy_ratio,omitempty"`
+	Kind      IssueKind `json:"kind"`
+	AtMS      int64     `json:"at_ms"`
+	JobID     string    `json:"job_id,omitempty"`
+	JobName   string    `json:"job_name,omitempty"`
+	Node      string    `json:"node,omitempty"`   // its address
+	Detail    string    `json:"detail,omitempty"` // an error or a reason, in English
+	LagMS     int64     `json:"lag_ms,omitempty"`
+	Count     int       `json:"count,omitempty"` // moved tasks, failed checkpoints
+	StalledMS int64     `json:"stalled_ms,omitempty"`
+	SameCause []string  `json:"same_cause,omitempty"` // names of other jobs that failed with the same Detail
+	Vertex    string    `json:"vertex,omitempty"`     // the bottleneck's plugin
+	Busy      float64   `json:"busy_ratio,omitempty"`
 }
 
 // Node is a member of the cluster.
@@ -193,7 +198,7 @@ type Logs struct {
 
 // Found is a result of the search over everything.
 type Found struct {
-	Kind string `json:"kind"` // job, node, table, connector, option or manual
+	Kind string `json:"kind"` // job, saved (a saved job without runs, by name), node, table, connector, option or manual
 	// ID is that of the job, the node's address, sink/Jdbc for a connector, sink/Jdbc#option-batch_size for an option, and
 	// job-files#variables for a section of the manual.
 	ID    string `json:"id"`

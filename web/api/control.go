@@ -14,6 +14,8 @@ import (
 type Control interface {
 	// Plugins returns what this node gives to the plugins of a job, so that a file is checked as it would run.
 	Plugins() plugin.Job
+	// Services returns what manages saved jobs, connections and alerts.
+	Services() Services
 	// Submit records a job and returns its ID.
 	Submit(ctx context.Context, j *submit.Job) (id string, err error)
 	// File returns the file of a job with its secrets.

@@ -8,12 +8,15 @@ type JobFile struct {
 	Variables map[string]string `json:"variables,omitempty"`
 	// BasedOn is the ID of the job whose file was edited. Masked secrets in the text keep the value that they have there.
 	BasedOn string `json:"based_on,omitempty"`
+	// Saved is the name of the saved job whose file was edited, likewise. The variables run_date and run_time are then those of now.
+	Saved string `json:"saved,omitempty"`
 }
 
 // JobCheck is what is known about a job file before it runs: what seikan check says.
 type JobCheck struct {
 	Problems  []JobProblem `json:"problems"` // errors and warnings, in the order of the file
 	JobName   string       `json:"job_name"`
+	Streaming bool         `json:"streaming,omitempty"`
 	Variables []Variable   `json:"variables"`
 	Plan      *Plan        `json:"plan"` // null: there are errors, or only the syntax was checked
 }

@@ -46,6 +46,7 @@ func (a *API) exceptions(c *Call) error {
 				x.Vertex = v.Plugin()
 			}
 		}
+		x.Message = file.ownLines(x.Message)
 		x.excerpt(file.text)
 		all[x.Fingerprint] = &x
 		return nil
@@ -60,7 +61,7 @@ func (a *API) exceptions(c *Call) error {
 	}
 	if e.row.Error != "" && len(all) == 0 { // the history is a moment behind
 		at := e.row.Finished.UnixMilli()
-		out.Exceptions = append(out.Exceptions, Exception{RootCause: firstLine(e.row.Error), Message: e.row.Error, Count: 1, FirstMS: at, LastMS: at})
+		out.Exceptions = append(out.Exceptions, Exception{RootCause: e.job.Error, Message: file.ownLines(e.row.Error), Count: 1, FirstMS: at, LastMS: at})
 	}
 	slices.SortFunc(out.Exceptions, func(a, b Exception) int {
 		return cmp.Or(cmp.Compare(b.LastMS, a.LastMS), strings.Compare(a.Fingerprint, b.Fingerprint))

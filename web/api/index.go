@@ -144,7 +144,11 @@ func (a *API) endedSince(ctx context.Context, since time.Time) (changed bool, er
 		}
 		for _, row := range page {
 			if old := i.ended[row.ID]; old == nil || old.row.Version != row.Version {
-				i.ended[row.ID], changed = newEntry(row), true
+				e := newEntry(row)
+				if e.job.Error, err = a.b.Jobs().Cause(ctx, row.ID, row.RunNo, row.Error); err != nil {
+					return changed, err
+				}
+				i.ended[row.ID], changed = e, true
 			}
 			if row.Finished.After(i.last) {
 				i.last = row.Finished

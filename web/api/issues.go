@@ -32,7 +32,8 @@ func issuesOf(f issueFacts) []Issue {
 	if f.state >= 1 {
 		out = append(out, Issue{Kind: IssueStateFull, AtMS: f.now})
 	}
-	seen := map[string]bool{} // names of jobs with a newer run
+	byCause := map[string]int{} // index in out
+	seen := map[string]bool{}   // names of jobs with a newer run
 	for i := range f.jobs {
 		j := &f.jobs[i]
 		issue := Issue{AtMS: j.SubmittedMS, JobID: j.JobID, JobName: j.JobName}
@@ -40,7 +41,14 @@ func issuesOf(f issueFacts) []Issue {
 		seen[j.JobName] = true
 		switch {
 		case j.State == JobFailed && newest && j.FinishedMS != nil && f.now-*j.FinishedMS < failedRecent.Milliseconds():
+			if first, known := byCause[j.Error]; known && j.Error != "" {
+				out[first].SameCause = append(out[first].SameCause, j.JobName)
+				continue
+			}
+			byCause[j.Error] = len(out)
 			issue.Kind, issue.AtMS, issue.Detail = IssueJobFailed, *j.FinishedMS, j.Error
+		case j.StalledMS > 0:
+			issue.Kind, issue.StalledMS, issue.AtMS = IssueJobStalled, j.StalledMS, f.now-j.StalledMS
 		case f.failing[j.JobID] >= manyFailures && j.FinishedMS == nil:
 			issue.Kind, issue.Count = IssueCheckpointsFailing, f.failing[j.JobID]
 		case j.LagMS != nil && *j.LagMS >= highLag.Milliseconds():

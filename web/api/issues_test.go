@@ -38,7 +38,7 @@ func TestIssues(t *testing.T) {
 		{"checkpoints", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, nil)}, failing: map[string]int{"1": 3}}, []IssueKind{IssueCheckpointsFailing}},
 		{"two failed checkpoints", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, nil)}, failing: map[string]int{"1": 2}}, nil},
 		{"the worst first", issueFacts{spare: 0, state: 1, jobs: []listed{job("1", "a", JobFailed, nil)}, nodes: []Node{{State: "offline"}}},
-			[]IssueKind{IssueStateFull, IssueJobFailed, IssueNodeOffline, IssueNoStandby}},
+			[]IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed}},
 	} {
 		c.facts.now = now
 		var got []IssueKind

@@ -6,7 +6,9 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -174,4 +176,16 @@ func (a *API) nodeConfig(c *Call) error {
 		return &Problem{Status: http.StatusServiceUnavailable, Code: "node_silent", Detail: "Node " + n.Addr + " didn't respond. Check that it is running."}
 	}
 	return c.answer(NodeConfig{Files: append([]ConfigFile{}, config.Files...), Settings: append([]Setting{}, config.Settings...)})
+}
+
+var storedPosition = regexp.MustCompile(`\bjob\.conf:(\d+):\d+: `)
+
+// ownLines replaces the positions in an error, which are those of the stored configuration, by lines of the author's file.
+func (f jobFile) ownLines(message string) string {
+	return storedPosition.ReplaceAllStringFunc(message, func(position string) string {
+		if line := f.line(atoi(storedPosition.FindStringSubmatch(position)[1])); line > 0 {
+			return fmt.Sprintf("line %d: ", line)
+		}
+		return ""
+	})
 }

@@ -76,6 +76,9 @@ func (a *API) job(c *Call) error {
 	if out.Actions, err = a.actions(c.ctx(), e); err != nil {
 		return err
 	}
+	if s, err := a.b.Jobs().SavedJob(db.Stale(c.ctx()), e.job.JobName); err == nil && a.b.Control() != nil {
+		out.SavedAs = s.Name
+	}
 	var failures, runs int
 	var at, id sql.NullInt64
 	err = a.query(c.ctx(), func(r *sql.Rows) error { return r.Scan(&failures, &runs, &at, &id) }, `SELECT

@@ -10,6 +10,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/plugin"
 )
 
 // filter selects jobs. Empty fields select all.
@@ -145,6 +146,9 @@ func (e *entry) now(live Running) Job {
 	if runs && j.State == JobRunning {
 		source, sink := round(rate.SourceRowsPerS, 1), round(rate.SinkRowsPerS, 1)
 		j.SourceRowsPerS, j.SinkRowsPerS, j.Slots = &source, &sink, e.slots
+		if j.StalledMS = rate.StalledMS; rate.Log != (plugin.RetainedLog{}) {
+			j.RetainedLog = &rate.Log
+		}
 		if rate.LagMS >= 0 {
 			j.LagMS = &rate.LagMS
 		}

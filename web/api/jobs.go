@@ -1,5 +1,7 @@
 package api
 
+import "seikan/engine/plugin"
+
 // JobState groups SeaTunnel's statuses as the console shows them.
 type JobState string
 
@@ -40,6 +42,9 @@ type Job struct {
 	LagMS          *int64    `json:"lag_ms,omitempty"`
 	LagRising      bool      `json:"lag_rising,omitempty"`
 	Slots          int       `json:"slots,omitempty"`
+	// StalledMS is for how long rows have waited without any being written, once that is more than a minute and three checkpoint intervals.
+	StalledMS   int64               `json:"stalled_ms,omitempty"`
+	RetainedLog *plugin.RetainedLog `json:"retained_log,omitempty"` // that the source keeps for the job
 	// TablesOutOfSync and TablesFailed count the tables that need a resync.
 	TablesOutOfSync int `json:"tables_out_of_sync,omitempty"`
 	TablesFailed    int `json:"tables_failed,omitempty"`
@@ -72,6 +77,7 @@ type JobDetails struct {
 	RestartCount     int    `json:"restart_count"`
 	Permanent        bool   `json:"permanent,omitempty"` // not retried, because it would fail again
 	CheckpointsEvery int64  `json:"checkpoint_interval_ms,omitempty"`
+	SavedAs          string `json:"saved_as,omitempty"` // name of the saved job that it is a run of
 	// Actions can be done with the job now (JobAction), the most useful first.
 	Actions []string `json:"actions"`
 }

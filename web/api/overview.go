@@ -20,13 +20,18 @@ func (a *API) overview(c *Call) error {
 	}
 	now := a.now()
 	out := summaryOf(jobs, now)
-	out.Nodes = nodes
+	firing, err := a.b.Jobs().Alerts(db.Stale(c.ctx()), 0)
+	if err != nil {
+		return err
+	}
+	out.Nodes, out.AlertsFiring = nodes, len(firing)
 	failing, err := a.failing.get(c.ctx())
 	if err != nil {
 		return err
 	}
 	issues := issuesOf(issueFacts{now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	out.IssueCount, out.Issues = len(issues), issues[:min(len(issues), 5)]
+	out.MoreIssues = issues[len(out.Issues):min(len(issues), 105)]
 	for i := range out.Issues {
 		if out.Issues[i].Kind == IssueHighLag {
 			a.blame(c.ctx(), &out.Issues[i])

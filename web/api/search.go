@@ -26,7 +26,16 @@ func (a *API) search(c *Call) error {
 	if err != nil {
 		return err
 	}
-	out.Results = slices.Concat(searchAll(q, all, nodes), searchPlugins(q), searchManual(q, foundOfAKind))
+	summaries, err := a.summaries(c.ctx())
+	if err != nil {
+		return err
+	}
+	for _, s := range summaries {
+		if s.Last == nil && strings.Contains(s.text, q) && len(out.Results) < foundOfAKind {
+			out.Results = append(out.Results, Found{Kind: "saved", ID: s.Name, Title: s.Name})
+		}
+	}
+	out.Results = slices.Concat(out.Results, searchAll(q, all, nodes), searchPlugins(q), searchManual(q, foundOfAKind))
 	return c.answer(out)
 }
 

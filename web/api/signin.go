@@ -35,6 +35,9 @@ func (a *API) access(c *Call) error {
 
 func (a *API) answerAccess(c *Call, user *auth.Login, admin bool) error {
 	out := a.cfg.Site()
+	if user == nil || user.Role != auth.Admin {
+		out.AllowedFolders = nil
+	}
 	out.Setup, out.Secure, out.Addresses = !admin, auth.Secure(c.Request()), append([]string{}, out.Addresses...)
 	if user != nil {
 		out.User = &User{Name: user.Name, Role: user.Role}

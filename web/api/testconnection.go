@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"regexp"
 	"strings"
 	"time"
 
 	"seikan/db/state"
 	"seikan/engine/conf"
+	"seikan/engine/connection"
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -57,6 +57,13 @@ func (a *API) testConnection(c *Call) error {
 	if connect == nil {
 		return badParameter("block: the %s %q has no connection to test.", in.Kind, clip(name))
 	}
+	var common plugin.Job
+	if control := a.b.Control(); control != nil {
+		common = control.Plugins()
+	}
+	if block, err = common.Resolve(c.ctx(), spec, block); err != nil {
+		return wrongFile(err)
+	}
 	options, problems := spec.Parse(block)
 	if err := problems.Err(); err != nil {
 		return wrongFile(err)
@@ -70,10 +77,7 @@ func (a *API) testConnection(c *Call) error {
 	if err := a.b.Jobs().Audit(ctx, state.ConnectionTried, "", state.AuditDetail{Actor: by, Data: fmt.Sprintf("%s %s (%s)", spec.Name, in.Kind, address(spec, block))}); err != nil {
 		return err
 	}
-	var common plugin.Job
-	if control := a.b.Control(); control != nil {
-		common = control.Plugins()
-	}
+
 	common.Log, common.Env = slog.New(slog.DiscardHandler), file.Env
 	began := time.Now()
 	found, err := connect(ctx, common, options, in.Search)
@@ -122,16 +126,5 @@ func whyNot(ctx context.Context, err error, block *conf.Node) string {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Sprintf("There was no answer within %s.", tryFor)
 	}
-	text := err.Error()
-	var at conf.Diagnostic
-	if errors.As(err, &at) {
-		text = inOption.ReplaceAllString(at.Message, "") // who asks has the block in view
-	}
-	if text = submit.HideSecrets(text, block); text == "" {
-		return "The connection failed."
-	}
-	return sentenceOf(errors.New(text))
+	return sentenceOf(errors.New(connection.Explain(err, block)))
 }
-
-// inOption is how errors of options begin, see option.Values.Problem.
-var inOption = regexp.MustCompile(`^option "[^"]+" of [^:]+: `)

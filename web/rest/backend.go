@@ -126,6 +126,8 @@ type Facts struct {
 	BackupTook  time.Duration  // how long the newest backup took
 	Unknown     *int64         // unknown objects on the checkpoint storage; nil: not checked yet
 	Checkpoints []CheckpointFacts
+	Rates       map[string]master.JobRate    // by running job
+	Alerts      []state.Alert                // that are firing
 	Tables      map[string]state.TableCounts // by job that has not ended
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"seikan/db/state"
+	"seikan/engine/plugin"
 )
 
 // factCollector collects the figures that administrators set alerts on.
@@ -38,6 +39,19 @@ func (k *factCollector) Collect(out chan<- prometheus.Metric) {
 	}
 	if f.Unknown != nil {
 		e.gauge("seikan_storage_unknown_objects", "Unknown objects on the checkpoint storage", float64(*f.Unknown))
+	}
+	for job, r := range f.Rates {
+		if r.LagMS >= 0 {
+			e.gauge("seikan_job_lag_seconds", "Age of the oldest change that is not in the target; 0 if there is none", float64(r.LagMS)/1000, "job", job)
+		}
+		e.gauge("seikan_job_stalled_seconds", "Time since a stalled job last wrote a row; 0 if it is not stalled", float64(r.StalledMS)/1000, "job", job)
+		if r.Log != (plugin.RetainedLog{}) {
+			e.gauge("seikan_job_retained_log_bytes", "Log that the source keeps for the job; 0 if unknown", float64(r.Log.Bytes), "job", job)
+			e.gauge("seikan_job_retained_log_ratio", "Share of the source's limit for its log that the job has used up", r.Log.Used(r.LagMS), "job", job)
+		}
+	}
+	for _, a := range f.Alerts {
+		e.gauge("seikan_alert_firing", "1 for each alert that is firing", 1, "rule", a.Rule, "kind", a.Kind, "subject", a.Subject)
 	}
 	for job, counts := range f.Tables {
 		for _, s := range state.TableStates {

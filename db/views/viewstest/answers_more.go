@@ -1,6 +1,8 @@
 package viewstest
 
 import (
+	"time"
+
 	"seikan/db/views"
 )
 
@@ -14,7 +16,7 @@ func (h *History) growth() Answer {
 	for _, c := range h.checkpoints {
 		s := jobs[job[c.JobID]]
 		switch {
-		case c.Kind != "CHECKPOINT" || c.Status != "COMPLETED" || c.TriggerMS < h.since(7):
+		case c.Kind != "CHECKPOINT" || c.Status != "COMPLETED" || c.TriggerMS < time.UnixMilli(h.since(7)).Truncate(day).UnixMilli():
 			continue
 		case c.TriggerMS < h.since(1):
 			s.before, s.beforeN = s.before+float64(c.Bytes), s.beforeN+1

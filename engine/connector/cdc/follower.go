@@ -16,6 +16,8 @@ import (
 
 // follower reads a section of the log. A goroutine reads the log, so that its connection is never idle for long.
 type follower struct {
+	behind bool // the last rows that poll returned were older than caughtUp
+
 	r     *reader
 	split plugin.Split
 	sec   *section
@@ -118,8 +120,15 @@ func (f *follower) regroupAtEnd(ctx context.Context) error {
 	return err
 }
 
+// caughtUp is the age up to which changes count as current. MySQL logs whole seconds.
+const caughtUp = 2 * time.Second
+
 func (f *follower) poll(ctx context.Context) (record.Event, error) {
 	if len(f.events) == 0 {
+		if !f.behind {
+			defer clock.Idle(ctx)()
+		} // otherwise the wait is for decoding
+		f.behind = false
 		timer := time.NewTimer(maxWait)
 		defer timer.Stop()
 		select {
@@ -148,6 +157,9 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 	}
 	e := f.events[0]
 	f.events = f.events[1:]
+	if b := e.Batch; b != nil && b.Events != nil {
+		f.behind = time.Since(b.Events.Max) > caughtUp
+	}
 	if b := e.Batch; b != nil && b.Schema != nil && len(f.sec.States) > 0 {
 		b.Pass = f.sec.States[b.Schema.Table()].tag()
 	}

@@ -121,6 +121,14 @@ func (s *source) Release(ctx context.Context, saved bool) error {
 // Retained implements plugin.Releaser.
 func (s *source) Retained() string { return s.retained }
 
+// RetainedLog implements plugin.LogRetainer.
+func (s *source) RetainedLog() plugin.RetainedLog {
+	if db, ok := s.db.(plugin.LogRetainer); ok {
+		return db.RetainedLog()
+	}
+	return plugin.RetainedLog{}
+}
+
 // reader reads splits of the snapshot, and sections of the log.
 type reader struct {
 	s        *source

@@ -21,7 +21,7 @@ const (
 // SinkFactory returns the factory for the sink of a connector.
 func SinkFactory(c Connector) *plugin.SinkFactory {
 	lists := [][]option.Option{{
-		{Key: "path", Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "Directory for the files. It may contain placeholders such as `${table_name}`.", Example: "/data/out/${table_name}"},
+		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "Directory for the files. It may contain placeholders such as `${table_name}`.", Example: "/data/out/${table_name}"},
 		{Key: "tmp_path", Group: option.Writing, Type: option.String, Path: true, Default: defaultTemp, Doc: "Directory for files that are not committed yet. If files cannot be renamed from there to `path`, because it is on another file system, a hidden directory next to `path` is used and a warning is logged."},
 		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(), Default: "csv", Doc: "Format of the files."},
 	}, c.Options, {

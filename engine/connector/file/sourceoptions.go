@@ -11,7 +11,7 @@ import (
 // tableOptions returns the options for one table of a source, including those of the formats.
 func tableOptions(c *Connector) []option.Option {
 	lists := [][]option.Option{{
-		{Key: "path", Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "File or directory to read. Directories are read recursively. Empty files and names that start with `.`, `_` or `~$` are skipped.", Example: "/data/orders"},
+		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "File or directory to read. Directories are read recursively. Empty files and names that start with `.`, `_` or `~$` are skipped.", Example: "/data/orders"},
 		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(), Doc: "Format of the files."},
 	}, c.Options, {
 		{Key: "schema", Group: option.Format, Main: true, Type: option.Schema, Doc: "Columns of the rows. Required for csv, json, excel and xml. By default, text files have one column, `content`. orc, parquet and binary files have their own schema."},
@@ -40,7 +40,7 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 			"so that readers can share a single large file. Each compressed file, archive, excel, xml or binary file is read by one reader. " +
 			"If there are no files to read, the job finishes with a warning.",
 		Options: append(slices.Clone(options), option.Option{
-			Key: "tables_configs", Aliases: []string{"table_list"}, AnyName: true, Group: option.Connection, Type: option.Objects, Fields: options, Rules: append([]option.Rule{option.Required(must...)}, c.Rules...),
+			Key: "tables_configs", PerJob: true, Aliases: []string{"table_list"}, AnyName: true, Group: option.Connection, Type: option.Objects, Fields: options, Rules: append([]option.Rule{option.Required(must...)}, c.Rules...),
 			Doc: "Several tables in one source: a list of blocks, each with the options for one table.",
 		}),
 		Rules:   append([]option.Rule{option.OneOf("path", "tables_configs"), option.Together(must...)}, c.Rules...),

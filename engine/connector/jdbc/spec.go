@@ -21,7 +21,7 @@ var connectionOptions = []option.Option{
 	{Key: "user", Group: option.Connection, Main: true, Aliases: []string{"username"}, AnyName: true, KeyWins: true, Doc: "User name."},
 	{Key: "password", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password."},
 	{Key: "properties", Group: option.Connection, Type: option.Map, Secrets: []string{"password"}, Doc: "Driver properties, as in the URL. SQLite: pragmas such as cache_size or foreign_keys."},
-	{Key: "connection_check_timeout_sec", Group: option.Connection, Type: option.Int, Default: int64(30), Min: 1, Max: 86400, Doc: "Seconds to wait for a connection. SQLite: for a lock, by default 60."},
+	{Key: "connection_check_timeout_sec", PerJob: true, Group: option.Connection, Type: option.Int, Default: int64(30), Min: 1, Max: 86400, Doc: "Seconds to wait for a connection. SQLite: for a lock, by default 60."},
 	{Key: "compatible_mode", Group: option.Connection, Aliases: []string{"dialect"}, AnyName: true, Doc: "Name of the database if `url` is that of another one: a URL of MySQL also leads to TiDB, OceanBase, Doris and StarRocks, and one of PostgreSQL to CockroachDB, Greenplum, openGauss, Kingbase and Redshift.", Example: "StarRocks"},
 	{Key: "use_kerberos", Group: option.Connection, Type: option.Bool, Default: false, Doc: "Hive only.", NoEffect: "Hive is not supported."},
 	{Key: "kerberos_principal", Group: option.Connection, Doc: "Hive only.", NoEffect: "Hive is not supported."},

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/clock"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -179,7 +180,10 @@ func (r *reader) fetch(ctx context.Context) error {
 	wait, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	r.size.adapt(r.client)
-	for _, f := range r.client.PollFetches(wait) {
+	done := clock.Idle(ctx)
+	fetches := r.client.PollFetches(wait)
+	done()
+	for _, f := range fetches {
 		for _, t := range f.Topics {
 			if t.TopicID != (kadm.TopicID{}) {
 				if err := r.sameTopic(t.Topic, kadm.TopicID(t.TopicID).String()); err != nil {

@@ -18,12 +18,14 @@ import (
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 // database implements cdc.Database for MySQL and MariaDB.
 type database struct {
 	conn       *jdbc.Connection
+	lifetimeMS atomic.Int64  // kept, for other goroutines
 	log        *slog.Logger  // may be nil
 	timeout    time.Duration // to connect
 	heartbeat  time.Duration // for tests; 0 means the usual one
@@ -58,6 +60,7 @@ func (db *database) ask(ctx context.Context) error {
 		for _, r := range rows {
 			db.variables[r[0]] = r[1]
 		}
+		db.lifetimeMS.Store(db.kept().Milliseconds())
 		db.mariadb = strings.Contains(db.variables["version"], "MariaDB")
 		const collations = "SHOW COLLATION"
 		if rows, err = query(ctx, conn, collations); err != nil {
@@ -99,6 +102,11 @@ func (db *database) kept() time.Duration {
 	seconds, _ := strconv.ParseFloat(db.variables["binlog_expire_logs_seconds"], 64)
 	days, _ := strconv.ParseFloat(db.variables["expire_logs_days"], 64)
 	return time.Duration(cmp.Or(seconds, days*24*60*60)) * time.Second
+}
+
+// RetainedLog implements plugin.LogRetainer.
+func (db *database) RetainedLog() plugin.RetainedLog {
+	return plugin.RetainedLog{LifetimeMS: db.lifetimeMS.Load()}
 }
 
 // atLeast reports whether the server has this version or a newer one.

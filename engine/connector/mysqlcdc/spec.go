@@ -24,8 +24,9 @@ const (
 
 func spec() *option.Spec {
 	s := &option.Spec{
-		Name:    "MySQL-CDC",
-		Summary: "Copies tables of MySQL and MariaDB, and follows their changes.",
+		Name:         "MySQL-CDC",
+		ConnectionOf: "Jdbc",
+		Summary:      "Copies tables of MySQL and MariaDB, and follows their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the binary log of the server, and each change arrives once. " +
 			"With MySQL, that needs GTIDs (`gtid_mode = ON`); without them, changes may arrive again, which targets with a key do not notice.\n\n" +
 			"The server must be MySQL 5.6 or newer, or MariaDB, with `binlog_format = ROW` and `binlog_row_image = FULL`. `binlog_row_metadata = FULL` is recommended: the log then has the names of the columns. " +
@@ -53,7 +54,7 @@ func spec() *option.Spec {
 		{Key: "stop.specific-offset.pos", Group: option.Reading, OnlyWith: "stop.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file."},
 		{Key: "database-pattern", Group: option.Table, Doc: "Regular expression for the databases in which `table-pattern` looks for tables."},
 		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether TINYINT(1) is a BOOLEAN. If false, it is a TINYINT."},
-		{Key: "server-id", Group: option.Connection, Doc: "ID of the job among the replicas of the server, or a range of IDs. No other replica and no other job may have it. Default: a random one.", Example: "5400-5408"},
+		{Key: "server-id", PerJob: true, Group: option.Connection, Doc: "ID of the job among the replicas of the server, or a range of IDs. No other replica and no other job may have it. Default: a random one.", Example: "5400-5408"},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone for TIMESTAMP columns, which then become a TIMESTAMP. Without it, they are a TIMESTAMP_TZ.", Example: "Asia/Shanghai"},
 		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{
 			{Key: "include.schema.changes", Type: option.Bool, Default: false, Doc: "The same as `schema-changes.enabled`."},

@@ -16,9 +16,10 @@ import (
 // database is the PostgreSQL of a job, with the slot that keeps its log.
 type database struct {
 	conn        *jdbc.Connection
-	job         string // its ID; empty while a file is only checked
-	identity    string // what the same jobs have in common, see claim; empty while a file is only checked
-	resumes     bool   // it has a checkpoint
+	retainedLog atomic.Value // plugin.RetainedLog
+	job         string       // its ID; empty while a file is only checked
+	identity    string       // what the same jobs have in common, see claim; empty while a file is only checked
+	resumes     bool         // it has a checkpoint
 	user        string
 	mirror      bool // the job must see every row and every change
 	slot        string

@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"seikan/engine/clock"
+	"seikan/engine/plugin"
 )
 
 const (
-	guardEvery = time.Minute
+	guardEvery = 15 * time.Second
 	muchLog    = 10 << 30 // bytes that a slot may keep on the server without a warning
 )
 
@@ -39,13 +40,21 @@ func (db *database) danger(ctx context.Context) (kind, text string, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		return db.conn.Failed(conn.QueryRowContext(ctx, ask, db.slot).Scan(&kept, &left, &limit), ask)
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", "", err
+	}
+	db.retainedLog.Store(plugin.RetainedLog{Bytes: kept, LimitBytes: max(limit, 0)})
+	switch {
 	case limit >= 0 && left < limit/4:
 		return "limit", fmt.Sprintf("the server will delete changes that the job has not read when it has written %d MiB more: the job is too slow, or a transaction is open for long; raise max_slot_wal_keep_size", max(left, 0)>>20), nil
 	case kept > muchLog:
 		return "size", fmt.Sprintf("the server keeps %d GiB of its log for the job, which is too slow, or for a transaction that is open for long; watch the disk of the server", kept>>30), nil
 	}
 	return "", "", nil
+}
+
+// RetainedLog implements plugin.LogRetainer.
+func (db *database) RetainedLog() plugin.RetainedLog {
+	measured, _ := db.retainedLog.Load().(plugin.RetainedLog)
+	return measured
 }

@@ -24,8 +24,9 @@ const disabled = "disabled"
 
 func spec() *option.Spec {
 	s := &option.Spec{
-		Name:    "Postgres-CDC",
-		Summary: "Copies tables of PostgreSQL, and follows their changes.",
+		Name:         "Postgres-CDC",
+		ConnectionOf: "Jdbc",
+		Summary:      "Copies tables of PostgreSQL, and follows their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the log of the server, and each change arrives once.\n\n" +
 			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +

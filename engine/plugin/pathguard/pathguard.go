@@ -3,21 +3,29 @@
 package pathguard
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// Paths are directories and files of the node that no job may reach. nil protects nothing.
-type Paths []string
+// Paths say which local files jobs may reach. nil allows all.
+type Paths []rule
+
+// rule names a directory or file that is protected or, with allowed, one of those to which jobs are limited.
+type rule struct {
+	path    string
+	allowed bool
+}
 
 // Error is a path that was refused. A retry cannot change that.
 type Error struct {
 	fs.PathError
-	Protected string // the directory or file that jobs must not reach
+	Protected string // the directory or file that jobs must not reach; empty if the path is outside the allowed ones
 }
 
 // Unwrap returns the error as the file system would give it.
@@ -25,14 +33,18 @@ func (e *Error) Unwrap() error { return &e.PathError }
 
 // Of returns the given paths with links resolved, and /proc: it shows the environment of processes,
 // which may hold secrets.
-func Of(paths ...string) Paths {
-	out := Paths{"/proc"}
+func Of(paths ...string) Paths { return Paths{{path: "/proc"}}.with(paths, false) }
+
+// Within also limits jobs to some directories, if there are any. Protected paths inside them stay protected.
+func (p Paths) Within(dirs ...string) Paths { return slices.Clone(p).with(dirs, true) }
+
+func (p Paths) with(paths []string, allowed bool) Paths {
 	for _, path := range paths {
 		if abs, err := filepath.Abs(path); path != "" && err == nil {
-			out = append(out, resolve(abs))
+			p = append(p, rule{resolve(abs), allowed})
 		}
 	}
-	return out
+	return p
 }
 
 // File refuses an open file that is protected or lies in a protected directory, whatever links led to it.
@@ -57,19 +69,30 @@ func (p Paths) path(op, path string, above bool) error {
 	if len(p) == 0 {
 		return nil
 	}
-	abs, err := filepath.Abs(path)
-	if err != nil {
-		return err
+	if !filepath.IsAbs(path) {
+		dir, err := os.Getwd()
+		if err != nil {
+			return err
+		}
+		path = dir + "/" + path
 	}
-	return p.refuse(op, resolve(abs), above)
+	// Callers may or may not clean the path, and .. after a link leads to another place in each case.
+	return cmp.Or(p.refuse(op, resolve(filepath.Clean(path)), above), p.refuse(op, resolve(path), above))
 }
 
 func (p Paths) refuse(op, path string, above bool) error {
-	for _, dir := range p {
-		if within(path, dir) || above && within(dir, path) {
+	var allowed []string
+	for _, r := range p {
+		if dir := r.path; r.allowed {
+			allowed = append(allowed, dir)
+		} else if within(path, dir) || above && within(dir, path) {
 			return &Error{Protected: dir, PathError: fs.PathError{Op: op, Path: path, Err: fmt.Errorf(
 				"%s holds configuration, keys or state of this node, which jobs must not reach; keep data elsewhere: %w", dir, fs.ErrPermission)}}
 		}
+	}
+	if len(allowed) > 0 && !slices.ContainsFunc(allowed, func(dir string) bool { return within(path, dir) }) {
+		return &Error{PathError: fs.PathError{Op: op, Path: path, Err: fmt.Errorf(
+			"jobs may only use files in %s; an admin can add folders to seatunnel.seikan.allowed-folders: %w", strings.Join(allowed, ", "), fs.ErrPermission)}}
 	}
 	return nil
 }
@@ -84,8 +107,16 @@ func resolve(path string) string {
 	if err == nil {
 		return real
 	}
-	if parent := filepath.Dir(path); parent != path && errors.Is(err, fs.ErrNotExist) {
-		return filepath.Join(resolve(parent), filepath.Base(path))
+	parent, name := filepath.Split(strings.TrimRight(path, "/"))
+	if parent == "" || !errors.Is(err, fs.ErrNotExist) {
+		return path
 	}
-	return path
+	parent = resolve(parent)
+	if target, err := os.Readlink(path); err == nil { // creating a file through a dangling link creates its target
+		if !filepath.IsAbs(target) {
+			target = parent + "/" + target
+		}
+		return resolve(target)
+	}
+	return filepath.Join(parent, name)
 }

@@ -32,8 +32,8 @@ func main() {
 // write returns the document. It reads comments in the source code, so the working directory must be the repository.
 func write() ([]byte, error) {
 	d := document{schemas: object{}, seen: map[reflect.Type]bool{}}
-	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration}
-	for _, folder := range []string{"./web/api", "./web/auth"} {
+	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
+	for _, folder := range []string{"./web/api", "./web/auth", "./engine/saved", "./engine/connection", "./engine/alert", "./db/state"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)
 		}
@@ -109,6 +109,11 @@ func (d *document) schema(v any) (object, error) {
 	return out, nil
 }
 
+// nameOf names a schema. The types of the services get the name of their package in front.
+func nameOf(t reflect.Type) string {
+	return map[string]string{"seikan/engine/saved": "Saved", "seikan/engine/connection": "Connection", "seikan/engine/alert": "Alert"}[t.PkgPath()] + t.Name()
+}
+
 // enumeration lists the values of types that are one of several words; nil for other types.
 func enumeration(t reflect.Type) *jsonschema.Schema {
 	var values []any
@@ -140,7 +145,7 @@ func (d *document) nullable(t reflect.Type) {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
 		t = t.Elem()
 	}
-	schema, ok := d.schemas[t.Name()].(object)
+	schema, ok := d.schemas[nameOf(t)].(object)
 	if t.Kind() != reflect.Struct || !ok || d.seen[t] {
 		return
 	}
@@ -171,6 +176,9 @@ func orNull(t reflect.Type, schema object) object {
 			schema["items"] = orNull(t.Elem(), of)
 		}
 	case reflect.Map:
+		if t.Elem().Kind() == reflect.Interface {
+			schema["additionalProperties"] = true
+		}
 		if of, ok := schema["additionalProperties"].(object); ok {
 			schema["additionalProperties"] = orNull(t.Elem(), of)
 		}

@@ -1,4 +1,3 @@
-// Package alert tells people that a scheduled job fails or works again: it posts to a URL or runs a command.
 package alert
 
 import (
@@ -7,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -18,8 +16,8 @@ import (
 	"seikan/engine/clock"
 )
 
-// Message says how a job has ended. As JSON, it is what a URL receives. Chat programs show its text.
-type Message struct {
+// HookMessage says how a job has ended. As JSON, it is what a URL receives. Chat programs show its text.
+type HookMessage struct {
 	Job    string    `json:"job"`
 	ID     string    `json:"id,omitempty"` // of the run; empty if it did not start
 	Status string    `json:"status"`
@@ -33,8 +31,8 @@ func IsURL(to string) bool {
 	return strings.HasPrefix(to, "http://") || strings.HasPrefix(to, "https://")
 }
 
-// Check returns an error if a target is neither a URL nor a command.
-func Check(to string) error {
+// CheckHook returns an error if a target is neither a URL nor a command.
+func CheckHook(to string) error {
 	if !IsURL(to) {
 		return nil
 	}
@@ -51,8 +49,8 @@ const (
 	commandTimeout = 5 * time.Minute
 )
 
-// Send sends a message to a URL, or passes it to a shell command: the text as its input, the rest in variables.
-func Send(ctx context.Context, to string, m Message) error {
+// SendHook sends a message to a URL, or passes it to a shell command: the text as its input, the rest in variables.
+func SendHook(ctx context.Context, to string, m HookMessage) error {
 	if !IsURL(to) {
 		return run(ctx, to, m)
 	}
@@ -61,8 +59,9 @@ func Send(ctx context.Context, to string, m Message) error {
 		return fmt.Errorf("encode the alert: %w", err)
 	}
 	for try := 1; ; try++ {
-		again := false
-		if again, err = post(ctx, to, body); err == nil || !again || try == tries {
+		_, err := post(ctx, http.DefaultClient, to, body, nil)
+		answer, refused := errors.AsType[statusError](err)
+		if err == nil || refused && answer.status < 500 && answer.status != http.StatusTooManyRequests || try == tries {
 			return err
 		}
 		if clock.Sleep(ctx, time.Duration(try)*time.Second) != nil {
@@ -71,33 +70,7 @@ func Send(ctx context.Context, to string, m Message) error {
 	}
 }
 
-// post returns whether it is worth to send the message again.
-func post(ctx context.Context, to string, body []byte) (again bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
-	if err != nil {
-		return false, errors.New("the URL of the alert is not valid") // the error would show it, and it may be a secret
-	}
-	r.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(r)
-	if err != nil {
-		var detail *url.Error
-		if errors.As(err, &detail) {
-			err = detail.Err
-		}
-		return true, fmt.Errorf("send the alert to %s: %w", r.URL.Host, err)
-	}
-	defer response.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(response.Body, 300)) // only for the error
-	if response.StatusCode/100 == 2 {
-		return false, nil
-	}
-	return response.StatusCode >= 500 || response.StatusCode == http.StatusTooManyRequests,
-		fmt.Errorf("send the alert to %s: %s %s", r.URL.Host, response.Status, bytes.TrimSpace(text))
-}
-
-func run(ctx context.Context, command string, m Message) error {
+func run(ctx context.Context, command string, m HookMessage) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, "/bin/sh", "-c", command)

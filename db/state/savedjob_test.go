@@ -12,32 +12,32 @@ import (
 func TestSchedules(t *testing.T) {
 	t.Parallel()
 	j, ctx := newJobs(t), t.Context()
-	ok(t, j.SaveSchedule(ctx, Schedule{Name: "sales", Times: "0 2 * * *", Zone: "UTC", Job: "{}", Alert: "mail ana"}))
-	s := must[Schedule](t)(j.Schedule(ctx, "sales"))
+	ok(t, j.SaveSchedule(ctx, SavedJob{Name: "sales", Times: "0 2 * * *", Zone: "UTC", Job: "{}", Alert: "mail ana"}))
+	s := must[SavedJob](t)(j.SavedJob(ctx, "sales"))
 	if s.Done.IsZero() || s.Times != "0 2 * * *" || s.Paused {
 		t.Errorf("%+v", s)
 	}
 	planned := s.Done.Add(time.Hour)
-	begin := func(s *Schedule) error {
+	begin := func(s *SavedJob) error {
 		if !s.Done.Before(planned) {
 			return ErrConflict
 		}
 		s.Done, s.Started, s.JobID = planned, planned, "7"
 		return nil
 	}
-	must[Schedule](t)(j.ChangeSchedule(ctx, "sales", begin))
-	_, err := j.ChangeSchedule(ctx, "sales", begin)
+	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", begin))
+	_, err := j.ChangeSavedJob(ctx, "sales", begin)
 	want(t, err, ErrConflict)
-	must[Schedule](t)(j.ChangeSchedule(ctx, "sales", func(s *Schedule) error { s.Paused, s.Alerted = true, true; return nil }))
+	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", func(s *SavedJob) error { s.Paused, s.Alerted = true, true; return nil }))
 
-	ok(t, j.SaveSchedule(ctx, Schedule{Name: "sales", Times: "0 3 * * *", Job: "{}"})) // its past remains
-	all := must[[]Schedule](t)(j.Schedules(ctx))
+	ok(t, j.SaveSchedule(ctx, SavedJob{Name: "sales", Times: "0 3 * * *", Job: "{}"})) // its past remains
+	all := must[[]SavedJob](t)(j.SavedJobs(ctx))
 	if s := all[0]; len(all) != 1 || s.Times != "0 3 * * *" || s.Zone != "" || s.Paused || !s.Alerted || s.JobID != "7" || !s.Started.Equal(planned) {
 		t.Errorf("%+v", all)
 	}
-	ok(t, j.RemoveSchedule(ctx, "sales"))
-	want(t, j.RemoveSchedule(ctx, "sales"), ErrNotFound)
-	_, err = j.ChangeSchedule(ctx, "sales", func(*Schedule) error { return errors.New("it is gone") })
+	ok(t, j.RemoveSavedJob(ctx, "sales"))
+	want(t, j.RemoveSavedJob(ctx, "sales"), ErrNotFound)
+	_, err = j.ChangeSavedJob(ctx, "sales", func(*SavedJob) error { return errors.New("it is gone") })
 	want(t, err, ErrNotFound)
 }
 
@@ -47,6 +47,6 @@ func TestSchedulesWaitForTheUpgrade(t *testing.T) {
 	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:10]})
 	ok(t, err)
 	t.Cleanup(func() { ok(t, s.Close()) })
-	_, err = New(s, ticking(), counting("op-")).WithPause(noPause).Schedules(t.Context())
+	_, err = New(s, ticking(), counting("op-")).WithPause(noPause).SavedJobs(t.Context())
 	want(t, err, ErrUpgrading)
 }

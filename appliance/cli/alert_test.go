@@ -1,0 +1,55 @@
+package cli_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+)
+
+func TestAFailureIsReportedOnceAndResolved(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	var outage atomic.Bool
+	messages := make(chan string, 10)
+	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); outage.Load() {
+			http.Error(w, "cannot serve "+r.URL.Path, http.StatusServiceUnavailable)
+		} else {
+			messages <- string(body)
+		}
+	}))
+	defer hook.Close()
+	received := func(pattern string) {
+		t.Helper()
+		node.waitFor("a message", func() bool { return len(messages) > 0 })
+		if got := <-messages; !regexp.MustCompile(pattern).MatchString(got) {
+			t.Errorf("%s does not match %s", got, pattern)
+		}
+	}
+	h.output(0, "alert", "channel", "set", "team", "--kind", "webhook", "url="+hook.URL+"/MARKER-token", "secret=MARKER")
+	h.output(0, "alert", "channel", "test", "team")
+	received(`"status":"test"`)
+
+	outage.Store(true)
+	h.file("load.conf", fmt.Sprintf("env { job.name = load }\nsource { LocalFile { path = %q, file_format_type = text } }\nsink { Console {} }", h.dir+"/in.txt"))
+	h.output(0, "job", "save", "load.conf")
+	for run := range 2 {
+		h.output(0, "job", "run", "load")
+		h.ended(node, run+1)
+	}
+	h.says(anyCode, `load.*in\.txt`, "doctor")
+	node.waitFor("a failed delivery", func() bool { return strings.Contains(h.output(0, "alert", "channel", "list"), "503") })
+	outage.Store(false)
+	received(`Job load failed.*in\.txt.*/console/jobs/\d+`)
+
+	h.file("in.txt", "a")
+	h.output(0, "job", "run", "load")
+	received(`Resolved: Job load works again`)
+	node.waitFor("the alert in SQL", func() bool { return h.query("node/state/history.db", "SELECT count(resolved_ms) FROM alerts") == "1" })
+	h.searchFiles("node")
+}

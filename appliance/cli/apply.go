@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"gopkg.in/yaml.v3"
+
+	"seikan/appliance/api"
+	"seikan/engine/conf"
+	"seikan/engine/saved"
+)
+
+// manifestFile has the settings of the job files in a folder.
+const manifestFile = "seikan-jobs.yaml"
+
+// manifest is the content of manifestFile, by file name.
+type manifest map[string]manifestEntry
+
+type manifestEntry struct {
+	Name           string `yaml:"name,omitempty"`
+	saved.Settings `yaml:",inline"`
+}
+
+func readManifest(dir string) (out manifest, err error) {
+	path := filepath.Join(dir, manifestFile)
+	text, err := os.ReadFile(path)
+	if err == nil {
+		d := yaml.NewDecoder(bytes.NewReader(conf.Decode(text)))
+		d.KnownFields(true)
+		if err = d.Decode(&out); err == nil && d.Decode(new(any)) != io.EOF {
+			err = errors.New("expected one YAML document")
+		}
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, io.EOF) {
+		return nil, coded{exitConfig, fmt.Errorf("%s: %w", path, err)}
+	}
+	return out, nil
+}
+
+// jobFilesIn lists the job files in a folder and below it, except those whose path has a part that begins with a dot or an underscore.
+func jobFilesIn(dir string) (files []string, err error) {
+	if _, err := os.ReadDir(dir); err != nil {
+		return nil, err
+	}
+	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil || path == ".":
+		case strings.ContainsAny(d.Name()[:1], "._"):
+			if d.IsDir() {
+				return fs.SkipDir
+			}
+		case !d.IsDir() && slices.Contains([]string{".conf", ".config", ".hocon", ".json", ".sql"}, strings.ToLower(filepath.Ext(path))):
+			files = append(files, path)
+		}
+		return err
+	})
+	return files, err
+}
+
+func applyCommand(t *terminal) *cobra.Command {
+	var variables []string
+	var dryRun, prune bool
+	c := &cobra.Command{Use: "apply DIR", Short: "Save all job files of a folder in the cluster", Args: exactlyOne("a folder"),
+		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
+			"A secret that is masked or omitted keeps its stored value. Files and folders whose names begin with _ or . are not jobs.",
+		Example: "  seikan export jobs\n  seikan apply jobs --dry-run\n  seikan apply jobs --prune"}
+	p, output := placeFlags(c), outputFlag(c)
+	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the files (repeatable)")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change")
+	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		requests, err := t.readFolder(args[0], variables)
+		if err != nil {
+			return err
+		}
+		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
+		if err != nil {
+			return err
+		}
+		results, err := applyAll(c.Context(), client, requests, prune, true)
+		if err != nil {
+			return withCode(fmt.Errorf("%w\nnothing was saved", err))
+		}
+		if dryRun {
+			printNotes(t, "this is a dry run; nothing was saved")
+		} else {
+			results, err = applyAll(c.Context(), client, requests, prune, false)
+		}
+		return errors.Join(printChanges(t, results, *output), err)
+	}
+	return c
+}
+
+func (t *terminal) readFolder(dir string, variables []string) (requests []saved.Request, err error) {
+	files, unlisted := jobFilesIn(dir)
+	settings, err := readManifest(dir)
+	if err = cmp.Or(unlisted, err); err != nil {
+		return nil, err
+	}
+	if len(files) == 0 {
+		return nil, coded{exitConfig, fmt.Errorf("%s has no job files (.conf, .json or .sql)", dir)}
+	}
+	for file := range settings {
+		if !slices.Contains(files, file) {
+			return nil, coded{exitConfig, fmt.Errorf("%s names %s, which is not a job file in %s; correct or remove the entry", manifestFile, file, dir)}
+		}
+	}
+	fileOf := map[string]string{}
+	for _, file := range files {
+		r := saved.Request{Name: settings[file].Name, Settings: settings[file].Settings, KeepSecrets: true}
+		if invalid := t.readInto(&r, filepath.Join(dir, file), variables); invalid != nil {
+			err = invalid
+			continue
+		}
+		if other, twice := fileOf[r.Name]; twice {
+			return nil, coded{exitConfig, fmt.Errorf("%s and %s are both job %s; give one another job.name", other, file, r.Name)}
+		}
+		fileOf[r.Name], requests = file, append(requests, r)
+	}
+	return requests, err
+}
+
+// applyAll returns what was done until the first error.
+func applyAll(ctx context.Context, client *api.Client, requests []saved.Request, prune, dryRun bool) (results []saved.Result, err error) {
+	kept := map[string]bool{}
+	for _, r := range requests {
+		var result saved.Result
+		r.DryRun = dryRun
+		if err := client.Ask(ctx, "saved.save", r, &result); err != nil {
+			return results, fmt.Errorf("job %s: %w", r.Name, err)
+		}
+		results, kept[result.Name] = append(results, result), true
+	}
+	var all []saved.Job
+	if prune {
+		err = client.Ask(ctx, "saved.list", api.Empty{}, &all)
+	}
+	for _, j := range all {
+		if kept[j.Name] {
+			continue
+		}
+		if !dryRun {
+			if err := client.Ask(ctx, "saved.remove", j.Name, nil); err != nil {
+				return results, err
+			}
+		}
+		j.NextMS = 0
+		results = append(results, saved.Result{Job: j, Change: "removed"})
+	}
+	return results, err
+}

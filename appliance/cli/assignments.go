@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+)
+
+// readAssignments reads arguments of the form KEY=VALUE. The value - stands for a line of the standard input, which keeps a secret
+// out of the shell's history. An empty value becomes nil.
+func (t *terminal) readAssignments(ctx context.Context, args []string) (map[string]any, error) {
+	out, lines := map[string]any{}, bufio.NewReader(t.in)
+	for i, arg := range args {
+		key, value, ok := strings.Cut(arg, "=")
+		if !ok || strings.ContainsAny(key, ":/") {
+			return nil, coded{exitUsage, fmt.Errorf("setting %d: expected KEY=VALUE", i+1)}
+		} // it may be a secret
+		if value == "-" {
+			if f, ok := t.in.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+				fmt.Fprintf(t.err, "%s: ", key)
+				value, _ = readHidden(ctx, int(f.Fd())) // empty after an error
+				fmt.Fprintln(t.err)
+			} else {
+				value, _ = lines.ReadString('\n')
+			}
+			if value = strings.TrimRight(value, "\r\n"); value == "" {
+				return nil, coded{exitUsage, fmt.Errorf("no value for %s on the standard input", key)}
+			}
+		}
+		if out[key] = value; value == "" {
+			out[key] = nil
+		}
+	}
+	return out, nil
+}

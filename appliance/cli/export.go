@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"gopkg.in/yaml.v3"
+
+	"seikan/appliance/api"
+	"seikan/engine/job"
+	"seikan/engine/saved"
+)
+
+func exportCommand(t *terminal) *cobra.Command {
+	c := &cobra.Command{Use: "export DIR", Short: "Write the cluster's saved jobs to a folder, without secrets", Args: exactlyOne("a folder"),
+		Long: "Export writes a file for each saved job and their triggers to " + manifestFile + ", for seikan apply.\n" +
+			"It overwrites only the files of an earlier export, and deletes none.",
+		Example: "  seikan export jobs && git add jobs"}
+	p, output := placeFlags(c), outputFlag(c)
+	c.RunE = func(c *cobra.Command, args []string) error {
+		var all []saved.Job
+		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
+		if err == nil {
+			err = client.Ask(c.Context(), "saved.list", api.Empty{}, &all)
+		}
+		details := make([]saved.Details, len(all))
+		for i := 0; i < len(all) && err == nil; i++ {
+			err = client.Ask(c.Context(), "saved.show", saved.Ref{Name: all[i].Name}, &details[i])
+		}
+		if err == nil {
+			err = writeFolder(t, args[0], details)
+		}
+		if err != nil {
+			return err
+		}
+		return printResult(t, *output, fmt.Sprintf("%s written to %s", counted(len(all), "job"), args[0]))
+	}
+	return c
+}
+
+var unsafeInFileName = regexp.MustCompile(`[^\pL\pN_-]+`)
+
+func writeFolder(t *terminal, dir string, jobs []saved.Details) error {
+	before, err := readManifest(dir)
+	if err != nil {
+		return err
+	}
+	after, texts := manifest{}, map[string][]byte{}
+	taken, fileOf := map[string]bool{}, map[string]string{} // taken is in lower case, as some file systems compare names
+	for file, entry := range before {
+		if after[file] = entry; entry.Name != "" {
+			taken[strings.ToLower(file)], fileOf[entry.Name] = true, file
+		}
+	}
+	for _, j := range jobs {
+		file := fileOf[j.Name]
+		if !filepath.IsLocal(file) || job.FormatOf(file) != j.Format {
+			base := fmt.Sprintf("%.60s", cmp.Or(strings.Trim(unsafeInFileName.ReplaceAllString(j.Name, "-"), "-_"), "job"))
+			extension := "." + strings.Replace(j.Format, "hocon", "conf", 1)
+			file = base + extension
+			for n := 2; taken[strings.ToLower(file)]; n++ {
+				file = fmt.Sprintf("%s-%d%s", base, n, extension)
+			}
+			if _, err := os.Lstat(filepath.Join(dir, file)); err == nil {
+				return fmt.Errorf("%s exists and is not from an earlier export; export to an empty folder", filepath.Join(dir, file))
+			}
+		}
+		taken[strings.ToLower(file)], after[file], texts[file] = true, manifestEntry{j.Name, j.Settings}, []byte(j.Text)
+	}
+	for _, file := range slices.Sorted(maps.Keys(before)) {
+		if texts[file] == nil {
+			printNotes(t, file+" is not the file of a saved job; apply would save it")
+		}
+	}
+	if texts[manifestFile], err = yaml.Marshal(after); err != nil {
+		return err
+	}
+	for file, text := range texts {
+		path := filepath.Join(dir, file)
+		if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, text, 0o666)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,140 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"seikan/db/state"
+	"seikan/engine/conf"
+	"seikan/engine/job"
+	"seikan/engine/plan"
+	"seikan/engine/saved"
+	"seikan/engine/submit"
+)
+
+func afterFailureFlag(c *cobra.Command) *string {
+	setting := &choice{choices: []string{state.ResumeAfterFailure, state.RestartAfterFailure}}
+	c.Flags().Var(setting, "after-failure", "what the next start does after a failed run, `HOW`: resume it (default without a cluster) or restart (default on a cluster)")
+	return &setting.value
+}
+
+func saveCommand(t *terminal, p *place, output *string) *cobra.Command {
+	var r saved.Request
+	var variables []string
+	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
+		Long: "Save stores a job file as the next version of the job with its name. Settings that are not given stay as they are.\n" +
+			"A streaming job that is running or continuous stops with a savepoint and resumes with the new version.\nWithout FILE, it changes the settings of the job that -n names.",
+		Example: "  seikan job save sales.conf --schedule \"0 2 * * *\" --timezone Europe/Berlin\n  seikan job save orders.conf --trigger continuous\n  seikan job save -n sales --restore-version 3"}
+	f, afterFailure := c.Flags(), afterFailureFlag(c)
+	f.StringVarP(&r.Name, "name", "n", "", "job name; overrides env.job.name")
+	f.StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
+	f.StringVar(&r.Trigger, "trigger", "", "manual (default of a new job), schedule or continuous")
+	f.StringVar(&r.Schedule, "schedule", "", "start at these `TIMES`, as in crontab(5)")
+	f.StringVar(&r.Timezone, "timezone", "", "time zone of the schedule (default: UTC)")
+	f.StringVar(&r.Apply, "apply", "", "`HOW` a streaming job gets the file: resume (default), start_over (without its position) or later")
+	f.Int64Var(&r.RestoreVersion, "restore-version", 0, "save version `N` again instead of a file")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		switch r.AfterFailure = *afterFailure; {
+		case len(args) == 0 && r.Name == "", len(args) == 1 && r.RestoreVersion != 0:
+			return coded{exitUsage, errors.New("save expects a job file, or -n with the name of a saved job")}
+		case len(args) == 1:
+			if err := t.readInto(&r, args[0], variables); err != nil {
+				return err
+			}
+		}
+		var result saved.Result
+		if err := ask(c.Context(), t, *p, "saved.save", r, &result); err != nil {
+			return withCode(err)
+		}
+		return printChanges(t, []saved.Result{result}, *output)
+	}
+	return c
+}
+
+// loadToSave checks a job file with the date of a start, and returns it with references to that date. Its error has been printed.
+func (t *terminal) loadToSave(path string, variables []string, start time.Time) (*job.File, error) {
+	file, err := t.loadFile(path, append(startVariables(start), variables...), false)
+	if err == nil {
+		err = plan.Check(file)
+	}
+	if err == nil {
+		given, _ := job.ParseVariables(variables) // they are valid
+		opts := job.Local(saved.WithStart(given, time.Time{}))
+		opts.Specs = submit.Specs
+		file, err = job.Load(path, opts)
+	}
+	if err != nil {
+		t.show(err, submit.Excerpts(file))
+		return nil, coded{code: exitConfig}
+	}
+	return file, nil
+}
+
+// readInto puts a job file into a request. A job without a name gets that of its file.
+func (t *terminal) readInto(r *saved.Request, path string, variables []string) error {
+	file, err := t.loadToSave(path, variables, time.Now())
+	if err != nil {
+		return err
+	}
+	j, err := submit.FromFile(submit.Request{Name: r.Name}, file)
+	if err != nil {
+		return err
+	}
+	r.Name = cmp.Or(j.Identity().Name, strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
+	r.Text, r.Format, r.Resolved = string(file.Text), job.FormatOf(path), string(conf.JSON(file.Plain()))
+	return nil
+}
+
+func triggerText(j saved.Job) string {
+	text := cmp.Or(strings.TrimSpace(j.Schedule+" "+j.Timezone), j.Trigger)
+	if j.Paused {
+		text += " (paused)"
+	}
+	return text
+}
+
+// printChanges fails if a job was saved but could not be started.
+func printChanges(t *terminal, results []saved.Result, output string) error {
+	err := printTable(t, output, results, "JOB\tCHANGE\tTRIGGER\tNEXT START", func(r saved.Result) []any {
+		next := timeText(r.NextMS)
+		if r.Starts && r.Problem == "" {
+			next = "now"
+		}
+		return []any{r.Name, r.Change, triggerText(r.Job), next}
+	})
+	for _, r := range results {
+		if r.Starts && r.Problem != "" {
+			err = errors.Join(err, fmt.Errorf("job %s is not started: %s", r.Name, r.Problem))
+		}
+	}
+	return err
+}
+
+func versionsCommand(t *terminal, p *place, output *string) *cobra.Command {
+	var show, diff int64
+	c := namedCommand("versions", "List, print or compare the versions of a saved job", func(ctx context.Context, name string) error {
+		var d, old saved.Details
+		err := ask(ctx, t, *p, "saved.show", saved.Ref{Name: name, Version: show}, &d)
+		if err == nil && diff != 0 {
+			err = ask(ctx, t, *p, "saved.show", saved.Ref{Name: name, Version: diff}, &old)
+			d.Text = cmp.Or(strings.Join(diffLines(strings.Split(old.Text, "\n"), strings.Split(d.Text, "\n")), "\n"), "no difference, except perhaps in secrets")
+		}
+		switch {
+		case err != nil:
+			return err
+		case show != 0 || diff != 0:
+			return printResult(t, *output, strings.TrimSuffix(d.Text, "\n"))
+		}
+		return printTable(t, *output, d.Versions, "VERSION\tSAVED\tBY", func(v state.JobVersion) []any { return []any{v.Version, timeText(v.SavedMS), v.SavedBy} })
+	})
+	c.Flags().Int64Var(&show, "show", 0, "print the file of version `N`, secrets masked")
+	c.Flags().Int64Var(&diff, "diff", 0, "print the changes since version `N`")
+	return c
+}

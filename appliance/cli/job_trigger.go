@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"seikan/appliance/api"
+	"seikan/db/state"
+	"seikan/engine/saved"
+)
+
+// triggerCommands list, start, pause and remove saved jobs. Without a cluster, these are the jobs of seikan schedule.
+func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
+	type action = func(ctx context.Context, name string) error
+	one := func(use, short string, local, cluster action) *cobra.Command {
+		return namedCommand(use, short, func(ctx context.Context, name string) error {
+			if s.cluster() {
+				return cluster(ctx, name)
+			}
+			if err := withSchedules(ctx, t, func(jobs *state.Jobs) (err error) { name, err = scheduledAs(ctx, jobs, name); return err }); err != nil {
+				return err
+			}
+			return local(ctx, name)
+		})
+	}
+	startOver := false
+	act := func(what string) action {
+		return func(ctx context.Context, name string) error {
+			if startOver {
+				what = saved.StartOver
+			}
+			return actOnSaved(ctx, t, *s.place, saved.Action{Name: name, Action: what}, *output)
+		}
+	}
+	pause := func(on bool) action {
+		return func(ctx context.Context, name string) error { return pauseSchedule(ctx, t, name, on, *output) }
+	}
+	run := one("run", "Run a saved job now; a streaming job resumes from its position", func(ctx context.Context, name string) error {
+		if startOver {
+			return coded{exitUsage, errors.New("--start-over needs a cluster; seikan run FILE starts a new run here")}
+		}
+		return startScheduled(ctx, t, name, false)
+	}, act(saved.Run))
+	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
+	return []*cobra.Command{run,
+		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(saved.Pause)),
+		one("resume", "Resume a saved job", pause(false), act(saved.Resume)),
+		one("remove", "Remove a saved job; its runs stay in the history", func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
+			tell(t, s.place, output, "saved.remove", "job %s is removed")),
+		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
+			var all []saved.Job
+			if s.cluster() {
+				err = ask(c.Context(), t, *s.place, "saved.list", api.Empty{}, &all)
+			} else {
+				err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) { all, err = saved.List(c.Context(), jobs, time.Now()); return err })
+			}
+			if err != nil {
+				return err
+			}
+			return printSaved(t, all, *output)
+		}}}
+}
+
+// tell returns a function that calls a method of the cluster with a name, and prints result with that name.
+func tell(t *terminal, p *place, output *string, method, result string) func(context.Context, string) error {
+	return func(ctx context.Context, name string) error {
+		if err := ask(ctx, t, *p, method, name, nil); err != nil {
+			return err
+		}
+		return printResult(t, *output, fmt.Sprintf(result, name))
+	}
+}
+
+func actOnSaved(ctx context.Context, t *terminal, p place, a saved.Action, output string) error {
+	var j saved.Job
+	if err := ask(ctx, t, p, "saved.act", a, &j); err != nil {
+		return err
+	}
+	if output == "json" {
+		return printJSON(t, j)
+	}
+	return printSaved(t, []saved.Job{j}, output)
+}
+
+func printSaved(t *terminal, all []saved.Job, output string) error {
+	return printTable(t, output, all, "JOB\tVERSION\tTRIGGER\tNEXT START\tLAST JOB ID\tSTATUS", func(j saved.Job) []any {
+		return []any{j.Name, j.Version, triggerText(j), timeText(j.NextMS), j.JobID, cmp.Or(j.Problem, j.Status)}
+	})
+}

@@ -1,0 +1,81 @@
+package cli_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// says runs a command, which must exit with code and print a match of pattern.
+func (h *hunt) says(code int, pattern string, args ...string) {
+	h.t.Helper()
+	if out := h.output(code, args...); !regexp.MustCompile(pattern).MatchString(out) {
+		h.t.Errorf("%v does not print %s:\n%s", args, pattern, out)
+	}
+}
+
+func TestJobsLiveInAFolder(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	const sales = `env { job.name = sales }
+source { FakeSource { row.num = %d, schema { fields { id = int } } } }
+sink { Jdbc { url = "jdbc:sqlite:%s", driver = "org.sqlite.JDBC", generate_sink_sql = true, table = t, %s } }`
+	h.file("sales.conf", fmt.Sprintf(sales, 1, "out.db", `password = "MARKER"`))
+	h.output(0, "job", "save", "sales.conf", "--schedule", "0 2 29 2 *")
+	h.output(0, "job", "save", "sales.conf", "-n", "../订单")
+	h.output(0, "export", "jobs")
+	h.searchFiles("jobs")
+	h.says(0, `unchanged.*\n.*unchanged`, "apply", "jobs")
+
+	h.file("jobs/sales.conf", fmt.Sprintf(sales, 3, "elsewhere.db", `password = "******"`))
+	h.says(3, "nothing was saved", "apply", "jobs")
+	h.file("jobs/sales.conf", fmt.Sprintf(sales, 3, "out.db", ""))
+	h.file("jobs/seikan-jobs.yaml", "sales.conf: {shedule: '@daily'}")
+	h.says(3, "shedule", "apply", "jobs")
+	h.file("jobs/seikan-jobs.yaml", "")
+	if err := os.Remove(filepath.Join(h.dir, "jobs/订单.conf")); err != nil {
+		t.Fatal(err)
+	}
+	h.says(0, `\bchanged.*\n.*removed`, "apply", "jobs", "--prune", "--dry-run")
+	h.says(0, `\bchanged`, "apply", "jobs")
+	h.says(0, `订单.*\n.*0 2 29 2`, "job", "saved")
+	h.says(0, `password`, "job", "versions", "sales", "--show", "2")
+	h.says(0, `unchanged.*\n.*removed`, "apply", "jobs", "--prune")
+
+	h.output(0, "job", "run", "sales")
+	h.ended(node, 1)
+	h.output(0, "job", "save", "-n", "sales", "--restore-version", "1")
+	h.output(0, "job", "run", "sales")
+	h.ended(node, 2)
+	h.expect("out.db", "SELECT count(*) FROM t", "4")
+	node.waitFor("the versions in SQL", func() bool { return h.query("node/state/history.db", "SELECT count(*) FROM job_versions") == "3" })
+	h.searchFiles("node")
+}
+
+func TestAnEditedStreamKeepsItsPosition(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	const stream = `env { job.name = clicks, job.mode = STREAMING, checkpoint.interval = 100, read_limit.rows_per_second = ${rate} }
+source { FakeSource { row.num = 2000, split.num = 1000, schema { fields { id = int } } } }
+sink { Jdbc { url = "jdbc:sqlite:out.db", driver = "org.sqlite.JDBC", generate_sink_sql = true, table = t } }`
+	h.file("clicks.conf", stream)
+	h.output(0, "job", "save", "clicks.conf", "--trigger", "continuous", "-i", "rate=10")
+	rows := func(n int) {
+		t.Helper()
+		node.waitFor("rows", func() bool { return h.query("out.db", fmt.Sprintf("SELECT count(*) >= %d FROM t", n)) == "1" })
+	}
+	rows(1)
+	h.file("other.conf", stream[:strings.Index(stream, "sink")]+"sink { Console {} }")
+	h.says(3, "cannot resume from its position", "job", "save", "other.conf", "-i", "rate=10")
+	h.output(0, "job", "save", "clicks.conf", "-i", "rate=100000")
+	rows(2000)
+	h.output(0, "job", "pause", "clicks")
+	h.ended(node, 2)
+	h.expect("out.db", "SELECT count(*) FROM t", "2000")
+	h.expect("node/state/history.db", "SELECT count(DISTINCT job_id) FROM job_runs", "1")
+	h.output(0, "job", "run", "clicks", "--start-over")
+	rows(4000)
+}

@@ -1,0 +1,83 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"time"
+
+	"seikan/db/state"
+	"seikan/db/views"
+	"seikan/engine/connection"
+	"seikan/engine/saved"
+)
+
+// listsEvery is how often the lists are read without a new event: skipped starts and deliveries record none.
+const listsEvery = 10 * time.Second
+
+// copiedLists is what the history has of saved jobs, connections and alerts.
+type copiedLists struct {
+	rows  map[views.List][][]any
+	event int64 // the newest one when they were read
+	read  time.Time
+}
+
+// copyLists copies those lists that have changed.
+func (c *Copy) copyLists(ctx context.Context) error {
+	now := c.Now()
+	if c.lists.event == c.event && now.Sub(c.lists.read) < listsEvery {
+		return nil
+	}
+	rows, err := readLists(ctx, c.Jobs, now)
+	if err != nil {
+		return fmt.Errorf("copy the history: %w", err)
+	}
+	changed := maps.Clone(rows)
+	maps.DeleteFunc(changed, func(l views.List, now [][]any) bool { return reflect.DeepEqual(now, c.lists.rows[l]) })
+	if len(changed) > 0 {
+		if err := c.To.Put(ctx, views.Batch{Lists: changed}); err != nil {
+			return err
+		}
+	}
+	c.lists = copiedLists{rows, c.event, now}
+	return nil
+}
+
+func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.List][][]any, error) {
+	all, jobsErr := saved.List(ctx, jobs, now)
+	versions, versionsErr := jobs.JobVersions(ctx, "")
+	connections, connectionsErr := connection.List(ctx, jobs)
+	channels, channelsErr := jobs.AlertChannels(ctx)
+	rules, rulesErr := jobs.AlertRules(ctx)
+	alerts, alertsErr := jobs.Alerts(ctx, state.KeptAlerts)
+	return map[views.List][][]any{
+		views.SavedJobs: rowsOf(all, func(j saved.Job) []any {
+			return []any{j.Name, j.Trigger, j.Schedule, j.Timezone, j.Paused, j.Version, j.SavedBy, j.SavedMS, j.NextMS, j.JobID, j.Skipped, j.Problem}
+		}),
+		views.JobVersions: rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),
+		views.Connections: rowsOf(connections, func(c connection.View) []any {
+			return []any{c.Name, c.Plugin, c.Address, jsonArray(c.UsedBy), c.SavedBy, c.SavedMS, c.TestedMS, c.Problem}
+		}),
+		views.AlertChannels: rowsOf(channels, func(c state.AlertChannel) []any { return []any{c.Name, c.Kind, c.SentMS, c.Problem} }),
+		views.AlertRules:    rowsOf(rules, func(r state.AlertRule) []any { return []any{r.Name, r.Kind, r.Job, r.Threshold, jsonArray(r.Channels)} }),
+		views.Alerts: rowsOf(alerts, func(a state.Alert) []any {
+			return []any{a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.FiredMS, a.ResolvedMS}
+		}),
+	}, errors.Join(jobsErr, versionsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
+}
+
+func rowsOf[T any](items []T, row func(T) []any) [][]any {
+	out := make([][]any, len(items))
+	for i, item := range items {
+		out[i] = row(item)
+	}
+	return out
+}
+
+func jsonArray(names []string) string {
+	text, _ := json.Marshal(append([]string{}, names...)) // strings cannot fail
+	return string(text)
+}

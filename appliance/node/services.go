@@ -1,0 +1,128 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/appliance/api"
+	"seikan/appliance/history"
+	"seikan/db/state"
+	"seikan/engine/alert"
+	"seikan/engine/clock"
+	"seikan/engine/connection"
+	"seikan/engine/job"
+	"seikan/engine/outage"
+	"seikan/engine/rpc"
+	"seikan/engine/saved"
+)
+
+// startServices gives the services what they need of the node, once its store is open.
+func (s *Server) startServices() {
+	sealer := func() (*job.Sealer, error) {
+		if loaded := s.keys.Sealer.Load(); loaded != nil {
+			return loaded, nil
+		}
+		return nil, s.keys.MissingError()
+	}
+	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded, Now: time.Now, Log: s.Log}
+	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded}
+	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
+}
+
+// serviceHandlers adds the methods for saved jobs, connections and alerts.
+func (s *Server) serviceHandlers(all map[string]adminHandler) {
+	jobs, connections, alerts := s.services.Saved, s.services.Connections, s.services.Alerts
+	maps.Copy(all, map[string]adminHandler{
+		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]saved.Job, error) {
+			return saved.List(ctx, s.jobs, time.Now())
+		}),
+		"saved.show":   to(jobs.Show),
+		"saved.save":   to(jobs.Save),
+		"saved.act":    to(jobs.Act),
+		"saved.remove": done(jobs.Remove),
+
+		"connection.list":   to(func(ctx context.Context, _ api.Empty) ([]connection.View, error) { return connection.List(ctx, s.jobs) }),
+		"connection.save":   to(connections.Save),
+		"connection.test":   to(connections.Test),
+		"connection.remove": done(connections.Remove),
+		"connection.probe": to(func(ctx context.Context, c state.Connection) (connection.Result, error) {
+			return connections.Probe(ctx, c, s.jobAPI.private), nil
+		}),
+
+		"alert.list":     to(func(ctx context.Context, _ api.Empty) (alert.Overview, error) { return alert.List(ctx, s.jobs) }),
+		"channel.save":   done(alerts.SaveChannel),
+		"channel.test":   done(alerts.TestChannel),
+		"channel.remove": done(alerts.RemoveChannel),
+		"rule.save":      done(alerts.SaveRule),
+		"rule.remove":    done(func(ctx context.Context, name string) error { return s.jobs.RemoveAlertRule(ctx, name) }),
+		"jobs.failing":   to(func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) { return s.jobs.Failing(ctx) }),
+	})
+}
+
+// done is to for a function without a result.
+func done[Q any](f func(context.Context, Q) error) adminHandler {
+	return to(func(ctx context.Context, q Q) (api.Empty, error) { return api.Empty{}, f(ctx, q) })
+}
+
+func (s *Server) upgraded(ctx context.Context) error {
+	nodes, err := s.clusterAPI.Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	return allCan(nodes, "use saved jobs, connections or alerts", func(i rpc.NodeInfo) bool { return i.SavedJobs })
+}
+
+func (s *Server) consoleURL() string {
+	if address := cmp.Or(s.Config.HTTP.PublicURL, s.http.address()); address != "" {
+		return address + "/console"
+	}
+	return ""
+}
+
+// probeEverywhere tests a connection from each node that is online. Masters count, too, because they plan jobs.
+func (s *Server) probeEverywhere(ctx context.Context, c state.Connection) ([]connection.Result, error) {
+	nodes := slices.DeleteFunc(s.leader.members(), func(n history.NodeFacts) bool { return !n.Online })
+	if len(nodes) == 0 {
+		return nil, api.ErrNotReady
+	}
+	ctx, cancel := context.WithTimeout(ctx, connection.ProbeTimeout+3*time.Second)
+	defer cancel()
+	out := make([]connection.Result, len(nodes))
+	var probes sync.WaitGroup
+	for i, n := range nodes {
+		probes.Go(func() {
+			if err := s.peers.Ask(ctx, n.Addr, "connection.probe", c, &out[i]); err != nil {
+				out[i].Error = err.Error()
+			}
+			out[i].Node = n.Addr
+		})
+	}
+	probes.Wait()
+	slices.SortFunc(out, func(a, b connection.Result) int { return cmp.Compare(a.Node, b.Node) })
+	return out, nil
+}
+
+// startSavedJobs serves the triggers of saved jobs while this node is master.
+func (l *leader) startSavedJobs(ctx context.Context) {
+	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot start a saved job; retrying"}
+	for clock.Sleep(ctx, time.Until(time.Now().Truncate(time.Second).Add(time.Second))) == nil {
+		failures.Note(ctx, l.services.Saved.Pass(ctx))
+	}
+}
+
+// monitorAlerts applies the alert rules while this node is master.
+func (l *leader) monitorAlerts(ctx context.Context) {
+	service := *l.services.Alerts
+	service.Jobs = l.Master.Jobs // a deposed master then reads no more messages
+	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, Members: func() map[string]bool {
+		lost := map[string]bool{}
+		for _, n := range l.members() {
+			lost[n.Addr] = !n.Online && !n.Stopped
+		}
+		return lost
+	}}).Run(ctx)
+}

@@ -1,0 +1,89 @@
+//go:build faults
+
+package faults
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"testing"
+	"time"
+
+	"seikan/appliance/api"
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+	"seikan/engine/alert"
+	"seikan/engine/saved"
+)
+
+// withoutNamespaces starts a cluster that can reach the servers of the test.
+func withoutNamespaces(t *testing.T) (c *testbed.Cluster, ask func(method string, request, answer any)) {
+	c = testbed.StartCluster(t, 3, testbed.Options{})
+	return c, func(method string, request, answer any) {
+		t.Helper()
+		wait.NoError(t, method, func() error { return c.Client().Ask(t.Context(), method, request, answer) })
+	}
+}
+
+func TestAnAlertSurvivesItsMaster(t *testing.T) {
+	t.Parallel()
+	c, ask := withoutNamespaces(t)
+	messages := make(chan alert.Message, 10)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var m alert.Message
+		if json.NewDecoder(r.Body).Decode(&m) == nil {
+			messages <- m
+		}
+	}))
+	defer hook.Close()
+	ask("channel.save", alert.Channel{Name: "team", Kind: "webhook", Settings: alert.Settings{URL: hook.URL}}, nil)
+	ask("rule.remove", alert.NodeLost, nil)
+	for _, point := range []string{"job.finish.after", "alert.record.before", "alert.send.before"} {
+		master := c.WaitMaster()
+		master.Arm(point)
+		c.Submit(c.Others(master)[0], fmt.Sprintf(`{"env": {"job.name": %q}, "sink": [{"plugin_name": "Console"}],
+			"source": [{"plugin_name": "LocalFile", "path": "/missing", "file_format_type": "text"}]}`, point))
+		master.WaitExit()
+		wait.Arrived(t, "the alert", func() bool {
+			var all alert.Overview
+			ask("alert.list", api.Empty{}, &all)
+			return len(messages) > 0 && all.Channels[0].Queued == 0
+		})
+		if m := <-messages; m.Alert.Subject != point || len(messages) > 0 {
+			t.Fatalf("%s: %+v and %d more", point, m, len(messages))
+		}
+		master.Start()
+		c.WaitHealthy()
+	}
+}
+
+func TestAScheduledStartHappensOnceWhenItsMasterDies(t *testing.T) {
+	t.Parallel()
+	c, ask := withoutNamespaces(t)
+	first := c.WaitMaster()
+	first.Arm("saved.start.before")
+	for _, n := range c.Others(first) {
+		n.Arm("saved.start.after")
+	}
+	start := time.Now().UTC().Add(70 * time.Second)
+	ask("saved.save", saved.Request{Name: "nightly", Settings: saved.Settings{Schedule: start.Format("4 15 * * *")},
+		Text: "env {}\nsource { FakeSource { schema { fields { id = int } } } }\nsink { Console {} }"}, nil)
+	time.Sleep(time.Until(start.Truncate(time.Minute)))
+	first.WaitExit()
+	wait.For(t, "the death of the second master", func() bool {
+		return slices.ContainsFunc(c.Others(first), func(n *testbed.Node) bool { return !n.Running() })
+	})
+	first.Start()
+	var job saved.Details
+	wait.Arrived(t, "the run", func() bool {
+		ask("saved.show", saved.Ref{Name: "nightly"}, &job)
+		return job.Status == "FINISHED"
+	})
+	var runs []any
+	wait.NoError(t, "the list of runs", func() error { return first.REST(http.MethodGet, "/finished-jobs", "", &runs) })
+	if len(runs) != 1 || job.Skipped != 0 {
+		t.Errorf("%d runs of %+v", len(runs), job.Job)
+	}
+}

@@ -1,0 +1,284 @@
+package state
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"seikan/db"
+	"seikan/engine/secret"
+)
+
+// SavedJob is a job file with its trigger: a schedule if it has Times, else continuous or manual.
+type SavedJob struct {
+	Name         string // of the job, or the path of its file if it has none
+	Times        string // a cron expression
+	Zone         string // the time zone of Times; empty: that of the host
+	Continuous   bool
+	AfterFailure string    // ResumeAfterFailure, RestartAfterFailure, or empty for the default
+	Paused       bool      // the trigger starts nothing
+	Job          string    // what to start, as JSON
+	Version      int64     // of Job, from 1
+	Alert        string    // target of --on-failure; may be empty
+	Owner        string    // who saved this version
+	Changed      time.Time // when
+
+	Request     Request // what is yet to be done
+	RequestedBy Actor
+	Done        time.Time // starts until then have happened or were skipped
+	Started     time.Time // planned time of the newest start; zero: none
+	JobID       string    // of the newest start
+	RunVersion  int64     // of the newest start
+	Problem     string    // why the newest start failed
+	Skipped     int64     // starts since then that were skipped because the job was still running
+	Alerted     bool      // the newest message to Alert is about a failure
+
+	revision int64 // of the row
+	legacy   bool  // the table lacks the columns of migration 14
+}
+
+// The values of SavedJob.AfterFailure.
+const (
+	ResumeAfterFailure  = "resume"
+	RestartAfterFailure = "restart"
+)
+
+// Request is a start of a saved job that waits for its turn.
+type Request string
+
+// The requests.
+const (
+	RequestRun       Request = "run"        // unless the job is running
+	RequestApply     Request = "apply"      // stop with a savepoint, then resume with the current version
+	RequestStartOver Request = "start_over" // stop, then start without the position
+	RequestCatchUp   Request = "catch_up"   // the start at Done, if the resumed run before it finishes
+)
+
+const (
+	savedColumns = "name, times, zone, paused, job_json, alert, owner, changed_ms, done_ms, start_ms, job_id, problem, skipped, alerted, version"
+	addedColumns = "continuous, after_failure, file_version, run_version, request, requested_by"
+	// hasSavedJobs fails with ErrUpgrading before migration 14.
+	hasSavedJobs = "SELECT 1 FROM job_version LIMIT 0"
+	keptVersions = 50
+)
+
+func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, legacy bool, err error) {
+	added := addedColumns
+	_, err = j.query(ctx, hasSavedJobs)
+	if legacy = errors.Is(err, ErrUpgrading); legacy {
+		added = "0, '', 1, 1, '', ''"
+	} else if err != nil {
+		return nil, false, err
+	}
+	rows, err := j.query(ctx, "SELECT "+columns+", "+added+" FROM schedule "+where, args...)
+	for _, r := range rows {
+		s := SavedJob{Name: r.text(), Times: r.text(), Zone: r.text(), Paused: r.number() == 1, Job: r.text(), Alert: r.text(), Owner: r.text(), Changed: r.time(),
+			Done: r.time(), Started: r.time(), JobID: r.text(), Problem: r.text(), Skipped: r.number(), Alerted: r.number() == 1, revision: r.number(),
+			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), legacy: legacy}
+		r.decode(&s.RequestedBy)
+		out = append(out, s)
+	}
+	return out, legacy, err
+}
+
+// SavedJobs returns all saved jobs by name.
+func (j *Jobs) SavedJobs(ctx context.Context) ([]SavedJob, error) {
+	all, _, err := j.savedJobs(ctx, savedColumns, "ORDER BY name")
+	return all, err
+}
+
+// SavedJobHeads is SavedJobs without Job, which may be long.
+func (j *Jobs) SavedJobHeads(ctx context.Context) ([]SavedJob, error) {
+	all, _, err := j.savedJobs(ctx, strings.Replace(savedColumns, "job_json", "''", 1), "ORDER BY name")
+	return all, err
+}
+
+// SavedJob returns a saved job, or ErrNotFound and one that has only its name.
+func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
+	all, legacy, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
+	if len(all) == 0 {
+		return SavedJob{Name: name, legacy: legacy}, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
+	}
+	return all[0], nil
+}
+
+// SaveJob lets edit change a saved job, whose Version is 0 if it is new. A changed Job becomes the next version. A changed schedule
+// has its first start after now. edit is called again after a concurrent change.
+func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error) (SavedJob, error) {
+	return once(ctx, j, "save job "+name, j.newID(), func() (d decision[SavedJob], err error) {
+		old, err := j.SavedJob(ctx, name)
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return d, err
+		}
+		d.result = old
+		s := &d.result
+		if err := edit(s); err != nil || *s == old {
+			return d, err
+		}
+		if s.legacy && (s.Times == "" || s.AfterFailure != "") {
+			return d, ErrUpgrading
+		}
+		if old.Version == 0 || s.Times != old.Times || s.Zone != old.Zone || old.Paused && !s.Paused {
+			s.Done, s.Skipped = j.now(), 0
+		}
+		if s.Job != old.Job {
+			by, _ := ActorOf(ctx)
+			s.Version, s.Owner, s.Changed = old.Version+1, by.Name, j.now()
+		}
+		d.statements = append(s.update(), db.S("UPDATE schedule SET job_json = ? WHERE name = ?", s.Job, name))
+		if s.Job != old.Job && old.Version > 0 && !s.legacy {
+			d.statements = append(d.statements, db.S("DELETE FROM job_version WHERE name = ? AND (version >= ? OR version <= ?)", name, old.Version, s.Version-keptVersions),
+				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
+		}
+		d.statements = append(d.statements, j.auditOfSaved(ctx, *s, ScheduleSaved, JobSaved)...)
+		return d, nil
+	})
+}
+
+// SaveSchedule is SaveJob with the schedule, Job and Alert of to. It ends a pause.
+func (j *Jobs) SaveSchedule(ctx context.Context, to SavedJob) error {
+	_, err := j.SaveJob(ctx, to.Name, func(s *SavedJob) error {
+		s.Times, s.Zone, s.AfterFailure, s.Job, s.Alert, s.Paused, s.Done = to.Times, to.Zone, to.AfterFailure, to.Job, to.Alert, false, j.now()
+		return nil
+	})
+	return err
+}
+
+// ChangeSavedJob lets change modify a saved job, except for its Job. change is called again after a concurrent change. If it
+// returns an error, nothing is written.
+func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*SavedJob) error) (SavedJob, error) {
+	return once(ctx, j, "change job "+name, j.newID(), func() (d decision[SavedJob], err error) {
+		old, err := j.SavedJob(ctx, name)
+		if err != nil {
+			return d, err
+		}
+		d.result = old
+		if err := change(&d.result); err != nil || d.result == old {
+			return d, err
+		}
+		d.statements = d.result.update()
+		switch paused := d.result.Paused; {
+		case paused && !old.Paused:
+			d.statements = append(d.statements, j.auditOfSaved(ctx, old, SchedulePaused, JobPaused)...)
+		case old.Paused && !paused:
+			d.statements = append(d.statements, j.auditOfSaved(ctx, old, ScheduleResumed, JobResumed)...)
+		}
+		return d, nil
+	})
+}
+
+// AdvanceSavedJob stores a modified saved job and, in the same write, starts run: as Restart does if it has RestoredFrom, otherwise
+// as CreateJob does. run may be nil. It returns ErrConflict if the saved job has changed since it was read, so a start happens once.
+func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit) error {
+	op := j.newID()
+	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
+		stored, err := j.SavedJob(ctx, s.Name)
+		switch {
+		case err != nil:
+		case stored.revision != s.revision:
+			err = fmt.Errorf("%w: the saved job has changed", ErrConflict)
+		case run == nil:
+		case run.RestoredFrom != "":
+			d, err = j.restart(ctx, *run, op)
+		default:
+			first := *run
+			first.RunID = j.newID()
+			d.statements = j.creation(ctx, first, op)
+		}
+		next := s
+		d.statements = append(next.update(), d.statements...)
+		return d, err
+	})
+	return err
+}
+
+// unchanged guards a write against changes of a saved job since it was read.
+func unchanged(s SavedJob) []db.Statement {
+	return db.Guard("COALESCE((SELECT version FROM schedule WHERE name = ?), 0) = ?", s.Name, s.revision)
+}
+
+// update returns the guarded statements that store everything but Job.
+func (s *SavedJob) update() []db.Statement {
+	out := unchanged(*s)
+	s.revision++
+	columns := savedColumns
+	args := []any{s.Name, s.Times, s.Zone, s.Paused, s.Name, s.Alert, s.Owner, ms(s.Changed), s.Done.UnixMilli(), ms(s.Started), s.JobID, secret.Mask(s.Problem), s.Skipped, s.Alerted, s.revision}
+	if !s.legacy {
+		columns += ", " + addedColumns
+		args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), detailOf(s.RequestedBy))
+	}
+	return append(out, db.S("INSERT OR REPLACE INTO schedule("+columns+") VALUES (?, ?, ?, ?, COALESCE((SELECT job_json FROM schedule WHERE name = ?), '')"+
+		strings.Repeat(", ?", len(args)-5)+")", args...))
+}
+
+// auditOfSaved returns the event of a change, if ctx has an actor. Jobs with a schedule have actions of their own.
+func (j *Jobs) auditOfSaved(ctx context.Context, s SavedJob, ofSchedule, action string) []db.Statement {
+	by, known := ActorOf(ctx)
+	if !known {
+		return nil
+	}
+	if s.Times != "" {
+		action = ofSchedule
+	}
+	return []db.Statement{j.audit(action, "", AuditDetail{Actor: by, Schedule: s.Name})}
+}
+
+// RemoveSavedJob deletes a saved job with its versions. Its runs remain.
+func (j *Jobs) RemoveSavedJob(ctx context.Context, name string) error {
+	return j.do(ctx, "remove job "+name, func() ([]db.Statement, error) {
+		s, err := j.SavedJob(ctx, name)
+		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
+		if !s.legacy {
+			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name))
+		}
+		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), err
+	})
+}
+
+// JobVersion is a version of a saved job.
+type JobVersion struct {
+	Name    string `json:"-"`
+	Version int64  `json:"version"`
+	SavedBy string `json:"saved_by"`
+	SavedMS int64  `json:"saved_ms"`
+}
+
+// JobVersions returns the versions of a saved job, or of all if name is empty, the newest first.
+func (j *Jobs) JobVersions(ctx context.Context, name string) ([]JobVersion, error) {
+	if _, err := j.query(ctx, hasSavedJobs); errors.Is(err, ErrUpgrading) {
+		return []JobVersion{}, nil
+	}
+	return list(ctx, j, func(r *row) JobVersion { return JobVersion{r.text(), r.number(), r.text(), r.number()} },
+		`SELECT name, version, owner, changed_ms FROM job_version WHERE ? IN ('', name)
+		UNION ALL SELECT name, file_version, owner, changed_ms FROM schedule WHERE ? IN ('', name) ORDER BY 1, 2 DESC`, name, name)
+}
+
+// JobOfVersion returns the Job that s had in a version, 0 for the current one, or ErrNotFound.
+func (j *Jobs) JobOfVersion(ctx context.Context, s SavedJob, version int64) (string, error) {
+	if version == 0 || version == s.Version {
+		return s.Job, nil
+	}
+	found, err := list(ctx, j, (*row).text, "SELECT job_json FROM job_version WHERE name = ? AND version = ?", s.Name, version)
+	if len(found) == 0 {
+		return "", cmp.Or(err, fmt.Errorf("version %d of job %s: %w", version, s.Name, ErrNotFound))
+	}
+	return found[0], nil
+}
+
+// jobHeadColumns are jobColumns without the long values.
+var jobHeadColumns = strings.NewReplacer("metrics_json", "''", "shape", "''").Replace(jobColumns)
+
+// JobHeads returns the jobs that have not ended and the newest start of each saved job, without text, metrics and shape.
+func (j *Jobs) JobHeads(ctx context.Context) ([]Job, error) {
+	live, args := Live().where()
+	return list(ctx, j, scanJob, "SELECT "+jobHeadColumns+" FROM job WHERE "+live+" OR id IN (SELECT job_id FROM schedule)", args...)
+}
+
+// RunsOf returns the JobHeads that belong to a saved job.
+func (j *Jobs) RunsOf(ctx context.Context, s SavedJob) ([]Job, error) {
+	live, args := Live().where()
+	return list(ctx, j, scanJob, "SELECT "+jobHeadColumns+" FROM job WHERE "+live+" AND name = ? OR id = ?", append(args, s.Name, s.JobID)...)
+}

@@ -1,0 +1,94 @@
+package views
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql.
+type List string
+
+// The lists.
+const (
+	SavedJobs     List = "saved_job"
+	JobVersions   List = "saved_version"
+	Connections   List = "saved_connection"
+	AlertChannels List = "alert_channel"
+	AlertRules    List = "alert_rule"
+	Alerts        List = "alert"
+)
+
+func (w *Writer) putLists(ctx context.Context, lists map[List][][]any) error {
+	for table, rows := range lists {
+		if err := w.exec(ctx, "DELETE FROM "+string(table)); err != nil {
+			return err
+		}
+		for _, row := range rows {
+			if err := w.exec(ctx, "INSERT INTO "+string(table)+" VALUES (?"+strings.Repeat(", ?", len(row)-1)+")", slices.Clone(row)...); err != nil {
+				return fmt.Errorf("%s: %w", table, err)
+			}
+		}
+	}
+	return nil
+}
+
+var savedJobColumns = [][]column{
+	text("job_key", "s.name", "name of the job, as in jobs"),
+	text("trigger_type", "s.trigger_type", "manual, schedule or continuous"),
+	text("schedule", "s.times", "cron expression; empty for other triggers"),
+	text("timezone", "s.zone", "time zone of the schedule"),
+	count("is_paused", "s.paused", "1 if the trigger is paused, else 0"),
+	count("version", "s.version", "current version of the job file"),
+	text("saved_by", "s.saved_by", "who saved this version"),
+	instant("saved", "s.saved_ms", "when this version was saved"),
+	instant("next_start", "nullif(s.next_ms, 0)", "next scheduled start"),
+	text("last_job_id", "s.job_id", "job ID of the last start"),
+	count("skipped_starts", "s.skipped", "starts since then that were skipped because the job was still running"),
+	text("start_error", "s.problem", "why the last start failed; empty if it did not"),
+}
+
+var listViews = []view{
+	{"saved_jobs", "Saved jobs with their triggers.", savedJobColumns, "saved_job s"},
+	{"schedules", "Saved jobs that a schedule starts.", savedJobColumns, "saved_job s WHERE s.trigger_type = 'schedule'"},
+	{"job_versions", "Versions of saved jobs.", [][]column{
+		text("job_key", "v.name", "the job in saved_jobs"),
+		count("version", "v.version", "number of the version, from 1"),
+		text("saved_by", "v.saved_by", "who saved it"),
+		instant("saved", "v.saved_ms", "when it was saved"),
+	}, "saved_version v"},
+	{"connections", "Named connections, without secrets.", [][]column{
+		text("connection_name", "c.name", "name"),
+		text("plugin_name", "c.plugin", "connector"),
+		text("address", "c.address", "where it connects to"),
+		text("used_by_json", "c.used_by", "names of the saved and running jobs that use it"),
+		text("saved_by", "c.saved_by", "who changed it last"),
+		instant("saved", "c.saved_ms", "when it was changed last"),
+		instant("tested", "nullif(c.tested_ms, 0)", "when it was tested last"),
+		text("test_error", "c.problem", "why that test failed; empty if it passed"),
+	}, "saved_connection c"},
+	{"alert_channels", "Where alerts are sent.", [][]column{
+		text("channel_name", "c.name", "name"),
+		text("kind", "c.kind", "email, slack, dingtalk, feishu, wecom or webhook"),
+		instant("last_sent", "nullif(c.sent_ms, 0)", "when a message was delivered last"),
+		text("delivery_error", "c.problem", "why the last delivery failed; empty if it did not"),
+	}, "alert_channel c"},
+	{"alert_rules", "Conditions that fire alerts.", [][]column{
+		text("rule_name", "r.name", "name"),
+		text("kind", "r.kind", "the condition, such as failed or lag"),
+		text("job_key", "r.job", "the job; empty for all jobs"),
+		count("threshold", "r.threshold", "seconds, percent or rows, depending on kind"),
+		text("channels_json", "r.channels", "names of its channels; none means all"),
+	}, "alert_rule r"},
+	{"alerts", "Alerts that are firing, and the last 1,000 resolved ones.", [][]column{
+		text("alert_id", "a.id", "ID"),
+		text("rule_name", "a.rule_name", "the rule in alert_rules"),
+		text("kind", "a.kind", "the condition, such as failed or lag"),
+		text("subject", "a.subject", "name of the job, or address of the node"),
+		text("job_id", "a.job_id", "job ID of the run; empty if there is none"),
+		text("cause", "a.cause", "what was found"),
+		instant("fired", "a.fired_ms", "when it fired"),
+		instant("resolved", "nullif(a.resolved_ms, 0)", "when it was resolved; NULL while it is firing"),
+	}, "alert a"},
+}

@@ -1,0 +1,76 @@
+package alert
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/master"
+	"seikan/engine/plugin"
+)
+
+func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
+	job := func(j JobFacts) Facts { return Facts{Jobs: map[string]*JobFacts{"orders": &j}} }
+	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
+	stream := func(written int64, rate master.JobRate) Facts {
+		return job(JobFacts{Run: run, Rate: &rate, Counted: true, Written: written})
+	}
+	retained := func(bytes int64) Facts {
+		return stream(0, master.JobRate{Log: plugin.RetainedLog{Bytes: bytes, LimitBytes: 100}})
+	}
+	ended := func(status state.Status, rejected int64) Facts {
+		return Facts{Ended: []EndedRun{{Name: "orders", Status: status, Rejected: rejected}}}
+	}
+	nightly := func(skipped int64, success time.Duration) Facts {
+		f := job(JobFacts{Saved: state.SavedJob{Name: "orders", Times: "@daily", JobID: "1", Skipped: skipped}, Run: state.Job{ID: "1", Status: state.Finished}})
+		f.Successes = map[string]int64{"orders": now.Add(-success).UnixMilli()}
+		return f
+	}
+	offline := func(d time.Duration) Facts { return Facts{Offline: map[string]time.Duration{"n1": d}} }
+	cases := map[string]struct{ bad, undecided, good Facts }{
+		Failed:       {ended(state.Failed, 0), job(JobFacts{Run: run}), ended(state.Finished, 0)},
+		Stalled:      {stream(5, master.JobRate{StalledMS: 60_000}), stream(5, master.JobRate{}), stream(6, master.JobRate{})},
+		Lag:          {stream(5, master.JobRate{LagMS: 301_000}), stream(6, master.JobRate{LagMS: 299_000}), stream(7, master.JobRate{})},
+		OutOfSync:    {job(JobFacts{Run: run, Unsynced: 1}), job(JobFacts{}), job(JobFacts{Run: run})},
+		RetainedLog:  {retained(81), retained(79), retained(10)},
+		RejectedRows: {ended(state.Finished, 1), ended(state.Canceled, 0), ended(state.Finished, 0)},
+		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
+		NoSuccess:    {nightly(0, 27*time.Hour), Facts{}, nightly(0, 0)},
+		NodeLost:     {offline(time.Minute), offline(time.Second), offline(0)},
+	}
+	for name, kind := range Kinds {
+		var firing []state.Alert
+		c, got := cases[name], ""
+		for step, f := range []Facts{c.good, c.undecided, c.bad, c.bad, c.undecided, c.good, c.good} {
+			f.Now = now
+			for _, change := range Evaluate([]state.AlertRule{{Name: "r", Kind: name, Threshold: kind.Default}}, firing, f, state.RandomID) {
+				if change.ResolvedMS == 0 {
+					got, firing = got+fmt.Sprint("fired at ", step), append(firing, change.Alert)
+				} else {
+					got, firing = got+fmt.Sprint(", resolved at ", step, change.Moot), nil
+				}
+			}
+		}
+		if got != "fired at 2, resolved at 5" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestCausesHaveNoRowData(t *testing.T) {
+	t.Parallel()
+	for cause, kept := range map[string]string{
+		`duplicate key value violates unique constraint "users_pkey"; DETAIL: Key (mail)=(PRIVATE) already exists.`: `constraint "users_pkey"`,
+		`Error 1062 (23000): Duplicate entry 'PRIVATE' for key 'users.PRIMARY'`:                                     `key 'users.PRIMARY'`,
+		`line 3: column "age": "PRIVATE" is not an int`:                                                             `column "age"`,
+		`connect to postgres://etl:PRIVATE@db/shop: refused`:                                                        "refused",
+	} {
+		if got := withoutValues(cause); strings.Contains(got, "PRIVATE") || !strings.Contains(got, kept) {
+			t.Errorf("%s becomes %s", cause, got)
+		}
+	}
+}

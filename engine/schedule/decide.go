@@ -1,0 +1,122 @@
+package schedule
+
+import (
+	"time"
+
+	"seikan/db/state"
+)
+
+// Action is the next step for a saved job.
+type Action uint8
+
+// The actions.
+const (
+	Wait   Action = iota // start and stop nothing
+	Skip                 // a start is due, but the job is still running
+	Start                // a new run
+	Resume               // the last run, from its checkpoint
+	Stop                 // the last run, with a savepoint
+)
+
+// Facts are what Decide needs besides the saved job.
+type Facts struct {
+	Now     time.Time
+	Last    state.Job // of the newest start; zero if there is none, or if it has expired
+	Running bool      // the job is running, whoever has started it
+}
+
+// FactsOf returns the facts of a saved job from its runs, see state.Jobs.RunsOf.
+func FactsOf(s state.SavedJob, runs []state.Job, now time.Time) Facts {
+	f := Facts{Now: now}
+	for _, r := range runs {
+		if f.Running = f.Running || !r.Status.Ended(); r.ID == s.JobID {
+			f.Last = r
+		}
+	}
+	return f
+}
+
+// Resumes reports whether a failed run is resumed by the trigger. That is the default only without a cluster.
+func Resumes(s state.SavedJob, local bool) bool {
+	return s.AfterFailure == state.ResumeAfterFailure || s.AfterFailure == "" && local
+}
+
+// NoPosition is why a streaming job is not started after its position was lost.
+const NoPosition = "the job has no position to resume from, because its last run was canceled or has expired; start it over"
+
+// resumeDelay is how long a continuous job stays failed before it is resumed.
+const resumeDelay = time.Minute
+
+// Decide returns the next step for a saved job, and the job as it is to be stored with that step. It is pure, and serves timers and
+// clusters alike. Several missed starts happen once.
+func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
+	start, due := f.Now.Truncate(time.Second).UTC(), false
+	if s.Times != "" && !s.Paused {
+		times, err := Parse(s.Times, s.Zone)
+		if err != nil {
+			return Wait, s, err
+		}
+		if planned, is := times.Due(s.Done, f.Now); is {
+			start, due, s.Done = planned.UTC(), true, planned.UTC()
+		}
+	}
+	if f.Running {
+		action := whileRunning(&s, f.Last, due)
+		return action, s, nil
+	}
+	action := whileStopped(&s, f, &start, due)
+	if action == Start || action == Resume && s.Started.IsZero() {
+		s.Started = start
+	}
+	if action != Wait {
+		s.Problem, s.Skipped, s.RunVersion = "", 0, s.Version
+	}
+	return action, s, nil
+}
+
+func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
+	active := last.ID != "" && !last.Status.Ended() && last.Status != state.Failing && last.Desired == state.WantRun
+	switch {
+	case due:
+		s.Skipped++
+		return Skip
+	case !active:
+	case s.Continuous && s.Paused, s.Request == state.RequestApply, s.Request == state.RequestStartOver:
+		return Stop
+	case s.Request == state.RequestRun:
+		s.Request = ""
+	}
+	return Wait
+}
+
+func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action {
+	if s.Continuous && s.Paused {
+		return Wait
+	}
+	request, last := s.Request, f.Last
+	s.Request = ""
+	resumable := last.Status == state.Failed || last.Status == state.SavepointDone
+	requested, streaming := request == state.RequestRun || request == state.RequestApply, last.Mode == "STREAMING"
+	lost := s.Continuous && s.JobID != "" && last.ID == "" || streaming && last.Status == state.Canceled && (!last.Started.IsZero() || last.RestoredFrom != "")
+	switch {
+	case request == state.RequestStartOver:
+		return Start
+	case requested && lost: // a new snapshot would miss the rows that were deleted since
+		s.Problem = NoPosition
+	case requested && streaming && resumable:
+		return Resume
+	case (requested || due) && resumable && Resumes(*s, false):
+		if due {
+			s.Request = state.RequestCatchUp
+		}
+		return Resume
+	case requested || due:
+		return Start
+	case request == state.RequestCatchUp && last.Status == state.Finished && !s.Paused:
+		*start = s.Done
+		return Start
+	case s.Continuous && last.Status == state.Failed && Resumes(*s, false) && s.Problem == "" && f.Now.Sub(last.Finished) >= resumeDelay:
+		return Resume
+	}
+	return Wait
+}

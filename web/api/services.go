@@ -1,0 +1,173 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"time"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/alert"
+	"seikan/engine/connection"
+	"seikan/engine/saved"
+	"seikan/engine/schedule"
+)
+
+// Services manage saved jobs, connections and alerts. The command line uses the same ones.
+type Services struct {
+	Saved       *saved.Service
+	Connections *connection.Service
+	Alerts      *alert.Service
+}
+
+// none is the body of a request or an answer that has none.
+type none struct{}
+
+// serviceOperation returns an operation that calls a service with the body of the request.
+func serviceOperation[In, Out any](summary string, do func(*Call, Services, In) (Out, error), query ...Parameter) Operation {
+	o := Operation{Summary: summary, Query: query, Body: bodyOf[In](), Answer: bodyOf[Out]()}
+	o.Do = func(a *API, c *Call) error {
+		control, err := a.control()
+		var in In
+		if err == nil && o.Body != nil {
+			err = c.strictBody(&in)
+		}
+		if err != nil {
+			return err
+		}
+		out, err := do(c, control.Services(), in)
+		switch {
+		case err != nil:
+			return refused(err)
+		case o.Answer == nil:
+			return c.NoContent(http.StatusNoContent)
+		}
+		return c.answer(out)
+	}
+	return o
+}
+
+func bodyOf[T any]() any {
+	var zero T
+	if _, empty := any(zero).(none); empty {
+		return nil
+	}
+	return zero
+}
+
+// strictBody refuses unknown fields, since a misspelled dry_run would save.
+func (c *Call) strictBody(to any) error {
+	d := json.NewDecoder(http.MaxBytesReader(c.Response(), c.Request().Body, maxJobBody))
+	d.DisallowUnknownFields()
+	d.UseNumber()
+	if err := d.Decode(to); err != nil {
+		return &Problem{Status: http.StatusBadRequest, Code: "invalid_body", Detail: "The body must be JSON: " + err.Error()}
+	}
+	return nil
+}
+
+// listOperation returns an operation that reads the state, with or without a cluster or a master.
+func listOperation[Out any](summary string, list func(context.Context, *state.Jobs) (Out, error)) Operation {
+	return Operation{Summary: summary, Answer: bodyOf[Out](), Do: func(a *API, c *Call) error {
+		out, err := list(db.StaleIfLeaderless(c.ctx(), func() bool { return true }), a.b.Jobs())
+		if err != nil {
+			return err
+		}
+		return c.answer(out)
+	}}
+}
+
+// The operations of saved jobs.
+var (
+	ListSummaries = Operation{Summary: "Lists jobs by name with their last runs, problems first.", Answer: JobSummaries{}, Do: (*API).jobSummaries, Query: append([]Parameter{
+		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule` or `continuous`."}}, paging...)}
+	ListSavedJobs = listOperation("Lists saved jobs.", func(ctx context.Context, jobs *state.Jobs) ([]saved.Job, error) {
+		return saved.List(ctx, jobs, time.Now())
+	})
+	GetSavedJob = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (saved.Details, error) {
+		version, err := strconv.ParseInt(cmp.Or(c.QueryParam("version"), "0"), 10, 64)
+		if err != nil {
+			return saved.Details{}, badParameter("version: expected a number.")
+		}
+		return s.Saved.Show(c.ctx(), saved.Ref{Name: c.Param("name"), Version: version})
+	}, Parameter{"version", "Of the file. Default: the current one."})
+	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r saved.Request) (saved.Result, error) {
+		return s.Saved.Save(c.ctx(), r)
+	})
+	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job.", func(c *Call, s Services, a saved.Action) (saved.Job, error) {
+		a.Name = c.Param("name")
+		return s.Saved.Act(c.ctx(), a)
+	})
+	RemoveSavedJob = serviceOperation("Removes a saved job. Its runs stay in the history.", func(c *Call, s Services, _ none) (none, error) {
+		return none{}, s.Saved.Remove(c.ctx(), c.Param("name"))
+	})
+	PreviewSchedule = Operation{Summary: "Lists the next starts of a schedule.", Query: []Parameter{{"schedule", "A cron expression."}, {"timezone", "Default: UTC."}},
+		Answer: NextStarts{}, Do: (*API).nextStarts}
+)
+
+// The operations of connections.
+var (
+	ListConnections     = listOperation("Lists connections with the jobs that use them, secrets hidden.", connection.List)
+	ListConnectionTypes = Operation{Summary: "Lists the types of connections with their options.", Answer: []Plugin{}, Do: (*API).connectionTypes}
+	SaveConnection      = serviceOperation("Tests a connection from all nodes, and saves it if it works.", func(c *Call, s Services, r connection.Request) (connection.Outcome, error) {
+		return s.Connections.Save(c.ctx(), r)
+	})
+	TestSavedConnection = serviceOperation("Tests a saved connection from all nodes.", func(c *Call, s Services, _ none) (connection.Outcome, error) {
+		return s.Connections.Test(c.ctx(), c.Param("name"))
+	})
+	RemoveConnection = serviceOperation("Removes a connection that no job uses.", func(c *Call, s Services, _ none) (none, error) {
+		return none{}, s.Connections.Remove(c.ctx(), c.Param("name"))
+	})
+)
+
+// The operations of alerts.
+var (
+	GetAlerts   = listOperation("Lists firing and recent alerts, rules and channels.", alert.List)
+	SaveChannel = serviceOperation("Creates or replaces an alert channel. The first one comes with rules for all jobs.", func(c *Call, s Services, ch alert.Channel) (none, error) {
+		return none{}, s.Alerts.SaveChannel(c.ctx(), ch)
+	})
+	TestChannel = serviceOperation("Sends a test message to a channel, which need not be saved.", func(c *Call, s Services, ch alert.Channel) (none, error) {
+		return none{}, s.Alerts.TestChannel(c.ctx(), ch)
+	})
+	RemoveChannel = serviceOperation("Removes an alert channel.", func(c *Call, s Services, _ none) (none, error) {
+		return none{}, s.Alerts.RemoveChannel(c.ctx(), c.Param("name"))
+	})
+	SaveRule = serviceOperation("Creates or replaces an alert rule.", func(c *Call, s Services, r state.AlertRule) (none, error) {
+		return none{}, s.Alerts.SaveRule(c.ctx(), r)
+	})
+	RemoveRule = serviceOperation("Removes an alert rule.", func(c *Call, s Services, _ none) (none, error) {
+		return none{}, s.Alerts.Jobs.RemoveAlertRule(c.ctx(), c.Param("name"))
+	})
+)
+
+// NextStarts are the first starts of a schedule, or why it is invalid.
+type NextStarts struct {
+	StartsMS []int64 `json:"starts_ms"`
+	Problem  string  `json:"problem,omitempty"`
+}
+
+func (a *API) nextStarts(c *Call) error {
+	out := NextStarts{StartsMS: []int64{}}
+	times, err := schedule.Parse(c.QueryParam("schedule"), cmp.Or(c.QueryParam("timezone"), "UTC"))
+	if err != nil {
+		out.Problem = err.Error()
+		return c.answer(out)
+	}
+	for at := times.Next(a.now()); len(out.StartsMS) < 4 && !at.IsZero(); at = times.Next(at) {
+		out.StartsMS = append(out.StartsMS, at.UnixMilli())
+	}
+	return c.answer(out)
+}
+
+func (a *API) connectionTypes(c *Call) error {
+	out := []Plugin{}
+	for _, spec := range connection.Types() {
+		p := describePlugin(spec)
+		p.translate(c.say)
+		out = append(out, p)
+	}
+	return c.answer(out)
+}
