@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"sync/atomic"
 	"time"
 
@@ -50,6 +51,7 @@ type Keeper struct {
 	introduced bool      // the nodes are in the database
 	collected  time.Time
 	counted    time.Time
+	totals     map[views.StartKey]map[string]int64 // as of counted
 	waiting    []waiting
 }
 
@@ -247,6 +249,9 @@ func (k *Keeper) collect(ctx context.Context) error {
 	for _, b := range all {
 		put(b, now)
 	}
+	if err != nil {
+		k.totals = nil
+	}
 	return err
 }
 
@@ -266,9 +271,14 @@ func (k *Keeper) count(ctx context.Context) (b views.Batch) {
 		k.Log.Debug("the history lacks the rows of running jobs", "error", err)
 		return b
 	}
+	before := k.totals
+	k.totals = make(map[views.StartKey]map[string]int64, len(counters))
 	for id, c := range counters {
 		j := k.Copy.live[id].Job
-		b.Totals = append(b.Totals, views.Totals{StartKey: views.StartKey{JobID: id, StartNo: j.RunNo}, Tables: countersOf(c, master.BaselineCounters(j))})
+		run := views.StartKey{JobID: id, StartNo: j.RunNo}
+		if k.totals[run] = c; !maps.Equal(c, before[run]) {
+			b.Totals = append(b.Totals, views.Totals{StartKey: run, Tables: countersOf(c, master.BaselineCounters(j))})
+		}
 	}
 	return b
 }

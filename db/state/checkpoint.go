@@ -80,41 +80,57 @@ const MaxInline = 32 << 10
 // AcknowledgeCommits). It returns ErrConflict if attempt is no longer the current one or the job
 // has ended.
 func (j *Jobs) BeginCheckpoint(ctx context.Context, jobID string, pipelineID, attempt int64, kind Kind, acknowledged int64) (Checkpoint, error) {
+	k := Key{jobID, pipelineID, acknowledged}
+	return inBatch(ctx, j, "begin", k, Checkpoint{Key: k, Kind: kind, Status: CheckpointPending, Attempt: attempt}, j.beginCheckpoints)
+}
+
+const (
+	// joinPipeline and joinCheckpoint join values that begin with a Key.
+	joinPipeline   = " JOIN pipeline p ON p.job_id = column1 AND p.id = column2 "
+	joinCheckpoint = " JOIN checkpoint c ON c.job_id = column1 AND c.pipeline_id = column2 AND c.id = column3 "
+)
+
+// beginCheckpoints takes requests whose ID is that of the acknowledged checkpoint.
+func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]outcome[Checkpoint], error) {
 	op := j.newID()
-	what := fmt.Sprintf("begin %s of pipeline %d of job %s", kind, pipelineID, jobID)
-	return guarded(ctx, j, what, op, func(ctx context.Context) (d decision[Checkpoint], err error) {
-		job, err := j.mustFind(ctx, jobID)
-		if err != nil {
+	return guarded(ctx, j, "add its row", op, func(ctx context.Context) (d decision[[]outcome[Checkpoint]], err error) {
+		var asked, begun, acknowledged values
+		for i, c := range requests {
+			asked = append(asked, []any{c.JobID, c.PipelineID, int64(i)})
+		}
+		rows, err := asked.query(ctx, j, "SELECT job.status, job.run_id, p.attempt, p.last_checkpoint FROM $v LEFT"+joinPipeline+"LEFT JOIN job ON job.id = p.job_id ORDER BY column3")
+		d.result = make([]outcome[Checkpoint], len(rows))
+		for i, r := range rows {
+			c, out := requests[i], &d.result[i]
+			switch status, runID, attempt, last := Status(r.text()), r.text(), r.number(), r.number(); {
+			case status == "":
+				out.err = fmt.Errorf("pipeline %d of job %s: %w", c.PipelineID, c.JobID, ErrNotFound)
+			case status.Ended():
+				out.err = fmt.Errorf("%w: job %s has ended %s", ErrConflict, c.JobID, status)
+			case attempt != c.Attempt:
+				out.err = fmt.Errorf("%w: attempt %d of pipeline %d has replaced attempt %d", ErrConflict, attempt, c.PipelineID, c.Attempt)
+			default:
+				if c.ID > 0 {
+					acknowledged = append(acknowledged, c.row())
+				}
+				c.ID, c.RunID, c.Triggered = last+1, runID, j.now()
+				out.value, begun = c, append(begun, c.row(attempt, string(c.Kind), runID, c.Triggered.UnixMilli(), fmt.Sprint(op, "-", i)))
+			}
+		}
+		if len(begun) == 0 || len(begun) < len(rows) && db.IsWeak(ctx) { // no guard would prove the refusals
 			return d, err
 		}
-		p, found, err := j.findPipeline(ctx, jobID, pipelineID)
-		switch {
-		case err != nil:
-			return d, err
-		case !found:
-			return d, fmt.Errorf("pipeline %d of job %s: %w", pipelineID, jobID, ErrNotFound)
-		case job.Status.Ended():
-			return d, fmt.Errorf("%w: job %s has ended %s", ErrConflict, jobID, job.Status)
-		case p.Attempt != attempt:
-			return d, fmt.Errorf("%w: attempt %d of pipeline %d has replaced attempt %d", ErrConflict, p.Attempt, pipelineID, attempt)
-		}
-		c := Checkpoint{Key: Key{jobID, pipelineID, p.LastCheckpoint + 1}, Kind: kind, Status: CheckpointPending,
-			RunID: job.RunID, Attempt: attempt, Triggered: j.now()}
-		d.result = c
-		d.statements = append(notEnded(jobID), db.Guard(
-			"(SELECT last_checkpoint = ? AND attempt = ? FROM pipeline WHERE job_id = ? AND id = ?)",
-			p.LastCheckpoint, attempt, jobID, pipelineID)...)
-		d.statements = append(d.statements,
-			db.S("UPDATE pipeline SET last_checkpoint = ? WHERE job_id = ? AND id = ?", c.ID, jobID, pipelineID),
-			db.S(`INSERT INTO checkpoint(job_id, pipeline_id, id, kind, status, run_id, attempt, trigger_ms, manifest, size,
-				checksum, commits_acknowledged, error, op_id) VALUES (?, ?, ?, ?, 'PENDING', ?, ?, ?, '', 0, '', 0, '', ?)`,
-				jobID, pipelineID, c.ID, string(kind), job.RunID, attempt, c.Triggered.UnixMilli(), op))
-		if acknowledged > 0 {
-			d.statements = append(d.statements, acknowledge(Key{jobID, pipelineID, acknowledged}))
-		}
+		d.statements = append(begun.guard("CROSS"+joinPipeline+`CROSS JOIN job ON job.id = column1
+			WHERE p.last_checkpoint = column3 - 1 AND p.attempt = column4 AND job.status NOT IN ('FAILED', 'SAVEPOINT_DONE', 'CANCELED', 'FINISHED')`),
+			begun.in("UPDATE pipeline SET last_checkpoint = column3 FROM $v WHERE job_id = column1 AND id = column2"),
+			begun.in(`INSERT INTO checkpoint(job_id, pipeline_id, id, attempt, kind, run_id, trigger_ms, op_id, status, manifest, size,
+				checksum, commits_acknowledged, error) SELECT *, 'PENDING', '', 0, '', 0, '' FROM $v`))
+		d.statements = append(d.statements, acknowledge(acknowledged)...)
 		return d, nil
 	})
 }
+
+func (k Key) row(more ...any) []any { return append([]any{k.JobID, k.PipelineID, k.ID}, more...) }
 
 // CompleteCheckpoint is the commit point: the manifest is durable, and from now on its commits are
 // executed. It returns ErrConflict if the checkpoint was aborted, its attempt was replaced, or a
@@ -124,48 +140,63 @@ func (j *Jobs) CompleteCheckpoint(ctx context.Context, k Key, m Manifest) error 
 	if len(m.Inline) > MaxInline {
 		return fmt.Errorf("complete %v: the manifest has %d bytes, more than the %d that a row can hold", k, len(m.Inline), MaxInline)
 	}
-	const newest = "NOT EXISTS (SELECT 1 FROM checkpoint WHERE job_id = ? AND pipeline_id = ? AND id > ? AND status = 'COMPLETED')"
-	var inline any
-	if m.Inline != nil {
-		inline = m.Inline
-	}
-	return j.changeCheckpoint(ctx, "complete", k, func(ctx context.Context, c Checkpoint) ([]db.Statement, error) {
-		switch {
-		case c.Status == CheckpointCompleted && c.Manifest.Name == m.Name && c.Manifest.Checksum == m.Checksum:
-			return nil, nil
-		case c.Status != CheckpointPending:
-			return nil, fmt.Errorf("%w: it is %s %s", ErrConflict, c.Status, c.Error)
+	_, err := inBatch(ctx, j, "complete", k, Checkpoint{Key: k, Manifest: m}, j.completeCheckpoints)
+	return err
+}
+
+func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) ([]outcome[struct{}], error) {
+	const newest = "NOT EXISTS (SELECT 1 FROM checkpoint WHERE job_id = column1 AND pipeline_id = column2 AND id > column3 AND status = 'COMPLETED')"
+	return guarded(ctx, j, "complete its row", j.newID(), func(ctx context.Context) (d decision[[]outcome[struct{}]], err error) {
+		var asked, keys, completed, settled values
+		for i, c := range requests {
+			asked = append(asked, c.row(int64(i)))
 		}
-		rows, err := j.query(ctx, "SELECT "+newest, k.JobID, k.PipelineID, k.ID)
-		if err != nil {
-			return nil, err
+		rows, err := asked.query(ctx, j, "SELECT c.status, c.manifest, c.checksum, c.error, p.attempt = c.attempt, "+newest+" FROM $v LEFT"+joinCheckpoint+"LEFT"+joinPipeline+"ORDER BY column4")
+		d.result = make([]outcome[struct{}], len(rows))
+		for i, r := range rows {
+			k, m, out := requests[i].Key, requests[i].Manifest, &d.result[i]
+			switch status, name, checksum, reason, current, last := CheckpointStatus(r.text()), r.text(), r.text(), r.text(), r.number(), r.number(); {
+			case status == "":
+				out.err = fmt.Errorf("%v: %w", k, ErrNotFound)
+			case status == CheckpointCompleted && name == m.Name && checksum == m.Checksum:
+			case status != CheckpointPending:
+				out.err = fmt.Errorf("complete %v: %w: it is %s %s", k, ErrConflict, status, reason)
+			case current == 0:
+				out.err = fmt.Errorf("complete %v: %w: its attempt was replaced", k, ErrConflict)
+			case last == 0:
+				out.err = fmt.Errorf("complete %v: %w: a later checkpoint is COMPLETED", k, ErrConflict)
+			default:
+				var inline any
+				if m.Inline != nil {
+					inline = m.Inline
+				}
+				keys, completed = append(keys, k.row()), append(completed, k.row(j.now().UnixMilli(), m.Name, m.Size, m.Checksum, inline))
+				if m.Settled {
+					settled = append(settled, k.row())
+				}
+			}
 		}
-		if rows[0].number() == 0 {
-			return nil, fmt.Errorf("%w: a later checkpoint is COMPLETED", ErrConflict)
+		if len(keys) == 0 || len(keys) < len(rows) && db.IsWeak(ctx) { // no guard would prove the refusals
+			return d, err
 		}
-		guards := append(pending(k), db.Guard(newest, k.JobID, k.PipelineID, k.ID)...)
-		out := append(guards,
-			db.S(`UPDATE checkpoint SET status = 'COMPLETED', complete_ms = ?, manifest = ?, size = ?, checksum = ?,
-				manifest_inline = ? WHERE job_id = ? AND pipeline_id = ? AND id = ?`,
-				j.now().UnixMilli(), m.Name, m.Size, m.Checksum, inline, k.JobID, k.PipelineID, k.ID))
-		if m.Settled {
-			out = append(out, acknowledge(k))
-		}
-		return out, nil
+		d.statements = append(keys.guard(pending+" AND "+newest), completed.in(`UPDATE checkpoint SET status = 'COMPLETED', complete_ms = column4, manifest = column5,
+			size = column6, checksum = column7, manifest_inline = column8 FROM $v WHERE job_id = column1 AND pipeline_id = column2 AND id = column3`))
+		d.statements = append(d.statements, acknowledge(settled)...)
+		return d, nil
 	})
 }
 
 // AbortCheckpoint aborts a pending checkpoint. It returns ErrConflict if the checkpoint is
 // COMPLETED.
 func (j *Jobs) AbortCheckpoint(ctx context.Context, k Key, reason string) error {
-	return j.changeCheckpoint(ctx, "abort", k, func(_ context.Context, c Checkpoint) ([]db.Statement, error) {
+	return j.changeCheckpoint(ctx, "abort", k, func(c Checkpoint) ([]db.Statement, error) {
 		switch c.Status {
 		case CheckpointAborted:
 			return nil, nil
 		case CheckpointCompleted:
 			return nil, fmt.Errorf("%w: it is COMPLETED", ErrConflict)
 		}
-		return append(pending(k),
+		return append(values{k.row()}.guard(pending),
 			db.S("UPDATE checkpoint SET status = 'ABORTED', error = ? WHERE job_id = ? AND pipeline_id = ? AND id = ?",
 				secret.Mask(reason), k.JobID, k.PipelineID, k.ID)), nil
 	})
@@ -174,36 +205,35 @@ func (j *Jobs) AbortCheckpoint(ctx context.Context, k Key, reason string) error 
 // AcknowledgeCommits records that all commits of a completed checkpoint are done. This includes
 // those of earlier checkpoints, since every manifest contains all uncommitted ones.
 func (j *Jobs) AcknowledgeCommits(ctx context.Context, k Key) error {
-	return j.changeCheckpoint(ctx, "acknowledge commits of", k, func(_ context.Context, c Checkpoint) ([]db.Statement, error) {
+	return j.changeCheckpoint(ctx, "acknowledge commits of", k, func(c Checkpoint) ([]db.Statement, error) {
 		if c.Status != CheckpointCompleted {
 			return nil, fmt.Errorf("%w: it is %s", ErrConflict, c.Status)
 		}
 		if c.Acknowledged {
 			return nil, nil
 		}
-		return []db.Statement{acknowledge(k)}, nil
+		return acknowledge(values{k.row()}), nil
 	})
 }
 
-func acknowledge(k Key) db.Statement {
-	return db.S(`UPDATE checkpoint SET commits_acknowledged = 1
-		WHERE job_id = ? AND pipeline_id = ? AND id <= ? AND status = 'COMPLETED'`, k.JobID, k.PipelineID, k.ID)
+func acknowledge(keys values) []db.Statement {
+	if len(keys) == 0 {
+		return nil
+	}
+	return []db.Statement{keys.in(`UPDATE checkpoint SET commits_acknowledged = 1 FROM $v
+		WHERE job_id = column1 AND pipeline_id = column2 AND id <= column3 AND status = 'COMPLETED' AND commits_acknowledged = 0`)}
 }
 
-func (j *Jobs) changeCheckpoint(ctx context.Context, what string, k Key, decide func(context.Context, Checkpoint) ([]db.Statement, error)) error {
+func (j *Jobs) changeCheckpoint(ctx context.Context, what string, k Key, decide func(Checkpoint) ([]db.Statement, error)) error {
 	_, err := guarded(ctx, j, what+" "+k.String(), j.newID(), func(ctx context.Context) (d decision[struct{}], err error) {
 		c, err := j.Checkpoint(ctx, k)
 		if err == nil {
-			d.statements, err = decide(ctx, c)
+			d.statements, err = decide(c)
 		}
 		return d, err
 	})
 	return err
 }
 
-// pending guards that the checkpoint is PENDING and belongs to the current attempt of its pipeline.
-func pending(k Key) []db.Statement {
-	return db.Guard(`EXISTS (SELECT 1 FROM checkpoint c JOIN pipeline p ON p.job_id = c.job_id AND p.id = c.pipeline_id
-		AND p.attempt = c.attempt WHERE c.job_id = ? AND c.pipeline_id = ? AND c.id = ? AND c.status = 'PENDING')`,
-		k.JobID, k.PipelineID, k.ID)
-}
+// pending joins the checkpoints that are PENDING and belong to the current attempt of their pipeline.
+const pending = "CROSS" + joinCheckpoint + "CROSS" + joinPipeline + "WHERE p.attempt = c.attempt AND c.status = 'PENDING'"

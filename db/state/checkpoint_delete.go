@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"seikan/db"
 )
@@ -46,14 +45,41 @@ func (j *Jobs) DeleteCheckpoints(ctx context.Context, jobID string, pipelineID i
 	if len(ids) == 0 {
 		return nil
 	}
-	args := []any{jobID, pipelineID}
+	var keys values
 	for _, id := range ids {
-		args = append(args, id)
+		keys = append(keys, Key{jobID, pipelineID, id}.row())
 	}
-	return j.do(ctx, fmt.Sprintf("delete %d checkpoints of pipeline %d of job %s", len(ids), pipelineID, jobID), func() ([]db.Statement, error) {
-		return []db.Statement{db.S(`DELETE FROM checkpoint WHERE job_id = ? AND pipeline_id = ? AND id IN (?`+strings.Repeat(", ?", len(ids)-1)+`)
-			AND status <> 'PENDING' AND NOT (status = 'COMPLETED' AND commits_acknowledged = 0 AND NOT EXISTS (SELECT 1 FROM checkpoint n
-			WHERE n.job_id = checkpoint.job_id AND n.pipeline_id = checkpoint.pipeline_id AND n.id > checkpoint.id AND n.status = 'COMPLETED'))`, args...)}, nil
+	run := func(ctx context.Context, all []values) ([]outcome[struct{}], error) {
+		return make([]outcome[struct{}], len(all)), j.do(ctx, "delete checkpoints", func() (out []db.Statement, _ error) {
+			for some := range slices.Chunk(slices.Concat(all...), inOneQuery) {
+				out = append(out, some.in(`DELETE FROM checkpoint WHERE (job_id, pipeline_id, id) IN (SELECT * FROM $v)
+					AND status <> 'PENDING' AND NOT (status = 'COMPLETED' AND commits_acknowledged = 0 AND NOT EXISTS (SELECT 1 FROM checkpoint n
+					WHERE n.job_id = checkpoint.job_id AND n.pipeline_id = checkpoint.pipeline_id AND n.id > checkpoint.id AND n.status = 'COMPLETED'))`))
+			}
+			return out, nil
+		})
+	}
+	_, err := inBatch(ctx, j, "delete", Key{JobID: jobID, PipelineID: pipelineID}, keys, run)
+	return err
+}
+
+// Surplus lists, newest first, the checkpoints of a pipeline up to newest that retention may delete: aborted ones, and completed ones
+// beyond the retained number, but no savepoints. It lists none while there are fewer than retained, or while the job is stopping with a
+// savepoint, because it may be on its way back to one of them.
+func (j *Jobs) Surplus(ctx context.Context, newest Key, retained int) ([]Checkpoint, error) {
+	return inBatch(ctx, j, "surplus", newest, newest.row(int64(retained), string(WantSavepoint)), func(ctx context.Context, all [][]any) ([]outcome[[]Checkpoint], error) {
+		rows, err := values(all).query(ctx, j, `SELECT `+checkpointColumns+` FROM (SELECT *, count(*) OVER (PARTITION BY job_id, pipeline_id) AS surplus FROM (
+				SELECT `+checkpointColumns+`, column4 AS retained, sum(status = 'COMPLETED') OVER (PARTITION BY job_id, pipeline_id ORDER BY id DESC) AS nth
+				FROM $v CROSS JOIN checkpoint ON job_id = column1 AND pipeline_id = column2 AND id <= column3
+				WHERE (SELECT desired FROM job WHERE id = column1) <> column5 AND kind <> 'savepoint' AND status <> 'PENDING'
+			) WHERE status = 'ABORTED' OR nth > retained) WHERE surplus >= retained ORDER BY id DESC`)
+		out := make([]outcome[[]Checkpoint], len(all))
+		for _, r := range rows {
+			c := scanCheckpoint(r)
+			i := slices.IndexFunc(all, func(asked []any) bool { return asked[0] == c.JobID && asked[1] == c.PipelineID })
+			out[i].value = append(out[i].value, c)
+		}
+		return out, err
 	})
 }
 

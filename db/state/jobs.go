@@ -40,6 +40,7 @@ type Jobs struct {
 	epoch    int64 // 0: no fencing
 	failFast bool  // see FailFast
 	dropped  func([]Checkpoint)
+	batches  *batches // see Batched
 }
 
 // New returns the jobs of a store. clock gives the times that are written, newID the operation IDs

@@ -3,8 +3,6 @@ package state
 import (
 	"testing"
 	"time"
-
-	"seikan/db"
 )
 
 func TestNumbersAreNotReusedAfterRestore(t *testing.T) {
@@ -37,7 +35,7 @@ func TestNumbersAreNotReusedAfterRestore(t *testing.T) {
 	if now := must[int64](t)(j.Epoch(ctx)); now < epoch+afterRestore || now < start.Unix() {
 		t.Errorf("epoch %d after %d", now, epoch)
 	}
-	want(t, j.CompleteCheckpoint(ctx, c.Key, Manifest{Name: "late"}), db.ErrGuard)
+	want(t, j.CompleteCheckpoint(ctx, c.Key, Manifest{Name: "late"}), ErrConflict)
 
 	ok(t, j.AfterRestore(ctx, r))
 	ok(t, j.BeginIncarnation(ctx, "second"))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"seikan/db"
@@ -13,10 +14,12 @@ import (
 // and nothing while nothing is written. It is not safe for concurrent use. Its store must read from
 // a single node (LeaderStore), so that rows are never older than the write number read before them.
 type Watch struct {
-	jobs *Jobs
-	seq  int64 // of the newest write that was read; -1 before the first
-	byID map[string]*LiveJob
-	list []*LiveJob
+	jobs     *Jobs
+	seq      int64  // of the newest write that was read; -1 before the first
+	event    int64  // the newest one at the last Read
+	versions string // see liveVersions
+	byID     map[string]*LiveJob
+	list     []*LiveJob
 }
 
 // LiveJob is a job that has not ended, without its text, and the started pipelines of its current
@@ -40,33 +43,57 @@ func (w *Watch) Read(ctx context.Context) ([]*LiveJob, error) {
 		return w.list, err
 	}
 	ctx = db.Weak(ctx) // leadership was verified just now
-	versions, order, err := w.jobs.liveVersions(ctx)
+	versions, event, err := w.jobs.liveVersions(ctx, "job")
 	if err != nil {
 		return nil, err
 	}
-	var changed []string
-	for _, id := range order {
-		if old := w.byID[id]; old == nil || old.version != versions[id] {
-			changed = append(changed, id)
-		}
-	}
-	for len(changed) > 0 {
-		n := min(len(changed), inOneQuery)
-		if err := w.take(ctx, changed[:n], versions); err != nil {
+	if versions != w.versions || len(w.byID) != len(w.list) { // most writes are checkpoints
+		list, err := w.update(ctx, versions)
+		if err != nil {
 			return nil, err
 		}
-		changed = changed[n:]
+		w.versions, w.list, w.byID = versions, list, make(map[string]*LiveJob, len(list))
+		for _, l := range list {
+			w.byID[l.Job.ID] = l
+		}
 	}
-	list := make([]*LiveJob, 0, len(order))
-	byID := make(map[string]*LiveJob, len(order))
+	w.seq, w.event = seq, event // writes during this read have higher numbers, so the next one sees them
+	return w.list, nil
+}
+
+// ReadSome is Read for the given jobs and those with an event since the last Read, which includes all that were submitted, restarted or
+// told to stop. Its cost does not depend on the other jobs.
+func (w *Watch) ReadSome(ctx context.Context, ids []string) ([]*LiveJob, error) {
+	versions, _, err := w.jobs.liveVersions(ctx, "(SELECT value FROM json_each(?) UNION SELECT +job_id FROM event WHERE id > ?) CROSS JOIN job ON job.id = value",
+		detailOf(append([]string{}, ids...)), w.event)
+	if err != nil {
+		return nil, err
+	}
+	return w.update(db.Weak(ctx), versions)
+}
+
+// update returns the jobs that liveVersions has listed, and reads those that have changed.
+func (w *Watch) update(ctx context.Context, listed string) (list []*LiveJob, err error) {
+	var order, changed []string
+	versions := map[string]string{}
+	for line := range strings.Lines(listed) {
+		id, version, _ := strings.Cut(line, " ")
+		order = append(order, id)
+		if old := w.byID[id]; old == nil || old.version != version {
+			changed, versions[id] = append(changed, id), strings.Clone(version)
+		}
+	}
+	for some := range slices.Chunk(changed, inOneQuery) {
+		if err := w.take(ctx, some, versions); err != nil {
+			return nil, err
+		}
+	}
 	for _, id := range order {
 		// A job that ended between two queries is removed by the next Read.
 		if l := w.byID[id]; l != nil && !l.Job.Status.Ended() {
-			list, byID[id] = append(list, l), l
+			list = append(list, l)
 		}
 	}
-	// Writes during this read have a higher number, so the next Read sees them.
-	w.seq, w.list, w.byID = seq, list, byID
 	return list, nil
 }
 
@@ -111,22 +138,15 @@ func (j *Jobs) Changes(ctx context.Context) (int64, error) {
 	return rows[0].number(), nil
 }
 
-// liveVersions returns, by job that has not ended, a text that changes with its rows, and the jobs
-// in the order in which they were submitted.
-func (j *Jobs) liveVersions(ctx context.Context) (versions map[string]string, order []string, err error) {
-	live, args := Live().where()
-	// CROSS JOIN keeps SQLite from walking the pipelines of all jobs that have ended.
-	rows, err := j.query(ctx, `SELECT job.id, job.version, COALESCE(group_concat(p.id || ':' || p.op_id), '')
-		FROM job LEFT JOIN pipeline p ON p.job_id = job.id AND p.run_no = job.run_no
-		WHERE job.`+live+" GROUP BY job.submit_ms, job.id ORDER BY job.submit_ms, job.id", args...)
+// liveVersions returns a line for each job that has not ended, in the order in which they were submitted: its ID, a space, and a text
+// that changes with its rows. The store returns one long value much faster than many rows.
+func (j *Jobs) liveVersions(ctx context.Context, from string, args ...any) (versions string, newestEvent int64, err error) {
+	live, statuses := Live().where()
+	rows, err := j.query(ctx, `SELECT group_concat(concat(id, ' ', version, ' ',
+		(SELECT group_concat(p.id || ':' || p.op_id) FROM pipeline p WHERE p.job_id = job.id AND p.run_no = job.run_no), char(10)), '' ORDER BY submit_ms, id),
+		(SELECT max(id) FROM event) FROM `+from+" WHERE "+live, append(args, statuses...)...)
 	if err != nil {
-		return nil, nil, fmt.Errorf("list the jobs that have not ended: %w", err)
+		return "", 0, fmt.Errorf("list the jobs that have not ended: %w", err)
 	}
-	versions = make(map[string]string, len(rows))
-	for _, r := range rows {
-		id := r.text()
-		versions[id] = fmt.Sprintf("%d %s", r.number(), r.text())
-		order = append(order, id)
-	}
-	return versions, order, nil
+	return rows[0].text(), rows[0].number(), nil
 }

@@ -119,7 +119,9 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 	base := time.Now()
 	clock := func() time.Duration { return time.Since(base) }
 	protocol := NewProtocol(c.Config, clock())
-	tick := time.NewTicker(tickEvery(c.Config))
+	every := tickEvery(c.Config)
+	untilTick := func() time.Duration { return every - time.Since(tickOrigin)%every }
+	tick := time.NewTimer(untilTick())
 	defer tick.Stop()
 	for {
 		select {
@@ -127,6 +129,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 			return "", ctx.Err()
 		case <-c.wake:
 		case <-tick.C:
+			tick.Reset(untilTick())
 			c.Tell(Tick{})
 			continue
 		}
@@ -158,6 +161,9 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 		}
 	}
 }
+
+// tickOrigin aligns the ticks of all coordinators in a process, so that they wake it once and their writes share batches.
+var tickOrigin = time.Now()
 
 func tickEvery(cfg Config) time.Duration {
 	every := time.Second

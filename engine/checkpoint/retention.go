@@ -27,29 +27,8 @@ func (k Retention) Prune(ctx context.Context, jobID string, pipeline int, newest
 	if k.Retained <= 0 {
 		return
 	}
-	all, err := k.Jobs.CheckpointsOf(ctx, jobID, int64(pipeline), 1000)
-	if err != nil {
-		return // the next checkpoint retries
-	}
-	kept := 0
-	var beyond []state.Checkpoint
-	for _, c := range all {
-		if c.ID > newest || c.Kind == state.Savepoint || c.Status == state.CheckpointPending {
-			continue
-		}
-		if c.Status == state.CheckpointCompleted {
-			if kept++; kept <= k.Retained {
-				continue
-			}
-		}
-		beyond = append(beyond, c)
-	}
-	if len(beyond) < k.Retained {
-		return
-	}
-	// A job that stops with a savepoint may be on its way back to one of these checkpoints.
-	if job, err := k.Jobs.Job(ctx, jobID); err == nil && job.Desired != state.WantSavepoint {
-		k.drop(ctx, jobID, int64(pipeline), beyond)
+	if surplus, err := k.Jobs.Surplus(ctx, state.Key{JobID: jobID, PipelineID: int64(pipeline), ID: newest}, k.Retained); err == nil { // else the next checkpoint retries
+		k.drop(ctx, jobID, int64(pipeline), surplus)
 	}
 }
 

@@ -70,6 +70,8 @@ func jobOf(a Action) string {
 		return a.Pipeline.JobID
 	case End:
 		return a.JobID
+	case Hold:
+		return a.JobID
 	}
 	return ""
 }

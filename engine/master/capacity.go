@@ -153,6 +153,11 @@ func (d *decider) occupied() {
 		d.index[id] = len(d.capacities)
 		d.capacities = append(d.capacities, nodeCapacity{id: id, node: &n, lost: d.lost(id, n.Info.Incarnation), silent: n.Disconnected || d.quiet(n) > d.Lease/2})
 	}
+	for _, r := range d.reserved {
+		if i, known := d.index[r.id]; known {
+			d.capacities[i].used, d.capacities[i].bytes = r.used, r.bytes
+		}
+	}
 	type attempt struct {
 		job      string
 		pipeline int
@@ -174,7 +179,7 @@ func (d *decider) occupied() {
 	}
 	for i := range d.capacities {
 		for key, t := range d.capacities[i].node.Tasks {
-			if !t.State.Ended() && present[attempt{key.JobID, key.Pipeline}] != key.Attempt {
+			if (d.omitted == nil || !d.omitted(key.JobID)) && !t.State.Ended() && present[attempt{key.JobID, key.Pipeline}] != key.Attempt {
 				d.capacities[i].used += max(1, t.Slots)
 			}
 		}

@@ -6,6 +6,8 @@
 //   - decides what to do next for each job (Decide in decide.go, which is pure),
 //   - and carries it out (actions.go).
 //
+// Between full steps, it leaves out the jobs that just run (steady.go).
+//
 // Workers connect in session.go: they report their tasks, and each answer renews their lease (lease.go).
 // pipeline.go has the rules for one pipeline, placement.go and capacity.go choose its nodes, stop.go ends a job,
 // retry.go and timelimits.go say when to retry and to give up. local.go runs
@@ -60,6 +62,7 @@ type leadership struct {
 	cache        *stateCache       // decoded rows
 	inDoubt      inDoubt           // placements whose write got no answer
 	lastSnapshot Snapshot          // of the newest step
+	allJobs      []JobSnapshot     // of the newest full step
 	waiting      map[string]string // why each waiting job waits
 	waitingLog   waitingLog        // used by the control loop only
 	progressed   atomic.Int64      // nanoseconds since began, when the control loop last made progress
@@ -98,8 +101,8 @@ func (c *Cluster) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// pollInterval is how often rows are read without being woken, busyPollInterval the limit when reading takes
-// long, idlePollInterval the pace without jobs: submitting one wakes the master.
+// pollInterval is how often rows are read without being woken, busyPollInterval the limit with many
+// jobs, idlePollInterval the pace without jobs: submitting one wakes the master.
 const (
 	pollInterval     = 250 * time.Millisecond
 	busyPollInterval = 2 * time.Second
@@ -109,10 +112,17 @@ const (
 // loop repeats step, at once while there is something to do, until ctx ends or another node is the master.
 func (l *leadership) loop(ctx context.Context) error {
 	failing := outage.Log{To: l.cluster.Log, Tolerate: 1, What: "reconcile failed; retrying"}
+	var nextFull time.Time
 	for {
 		l.markProgress()
-		began := time.Now()
-		acted, idle, err := l.step(ctx)
+		if l.nodesChanged.Swap(false) || time.Until(nextFull) <= 0 {
+			l.cache.steady = nil
+		}
+		before := l.cache.steady
+		acted, err := l.step(ctx)
+		if err != nil || l.cache.steady != before {
+			nextFull = time.Now().Add(fullStepEvery(len(l.allJobs), err))
+		}
 		if !errors.Is(err, state.ErrDeposed) {
 			failing.Note(ctx, err)
 		}
@@ -124,31 +134,38 @@ func (l *leadership) loop(ctx context.Context) error {
 		case err == nil && acted:
 			continue
 		}
-		// With ten thousand jobs a step takes long, and the loop must not use a whole core.
-		every := min(max(pollInterval, 4*time.Since(began)), busyPollInterval)
-		if idle {
-			every = idlePollInterval
-		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-l.wake:
-		case <-time.After(every):
+		case <-time.After(time.Until(nextFull)):
 		}
 	}
 }
 
-// step takes a snapshot, publishes the desired tasks, decides, and carries out the actions. idle says that
-// there are no jobs.
-func (l *leadership) step(ctx context.Context) (acted, idle bool, err error) {
+// fullStepEvery keeps the loop's share of a core about the same as jobs are added.
+func fullStepEvery(jobs int, lastStep error) time.Duration {
+	if jobs == 0 && lastStep == nil {
+		return idlePollInterval
+	}
+	return min(max(pollInterval, time.Duration(jobs)*time.Millisecond), busyPollInterval)
+}
+
+// step takes a snapshot, decides, publishes the desired tasks, and carries out the actions.
+func (l *leadership) step(ctx context.Context) (acted bool, err error) {
 	s, err := l.snapshot(ctx)
 	if err != nil {
-		return false, false, err
+		return false, err
 	}
 	l.markProgress()
-	l.workers.publish(DesiredTasks(s), Paths(s))
-	acted, err = l.act(ctx, Decide(s))
-	return acted, len(s.Jobs) == 0, err
+	actions := Decide(s)
+	if l.cache.steady == nil {
+		l.cache.steady, s = splitSteady(s, actions, l.cache.known)
+	}
+	l.workers.unsteady.Store(len(s.Jobs) > 0)
+	l.workers.publish(l.cache.steady.desiredWith(s), Paths(s))
+	return l.act(ctx, actions)
 }
 
 func (l *leadership) markProgress() { l.progressed.Store(int64(l.now())) }
@@ -191,13 +208,14 @@ func (c *Cluster) Waiting() (map[string]string, error) {
 
 // term is what all parts of a leadership share.
 type term struct {
-	cluster *Cluster
-	jobs    *state.Jobs // writes are fenced by epoch
-	epoch   int64
-	began   time.Time
-	wake    chan struct{}
-	ended   chan struct{} // closed when the leadership has ended
-	mu      sync.Mutex    // guards the state of all parts
+	cluster      *Cluster
+	jobs         *state.Jobs // writes are fenced by epoch
+	epoch        int64
+	began        time.Time
+	wake         chan struct{}
+	nodesChanged atomic.Bool   // or their tasks, since the last step
+	ended        chan struct{} // closed when the leadership has ended
+	mu           sync.Mutex    // guards the state of all parts
 }
 
 func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
@@ -209,6 +227,12 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 
 // now is the time since the leadership began.
 func (t *term) now() time.Duration { return time.Since(t.began) }
+
+// wakeForNode makes the control loop take a full step soon.
+func (t *term) wakeForNode() {
+	t.nodesChanged.Store(true)
+	t.wakeUp()
+}
 
 // wakeUp makes the control loop run soon.
 func (t *term) wakeUp() {

@@ -112,5 +112,5 @@ func (c *Cluster) MarkDead(instance NodeInstance) {
 		n.snapshot.Dead = true
 	}
 	l.mu.Unlock()
-	l.wakeUp()
+	l.wakeForNode()
 }

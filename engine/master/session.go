@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"seikan/engine/clock"
 	"seikan/engine/rpc"
 )
 
@@ -73,6 +75,7 @@ func (c *Cluster) Session(s rpc.Stream[rpc.DesiredTasks, rpc.Report]) error {
 		if err := s.Send(order); err != nil {
 			return err
 		}
+		_ = clock.Sleep(s.Context(), min(rpc.Linger(len(order.Tasks)), c.Lease/16)) // the next select sees the error
 	}
 }
 
@@ -84,7 +87,7 @@ type workers struct {
 	nodes    map[string]*node
 	desired  desiredTasks
 	admitted chan struct{} // a node was admitted and waits for its lease
-	liveJobs int           // jobs in the newest snapshot
+	unsteady atomic.Bool   // a job may be waiting for a node to apply a generation
 }
 
 // desiredTasks are the tasks that each worker should run.
@@ -180,7 +183,7 @@ func (w *workers) admit(n *node, session uint64, report *rpc.Report) (push chan 
 	n.push, n.disconnected = push, false
 	w.mu.Unlock()
 	w.handleReport(report, session)
-	w.wakeUp()
+	w.wakeForNode()
 	select {
 	case w.admitted <- struct{}{}:
 	default:
@@ -202,7 +205,7 @@ func (w *workers) handleReport(report *rpc.Report, session uint64) bool {
 		}
 	}
 	fact, changed := n.snapshot.next(report, w.now(), w.desired.generation)
-	changed = changed || fact.ObservedGeneration != n.snapshot.ObservedGeneration && w.liveJobs > 0
+	applied := fact.ObservedGeneration != n.snapshot.ObservedGeneration
 	n.snapshot = fact
 	n.seq = report.Seq
 	w.mu.Unlock()
@@ -210,6 +213,8 @@ func (w *workers) handleReport(report *rpc.Report, session uint64) bool {
 		w.loads.report(report.Node.Addr, t)
 	}
 	if changed {
+		w.wakeForNode()
+	} else if applied && w.unsteady.Load() {
 		w.wakeUp()
 	}
 	return true

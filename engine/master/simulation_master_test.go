@@ -158,6 +158,9 @@ func (r *simLeadership) step() {
 			}
 		}
 		actions := Decide(f)
+		if len(actions) > 0 && withoutSteadyDiffers(f, actions) {
+			w.fail("without its steady jobs, this has other actions than %v: %+v", actions, f)
+		}
 		if w.mutant == mutantAbruptMove {
 			actions = append(r.abrupt(f), actions...)
 		}

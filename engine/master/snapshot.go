@@ -20,6 +20,9 @@ type Snapshot struct {
 	Wait  bool // job-schedule-strategy WAIT: a job without capacity stays PENDING; else it fails
 	Nodes map[string]NodeSnapshot
 	Jobs  []JobSnapshot // not ended, oldest submit first
+
+	omitted  func(jobID string) bool // from Jobs, see steadyJobs; nil if none are
+	reserved []nodeCapacity          // by the omitted jobs
 }
 
 // NodeSnapshot is the latest report of a worker.

@@ -13,8 +13,9 @@ import (
 
 // stateCache keeps decoded rows from one step to the next. Only the control loop uses it.
 type stateCache struct {
-	rows  *state.Watch
-	known map[string]*knownJob
+	rows   *state.Watch
+	known  map[string]*knownJob
+	steady *steadyJobs // nil: the next step is a full one
 }
 
 // knownJob is a job's decoded rows, and when each status was first seen.
@@ -41,12 +42,15 @@ func newStateCache(jobs *state.Jobs) *stateCache {
 // snapshot collects rows and reports for one step.
 func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
 	f := Snapshot{Lease: l.cluster.Lease, Wait: l.cluster.Wait, Nodes: map[string]NodeSnapshot{}}
-	rows, err := l.cache.rows.Read(ctx)
+	rows, err := l.cache.read(ctx)
 	if err != nil {
 		return f, err
 	}
 	f.Now = l.now()
-	known := make(map[string]*knownJob, len(rows))
+	known, steady := l.cache.known, l.cache.steady
+	if steady == nil {
+		known = make(map[string]*knownJob, len(rows))
+	}
 	for _, row := range rows {
 		k := l.cache.known[row.Job.ID]
 		if k == nil {
@@ -98,11 +102,16 @@ func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
 		j.InDoubt = l.inDoubt.of(j, f.Now)
 		f.Jobs = append(f.Jobs, j)
 	}
+	if steady != nil {
+		f.omitted, f.reserved = steady.has, steady.reserved
+		l.lastSnapshot = f
+		return f, nil
+	}
 	maps.DeleteFunc(l.inDoubt, func(id string, _ map[int]placementInDoubt) bool { return known[id] == nil })
 	maps.DeleteFunc(l.planner.plans, func(id string, _ *planning) bool { return known[id] == nil })
 	maps.DeleteFunc(l.counters.byJob, func(id string, _ map[int]*pipelineCounters) bool { return known[id] == nil })
 	l.workers.loads.keep(func(id string) bool { return known[id] != nil })
-	l.lastSnapshot, l.workers.liveJobs = f, len(f.Jobs)
+	l.lastSnapshot, l.allJobs = f, f.Jobs
 	return f, nil
 }
 

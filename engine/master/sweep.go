@@ -65,7 +65,7 @@ func (l *leadership) stats() []any {
 	defer l.mu.Unlock()
 	jobs := map[state.Status]int{}
 	pipelines, tasks, waiting := 0, 0, len(l.waiting)
-	for _, j := range l.lastSnapshot.Jobs {
+	for _, j := range l.allJobs {
 		jobs[j.Job.Status]++
 		for id, p := range j.Pipelines {
 			if id > 0 && !p.Row.Status.Ended() {

@@ -148,6 +148,10 @@ type Report struct {
 	Volumes map[string]string `json:"volumes,omitempty"`
 }
 
+// Linger is how long changes are collected after a Report or DesiredTasks with this many tasks. Each message lists all tasks, so the time
+// grows with their number. It is 0 for a few.
+func Linger(tasks int) time.Duration { return time.Duration(tasks/20) * 30 * time.Millisecond }
+
 // NetworkVolume is the prefix of volumes on another machine.
 const NetworkVolume = "net "
 

@@ -156,8 +156,8 @@ func TestDeadLettersAndTheirBudgetSurviveCrashes(t *testing.T) {
 				if n := Sum(a.Map(), "DirtyCount"); n != 200 {
 					t.Errorf("%d bad rows are counted, and there are 200", n)
 				}
-				if n := Sum(a.Map(), "SourceReceivedCount"); n != 400 {
-					t.Errorf("%d good rows are counted, and there are 400", n)
+				if n := Sum(a.Map(), "SourceReceivedCount"); n != 600 {
+					t.Errorf("%d rows are counted as read, and there are 600", n)
 				}
 				break
 			}

@@ -30,7 +30,7 @@ func TestVertexIsBackpressuredWhileLaterOnesWork(t *testing.T) {
 	t.Parallel()
 	clock := &fakeClock{time.Unix(1000, 0)}
 	m := newReadMeter(clock.now, branching())
-	c := &Subtask{meter: m, cfg: SubtaskConfig{Pipeline: p, FirstVertex: 7}}
+	c := &Subtask{meter: m, cfg: SubtaskConfig{Pipeline: branching(), FirstVertex: 7}}
 	c.activity.Store("reading")
 	clock.pass(time.Second) // idle
 	for stage, d := range map[int]time.Duration{workOf(0): 2, workOf(1): 3, workOf(2): 4, m.waitFor(0): 5} {

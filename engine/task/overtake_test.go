@@ -108,8 +108,8 @@ func TestCheckpointsOvertakeASlowTransform(t *testing.T) {
 		if n := Sum(a.Map(), "DirtyCount"); n != 8 {
 			t.Errorf("%d rejected rows are counted, and there are 8", n)
 		}
-		if n := Sum(a.Map(), "SourceReceivedCount"); n != 36 {
-			t.Errorf("%d good rows are counted, and there are 36", n)
+		if n := Sum(a.Map(), "SourceReceivedCount"); n != 40 {
+			t.Errorf("%d rows are counted as read, and there are 40", n)
 		}
 	})
 }

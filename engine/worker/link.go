@@ -25,10 +25,12 @@ type remoteCoordinator struct {
 	sendMu  sync.Mutex
 	stream  rpc.Stream[rpc.SubtaskMessage, rpc.CoordinatorMessage]
 	replies chan *plugin.Split // nil: none now
-	mu      sync.Mutex
-	changed chan struct{}
-	broken  error
-	over    chan struct{} // closed when the stream ends
+
+	awaited, answered atomic.Int64 // the newest barrier, and the newest acknowledged one
+	mu                sync.Mutex
+	changed           chan struct{}
+	broken            error
+	over              chan struct{} // closed when the stream ends
 }
 
 func (h *remoteCoordinator) send(u rpc.SubtaskMessage) error {
@@ -89,12 +91,14 @@ func (r *running) runSubtask(ctx context.Context, shared *planned) error {
 	counters := task.NewCounters(nil)
 	subtask := task.NewSubtask(task.SubtaskConfig{Pipeline: shared.plan.Pipelines[r.spec.Pipeline-1], Env: shared.plan.Env, Dirty: shared.plan.Dirty,
 		Task: r.identity(shared), Splits: coordinator, Writers: welcome.Writers, StateBlobs: r.stateBlobs(shared, welcome.StateBlobLimit), Budget: shared.budget, Counters: counters, Bad: shared.bad, Interval: r.w.cfg.Interval, FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
-		Ack: func(a checkpoint.Ack) { _ = coordinator.send(rpc.SubtaskMessage{Kind: rpc.Answer, Ack: &a}) }})
+		Ack: func(a checkpoint.Ack) {
+			coordinator.answered.Store(a.Checkpoint)
+			_ = coordinator.send(rpc.SubtaskMessage{Kind: rpc.Answer, Ack: &a})
+		}})
 	r.mu.Lock()
 	r.subtask, r.counters = subtask, counters
 	r.mu.Unlock()
 	go func() { cancel(coordinator.receive(subtask)) }()
-	go coordinator.sendActivity(ctx, subtask)
 	r.set(rpc.Running)
 	err = subtask.Run(ctx)
 	shared.bad.Forget(task.Sum(counters.Map(), "DirtyCount"))
@@ -179,6 +183,8 @@ func (h *remoteCoordinator) receive(subtask *task.Subtask) error {
 			h.notify()
 		case d.Barrier != nil:
 			subtask.Barrier(*d.Barrier)
+			h.awaited.Store(d.Barrier.Checkpoint)
+			h.sendActivity(subtask, d.Barrier.Checkpoint)
 		case d.Complete > 0:
 			subtask.Complete(d.Complete)
 		case d.End:
@@ -188,19 +194,13 @@ func (h *remoteCoordinator) receive(subtask *task.Subtask) error {
 	}
 }
 
-func (h *remoteCoordinator) sendActivity(ctx context.Context, subtask *task.Subtask) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if h.send(rpc.SubtaskMessage{Kind: rpc.Activity, Activity: subtask.Activity()}) != nil {
-				return
-			}
+// sendActivity tells the coordinator what the subtask is doing, for as long as a checkpoint waits for it.
+func (h *remoteCoordinator) sendActivity(subtask *task.Subtask, checkpoint int64) {
+	time.AfterFunc(250*time.Millisecond, func() {
+		if h.answered.Load() < checkpoint && h.send(rpc.SubtaskMessage{Kind: rpc.Activity, Activity: subtask.Activity()}) == nil && h.awaited.Load() == checkpoint {
+			h.sendActivity(subtask, checkpoint)
 		}
-	}
+	})
 }
 
 // remoteSubtask is a subtask as its coordinator sees it through a link. (task.SubtaskHandle)

@@ -17,6 +17,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
+	"seikan/engine/clock"
 	"seikan/engine/plan"
 	"seikan/engine/rpc"
 	"seikan/engine/task"
@@ -101,7 +102,17 @@ func New(cfg Config) *Worker {
 	if cfg.Ended == nil {
 		cfg.Ended = func(rpc.TaskReport) {}
 	}
-	return &Worker{cfg: cfg, tasks: map[rpc.TaskKey]*running{}, plans: map[planKey]*planned{}, now: leaseClock, wake: make(chan struct{}, 1), checkLease: make(chan struct{}, 1), tasksStarted: make(chan struct{}), began: time.Now()}
+	w := &Worker{cfg: cfg, tasks: map[rpc.TaskKey]*running{}, plans: map[planKey]*planned{}, now: leaseClock, wake: make(chan struct{}, 1), checkLease: make(chan struct{}, 1), tasksStarted: make(chan struct{}), began: time.Now()}
+	if cfg.Jobs != nil {
+		w.cfg.Jobs = cfg.Jobs.Batched(func() time.Duration { return min(w.linger()/4, 100*time.Millisecond) })
+	}
+	return w
+}
+
+func (w *Worker) linger() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return rpc.Linger(len(w.tasks))
 }
 
 // SinceLastStep returns how long ago the lease and the tasks were last checked.
@@ -190,14 +201,13 @@ func (w *Worker) session(ctx context.Context) error {
 	}()
 	tick := time.NewTicker(firstRenewal)
 	defer tick.Stop()
-	for every := firstRenewal; ; {
-		if e := w.renewal(); e != every { // the first answer tells how long a lease is
-			every = e
-			tick.Reset(every)
-		}
+	for {
+		every := w.renewal() // the first answer tells how long a lease is
 		if err := stream.Send(w.nextReport(sent)); err != nil {
 			return err
 		}
+		tick.Reset(every)
+		_ = clock.Sleep(ctx, min(w.linger(), every)) // ctx is checked below
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
