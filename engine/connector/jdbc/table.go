@@ -243,7 +243,7 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 	t.from = "(" + query + "\n)" // the newline is for queries that end in a comment
 	columns, err := d.DescribeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp")
 	if err != nil {
-		return fmt.Errorf("looking at the columns of query: %w", err)
+		return err
 	}
 	origin := map[record.TablePath]bool{}
 	t.schema = &record.Schema{Catalog: d.Name(), Path: t.path}

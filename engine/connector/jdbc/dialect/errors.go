@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"syscall"
 
 	"seikan/engine/plugin"
@@ -61,7 +62,8 @@ func Failed(d Dialect, err error, statement string) error {
 	if len(statement) > maxShown {
 		statement = statement[:maxShown] + "…"
 	}
-	return Annotate(d, &StatementError{statement, err}, statement, "%s statement failed: %s", d.Name(), statement)
+	return Annotate(d, &StatementError{statement, err}, statement, "%s statement failed: %s", d.Name(),
+		strings.ReplaceAll(statement, "\n", " ")) // summaries show one line, and the cause follows the statement
 }
 
 // StatementError is the error of a driver within the result of Failed.
