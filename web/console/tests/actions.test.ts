@@ -72,7 +72,7 @@ test('several jobs are stopped and restored together by keyboard alone', async (
   for (const name of ['till-1', 'till-2', 'till-3']) await run(endless(name))
   const { page } = await open()
   const { keyboard } = page
-  await visit(page, '/jobs?q=till-')
+  await visit(page, '/jobs?q=till-#runs')
   const count = (status: string, n: number) => expect.poll(() => page.locator('td .status').getByText(status, { exact: true }).count()).toBe(n)
   const press = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter')
   await count('Running', 3)
@@ -105,7 +105,7 @@ test('a job that could not be changed is named, and the others are changed', asy
   await run(endless('shelf-1'))
   const kept = await run(endless('shelf-2'))
   const { page } = await open()
-  await visit(page, '/jobs?q=shelf-')
+  await visit(page, '/jobs?q=shelf-#runs')
   await page.route(`**/jobs/${kept}/actions`, route => route.fulfill({ status: 409, json: { code: 'changed_meanwhile' } }))
   await page.getByRole('checkbox', { name: 'Select all jobs' }).check()
   await page.getByRole('button', { name: 'Cancel jobs…' }).click()

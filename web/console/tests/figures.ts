@@ -83,7 +83,7 @@ test('scrolling 5,000 jobs', async () => {
   await cancelAll() // the processor time of jobs is not the console's
   const { page } = await open()
   await listMany(page, 5000)
-  await visit(page, '/jobs')
+  await visit(page, '/jobs#runs')
   await scroll(page, 20) // loads all of them
   const frames = await scroll(page, 20)
   tell('frames over 50 ms while scrolling through 5,000 jobs in 20 s', `${((100 * frames.filter(f => f > 50).length) / frames.length).toFixed(1)}% of ${frames.length}`)

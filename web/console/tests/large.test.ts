@@ -11,7 +11,7 @@ const open = useBrowser()
 test('5,000 jobs can be scrolled from end to end', async () => {
   const { page } = await open()
   await listMany(page, 5000)
-  await visit(page, '/jobs')
+  await visit(page, '/jobs#runs')
   const last = page.getByRole('link', { name: 'job-5000', exact: true })
   const rows = page.locator('main tr')
   await page.mouse.move(700, 500)

@@ -32,6 +32,9 @@ const pages = [
   '/admin#tokens',
   '/password',
   '/no-such-page',
+  '/jobs#runs',
+  '/connections',
+  '/alerts',
 ]
 
 describe('every page is accessible, fits, and works by keyboard alone', () => {

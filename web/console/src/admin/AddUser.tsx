@@ -5,6 +5,7 @@ import { Dialog } from '../components/Dialog'
 import { Field } from '../components/Field'
 import { type Role, roles } from '../shell/access'
 import type { Link } from './LinkNote'
+import { OperatorReach } from './OperatorReach'
 import { useText } from './text'
 
 interface Props {
@@ -67,6 +68,7 @@ function Form({ close, done }: Omit<Props, 'opened'>) {
           ))}
         </select>
       </div>
+      {role === 'operator' && <OperatorReach />}
       <p className="dim">{t('addHint')}</p>
       <div className="acts">
         <button type="button" className="btn" onClick={close}>

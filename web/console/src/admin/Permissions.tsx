@@ -1,6 +1,7 @@
 import { CheckIcon } from 'lucide-react'
 
 import { roles } from '../shell/access'
+import { OperatorReach } from './OperatorReach'
 import { permissions } from './permissionList'
 import { useText } from './text'
 
@@ -40,6 +41,7 @@ export function Permissions() {
           </tbody>
         </table>
       </div>
+      <OperatorReach />
     </section>
   )
 }

@@ -4,6 +4,8 @@ export const permissions = [
   ['mayQuery', 'analyst'],
   ['mayAct', 'operator'],
   ['mayTest', 'operator'],
+  ['maySave', 'operator'],
+  ['mayConnect', 'admin'],
   ['mayNodes', 'admin'],
   ['mayManage', 'admin'],
 ] as const

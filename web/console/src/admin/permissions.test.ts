@@ -9,7 +9,9 @@ import { permissions } from './permissionList'
 const paths: Partial<Record<(typeof permissions)[number][0], string[]>> = {
   mayQuery: ['/sql'],
   mayAct: ['/jobs'],
-  mayTest: ['/editor'],
+  mayTest: ['/editor', '/connections/{name}/test'],
+  maySave: ['/saved-jobs', '/alerts/rules'],
+  mayConnect: ['/connections', '/alerts/channels', '/alerts/test'],
   mayNodes: ['/nodes/{node}/effect', '/nodes/{node}/actions', '/nodes/{node}/tags'],
   mayManage: ['/users', '/nodes/{node}/logs', '/nodes/{node}/config'],
 }

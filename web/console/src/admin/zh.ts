@@ -53,4 +53,8 @@ export default {
   mayTest: '检查作业文件、测试连接、预览数据',
   mayNodes: '迁出任务、移除节点',
   mayManage: '管理用户和所有 API 令牌，查看节点日志和配置',
+  maySave: '保存和调度作业，编辑告警规则',
+  mayConnect: '编辑连接和通知渠道',
+  reachAll: 'operator 可使用所有连接，其作业可读取、覆盖和删除服务账户有权访问的任何文件（节点的配置和状态除外）。可通过 {{setting}} 加以限制。',
+  reachFolders: 'operator 可使用所有连接。在此节点上，其作业只能读取、覆盖和删除 {{folders}} 中的文件。',
 } satisfies Chinese<typeof en>

@@ -48,7 +48,11 @@ export function useEvents(topic: string | undefined, call: (data: unknown, id: s
 export function useLive<T extends Topic>(topic: T): UseQueryResult<Data<T>, Problem> {
   const [path, init] = operation(topic)
   const client = useQueryClient()
-  useEvents(topic, data => client.setQueryData(keyOf(path, init), data))
+  useEvents(topic, data => {
+    // The answer to a request that is under way may be older than this event, and no later event would correct it.
+    const queryKey = keyOf(path, init)
+    void client.cancelQueries({ queryKey, exact: true }).then(() => client.setQueryData(queryKey, data))
+  })
   const every = useConnection() === 'live' ? false : pollEvery
   return useGet(path, init, { every }) as unknown as UseQueryResult<Data<T>, Problem>
 }

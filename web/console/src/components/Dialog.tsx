@@ -8,14 +8,16 @@ interface Props {
   children: ReactNode
   /** Buttons, the safe one first. */
   actions?: ReactNode
+  /** It stands at the side, so that the page stays in view. */
+  drawer?: boolean
 }
 
 /** A dialog. Esc and a click beside it close it, and the focus returns to the button that opened it. */
-export function Dialog({ title, opened, close, children, actions }: Props) {
+export function Dialog({ title, opened, close, children, actions, drawer }: Props) {
   return (
-    <Modal.Root opened={opened} onClose={close} size={480} transitionProps={{ duration: 0 }} centered>
+    <Modal.Root opened={opened} onClose={close} size={drawer ? 568 : 480} transitionProps={{ duration: 0 }} centered>
       <Modal.Overlay className="scrim" />
-      <Modal.Content classNames={{ content: 'dialog' }}>
+      <Modal.Content classNames={{ content: drawer ? 'dialog drawer' : 'dialog', inner: drawer ? 'at-side' : undefined }}>
         <Modal.Body className="dialog-body">
           <Modal.Title component="h2">{title}</Modal.Title>
           {children}

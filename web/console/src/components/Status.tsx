@@ -46,3 +46,12 @@ export function Status({ state, children, icon: Icon, chip }: Props) {
     </span>
   )
 }
+
+/** The status of a job whose rows wait while none are written. */
+export function Stalled({ chip }: { chip?: boolean }) {
+  return (
+    <Status state="waiting" chip={chip}>
+      {useText()('stalled')}
+    </Status>
+  )
+}

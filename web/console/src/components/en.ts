@@ -12,4 +12,7 @@ export default {
   to: 'to',
   loading: 'Loading',
   ago: '{{time}} ago',
+  close: 'Close',
+  needsRole: 'Requires the {{role}} role',
+  stalled: 'Stalled',
 } as const

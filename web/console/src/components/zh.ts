@@ -15,4 +15,7 @@ export default {
   to: '到',
   loading: '加载中',
   ago: '{{time}}前',
+  close: '关闭',
+  needsRole: '需要 {{role}} 角色',
+  stalled: '停滞',
 } satisfies Chinese<typeof en>

@@ -1,14 +1,18 @@
 import type { JobDetails } from '../api/client'
 import { ID } from '../components/Command'
-import { Status } from '../components/Status'
+import { Stalled, Status } from '../components/Status'
 import { Age } from '../components/Time'
 import { useFormat } from '../i18n/format'
+import { SavedActions, SavedFacts } from '../saved/Controls'
+import { useSaved } from '../saved/saved'
 import { JobActions } from './actions/JobActions'
 import { useText } from './text'
 
 /** The name of a job, its status and when it ran. */
 export function Header({ job }: { job: JobDetails }) {
   const t = useText()
+  const { data } = useSaved(job.saved_as)
+  const saved = job.saved_as ? data : undefined
   return (
     <div className="head job-head">
       <div>
@@ -17,6 +21,7 @@ export function Header({ job }: { job: JobDetails }) {
           <Status state={job.state} chip>
             {job.status === 'DOING_SAVEPOINT' ? t('creatingSavepoint') : job.status === 'CANCELING' ? t('canceling') : undefined}
           </Status>
+          {!!job.stalled_ms && <Stalled chip />}
         </div>
         <p className="meta">
           <span>{t(job.job_mode === 'STREAMING' ? 'streaming' : 'batch')}</span>
@@ -26,9 +31,11 @@ export function Header({ job }: { job: JobDetails }) {
           <span>{job.submitted_by ? t('runBy', { run: job.run_no, user: job.submitted_by }) : t('run', { run: job.run_no })}</span>
           <ID text={job.job_id} label={t('copyID')} />
         </p>
+        {saved && <SavedFacts job={saved} />}
         {job.state === 'waiting' && job.waiting && <p className="waiting">{job.waiting}</p>}
       </div>
-      <JobActions job={job} />
+      {saved && <SavedActions job={saved} />}
+      <JobActions job={job.saved_as ? { ...job, actions: job.actions.filter(action => action === 'cancel' || (action === 'savepoint' && saved?.trigger !== 'continuous')) } : job} />
     </div>
   )
 }

@@ -15,6 +15,11 @@ export function JobFacts({ job }: { job: JobDetails }) {
       {format.number(job.rejected_rows)}
     </Fact>
   )
+  const { bytes = 0, limit_bytes: limit = 0, lifetime_ms: lifetime = 0 } = job.retained_log ?? {}
+  const nearLimit = limit ? bytes >= 0.8 * limit : lifetime > 0 && (job.lag_ms ?? 0) >= 0.8 * lifetime
+  const retained = lifetime
+    ? t('positionExpires', { time: format.duration(Math.max(0, lifetime - (job.lag_ms ?? 0))) })
+    : bytes > 0 && t('retainedLog', { size: format.bytes(bytes) + (limit ? ` / ${format.bytes(limit)}` : '') })
   if (job.state !== 'running') {
     const took = job.finished_ms === null ? 0 : job.finished_ms - (job.started_ms ?? job.submitted_ms)
     return (
@@ -40,7 +45,7 @@ export function JobFacts({ job }: { job: JobDetails }) {
         {format.number(job.sink_rows_per_s ?? 0)}
       </Fact>
       {job.lag_ms !== undefined && (
-        <Fact name={t('lag')} off={job.lag_rising} unit={job.lag_rising && t('andRising')} live>
+        <Fact name={t('lag')} off={job.lag_rising || !!job.stalled_ms || nearLimit} unit={(job.lag_rising || !!job.stalled_ms) && t('andRising')} note={retained} live>
           {format.duration(job.lag_ms)}
         </Fact>
       )}

@@ -25,6 +25,7 @@ const FailedTab = lazy(() => import('./exceptions/FailedTab'))
 const LogsTab = lazy(() => import('./LogsTab'))
 const ConfigTab = lazy(() => import('./config/ConfigTab'))
 const ComparisonsTab = lazy(() => import('./comparisons/ComparisonsTab'))
+const Settings = lazy(() => import('../saved/Settings'))
 const RunsTab = lazy(() => import('./runs/RunsTab'))
 
 export function Component() {
@@ -92,6 +93,7 @@ function JobTabs({ job }: { job: JobDetails }) {
         tab('config', t('config'), () => <ConfigTab job={job} />),
         tab('comparisons', t('comparisons'), () => <ComparisonsTab job={job} />),
         tab('runs', t('runs'), () => <RunsTab job={job} />, count(job.runs)),
+        ...(job.saved_as ? [tab('settings', t('settings'), () => <Settings name={job.saved_as ?? ''} />)] : []),
       ]}
     />
   )

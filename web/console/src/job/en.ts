@@ -260,4 +260,9 @@ export default {
 
   added: 'Added: ',
   removed: 'Removed: ',
+  settings: 'Settings',
+  editSaved: 'Edit job',
+  retainedLog: 'Retained log {{size}}',
+  positionExpires: 'Position expires in {{time}}',
+  targetBlocks: 'Rows are waiting for the {{name}} sink. Check the target for locks and outages.',
 } as const

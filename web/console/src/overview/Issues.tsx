@@ -1,4 +1,5 @@
 import { CircleAlertIcon, DatabaseIcon, GaugeIcon, type LucideIcon, OctagonXIcon, ServerOffIcon, UnplugIcon } from 'lucide-react'
+import { useState } from 'react'
 import { Link } from 'react-router'
 
 import type { Issue, Node } from '../api/client'
@@ -20,6 +21,8 @@ const icons: Partial<Record<Issue['kind'], LucideIcon>> = {
 
 interface Props {
   issues: Issue[]
+  /** Those that are shown on request. */
+  more: Issue[]
   /** How many issues there are, also those that are not shown. */
   all: number
   nodes: Node[]
@@ -27,9 +30,11 @@ interface Props {
 }
 
 /** What needs attention, the worst first, each with its next step. */
-export function Issues({ issues, all, nodes, now }: Props) {
+export function Issues({ issues: first, more, all, nodes, now }: Props) {
   const t = useText()
   const format = useFormat()
+  const [expanded, setExpanded] = useState(false)
+  const issues = expanded ? [...first, ...more] : first
   if (!issues.length) return null
   const names = namesOf(nodes)
   return (
@@ -47,6 +52,7 @@ export function Issues({ issues, all, nodes, now }: Props) {
                   {issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')}
                 </Link>
                 <p>{sentence(issue, now, t, format)}</p>
+                {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
               </div>
               <Time className="num" ms={issue.at_ms} />
               <Link className="btn" to={to}>
@@ -56,7 +62,13 @@ export function Issues({ issues, all, nodes, now }: Props) {
           )
         })}
       </ul>
-      {all > issues.length && <p className="dim more-needs">{t('moreIssues', { count: all - issues.length })}</p>}
+      {more.length > 0 && (
+        <p className="more-needs">
+          <button className="btn small" aria-expanded={expanded} onClick={() => setExpanded(!expanded)}>
+            {expanded ? t('fewerIssues') : t('moreIssues', { count: all - first.length })}
+          </button>
+        </p>
+      )}
     </>
   )
 }
@@ -68,6 +80,7 @@ function step({ kind, job_id: job, node }: Issue) {
       return [`/jobs/${job}#exceptions`, 'viewError'] as const
     case 'node_offline':
       return [`/nodes/${node}`, 'viewNode'] as const
+    case 'job_stalled':
     case 'high_lag':
       return [`/jobs/${job}`, 'viewGraph'] as const
     case 'checkpoints_failing':
@@ -91,6 +104,8 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
       return vertex ? t('lagBy', { time: format.duration(lag), vertex, busy: format.percent(busy) }) : t('lag', { time: format.duration(lag) })
     case 'checkpoints_failing':
       return t('checkpoints', { count })
+    case 'job_stalled':
+      return t('stalledFor', { time })
     case 'state_full':
       return t('stateFull')
     case 'no_standby':

@@ -41,7 +41,7 @@ function Summary({ of }: { of: Overview }) {
           </h1>
         </div>
       </div>
-      <Issues issues={of.issues} all={of.issue_count} nodes={of.nodes} now={of.at_ms} />
+      <Issues issues={of.issues} more={of.more_issues ?? []} all={of.issue_count} nodes={of.nodes} now={of.at_ms} />
       <div className="cols">
         <div className="stack">
           <Throughput read={of.source_rows_per_s} written={of.sink_rows_per_s} />

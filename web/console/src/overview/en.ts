@@ -9,8 +9,8 @@ export default {
   noIssues: 'no issues',
   failedToLoad: "Couldn't load the overview",
   attention: 'Needs attention',
-  moreIssues_one: '{{count}} more issue. Solve these first.',
-  moreIssues_other: '{{count}} more issues. Solve these first.',
+  moreIssues_one: 'Show {{count}} more issue',
+  moreIssues_other: 'Show {{count}} more issues',
 
   // Issues: the status, the sentence, the button
   job_failed: 'Failed',
@@ -107,4 +107,9 @@ export default {
   onlyUser: 'Only {{user}} can sign in. {{link}}',
   usersCan: '{{count}} users can sign in. {{link}}',
   addUsers: 'Add users',
+  fewerIssues: 'Show fewer',
+  job_stalled: 'Stalled',
+  stalledFor: 'Rows are waiting, and none was written for {{time}}. Check the target for locks and outages.',
+  sameCause_one: '{{count}} more job has the same cause: {{jobs}}',
+  sameCause_other: '{{count}} more jobs have the same cause: {{jobs}}',
 } as const

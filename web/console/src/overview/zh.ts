@@ -10,7 +10,7 @@ export default {
   noIssues: '一切正常',
   failedToLoad: '无法加载概览',
   attention: '待处理',
-  moreIssues_other: '另有 {{count}} 个问题，请先处理以上问题。',
+  moreIssues_other: '显示其余 {{count}} 个问题',
 
   job_failed: '失败',
   node_offline: '节点失联',
@@ -100,4 +100,8 @@ export default {
   onlyUser: '目前只有 {{user}} 可以登录。{{link}}',
   usersCan: '{{count}} 个用户可以登录。{{link}}',
   addUsers: '添加用户',
+  fewerIssues: '收起',
+  job_stalled: '停滞',
+  stalledFor: '有数据待写入，但已有 {{time}} 未写入任何数据。请检查目标端是否有锁或服务中断。',
+  sameCause_other: '另有 {{count}} 个作业因相同原因失败：{{jobs}}',
 } satisfies Chinese<typeof en>

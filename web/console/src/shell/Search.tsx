@@ -15,7 +15,7 @@ const most = 12
 interface Find {
   to: string
   title: string
-  kind: 'page' | 'job' | 'node' | 'table' | 'connector' | 'option' | 'manual'
+  kind: 'page' | 'job' | 'saved' | 'node' | 'table' | 'connector' | 'option' | 'manual'
   /** What it is, if that says more than its kind. */
   as?: string
   /** What it belongs to. */

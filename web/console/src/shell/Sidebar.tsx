@@ -9,16 +9,17 @@ import { useText } from './text'
 
 export function Sidebar({ access, showKeys }: { access: Access; showKeys: () => void }) {
   const t = useText()
-  const running = useLive('overview').data?.counts.running
+  const overview = useLive('overview').data
+  const counts: Partial<Record<string, number>> = { jobs: overview?.counts.running, alerts: overview?.alerts_firing }
   const list = (pages: typeof mainPages) =>
     pagesOf(pages, access).map(({ to, text, icon: Icon }) => (
       <li key={to}>
         <NavLink to={to}>
           <Icon className="i" aria-hidden />
           <span>{t(text)}</span>
-          {text === 'jobs' && !!running && (
-            <span className="count" aria-label={t('running', { count: running })}>
-              {running}
+          {!!counts[text] && (
+            <span className="count" aria-label={t(text === 'jobs' ? 'running' : 'firing', { count: counts[text] })}>
+              {counts[text]}
             </span>
           )}
         </NavLink>

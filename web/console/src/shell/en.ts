@@ -77,4 +77,8 @@ export default {
   retry: 'Retry now',
   silent: 'No response from {{node}} for {{time}}.',
   silentSince: 'Showing data from {{time}}. Reconnecting…',
+  connections: 'Connections',
+  alerts: 'Alerts',
+  firing: '{{count}} firing',
+  saved: 'Saved job',
 } as const

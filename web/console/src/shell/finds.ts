@@ -2,6 +2,7 @@ import type { Found } from '../api/client'
 
 const places: Record<string, (found: Found) => string> = {
   job: ({ id }) => `/jobs/${id}`,
+  saved: ({ id }) => `/saved/${encodeURIComponent(id)}`,
   node: ({ id }) => `/nodes/${encodeURIComponent(id)}`,
   table: ({ title }) => `/jobs?q=${encodeURIComponent(title)}`,
   connector: ({ id }) => `/connectors/${id}`,

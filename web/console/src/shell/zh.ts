@@ -80,4 +80,8 @@ export default {
   retry: '立即重试',
   silent: '{{node}} 已 {{time}}无响应。',
   silentSince: '当前显示 {{time}} 的数据，正在重连…',
+  connections: '连接',
+  alerts: '告警',
+  firing: '{{count}} 条告警中',
+  saved: '已保存的作业',
 } satisfies Chinese<typeof en>

@@ -1,7 +1,7 @@
-import { EyeIcon, PlayIcon } from 'lucide-react'
+import { EyeIcon, PlayIcon, SaveIcon } from 'lucide-react'
 
 import { Choice } from '../components/Choice'
-import { type Format } from './draft'
+import type { Format } from './draft'
 import { OpenFile } from './OpenFile'
 import { Templates } from './Templates'
 import { useText } from './text'
@@ -19,11 +19,13 @@ interface Props {
   /** The first line with an error. */
   wrongLine?: number
   preview: Action
-  submit: Action
+  save: () => void
+  /** Undefined for a saved job, whose changes must reach its trigger. */
+  submit?: Action
 }
 
 /** The job's name and what can be done with its file. */
-export function Bar({ name, format, choose, open, wrongLine, preview, submit }: Props) {
+export function Bar({ name, format, choose, open, wrongLine, preview, save, submit }: Props) {
   const t = useText()
   const wrong = wrongLine !== undefined
   return (
@@ -47,10 +49,16 @@ export function Bar({ name, format, choose, open, wrongLine, preview, submit }: 
         <EyeIcon className="i" aria-hidden />
         <span>{t('preview')}</span>
       </button>
-      <button className="btn primary" onClick={wrong || submit.running ? undefined : submit.run} aria-disabled={wrong || submit.running} title="Ctrl Enter">
-        <PlayIcon className="i" aria-hidden />
-        <span>{t('submit')}</span>
+      <button className={submit ? 'btn' : 'btn primary'} onClick={wrong ? undefined : save} aria-disabled={wrong}>
+        <SaveIcon className="i" aria-hidden />
+        <span>{t('saveAsk')}</span>
       </button>
+      {submit && (
+        <button className="btn primary" onClick={wrong || submit.running ? undefined : submit.run} aria-disabled={wrong || submit.running} title="Ctrl Enter">
+          <PlayIcon className="i" aria-hidden />
+          <span>{t('submit')}</span>
+        </button>
+      )}
     </div>
   )
 }

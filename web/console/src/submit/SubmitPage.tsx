@@ -9,6 +9,7 @@ import { mayAct, useAccess } from '../shell/access'
 import { Page } from '../shell/Page'
 import { BeginJob } from './BeginJob'
 import { OpenJob } from './OpenJob'
+import { OpenSaved } from './OpenSaved'
 import { useText } from './text'
 import { Workbench } from './Workbench'
 
@@ -18,12 +19,14 @@ export function Component() {
   const { data: access } = useAccess()
   const [query] = useSearchParams()
   const [round, setRound] = useState(0)
-  const [edited, source, sink] = ['job', 'source', 'sink'].map(name => query.get(name) ?? undefined)
+  const [edited, saved, source, sink] = ['job', 'saved', 'source', 'sink'].map(name => query.get(name) ?? undefined)
   return (
     <Page title={t('title')}>
       {mayAct(access, 'operator') ? (
         edited ? (
           <OpenJob id={edited} />
+        ) : saved ? (
+          <OpenSaved name={saved} />
         ) : source || sink ? (
           <BeginJob source={source} sink={sink} />
         ) : (

@@ -2,25 +2,26 @@ import type { EditorView } from '@codemirror/view'
 import { useCallback, useEffect, useMemo, useState } from 'react'
 import { useNavigate } from 'react-router'
 
-import type { JobProblem } from '../api/client'
+import type { JobCheck, JobProblem } from '../api/client'
 import { keyOf, queries, useGet } from '../api/queries'
 import { Editor, replace } from '../editor/Editor'
 import { change, goTo, mark } from '../editor/marks'
+import { SaveDialog } from '../saved/SaveDialog'
 import { Bar } from './Bar'
 import { useCheck } from './check'
 import { Confirm } from './Confirm'
-import { fixed, type Format, formatOf, formats, left, withFormat } from './draft'
+import { fileOf, fixed, type Format, formatOf, formats, left, withFormat } from './draft'
 import { Drop } from './Drop'
+import { FirstRows } from './FirstRows'
 import { newID } from './keeper'
 import { languageOf } from './language'
-import { FirstRows } from './FirstRows'
+import { usePreview } from './preview'
 import { Problems } from './Problems'
+import { Restored } from './Restored'
 import { Side } from './Side'
 import { useSubmit } from './submit'
-import { Restored } from './Restored'
 import { useText } from './text'
 import { useDraft, useKeeper } from './useDraft'
-import { usePreview } from './preview'
 
 const languages = Object.fromEntries(formats.map(format => [format, languageOf(format, () => queries.getQueryData(keyOf('/plugins')), () => queries.getQueryData(keyOf('/functions')))])) as Record<Format, ReturnType<typeof languageOf>>
 
@@ -44,9 +45,16 @@ export function Workbench({ restart }: { restart: () => void }) {
   const show = useCallback((at: JobProblem | undefined) => view && at && goTo(view, at), [view])
   const submission = useSubmit(draft, checks, show, forget)
   const preview = usePreview(draft)
+  const [saving, setSaving] = useState<JobCheck>()
+  // The plan says what a run deletes. A job whose source does not exist yet has none, and can still be saved.
+  const save = () => void makePlan().then(checked => setSaving(checked?.answer))
+  const saved = () => {
+    forget()
+    left.draft = undefined
+  }
   const open = useCallback(
     (text: string, name: string) => {
-      setDraft(now => ({ id: newID(), text, format: formatOf(name), variables: now.variables }))
+      setDraft(now => ({ id: newID(), text, format: formatOf(name), variables: now.variables, saved: now.saved }))
       if (view) replace(view, text)
     },
     [view, setDraft],
@@ -71,13 +79,14 @@ export function Workbench({ restart }: { restart: () => void }) {
   return (
     <Drop className="full submit-page" open={open}>
       <Bar
-        name={answer?.job_name || t('newJob')}
+        name={draft.saved?.name || answer?.job_name || t('newJob')}
         format={draft.format}
         choose={choose}
         open={open}
         wrongLine={first?.line}
         preview={{ run: () => void preview.run(), running: preview.running }}
-        submit={{ run: () => void submission.submit(), running: submission.running }}
+        save={save}
+        submit={draft.saved ? undefined : { run: () => void submission.submit(), running: submission.running }}
       />
       <div className="submit">
         <div className="write">
@@ -86,7 +95,7 @@ export function Workbench({ restart }: { restart: () => void }) {
             label={t('jobFile')}
             text={draft.text}
             onText={text => setDraft(now => ({ ...now, text }))}
-            onRun={() => void submission.submit()}
+            onRun={draft.saved ? save : () => void submission.submit()}
             onView={setView}
             extensions={languages[draft.format]}
           />
@@ -106,6 +115,18 @@ export function Workbench({ restart }: { restart: () => void }) {
         <Side view={view} draft={draft} checks={checks} wrongLine={first?.line} makePlan={() => void makePlan()} setVariable={(name, value) => setDraft(now => ({ ...now, variables: { ...now.variables, [name]: value } }))} />
       </div>
       <Confirm submission={submission} edited={draft.basedOn} />
+      {saving && (
+        <SaveDialog
+          file={fileOf(draft)}
+          name={saving.job_name}
+          edited={draft.saved}
+          streaming={!!saving.streaming}
+          deletes={saving.plan?.vertices.flatMap(v => v.deletes ?? []) ?? []}
+          problem={saving.problems.find(p => !p.warning)?.message}
+          close={() => setSaving(undefined)}
+          done={saved}
+        />
+      )}
     </Drop>
   )
 }

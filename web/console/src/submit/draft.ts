@@ -15,6 +15,8 @@ export interface Draft {
   basedOn?: string
   /** The newest run of that job when its file was opened. */
   latestRun?: number
+  /** The saved job whose file was edited, and its version at that time. */
+  saved?: { name: string; version: number }
 }
 
 /** Job files to begin with. They generate 1,000 rows, filter them and print them to the job's log. */
@@ -86,9 +88,9 @@ export function formatOf(name: string): Format {
 }
 
 /** What the API gets: the file with the values of the variables that it has. */
-export function fileOf({ text, format, variables, basedOn }: Draft): JobFile {
+export function fileOf({ text, format, variables, basedOn, saved }: Draft): JobFile {
   const used = Object.entries(variables).filter(([name, value]) => value && new RegExp(`\\$\\{\\??${name.replace(/[^\w]/g, '\\$&')}[:}]`).test(text))
-  return { text, format, variables: Object.fromEntries(used), ...(basedOn && { based_on: basedOn }) }
+  return { text, format, variables: Object.fromEntries(used), ...(basedOn && { based_on: basedOn }), ...(saved && { saved: saved.name }) }
 }
 
 /** What a fix writes in place of text: quotes stay. */

@@ -100,4 +100,5 @@ export default {
   back: 'Back to editor',
   allOptions: 'All options of {{name}}',
   allConnectors: 'All connectors',
+  saveAsk: 'Save…',
 } as const

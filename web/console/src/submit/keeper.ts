@@ -16,6 +16,7 @@ export interface Kept {
   variables: Values
   basedOn?: string
   latestRun?: number
+  saved?: Draft['saved']
 }
 
 /** What this tab knows about a draft. */
@@ -78,12 +79,12 @@ export class Keeper {
   /** Finds the draft that belongs to the file of a job; without a job, the one of this tab, else the newest, those of new jobs first. */
   find(user: string, job?: string): (Draft & { at: number }) | undefined {
     const all = this.all(user)
-    const found = job ? all.find(d => d.basedOn === job) : (all.find(d => d.key === this.tab?.getItem(current)) ?? all.find(d => !d.basedOn) ?? all[0])
+    const found = job ? all.find(d => d.basedOn === job) : (all.find(d => d.key === this.tab?.getItem(current)) ?? all.find(d => !d.basedOn && !d.saved) ?? all[0])
     if (!found) return undefined
-    const { key, stamp, text, format, variables, basedOn, latestRun, at } = found
+    const { key, stamp, text, format, variables, basedOn, latestRun, saved, at } = found
     const id = newID()
     this.own.set(id, { key, stamp, open: variables })
-    return { id, text, format, variables, basedOn, latestRun, at }
+    return { id, text, format, variables, basedOn, latestRun, saved, at }
   }
 
   /** Keeps a draft. secret tells whether the value of a variable must not be kept, as far as that is known. */
@@ -104,9 +105,9 @@ export class Keeper {
     if (there?.stamp !== own.stamp) own.key = `${current}:${user}:${newID()}`
     else if (there && there.text === text && there.format === draft.format && JSON.stringify(there.variables) === JSON.stringify(own.open)) return
     own.stamp = newID()
-    const { format, basedOn, latestRun } = draft
+    const { format, basedOn, latestRun, saved } = draft
     try {
-      this.store?.setItem(own.key, JSON.stringify({ at: Date.now(), stamp: own.stamp, text, format, variables: own.open, basedOn, latestRun }))
+      this.store?.setItem(own.key, JSON.stringify({ at: Date.now(), stamp: own.stamp, text, format, variables: own.open, basedOn, latestRun, saved }))
       this.tab?.setItem(current, own.key)
     } catch {
       own.stamp = there?.stamp // the storage is full

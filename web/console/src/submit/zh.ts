@@ -103,4 +103,5 @@ export default {
   back: '返回编辑',
   allOptions: '{{name}} 的全部选项',
   allConnectors: '全部连接器',
+  saveAsk: '保存…',
 } as const satisfies Chinese<typeof en>

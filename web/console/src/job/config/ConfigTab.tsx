@@ -6,6 +6,7 @@ import { useGet } from '../../api/queries'
 import { Empty, Failure } from '../../components/Blank'
 import { Choice } from '../../components/Choice'
 import { useFilters } from '../../components/filters'
+import { editorPath } from '../../saved/saved'
 import { mayAct, useAccess } from '../../shell/access'
 import { Bones } from '../Bones'
 import { Changes, Code } from '../code/Code'
@@ -43,9 +44,9 @@ export default function ConfigTab({ job }: { job: JobDetails }) {
         <span className="push" />
         <CopyFile text={text} />
         {mayAct(access, 'operator') && (
-          <Link className="btn" to={`/submit?job=${job.job_id}`}>
+          <Link className="btn" to={editorPath(job)}>
             <PencilIcon className="i" aria-hidden />
-            <span>{t('editRun')}</span>
+            <span>{t(job.saved_as ? 'editSaved' : 'editRun')}</span>
           </Link>
         )}
       </div>

@@ -11,6 +11,10 @@ export function Verdict({ graph, job }: { graph: Graph; job: JobDetails }) {
   const { bottleneck } = graph
   const vertices = new Map(graph.pipelines.flatMap(p => p.vertices).map(v => [v.vertex_id, v]))
   const slow = bottleneck && vertices.get(bottleneck.vertex_id)
+  const blocked = graph.live && (job.lag_ms ?? 0) > 5000 && [...vertices.values()].find(v => v.kind === 'sink' && v.busy_ratio > 0.9)
+  if (!slow && blocked) {
+    return <Sentence off title={t('lagIs', { time: format.duration(job.lag_ms ?? 0) })} detail={t('targetBlocks', { name: blocked.plugin_name })} />
+  }
   if (!slow) {
     const lag = graph.live && job.lag_ms !== undefined
     return (

@@ -1,0 +1,119 @@
+import { PlusIcon } from 'lucide-react'
+import { useMemo, useState } from 'react'
+import { Link } from 'react-router'
+
+import { type AlertChannel, type AlertRule, api } from '../api/client'
+import { useGet } from '../api/queries'
+import { Field } from '../components/Field'
+import { FormDialog } from '../components/FormDialog'
+import { RoleButton } from '../components/RoleButton'
+import { Select } from '../components/Select'
+import { type Column, Table } from '../components/Table'
+import { useFormat } from '../i18n/format'
+import { Remove } from './Remove'
+import { useText } from './text'
+
+const kinds = ['failed', 'stalled', 'lag', 'out_of_sync', 'retained_log', 'rejected_rows', 'missed_start', 'no_success', 'node_lost'] as const
+export type RuleKind = (typeof kinds)[number]
+
+/** The thresholds of new rules, in the API's units. */
+const thresholds = { lag: 300, retained_log: 80, rejected_rows: 0, no_success: 26 * 3600 }
+const hasThreshold = (kind: string): kind is keyof typeof thresholds => kind in thresholds
+
+/** All rules, or those that apply to a job. */
+export function Rules({ job }: { job?: string }) {
+  const t = useText()
+  const { data } = useGet('/alerts')
+  const [edited, setEdited] = useState<AlertRule>()
+  const columns = useColumns(setEdited)
+  const rules = data?.rules.filter(r => !job || (r.kind !== 'node_lost' && (r.job ?? job) === job))
+  return (
+    <>
+      {job && data && !data.channels.length && (
+        <p>
+          {t('nobody')} <Link to="/alerts">{t('addChannel')}</Link>
+        </p>
+      )}
+      {rules?.length !== 0 && <Table label={t('rules')} columns={columns} rows={rules} id={r => r.name} />}
+      <RoleButton needs="operator" icon={PlusIcon} onClick={() => setEdited({ name: '', kind: 'failed', job })}>
+        {t('addRule')}
+      </RoleButton>
+      {edited && data && <RuleForm stored={edited} taken={data.rules.map(r => r.name)} channels={data.channels} close={() => setEdited(undefined)} />}
+    </>
+  )
+}
+
+function useColumns(edit: (rule: AlertRule) => void): Column<AlertRule>[] {
+  const t = useText()
+  const format = useFormat()
+  return useMemo(
+    () => [
+      { id: 'when', title: t('when'), cell: r => t(r.kind as RuleKind) },
+      {
+        id: 'threshold',
+        title: t('threshold'),
+        className: 'nowrap',
+        cell: ({ kind, threshold = 0 }) => hasThreshold(kind) && (kind === 'rejected_rows' ? format.number(threshold) : kind === 'retained_log' ? format.percent(threshold / 100) : format.duration(threshold * 1000)),
+      },
+      { id: 'job', title: t('setFor'), className: 'dim', cell: r => r.job ?? t(r.kind === 'node_lost' ? 'cluster' : 'allJobs') },
+      { id: 'channels', title: t('sendTo'), className: 'wide dim', cell: r => r.channels?.join(', ') ?? t('allChannels') },
+      {
+        id: 'actions',
+        title: t('actions'),
+        untitled: true,
+        className: 'right',
+        cell: r => (
+          <RoleButton needs="operator" className="small" label={t('editOf', { name: r.name })} onClick={() => edit(r)}>
+            {t('edit')}
+          </RoleButton>
+        ),
+      },
+    ],
+    [t, format, edit],
+  )
+}
+
+function RuleForm({ stored, taken, channels, close }: { stored: AlertRule; taken: readonly string[]; channels: readonly AlertChannel[]; close: () => void }) {
+  const t = useText()
+  const [rule, setRule] = useState(stored)
+  const [removing, setRemoving] = useState(false)
+  const { kind, channels: chosen = [] } = rule
+  const unit = kind === 'no_success' ? 3600 : 1
+  const send = () => {
+    let name = stored.name || kind
+    for (let n = 2; !stored.name && taken.includes(name); n++) name = `${kind}-${n}`
+    return api.POST('/alerts/rules', { body: { ...rule, name, job: kind === 'node_lost' ? undefined : rule.job } })
+  }
+  if (removing) return <Remove of="rules" name={stored.name} close={close} />
+  return (
+    <FormDialog
+      title={t(stored.name ? 'editRule' : 'addRule')}
+      close={close}
+      send={send}
+      action={t('saveRule')}
+      extra={
+        stored.name && (
+          <button type="button" className="btn danger" onClick={() => setRemoving(true)}>
+            {t('removeAsk')}
+          </button>
+        )
+      }
+    >
+      <Select label={t('when')} value={kind} choose={k => setRule({ ...rule, kind: k, threshold: hasThreshold(k) ? thresholds[k] : 0 })} options={kinds.map(k => [k, t(k)])} />
+      {hasThreshold(kind) && (
+        <Field key={kind} label={t(`limit_${kind}`)} type="number" required min={0} step="any" defaultValue={(rule.threshold ?? 0) / unit} onChange={e => setRule({ ...rule, threshold: Math.round(Number(e.target.value) * unit) })} />
+      )}
+      {kind !== 'node_lost' && <Field label={t('job')} placeholder={t('allJobs')} value={rule.job ?? ''} onChange={e => setRule({ ...rule, job: e.target.value })} />}
+      <fieldset className="option-cards">
+        <legend>{t('sendTo')}</legend>
+        {channels.map(({ name }) => (
+          <label key={name} className="check" translate="no">
+            <input type="checkbox" checked={chosen.includes(name)} onChange={e => setRule({ ...rule, channels: e.target.checked ? [...chosen, name] : chosen.filter(other => other !== name) })} />
+            {name}
+          </label>
+        ))}
+        <span className="subline dim">{t('noneIsAll')}</span>
+      </fieldset>
+    </FormDialog>
+  )
+}

@@ -1,0 +1,77 @@
+import { useState } from 'react'
+
+import { api, type SavedDetails } from '../api/client'
+import { useGet } from '../api/queries'
+import { Choice } from '../components/Choice'
+import { FormDialog } from '../components/FormDialog'
+import { RoleButton } from '../components/RoleButton'
+import { useFormat } from '../i18n/format'
+import { Changes, Code } from '../job/code/Code'
+import { around, diff } from '../job/code/diff'
+import { ApplyChoice } from './SaveDialog'
+import { useText } from './text'
+
+function useVersion(name: string, version: number | undefined) {
+  const { data, isPlaceholderData } = useGet('/saved-jobs/{name}', { params: { path: { name }, query: { version: String(version) } } }, { enabled: !!version })
+  return isPlaceholderData ? undefined : data
+}
+
+/** The versions of a job, each with its changes. */
+export function Versions({ job }: { job: SavedDetails }) {
+  const t = useText()
+  const format = useFormat()
+  const [chosen, choose] = useState(job.version)
+  const [shown, show] = useState<'changes' | 'file'>('changes')
+  const [apply, setApply] = useState<string>()
+  const previous = job.versions.find(v => v.version < chosen)?.version
+  const file = useVersion(job.name, chosen)
+  const before = useVersion(job.name, previous)
+  const hasPosition = job.job_mode === 'STREAMING' && !!job.last_job_id
+  const changes = file && before && shown === 'changes' ? around(diff(before.text, file.text)) : undefined
+  const restore = () => api.POST('/saved-jobs', { body: { name: job.name, restore_version: chosen, if_version: job.version, apply: hasPosition ? apply : undefined } })
+  return (
+    <div className="versions">
+      <ul>
+        {job.versions.map(({ version, saved_ms, saved_by }) => (
+          <li key={version}>
+            <button type="button" aria-pressed={version === chosen} onClick={() => choose(version)}>
+              <b>{t('version', { version })}</b>
+              {version === job.version && <span className="tag">{t('latest')}</span>}
+              <span>{t('savedBy', { time: format.time(saved_ms), user: saved_by || '–' })}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+      <div>
+        <header>
+          {previous ? (
+            <Choice
+              label={t('show')}
+              value={shown}
+              choose={show}
+              options={[
+                ['changes', t('changes', { version: previous })],
+                ['file', t('file')],
+              ]}
+            />
+          ) : (
+            t('file')
+          )}
+          {chosen !== job.version && (
+            <RoleButton needs="operator" className="small" onClick={() => setApply('resume')}>
+              {t('restoreAsk')}
+            </RoleButton>
+          )}
+        </header>
+        {file && !changes && <Code text={file.text} format={file.format} label={t('file')} />}
+        {file && changes && (changes.length ? <Changes changes={changes} format={file.format} label={t('changes', { version: previous ?? 0 })} /> : <p className="blank">{t('onlySecrets')}</p>)}
+      </div>
+      {apply && (
+        <FormDialog title={t('restoreTitle', { version: chosen })} close={() => setApply(undefined)} send={restore} action={t('restore')} destructive={apply === 'start_over'}>
+          <p>{t('restoreEffect')}</p>
+          {hasPosition && <ApplyChoice value={apply} choose={setApply} />}
+        </FormDialog>
+      )}
+    </div>
+  )
+}

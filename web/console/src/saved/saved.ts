@@ -1,0 +1,18 @@
+import { api } from '../api/client'
+import { useGet } from '../api/queries'
+
+/** A saved job with its current file, kept up to date. */
+export function useSaved(name: string | undefined) {
+  return useGet('/saved-jobs/{name}', { params: { path: { name: name ?? '' } } }, { enabled: !!name, every: 3000 })
+}
+
+/** Pauses, resumes, runs or starts over a saved job. */
+export async function actOn(name: string, action: 'pause' | 'resume' | 'run' | 'start_over') {
+  return (await api.POST('/saved-jobs/{name}/actions', { params: { path: { name } }, body: { action } })).data
+}
+
+/** The page of a saved job that needs no run. */
+export const savedPath = (name: string) => `/saved/${encodeURIComponent(name)}`
+
+/** The editor for a run: with the saved job's file if there is one, so that a fix reaches the next start. */
+export const editorPath = (job: { saved_as?: string; job_id?: string }) => (job.saved_as ? `/submit?saved=${encodeURIComponent(job.saved_as)}` : `/submit?job=${job.job_id}`)
