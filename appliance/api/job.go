@@ -35,4 +35,5 @@ type JobProgress struct {
 	Counters  map[string]int64          `json:"counters,omitempty"`
 	Pipelines []master.PipelineProgress `json:"pipelines,omitempty"`
 	Waiting   string                    `json:"waiting,omitempty"` // why it does not run yet
+	Rate      *master.JobRate           `json:"rate,omitempty"`
 }

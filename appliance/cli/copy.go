@@ -165,7 +165,7 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c draft.Copy) 
 			return err
 		}
 		printNotes(t, j.Notes...)
-		return t.printJobFile(draft.WithConnections(j.Text, c.From, c.To))
+		return t.printCopy(j.Text, c.From, c.To)
 	}
 	r.run.quiet, r.run.appends = r.run.quiet || c.To.Stream, !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
 	return c.Run(ctx, draft.Runner{Out: t.out,
@@ -190,4 +190,13 @@ func (r runRequest) load(t *terminal) (*job.File, error) {
 		return r.loadToFind()
 	}
 	return t.loadFile(r.file, r.variables, r.restore != "")
+}
+
+// printCopy prints the job file of a copy, with the names of its connections.
+func (t *terminal) printCopy(text []byte, from, to draft.Place) error {
+	file, err := draft.WithConnections(text, from, to)
+	if err != nil {
+		return err
+	}
+	return t.printJobFile(file)
 }

@@ -53,7 +53,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 		fmt.Fprintln(t.err, "warning:", withoutControls(text))
 	}
 	if r.print {
-		return exitOK, t.printJobFile(draft.WithConnections(text, from, to))
+		return exitOK, t.printCopy(text, from, to)
 	}
 	var leftOut plugin.LeftOut
 	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut

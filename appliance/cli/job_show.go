@@ -23,6 +23,9 @@ type jobView struct {
 	Run             int64            `json:"run"`
 	Read            int64            `json:"read"`
 	Written         int64            `json:"written"`
+	Rejected        int64            `json:"rejected,omitempty"`
+	LagMS           *int64           `json:"lag_ms,omitempty"`
+	StalledMS       int64            `json:"stalled_ms,omitempty"`
 	Error           string           `json:"error,omitempty"`
 	Waiting         string           `json:"waiting,omitempty"` // what the job, or a part of it, is waiting for
 	TablesOutOfSync int              `json:"tables_out_of_sync,omitempty"`
@@ -80,7 +83,7 @@ func known(at time.Time) *time.Time {
 func viewJob(ctx context.Context, l jobStore, j state.Job) (jobView, error) {
 	m, err := l.Counters(ctx, j)
 	return jobView{ID: j.ID, Name: j.Name, Mode: j.Mode, Status: j.Status, Submitted: j.Submitted, Started: known(j.Started),
-		Finished: known(j.Finished), Run: j.RunNo, Read: task.Sum(m, "SourceReceivedCount"), Written: task.Sum(m, "SinkWriteCount"), Error: j.Error}, err
+		Finished: known(j.Finished), Run: j.RunNo, Read: task.Sum(m, "SourceReceivedCount"), Written: task.Sum(m, "SinkWriteCount"), Rejected: task.Sum(m, "DirtyCount"), Error: j.Error}, err
 }
 
 // preparation is the pipeline id that stands for applying the save modes before a job starts.
@@ -122,6 +125,9 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 			return v, err
 		}
 		v.Waiting = p.Waiting
+		if p.Rate != nil && p.Rate.LagMS >= 0 {
+			v.LagMS, v.StalledMS = &p.Rate.LagMS, p.Rate.StalledMS
+		}
 	}
 	for _, p := range pipelines {
 		if p.ID == preparation && p.Status == state.PipelineFinished {
@@ -179,6 +185,15 @@ func (v *jobView) print(t *terminal) {
 	fmt.Fprintf(t.out, "%s  %s  %s  %s\n", v.ID, v.Name, v.Mode, v.Status)
 	fmt.Fprintf(t.out, "  submitted %s, finished %s, run %d\n", at(v.Submitted), orDash(v.Finished), v.Run)
 	fmt.Fprintf(t.out, "  read %s, written %s\n", counted(v.Read, "row"), counted(v.Written, "row"))
+	if v.Rejected > 0 {
+		fmt.Fprintf(t.out, "  rejected %s\n", counted(v.Rejected, "row"))
+	}
+	if v.LagMS != nil && v.Mode == "STREAMING" {
+		fmt.Fprintf(t.out, "  lag %s\n", time.Duration(*v.LagMS)*time.Millisecond)
+	}
+	if v.StalledMS > 0 {
+		fmt.Fprintf(t.out, "  warning: stalled for %s; check the target for locks and outages\n", time.Duration(v.StalledMS/1000)*time.Second)
+	}
 	if unsynced := unsyncedTables(v.TablesOutOfSync, v.TablesFailed); unsynced != "" {
 		fmt.Fprintf(t.out, "  warning: %s\n", unsynced)
 	}

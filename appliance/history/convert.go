@@ -11,6 +11,7 @@ import (
 	"seikan/db/views"
 	"seikan/engine/conf"
 	"seikan/engine/master"
+	"seikan/engine/plan"
 	"seikan/engine/submit"
 )
 
@@ -83,11 +84,11 @@ func countersOf(counters, before map[string]int64) []views.TableCounters {
 			}
 			switch {
 			case strings.HasSuffix(what, "Bytes") && earlier:
-				c.BytesBefore = n
+				c.BytesBefore = min(n, c.Bytes)
 			case strings.HasSuffix(what, "Bytes"):
 				c.Bytes = n
 			case isRowCount(what) && earlier:
-				c.RowsBefore = n
+				c.RowsBefore = min(n, c.Rows)
 			case isRowCount(what):
 				c.Rows = n
 			case earlier:
@@ -165,6 +166,14 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 		}
 		g.Vertices = append(g.Vertices, views.Vertex{ID: id, Pipeline: v.Pipeline(), Kind: v.Type, Plugin: v.Plugin(), Name: v.Name,
 			Parallelism: parallelism[v.Pipeline()], Tables: v.TablePaths})
+	}
+	table := func(s plan.System, path, name string) views.Table {
+		return views.Table{Path: path, Plugin: s.Plugin, Connection: s.Connection, System: s.Address, Name: name}
+	}
+	for _, f := range s.Flows {
+		for _, r := range f.Routes {
+			g.Routes = append(g.Routes, views.Route{Source: table(f.From, r.Read, r.Source), Target: table(f.To, r.Wrote, r.Target)})
+		}
 	}
 	for _, edges := range dag.PipelineEdges {
 		for _, e := range edges {

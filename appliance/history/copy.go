@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -320,8 +321,11 @@ func (c *Copy) records(ctx context.Context, ids []string, b *views.Batch) error 
 		if r == nil {
 			continue
 		}
+		var before map[string]int64 // a restored run continues the counters
 		for _, ended := range r.Ended {
 			run := runOf(ended)
+			run.Tables = tablesOf(ended.Metrics, before)
+			_ = json.Unmarshal([]byte(ended.Metrics), &before) // a run that never started has none
 			if r.Job.ID != "" && r.Job.RunNo == ended.RunNo {
 				addPlan(&run, r)
 			}

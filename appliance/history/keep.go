@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -34,6 +35,8 @@ type Keeper struct {
 	Nodes func() []views.Node
 	// Counters returns the counters of jobs that run, as far as they are known.
 	Counters func(ctx context.Context, ids []string) (map[string]map[string]int64, error)
+	// Progress returns the progress of their tables; it may be nil.
+	Progress func(ctx context.Context) (map[string]*master.JobProgress, error)
 	// Collect returns what other nodes have recorded since the last call; nil: there is no cluster.
 	Collect func(ctx context.Context) ([]views.Batch, error)
 	Gap     *Gap // nil: there is no cluster
@@ -52,6 +55,7 @@ type Keeper struct {
 	collected  time.Time
 	counted    time.Time
 	totals     map[views.StartKey]map[string]int64 // as of counted
+	tables     [][]any                             // rows of views.TableProgress, likewise
 	waiting    []waiting
 }
 
@@ -270,6 +274,9 @@ func (k *Keeper) count(ctx context.Context) (b views.Batch) {
 	if err != nil { // there is no master now
 		k.Log.Debug("the history lacks the rows of running jobs", "error", err)
 		return b
+	}
+	if rows, err := k.tableProgress(ctx, counters); err == nil && (k.totals == nil || !reflect.DeepEqual(rows, k.tables)) {
+		k.tables, b.Lists = rows, map[views.List][][]any{views.TableProgress: rows}
 	}
 	before := k.totals
 	k.totals = make(map[views.StartKey]map[string]int64, len(counters))

@@ -54,6 +54,9 @@ func (s *Server) handlers() map[string]adminHandler {
 		"progress": to(s.jobAPI.progressHere),
 		"stalled":  to(func(context.Context, api.Empty) (map[string]string, error) { return s.Master.Stalled() }),
 		"counters": to(s.jobAPI.countersHere),
+		"tables.progress": to(func(context.Context, api.Empty) (map[string]*master.JobProgress, error) {
+			return s.Master.TableProgress()
+		}),
 		"samples":  to(func(_ context.Context, q api.JobRequest) ([]master.Sample, error) { return s.Master.Samples(q.ID) }),
 		"nodes":    to(func(context.Context, api.Empty) ([]master.NodeView, error) { return s.Master.Nodes() }),
 		"disk":     to(func(context.Context, api.Empty) (api.DiskRoom, error) { return s.diskRoom(), nil }),
@@ -202,7 +205,7 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 	}
 	var live api.JobProgress
 	if err := a.peers.AskMaster(ctx, "progress", q, &live); err == nil { // otherwise no master is elected at the moment
-		p.Counters, p.Pipelines, p.Waiting = live.Counters, live.Pipelines, live.Waiting
+		p.Counters, p.Pipelines, p.Waiting, p.Rate = live.Counters, live.Pipelines, live.Waiting, live.Rate
 		if p.Waiting != "" {
 			p.Job = a.asSeen(ctx, []state.Job{j})[0]
 		}
@@ -212,7 +215,10 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 
 func (a *jobAPI) progressHere(_ context.Context, q api.JobRequest) (api.JobProgress, error) {
 	var p api.JobProgress
-	var err error
+	rates, err := a.Master.Rates()
+	if rate, known := rates[q.ID]; known && err == nil {
+		p.Rate = &rate
+	}
 	if p.Pipelines, err = a.Master.Progress(q.ID); err != nil {
 		return p, err
 	}

@@ -254,6 +254,9 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"POST /alerts/test":               {{"/alerts/test", `{"name":"team"}`, 404}},
 		"POST /alerts/rules":              {{"/alerts/rules", `{"name":"late","kind":"lag"}`, 204}},
 		"DELETE /alerts/rules/{name}":     {{"/alerts/rules/late", "", 204}},
+		"GET /connections/{name}/catalog": {{"/connections/shop/catalog", "", 200}, {"/connections/none/catalog", "", 404}},
+		"POST /editor/draft":              {{"/editor/draft", `{"name":"a","source":"shop","target":"shop","tables":[]}`, 422}},
+		"GET /tables":                     {{"/tables", "", 200}},
 		"GET /manual/pictures/{picture}":  {{"/manual/pictures/none.webp", "", 404}},
 	}
 	setup := web.APIRoute{Method: "POST", Path: "/setup", Do: &consoleapi.CreateAdmin}

@@ -15,10 +15,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"seikan/appliance/api"
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/views"
 	"seikan/engine/clock"
+	"seikan/engine/master"
 	"seikan/engine/outage"
 	"seikan/engine/rpc"
 	"seikan/web/rest"
@@ -77,7 +79,7 @@ func (r *record) run(ctx context.Context) {
 		copied := &history.Copy{Jobs: r.jobs, To: to, Log: r.Log, Now: time.Now}
 		r.sampler.Node, r.sampler.Tables = r.Raft.ID(), copied.Tables
 		keeper := &history.Keeper{Gap: &history.Gap{Log: r.Log, Now: time.Now, Others: r.others, Fetch: r.fetch}, Copy: copied, Sampler: r.sampler, Journal: r.journal, Log: r.Log, Now: time.Now, Kept: r.Config.History.Kept, MetricsKept: r.Config.History.MetricsKept,
-			Tasks: r.worker.Tasks, Usage: r.usage, Room: r.room, Self: r.self, Nodes: r.nodes, Counters: r.counters, Collect: r.collect}
+			Tasks: r.worker.Tasks, Usage: r.usage, Room: r.room, Self: r.self, Nodes: r.nodes, Counters: r.counters, Progress: r.progress, Collect: r.collect}
 		r.keeper.Store(keeper)
 		damaged := keeper.Run(ctx)
 		r.keeper.Store(nil)
@@ -195,4 +197,9 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 		r.Log.Debug("some nodes do not answer what they have recorded", "error", err)
 	}
 	return slices.Concat(found...), nil
+}
+
+func (r *record) progress(ctx context.Context) (out map[string]*master.JobProgress, err error) {
+	err = r.peers.AskMaster(ctx, "tables.progress", api.Empty{}, &out)
+	return out, err
 }

@@ -31,7 +31,8 @@ func dayStats(condition string) string {
   CAST(min(CASE WHEN place * 100 >= total * 50 THEN took END) AS INTEGER) AS p50,
   CAST(min(CASE WHEN place * 100 >= total * 95 THEN took END) AS INTEGER) AS p95,
   CAST(sum(sink_rows) AS INTEGER) AS rows, CAST(sum(sink_bytes) AS INTEGER) AS bytes
-  FROM (SELECT strftime('%Y-%m-%d', finish_ms / 1000, 'unixepoch') AS date_utc, job_key, job_id, name, status, sink_rows, sink_bytes,
+  FROM (SELECT strftime('%Y-%m-%d', finish_ms / 1000, 'unixepoch') AS date_utc, job_key, job_id, name, status,
+        sink_rows - sink_rows_before AS sink_rows, sink_bytes - sink_bytes_before AS sink_bytes,
     finish_ms - COALESCE(start_ms, finish_ms) AS took,
     row_number() OVER (PARTITION BY finish_ms / 86400000, job_key ORDER BY finish_ms - COALESCE(start_ms, finish_ms)) AS place,
     count(1) OVER (PARTITION BY finish_ms / 86400000, job_key) AS total

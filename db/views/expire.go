@@ -80,6 +80,7 @@ func (w *Writer) Tidy(ctx context.Context) error {
 		"DELETE FROM config WHERE n NOT IN (SELECT config FROM run WHERE config IS NOT NULL)",
 		"DELETE FROM graph WHERE n NOT IN (SELECT graph FROM run WHERE graph IS NOT NULL)",
 		"DELETE FROM graph_vertex WHERE graph NOT IN (SELECT n FROM graph)",
+		"DELETE FROM graph_route WHERE graph NOT IN (SELECT n FROM graph)",
 		"DELETE FROM graph_edge WHERE graph NOT IN (SELECT n FROM graph)",
 	} {
 		if err := w.exec(ctx, query); err != nil {

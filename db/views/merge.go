@@ -107,7 +107,7 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		c := list(t, "n")
 		out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.%s(%s) SELECT %[2]s FROM src.%[1]s WHERE n IN (SELECT r.%[1]s FROM of_run o JOIN src.run r ON r.n = o.old)", t, c))
 	}
-	for _, t := range []string{"graph_vertex", "graph_edge"} {
+	for _, t := range []string{"graph_vertex", "graph_edge", "graph_route"} {
 		c := list(t, "graph")
 		out = append(out, fmt.Sprintf(`INSERT OR IGNORE INTO main.%s(graph, %s) SELECT m.n, v.%s FROM src.%[1]s v JOIN src.graph g ON g.n = v.graph
 			JOIN main.graph m ON m.sha256 = g.sha256`, t, c, strings.ReplaceAll(c, ", ", ", v.")))

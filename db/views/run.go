@@ -38,7 +38,14 @@ type Graph struct {
 	Edges    []Edge
 	Tasks    int64
 	Tags     map[string]string
+	Routes   []Route `json:",omitempty"`
 }
+
+// Route is a table of a source with one of its targets.
+type Route struct{ Source, Target Table }
+
+// Table is a table, topic or path of a system. Path is the table in TableCounters.
+type Table struct{ Path, Plugin, Connection, System, Name string }
 
 // Vertex is a source, a transform or a sink.
 type Vertex struct {
@@ -228,6 +235,13 @@ func (w *Writer) putGraph(ctx context.Context, g *Graph) (hash string, err error
 		}
 		if err := w.exec(ctx, `INSERT INTO graph_vertex(graph, vertex, pipeline, kind, plugin, name, parallelism, tables_json)
 			SELECT n, ?2, ?3, ?4, ?5, ?6, ?7, ?8 FROM graph WHERE sha256 = ?1`, hash, v.ID, v.Pipeline, v.Kind, v.Plugin, v.Name, v.Parallelism, string(tables)); err != nil {
+			return "", err
+		}
+	}
+	for i, r := range g.Routes {
+		s, t := r.Source, r.Target
+		if err := w.exec(ctx, "INSERT INTO graph_route SELECT n, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? FROM graph WHERE sha256 = ?",
+			i, s.Path, t.Path, s.Plugin, s.Connection, s.System, s.Name, t.Plugin, t.Connection, t.System, t.Name, hash); err != nil {
 			return "", err
 		}
 	}

@@ -144,7 +144,7 @@ func TestAFileThatCannotBeUsedIsPutAside(t *testing.T) {
 // versions must open it with everything that it has.
 func TestFilesOfEarlierVersionsOpen(t *testing.T) {
 	t.Parallel()
-	sinceVersion3 := []string{"daily_checkpoint_stats", "saved_jobs", "schedules", "job_versions", "connections", "alert_channels", "alert_rules", "alerts"}
+	sinceVersion3 := []string{"daily_checkpoint_stats", "saved_jobs", "schedules", "job_versions", "connections", "alert_channels", "alert_rules", "alerts", "run_tables", "lineage"}
 	for i := range steps {
 		name := fmt.Sprintf("history_v%d.sql", i+1)
 		t.Run(name, func(t *testing.T) {

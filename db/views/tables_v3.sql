@@ -30,6 +30,36 @@ CREATE TABLE checkpoint_day (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX checkpoint_day_by_date ON checkpoint_day (date_utc);
 
+-- Where the rows of each table go. read and wrote are the table's paths in table_stat.
+CREATE TABLE graph_route (
+  graph INTEGER NOT NULL,
+  n INTEGER NOT NULL,
+  read TEXT NOT NULL,
+  wrote TEXT NOT NULL,
+  source_plugin TEXT NOT NULL,
+  source_connection TEXT NOT NULL,
+  source_system TEXT NOT NULL,
+  source_table TEXT NOT NULL,
+  target_plugin TEXT NOT NULL,
+  target_connection TEXT NOT NULL,
+  target_system TEXT NOT NULL,
+  target_table TEXT NOT NULL,
+  PRIMARY KEY (graph, read, n)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX graph_route_by_sink ON graph_route (graph, wrote, target_table);
+
+-- The tables of running jobs.
+CREATE TABLE table_progress (
+  job_id TEXT NOT NULL,
+  table_path TEXT NOT NULL,
+  state TEXT NOT NULL,
+  copied INTEGER NOT NULL,
+  estimate INTEGER NOT NULL,
+  left_ms INTEGER NOT NULL,
+  lag_ms INTEGER,
+  PRIMARY KEY (job_id, table_path)
+) STRICT, WITHOUT ROWID;
+
 -- Copies of lists in the state, without secrets. Unknown times are 0.
 CREATE TABLE saved_job (
   name TEXT NOT NULL,

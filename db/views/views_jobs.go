@@ -78,7 +78,7 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		text("source_plugins", "COALESCE("+graph("source_plugins")+", '')", "connectors that it reads from, separated by commas"),
 		text("sink_plugins", "COALESCE("+graph("sink_plugins")+", '')", "connectors that it writes to, separated by commas"),
 		count("source_rows", "r.source_rows", "rows read, including rejected ones"),
-		count("sink_rows", "r.sink_rows", "rows that the targets accepted"),
+		count("sink_rows", "r.sink_rows", "rows that the targets accepted; a restored run continues both counts"),
 		bytes("source_bytes", "r.source_bytes", "size of the rows read"),
 		bytes("sink_bytes", "r.sink_bytes", "size of the rows written"),
 		real("avg_source_qps", "rows/s", perSecond("r.source_rows", "r.source_rows_before"), "mean rows read per second"),

@@ -18,6 +18,7 @@ const (
 	AlertChannels List = "alert_channel"
 	AlertRules    List = "alert_rule"
 	Alerts        List = "alert"
+	TableProgress List = "table_progress"
 )
 
 func (w *Writer) putLists(ctx context.Context, lists map[List][][]any) error {

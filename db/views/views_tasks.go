@@ -62,7 +62,7 @@ var taskViews = []view{
 		text("run_id", "r.run_id", "the run"),
 		text("table_path", "s.table_path", "the table"),
 		text("side", "s.side", "source or sink"),
-		count("rows", "s.rows", "rows"),
+		count("rows", "s.rows", "rows, including those of the runs that it was restored from"),
 		bytes("bytes", "s.bytes", "size of the rows"),
 		count("rejected_rows", "s.rejected_rows", "rows that could not be written and were left out"),
 		real("avg_qps", "rows/s", perSecond("s.rows", "s.rows_before"), "mean rows per second"),
@@ -72,6 +72,11 @@ var taskViews = []view{
 		count("deletes", changes("deletes"), "deleted rows; NULL if unknown"),
 		instant("first_row", withinRun("t.first_ms"), "when the first row passed, to 5 seconds; NULL if unknown"),
 		instant("last_row", withinRun("t.last_ms"), "when the last row passed, to 5 seconds; NULL if unknown"),
+		text("table_name", `COALESCE(CASE s.side WHEN 'sink' THEN (SELECT group_concat(DISTINCT nullif(target_table, '')) FROM graph_route WHERE graph = r.graph AND wrote = s.table_path)
+			ELSE (SELECT group_concat(DISTINCT nullif(source_table, '')) FROM graph_route WHERE graph = r.graph AND read = s.table_path) END, s.table_path)`,
+			"the table, topic or path in the source or target; several are separated by commas"),
+		count("run_rows", "s.rows - s.rows_before", "rows of this run alone"),
+		bytes("run_bytes", "s.bytes - s.bytes_before", "their size"),
 	}, "table_stat s JOIN run r ON r.n = s.run LEFT JOIN table_span t ON t.run = s.run AND t.side = s.side AND t.table_path = s.table_path"},
 
 	{"daily_checkpoint_stats", "Routine checkpoints that are no longer in checkpoints, by day and pipeline.", [][]column{
@@ -80,7 +85,7 @@ var taskViews = []view{
 		text("job_id", "r.job_id", "the job ID"),
 		count("pipeline_id", "d.pipeline", "the pipeline"),
 		count("completed", "d.completed", "checkpoints"),
-		millis("avg_duration_ms", "d.total_ms / d.completed", "their mean duration"),
+		millis("avg_duration_ms", "(d.total_ms - d.total_ms % d.completed) / d.completed", "their mean duration"), // DuckDB would round a fraction
 		millis("max_duration_ms", "d.max_ms", "the longest duration"),
 		bytes("total_state_bytes", "d.total_bytes", "sum of the sizes of their manifests"),
 		bytes("max_state_bytes", "d.max_bytes", "size of the largest manifest"),

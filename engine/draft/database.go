@@ -23,6 +23,7 @@ type Database struct {
 	From, To Place
 	// Tables and Exclude are patterns with * and ? for the names of tables, with or without their schema. No Tables means all.
 	Tables, Exclude []string
+	Names           []string      // of the tables, instead of patterns
 	Replace         bool          // delete what the target has of these tables
 	Evolve          bool          // see evolve_schema
 	Env             []*conf.Field // options that the user has set
@@ -112,7 +113,9 @@ func (d Database) Text() ([]byte, error) {
 		}
 		sink = section("sink", d.To.Scheme.Plugin, block)
 		if block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true)); !d.Replace { // a checkpoint would replace the old files early
-			block.Fields = append(block.Fields, conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS"))
+			if !d.To.sets("data_save_mode") {
+				block.Put("data_save_mode", "ERROR_WHEN_DATA_EXISTS")
+			}
 			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
 		}
 	}
@@ -134,7 +137,10 @@ func (d Database) source() *conf.Node {
 	for _, pattern := range d.Exclude {
 		excluded.Items = append(excluded.Items, conf.TextAt(conf.Pos{}, expression(pattern)))
 	}
-	if d.Tables == nil {
+	for _, name := range d.Names {
+		tables.Items = append(tables.Items, conf.ObjectOf("table_path", name))
+	}
+	if tables.Items == nil {
 		block.Fields = append(block.Fields, conf.ObjectOf("table_path", ".*", "use_regex", true).Fields...)
 	} else {
 		block.Fields = append(block.Fields, conf.Entry("table_list", tables))

@@ -67,6 +67,11 @@ func (d Database) followText() ([]byte, error) {
 		excluded = anyOf(d.Exclude) + "|" + excluded
 	}
 	source := conf.ObjectOf("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
+	if d.Names != nil {
+		source.Remove("table-pattern")
+		source.Remove("table-exclude-pattern")
+		source.Put("table-names", d.Names)
+	}
 	for from, to := range map[string]string{"user": "username", "password": "password"} { // of a named connection
 		if f := d.From.Options.Get(from); f != nil {
 			source.Put(to, f.Value)

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -8,7 +9,6 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
-	"seikan/engine/secret"
 )
 
 // NamedPlace returns a table, topic or path, which may be empty, at a named connection.
@@ -29,17 +29,17 @@ func NamedPlace(name string, spec *option.Spec, values *conf.Node, within string
 }
 
 // WithConnections returns a drafted job file that refers to the named connections of its places instead of containing their options.
-func WithConnections(text []byte, from, to Place) string {
+func WithConnections(text []byte, from, to Place) (string, error) {
 	if from.Connection+to.Connection == "" {
-		return string(text)
+		return string(text), nil
 	}
 	file, err := job.Parse("copy.conf", text, job.Options{Raw: true})
 	if err != nil {
-		return secret.Mask(string(text))
+		return "", errors.New("a name or path cannot be written in a job file") // the parser's error may quote a secret
 	}
 	from.refer("source", file.Source[0])
 	to.refer("sink", file.Sink[0])
-	return string(conf.Format(file.Root))
+	return string(conf.Format(file.Root)), nil
 }
 
 func (p Place) refer(kind string, block *conf.Node) {
@@ -47,6 +47,12 @@ func (p Place) refer(kind string, block *conf.Node) {
 		return
 	}
 	shared := plugin.FindSpec(kind, block.Get("plugin_name").Value.Text).Shared()
-	own := slices.DeleteFunc(block.Fields, func(f *conf.Field) bool { return shared.Find(f.Key) != nil })
-	block.Fields = slices.Insert(own, 0, conf.Entry(option.ConnectionKey, p.Connection))
+	isShared := func(f *conf.Field) bool { return shared.Find(f.Key) != nil }
+	if tables := block.Get("tables_configs"); tables != nil {
+		for _, table := range tables.Value.Items {
+			table.Fields = slices.DeleteFunc(table.Fields, isShared)
+		}
+	}
+	own := slices.DeleteFunc(block.Fields, isShared)
+	block.Fields = slices.Insert(own, 1, conf.Entry(option.ConnectionKey, p.Connection))
 }

@@ -10,8 +10,9 @@ import (
 
 // Live is what the tasks of a job did in the last seconds.
 type Live struct {
-	At    time.Time  `json:"at"`
-	Tasks []LiveTask `json:"tasks"` // subtasks, ordered by pipeline and subtask
+	At       time.Time    `json:"at"`
+	Tasks    []LiveTask   `json:"tasks"` // subtasks, ordered by pipeline and subtask
+	Progress *JobProgress `json:"progress,omitempty"`
 }
 
 // LiveTask is a subtask of a job.

@@ -45,14 +45,16 @@ type loads struct {
 type jobLoad struct {
 	tasks   map[rpc.TaskKey]*taskLoad // of the newest attempt of each pipeline
 	samples []Sample
+	pending map[int]rpc.Progress // from the coordinator of each pipeline
 }
 
 type taskLoad struct {
-	node    string
-	heard   time.Time
-	reports [][]rpc.Load // the newest last, the first about liveWindow before it
-	sample  time.Time    // to which it contributed last
-	rows    []rowRate    // by vertex
+	node     string
+	heard    time.Time
+	reports  [][]rpc.Load // the newest last, the first about liveWindow before it
+	sample   time.Time    // to which it contributed last
+	rows     []rowRate    // by vertex
+	progress *rpc.Progress
 }
 
 // rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between reports.
@@ -80,6 +82,7 @@ func newLoads(now func() time.Time) *loads { return &loads{now: now, jobs: map[s
 // report takes a subtask's report; without Load it says only that the subtask runs.
 func (l *loads) report(node string, r rpc.TaskReport) {
 	if r.Role != rpc.Subtask {
+		l.reportPending(r)
 		return
 	}
 	l.mu.Lock()
@@ -92,7 +95,7 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 		return
 	}
 	if j == nil {
-		j = &jobLoad{tasks: map[rpc.TaskKey]*taskLoad{}}
+		j = &jobLoad{tasks: map[rpc.TaskKey]*taskLoad{}, pending: map[int]rpc.Progress{}}
 		l.jobs[r.JobID] = j
 	}
 	t := j.tasks[r.TaskKey]
@@ -107,7 +110,7 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 	if len(r.Load) == 0 {
 		return
 	}
-	t.heard = l.now()
+	t.heard, t.progress = l.now(), r.Progress
 	if before := t.add(r.Load); before != nil {
 		l.sample(j, t, before, r.Load)
 	}
@@ -252,7 +255,7 @@ func (l *loads) live(jobID string) *Live {
 	if j == nil || len(j.tasks) == 0 {
 		return nil
 	}
-	out := &Live{At: l.now()}
+	out := &Live{At: l.now(), Progress: j.progress(l.now())}
 	for key, t := range j.tasks {
 		out.Tasks = append(out.Tasks, LiveTask{TaskKey: key, Node: t.node, Vertices: t.live(out.At)})
 	}
@@ -320,6 +323,9 @@ func (j *jobLoad) rate(at time.Time) (JobRate, bool) {
 				r.Log = l.Log
 			}
 		}
+	}
+	for _, p := range j.pending {
+		r.LagMS = max(r.LagMS, p.Unread)
 	}
 	return r, len(j.tasks) > 0
 }

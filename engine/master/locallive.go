@@ -32,6 +32,10 @@ func (r *LocalRun) reportLoad(a *task.Attempt, s rpc.TaskState) {
 		if s.Ended() && r.local.Ended != nil {
 			r.local.Ended(t)
 		}
+		if t.Subtask == 0 {
+			t.Role, t.State, t.Progress = rpc.Coordinator, rpc.Running, a.TableProgress()
+			r.loads.report("", t)
+		}
 	}
 }
 

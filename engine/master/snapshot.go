@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/plan"
 	"seikan/engine/rpc"
 )
 
@@ -118,6 +119,7 @@ type PlanSummary struct {
 	EnvOptions          map[string]string `json:"env_options,omitempty"`
 	Baseline            map[string]int64  `json:"before,omitempty"` // see BaselineCounters
 	Dag                 json.RawMessage   `json:"dag,omitempty"`    // vertices and edges, for display
+	Flows               []plan.Flow       `json:"flows,omitempty"`  // as of the start of the run
 	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once or best-effort.
 	Delivery string `json:"delivery,omitempty"`
 	// Overwrites are the sink plugins that overwrite a row by its key when it is written again.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -61,7 +62,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	plan.Warnings, plan.UsesConnections = problems, b.connected
+	plan.Warnings, plan.UsesConnections, plan.connections = problems, b.connections != nil, b.connections
 	return plan, nil
 }
 
@@ -75,14 +76,14 @@ func once(problems conf.Diagnostics) conf.Diagnostics {
 }
 
 type builder struct {
-	ctx       context.Context
-	env       Env
-	common    plugin.Job
-	problems  *conf.Diagnostics
-	connected bool // a block uses a named connection
-	tables    map[*node][]*record.Schema
-	source    map[*node]*SourceNode
-	transform map[*node]*TransformNode
+	ctx         context.Context
+	env         Env
+	common      plugin.Job
+	problems    *conf.Diagnostics
+	connections []func(context.Context) bool // see Plan
+	tables      map[*node][]*record.Schema
+	source      map[*node]*SourceNode
+	transform   map[*node]*TransformNode
 }
 
 // connect gives a node the options of its named connection, or reports why that is not possible.
@@ -92,7 +93,14 @@ func (b *builder) connect(n *node) bool {
 		b.problems.AddErr(n.at, err)
 		return false
 	}
-	b.connected, n.block = b.connected || block != n.block, block
+	if n.connection = n.spec().ConnectionName(n.block); n.connection != "" {
+		written, planned := n.block, conf.JSON(block)
+		b.connections = append(b.connections, func(ctx context.Context) bool {
+			now, err := b.common.Resolve(ctx, n.spec(), written)
+			return err == nil && !bytes.Equal(conf.JSON(now), planned)
+		})
+	}
+	n.block = block
 	return true
 }
 
@@ -150,7 +158,7 @@ func (b *builder) sources(nodes []*node) {
 			continue
 		}
 		*b.problems = append(*b.problems, o.Unused()...)
-		sn := &SourceNode{Action: fmt.Sprintf("Source[%d]-%s", n.index, n.name), Factory: f, Options: o, Source: src, Tables: src.Tables()}
+		sn := &SourceNode{Action: fmt.Sprintf("Source[%d]-%s", n.index, n.name), Connection: n.connection, Factory: f, Options: o, Source: src, Tables: src.Tables()}
 		for _, t := range sn.Tables {
 			t.Freeze()
 		}
@@ -274,7 +282,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 			}
 		}
 	}
-	sn := &SinkNode{Index: n.index, Factory: f, Inputs: inputs, Replicas: 1}
+	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1}
 	label := "MultiTableSink"
 	if !f.MultiTable {
 		label = tables[0].Table()

@@ -13,18 +13,19 @@ import (
 
 // node is a plugin block of the job file while the graph is built.
 type node struct {
-	kind    string // source, transform, sink
-	index   int    // position in its list
-	name    string // plugin_name as registered
-	block   *conf.Node
-	inputs  []string
-	output  string
-	at      conf.Pos // of the block
-	inPos   conf.Pos
-	outPos  conf.Pos
-	par     int // parallelism option, 0 when absent
-	parents []*node
-	reads   []*node // children, set by wire
+	kind       string // source, transform, sink
+	index      int    // position in its list
+	name       string // plugin_name as registered
+	block      *conf.Node
+	connection string // the named one
+	inputs     []string
+	output     string
+	at         conf.Pos // of the block
+	inPos      conf.Pos
+	outPos     conf.Pos
+	par        int // parallelism option, 0 when absent
+	parents    []*node
+	reads      []*node // children, set by wire
 }
 
 func (n *node) title() string { return n.kind + "(" + n.name + ")" }

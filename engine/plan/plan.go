@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"context"
 	"slices"
 	"sync"
 
@@ -14,6 +15,7 @@ import (
 type Plan struct {
 	// UsesConnections says that each attempt needs a new plan, because a named connection may have changed.
 	UsesConnections bool
+	connections     []func(context.Context) (changed bool)
 
 	Env       Env
 	Pipelines []*Pipeline
@@ -38,21 +40,23 @@ type Pipeline struct {
 
 // SourceNode is the source of a pipeline; it is vertex 0.
 type SourceNode struct {
-	Action  string
-	Factory *plugin.SourceFactory
-	Options *option.Values
-	Source  plugin.Source
-	Tables  []*record.Schema
+	Action     string
+	Connection string // the named one, or ""
+	Factory    *plugin.SourceFactory
+	Options    *option.Values
+	Source     plugin.Source
+	Tables     []*record.Schema
 }
 
 // SinkNode is a sink of a pipeline. It has an inner sink for each table.
 type SinkNode struct {
-	Action    string
-	Index     int // position in the job file
-	Factory   *plugin.SinkFactory
-	Inputs    []int // vertices it reads
-	Tables    []SinkTable
-	Guarantee plugin.Guarantee
+	Action     string
+	Index      int    // position in the job file
+	Connection string // the named one, or ""
+	Factory    *plugin.SinkFactory
+	Inputs     []int // vertices it reads
+	Tables     []SinkTable
+	Guarantee  plugin.Guarantee
 	// Overwrites says that a row that is written again replaces itself by its key.
 	Overwrites bool
 	Replicas   int // writers per table and subtask
@@ -64,6 +68,11 @@ type SinkTable struct {
 	Schema  *record.Schema
 	Options *option.Values
 	Sink    plugin.Sink
+}
+
+// ConnectionChanged reports whether a named connection has other options now than the plan.
+func (p *Plan) ConnectionChanged(ctx context.Context) bool {
+	return slices.ContainsFunc(p.connections, func(changed func(context.Context) bool) bool { return changed(ctx) })
 }
 
 // FirstVertex returns the ID that the source of a pipeline has in the job's graph. Its transforms and its sinks follow, and then

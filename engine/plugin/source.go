@@ -88,6 +88,13 @@ type Incremental interface {
 	AppendWarning() string
 }
 
+// Named is a Source or a Sink that knows what its tables are called in their system, for lineage.
+type Named interface {
+	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system stands for the
+	// first connection option. It does not connect.
+	NameOf(table string) (system, name string)
+}
+
 // DataReader is a Source that knows what it reads. The plan rejects a job that replaces it.
 type DataReader interface {
 	Reads(ctx context.Context) []Data

@@ -1,6 +1,10 @@
 package rpc
 
-import "seikan/engine/plugin"
+import (
+	"time"
+
+	"seikan/engine/plugin"
+)
 
 // Load is what a vertex of a subtask has done since the subtask opened its plugins. The time that is left is idle.
 type Load struct {
@@ -24,4 +28,49 @@ type Load struct {
 	// Stalled is for how many milliseconds rows have waited for a sink that has written none; 0 below the limit for a stall.
 	Stalled int64              `json:"stalled_ms,omitempty"`
 	Log     plugin.RetainedLog `json:"log,omitzero"` // of a source
+}
+
+// Progress is what a task knows about the tables of its source.
+type Progress struct {
+	// Tables are by name. A coordinator lists those that have yet to be copied, and a subtask those that it copies or has yet to write.
+	Tables map[string]TableProgress `json:"tables,omitempty"`
+	// Unread is the lag in milliseconds of the changes that the sinks have not received, which may be of any table.
+	Unread int64 `json:"unread_ms,omitempty"`
+}
+
+// TableProgress is how far a table is. Rows count from the start of the attempt.
+type TableProgress struct {
+	Pending  bool  `json:"pending,omitempty"`  // it is not read to its end
+	Estimate int64 `json:"estimate,omitempty"` // rows; 0 if unknown
+	Copied   int64 `json:"copied,omitempty"`
+	Copying  int64 `json:"copying_ms,omitempty"` // since a reader took its first split
+	Lag      int64 `json:"lag_ms,omitempty"`
+}
+
+// Add adds what another task knows.
+func (p *Progress) Add(other Progress) {
+	p.Unread = max(p.Unread, other.Unread)
+	for name, t := range other.Tables {
+		p.AddTable(name, t)
+	}
+}
+
+// AddTable adds what is known about a table.
+func (p *Progress) AddTable(name string, t TableProgress) {
+	if p.Tables == nil {
+		p.Tables = map[string]TableProgress{}
+	}
+	had := p.Tables[name]
+	p.Tables[name] = TableProgress{had.Pending || t.Pending, had.Estimate + t.Estimate, had.Copied + t.Copied, max(had.Copying, t.Copying), max(had.Lag, t.Lag)}
+}
+
+// SteadyAfter is how long a copy must have run before its throughput predicts its end.
+const SteadyAfter = 30 * time.Second
+
+// Left estimates the time until the table is copied, or returns 0.
+func (t TableProgress) Left() time.Duration {
+	if t.Copying < SteadyAfter.Milliseconds() || t.Copied == 0 {
+		return 0
+	}
+	return time.Duration(float64(max(0, t.Estimate-t.Copied))/float64(t.Copied)*float64(t.Copying)) * time.Millisecond
 }

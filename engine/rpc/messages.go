@@ -95,7 +95,8 @@ type TaskReport struct {
 	Slots        int              `json:"slots,omitempty"`    // of its TaskSpec
 	Counters     map[string]int64 `json:"counters,omitempty"` // of a subtask: of its attempt; of a coordinator: of earlier attempts
 	Dirty        int64            `json:"dirty,omitempty"`
-	Load         []Load           `json:"load,omitempty"` // of a subtask
+	Load         []Load           `json:"load,omitempty"`     // of a subtask
+	Progress     *Progress        `json:"progress,omitempty"` // in the same reports as Load
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it

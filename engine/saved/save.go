@@ -179,6 +179,7 @@ func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old sta
 		return nil
 	case apply == Resume || changed && (s.Continuous || f.Running):
 		if f.Last.Mode == streaming && f.Last.Status != state.Finished {
+			run.Text = fillStart(run.Text, startOf(*s))
 			if _, err := v.checkResume(ctx, s.JobID, run); err != nil {
 				return err
 			}

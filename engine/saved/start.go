@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"seikan/db"
 	"seikan/db/state"
@@ -140,10 +141,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	if err != nil {
 		return err
 	}
-	start := s.Started
-	if times, err := schedule.Parse(s.Times, s.Zone); err == nil {
-		start = start.In(times.Zone())
-	}
+	start := startOf(s)
 	run.Name, run.Text, run.Owner = fillStart(run.Name, start), fillStart(run.Text, start), user
 	if filepath.IsAbs(s.Name) {
 		run.File = s.Name
@@ -169,21 +167,34 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	return err
 }
 
+// startOf returns the planned time of the newest start, in the zone of the schedule.
+func startOf(s state.SavedJob) time.Time {
+	if times, err := schedule.Parse(s.Times, s.Zone); err == nil {
+		return s.Started.In(times.Zone())
+	}
+	return s.Started
+}
+
 // checkResume returns a submit.ErrInvalid if a run cannot continue with a file, and otherwise which rows would be written again.
 func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submit) (repeats string, err error) {
 	h, err := submit.ReadHistory(ctx, v.Jobs, jobID)
 	if err != nil {
 		return "", err
 	}
-	file, err := submit.ParseStored(rowOf(run), nil)
+	file, err := v.Open(rowOf(run))
 	if err != nil {
 		return "", err
 	}
-	before, err := submit.ParseStored(h.Job, nil)
+	before, err := v.Open(h.Job)
 	if err != nil {
 		return "", err
 	}
 	misfits := submit.Misfits(before, file)
+	if len(misfits) == 0 {
+		if misfits, err = v.moved(ctx, before, file); err != nil {
+			return "", err
+		}
+	}
 	if h.Job.Mode != run.Mode {
 		misfits = append(misfits, "job.mode was "+h.Job.Mode)
 	}

@@ -23,6 +23,7 @@ func (r *sinkRunner) countAccepted(barrier bool) {
 		if left == 0 && !all {
 			break
 		}
+		r.queue.backlog.tableWritten(t.name, all)
 		progress, r.unwritten = true, r.unwritten[1:]
 		if t.listed = !all; t.listed {
 			r.unwritten = append(r.unwritten, t)

@@ -79,7 +79,7 @@ func (a *Attempt) Loads() []rpc.TaskReport {
 	var out []rpc.TaskReport
 	for i, c := range a.subtasks {
 		key := rpc.TaskKey{JobID: a.cfg.Task.JobID, Pipeline: a.cfg.Pipeline.ID, Attempt: a.cfg.Task.Attempt, Role: rpc.Subtask, Subtask: i}
-		out = append(out, rpc.TaskReport{TaskKey: key, State: rpc.Running, Load: c.Load()})
+		out = append(out, rpc.TaskReport{TaskKey: key, State: rpc.Running, Load: c.Load(), Progress: c.TableProgress()})
 	}
 	return out
 }

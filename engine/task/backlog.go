@@ -1,6 +1,9 @@
 package task
 
 import (
+	"cmp"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -10,10 +13,16 @@ import (
 // backlog tracks the rows that were sent to a writer and are not in the target yet. It is safe for concurrent use.
 type backlog struct {
 	mu       sync.Mutex
-	queued   []time.Time // origin of each batch in the queue
-	taken    time.Time   // origin of the oldest rows that the writer has; zero if it has none
-	newest   time.Time   // origin of the writer's latest batch
-	progress time.Time   // when rows were last written, or began to wait
+	queued   []queuedBatch
+	tables   map[string]time.Time // taken, for each table
+	taken    time.Time            // origin of the oldest rows that the writer has; zero if it has none
+	newest   time.Time            // origin of the writer's latest batch
+	progress time.Time            // when rows were last written, or began to wait
+}
+
+type queuedBatch struct {
+	table  string
+	origin time.Time
 }
 
 // origin returns when the oldest row of a batch was changed in the source, or else when it was read.
@@ -31,7 +40,7 @@ func (l *backlog) enqueue(b *record.Batch, read, now time.Time) {
 	if l.oldest().IsZero() {
 		l.progress = now
 	}
-	l.queued = append(l.queued, origin(b, read))
+	l.queued = append(l.queued, queuedBatch{b.Schema.Table(), origin(b, read)})
 }
 
 // take passes the oldest batch from the queue to the writer.
@@ -41,7 +50,12 @@ func (l *backlog) take() {
 	if len(l.queued) == 0 {
 		return
 	} // rejected rows are not tracked
-	l.newest, l.queued = l.queued[0], l.queued[1:]
+	b := l.queued[0]
+	l.newest, l.queued = b.origin, l.queued[1:]
+	if l.tables == nil {
+		l.tables = map[string]time.Time{}
+	}
+	l.tables[b.table] = cmp.Or(l.tables[b.table], b.origin)
 	if l.taken.IsZero() {
 		l.taken = l.newest
 	}
@@ -53,12 +67,34 @@ func (l *backlog) written(all bool, now time.Time) {
 	defer l.mu.Unlock()
 	if l.progress, l.taken = now, l.newest; all {
 		l.taken = time.Time{}
+		clear(l.tables)
 	}
+}
+
+// tableWritten is written for one table.
+func (l *backlog) tableWritten(table string, all bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if delete(l.tables, table); !all && l.tables != nil {
+		l.tables[table] = l.newest
+	}
+}
+
+// byTable returns the origin of the oldest row of each table that has one.
+func (l *backlog) byTable() map[string]time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	out := map[string]time.Time{}
+	for _, b := range slices.Backward(l.queued) {
+		out[b.table] = b.origin
+	}
+	maps.Copy(out, l.tables)
+	return out
 }
 
 func (l *backlog) oldest() time.Time { // l.mu is held
 	if l.taken.IsZero() && len(l.queued) > 0 {
-		return l.queued[0]
+		return l.queued[0].origin
 	}
 	return l.taken
 }

@@ -22,7 +22,7 @@ func TestLagIsTheAgeOfTheOldestUnwrittenRow(t *testing.T) {
 		}
 	}
 	changed := func(ago time.Duration) {
-		l.enqueue(&record.Batch{Events: &record.TimeRange{Min: clock.now().Add(-ago)}}, clock.now(), clock.now())
+		l.enqueue(&record.Batch{Schema: table("t"), Events: &record.TimeRange{Min: clock.now().Add(-ago)}}, clock.now(), clock.now())
 	}
 	want("without rows", 0, 0)
 	changed(time.Minute)
@@ -54,6 +54,9 @@ func TestHangingSinkIsStalled(t *testing.T) {
 			seconds.Store(step.seconds)
 			if l := a.Loads()[0].Load[1]; l.Lag != 1000*step.seconds || l.Stalled != step.stalledMS {
 				t.Errorf("after %d s: %+v", step.seconds, l)
+			}
+			if lag := a.Loads()[0].Progress.Tables["t"].Lag; lag != 1000*step.seconds {
+				t.Errorf("after %d s, the table lags %d ms", step.seconds, lag)
 			}
 		}
 		return errTest

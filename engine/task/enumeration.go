@@ -32,8 +32,9 @@ type Enumeration struct {
 	reports  tableReports
 
 	total, finished Progress
-	tables          map[string]tableSplits
-	dividing        string // the table of the newest split, which may get more
+	tables          map[string]*tableSplits
+	logRead         time.Time // when a section of the log last ended, or the attempt began
+	dividing        string    // the table of the newest split, which may get more
 }
 
 // Progress counts splits and their estimated size.
@@ -81,15 +82,15 @@ func withHeld(splits []plugin.Split, writers []checkpoint.WriterState) []plugin.
 // NewEnumeration continues a checkpoint's enumeration, or starts a new one if restored is zero. source is nil
 // when restored is done.
 func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoint.Enumeration) *Enumeration {
-	e := &Enumeration{source: source, parallelism: parallelism, state: restored.State, done: restored.Done || source == nil, assigned: map[string]*assignment{}, tables: map[string]tableSplits{},
-		changed: make(chan struct{})}
+	e := &Enumeration{source: source, parallelism: parallelism, state: restored.State, done: restored.Done || source == nil, assigned: map[string]*assignment{}, tables: map[string]*tableSplits{},
+		changed: make(chan struct{}), logRead: time.Now()}
 	e.handover.news = make(chan struct{}, 1)
 	e.handover.listener, _ = source.(plugin.SplitListener)
 	e.reports.open(source, restored.State != nil)
 	for _, s := range restored.Splits {
 		e.countSplit(s)
 		if s.At.Done && e.handover.listener != nil {
-			e.finished.add(s)
+			e.countFinished(s, s.At)
 			e.handover.read = append(e.handover.read, readSplit{Split: s, passed: -1})
 			continue
 		}
@@ -225,6 +226,9 @@ func (e *Enumeration) Next(_ context.Context, subtask int, passed int64) (s plug
 		}
 		e.assigned[s.ID] = &assignment{split: s, passed: passed}
 		e.open++
+		if t := e.tables[s.Table]; t.began.IsZero() {
+			t.began = time.Now()
+		}
 		return s, true, nil
 	}
 	return plugin.Split{}, false, nil
@@ -243,10 +247,7 @@ func (e *Enumeration) Finished(split string, end record.Position, passed int64) 
 		}
 		a.finished = true
 		e.open--
-		e.finished.add(a.split)
-		if t, known := e.tables[a.split.Table]; known {
-			e.tables[a.split.Table] = tableSplits{t.open - 1, t.rows}
-		}
+		e.countFinished(a.split, end)
 		if a.passed <= e.saved { // no Snapshot will need it; without checkpoints there may be none for a long time
 			delete(e.assigned, split)
 		}

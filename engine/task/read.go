@@ -206,6 +206,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		return fmt.Errorf("%s: a batch of split %q, which this reader does not have", c.cfg.Pipeline.Source.Action, id)
 	}
 	own.At, c.between = to, part
+	c.openSplits.Store(id, openSplit{own.Table, to.Rows})
 	c.noteTransaction(continues)
 	if to.Done {
 		c.dropSplit(id)

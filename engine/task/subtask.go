@@ -64,7 +64,8 @@ type Subtask struct {
 	limit      limits
 	meter      *readMeter
 	lag        sourceLag
-	unbounded  bool // the source's trait
+	openSplits sync.Map // openSplit by ID
+	unbounded  bool     // the source's trait
 
 	barriers chan record.Barrier // newest barrier requested
 	complete chan int64          // newest completed checkpoint
@@ -400,5 +401,6 @@ func (c *Subtask) openAt(checkpoint int64) []string {
 
 func (c *Subtask) dropSplit(id string) {
 	delete(c.splits, id)
+	c.openSplits.Delete(id)
 	c.order = slices.DeleteFunc(c.order, func(o string) bool { return o == id })
 }

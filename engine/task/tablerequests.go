@@ -68,8 +68,12 @@ func (e *TableStoppedError) Error() string {
 }
 
 // StopFailedTable takes the error of a task that t identifies. If the job has env.mirror and the error is a permanent one of a single table
-// of the source, it stores the request to stop that table and returns a *TableStoppedError. Otherwise it returns the error to fail with.
+// of the source, it stores the request to stop that table and returns a *TableStoppedError. Otherwise it returns the error to fail with,
+// which is not permanent if a named connection has changed meanwhile.
 func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin.Task, err error) error {
+	if plugin.IsPermanent(err) && p.ConnectionChanged(ctx) {
+		return plugin.Transient(err)
+	}
 	var failed *plugin.TableError
 	if ctx.Err() != nil || !p.Env.Mirror || !plugin.IsPermanent(err) || !errors.As(err, &failed) {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -51,6 +52,13 @@ func (r *tableReports) found(report *plugin.TableReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.newest = report
+}
+
+// following reports whether a table depends on the log.
+func (r *tableReports) following() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.newest != nil && slices.ContainsFunc(r.newest.Tables, func(t plugin.TableStatus) bool { return t.State == plugin.TableFollowing })
 }
 
 func (r *tableReports) snapshot(barrier int64) {

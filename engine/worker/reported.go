@@ -70,7 +70,7 @@ func (w *Worker) addLoad(r *rpc.Report) {
 	defer w.mu.Unlock()
 	for i, t := range r.Tasks {
 		if s := w.tasks[t.TaskKey]; s != nil && t.State == rpc.Running {
-			r.Tasks[i].Load = s.load()
+			r.Tasks[i].Load, r.Tasks[i].Progress = s.load(), s.progress()
 		}
 	}
 }

@@ -200,6 +200,19 @@ func (r *running) load() []rpc.Load {
 	return subtask.Load()
 }
 
+func (r *running) progress() *rpc.Progress {
+	r.mu.Lock()
+	subtask, coordinator := r.subtask, r.coordinator
+	r.mu.Unlock()
+	switch {
+	case subtask != nil:
+		return subtask.TableProgress()
+	case coordinator != nil:
+		return coordinator.TableProgress()
+	}
+	return nil
+}
+
 func (r *running) identity(shared *planned) plugin.Task {
 	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes,
 		Requests: r.tableRequests, Log: r.log, Now: now}

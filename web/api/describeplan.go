@@ -11,7 +11,7 @@ import (
 
 // describePlan shows a plan. Its vertices have the IDs of the job's graph.
 func describePlan(ctx context.Context, p *plan.Plan) *Plan {
-	out := &Plan{ExactlyOnce: true, Streaming: p.Env.Streaming, Vertices: []PlanVertex{}}
+	out := &Plan{ExactlyOnce: true, Streaming: p.Env.Streaming, Vertices: []PlanVertex{}, Mirror: p.Env.Mirror, Flows: p.Flows()}
 	for _, pl := range p.Pipelines {
 		out.Slots += pl.Slots()
 		first := p.FirstVertex(pl.ID)

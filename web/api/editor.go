@@ -1,5 +1,7 @@
 package api
 
+import "seikan/engine/plan"
+
 // JobFile is a job file in the editor.
 type JobFile struct {
 	Text   string `json:"text"`
@@ -56,6 +58,8 @@ type Plan struct {
 	Slots       int          `json:"slots"` // it needs
 	SlotsFree   *int         `json:"slots_free"`
 	Vertices    []PlanVertex `json:"vertices"`
+	Mirror      bool         `json:"mirror,omitempty"` // rows that the source does not have are deleted from the targets
+	Flows       []plan.Flow  `json:"flows"`            // the target of each table
 }
 
 // PlanVertex is a source, a transform or a sink of a plan.

@@ -3,9 +3,11 @@ package api
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/master"
+	"seikan/engine/plan"
 	"seikan/engine/task"
 )
 
@@ -15,6 +17,7 @@ type entry struct {
 	job    Job       // without live values
 	dag    master.Dag
 	tables []string
+	flows  []plan.Flow
 	text   string          // see searchText
 	parts  []pipelineShape // its pipelines
 	slots  int
@@ -43,7 +46,7 @@ func newEntry(row state.Job) *entry {
 		e.job.count(counters)
 	}
 	if shape, err := master.ReadPlanSummary(row.Shape); err == nil && json.Unmarshal(shape.Dag, &e.dag) == nil {
-		e.delivery, e.replaces = shape.Delivery, shape.Replaces
+		e.delivery, e.replaces, e.flows = shape.Delivery, shape.Replaces, shape.Flows
 		for _, p := range shape.Pipelines {
 			e.parts = append(e.parts, pipelineShape{p.ID, 1 + p.Committers + p.Parallelism})
 			e.slots += 1 + p.Committers + p.Parallelism
@@ -57,6 +60,13 @@ func newEntry(row state.Job) *entry {
 			e.job.SinkPlugins = append(e.job.SinkPlugins, plugin)
 		}
 		e.tables = append(e.tables, v.TablePaths...)
+	}
+	for _, f := range e.flows {
+		for _, r := range f.Routes {
+			if !strings.HasSuffix(r.Wrote, r.Target) {
+				e.tables = append(e.tables, r.Target)
+			}
+		}
 	}
 	e.text = searchText(row.Name, row.ID, e.tables)
 	return e

@@ -8,6 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/engine/master"
+	"seikan/engine/plan"
 )
 
 // find returns the job that the path names.
@@ -49,6 +50,15 @@ func (a *API) withGraph(ctx context.Context, e *entry) (*entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	out.flows = make([]plan.Flow, 1)
+	if err := a.query(ctx, func(r *sql.Rows) error {
+		var route plan.Route
+		err := r.Scan(&route.Source, &route.Target, &route.Read, &route.Wrote)
+		out.flows[0].Routes = append(out.flows[0].Routes, route)
+		return err
+	}, "SELECT source_table, target_table, table_path, sink_table_path FROM run_tables WHERE run_id = "+run, e.job.JobID); err != nil {
+		return nil, err
+	}
 	return &out, a.query(ctx, func(r *sql.Rows) error {
 		var pipeline string
 		var edge master.DagEdge
@@ -65,6 +75,11 @@ func (a *API) job(c *Call) error {
 	}
 	out := JobDetails{Job: e.now(a.running(c.ctx())), RestoredFrom: e.row.RestoredFrom, Runs: e.job.RunNo, Delivery: e.delivery,
 		CheckpointsEvery: a.intervalOf(e).Milliseconds()}
+	for _, v := range e.dag.Vertices {
+		if v.Type == "source" {
+			out.Tables += len(v.TablePaths)
+		}
+	}
 	pipelines, err := a.b.Jobs().Pipelines(db.Stale(c.ctx()), e.row.ID)
 	if err != nil {
 		return err

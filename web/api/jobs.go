@@ -73,6 +73,7 @@ type JobDetails struct {
 	CheckpointID     int64  `json:"checkpoint_id,omitempty"`
 	RestoredFrom     string `json:"restored_from,omitempty"` // such as "savepoint 12"
 	Runs             int    `json:"runs"`
+	Tables           int    `json:"tables"` // of its sources
 	Exceptions       int    `json:"exceptions"`
 	RestartCount     int    `json:"restart_count"`
 	Permanent        bool   `json:"permanent,omitempty"` // not retried, because it would fail again
@@ -142,15 +143,23 @@ type Bottleneck struct {
 
 // TableStats are the rows of one table.
 type TableStats struct {
-	Table        string  `json:"table_path"`
-	RowsPerS     float64 `json:"rows_per_s"`
-	SourceRows   int64   `json:"source_rows"`
-	SinkRows     int64   `json:"sink_rows"`
-	SourceBytes  int64   `json:"source_bytes"`
-	SinkBytes    int64   `json:"sink_bytes"`
-	RejectedRows int64   `json:"rejected_rows"`
-	// The next fields are of the tables of a change data capture source. State is waiting, copying, following, done, out_of_sync or failed.
-	State        string `json:"state,omitempty"`
+	Table        string   `json:"table_path"`
+	RowsPerS     float64  `json:"rows_per_s"`
+	SourceRows   int64    `json:"source_rows"`
+	SinkRows     int64    `json:"sink_rows"`
+	SourceBytes  int64    `json:"source_bytes"`
+	SinkBytes    int64    `json:"sink_bytes"`
+	RejectedRows int64    `json:"rejected_rows"`
+	Source       string   `json:"source_table,omitempty"`  // the table, topic or path in the source
+	Targets      []string `json:"target_tables,omitempty"` // and in each target
+	Inserts      int64    `json:"inserts"`                 // that were read
+	Updates      int64    `json:"updates"`
+	Deletes      int64    `json:"deletes"`
+	LagMS        *int64   `json:"lag_ms,omitempty"` // while it follows changes
+	CopyProgress
+	// State is waiting, copying, following, done, out_of_sync or failed.
+	State string `json:"state,omitempty"`
+	// The next fields are of the tables of a change data capture source.
 	StateSinceMS *int64 `json:"state_since_ms,omitempty"`
 	Reason       string `json:"reason,omitempty"` // why it is out of sync, has failed, or is copied again
 	// Prunes are the target tables from which a resync can delete the rows that the source no longer has.
@@ -159,11 +168,20 @@ type TableStats struct {
 	ResyncRequested bool     `json:"resync_requested,omitempty"` // the resync has not begun yet
 }
 
-// Tables are the tables of a job, the busiest first.
+// CopyProgress is how far a copy is that has not ended. Unknown values are omitted.
+type CopyProgress struct {
+	CopiedRows    int64 `json:"copied_rows,omitempty"`
+	EstimatedRows int64 `json:"estimated_rows,omitempty"`
+	LeftMS        int64 `json:"time_left_ms,omitempty"`
+}
+
+// Tables are the tables of a job: problems first, then those that are being copied, then the busiest.
 type Tables struct {
-	Tables []TableStats `json:"tables"`
-	Total  int          `json:"total"`
-	Next   string       `json:"next"`
+	Tables []TableStats   `json:"tables"`
+	Counts map[string]int `json:"counts"` // of all tables, by state
+	CopyProgress
+	Total int    `json:"total"`
+	Next  string `json:"next"`
 }
 
 // Checkpoint is a checkpoint or savepoint of one pipeline.

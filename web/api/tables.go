@@ -14,7 +14,7 @@ import (
 	"seikan/engine/task"
 )
 
-// jobTables lists the tables of a job, the busiest first.
+// jobTables lists the tables of a job.
 func (a *API) jobTables(c *Call) error {
 	e, err := a.find(c)
 	if err != nil {
@@ -36,15 +36,25 @@ func (a *API) jobTables(c *Call) error {
 	if err != nil {
 		return err
 	}
-	q := strings.ToLower(c.QueryParam("q"))
-	all := slices.DeleteFunc(withStates(tablesOf(counters, rates), states), func(t TableStats) bool {
-		return !strings.Contains(strings.ToLower(t.Table), q) || only != "" && t.State != string(only)
+	var progress *master.JobProgress
+	if !e.row.Status.Ended() {
+		if live, _ := a.b.Live(c.ctx(), e.row.ID); live != nil { // without a master, the stored states remain
+			progress = live.Progress
+		}
+	}
+	all := withRoutes(withStates(tablesOf(counters, rates), states), e.flows)
+	out, q := addProgress(all, e.row, progress), strings.ToLower(c.QueryParam("q"))
+	all = slices.DeleteFunc(all, func(t TableStats) bool {
+		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)
 	})
 	place := func(t TableStats) place {
+		if urgency := slices.Index([]string{"waiting", "copying", "out_of_sync", "failed"}, t.State); urgency >= 0 {
+			return place{Sort: "tables", N: -1e18 * float64(1+urgency), Text: t.Table}
+		}
 		return place{Sort: "tables", N: -float64(max(t.SinkRows, t.SourceRows)), Text: t.Table}
 	}
 	slices.SortFunc(all, func(a, b TableStats) int { return place(a).compare(place(b)) })
-	out := Tables{Total: len(all), Tables: []TableStats{}}
+	out.Total = len(all)
 	part, next := cut(all, p, place)
 	out.Tables, out.Next = append(out.Tables, part...), next
 	return c.answer(out)
@@ -99,7 +109,7 @@ func tablesOf(counters map[string]int64, rates map[string]float64) []TableStats 
 	byName := map[string]*TableStats{}
 	for key, n := range counters {
 		name, table, ok := strings.Cut(key, "#")
-		if !ok || table == "" {
+		if !ok {
 			continue
 		}
 		t := byName[table]
@@ -116,6 +126,12 @@ func tablesOf(counters map[string]int64, rates map[string]float64) []TableStats 
 			t.SinkRows, t.RowsPerS = n, round(max(t.RowsPerS, rates[key]), 1)
 		case "SinkWriteBytes":
 			t.SinkBytes = n
+		case "SourceInserts":
+			t.Inserts = n
+		case "SourceUpdates":
+			t.Updates = n
+		case "SourceDeletes":
+			t.Deletes = n
 		case "DirtyCount":
 			t.RejectedRows = n
 		}

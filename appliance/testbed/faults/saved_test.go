@@ -40,11 +40,12 @@ func TestAnAlertSurvivesItsMaster(t *testing.T) {
 	defer hook.Close()
 	ask("channel.save", alert.Channel{Name: "team", Kind: "webhook", Settings: alert.Settings{URL: hook.URL}}, nil)
 	ask("rule.remove", alert.NodeLost, nil)
-	for _, point := range []string{"job.finish.after", "alert.record.before", "alert.send.before"} {
+	for i, point := range []string{"job.finish.after", "alert.record.before", "alert.send.before"} {
 		master := c.WaitMaster()
 		master.Arm(point)
-		c.Submit(c.Others(master)[0], fmt.Sprintf(`{"env": {"job.name": %q}, "sink": [{"plugin_name": "Console"}],
+		err := c.Others(master)[0].Submit(fmt.Sprint(i+1), fmt.Sprintf(`{"env": {"job.name": %q}, "sink": [{"plugin_name": "Console"}],
 			"source": [{"plugin_name": "LocalFile", "path": "/missing", "file_format_type": "text"}]}`, point))
+		t.Log("submitted:", err) // the job fails while it is planned
 		master.WaitExit()
 		wait.Arrived(t, "the alert", func() bool {
 			var all alert.Overview

@@ -362,6 +362,36 @@ CREATE TABLE checkpoint_day (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX checkpoint_day_by_date ON checkpoint_day (date_utc);
 
+-- Where the rows of each table go. read and wrote are the table's paths in table_stat.
+CREATE TABLE graph_route (
+  graph INTEGER NOT NULL,
+  n INTEGER NOT NULL,
+  read TEXT NOT NULL,
+  wrote TEXT NOT NULL,
+  source_plugin TEXT NOT NULL,
+  source_connection TEXT NOT NULL,
+  source_system TEXT NOT NULL,
+  source_table TEXT NOT NULL,
+  target_plugin TEXT NOT NULL,
+  target_connection TEXT NOT NULL,
+  target_system TEXT NOT NULL,
+  target_table TEXT NOT NULL,
+  PRIMARY KEY (graph, read, n)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX graph_route_by_sink ON graph_route (graph, wrote, target_table);
+
+-- The tables of running jobs.
+CREATE TABLE table_progress (
+  job_id TEXT NOT NULL,
+  table_path TEXT NOT NULL,
+  state TEXT NOT NULL,
+  copied INTEGER NOT NULL,
+  estimate INTEGER NOT NULL,
+  left_ms INTEGER NOT NULL,
+  lag_ms INTEGER,
+  PRIMARY KEY (job_id, table_path)
+) STRICT, WITHOUT ROWID;
+
 -- Copies of lists in the state, without secrets. Unknown times are 0.
 CREATE TABLE saved_job (
   name TEXT NOT NULL,
@@ -423,6 +453,7 @@ CREATE TABLE alert (
 ) STRICT;
 
 INSERT INTO checkpoint_day VALUES (1, 1, '2026-01-01', 2, 14, 8, 200, 101);
+INSERT INTO graph_route VALUES (1, 0, 'a', 'a', 'Jdbc', 'shop', 'postgresql://db:5432/shop', 'public.a', 'LocalFile', '', '', '/data/a');
 INSERT INTO saved_job VALUES ('orders', 'schedule', '@daily', 'UTC', 0, 1, 'etl', 1767225600000, 1767312000000, '7', 0, '');
 INSERT INTO saved_version VALUES ('orders', 1, 'etl', 1767225600000);
 INSERT INTO saved_connection VALUES ('shop', 'Jdbc', 'jdbc:postgresql://db/shop', '["orders"]', 'etl', 1767225600000, 1767225600000, '');

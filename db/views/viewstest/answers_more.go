@@ -61,12 +61,12 @@ func (h *History) tables() Answer {
 	sums := map[string]sum{}
 	for _, r := range h.runs {
 		for _, t := range r.Tables {
-			if s := sums[t.Table]; t.Side == views.Sink && t.Rows > 0 && r.SubmitMS >= h.since(7) {
-				sums[t.Table] = sum{s.rows + t.Rows, s.bytes + t.Bytes, s.runs + 1}
+			if s := sums[t.Table]; t.Side == views.Sink && t.Rows > t.RowsBefore && r.SubmitMS >= h.since(7) {
+				sums[t.Table] = sum{s.rows + t.Rows - t.RowsBefore, s.bytes + t.Bytes - t.BytesBefore, s.runs + 1}
 			}
 		}
 	}
-	out := Answer{Columns: []string{"table_path", "rows_written", "bytes_written", "runs"}}
+	out := Answer{Columns: []string{"table_name", "rows_written", "bytes_written", "runs"}}
 	for table, s := range sums {
 		out.Rows = append(out.Rows, []any{table, s.rows, s.bytes, s.runs})
 	}

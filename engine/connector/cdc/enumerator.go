@@ -28,6 +28,7 @@ type progress struct {
 	Next    *section                  `json:"next,omitempty"`    // follows it
 	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section behind which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
+	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
 	Stopped bool                      `json:"stopped,omitempty"`
 
 	// Tables, Kept and these are copies of the newest section's, for TableReport and for the section after the tables that are read.

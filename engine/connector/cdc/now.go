@@ -14,3 +14,11 @@ func (s *source) Now(ctx context.Context) (plugin.Source, error) {
 	}
 	return nil, errors.New("the tables cannot be read apart from their changes")
 }
+
+// NameOf implements plugin.Named.
+func (s *source) NameOf(table string) (system, name string) {
+	if named, ok := s.capture.(plugin.Named); ok {
+		return named.NameOf(table)
+	}
+	return "", table
+}

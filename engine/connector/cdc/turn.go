@@ -103,6 +103,8 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	for _, t := range next.Tables {
 		if e.s.planned[t.Table()] != nil && !next.From.omits(t.Table()) {
 			tables = append(tables, t)
+		} else if next.States[t.Table()].Failure == "" && !slices.Contains(e.Removed, t.Table()) {
+			e.Removed = append(e.Removed, t.Table())
 		}
 	}
 	staying := byName(tables)
@@ -127,11 +129,16 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	for _, t := range added {
 		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
-		if !e.task.Completes || !e.s.rules(e.task, t.Table(), false).overwrites {
-			first = append(first, t)
-			continue
+		in := incident{Table: t.Table(), Missing: e.task.Completes && e.s.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
+		if i := slices.Index(e.Removed, in.Table); i >= 0 {
+			e.Removed, in.Effect, in.What = slices.Delete(e.Removed, i, i+1), Removes, "it was removed from the job and added again"
 		}
-		e.apply(next, next, incident{Table: t.Table(), Missing: true, What: "it was added to the job"}, false)
+		if !in.Missing {
+			first = append(first, t)
+		}
+		if in.Missing || in.Effect != 0 {
+			e.apply(next, next, in, false)
+		}
 	}
 	if len(first) > 0 {
 		return e.readBefore(ctx, next, first)

@@ -73,3 +73,16 @@ func (s *sink) Replaces(ctx context.Context) []plugin.Data {
 	}
 	return []plugin.Data{{Name: s.dir, Within: l.Within(ctx, s.dir)}}
 }
+
+// NameOf implements plugin.Named.
+func (s *source) NameOf(table string) (system, name string) {
+	for _, t := range s.tables {
+		if t.schema.Table() == table {
+			name = path.Clean(t.root)
+		}
+	}
+	return "", name
+}
+
+// NameOf implements plugin.Named.
+func (s *sink) NameOf(string) (system, name string) { return "", path.Clean(s.dir) }

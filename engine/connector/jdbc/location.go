@@ -12,19 +12,53 @@ import (
 
 // data identifies a table for the plan.
 func (c connection) data(d dialect.Dialect, table record.TablePath) plugin.Data {
-	within, schema := d.Place(c.Endpoint), d.DefaultSchema(c.Endpoint)
-	id := record.TablePath{Schema: schema, Table: table.Table}
-	if !d.SchemaFirst() && table.Database != "" {
-		table.Schema = table.Database
-	}
-	if schema != "" && table.Schema != "" {
-		id.Schema = table.Schema
-	}
+	within, id := d.Place(c.Endpoint), c.qualified(d, table)
 	shown := id
-	if id.Schema == schema {
+	if id.Schema == d.DefaultSchema(c.Endpoint) {
 		shown.Schema = ""
 	}
 	return plugin.Data{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
+}
+
+// qualified returns a table with its schema, or with its database if there are no schemas.
+func (c connection) qualified(d dialect.Dialect, table record.TablePath) record.TablePath {
+	id := record.TablePath{Schema: d.DefaultSchema(c.Endpoint), Table: table.Table}
+	if !d.SchemaFirst() && table.Database != "" {
+		table.Schema = table.Database
+	}
+	if id.Schema != "" && table.Schema != "" {
+		id.Schema = table.Schema
+	}
+	return id
+}
+
+func (c connection) nameOf(d dialect.Dialect, table record.TablePath) (system, name string) {
+	if system = strings.TrimPrefix(c.Shown(), "jdbc:"); c.Target != nil {
+		within := d.Place(c.Endpoint)
+		system = within[len(within)-1]
+	}
+	if table.Table == "" {
+		return system, "(query)"
+	}
+	return system, c.qualified(d, table).String()
+}
+
+// NameOf implements plugin.Named.
+func (s *source) NameOf(table string) (system, name string) {
+	var path record.TablePath
+	if t, err := s.find(table); err == nil {
+		path = t.path
+	}
+	return s.c.nameOf(s.d, path)
+}
+
+// NameOf implements plugin.Named.
+func (s *sink) NameOf(string) (system, name string) {
+	path := s.Path
+	if s.own != nil {
+		path, _, _, _ = s.own.inserts(s.Dialect, len(s.Input.Columns))
+	}
+	return s.c.nameOf(s.Dialect, path)
 }
 
 // Reads implements plugin.DataReader. It names the stored tables behind the source's views and queries, as far as the database tells.

@@ -33,7 +33,7 @@ func main() {
 func write() ([]byte, error) {
 	d := document{schemas: object{}, seen: map[reflect.Type]bool{}}
 	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
-	for _, folder := range []string{"./web/api", "./web/auth", "./engine/saved", "./engine/connection", "./engine/alert", "./db/state"} {
+	for _, folder := range []string{"./web/api", "./web/auth", "./engine/saved", "./engine/connection", "./engine/alert", "./engine/plan", "./engine/draft", "./db/state"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)
 		}

@@ -35,6 +35,8 @@ const pages = [
   '/jobs#runs',
   '/connections',
   '/alerts',
+  '/new',
+  '/tables',
 ]
 
 describe('every page is accessible, fits, and works by keyboard alone', () => {

@@ -78,14 +78,15 @@ function JobTabs({ job }: { job: JobDetails }) {
     () => (failed ? <FailedTab job={job} /> : <ExceptionsTab job={job} />),
     count(job.exceptions, failed ? 'failed' : ''),
   )
+  const graph = tab('graph', t('graph'), () => <GraphTab job={job} />)
+  const tables = tab('tables', t('tables'), () => <TablesTab job={job} />)
   const checkpoints = !!job.checkpoint_interval_ms || job.checkpoint_ms !== null || job.job_mode === 'STREAMING'
   return (
     <Tabs
       label={t('job')}
       tabs={[
         ...(failed ? [exceptions] : []),
-        tab('graph', t('graph'), () => <GraphTab job={job} />),
-        tab('tables', t('tables'), () => <TablesTab job={job} />),
+        ...(job.tables > 1 ? [tables, graph] : [graph, tables]),
         tab('metrics', t('metrics'), () => <MetricsTab job={job} />),
         ...(checkpoints ? [tab('checkpoints', t('checkpoints'), () => <CheckpointsTab job={job} />)] : []),
         ...(failed ? [] : [exceptions]),

@@ -109,15 +109,7 @@ export default {
   next: 'Next',
   range: '{{from}} to {{to}} of {{total}}',
 
-  inFlight: 'In flight',
   size: 'Size',
-  searchTables: 'Search tables',
-  tableTotal_one: '{{count}} table',
-  tableTotal_other: '{{count}} tables',
-  tablesFailed: "Couldn't load the tables",
-  noTables: 'No tables yet',
-  noTablesFound: 'No table contains “{{text}}”',
-  clearSearch: 'Clear search',
 
   timeRange: 'Time range',
   range_15m: '15 min',

@@ -108,14 +108,7 @@ export default {
   next: '下一页',
   range: '第 {{from}} 至 {{to}} 个，共 {{total}} 个',
 
-  inFlight: '待写入',
   size: '大小',
-  searchTables: '搜索表',
-  tableTotal_other: '共 {{count}} 张表',
-  tablesFailed: '无法加载表',
-  noTables: '暂无表数据',
-  noTablesFound: '没有名称包含“{{text}}”的表',
-  clearSearch: '清除搜索',
 
   timeRange: '时间范围',
   range_15m: '15 分钟',

@@ -20,10 +20,15 @@ export function Component() {
           <h1>{t('title')}</h1>
         </div>
         {may && (
-          <Link className="btn primary" to="/submit">
-            <PlusIcon className="i" aria-hidden />
-            <span>{t('submit')}</span>
-          </Link>
+          <div className="row">
+            <Link className="btn" to="/submit">
+              {t('submit')}
+            </Link>
+            <Link className="btn primary" to="/new">
+              <PlusIcon className="i" aria-hidden />
+              <span>{t('newJob')}</span>
+            </Link>
+          </div>
         )}
       </div>
       <Tabs

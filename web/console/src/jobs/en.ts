@@ -1,5 +1,6 @@
 export default {
   title: 'Jobs',
+  newJob: 'New job',
   submit: 'Submit job',
   failedToLoad: "Couldn't load the jobs",
   state: 'Status',

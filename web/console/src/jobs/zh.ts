@@ -3,6 +3,7 @@ import type en from './en'
 
 export default {
   title: '作业',
+  newJob: '新建作业',
   submit: '提交作业',
   failedToLoad: '无法加载作业',
   state: '状态',

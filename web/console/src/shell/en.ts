@@ -77,6 +77,7 @@ export default {
   retry: 'Retry now',
   silent: 'No response from {{node}} for {{time}}.',
   silentSince: 'Showing data from {{time}}. Reconnecting…',
+  tables: 'Tables',
   connections: 'Connections',
   alerts: 'Alerts',
   firing: '{{count}} firing',

@@ -7,6 +7,8 @@ const parts: readonly (readonly [page: RegExp, part: string])[] = [
   [/^\/jobs\/\d+.*#metrics/, '/manual/monitoring#where-a-job-is-slow'],
   [/^\/jobs\/\d+.*#config/, '/manual/job-files'],
   [/^\/(saved|jobs.*#settings)/, '/manual/saved-jobs'],
+  [/^\/new/, '/manual/new-job'],
+  [/^\/(tables|jobs.*#tables)/, '/manual/tables'],
   [/^\/connections/, '/manual/connections'],
   [/^\/alerts/, '/manual/alerts'],
   [/^\/jobs/, '/manual/jobs'],

@@ -1,11 +1,11 @@
-import { BellIcon, BookOpenIcon, CableIcon, CirclePlusIcon, GaugeIcon, HistoryIcon, type LucideIcon, PlugIcon, ServerIcon, SettingsIcon, TerminalIcon, WorkflowIcon } from 'lucide-react'
+import { BellIcon, BookOpenIcon, CableIcon, CirclePlusIcon, GaugeIcon, HistoryIcon, type LucideIcon, PlugIcon, ServerIcon, SettingsIcon, TableIcon, TerminalIcon, WorkflowIcon } from 'lucide-react'
 
 import type { Access } from '../api/client'
 import { mayAct, type Role } from './access'
 
 interface Place {
   to: string
-  text: 'overview' | 'jobs' | 'submit' | 'connections' | 'alerts' | 'nodes' | 'sql' | 'connectors' | 'events' | 'admin' | 'manual'
+  text: 'overview' | 'jobs' | 'submit' | 'tables' | 'connections' | 'alerts' | 'nodes' | 'sql' | 'connectors' | 'events' | 'admin' | 'manual'
   icon: LucideIcon
   /** g, then this key, opens the page. */
   key?: string
@@ -18,6 +18,7 @@ export const mainPages: Place[] = [
   { to: '/overview', text: 'overview', icon: GaugeIcon, key: 'o' },
   { to: '/jobs', text: 'jobs', icon: WorkflowIcon, key: 'j' },
   { to: '/submit', text: 'submit', icon: CirclePlusIcon, key: 's', role: 'operator' },
+  { to: '/tables', text: 'tables', icon: TableIcon },
   { to: '/connections', text: 'connections', icon: CableIcon, key: 'c' },
   { to: '/alerts', text: 'alerts', icon: BellIcon, key: 'a' },
   { to: '/nodes', text: 'nodes', icon: ServerIcon, key: 'n' },

@@ -80,6 +80,7 @@ export default {
   retry: '立即重试',
   silent: '{{node}} 已 {{time}}无响应。',
   silentSince: '当前显示 {{time}} 的数据，正在重连…',
+  tables: '表',
   connections: '连接',
   alerts: '告警',
   firing: '{{count}} 条告警中',

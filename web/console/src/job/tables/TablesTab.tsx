@@ -1,85 +1,82 @@
-import { useCallback, useMemo } from 'react'
+import './tables.css'
 
-import type { JobDetails } from '../../api/client'
-import type { components } from '../../api/schema'
+import { PlusIcon } from 'lucide-react'
+import { useCallback, useMemo, useState } from 'react'
+import { Link } from 'react-router'
+
+import type { JobDetails, TableStats } from '../../api/client'
 import { Empty, Failure } from '../../components/Blank'
 import { useFilters } from '../../components/filters'
-import { type Column, Table } from '../../components/Table'
+import { RoleButton } from '../../components/RoleButton'
+import { Table } from '../../components/Table'
 import { useFormat } from '../../i18n/format'
 import { usePages } from '../pages'
 import { SearchField } from '../SearchField'
-import { useText } from '../text'
-
-type TableStats = components['schemas']['TableStats']
+import { AddTables } from './AddTables'
+import { tableStates, useColumns } from './columns'
+import { CopyAgain } from './CopyAgain'
+import { Progress } from './Progress'
+import { useText } from './text'
 
 export default function TablesTab({ job }: { job: JobDetails }) {
   const t = useText()
   const format = useFormat()
-  const running = job.state === 'running'
-  const [{ table }, change] = useFilters(['table'])
+  const [{ table, state }, change] = useFilters(['table', 'state'])
   const search = useCallback((text: string) => change({ table: text }), [change])
-  const list = usePages('/jobs/{job}/tables', job.job_id, table ? { q: table } : {}, running && 5000)
+  const list = usePages('/jobs/{job}/tables', job.job_id, { ...(table && { q: table }), ...(state && { state }) }, job.finished_ms === null ? 2000 : 5000)
   const rows = useMemo(() => list.pages?.flatMap(page => page.tables), [list.pages])
-  const columns = useMemo((): Column<TableStats>[] => {
-    const count = (id: string, title: string, value: (row: TableStats) => number, className = ''): Column<TableStats> => ({
-      id,
-      title,
-      className: `right ${className}`,
-      cell: row => format.number(value(row)),
-    })
-    return [
-      { id: 'table', title: t('table'), cell: row => <TableName path={row.table_path} /> },
-      ...(running ? [{ ...count('rate', t('rowsPerSTitle'), row => row.rows_per_s), cell: (row: TableStats) => <span className="live">{format.number(row.rows_per_s)}</span> }] : []),
-      count('read', t('read'), row => row.source_rows),
-      count('written', t('written'), row => row.sink_rows),
-      ...(running ? [count('flight', t('inFlight'), row => Math.max(0, row.source_rows - row.sink_rows - row.rejected_rows), 'wide')] : []),
-      { id: 'size', title: t('size'), className: 'right wide', cell: row => format.bytes(row.sink_bytes || row.source_bytes) },
-      {
-        id: 'rejected',
-        title: t('rejected'),
-        className: 'right wide',
-        cell: row => <span className={row.rejected_rows ? 'waiting strong' : undefined}>{format.number(row.rejected_rows)}</span>,
-      },
-    ]
-  }, [t, format, running])
-  if (list.error && !rows) return <Failure title={t('tablesFailed')} error={list.error} retry={list.retry} />
-  const total = list.first?.total ?? 0
+  const [asked, ask] = useState<TableStats | 'add'>()
+  const counts = list.first?.counts ?? {}
+  const all = Object.values(counts).reduce((sum, n) => sum + n, 0)
+  const running = job.state === 'running'
+  const pending = running ? (counts.waiting ?? 0) + (counts.copying ?? 0) : 0
+  const captured = job.state !== 'finished' && job.state !== 'canceled' && !!rows?.some(row => row.state_since_ms)
+  const columns = useColumns({ running, copying: pending > 0, streaming: job.job_mode === 'STREAMING', copyAgain: captured ? ask : undefined })
+  if (list.error && !rows) return <Failure title={t('loadFailed')} error={list.error} retry={list.retry} />
   return (
-    <>
-      <div className="list-bar">
-        <SearchField label={t('searchTables')} value={table} search={search} />
-        {list.first && <span className="dim push">{t('tableTotal', { count: total })}</span>}
+    <div className="job-tables">
+      {pending > 0 && (
+        <div className="snapshot">
+          <h2>{t('copied', { done: format.number(all - pending), all: format.number(all) })}</h2>
+          <Progress {...list.first} />
+        </div>
+      )}
+      <div className="filters">
+        <nav className="pills" aria-label={t('state')}>
+          {(['', ...tableStates.filter(s => counts[s])] as const).map(s => (
+            <Link key={s} to={{ search: s && `state=${s}`, hash: 'tables' }} replace aria-current={state === s || undefined}>
+              <span>{t(s || 'all')}</span>
+              <b>{format.number((s ? counts[s] : all) ?? 0)}</b>
+            </Link>
+          ))}
+        </nav>
+        <SearchField label={t('search')} value={table} search={search} />
+        {captured && job.saved_as && (
+          <RoleButton needs="operator" icon={PlusIcon} onClick={() => ask('add')}>
+            {t('add')}
+          </RoleButton>
+        )}
       </div>
       <Table
         label={t('tables')}
         columns={columns}
         rows={rows}
-        total={total}
+        total={list.first?.total}
         id={row => row.table_path}
         onView={list.seen(rows?.length ?? 0)}
         empty={
-          table ? (
-            <Empty title={t('noTablesFound', { text: table })}>
-              <button type="button" className="btn" onClick={() => change({ table: '' })}>
+          table || state ? (
+            <Empty title={t('noneFound')}>
+              <button type="button" className="btn" onClick={() => change({ table: '', state: '' })}>
                 {t('clearSearch')}
               </button>
             </Empty>
           ) : (
-            <Empty title={t('noTables')} />
+            <Empty title={t('none')} />
           )
         }
       />
-    </>
-  )
-}
-
-/** A table's path: its database is less important than its name. */
-function TableName({ path }: { path: string }) {
-  const at = path.lastIndexOf('.') + 1
-  return (
-    <span className="name" translate="no">
-      <span className="faint">{path.slice(0, at)}</span>
-      {path.slice(at)}
-    </span>
+      {asked === 'add' ? <AddTables name={job.saved_as ?? ''} close={() => ask(undefined)} /> : asked && <CopyAgain job={job.job_id} table={asked} close={() => ask(undefined)} />}
+    </div>
   )
 }

@@ -1,0 +1,144 @@
+package draft
+
+import (
+	"context"
+	"errors"
+	"path"
+	"slices"
+
+	"seikan/engine/conf"
+	"seikan/engine/plugin"
+)
+
+// Guided is a copy between two named connections, as the console's New job describes it.
+type Guided struct {
+	Name   string   `json:"name"`   // of the job
+	Source string   `json:"source"` // connection
+	Tables []string `json:"tables"` // tables of a database, or one topic or path
+	Target string   `json:"target"` // connection
+	// Within is the schema, folder or topic in the target. For a topic or path that goes to a database, it is the table.
+	Within   string `json:"within,omitempty"`
+	Format   string `json:"format,omitempty"`   // of files and messages
+	Existing string `json:"existing,omitempty"` // what happens to rows in the target: keep (default), replace, or stop the job
+	Follow   bool   `json:"follow,omitempty"`   // copy changes afterwards
+}
+
+// Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.
+func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
+	switch {
+	case len(g.Tables) == 0:
+		return "", errors.New("choose at least one table")
+	case !slices.Contains([]string{"", "keep", "replace", "stop"}, g.Existing):
+		return "", errors.New("existing: expected keep, replace or stop")
+	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
+		return "", errors.New("name a folder in the target")
+	case g.Existing == "stop":
+		to.Settings = []*conf.Field{conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS")}
+	}
+	if to.hasFiles() {
+		to.Path = path.Clean("/"+g.Within) + "/"
+	}
+	write := g.oneTable
+	if from.IsDatabase() && to.TakesTables() {
+		write = g.database
+	}
+	text, err := write(ctx, from, to)
+	if err != nil {
+		return "", err
+	}
+	return WithConnections(text, from, to)
+}
+
+func (g Guided) database(ctx context.Context, from, to Place) ([]byte, error) {
+	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format}
+	if g.Follow && !d.Replace {
+		d.Env = []*conf.Field{conf.Entry("mirror", false)} // it would delete the rows that the source lacks
+	}
+	switch {
+	case to.hasFiles() && g.Existing != "stop" && !d.Replace:
+		d.To.Settings = []*conf.Field{conf.Entry("data_save_mode", "APPEND_DATA")}
+	case d.keepsSchemas() && g.Within != "":
+		d.To.Settings = append(d.To.Settings, conf.Entry("table", g.Within+".${table_name}"))
+	case to.URL != "" && from.Same(ctx, to):
+		return nil, errors.New("the source and the target are the same database; choose another target or schema")
+	}
+	if _, err := d.Check(ctx); err != nil {
+		return nil, err
+	}
+	return d.Text()
+}
+
+func (g Guided) oneTable(ctx context.Context, from, to Place) ([]byte, error) {
+	switch {
+	case len(g.Tables) > 1:
+		return nil, errors.New("a job between these systems copies one table; choose one")
+	case g.Follow:
+		return nil, errors.New("only a database can follow the changes of another one")
+	case from.hasFiles():
+		from.Path = path.Clean("/" + g.Tables[0])
+	default:
+		from.Table = g.Tables[0]
+	}
+	if !to.hasFiles() {
+		to.Table = g.Within
+	}
+	j, err := Copy{Name: g.Name, From: from, To: to, WriteRequest: plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}}.Print(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return j.Text, nil
+}
+
+// Catalog is what a connection offers to a copy.
+type Catalog struct {
+	Kind    string         `json:"kind"`    // database, files or topics
+	Schemas bool           `json:"schemas"` // the database has schemas
+	Follows bool           `json:"follows"` // its changes can be followed
+	Tables  []CatalogTable `json:"tables"`  // not of files
+	More    bool           `json:"more"`    // the list is incomplete
+}
+
+// CatalogTable is a table or a topic.
+type CatalogTable struct {
+	Name    string   `json:"name"`
+	Key     []string `json:"primary_key,omitempty"`
+	Keyless bool     `json:"keyless,omitempty"` // it is known to have no primary key
+}
+
+// Catalog describes a NamedPlace. With list, it connects to find the tables.
+func (p Place) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
+	out, d := Catalog{Kind: "topics", Tables: []CatalogTable{}}, Database{From: p, To: p}
+	if p.hasFiles() {
+		out.Kind, list = "files", false
+	} else if p.IsDatabase() {
+		_, unfollowed := d.followed()
+		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil
+	}
+	if !list {
+		return out, nil
+	}
+	factory, _ := plugin.FindSource(p.Scheme.Plugin)
+	job.Log, job.Parallelism = unlogged.Log, 1
+	if options, problems := factory.Spec.Parse(d.source()); p.IsDatabase() && problems.Err() == nil {
+		if source, err := factory.New(ctx, job, options); err == nil { // otherwise the names alone let the user avoid the table at fault
+			for _, t := range source.Tables() {
+				table := CatalogTable{Name: t.Path.Quoted(), Keyless: t.PrimaryKey == nil}
+				if !table.Keyless {
+					table.Key = t.PrimaryKey.Columns
+				}
+				out.Tables = append(out.Tables, table)
+			}
+			return out, nil
+		}
+	}
+	options, problems := factory.Spec.ForConnection().Parse(p.Options)
+	if err := problems.Err(); err != nil {
+		return out, err
+	}
+	found, err := factory.Connect(ctx, job, options, "")
+	for _, name := range found.Tables {
+		out.Tables = append(out.Tables, CatalogTable{Name: name})
+	}
+	out.More = found.More
+	return out, err
+}

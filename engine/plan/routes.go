@@ -1,0 +1,70 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/secret"
+)
+
+// System is where a source reads or a sink writes.
+type System struct {
+	Plugin     string `json:"plugin"`
+	Connection string `json:"connection,omitempty"` // the named connection
+	Address    string `json:"address,omitempty"`    // without secrets
+}
+
+// Flow is the tables that go from one system to another.
+type Flow struct {
+	From   System  `json:"from"`
+	To     System  `json:"to"`
+	Routes []Route `json:"routes"`
+}
+
+// Route is a table of a source with one of its targets.
+type Route struct {
+	Source string `json:"source"` // table, topic or path in its system
+	Target string `json:"target"`
+	Read   string `json:"read"`  // the table's path in the source's counters
+	Wrote  string `json:"wrote"` // and in the sink's
+}
+
+// Flows says where the rows of each table go.
+func (p *Plan) Flows() []Flow {
+	out := []Flow{}
+	for _, pl := range p.Pipelines {
+		for _, t := range pl.Source.Tables {
+			from, source := locate(pl.Source.Source, pl.Source.Factory.Spec, pl.Source.Options, pl.Source.Connection, t.Table())
+			for _, at := range pl.Targets(t.Table()) {
+				sink := pl.Sinks[at.Sink]
+				table := sink.Tables[at.Table]
+				to, target := locate(table.Sink, sink.Factory.Spec, table.Options, sink.Connection, table.Table)
+				i := slices.IndexFunc(out, func(f Flow) bool { return f.From == from && f.To == to })
+				if i < 0 {
+					i, out = len(out), append(out, Flow{From: from, To: to})
+				}
+				out[i].Routes = append(out[i].Routes, Route{source, target, t.Table(), table.Table})
+			}
+		}
+	}
+	return out
+}
+
+// locate names a table of a source or sink. The name is empty for a plugin that stores nothing, such as Console.
+func locate(connector any, spec *option.Spec, options *option.Values, connection, table string) (System, string) {
+	named, ok := connector.(plugin.Named)
+	if !ok {
+		return System{Plugin: spec.Name}, ""
+	}
+	address, name := named.NameOf(table)
+	if address == "" {
+		if shared := spec.Shared().Options; len(shared) > 0 && !shared[0].Sensitive {
+			if f := options.Raw().Lookup(shared[0].Key); f != nil {
+				address = f.Value.Text
+			}
+		}
+	}
+	return System{spec.Name, connection, secret.Mask(address)}, secret.Mask(cmp.Or(name, table))
+}

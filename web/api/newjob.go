@@ -1,0 +1,66 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"seikan/engine/conf"
+	"seikan/engine/draft"
+)
+
+// The operations of New job.
+var (
+	GetCatalog = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: draft.Catalog{}, Do: (*API).catalog}
+	DraftJob   = Operation{Summary: "Writes the job file of a copy between two connections, as seikan copy --print does. Changes nothing.", Body: draft.Guided{}, Answer: JobFile{}, Do: (*API).draftJob}
+)
+
+func (a *API) catalog(c *Call) error {
+	list, err := oneOf(c, "list", "tables")
+	if err != nil {
+		return err
+	}
+	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []draft.Place) (any, error) {
+		return places[0].Catalog(ctx, a.b.Control().Plugins(), list != "")
+	})
+}
+
+func (a *API) draftJob(c *Call) error {
+	var g draft.Guided
+	if err := c.strictBody(&g); err != nil {
+		return err
+	}
+	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []draft.Place) (any, error) {
+		text, err := g.Text(ctx, places[0], places[1])
+		return JobFile{Text: text, Format: "hocon"}, err
+	})
+}
+
+// atConnections answers with what do finds at some connections, and keeps their secrets out of its error.
+func (a *API) atConnections(c *Call, names []string, do func(context.Context, []draft.Place) (any, error)) error {
+	control, err := a.control()
+	if err != nil {
+		return err
+	}
+	ctx, done, err := a.try(c.ctx())
+	if err != nil {
+		return err
+	}
+	defer done()
+	places, blocks := make([]draft.Place, len(names)), &conf.Node{Kind: conf.List}
+	for i, name := range names {
+		spec, values, err := control.Services().Connections.Find(ctx, name)
+		if err != nil {
+			return refused(err)
+		}
+		if places[i], err = draft.NamedPlace(name, spec, values, ""); err != nil {
+			return badParameter("%s", sentenceOf(err))
+		}
+		blocks.Items = append(blocks.Items, values.Clone())
+		blocks.Items[i].Put("plugin_name", spec.Name)
+	}
+	out, err := do(ctx, places)
+	if err != nil {
+		return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: whyNot(ctx, err, conf.ObjectOf("source", blocks))}
+	}
+	return c.answer(out)
+}

@@ -1,0 +1,59 @@
+package api
+
+import (
+	"cmp"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/master"
+	"seikan/engine/plan"
+)
+
+// withRoutes adds the names in source and target to the tables, and the tables that have no counters yet. A table that a transform
+// has renamed keeps its row, because it may have the rows of several.
+func withRoutes(tables []TableStats, flows []plan.Flow) []TableStats {
+	index := make(map[string]int, len(tables))
+	for i, t := range tables {
+		index[t.Table] = i
+	}
+	for _, f := range flows {
+		for _, r := range f.Routes {
+			if _, known := index[r.Read]; !known {
+				index[r.Read], tables = len(tables), append(tables, TableStats{Table: r.Read})
+			}
+			for _, path := range []string{r.Read, r.Wrote} {
+				if i, known := index[path]; known && r.Target != "" && !slices.Contains(tables[i].Targets, r.Target) {
+					tables[i].Targets = append(tables[i].Targets, r.Target)
+				}
+			}
+			tables[index[r.Read]].Source = cmp.Or(r.Source, r.Read)
+		}
+	}
+	return slices.DeleteFunc(tables, func(t TableStats) bool { return t.Table+t.Source == "" })
+}
+
+// addProgress sets the state and the progress of the sources' tables, and returns the totals.
+func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) Tables {
+	out, estimated := Tables{Tables: []TableStats{}, Counts: map[string]int{}}, true
+	var remaining int64
+	for i := range tables {
+		t := &tables[i]
+		if t.Source == "" && t.State == "" {
+			continue
+		}
+		s := live.StatusOf(job, t.Table, t.SourceRows, state.TableState(t.State))
+		t.State, t.LagMS, t.CopyProgress = string(s.State), s.LagMS, CopyProgress{s.Copied, s.Estimate, s.Left.Milliseconds()}
+		out.Counts[t.State]++
+		if pending := live != nil && live.Tables[t.Table].Pending; pending || s.State == state.TableWaiting {
+			out.CopiedRows, remaining, estimated = out.CopiedRows+s.Copied, remaining+max(0, s.Estimate-s.Copied), estimated && s.Estimate > 0
+		} else if s.State == state.TableDone || s.State == state.TableCopying {
+			out.CopiedRows += t.SourceRows
+		}
+	}
+	if estimated && remaining > 0 {
+		if out.EstimatedRows = out.CopiedRows + remaining; live.RowsPerS > 0 && !live.Stalled {
+			out.LeftMS = int64(1000 * float64(remaining) / live.RowsPerS)
+		}
+	}
+	return out
+}

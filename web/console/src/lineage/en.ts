@@ -1,0 +1,18 @@
+export default {
+  title: 'Tables',
+  hint: 'Every table, topic and folder that a job reads or writes. Writes of other programs are not seen.',
+  search: 'Search tables, topics and paths',
+  loadFailed: "Couldn't load the tables",
+  none: 'No tables found',
+  table: 'Table',
+  system: 'Connection',
+  writers: 'Written by',
+  readers: 'Read by',
+  from: 'from {{table}}',
+  to: 'to {{table}}',
+  failed: 'Failed',
+  others: '{{count}} more',
+  lastWrite: 'Last write',
+  firstPage: 'First page',
+  nextPage: 'Next page',
+} as const

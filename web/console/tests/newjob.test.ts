@@ -1,0 +1,96 @@
+import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+
+import { expect, inject, onTestFinished, test } from 'vitest'
+
+import { settled, useBrowser, visit } from './browser'
+import { fits, isAccessible, readsWell } from './checks'
+import { cancel, program } from './cluster'
+import { startPostgres } from './postgres'
+
+const open = useBrowser()
+const cluster = inject('cluster')
+const seikan = (...args: string[]) => execFileSync(program, args, { env: { SEATUNNEL_HOME: cluster.nodes[0]?.home }, encoding: 'utf8', stdio: 'pipe' })
+
+test('two connections become a copy of 20 tables that follows changes, in ten clicks', { timeout: 300_000 }, async () => {
+  const { host, psql } = await startPostgres()
+  const tables = Array.from({ length: 20 }, (_, i) => `t${i + 10}`)
+  const create = (table: string) => `CREATE TABLE ${table} (id int PRIMARY KEY, v text); INSERT INTO ${table} SELECT i, md5(i || '${table}') FROM generate_series(1, 100) i;`
+  psql('postgres', "CREATE DATABASE crm; CREATE DATABASE warehouse; CREATE ROLE etl LOGIN SUPERUSER PASSWORD 'first-secret'")
+  psql('crm', `${tables.map(create).join('')} CREATE TABLE keyless (v text)`)
+  const connect = (password: string) => {
+    for (const name of ['crm', 'warehouse']) seikan('connection', 'set', name, '-m', 'cluster', '--type', 'Jdbc', `url=jdbc:postgresql://${host}/${name}`, 'user=etl', `password=${password}`)
+  }
+  const rowsIn = (database: string, schema: string) => psql(database, tables.map(table => `SELECT '${table}', count(*), md5(string_agg(id || v, ',' ORDER BY id)) FROM ${schema}.${table};`).join(''))
+  const equal = () => expect.poll(() => rowsIn('warehouse', 'crm'), { timeout: 90_000, interval: 500 }).toBe(rowsIn('crm', 'public'))
+  connect('first-secret')
+
+  const { page, errors } = await open()
+  const click = (name: string | RegExp) => page.getByRole('button', { name, exact: true }).last().click()
+  const row = (name: string) => page.getByRole('row', { name })
+  const check = async () => {
+    await settled(page)
+    await fits(page)
+    await readsWell(page)
+    await isAccessible(page)
+    expect(await page.content()).not.toContain('first-secret')
+  }
+  await visit(page, '/jobs')
+  await page.getByRole('link', { name: 'New job' }).click()
+  await click(/^crm /)
+  await page.getByLabel('Select all').check()
+  await check()
+  await click('Continue')
+  await page.getByLabel('Connection', { exact: true }).selectOption('warehouse') // two clicks
+  await row('public.t10 crm.t10').waitFor()
+  await check()
+  await click('Continue')
+  await page.getByText('Continuous', { exact: true }).click()
+  await click('Continue')
+  await check()
+  await click('Save and start')
+  await page.waitForURL(/jobs\/\d+/)
+  const id = /jobs\/(\d+)/.exec(page.url())![1]!
+  onTestFinished(() => cancel(cluster, id))
+  await row('Following changes public.t10 crm.t10').waitFor()
+  psql('crm', "UPDATE t10 SET v = 'new' WHERE id <= 3; DELETE FROM t10 WHERE id > 98")
+  await equal()
+  await row('crm.t10 100 3 2').waitFor()
+  await check()
+
+  const add = async (table: string) => {
+    await click('Add tables')
+    await page.getByRole('dialog').getByLabel(table).check()
+    await page.getByRole('dialog').getByText(`crm.${table}`).waitFor()
+    await check()
+    await click('Add tables')
+  }
+  psql('crm', create('late'))
+  tables.push('late')
+  await add('late')
+  await row('Following changes public.late').waitFor()
+  await equal()
+
+  // A table that leaves the job for a while misses deletes.
+  writeFileSync(`${cluster.dir}/crm.conf`, seikan('job', 'versions', 'crm-to-warehouse', '--show', '1'))
+  seikan('job', 'save', `${cluster.dir}/crm.conf`)
+  await row('Following changes public.late').waitFor({ state: 'hidden' })
+  await expect.poll(() => seikan('job', 'show', id)).not.toMatch(/table \S+late: following/)
+  psql('crm', 'DELETE FROM late WHERE id = 1')
+  await add('late')
+  await row('Out of sync public.late').getByRole('button').click()
+  await check()
+  await click('Copy again')
+  await equal()
+
+  psql('postgres', "ALTER ROLE etl PASSWORD 'second-secret'")
+  connect('second-secret')
+  psql('crm', "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'etl'; DELETE FROM t11")
+  await equal()
+
+  await visit(page, '/tables?q=t12')
+  await row('crm.t12 warehouse crm-to-warehouse from public.t12').locator('time').waitFor()
+  await check()
+  await expect.poll(() => seikan('sql', '--format', 'csv', '-c', "SELECT state FROM run_tables WHERE target_table = 'crm.late'")).toContain('following')
+  expect(errors).toEqual([])
+})
