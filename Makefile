@@ -140,8 +140,8 @@ browser-test: browser-ready ## the web console in Chromium, with a real cluster 
 console-bench: browser-ready ## the web console's figures in web/docs/performance.md
 	$(BROWSER) $(CONSOLE) bench
 
-quick-start-images: browser-ready ## take the screenshots of web/docs/quick-start.md again
-	$(BROWSER) SEIKAN_SHOTS=$(CURDIR)/web/docs/images $(CONSOLE) walk
+quick-start-images: browser-ready ## take the screenshots of the manual again
+	$(BROWSER) SEIKAN_SHOTS=$(CURDIR)/web/docs/images $(CONSOLE) walk newjob
 
 # Without a browser, the tests are skipped, in CI they fail.
 BROWSER = browser=$$(appliance/testbed/parts/browser.sh) || { [ -z "$$CI" ] && echo "SKIPPED $@: no Chromium" && exit; exit 1; }; eval "$$browser";

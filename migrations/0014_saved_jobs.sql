@@ -8,6 +8,19 @@ ALTER TABLE schedule ADD COLUMN file_version INTEGER NOT NULL DEFAULT 1;
 ALTER TABLE schedule ADD COLUMN run_version INTEGER NOT NULL DEFAULT 1;
 ALTER TABLE schedule ADD COLUMN request TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN requested_by TEXT NOT NULL DEFAULT '';
+-- verify is the cron expression of comparisons, of which those until verified_ms are done.
+ALTER TABLE schedule ADD COLUMN verify TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN verified_ms INTEGER;
+
+-- The last comparison of each table of a saved job. difference is empty if its targets were equal.
+CREATE TABLE table_check (
+  job_name TEXT NOT NULL,
+  name TEXT NOT NULL,
+  checked_ms INTEGER NOT NULL,
+  equal_ms INTEGER,
+  difference TEXT NOT NULL,
+  PRIMARY KEY (job_name, name)
+) STRICT;
 
 -- The earlier versions of saved jobs.
 CREATE TABLE job_version (

@@ -189,6 +189,8 @@ V2 DELETE /api/v1/alerts/rules/{name}     401 401 403 403 409 409 401
 V2 GET /api/v1/connections/{name}/catalog 401 401 403 403 409 409 401
 V2 POST /api/v1/editor/draft              401 401 403 403 409 409 401
 V2 GET /api/v1/tables                     401 401 200 200 200 200 401
+V2 POST /api/v1/uploads                   401 401 403 403 409 409 401
+V2 POST /api/v1/jobs/{job}/rejected       401 401 403 403 409 409 401
 V2 GET /api/v1/users                      401 401 403 403 403 200 401
 V2 POST /api/v1/users                     401 401 403 403 403 400 401
 V2 PUT /api/v1/users/{user}/role          401 401 403 403 403 400 401

@@ -147,6 +147,8 @@ var APIRoutes = []APIRoute{
 	{post, "/connections/{name}/test", auth.Operator, &api.TestSavedConnection},
 	{get, "/connections/{name}/catalog", auth.Operator, &api.GetCatalog},
 	{post, "/editor/draft", auth.Operator, &api.DraftJob},
+	{post, "/uploads", auth.Operator, &api.UploadFile},
+	{post, "/jobs/{job}/rejected", auth.Operator, &api.ActOnRejected},
 	{get, "/tables", auth.Viewer, &api.ListLineage},
 	{get, "/alerts", auth.Viewer, &api.GetAlerts},
 	{post, "/alerts/channels", auth.Admin, &api.SaveChannel},

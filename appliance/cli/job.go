@@ -52,12 +52,13 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		c.AddCommand(sub)
 	}
 	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(b jobStore) error) error { return s.withJobs(ctx, t, f) }))
-	c.AddCommand(resyncCommand(t, output, func(ctx context.Context, job string, f func(b jobStore) error) error {
+	withJob := func(ctx context.Context, job string, f func(b jobStore) error) error {
 		if *s.place == (place{}) && !c.PersistentFlags().Changed("master") && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
 			return withLocal(ctx, t, f)
 		}
 		return s.withJobs(ctx, t, f)
-	}))
+	}
+	c.AddCommand(resyncCommand(t, output, withJob), rejectedCommand(t, output, withJob))
 	one := func(names []string, short string, fits func(state.Status) bool, f func(ctx context.Context, b jobStore, id string) error) {
 		sub := &cobra.Command{Use: names[0] + " ID", Aliases: names[1:], Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
 			if err := jobID(args[0]); err != nil && s.cluster() {

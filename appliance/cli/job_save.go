@@ -33,6 +33,7 @@ func saveCommand(t *terminal, p *place, output *string) *cobra.Command {
 			"A streaming job that is running or continuous stops with a savepoint and resumes with the new version.\nWithout FILE, it changes the settings of the job that -n names.",
 		Example: "  seikan job save sales.conf --schedule \"0 2 * * *\" --timezone Europe/Berlin\n  seikan job save orders.conf --trigger continuous\n  seikan job save -n sales --restore-version 3"}
 	f, afterFailure := c.Flags(), afterFailureFlag(c)
+	f.StringVar(&r.Verify, "verify", "", "compare source and target at these `TIMES`, or off")
 	f.StringVarP(&r.Name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	f.StringVar(&r.Trigger, "trigger", "", "manual (default of a new job), schedule or continuous")

@@ -186,7 +186,7 @@ func (v *jobView) print(t *terminal) {
 	fmt.Fprintf(t.out, "  submitted %s, finished %s, run %d\n", at(v.Submitted), orDash(v.Finished), v.Run)
 	fmt.Fprintf(t.out, "  read %s, written %s\n", counted(v.Read, "row"), counted(v.Written, "row"))
 	if v.Rejected > 0 {
-		fmt.Fprintf(t.out, "  rejected %s\n", counted(v.Rejected, "row"))
+		fmt.Fprintf(t.out, "  rejected %s, %s not kept\n", counted(v.Rejected, "row"), count(task.Sum(v.Counters, "DirtyNotKept")))
 	}
 	if v.LagMS != nil && v.Mode == "STREAMING" {
 		fmt.Fprintf(t.out, "  lag %s\n", time.Duration(*v.LagMS)*time.Millisecond)

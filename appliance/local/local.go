@@ -22,6 +22,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
+	"seikan/engine/rejected"
 	"seikan/engine/submit"
 	blobs "seikan/storage/local"
 )
@@ -175,6 +176,9 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 			pool.Close()
 		}
 	}()
+	if err := rejected.Expire(ctx, m.Blobs, time.Now()); err != nil {
+		m.Log.Debug("old rejected rows are deleted later", "error", err)
+	}
 	common := plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
 	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
 	if p, err = plan.Build(ctx, file, common); err != nil {

@@ -13,6 +13,10 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/rejected"
+	"seikan/engine/saved"
+	"seikan/engine/secret"
+	"seikan/engine/submit"
 	"seikan/engine/verify"
 )
 
@@ -23,6 +27,9 @@ const (
 	keepComparison = 10 * time.Minute
 	// answerWithin is how long a client waits for an answer before it asks again.
 	answerWithin = 5 * time.Second
+	// A scheduled comparison reads scheduledRate rows a second from each side, for up to scheduledTime.
+	scheduledRate = 50_000
+	scheduledTime = 12 * time.Hour
 )
 
 // comparing holds the comparisons of source and target that this node makes, or made a short time ago.
@@ -115,11 +122,23 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		return nil, err
 	}
 	s.untilStop(func(running context.Context) {
-		within, cancel := context.WithTimeout(running, verify.MaxTime)
+		limit, rate, began := verify.MaxTime, 0, time.Now()
+		if by.Client == saved.Scheduled {
+			limit, rate = scheduledTime, scheduledRate
+		}
+		within, cancel := context.WithTimeout(running, limit)
 		defer cancel()
-		record, results := compared(within, file, consoleControl{s}.Plugins(), q, s.network.Alone)
+		record, results := compared(within, file, consoleControl{s}.Plugins(), q, rate, s.network.Alone)
 		message, detail := record.Event()
-		if err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail); err != nil {
+		err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail)
+		switch {
+		case err != nil, len(q.Keys) > 0:
+		case record.Error == "":
+			err = s.jobs.SaveTableChecks(running, q.ID, began, record.Differences())
+		case by.Client == saved.Scheduled: // nobody is watching
+			err = s.jobs.SaveTableChecks(running, q.ID, began, map[string]string{state.AllTables: "the comparison failed: " + secret.Mask(record.Error)})
+		}
+		if err != nil {
 			s.Log.Warn("the result of a comparison was not recorded", "job", q.ID, "result", message, "error", err)
 		}
 		c.result = api.Comparison{Done: true, Error: record.Error, Results: results}
@@ -130,7 +149,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 }
 
 // compared compares source and target of a job. anyFiles says that the files of all nodes are on this host.
-func compared(ctx context.Context, file *job.File, common plugin.Job, q api.CompareRequest, anyFiles bool) (verify.Record, []verify.Compared) {
+func compared(ctx context.Context, file *job.File, common plugin.Job, q api.CompareRequest, rate int, anyFiles bool) (verify.Record, []verify.Compared) {
 	began := time.Now()
 	failed := func(err error) (verify.Record, []verify.Compared) {
 		return (*verify.Comparison)(nil).Record(began, q.Repair, err), nil
@@ -140,12 +159,10 @@ func compared(ctx context.Context, file *job.File, common plugin.Job, q api.Comp
 	if err != nil {
 		return failed(err)
 	}
-	for _, pipeline := range p.Pipelines {
-		if bound := pipeline.NodeBound(); bound.Reason != "" && !anyFiles {
-			return failed(fmt.Errorf("%s; run seikan verify with the job file on the node that has the data", bound.Reason))
-		}
+	if err := reachable(p, anyFiles); err != nil {
+		return failed(fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err))
 	}
-	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait}
+	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait, RowsPerSecond: rate}
 	if o.Wait < 0 {
 		o.Wait = verify.DefaultWait(p)
 	}
@@ -154,11 +171,55 @@ func compared(ctx context.Context, file *job.File, common plugin.Job, q api.Comp
 		err = c.Repair(ctx)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("the comparison was stopped after %v; seikan verify with the job file has no limit", verify.MaxTime)
+		err = fmt.Errorf("the comparison was stopped after %v; seikan verify with the job file has no limit", time.Since(began).Round(time.Minute))
 	}
 	record := c.Record(began, q.Repair, err)
 	if err != nil {
 		return record, nil
 	}
 	return record, c.Results()
+}
+
+// reachable returns an error if a job's data may be on another host.
+func reachable(p *plan.Plan, anyFiles bool) error {
+	for _, pipeline := range p.Pipelines {
+		if bound := pipeline.NodeBound(); bound.Reason != "" && !anyFiles {
+			return errors.New(bound.Reason)
+		}
+	}
+	return nil
+}
+
+// compareScheduled makes a comparison for saved.Service.Verify.
+func (s *Server) compareScheduled(ctx context.Context, jobID string) error {
+	c, err := s.compare(ctx, api.CompareRequest{ID: jobID, Op: state.RandomID(), Limit: 1, Wait: -1})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-c.done:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+// retryRejected is rejected.Service.Write.
+func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejected.Row) (problems map[string]error, _ error) {
+	file, err := consoleControl{s}.File(ctx, jobID)
+	if err != nil {
+		return nil, err
+	}
+	common := consoleControl{s}.Plugins()
+	common.Log = slog.New(slog.DiscardHandler)
+	p, err := plan.Build(ctx, file, common)
+	if err == nil {
+		err = reachable(p, s.network.Alone)
+	}
+	if err == nil {
+		problems, err = verify.Retry(ctx, p, common, rows)
+	}
+	if err != nil {
+		return nil, submit.Conflict("the rows cannot be retried: %s", secret.Mask(err.Error()))
+	}
+	return problems, nil
 }

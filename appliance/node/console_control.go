@@ -20,7 +20,7 @@ var _ consoleapi.Control = consoleControl{}
 
 // Plugins implements consoleapi.Control.
 func (c consoleControl) Plugins() plugin.Job {
-	return plugin.Job{Guard: c.s.jobAPI.private, Connections: c.s.jobAPI.warm, FindConnection: c.s.services.Connections.Find}
+	return plugin.Job{Guard: c.s.jobAPI.private, Connections: c.s.jobAPI.warm, FindConnection: c.s.services.Connections.Find, ReadUpload: c.s.services.Uploads.Read}
 }
 
 // Services implements consoleapi.Control.

@@ -256,6 +256,8 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"DELETE /alerts/rules/{name}":     {{"/alerts/rules/late", "", 204}},
 		"GET /connections/{name}/catalog": {{"/connections/shop/catalog", "", 200}, {"/connections/none/catalog", "", 404}},
 		"POST /editor/draft":              {{"/editor/draft", `{"name":"a","source":"shop","target":"shop","tables":[]}`, 422}},
+		"POST /uploads":                   {{"/uploads?name=a.csv", "", 400}},
+		"POST /jobs/{job}/rejected":       {{"/jobs/7/rejected", `{"action":"list"}`, 200}, {"/jobs/..%2F/rejected", `{"action":"list"}`, 404}},
 		"GET /tables":                     {{"/tables", "", 200}},
 		"GET /manual/pictures/{picture}":  {{"/manual/pictures/none.webp", "", 404}},
 	}

@@ -11,7 +11,9 @@ import (
 	"seikan/db/views"
 	"seikan/engine/alert"
 	"seikan/engine/connection"
+	"seikan/engine/rejected"
 	"seikan/engine/saved"
+	"seikan/engine/upload"
 	"seikan/engine/worker"
 	consoleapi "seikan/web/api"
 	"seikan/web/rest"
@@ -33,7 +35,7 @@ type core struct {
 func assemble(c *core) *Server {
 	e := c.Env
 	s := &Server{core: c}
-	c.services = consoleapi.Services{Saved: &saved.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}}
+	c.services = consoleapi.Services{Saved: &saved.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}, Rejected: &rejected.Service{}, Uploads: &upload.Store{}}
 	s.peers = cluster.NewPeers(e)
 	s.network = &cluster.Network{Env: e}
 	s.gossip = &cluster.Gossip{Env: e, Network: s.network}

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -16,8 +17,10 @@ import (
 	"seikan/engine/connection"
 	"seikan/engine/job"
 	"seikan/engine/outage"
+	"seikan/engine/rejected"
 	"seikan/engine/rpc"
 	"seikan/engine/saved"
+	"seikan/engine/upload"
 )
 
 // startServices gives the services what they need of the node, once its store is open.
@@ -28,7 +31,10 @@ func (s *Server) startServices() {
 		}
 		return nil, s.keys.MissingError()
 	}
-	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded, Now: time.Now, Log: s.Log}
+	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
+		Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
+	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected}
+	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
 }
@@ -59,6 +65,7 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		"channel.remove": done(alerts.RemoveChannel),
 		"rule.save":      done(alerts.SaveRule),
 		"rule.remove":    done(func(ctx context.Context, name string) error { return s.jobs.RemoveAlertRule(ctx, name) }),
+		"rejected":       to(s.services.Rejected.Do),
 		"jobs.failing":   to(func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) { return s.jobs.Failing(ctx) }),
 	})
 }
@@ -111,6 +118,22 @@ func (l *leader) startSavedJobs(ctx context.Context) {
 	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot start a saved job; retrying"}
 	for clock.Sleep(ctx, time.Until(time.Now().Truncate(time.Second).Add(time.Second))) == nil {
 		failures.Note(ctx, l.services.Saved.Pass(ctx))
+	}
+}
+
+// verifySavedJobs makes the scheduled comparisons while this node is master.
+func (l *leader) verifySavedJobs(ctx context.Context) {
+	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot compare a saved job; retrying"}
+	for clock.Sleep(ctx, 5*time.Second) == nil {
+		failures.Note(ctx, l.services.Saved.Verify(ctx))
+	}
+}
+
+// expireRowData deletes old rejected rows and unused uploads while this node is master.
+func (l *leader) expireRowData(ctx context.Context) {
+	failures := outage.Log{To: l.Log, What: "cannot delete old rejected rows or uploads; retrying"}
+	for clock.Sleep(ctx, 10*time.Minute) == nil {
+		failures.Note(ctx, errors.Join(rejected.Expire(ctx, l.Blobs, time.Now()), l.services.Uploads.Expire(ctx, time.Now(), l.Master.Jobs.Mentions)))
 	}
 }
 

@@ -260,7 +260,7 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, common plugin.Job) (*
 		return nil, err
 	}
 	common.ID, common.OldTypes, common.Guard, common.Connections = row.ID, old, a.private, a.warm
-	common.FindConnection = a.services.Connections.Find
+	common.FindConnection, common.ReadUpload = a.services.Connections.Find, a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
 	common.Identity = func(ctx context.Context) (string, error) {
 		name, file, err := a.jobs.Identity(ctx, row)

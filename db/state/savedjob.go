@@ -26,6 +26,9 @@ type SavedJob struct {
 	Owner        string    // who saved this version
 	Changed      time.Time // when
 
+	Verify   string    // cron expression of comparisons, in Zone or else UTC; may be empty
+	Verified time.Time // comparisons until then are done
+
 	Request     Request // what is yet to be done
 	RequestedBy Actor
 	Done        time.Time // starts until then have happened or were skipped
@@ -59,7 +62,7 @@ const (
 
 const (
 	savedColumns = "name, times, zone, paused, job_json, alert, owner, changed_ms, done_ms, start_ms, job_id, problem, skipped, alerted, version"
-	addedColumns = "continuous, after_failure, file_version, run_version, request, requested_by"
+	addedColumns = "continuous, after_failure, file_version, run_version, request, verify, verified_ms, requested_by"
 	// hasSavedJobs fails with ErrUpgrading before migration 14.
 	hasSavedJobs = "SELECT 1 FROM job_version LIMIT 0"
 	keptVersions = 50
@@ -69,7 +72,7 @@ func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any
 	added := addedColumns
 	_, err = j.query(ctx, hasSavedJobs)
 	if legacy = errors.Is(err, ErrUpgrading); legacy {
-		added = "0, '', 1, 1, '', ''"
+		added = "0, '', 1, 1, '', '', NULL, ''"
 	} else if err != nil {
 		return nil, false, err
 	}
@@ -77,7 +80,7 @@ func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any
 	for _, r := range rows {
 		s := SavedJob{Name: r.text(), Times: r.text(), Zone: r.text(), Paused: r.number() == 1, Job: r.text(), Alert: r.text(), Owner: r.text(), Changed: r.time(),
 			Done: r.time(), Started: r.time(), JobID: r.text(), Problem: r.text(), Skipped: r.number(), Alerted: r.number() == 1, revision: r.number(),
-			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), legacy: legacy}
+			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: legacy}
 		r.decode(&s.RequestedBy)
 		out = append(out, s)
 	}
@@ -123,6 +126,9 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		}
 		if old.Version == 0 || s.Times != old.Times || s.Zone != old.Zone || old.Paused && !s.Paused {
 			s.Done, s.Skipped = j.now(), 0
+		}
+		if s.Verify != old.Verify {
+			s.Verified = j.now()
 		}
 		if s.Job != old.Job {
 			by, _ := ActorOf(ctx)
@@ -208,7 +214,7 @@ func (s *SavedJob) update() []db.Statement {
 	args := []any{s.Name, s.Times, s.Zone, s.Paused, s.Name, s.Alert, s.Owner, ms(s.Changed), s.Done.UnixMilli(), ms(s.Started), s.JobID, secret.Mask(s.Problem), s.Skipped, s.Alerted, s.revision}
 	if !s.legacy {
 		columns += ", " + addedColumns
-		args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), detailOf(s.RequestedBy))
+		args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), s.Verify, ms(s.Verified), detailOf(s.RequestedBy))
 	}
 	return append(out, db.S("INSERT OR REPLACE INTO schedule("+columns+") VALUES (?, ?, ?, ?, COALESCE((SELECT job_json FROM schedule WHERE name = ?), '')"+
 		strings.Repeat(", ?", len(args)-5)+")", args...))
@@ -232,7 +238,7 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string) error {
 		s, err := j.SavedJob(ctx, name)
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
 		if !s.legacy {
-			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name))
+			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
 		}
 		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), err
 	})

@@ -41,3 +41,9 @@ func (j *Jobs) keepSource(ctx context.Context, s Submit) []db.Statement {
 	}
 	return out
 }
+
+// Mentions reports whether the file of a job or a saved job contains a text.
+func (j *Jobs) Mentions(ctx context.Context, text string) (bool, error) {
+	rows, err := j.query(ctx, "SELECT 1 FROM job WHERE instr(text, ?) UNION ALL SELECT 1 FROM schedule WHERE instr(job_json, ?) LIMIT 1", text, text)
+	return len(rows) > 0, err
+}

@@ -62,8 +62,8 @@ type TableDetail struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// Tables returns the tables of a job by name and pipeline. Only sources that can resync have any.
-func (j *Jobs) Tables(ctx context.Context, jobID string) ([]Table, error) {
+// reportedTables returns the tables as the sources have reported them.
+func (j *Jobs) reportedTables(ctx context.Context, jobID string) ([]Table, error) {
 	rows, err := j.query(ctx, `SELECT pipeline_id, name, state, since_ms, reason, no_resync, resyncing, (job_id, pipeline_id, name) IN
 		(SELECT job_id, pipeline_id, name FROM table_request WHERE job_id = ? AND failure = ''), prunes
 		FROM source_table WHERE job_id = ? ORDER BY name, pipeline_id`, jobID, jobID)
@@ -101,6 +101,9 @@ func (j *Jobs) CountTables(ctx context.Context) (map[string]TableCounts, error) 
 		}
 		out[id][state] = int(r.number())
 	}
+	if len(out) > 0 {
+		err = j.countDifferences(ctx, out)
+	}
 	return out, err
 }
 
@@ -116,7 +119,7 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 		if err != nil {
 			return nil, err
 		}
-		stored, err := j.Tables(ctx, jobID)
+		stored, err := j.reportedTables(ctx, jobID)
 		if err != nil {
 			return nil, err
 		}

@@ -29,6 +29,7 @@ type JobFacts struct {
 	Counted           bool            // Written and Rejected are known
 	Written, Rejected int64           // in this run
 	Unsynced          int             // tables that need a resync
+	Difference        string          // one that the last comparison has found
 	Recovered         bool            // the streaming run has completed a checkpoint
 }
 
@@ -136,6 +137,10 @@ func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.T
 	switch {
 	case j.Saved.Paused:
 		return moot("the job is paused")
+	case r.Kind == OutOfSync && j.Difference != "":
+		return verdict{cause: withoutValues(j.Difference)}
+	case r.Kind == OutOfSync && j.Run.Mode == "BATCH":
+		return verdict{clear: true}
 	case r.Kind == MissedStart:
 		return missedStart(j)
 	case r.Kind == NoSuccess:

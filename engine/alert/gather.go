@@ -60,6 +60,13 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 			j.Rate = &rate
 		}
 	}
+	differences, err := m.Jobs.Differences(ctx)
+	if err != nil {
+		return f, err
+	}
+	for _, d := range differences {
+		job(d.Job).Difference = d.Difference
+	}
 	for _, a := range slices.Backward(firing) { // the newest alert of a job decides
 		if a.Kind == NodeLost {
 			continue

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path"
 	"slices"
+	"strings"
 
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
@@ -13,20 +14,35 @@ import (
 // Guided is a copy between two named connections, as the console's New job describes it.
 type Guided struct {
 	Name   string   `json:"name"`   // of the job
-	Source string   `json:"source"` // connection
+	Source string   `json:"source"` // connection, or the path of an uploaded file
 	Tables []string `json:"tables"` // tables of a database, or one topic or path
 	Target string   `json:"target"` // connection
 	// Within is the schema, folder or topic in the target. For a topic or path that goes to a database, it is the table.
-	Within   string `json:"within,omitempty"`
-	Format   string `json:"format,omitempty"`   // of files and messages
-	Existing string `json:"existing,omitempty"` // what happens to rows in the target: keep (default), replace, or stop the job
-	Follow   bool   `json:"follow,omitempty"`   // copy changes afterwards
+	Within      string `json:"within,omitempty"`
+	Format      string `json:"format,omitempty"`       // of files and messages
+	Existing    string `json:"existing,omitempty"`     // what happens to rows in the target: keep (default), replace, or stop the job
+	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
+	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
+}
+
+// Uploaded returns the place of an uploaded file, or false for another path.
+func Uploaded(path string, job plugin.Job) (Place, bool) {
+	p := Local(path)
+	p.readUpload = job.ReadUpload
+	return p, strings.HasPrefix(path, plugin.UploadPrefix) && !strings.ContainsAny(path, "*?")
+}
+
+func (g Guided) env() []*conf.Field {
+	if g.MaxRejected == 0 {
+		return nil
+	}
+	return conf.ObjectOf("dirty.max-count", g.MaxRejected, "dirty.keep-all", true).Fields
 }
 
 // Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.
 func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
 	switch {
-	case len(g.Tables) == 0:
+	case len(g.Tables) == 0 && from.readUpload == nil:
 		return "", errors.New("choose at least one table")
 	case !slices.Contains([]string{"", "keep", "replace", "stop"}, g.Existing):
 		return "", errors.New("existing: expected keep, replace or stop")
@@ -50,9 +66,9 @@ func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
 }
 
 func (g Guided) database(ctx context.Context, from, to Place) ([]byte, error) {
-	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format}
+	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format, Env: g.env()}
 	if g.Follow && !d.Replace {
-		d.Env = []*conf.Field{conf.Entry("mirror", false)} // it would delete the rows that the source lacks
+		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks
 	}
 	switch {
 	case to.hasFiles() && g.Existing != "stop" && !d.Replace:
@@ -74,6 +90,7 @@ func (g Guided) oneTable(ctx context.Context, from, to Place) ([]byte, error) {
 		return nil, errors.New("a job between these systems copies one table; choose one")
 	case g.Follow:
 		return nil, errors.New("only a database can follow the changes of another one")
+	case from.readUpload != nil:
 	case from.hasFiles():
 		from.Path = path.Clean("/" + g.Tables[0])
 	default:
@@ -82,7 +99,7 @@ func (g Guided) oneTable(ctx context.Context, from, to Place) ([]byte, error) {
 	if !to.hasFiles() {
 		to.Table = g.Within
 	}
-	j, err := Copy{Name: g.Name, From: from, To: to, WriteRequest: plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}}.Print(ctx)
+	j, err := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}}.Print(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -43,6 +43,12 @@ const (
 // unlogged is the job of plugins that are only looked at.
 var unlogged = plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}
 
+func (p Place) job() plugin.Job {
+	out := unlogged
+	out.ReadUpload = p.readUpload
+	return out
+}
+
 // Look finds out how to read the data at a place for a target, from about size bytes of it.
 func Look(ctx context.Context, place Place, size int64, target infer.Target) (*Sight, error) {
 	s, err := survey(ctx, place, size)
@@ -75,7 +81,7 @@ func survey(ctx context.Context, place Place, size int64) (*Sight, error) {
 		s.System, s.Tables, s.More = found.System, found.Tables, found.More
 		return s, err
 	case factory.Look != nil:
-		found, err := factory.Look(ctx, unlogged, block, size)
+		found, err := factory.Look(ctx, place.job(), block, size)
 		if err != nil {
 			return nil, err
 		}
@@ -95,7 +101,7 @@ func (s *Sight) open(ctx context.Context, target infer.Target) (err error) {
 		s.Block.Put(convert.StrictnessOption.Key, target.Strictness.String())
 	}
 	if s.Values == nil || s.place.sets("schema") {
-		if s.Source, err = newSource(ctx, s.Plugin, s.Block); err != nil || len(target.Types) == 0 {
+		if s.Source, err = s.newSource(ctx); err != nil || len(target.Types) == 0 {
 			return err
 		}
 		s.declared, err = s.retyped(target.Types)
@@ -116,7 +122,7 @@ func (s *Sight) open(ctx context.Context, target infer.Target) (err error) {
 	if s.Block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.declared.Columns))); target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
 		s.Block.Put("schema", conf.ObjectOf("columns", job.ColumnsOf(s.declared.Columns)))
 	}
-	s.Source, err = newSource(ctx, s.Plugin, s.Block)
+	s.Source, err = s.newSource(ctx)
 	return err
 }
 
@@ -139,13 +145,13 @@ func (s *Sight) retyped(types map[string]record.Type) (infer.Declaration, error)
 	return infer.Declaration{Columns: columns, Unproven: true}, nil
 }
 
-func newSource(ctx context.Context, name string, block *conf.Node) (plugin.Source, error) {
-	factory, _ := plugin.FindSource(name)
-	opts, problems := factory.Spec.Parse(block)
+func (s *Sight) newSource(ctx context.Context) (plugin.Source, error) {
+	factory, _ := plugin.FindSource(s.Plugin)
+	opts, problems := factory.Spec.Parse(s.Block)
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	return factory.New(ctx, unlogged, opts)
+	return factory.New(ctx, s.place.job(), opts)
 }
 
 // SeveralTables returns the error for a sight without a Source, where one table is needed.

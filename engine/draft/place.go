@@ -2,6 +2,7 @@
 package draft
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -21,12 +22,13 @@ import (
 type Place struct {
 	plugin.Location
 	Scheme     *plugin.Scheme
-	URL        string        // JDBC URL, if it is a database
-	Stream     bool          // standard input or output
-	Download   string        // URL of a file on a web server, see Fetch
-	Settings   []*conf.Field // options that the user has set
-	Password   Password      // see FindPassword
-	Connection string        // name of the connection that Options are from, or ""
+	URL        string                                        // JDBC URL, if it is a database
+	Stream     bool                                          // standard input or output
+	Download   string                                        // URL of a file on a web server, see Fetch
+	Settings   []*conf.Field                                 // options that the user has set
+	Password   Password                                      // see FindPassword
+	readUpload func(context.Context, string) ([]byte, error) // see Uploaded
+	Connection string                                        // name of the connection that Options are from, or ""
 }
 
 const sqlite = jdbc.SQLitePrefix
@@ -91,7 +93,9 @@ func isSQLite(path string) bool {
 }
 
 // IsLocal reports whether the place is a file or a folder of this machine.
-func (p Place) IsLocal() bool { return p.Path != "" && p.Scheme == plugin.FindScheme("file") }
+func (p Place) IsLocal() bool {
+	return p.Path != "" && p.readUpload == nil && p.Scheme == plugin.FindScheme("file")
+}
 
 // hasFiles reports whether the connector of the place reads and writes files, not tables.
 func (p Place) hasFiles() bool { return p.Scheme.Read == nil }

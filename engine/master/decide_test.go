@@ -99,18 +99,18 @@ func TestOnlyTheJobsOwnFailuresUseUpRetries(t *testing.T) {
 		return facts().node("a", a...).node("b", b...).job("1", state.Running, placed(state.PipelineRunning, time.Minute)).says("1", "head", rpc.Running).says("1", "chain-0", rpc.Running)
 	}
 	two(nil, nil).says("1", "chain-1", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away FAILURE")
-	two(nil, []func(*NodeSnapshot){silent(lease + 1)}).want(t, "1/1 is FAILED: The taskGroup(subtask 1) deployed node(b:5801) offline OFFLINE")
+	two(nil, []func(*NodeSnapshot){silent(lease + 1)}).want(t, "1/1 is FAILED: node b:5801 was lost while it ran subtask 1 OFFLINE")
 	two(nil, nil).says("1", "chain-1", rpc.Stopped).want(t, "1/1 is FAILED: subtask 1 on node b:5801 was stopped MOVED")
 	two(nil, []func(*NodeSnapshot){silent(lease * 3 / 4)}).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away OFFLINE")
 	two([]func(*NodeSnapshot){drained(time.Second)}, nil).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away MOVED")
 	// A subtask that lost its coordinator may only have lost the coordinator's node.
 	late := func(r *rpc.TaskReport) { link(r); r.SinceGeneration = 101 }
 	two(nil, nil).says("1", "chain-1", rpc.Failed, late).want(t, "") // the coordinator's node reported before that
-	two([]func(*NodeSnapshot){silent(lease + 1)}, nil).says("1", "chain-1", rpc.Failed, late).want(t, "1/1 is FAILED: The taskGroup(subtask 0) deployed node(a:5801) offline OFFLINE")
+	two([]func(*NodeSnapshot){silent(lease + 1)}, nil).says("1", "chain-1", rpc.Failed, late).want(t, "1/1 is FAILED: node a:5801 was lost while it ran subtask 0 OFFLINE")
 	two(nil, nil).says("1", "chain-1", rpc.Failed, link).want(t, "1/1 is FAILED: the link broke FAILURE")
 	two(nil, nil).says("1", "chain-1", rpc.Failed, link).says("1", "head", rpc.Stopped).want(t, "1/1 is FAILED: coordinator on node a:5801 was stopped MOVED")
 	two([]func(*NodeSnapshot){func(n *NodeSnapshot) { n.Info.Incarnation = "a.2" }}, nil).says("1", "chain-1", rpc.Failed, link).
-		want(t, "1/1 is FAILED: The taskGroup(subtask 0) deployed node(a:5801) offline OFFLINE")
+		want(t, "1/1 is FAILED: node a:5801 was lost while it ran subtask 0 OFFLINE")
 	two(nil, nil).says("1", "chain-1", rpc.Failed, link).says("1", "head", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away FAILURE")
 }
 

@@ -82,7 +82,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		job = moved
 	}
 	return &LocalRun{local: l, plan: p, job: job, restore: restore, began: time.Now(),
-		budget: task.NewBudget(p.Env.MemoryBytes), bad: &task.BadRows{Budget: p.Env.Dirty, Log: l.Log},
+		budget: task.NewBudget(p.Env.MemoryBytes), bad: task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
 		attempts: map[int]*task.Attempt{}, last: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now),
 		suspending: make(chan struct{})}, nil
 }

@@ -152,7 +152,7 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 	for i, name := range f.tasks() {
 		at := f.Placement[name]
 		if d.lost(at.Node, at.Incarnation) {
-			return failedAt(at.Addr, failed(state.PipelineFailed, state.ReasonOffline, "The taskGroup(%s) deployed node(%s) offline", title(name), at.Addr))
+			return failedAt(at.Addr, failed(state.PipelineFailed, state.ReasonOffline, "node %s was lost while it ran %s", at.Addr, title(name)))
 		}
 		switch reports[i].State {
 		case rpc.Stopped:

@@ -37,6 +37,7 @@ var EnvSpec = &option.Spec{
 		{Key: "memory.bytes", Group: option.Job, Type: option.Long, Default: 16 << 20, Min: 1 << 20, Max: 1 << 40, Doc: "Bytes of rows a job may hold in its queues."},
 		{Key: "dirty.max-count", Group: option.Errors, Main: true, Type: option.Long, Default: 0, Min: 0, Max: 1 << 53, Doc: "Bad rows the job may skip; the next one fails it."},
 		{Key: "dirty.max-ratio", Group: option.Errors, Type: option.Double, Default: 0.0, Min: 0, Max: 1, Doc: "Share of bad rows the job may skip, judged at checkpoints and at the end."},
+		{Key: "dirty.keep-all", Group: option.Errors, Type: option.Bool, Default: false, Doc: "Fail the job if a bad row cannot be kept in the checkpoint storage."},
 		{Key: "dirty.sink", Group: option.Errors, Type: option.Map, Doc: "A sink that keeps bad rows: raw bytes, error, table, split, position.", Example: `{ plugin_name = "Console" }`},
 	},
 	Rules: []option.Rule{},
@@ -67,6 +68,7 @@ type Env struct {
 type Dirty struct {
 	MaxCount int64
 	MaxRatio float64
+	KeepAll  bool
 	Sink     *conf.Node // if nil, rejected rows are only counted and logged
 }
 
@@ -97,7 +99,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		BestEffort:         o.String("guarantee") == "best-effort",
 		Mirror:             o.Bool("mirror"),
 		MemoryBytes:        o.Int("memory.bytes"),
-		Dirty:              Dirty{MaxCount: o.Int("dirty.max-count"), MaxRatio: o.Double("dirty.max-ratio"), Sink: o.Tree("dirty.sink")},
+		Dirty:              Dirty{MaxCount: o.Int("dirty.max-count"), MaxRatio: o.Double("dirty.max-ratio"), KeepAll: o.Bool("dirty.keep-all"), Sink: o.Tree("dirty.sink")},
 		Raw:                v,
 		tags:               map[string]string{},
 	}

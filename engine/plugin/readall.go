@@ -76,6 +76,8 @@ type Repairable interface {
 	// Repairing returns a sink that replaces and deletes rows by their key. It leaves everything else in the target alone, such as
 	// the ledger of the job. The error says why the sink cannot do that.
 	Repairing() (Sink, error)
+	// Retrying is Repairing for rejected rows: the sink writes them as the job would, with or without a key.
+	Retrying() Sink
 }
 
 // Written says how to read what a sink has written.

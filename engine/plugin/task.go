@@ -59,6 +59,8 @@ type Job struct {
 
 	// FindConnection returns the plugin and the options of a named connection. nil finds none.
 	FindConnection func(ctx context.Context, name string) (*option.Spec, *conf.Node, error)
+	// ReadUpload returns a file that was uploaded to the cluster, by its path in the job. It is nil without a cluster.
+	ReadUpload func(ctx context.Context, path string) ([]byte, error)
 	// Guard refuses the node's own configuration, keys and state. A plugin that opens local files
 	// asks it about each path first. The zero Guard allows every path: on the command line a job
 	// has the rights of the person who runs it.
@@ -67,6 +69,9 @@ type Job struct {
 	// with connections that are slow to open takes them from here. nil shares and keeps none.
 	Connections *connpool.Pool
 }
+
+// UploadPrefix begins the paths of Job.ReadUpload.
+const UploadPrefix = "upload:"
 
 // Task identifies the subtask that runs a reader, transform or writer, and has the services it may use.
 type Task struct {
@@ -131,11 +136,12 @@ const ReadAhead = 8 << 20
 
 // DirtyRow is a rejected row.
 type DirtyRow struct {
-	Raw   []byte // the row's bytes as found, as far as known
-	Err   error  // what is wrong, naming file and line or column where known
-	Table string
-	Split string
-	At    record.Position
+	Raw    []byte // the row's bytes as found, as far as known
+	Values []byte // from record.Batch.EncodeRow, if a sink has rejected the row and can retry it
+	Err    error  // what is wrong, naming file and line or column where known
+	Table  string
+	Split  string
+	At     record.Position
 	// Place finds the row in the source, if Err does not name its place: "orders.csv, line 4", or "" if it is not known. It may
 	// read data again. The engine sets it for transforms.
 	Place func(ctx context.Context) string

@@ -218,5 +218,10 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
 	}
 	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
+	if s.Verify = cmp.Or(c.Verify, s.Verify); s.Verify == "off" {
+		s.Verify = ""
+	} else if _, err := schedule.Parse(s.Verify, "UTC"); s.Verify != "" && err != nil {
+		return submit.Invalid("verify: %v", err)
+	}
 	return nil
 }

@@ -20,10 +20,11 @@ import (
 type Service struct {
 	Jobs     *state.Jobs
 	Seal     func(*conf.Node) (*conf.Node, error)
-	Open     func(state.Job) (*job.File, error) // reads a stored file with its secrets
-	NewID    func() string                      // of a job
-	Wake     func(context.Context)              // tells the master of a change
-	Upgraded func(context.Context) error        // fails while a node knows only schedules
+	Open     func(state.Job) (*job.File, error)            // reads a stored file with its secrets
+	NewID    func() string                                 // of a job
+	Wake     func(context.Context)                         // tells the master of a change
+	Upgraded func(context.Context) error                   // fails while a node knows only schedules
+	Compare  func(ctx context.Context, jobID string) error // returns when the result is recorded
 	Now      func() time.Time
 	Log      *slog.Logger
 }
@@ -43,6 +44,8 @@ type Settings struct {
 	// AfterFailure is resume if the trigger resumes a failed run from its checkpoint. With restart, the default on a cluster, a schedule
 	// starts a new run and a continuous job stays failed.
 	AfterFailure string `json:"after_failure,omitempty" yaml:"after_failure,omitempty"`
+	// Verify is when source and target are compared: a cron expression in the time zone of the schedule, else in UTC, or off.
+	Verify string `json:"verify,omitempty" yaml:"verify,omitempty"`
 }
 
 // Job is a saved job without its file.
@@ -73,7 +76,7 @@ func triggerOf(s state.SavedJob) string {
 }
 
 func viewOf(s state.SavedJob, f schedule.Facts) Job {
-	v := Job{Name: secret.Mask(s.Name), Settings: Settings{triggerOf(s), s.Times, s.Zone, s.AfterFailure}, Paused: s.Paused, Version: s.Version, SavedBy: s.Owner,
+	v := Job{Name: secret.Mask(s.Name), Settings: Settings{triggerOf(s), s.Times, s.Zone, s.AfterFailure, s.Verify}, Paused: s.Paused, Version: s.Version, SavedBy: s.Owner,
 		SavedMS: s.Changed.UnixMilli(), JobID: s.JobID, Status: string(f.Last.Status), Skipped: s.Skipped, Pending: s.Request != ""}
 	if s.JobID != "" {
 		v.RunVersion = s.RunVersion

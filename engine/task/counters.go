@@ -20,6 +20,7 @@ type Counters struct {
 type Counter struct {
 	Read, ReadBytes, Written, WrittenBytes, Dirty atomic.Int64
 	readKinds, writtenKinds                       kindCounter
+	notKept                                       atomic.Int64 // of Dirty
 }
 
 // kindCounter counts changes by kind. The two rows of an update count once.
@@ -65,7 +66,7 @@ func (t *Counter) fields() []field {
 	return []field{{"SourceReceivedCount", &t.Read}, {"SourceReceivedBytes", &t.ReadBytes},
 		{"SinkWriteCount", &t.Written}, {"SinkWriteBytes", &t.WrittenBytes}, {"DirtyCount", &t.Dirty},
 		{"SourceInserts", &t.readKinds.inserts}, {"SourceUpdates", &t.readKinds.updates}, {"SourceDeletes", &t.readKinds.deletes},
-		{"SinkInserts", &t.writtenKinds.inserts}, {"SinkUpdates", &t.writtenKinds.updates}, {"SinkDeletes", &t.writtenKinds.deletes}}
+		{"SinkInserts", &t.writtenKinds.inserts}, {"SinkUpdates", &t.writtenKinds.updates}, {"SinkDeletes", &t.writtenKinds.deletes}, {"DirtyNotKept", &t.notKept}}
 }
 
 // Table returns the counter of a table.

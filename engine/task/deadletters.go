@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -14,12 +15,16 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/rejected"
+	"seikan/storage"
 )
 
 // BadRows counts the rows that a job rejects on one node, and enforces env.dirty.
 type BadRows struct {
 	Budget plan.Dirty
 	Log    *slog.Logger
+	Kept   *rejected.Writer // nil: the rows are not kept
+	warned plugin.Once
 
 	mu    sync.Mutex
 	count int64
@@ -55,6 +60,40 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 		b.Log.Warn("row rejected", "error", placed(ctx, row), "table", row.Table, "split", row.Split, "row", row.At.Rows)
 	}
 	return nil
+}
+
+// NewBadRows returns the BadRows of a job that keeps them in blobs.
+func NewBadRows(budget plan.Dirty, log *slog.Logger, blobs storage.Store, jobID string) *BadRows {
+	return &BadRows{Budget: budget, Log: log, Kept: &rejected.Writer{Blobs: blobs, JobID: jobID, Durable: budget.KeepAll}}
+}
+
+// keep stores a row that Add has allowed. If that fails, it counts the row, or returns an error with env.dirty.keep-all.
+func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, counter *Counter) error {
+	if b.Kept == nil {
+		return nil
+	}
+	switch err := b.Kept.Add(ctx, t, row); {
+	case err == nil:
+	case b.Budget.KeepAll && errors.Is(err, rejected.ErrFull):
+		return plugin.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
+	case b.Budget.KeepAll:
+		return err
+	default:
+		if b.warned.Warn(b.Log, "full", "further rejected rows are only counted", "reason", err); t.Completes { // see countKinds
+			counter.notKept.Add(1)
+		}
+	}
+	return nil
+}
+
+// flush stores the kept rows that are still in memory.
+func (b *BadRows) flush(ctx context.Context) {
+	if b == nil || b.Kept == nil {
+		return
+	}
+	if err := b.Kept.Flush(ctx); err != nil {
+		b.Log.Warn("rejected rows are not stored yet, and are lost if the task ends", "error", err)
+	}
 }
 
 // judge checks the totals of all subtasks against the job's limits for rejected rows.

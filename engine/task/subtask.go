@@ -172,6 +172,7 @@ func (c *Subtask) Run(ctx context.Context) (err error) {
 	}
 	c.activity.Store("idle")
 	group, ctx := errgroup.WithContext(ctx)
+	defer c.cfg.Bad.flush(context.WithoutCancel(ctx))
 	defer interruptWhenStuck(ctx, c.interrupt)()
 	defer func() {
 		if e := c.close(); e != nil && err == nil {
@@ -210,6 +211,9 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		counters.Table(row.Table).Dirty.Add(1)
 		if err := c.cfg.Bad.Add(ctx, row); err != nil {
+			return err
+		}
+		if err := c.cfg.Bad.keep(ctx, t, row, counters.Table(row.Table)); err != nil {
 			return err
 		}
 		if c.dirty == nil || passed == &c.passed && c.batch.hold(row) {
@@ -347,6 +351,7 @@ func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, writers []ch
 		return c.dirty.barrier(ctx, b)
 	}
 	if missing == 0 {
+		c.cfg.Bad.flush(ctx)
 		c.cfg.Ack(a.ack)
 	}
 	return nil

@@ -167,7 +167,7 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.Part) 
 				}
 			}
 			t.table.Source(b)
-			return nil
+			return c.throttle(ctx, b)
 		})
 		if err != nil {
 			return fmt.Errorf("read the source: %w", err)

@@ -21,6 +21,8 @@ type Options struct {
 	Wait time.Duration
 	// Repair finds all rows that differ, for Comparison.Repair.
 	Repair bool
+	// RowsPerSecond limits how fast each side is read; 0 means no limit.
+	RowsPerSecond int
 }
 
 // Compared is a target of a job with the result.
@@ -39,7 +41,8 @@ type target struct {
 	source       plugin.Source
 	from         []sourceTable
 	table        *Table
-	streams      int // number of streams that it gets
+	streams      int         // number of streams that it gets
+	retrying     plugin.Sink // nil if it cannot write single rows
 	repairing    plugin.Sink
 	unrepairable error   // why repairing is nil
 	parts        *copied // nil if it can only be read as a whole
@@ -55,6 +58,7 @@ type stream struct {
 // Comparison compares all targets of a job.
 type Comparison struct {
 	wait    time.Duration
+	perRow  time.Duration // see throttle
 	p       *plan.Plan
 	common  plugin.Job
 	sources []plugin.Source // of the pipelines
@@ -65,6 +69,9 @@ type Comparison struct {
 // Job compares what a job would write now with what its targets have. Nothing is written.
 func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comparison, error) {
 	c := &Comparison{p: p, common: common, wait: o.Wait}
+	if o.RowsPerSecond > 0 {
+		c.perRow = time.Second / time.Duration(o.RowsPerSecond)
+	}
 	if err := c.open(ctx, o); err != nil {
 		return nil, err
 	}
@@ -152,6 +159,7 @@ func (t *target) choose(sink plugin.Sink, w plugin.Written, ownKeys bool) {
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; leave --key out")
 	default:
+		t.retrying = r.Retrying()
 		t.repairing, t.unrepairable = r.Repairing()
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"seikan/engine/clock"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -90,7 +91,7 @@ func (c *Comparison) readSources(ctx context.Context) error {
 			if t != nil && t.active {
 				t.table.Source(b)
 			}
-			return nil
+			return c.throttle(ctx, b)
 		})
 		if err != nil {
 			return fmt.Errorf("read the source: %w", err)
@@ -109,11 +110,15 @@ func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.So
 		t.table.reject(&t.table.result.TargetRejected, row)
 		return nil
 	}
-	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error { t.table.Target(b); return nil })
+	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error { t.table.Target(b); return c.throttle(ctx, b) })
 	if err != nil && !errors.Is(err, context.Canceled) {
 		err = fmt.Errorf("read %s: %w", t.place, err)
 	}
 	return err
+}
+
+func (c *Comparison) throttle(ctx context.Context, b *record.Batch) error {
+	return clock.Sleep(ctx, time.Duration(b.Rows())*c.perRow)
 }
 
 // task returns the task that reads, without a job.

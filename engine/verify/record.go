@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -19,14 +20,15 @@ type Record struct {
 
 // TargetRecord is the result for a target of the job.
 type TargetRecord struct {
-	Target     string `json:"target"` // such as "table orders"
-	SourceRows int64  `json:"source_rows"`
-	TargetRows int64  `json:"target_rows"`
-	Missing    int64  `json:"missing"`  // rows that only the source has
-	Changed    int64  `json:"changed"`  // rows with other values
-	Extra      int64  `json:"extra"`    // rows that only the target has
-	Changing   int64  `json:"changing"` // rows that changed all the time and were not compared
-	More       bool   `json:"more"`     // there may be more differences
+	Target     string   `json:"target"` // such as "table orders"
+	Tables     []string `json:"-"`      // of the source, whose rows it gets
+	SourceRows int64    `json:"source_rows"`
+	TargetRows int64    `json:"target_rows"`
+	Missing    int64    `json:"missing"`  // rows that only the source has
+	Changed    int64    `json:"changed"`  // rows with other values
+	Extra      int64    `json:"extra"`    // rows that only the target has
+	Changing   int64    `json:"changing"` // rows that changed all the time and were not compared
+	More       bool     `json:"more"`     // there may be more differences
 	// Unrepairable says why the target cannot be repaired.
 	Unrepairable string `json:"unrepairable,omitempty"`
 }
@@ -44,10 +46,28 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 		r := t.table.Result()
 		one := TargetRecord{Target: t.place, SourceRows: r.Source, TargetRows: r.Target, Missing: r.Missed + r.Repeated + r.SourceRejected.Rows,
 			Changed: r.Changed, Extra: r.Extra, Changing: r.Changing, More: r.More || r.TargetRejected.Rows > 0}
+		for _, from := range t.from {
+			one.Tables = append(one.Tables, from.name)
+		}
 		if t.unrepairable != nil {
 			one.Unrepairable = t.unrepairable.Error()
 		}
 		out.Targets = append(out.Targets, one)
+	}
+	return out
+}
+
+// Differences says for each table of the sources how its targets differ, "" if they are equal.
+func (r Record) Differences() map[string]string {
+	out := map[string]string{}
+	for _, t := range r.Targets {
+		difference := ""
+		if t.Missing+t.Changed+t.Extra > 0 || t.More || t.SourceRows != t.TargetRows {
+			difference = fmt.Sprintf("%s differs from the source: rows missing %d, changed %d, extra %d", t.Target, t.Missing, t.Changed, t.Extra)
+		}
+		for _, table := range t.Tables {
+			out[table] = cmp.Or(out[table], difference)
+		}
 	}
 	return out
 }

@@ -14,6 +14,9 @@ type Rejected struct {
 
 // reject counts a row in the round that counts the other rows. Later rounds meet it again.
 func (t *Table) reject(in *Rejected, row plugin.DirtyRow) {
+	if in == &t.result.SourceRejected {
+		t.unreadable = row.Err
+	}
 	if t.phase != summing && !t.inPart {
 		return
 	}

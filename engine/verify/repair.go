@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/convert"
 	"seikan/engine/limit"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -40,7 +41,7 @@ func (c *Comparison) Repair(ctx context.Context) error {
 			if len(t.table.suspects) == 0 {
 				continue
 			}
-			if err := c.repair(ctx, t); err != nil {
+			if err := c.repair(ctx, t, c.task("repair")); err != nil {
 				return fmt.Errorf("repair %s: %w", t.place, err)
 			}
 			if err := c.look(ctx, t); err != nil {
@@ -59,8 +60,7 @@ func (c *Comparison) Repair(ctx context.Context) error {
 }
 
 // repair writes the suspects of a target.
-func (c *Comparison) repair(ctx context.Context, t *target) (err error) {
-	task := c.task("repair")
+func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (err error) {
 	w, err := t.repairing.Writer(ctx, task, nil)
 	if err != nil {
 		return err

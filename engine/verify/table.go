@@ -64,6 +64,7 @@ type Table struct {
 	beyond         int64               // number of keys that differ and are not remembered
 	lookup         int                 // the column by which single rows can be read again
 	result         Result
+	unreadable     error // why the last row was rejected, in any round
 }
 
 // side is the source or the target.

@@ -91,7 +91,7 @@ func (w *Worker) makePlan(ctx context.Context, p *planned, jobID string) error {
 		return err
 	}
 	if p.plan = built; p.budget == nil {
-		p.budget, p.bad = task.NewBudget(built.Env.MemoryBytes), &task.BadRows{Budget: built.Env.Dirty, Log: log}
+		p.budget, p.bad = task.NewBudget(built.Env.MemoryBytes), task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
 	}
 	return nil
 }

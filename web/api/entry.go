@@ -75,7 +75,7 @@ func newEntry(row state.Job) *entry {
 // count sets the totals.
 func (j *Job) count(counters map[string]int64) {
 	j.SourceRows, j.SinkRows = task.Sum(counters, "SourceReceivedCount"), task.Sum(counters, "SinkWriteCount")
-	j.RejectedRows = task.Sum(counters, "DirtyCount")
+	j.RejectedRows, j.NotKeptRows = task.Sum(counters, "DirtyCount"), task.Sum(counters, "DirtyNotKept")
 }
 
 // stateOf groups the statuses. A running job may still turn out to be waiting.

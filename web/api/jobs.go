@@ -35,6 +35,7 @@ type Job struct {
 	SourceRows    int64    `json:"source_rows"`
 	SinkRows      int64    `json:"sink_rows"`
 	RejectedRows  int64    `json:"rejected_rows"`
+	NotKeptRows   int64    `json:"not_kept_rows,omitempty"` // rejected rows beyond the limits of their store
 	// The next fields are of jobs that are running now.
 	SourceRowsPerS *float64  `json:"source_rows_per_s,omitempty"`
 	SinkRowsPerS   *float64  `json:"sink_rows_per_s,omitempty"`
@@ -155,7 +156,8 @@ type TableStats struct {
 	Inserts      int64    `json:"inserts"`                 // that were read
 	Updates      int64    `json:"updates"`
 	Deletes      int64    `json:"deletes"`
-	LagMS        *int64   `json:"lag_ms,omitempty"` // while it follows changes
+	LagMS        *int64   `json:"lag_ms,omitempty"`   // while it follows changes
+	EqualMS      *int64   `json:"equal_ms,omitempty"` // when a comparison last found its targets equal
 	CopyProgress
 	// State is waiting, copying, following, done, out_of_sync or failed.
 	State string `json:"state,omitempty"`

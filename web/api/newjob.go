@@ -6,13 +6,47 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/draft"
+	"seikan/engine/format/infer"
+	"seikan/engine/upload"
 )
 
 // The operations of New job.
 var (
 	GetCatalog = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: draft.Catalog{}, Do: (*API).catalog}
+	UploadFile = Operation{Summary: "Stores the body of the request, up to 64 MiB, as a file that a job can read.", Query: []Parameter{{"name", "Name of the file."}}, Answer: Upload{}, Do: (*API).uploadFile}
 	DraftJob   = Operation{Summary: "Writes the job file of a copy between two connections, as seikan copy --print does. Changes nothing.", Body: draft.Guided{}, Answer: JobFile{}, Do: (*API).draftJob}
 )
+
+// Upload is an uploaded file.
+type Upload struct {
+	Path    string       `json:"path"` // for a LocalFile source
+	Columns []PlanColumn `json:"columns"`
+	Notes   []string     `json:"notes,omitempty"` // what is in doubt
+}
+
+func (a *API) uploadFile(c *Call) error {
+	control, err := a.control()
+	if err != nil {
+		return err
+	}
+	if size := c.Request().ContentLength; size <= 0 || size > upload.MaxBytes {
+		return badParameter("An uploaded file must have between 1 byte and %d MiB. Read a larger one through a connection.", upload.MaxBytes>>20)
+	}
+	path, err := control.Services().Uploads.Put(c.ctx(), c.QueryParam("name"), c.Request().Body)
+	if err != nil {
+		return &Problem{Status: http.StatusConflict, Detail: sentenceOf(err)}
+	}
+	return a.atConnections(c, []string{path}, func(ctx context.Context, places []draft.Place) (any, error) {
+		sight, err := draft.Look(ctx, places[0], draft.LargeSample, infer.Target{})
+		if err != nil {
+			return nil, err
+		}
+		if sight.Source == nil {
+			return nil, sight.SeveralTables()
+		}
+		return Upload{path, planColumns(sight.Source.Tables()[0]), sight.Notes}, nil
+	})
+}
 
 func (a *API) catalog(c *Call) error {
 	list, err := oneOf(c, "list", "tables")
@@ -48,6 +82,10 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 	defer done()
 	places, blocks := make([]draft.Place, len(names)), &conf.Node{Kind: conf.List}
 	for i, name := range names {
+		if place, is := draft.Uploaded(name, control.Plugins()); is && i == 0 {
+			places[i] = place
+			continue
+		}
 		spec, values, err := control.Services().Connections.Find(ctx, name)
 		if err != nil {
 			return refused(err)
@@ -56,7 +94,7 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 			return badParameter("%s", sentenceOf(err))
 		}
 		blocks.Items = append(blocks.Items, values.Clone())
-		blocks.Items[i].Put("plugin_name", spec.Name)
+		blocks.Items[len(blocks.Items)-1].Put("plugin_name", spec.Name)
 	}
 	out, err := do(ctx, places)
 	if err != nil {

@@ -107,7 +107,7 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 			h.Finished++
 		case JobFailed:
 			h.Failed++
-		default:
+		case JobCanceled:
 			h.Canceled++
 		}
 	}

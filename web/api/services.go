@@ -12,8 +12,10 @@ import (
 	"seikan/db/state"
 	"seikan/engine/alert"
 	"seikan/engine/connection"
+	"seikan/engine/rejected"
 	"seikan/engine/saved"
 	"seikan/engine/schedule"
+	"seikan/engine/upload"
 )
 
 // Services manage saved jobs, connections and alerts. The command line uses the same ones.
@@ -21,6 +23,8 @@ type Services struct {
 	Saved       *saved.Service
 	Connections *connection.Service
 	Alerts      *alert.Service
+	Rejected    *rejected.Service
+	Uploads     *upload.Store
 }
 
 // none is the body of a request or an answer that has none.
@@ -142,6 +146,12 @@ var (
 		return none{}, s.Alerts.Jobs.RemoveAlertRule(c.ctx(), c.Param("name"))
 	})
 )
+
+// ActOnRejected works with the kept rows of a job.
+var ActOnRejected = serviceOperation("Lists, retries or discards the rows that a job has rejected. Each call is audited.", func(c *Call, s Services, r rejected.Request) (rejected.Result, error) {
+	r.JobID = c.Param("job")
+	return s.Rejected.Do(c.ctx(), r)
+})
 
 // NextStarts are the first starts of a schedule, or why it is invalid.
 type NextStarts struct {

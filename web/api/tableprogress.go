@@ -57,3 +57,15 @@ func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) T
 	}
 	return out
 }
+
+// addChecks adds the results of comparisons, sorted by table. The states of a job that follows changes include them already.
+func addChecks(tables []TableStats, checks []state.TableCheck, finished bool) {
+	for i := range tables {
+		t := &tables[i]
+		if k, found := slices.BinarySearchFunc(checks, t.Table, func(c state.TableCheck, name string) int { return cmp.Compare(c.Table, name) }); found {
+			if t.EqualMS = ms(checks[k].Equal); finished && checks[k].Difference != "" {
+				t.State, t.Reason = string(state.TableOutOfSync), checks[k].Difference
+			}
+		}
+	}
+}

@@ -43,6 +43,11 @@ func (a *API) jobTables(c *Call) error {
 		}
 	}
 	all := withRoutes(withStates(tablesOf(counters, rates), states), e.flows)
+	checks, err := a.b.Jobs().TableChecks(db.Stale(c.ctx()), e.job.JobName)
+	if err != nil {
+		return err
+	}
+	addChecks(all, checks, e.row.Status == state.Finished)
 	out, q := addProgress(all, e.row, progress), strings.ToLower(c.QueryParam("q"))
 	all = slices.DeleteFunc(all, func(t TableStats) bool {
 		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)

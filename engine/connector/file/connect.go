@@ -80,6 +80,7 @@ func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option
 	if strings.Trim(dir, "/. ") == "" {
 		return found, opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", dir)
 	}
+	job.ReadUpload = nil // read-only
 	sys, err := c.Open(ctx, job, opts)
 	if err != nil {
 		return found, err

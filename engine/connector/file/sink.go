@@ -103,6 +103,7 @@ func (s *sink) openSystem(ctx context.Context, job plugin.Job, spec *option.Spec
 		return nil
 	}
 	var err error
+	job.ReadUpload = nil // read-only
 	if s.sys, err = s.connector.Open(ctx, job, s.opts); err != nil {
 		return err
 	}

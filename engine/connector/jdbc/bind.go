@@ -154,6 +154,6 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
-	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: b.RowText(row), Values: b.EncodeRow(row), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
 		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 }

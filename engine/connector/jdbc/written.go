@@ -49,10 +49,15 @@ func (s *sink) Repairing() (plugin.Sink, error) {
 	if !s.Overwrites() {
 		return nil, errors.New("the job does not replace rows by their key; set generate_sink_sql = true and primary_keys")
 	}
+	return s.Retrying(), nil
+}
+
+// Retrying implements plugin.Repairable.
+func (s *sink) Retrying() plugin.Sink {
 	out := *s
 	out.schemaMode, out.dataMode, out.customSQL, out.joins = ignoreSchema, appendData, "", false
 	out.ledger, out.required, out.log = "", false, nil
-	return &out, nil
+	return &out
 }
 
 var insertInto = regexp.MustCompile(`(?is)^\s*(insert|insert\s+ignore|insert\s+or\s+\w+|replace)\s+into\s+([^\s(]+)\s*\(([^()]*)\)\s*values\s*\(\s*$`)

@@ -2,13 +2,11 @@
 package localfile
 
 import (
-	"context"
 	"errors"
 	"net/url"
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/file"
-	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
 
@@ -31,7 +29,5 @@ var connector = file.Connector{
 		}
 		return plugin.Location{Options: conf.ObjectOf(), Path: at.Path}, nil
 	}},
-	Open: func(_ context.Context, job plugin.Job, _ *option.Values) (file.System, error) {
-		return System{Private: job.Guard}, nil
-	},
+	Open: openSystem,
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 
-/** What the quick start asks its readers to do, so that a test can do exactly that. */
+/** What the manual asks its readers to do, so that a test can do exactly that. */
 export interface Guide {
   /** The commands that are about the example's files. */
   scripts: string[]
@@ -11,9 +11,10 @@ export interface Guide {
   buttons: string[]
 }
 
-/** Reads the quick start. */
+/** Reads the installation of the quick start, and the guide to the job editor. */
 export function readGuide(): Guide {
-  const page = readFileSync(resolve(import.meta.dirname, '../../docs/quick-start.md'), 'utf8')
+  const read = (name: string) => readFileSync(resolve(import.meta.dirname, '../../docs', name), 'utf8')
+  const page = read('quick-start.md').split('## 2.')[0] + read('job-editor.md')
   const tables = page.matchAll(/^\| Option \| Value \|\n\|---\|---\|\n((?:\|.*\n)+)/gm)
   return {
     scripts: [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(([, script = '']) => script).filter(script => script.includes('/tmp/')),

@@ -7,6 +7,7 @@ import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { cancel, program } from './cluster'
 import { startPostgres } from './postgres'
+import { shot } from './shots'
 
 const open = useBrowser()
 const cluster = inject('cluster')
@@ -48,6 +49,7 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await page.getByText('Continuous', { exact: true }).click()
   await click('Continue')
   await check()
+  await shot(page, 'review')
   await click('Save and start')
   await page.waitForURL(/jobs\/\d+/)
   const id = /jobs\/(\d+)/.exec(page.url())![1]!
@@ -57,6 +59,24 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await equal()
   await row('crm.t10 100 3 2').waitFor()
   await check()
+  await shot(page, 'tables')
+
+  // The retry must not bring back the rejected version of row 2.
+  const tab = (name: string) => page.getByRole('tab', { name }).click()
+  psql('warehouse', 'ALTER TABLE crm.t12 ALTER v SET NOT NULL')
+  psql('crm', 'UPDATE t12 SET v = NULL WHERE id <= 2')
+  await expect.poll(() => seikan('job', 'rejected', id)).toContain('2 rows kept')
+  psql('crm', "UPDATE t12 SET v = 'newer' WHERE id = 2")
+  await expect.poll(() => psql('warehouse', 'SELECT v FROM crm.t12 WHERE id = 2')).toContain('newer')
+  await tab('Rejected rows')
+  await row('t12 v').first().locator('summary').click()
+  await check()
+  await shot(page, 'rejected')
+  psql('warehouse', 'ALTER TABLE crm.t12 ALTER v DROP NOT NULL')
+  await click('Retry all')
+  await page.getByText('No rejected rows are kept').waitFor()
+  await equal()
+  await tab('Tables')
 
   const add = async (table: string) => {
     await click('Add tables')
@@ -92,5 +112,16 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await row('crm.t12 warehouse crm-to-warehouse from public.t12').locator('time').waitFor()
   await check()
   await expect.poll(() => seikan('sql', '--format', 'csv', '-c', "SELECT state FROM run_tables WHERE target_table = 'crm.late'")).toContain('following')
+
+  await visit(page, '/new')
+  await page.getByLabel('upload a file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer: Buffer.from('id;city\n1;Köln\n2;Nara\n') })
+  await row('city').waitFor()
+  await click('Continue')
+  await page.getByLabel('Connection', { exact: true }).selectOption('warehouse')
+  await click('Continue')
+  await check()
+  await click('Start job')
+  await row('Done').waitFor()
+  expect(psql('warehouse', "SELECT string_agg(id || city, ' ' ORDER BY id) FROM price_list")).toContain('1Köln 2Nara')
   expect(errors).toEqual([])
 })

@@ -30,6 +30,7 @@ test('a question is asked, changed and shared by keyboard alone', async () => {
   await page.getByRole('button', { name: 'Saved' }).press('Enter')
   await page.getByRole('button', { name: 'Which tables received the most rows this week?' }).press('Enter')
   await cells(page).getByText('shop.returns').waitFor()
+  await page.getByRole('button', { name: 'Both' }).press('Enter')
   await page.getByRole('list', { name: 'rows_written by table_path' }).waitFor() // the chart
 
   // Completion knows the views and their columns.
@@ -79,6 +80,7 @@ test('an error is shown at its place, and a result becomes a chart, a file and a
   for (let i = 0; i < 'hour'.length; i++) await page.keyboard.press('ArrowRight')
   await page.keyboard.press('Delete')
   await page.keyboard.press('Control+Enter')
+  await page.getByRole('button', { name: 'Both' }).press('Enter')
   await page.getByRole('img', { name: /tasks by hour and node\. node-2: now 6/ }).waitFor()
   await isAccessible(page)
 

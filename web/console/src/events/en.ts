@@ -157,4 +157,10 @@ export default {
   alert_rule_removed_by: '{{actor}} removed the alert rule {{data}}',
   alert_fired: 'Alert fired: {{message}}',
   alert_resolved: 'Alert resolved: {{message}}',
+  rejected_viewed: 'Rejected rows of {{job}} were viewed: {{data}}',
+  rejected_viewed_by: '{{actor}} viewed rejected rows of {{job}}: {{data}}',
+  rejected_retried: 'Rejected rows of {{job}} were retried: {{data}}',
+  rejected_retried_by: '{{actor}} retried rejected rows of {{job}}: {{data}}',
+  rejected_discarded: 'Rejected rows of {{job}} were discarded: {{data}}',
+  rejected_discarded_by: '{{actor}} discarded rejected rows of {{job}}: {{data}}',
 } as const

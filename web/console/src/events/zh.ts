@@ -151,4 +151,10 @@ export default {
   alert_rule_removed_by: '{{actor}} 删除了告警规则 {{data}}',
   alert_fired: '触发告警：{{message}}',
   alert_resolved: '告警已恢复：{{message}}',
+  rejected_viewed: '已查看作业 {{job}} 被拒绝的 {{data}} 行',
+  rejected_viewed_by: '{{actor}} 查看了作业 {{job}} 被拒绝的 {{data}} 行',
+  rejected_retried: '已重试作业 {{job}} 被拒绝的 {{data}} 行',
+  rejected_retried_by: '{{actor}} 重试了作业 {{job}} 被拒绝的 {{data}} 行',
+  rejected_discarded: '已丢弃作业 {{job}} 被拒绝的 {{data}} 行',
+  rejected_discarded_by: '{{actor}} 丢弃了作业 {{job}} 被拒绝的 {{data}} 行',
 } satisfies Chinese<typeof en>

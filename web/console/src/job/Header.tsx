@@ -1,10 +1,13 @@
+import { Link } from 'react-router'
+
 import type { JobDetails } from '../api/client'
 import { ID } from '../components/Command'
 import { Stalled, Status } from '../components/Status'
 import { Age } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { SavedActions, SavedFacts } from '../saved/Controls'
-import { useSaved } from '../saved/saved'
+import { editorPath, useSaved } from '../saved/saved'
+import { mayAct, useAccess } from '../shell/access'
 import { JobActions } from './actions/JobActions'
 import { useText } from './text'
 
@@ -13,6 +16,7 @@ export function Header({ job }: { job: JobDetails }) {
   const t = useText()
   const { data } = useSaved(job.saved_as)
   const saved = job.saved_as ? data : undefined
+  const operator = mayAct(useAccess().data, 'operator')
   return (
     <div className="head job-head">
       <div>
@@ -35,6 +39,11 @@ export function Header({ job }: { job: JobDetails }) {
         {job.state === 'waiting' && job.waiting && <p className="waiting">{job.waiting}</p>}
       </div>
       {saved && <SavedActions job={saved} />}
+      {!job.saved_as && job.state === 'failed' && operator && (
+        <Link className="btn push" to={editorPath(job)}>
+          {t('editFailed')}
+        </Link>
+      )}
       <JobActions job={job.saved_as ? { ...job, actions: job.actions.filter(action => action === 'cancel' || (action === 'savepoint' && saved?.trigger !== 'continuous')) } : job} />
     </div>
   )

@@ -18,6 +18,7 @@ import { useText } from './text'
 // Each tab loads when it is opened, with the libraries that only it needs.
 const GraphTab = lazy(() => import('./graph/GraphTab'))
 const TablesTab = lazy(() => import('./tables/TablesTab'))
+const RejectedTab = lazy(() => import('./rejected/RejectedTab'))
 const MetricsTab = lazy(() => import('./metrics/MetricsTab'))
 const CheckpointsTab = lazy(() => import('./checkpoints/CheckpointsTab'))
 const ExceptionsTab = lazy(() => import('./exceptions/ExceptionsTab'))
@@ -87,6 +88,7 @@ function JobTabs({ job }: { job: JobDetails }) {
       tabs={[
         ...(failed ? [exceptions] : []),
         ...(job.tables > 1 ? [tables, graph] : [graph, tables]),
+        ...(job.rejected_rows > 0 || job.saved_as ? [tab('rejected', t('rejectedRows'), () => <RejectedTab job={job} />)] : []),
         tab('metrics', t('metrics'), () => <MetricsTab job={job} />),
         ...(checkpoints ? [tab('checkpoints', t('checkpoints'), () => <CheckpointsTab job={job} />)] : []),
         ...(failed ? [] : [exceptions]),

@@ -257,4 +257,6 @@ export default {
   retainedLog: 'Retained log {{size}}',
   positionExpires: 'Position expires in {{time}}',
   targetBlocks: 'Rows are waiting for the {{name}} sink. Check the target for locks and outages.',
+  rejectedRows: 'Rejected rows',
+  editFailed: 'Edit file',
 } as const

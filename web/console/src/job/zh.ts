@@ -249,4 +249,6 @@ export default {
   retainedLog: '日志保留量 {{size}}',
   positionExpires: '位点将在 {{time}} 后过期',
   targetBlocks: '数据正在等待 {{name}} 写入，请检查目标端是否有锁或服务中断。',
+  rejectedRows: '被拒绝的行',
+  editFailed: '编辑文件',
 } satisfies Chinese<typeof en>

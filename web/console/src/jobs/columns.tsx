@@ -24,7 +24,7 @@ export function useColumns(): Column<Job>[] {
   return useMemo(
     () => [
       { id: 'pick', title: '', head: <PickAll />, className: 'pick', width: 32, bone: 15, cell: job => <Pick job={job} /> },
-      { id: 'status', title: t('state'), className: 'st', width: 100, sort: true, bone: 72, cell: job => <Status state={job.state} /> },
+      { id: 'status', title: t('state'), className: 'st', width: 120, sort: true, bone: 72, cell: job => <Status state={job.state} /> },
       {
         id: 'name',
         title: t('job'),
@@ -36,7 +36,7 @@ export function useColumns(): Column<Job>[] {
           </Link>
         ),
       },
-      { id: 'plugins', title: t('plugins'), className: 'wide', width: 250, bone: 150, cell: job => <Plugins sources={job.source_plugins} sinks={job.sink_plugins} /> },
+      { id: 'plugins', title: t('plugins'), className: 'wide pl', width: 230, bone: 150, cell: job => <Plugins sources={job.source_plugins} sinks={job.sink_plugins} /> },
       {
         id: 'rate',
         title: t('rowsPerS'),

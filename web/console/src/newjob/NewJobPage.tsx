@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { Link } from 'react-router'
 
-import type { ConnectionView, Guided } from '../api/client'
+import type { ConnectionView, Guided, Upload } from '../api/client'
 import { useGet } from '../api/queries'
 import { Field } from '../components/Field'
 import { Refusal } from '../components/FormDialog'
@@ -15,19 +15,23 @@ import { Review } from './Review'
 import { TablePicker } from './TablePicker'
 import { TargetStep } from './TargetStep'
 import { useText } from './text'
+import { UploadColumns, UploadField } from './Upload'
 
-const steps = ['source', 'tables', 'target', 'trigger', 'review'] as const
+const allSteps = ['source', 'tables', 'target', 'trigger', 'review'] as const
 
 export function Component() {
   const t = useText()
   const [at, go] = useState(0)
   const [choices, setChoices] = useState<Partial<Guided>>({})
   const [trigger, setTrigger] = useState<Trigger>({ trigger: 'manual' })
+  const [upload, setUpload] = useState<Upload>()
+  const steps = allSteps.filter(s => !upload || s !== 'trigger')
   const step = steps[at]!
-  const job: Guided = { name: `${choices.source}-to-${choices.target}`, source: '', target: '', tables: [], ...choices, follow: at > 2 && trigger.trigger === 'continuous' }
+  const picking = step === 'tables' && !upload
+  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous' }
   const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
   const connections = useGet('/connections')
-  const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: step === 'tables' })
+  const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: picking })
   const source = catalog.isPlaceholderData ? undefined : catalog.data
   const planning = at > 1 && !!job.target
   const { data: drafted, error } = useDrafted(job, planning)
@@ -35,8 +39,9 @@ export function Component() {
   useEffect(() => {
     if (at > 0) heading.current?.focus()
   }, [at])
-  const ready = step === 'tables' ? job.tables.some(name => name) : isReady(drafted?.checked)
-  const begin = (name: string) => {
+  const ready = step === 'tables' ? !picking || job.tables.some(name => name) : isReady(drafted?.checked)
+  const begin = (name: string, uploaded?: Upload) => {
+    setUpload(uploaded)
     if (name !== job.source) setChoices({ source: name })
     setTrigger({ trigger: 'manual' })
     go(1)
@@ -62,17 +67,19 @@ export function Component() {
           </Link>
         </div>
         <h1 ref={heading} tabIndex={-1}>
-          {t(`title_${step}`)}
+          {t(upload && step === 'tables' ? 'title_columns' : `title_${step}`)}
         </h1>
         {step === 'source' && <Sources connections={connections.data} choose={begin} />}
-        {step === 'tables' && source?.kind === 'files' && <Field label={t('path')} placeholder="/exports/*.csv" value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
-        {step === 'tables' && source?.kind !== 'files' && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}
+        {step === 'source' && <UploadField done={uploaded => begin(uploaded.path, uploaded)} />}
+        {step === 'tables' && upload && <UploadColumns upload={upload} />}
+        {picking && source?.kind === 'files' && <Field label={t('path')} placeholder="/exports/*.csv" value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
+        {picking && source?.kind !== 'files' && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}
         {step === 'target' && <TargetStep job={job} change={change} source={source} connections={connections.data ?? []} />}
         {step === 'trigger' && source?.follows && <p className="dim">{t('continuousHint')}</p>}
         {step === 'trigger' && <TriggerFields value={trigger} change={setTrigger} streaming={!!source?.follows} />}
         <Refusal error={(planning ? error : step === 'tables' ? catalog.error : connections.error)?.message} />
         {planning && !error && (step === 'target' || (step === 'trigger' && drafted && !ready)) && <Mapping checked={drafted?.checked} />}
-        {step === 'review' && <Review job={job} rename={name => change({ name })} trigger={trigger} drafted={drafted} back={back} />}
+        {step === 'review' && <Review job={job} change={change} trigger={upload ? undefined : trigger} drafted={drafted} back={back} />}
         {step !== 'source' && step !== 'review' && (
           <div className="new-job-actions">
             {back}

@@ -17,14 +17,15 @@ import { useText } from './text'
 
 interface Props {
   job: Guided
-  rename: (name: string) => void
-  trigger: Trigger
+  change: (part: Partial<Guided>) => void
+  /** Without one, the job runs once and is not saved. */
+  trigger?: Trigger
   drafted?: Drafted
   back: ReactNode
 }
 
 /** What the job will do, and the buttons that save it. */
-export function Review({ job, rename, trigger, drafted, back }: Props) {
+export function Review({ job, change, trigger, drafted, back }: Props) {
   const t = useText()
   const navigate = useNavigate()
   const { run, busy, error } = useChange()
@@ -34,6 +35,7 @@ export function Review({ job, rename, trigger, drafted, back }: Props) {
   const deletes = vertices.flatMap(v => v.deletes ?? []).join(', ')
   const ready = isReady(drafted?.checked) && !busy
   const save = async (start: boolean) => {
+    if (!trigger) return navigate(`/jobs/${(await api.POST('/jobs', { body: { text: drafted?.text ?? '', format: 'hocon' } })).data?.job_id}#tables`)
     const { data } = await api.POST('/saved-jobs', { body: { name: job.name, text: drafted?.text, if_version: 0, apply: 'later', ...trigger } })
     const name = data?.name ?? job.name
     await navigate(start ? `/jobs/${(await actOn(name, 'run'))?.last_job_id}#tables` : savedPath(name))
@@ -43,14 +45,15 @@ export function Review({ job, rename, trigger, drafted, back }: Props) {
     <>
       <div className="new-job-review">
         <div>
-          <Field label={t('name')} required value={job.name} onChange={e => rename(e.target.value)} />
-          <TriggerText {...trigger} />
+          <Field label={t('name')} required value={job.name} onChange={e => change({ name: e.target.value })} />
+          <Field label={t('maxRejected')} type="number" min={0} value={job.max_rejected} onChange={e => change({ max_rejected: Math.trunc(Number(e.target.value)) })} />
+          {trigger ? <TriggerText {...trigger} /> : t('once')}
           <h2>{t('whenStarted')}</h2>
           <ul className="effects">
             {drafted && <li>{t('creates', { count: vertices.flatMap(v => v.creates ?? []).length })}</li>}
             <li>{t(`${job.existing as 'keep' | 'replace' | 'stop'}_hint`)}</li>
             {deletes && <li className="failed">{t('deletes', { targets: deletes })}</li>}
-            <li>{t('noRejects')}</li>
+            <li>{job.max_rejected ? t('rejects', { rows: job.max_rejected }) : t('noRejects')}</li>
             {job.follow && <li>{t('retains')}</li>}
             {channels?.length === 0 && <li className="waiting">{t('noAlerts')}</li>}
           </ul>
@@ -61,12 +64,14 @@ export function Review({ job, rename, trigger, drafted, back }: Props) {
       <div className="new-job-actions">
         {back}
         <Refusal error={error} />
-        <button className="btn" aria-disabled={!ready} onClick={() => ask(false)}>
-          {t('saveOnly')}
-        </button>
+        {trigger && (
+          <button className="btn" aria-disabled={!ready} onClick={() => ask(false)}>
+            {t('saveOnly')}
+          </button>
+        )}
         <button className="btn primary" aria-disabled={!ready} onClick={() => ask(true)}>
           <PlayIcon className="i" aria-hidden />
-          <span>{t('start')}</span>
+          <span>{t(trigger ? 'start' : 'runOnce')}</span>
         </button>
       </div>
       {confirming && (

@@ -24,7 +24,7 @@ export function TargetStep({ job, change, source, connections }: Props) {
   const place = placeIn(target, source)
   const choose = async (name: string) => {
     const chosen = placeIn(await get('/connections/{name}/catalog', { params: { path: { name } } }).catch(() => undefined), source) // the draft reports an error
-    change({ target: name, within: chosen === 'schema' || chosen === 'folder' ? job.source.replace(/[.-]/g, '_') : '', format: chosen === 'folder' ? 'parquet' : '', existing: 'keep' })
+    change({ target: name, within: chosen === 'schema' || chosen === 'folder' ? job.source.replace(/.*\//, '').replace(/[.-]/g, '_') : '', format: chosen === 'folder' ? 'parquet' : '', existing: 'keep' })
   }
   return (
     <>

@@ -12,6 +12,7 @@ import { RoleButton } from '../components/RoleButton'
 import { actOn, savedPath, useSaved } from './saved'
 import { useText } from './text'
 import { type Trigger, TriggerFields } from './Trigger'
+import { Verification } from './Verification'
 import { Versions } from './Versions'
 
 /** The trigger, the alert rules and the versions of a saved job. */
@@ -28,6 +29,9 @@ export default function Settings({ name }: { name: string }) {
     <div>
       <Setting title={t('trigger')} hint={t('triggerHint')}>
         <TriggerForm job={job} />
+      </Setting>
+      <Setting title={t('verification')} hint={t('verificationHint')}>
+        <Verification job={job} />
       </Setting>
       <Setting title={t('alerts')} hint={t('alertsHint')}>
         <Rules job={name} />

@@ -81,4 +81,12 @@ export default {
   startOverTitle: 'Start {{job}} over?',
   keepPosition: 'Keep position',
   wouldFail: 'A run would fail now: {{problem}}',
+  verification: 'Verification',
+  verificationHint: 'Compares source and target at a limited rate. A difference marks the table out of sync and fires an alert.',
+  verifyWhen: 'Compare ({{zone}})',
+  verifyOff: 'Never',
+  verifyHourly: 'Every hour',
+  verifyDaily: 'Every day at 03:00',
+  verifyWeekly: 'Every Sunday at 03:00',
+  verificationSaved: 'Verification saved',
 } as const

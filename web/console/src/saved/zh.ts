@@ -84,4 +84,12 @@ export default {
   startOverTitle: '从头运行 {{job}}？',
   keepPosition: '保留位点',
   wouldFail: '现在运行会失败：{{problem}}',
+  verification: '校验',
+  verificationHint: '限速比较源和目标。发现差异时将表标记为不同步并触发告警。',
+  verifyWhen: '比较时间（{{zone}}）',
+  verifyOff: '从不',
+  verifyHourly: '每小时',
+  verifyDaily: '每天 03:00',
+  verifyWeekly: '每周日 03:00',
+  verificationSaved: '校验设置已保存',
 } satisfies Chinese<typeof en>

@@ -3,6 +3,7 @@ import { ChevronDownIcon, DownloadIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import { api, Problem } from '../api/client'
+import { download } from '../components/download'
 import { useText } from './text'
 import { titleOf } from './tokens'
 
@@ -52,10 +53,4 @@ export function Export({ sql, failed }: { sql: string; failed: (problem: Problem
 /** A name for the file: the query's title in lower case, with dashes. */
 function fileOf(sql: string): string {
   return titleOf(sql).toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '').slice(0, 60) || 'query'
-}
-
-function download(data: Blob, name: string) {
-  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(data), download: name })
-  link.click()
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000) // the browser may still be reading it
 }

@@ -37,7 +37,7 @@ export function Workbench({ user }: { user: string }) {
   const [first] = useState(() => linked ?? left.text ?? `-- ${t('starterTitle')}\n${starter}`)
   const [text, setText] = useState(first)
   const [view, setView] = useState<EditorView>()
-  const [pane, setPane] = useState(left.pane ?? 'both')
+  const [pane, setPane] = useState(left.pane ?? 'table')
   const [planned, setPlanned] = useState(first)
   const [past, setPast] = useState(() => pastOf(user))
   const [sideOpen, setSideOpen] = useState(false)

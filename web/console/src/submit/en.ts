@@ -52,7 +52,7 @@ export default {
   sink: 'Sink',
   moreColumns: '+{{count}}',
   allColumns: 'Show {{count}} more columns',
-  moreTables: 'and {{count}} more tables',
+  moreTables: 'and {{count}} more',
   creates: 'Creates {{names}}',
   deletes: 'Deletes {{name}}',
   deletesNothing: 'Deletes no data',

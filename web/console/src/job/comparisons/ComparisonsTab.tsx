@@ -28,7 +28,7 @@ export default function ComparisonsTab({ job }: { job: JobDetails }) {
   return (
     <>
       <Actions job={job} last={last} since={data.running_since_ms} />
-      {last ? <Result of={last} /> : data.running_since_ms === null && <Empty title={t('notCompared')}><p>{t('notComparedWhy')}</p></Empty>}
+      {last ? <Result jobID={job.job_id} of={last} /> : data.running_since_ms === null && <Empty title={t('notCompared')}><p>{t('notComparedWhy')}</p></Empty>}
       {earlier.length > 0 && <Earlier rows={earlier} />}
     </>
   )
@@ -115,7 +115,7 @@ function useSummary() {
   }
 }
 
-function Result({ of }: { of: Comparison }) {
+function Result({ jobID, of }: { jobID: string; of: Comparison }) {
   const t = useText()
   const { number } = useFormat()
   const summary = useSummary()
@@ -138,7 +138,7 @@ function Result({ of }: { of: Comparison }) {
         <Time ms={of.ended_ms} />
       </header>
       {!!of.targets?.length && <Table label={t('targets')} columns={columns} rows={of.targets} id={r => r.target} />}
-      {differing(of.targets) > 0 && <p>{t.rich('seeRows', { command: <code translate="no">seikan verify ID</code> })}</p>}
+      {differing(of.targets) > 0 && <p>{t.rich('seeRows', { command: <code translate="no">seikan verify {jobID}</code> })}</p>}
     </section>
   )
 }

@@ -122,7 +122,7 @@ function Plane({ graph, selected, select, isOpen, toggle }: Props) {
             zoomOnDoubleClick={false}
             preventScrolling={false}
             disableKeyboardA11y
-            attributionPosition="top-right"
+            proOptions={{ hideAttribution: true }}
             aria-label={t('jobGraph')}
           >
             <ViewportPortal>

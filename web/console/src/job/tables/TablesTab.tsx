@@ -31,7 +31,7 @@ export default function TablesTab({ job }: { job: JobDetails }) {
   const running = job.state === 'running'
   const pending = running ? (counts.waiting ?? 0) + (counts.copying ?? 0) : 0
   const captured = job.state !== 'finished' && job.state !== 'canceled' && !!rows?.some(row => row.state_since_ms)
-  const columns = useColumns({ running, copying: pending > 0, streaming: job.job_mode === 'STREAMING', copyAgain: captured ? ask : undefined })
+  const columns = useColumns({ running, copying: pending > 0, streaming: job.job_mode === 'STREAMING', verified: !!rows?.some(row => row.equal_ms), copyAgain: captured ? ask : undefined })
   if (list.error && !rows) return <Failure title={t('loadFailed')} error={list.error} retry={list.retry} />
   return (
     <div className="job-tables">

@@ -5,6 +5,7 @@ import type { TableStats } from '../../api/client'
 import { RoleButton } from '../../components/RoleButton'
 import { Status } from '../../components/Status'
 import type { Column } from '../../components/Table'
+import { Time } from '../../components/Time'
 import { useFormat } from '../../i18n/format'
 import { Progress } from './Progress'
 import { useText } from './text'
@@ -25,12 +26,13 @@ interface Options {
   running: boolean
   copying: boolean
   streaming: boolean
+  verified: boolean
   /** Only for tables that can be copied again. */
   copyAgain?: (table: TableStats) => void
 }
 
 /** The columns that say something about a job in its present phase. */
-export function useColumns({ running, copying, streaming, copyAgain }: Options): Column<TableStats>[] {
+export function useColumns({ running, copying, streaming, verified, copyAgain }: Options): Column<TableStats>[] {
   const t = useText()
   const format = useFormat()
   return useMemo(() => {
@@ -50,6 +52,7 @@ export function useColumns({ running, copying, streaming, copyAgain }: Options):
       running ? count('rows_per_s', t('rate')) : { id: 'size', title: t('size'), className: 'right wide', cell: row => format.bytes(row.sink_bytes || row.source_bytes) },
       running && streaming && { id: 'lag', title: t('lag'), className: 'right wide nowrap', cell: row => (typeof row.lag_ms === 'number' ? format.duration(row.lag_ms) : '–') },
       { id: 'rejected', title: t('rejected'), className: 'right wide', cell: row => <span className={row.rejected_rows ? 'waiting strong' : undefined}>{format.number(row.rejected_rows)}</span> },
+      verified && { id: 'equal', title: t('equal'), className: 'wide dim nowrap', cell: row => (row.equal_ms ? <Time ms={row.equal_ms} /> : '–') },
       copyAgain && {
         id: 'actions',
         title: t('actions'),
@@ -64,7 +67,7 @@ export function useColumns({ running, copying, streaming, copyAgain }: Options):
       },
     ]
     return all.filter(column => !!column)
-  }, [t, format, running, copying, streaming, copyAgain])
+  }, [t, format, running, copying, streaming, verified, copyAgain])
 }
 
 function State({ table }: { table: TableStats }) {

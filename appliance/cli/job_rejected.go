@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/rejected"
+	"seikan/engine/verify"
+)
+
+// rejectedCommand works with the kept rows of a job. with opens the jobs that have this one.
+func rejectedCommand(t *terminal, output *string, with func(ctx context.Context, job string, f func(l jobStore) error) error) *cobra.Command {
+	var r rejected.Request
+	var retry, discard bool
+	var file string
+	var variables []string
+	c := &cobra.Command{Use: "rejected JOB", Short: "List, retry or discard the rows that a job has rejected", Args: exactlyOne("a job"),
+		Example: "  seikan job rejected orders\n  seikan job rejected orders -o json >rows.json\n  seikan job rejected orders --search price --retry"}
+	f := c.Flags()
+	f.BoolVar(&retry, "retry", false, "write the rows to their targets; exit code 1 if some remain")
+	f.BoolVar(&discard, "discard", false, "delete the rows")
+	f.StringVar(&r.Search, "search", "", "only rows with this `TEXT` in their table or reason")
+	f.StringSliceVar(&r.IDs, "id", nil, "only these rows")
+	f.StringVar(&file, "file", "", "job `FILE` for a retry without a cluster, which stores no passwords")
+	f.StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in that file (repeatable)")
+	c.MarkFlagsMutuallyExclusive("retry", "discard")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if r.Action = "list"; retry {
+			r.Action = "retry"
+		} else if discard {
+			r.Action = "discard"
+		}
+		return with(c.Context(), args[0], func(l jobStore) (err error) {
+			if r.JobID = args[0]; checkID(r.JobID) != nil { // the rows may outlive the job's record
+				j, err := findByIDOrName(c.Context(), l, args[0])
+				if r.JobID = j.ID; err != nil {
+					return err
+				}
+			}
+			var out rejected.Result
+			if here, ok := l.(localJobs); ok {
+				out, err = (&rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables)}).Do(c.Context(), r)
+			} else {
+				err = l.(clusterJobs).Ask(c.Context(), "rejected", r, &out)
+			}
+			if err != nil {
+				return err
+			}
+			return printKeptRows(t, r.Action, out, *output)
+		})
+	}
+	return c
+}
+
+func (t *terminal) retryWith(path string, variables []string) func(context.Context, string, []rejected.Row) (map[string]error, error) {
+	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
+		file, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
+		if err != nil {
+			return nil, fmt.Errorf("%w (--file)", err)
+		}
+		common := plugin.Job{FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
+		p, err := plan.Build(ctx, file, common)
+		if err != nil {
+			return nil, err
+		}
+		return verify.Retry(ctx, p, common, rows)
+	}
+}
+
+func printKeptRows(t *terminal, action string, out rejected.Result, output string) (err error) {
+	if output == "json" {
+		err = printJSON(t, out)
+	} else {
+		for _, row := range out.Rows {
+			fmt.Fprintf(t.out, "%s  %s  %s\n  %s\n", row.ID, printable(row.Table), withoutControls(row.Reason), printable(row.Text))
+		}
+		if action != "list" {
+			fmt.Fprintf(t.out, "%s %s, ", counted(out.Removed, "row"), map[string]string{"retry": "retried", "discard": "discarded"}[action])
+		}
+		fmt.Fprintf(t.out, "%s kept\n", counted(out.Total, "row"))
+	}
+	if action == "retry" && out.Total > 0 {
+		return errors.New("not all rows could be written")
+	}
+	return err
+}

@@ -1,0 +1,46 @@
+package record
+
+import (
+	"bytes"
+	"errors"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/ipc"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+)
+
+// EncodeRow returns a row with its exact values: a byte for its kind, and an Arrow stream. It is nil if Arrow cannot write the row.
+func (b *Batch) EncodeRow(i int) []byte {
+	row, out := b.Data.NewSlice(int64(i), int64(i+1)), bytes.NewBuffer([]byte{byte(b.Kind(i))})
+	defer row.Release()
+	w := ipc.NewWriter(out, ipc.WithSchema(row.Schema()))
+	if errors.Join(w.Write(row), w.Close()) != nil {
+		return nil
+	}
+	return out.Bytes()
+}
+
+// DecodeRow returns the result of EncodeRow as a batch of a table. missing are the columns that the row lacks or has with another type; they are null.
+func DecodeRow(table *Schema, data []byte) (b *Batch, missing []string, err error) {
+	r, err := ipc.NewReader(bytes.NewReader(data[min(1, len(data)):]))
+	if err != nil {
+		return nil, nil, err
+	}
+	defer r.Release()
+	row, err := r.Read()
+	if err != nil {
+		return nil, nil, err
+	}
+	var columns []arrow.Array
+	for _, f := range table.Arrow().Fields() {
+		if at := row.Schema().FieldIndices(f.Name); len(at) == 1 && arrow.TypeEqual(row.Column(at[0]).DataType(), f.Type) {
+			columns = append(columns, row.Column(at[0]))
+		} else {
+			columns, missing = append(columns, array.MakeArrayOfNull(memory.DefaultAllocator, f.Type, 1)), append(missing, f.Name)
+		}
+	}
+	b = NewBatch(table, array.NewRecordBatch(table.Arrow(), columns, 1))
+	b.Kinds = []RowKind{RowKind(data[0])}
+	return b, missing, nil
+}

@@ -1,0 +1,113 @@
+// Package rejected keeps the rows that jobs reject in the checkpoint storage, for people to inspect, retry or discard.
+package rejected
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db/state"
+	"seikan/storage"
+)
+
+// The limits of the kept rows of a job.
+const (
+	MaxRows  = 10_000
+	MaxBytes = 64 << 20
+	MaxAge   = 30 * 24 * time.Hour
+)
+
+// root has a folder for each job. Its objects are JSON arrays of rows, named MILLISECONDS-ROWS-RANDOM.json.
+const root = "seikan-rejected/"
+
+// Row is a rejected row.
+type Row struct {
+	ID       string `json:"id"` // the same if the row is rejected again after a restart
+	AtMS     int64  `json:"at_ms"`
+	Order    int64  `json:"order"` // increases with each row
+	Table    string `json:"table"`
+	Column   string `json:"column,omitempty"` // if the reason names one
+	Reason   string `json:"reason"`
+	Text     string `json:"text"`            // the row as it was found
+	Bytes    []byte `json:"bytes,omitempty"` // the same, if that is not UTF-8
+	Pipeline int    `json:"pipeline"`
+	Action   string `json:"action"`           // the source, transform or sink that has rejected it
+	Values   []byte `json:"values,omitempty"` // for a retry; not in lists
+}
+
+func folder(jobID string) string { return root + jobID + "/" }
+
+func put(ctx context.Context, blobs storage.Store, jobID string, rows []Row) error {
+	data, err := json.Marshal(rows)
+	if err == nil {
+		_, err = blobs.Put(ctx, fmt.Sprintf("%s%d-%d-%s.json", folder(jobID), rows[len(rows)-1].AtMS, len(rows), state.RandomID()), bytes.NewReader(data))
+	}
+	return err
+}
+
+// describe returns the time of the newest row of an object and the number of its rows, which is 0 for a foreign object.
+func describe(o storage.Info) (atMS, rows int64) {
+	_, _ = fmt.Sscanf(path.Base(o.Name), "%d-%d-", &atMS, &rows)
+	return atMS, rows
+}
+
+type object struct {
+	name string
+	rows []Row
+}
+
+// read returns the objects of a job, oldest first.
+func read(ctx context.Context, blobs storage.Store, jobID string) ([]object, error) {
+	all, err := storage.All(ctx, blobs, folder(jobID))
+	out := make([]object, len(all))
+	var reads errgroup.Group
+	reads.SetLimit(16)
+	for i, o := range all {
+		reads.Go(func() error {
+			data, err := storage.ReadAll(ctx, blobs, o.Name)
+			if out[i].name = o.Name; err == nil {
+				err = json.Unmarshal(data, &out[i].rows)
+			}
+			if err != nil && !errors.Is(err, storage.ErrNotExist) {
+				return fmt.Errorf("read the rejected rows in %s: %w", o.Name, err)
+			}
+			return nil
+		})
+	}
+	return out, errors.Join(err, reads.Wait())
+}
+
+// remove deletes rows by their ID. It writes the others before it deletes their object, so a crash loses none.
+func remove(ctx context.Context, blobs storage.Store, jobID string, objects []object, ids map[string]bool) error {
+	var outdated []string
+	for _, o := range objects {
+		rest := slices.DeleteFunc(slices.Clone(o.rows), func(r Row) bool { return ids[r.ID] })
+		if len(rest) == len(o.rows) {
+			continue
+		}
+		if outdated = append(outdated, o.name); len(rest) > 0 {
+			if err := put(ctx, blobs, jobID, rest); err != nil {
+				return err
+			}
+		}
+	}
+	return blobs.Delete(ctx, outdated...)
+}
+
+// Expire deletes the rows of all jobs that are older than MaxAge.
+func Expire(ctx context.Context, blobs storage.Store, now time.Time) error {
+	all, err := storage.All(ctx, blobs, root)
+	for _, o := range all {
+		if at, rows := describe(o); err == nil && rows > 0 && now.Sub(time.UnixMilli(at)) > MaxAge {
+			err = blobs.Delete(ctx, o.Name)
+		}
+	}
+	return err
+}

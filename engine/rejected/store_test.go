@@ -1,0 +1,23 @@
+package rejected
+
+import (
+	"testing"
+	"time"
+
+	"seikan/storage/storagetest"
+)
+
+func TestRowsExpire(t *testing.T) {
+	blobs, now := storagetest.NewMemory(), time.Now()
+	for id, age := range map[string]time.Duration{"old": MaxAge + time.Hour, "recent": MaxAge - time.Hour} {
+		if err := put(t.Context(), blobs, "7", []Row{{ID: id, AtMS: now.Add(-age).UnixMilli()}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := Expire(t.Context(), blobs, now); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := read(t.Context(), blobs, "7"); err != nil || len(left) != 1 || left[0].rows[0].ID != "recent" {
+		t.Errorf("%v, %v", left, err)
+	}
+}

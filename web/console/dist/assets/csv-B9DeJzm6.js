@@ -1,0 +1,2 @@
+var e=/^[=+\-@\t\r\n＝＋－＠]/,t=/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;function n(n){return e.test(n)&&!t.test(n)&&(n=`'${n}`),n&&!/[,"\r\n]/.test(n)&&n.trim()===n?n:`"${n.replaceAll(`"`,`""`)}"`}function r(e){return`﻿`+e.map(e=>e.map(n).join(`,`)+`
+`).join(``)}export{r as t};
