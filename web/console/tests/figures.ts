@@ -32,29 +32,36 @@ test('JavaScript on first load', async () => {
   tell('JavaScript on first load, gzipped', `${Math.round(bytes / 1000)} KB`)
 }, 300_000)
 
-test('job page with 200 vertices', async () => {
-  const job = await submit(cluster, large)
+const thousandTables = `source { FakeSource { tables_configs = [${Array.from({ length: 1000 }, (_, i) => `{ row.num = 1, schema { table = t${i}, fields.id = int } }`).join()}] } }
+sink { Console { log.print.data = false } }`
+
+test.each([
+  ['job page with 200 vertices', large, 'graph', '[data-vertex]'],
+  ['Tables tab with 1,000 tables', thousandTables, 'tables', '.job-tables .name'],
+])('%s', async (what, file, tab, content) => {
+  const job = await submit(cluster, file)
   const { page } = await open()
-  await page.addInitScript(() => {
+  await page.addInitScript(content => {
     const look = () => {
-      if (!document.querySelector('[data-vertex]')) return requestAnimationFrame(look)
+      if (!document.querySelector(content)) return requestAnimationFrame(look)
       // The frame after this one is on screen.
       requestAnimationFrame(() => requestAnimationFrame(() => performance.mark('drawn')))
     }
     look()
-  })
+  }, content)
   const times: number[] = []
   for (let i = 0; i < 6; i++) {
-    await visit(page, `/jobs/${job}`)
+    await page.goto('about:blank')
+    await visit(page, `/jobs/${job}#${tab}`)
     await page.waitForFunction(() => performance.getEntriesByName('drawn').length)
-    const took = await page.evaluate(() => {
+    const took = await page.evaluate(tab => {
       const [drawn] = performance.getEntriesByName('drawn')
-      const data = performance.getEntriesByType('resource').find(e => e.name.endsWith('/graph')) as PerformanceResourceTiming
+      const data = performance.getEntriesByType('resource').find(e => new URL(e.name).pathname.endsWith(`/${tab}`)) as PerformanceResourceTiming
       return (drawn?.startTime ?? NaN) - data.responseEnd
-    })
+    }, tab)
     if (i) times.push(took) // the first visit fills the browser's cache
   }
-  tell('job page with 200 vertices, after its data arrived', `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
+  tell(`${what}, after its data arrived`, `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
 }, 300_000)
 
 test('log line', async () => {

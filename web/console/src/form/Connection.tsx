@@ -65,7 +65,7 @@ export function Connection({ draft, block }: { draft: Draft; block: Block }) {
           ) : found ? (
             <>
               <CircleCheckIcon className="i" aria-hidden />
-              <span>{t('connected', { time: format.duration(found.took_ms), system: found.system })}</span>
+              <span className="connection-result">{t('connected', { time: format.duration(found.took_ms), system: found.system })}</span>
             </>
           ) : null}
         </span>

@@ -36,7 +36,7 @@ export function useColumns(): Column<Job>[] {
           </Link>
         ),
       },
-      { id: 'plugins', title: t('plugins'), className: 'wide pl', width: 230, bone: 150, cell: job => <Plugins sources={job.source_plugins} sinks={job.sink_plugins} /> },
+      { id: 'plugins', title: t('plugins'), className: 'wide pl', width: 250, bone: 150, cell: job => <Plugins sources={job.source_plugins} sinks={job.sink_plugins} /> },
       {
         id: 'rate',
         title: t('rowsPerS'),
