@@ -108,6 +108,11 @@ sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp" } }`,
 		`env { }
 source { FakeSource { seed = 1, row.num = 40, split.num = 4, split.read-interval = 1000, string.length = 200000, schema { table = fake, fields { id = string } } } }
 sink { Console { log.print.data = false, log.print.delay.ms = 100 } }`,
+		// More rejected rows than are kept.
+		`env { dirty.max-count = 20000 }
+source { FakeSource { row.num = 10001, string.fake.mode = template, string.template = ["{"], schema { table = fake, fields { doc = string } } } }
+transform { JsonPath { columns = [ { src_field = doc, path = "$.a", dest_field = b } ] } }
+sink { Console { } }`,
 		// Encrypted options.
 		`env { shade.identifier = aes }
 source { FakeSource { schema { table = fake, fields { id = int } } } }

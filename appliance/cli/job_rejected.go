@@ -12,6 +12,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/rejected"
+	"seikan/engine/submit"
 	"seikan/engine/verify"
 )
 
@@ -46,7 +47,12 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 			}
 			var out rejected.Result
 			if here, ok := l.(localJobs); ok {
-				out, err = (&rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables)}).Do(c.Context(), r)
+				release, failed := here.l.Exclusive(c.Context(), submit.Identity{Name: "rejected rows of " + r.JobID})
+				if failed != nil {
+					return failed
+				}
+				defer release()
+				out, err = (&rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables)}).DoHere(c.Context(), r)
 			} else {
 				err = l.(clusterJobs).Ask(c.Context(), "rejected", r, &out)
 			}

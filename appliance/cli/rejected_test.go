@@ -2,7 +2,9 @@ package cli_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -13,33 +15,55 @@ func TestARetryOfAFileRowKeepsWhatTheTargetHasSince(t *testing.T) {
 		CREATE TRIGGER picky BEFORE INSERT ON t WHEN new.v = 'bad' BEGIN SELECT RAISE(ABORT, 'not wanted'); END`)
 	h.file("in.csv", "1,a\n2,bad\n3,bad\nx,y\n")
 	h.file("load.conf", `env { job.name = load, dirty.max-count = 9 }
-source { LocalFile { path = in.csv, file_format_type = csv, schema.fields { id = bigint, v = string } } }
+source { LocalFile { path = in.csv, file_format_type = csv, schema { fields { id = bigint, v = string } } } }
 sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_sink_sql = true, primary_keys = [id] } }`)
 	h.output(0, "run", "load.conf")
-	h.says(0, `(?s)x,y.*3 rows kept`, "job", "rejected", "load")
-	h.says(1, `(?s)not wanted.*0 rows retried`, "job", "rejected", "load", "--retry")
+	h.says(0, `(?s)x,y.*3 rows kept`, "job", "rejected", "-m", "local", "load")
+	h.says(1, `(?s)not wanted.*0 rows retried`, "job", "rejected", "-m", "local", "load", "--retry")
 	h.query("to.db", "DROP TRIGGER picky; INSERT INTO t VALUES (3, 'newer')")
-	h.says(1, `(?s)may be newer.*1 row retried, 2 rows kept`, "job", "rejected", "load", "--retry")
+	h.says(1, `(?s)may be newer.*1 row retried, 2 rows kept`, "job", "rejected", "-m", "local", "load", "--retry")
 	h.expect("to.db", "SELECT group_concat(id || v) FROM t", "1a,2bad,3newer")
-	h.says(0, `1 row discarded`, "job", "rejected", "load", "--discard", "--search", "wanted")
-	h.says(0, `(?s)x,y.*1 row kept`, "job", "rejected", "load")
+	h.says(0, `1 row discarded`, "job", "rejected", "-m", "local", "load", "--discard", "--search", "wanted")
+	h.says(0, `(?s)x,y.*1 row kept`, "job", "rejected", "-m", "local", "load")
+}
+
+func TestRetriesOfKeylessRowsWriteWhatTheSourceStillHasOnce(t *testing.T) {
+	h := newHunt(t)
+	h.query("from.db", "CREATE TABLE t (v TEXT); INSERT INTO t VALUES ('twin'), ('twin'), ('old')")
+	h.query("to.db", "CREATE TABLE t (v TEXT); CREATE TRIGGER picky BEFORE INSERT ON t BEGIN SELECT RAISE(ABORT, 'not wanted'); END")
+	h.file("load.conf", `env { job.name = load, dirty.max-count = 9 }
+source { Jdbc { url = "jdbc:sqlite:from.db", table_path = t } }
+sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_sink_sql = true } }`)
+	h.output(0, "run", "load.conf")
+	h.query("from.db", "DELETE FROM t WHERE v = 'old'")
+	h.query("to.db", "DROP TRIGGER picky")
+	var retries sync.WaitGroup
+	for range 2 {
+		retries.Go(func() {
+			h.says(1, `(?s)source no longer has.*1 row kept`, "job", "rejected", "-m", "local", "load", "--retry")
+		})
+	}
+	retries.Wait()
+	h.expect("to.db", "SELECT group_concat(v) FROM t", "twin,twin")
 }
 
 func TestAFullStoreOfRejectedRowsFailsTheJobOrIsReported(t *testing.T) {
 	h := newHunt(t)
 	h.file("in.csv", "1\n"+strings.Repeat("x\n", 10_002))
 	h.file("load.conf", `env { job.name = load, dirty.max-count = 99999, dirty.keep-all = ${all} }
-source { LocalFile { path = in.csv, file_format_type = csv, schema.fields { id = bigint } } }
+source { LocalFile { path = in.csv, file_format_type = csv, schema { fields { id = bigint } } } }
 sink { Console {} }`)
 	h.output(0, "run", "load.conf", "-i", "all=false")
-	h.says(0, `10,?002 rows, 2 not kept`, "job", "show", "load")
-	h.says(0, `10,?000 rows kept`, "job", "rejected", "load")
+	id := regexp.MustCompile(`\d{15,}`).FindString(h.output(0, "jobs"))
+	h.says(0, `10,?002 rows, 2 not kept`, "job", "show", "-m", "local", id)
+	h.says(0, `10,?000 rows kept`, "job", "rejected", "-m", "local", "load")
 	h.says(1, `cannot be kept.*discard`, "run", "load.conf", "-i", "all=true")
 }
 
 func TestAScheduledComparisonAlertsOfADifference(t *testing.T) {
 	h := newHunt(t)
 	node := h.startNode()
+	h.output(0, "alert", "rule", "set", "differs", "--kind", "out_of_sync")
 	h.query("from.db", "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
 	for i, name := range []string{"intact", "tampered"} {
 		h.file(name+".conf", fmt.Sprintf(`env { job.name = %[1]s }

@@ -13,10 +13,8 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/rejected"
 	"seikan/engine/saved"
 	"seikan/engine/secret"
-	"seikan/engine/submit"
 	"seikan/engine/verify"
 )
 
@@ -201,25 +199,4 @@ func (s *Server) compareScheduled(ctx context.Context, jobID string) error {
 	case <-ctx.Done():
 	}
 	return ctx.Err()
-}
-
-// retryRejected is rejected.Service.Write.
-func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejected.Row) (problems map[string]error, _ error) {
-	file, err := consoleControl{s}.File(ctx, jobID)
-	if err != nil {
-		return nil, err
-	}
-	common := consoleControl{s}.Plugins()
-	common.Log = slog.New(slog.DiscardHandler)
-	p, err := plan.Build(ctx, file, common)
-	if err == nil {
-		err = reachable(p, s.network.Alone)
-	}
-	if err == nil {
-		problems, err = verify.Retry(ctx, p, common, rows)
-	}
-	if err != nil {
-		return nil, submit.Conflict("the rows cannot be retried: %s", secret.Mask(err.Error()))
-	}
-	return problems, nil
 }

@@ -179,7 +179,8 @@ func TestAFailedTableStopsAloneOnACluster(t *testing.T) {
 	checkTables(t, s.jobs, start, func(id string) {
 		for path, want := range map[string]string{
 			"/jobs":                           `"tables_failed":1`,
-			"/jobs/{job}/tables?state=failed": `refused for password=******","prunes":["orders_copy"]}],"total":1`,
+			"/jobs/{job}/tables?state=failed": `refused for password=******","prunes":["orders_copy"]}],`,
+			"/jobs/{job}/tables?state=failed&limit=9": `"total":1,`,
 		} {
 			route, _, _ := strings.Cut(path, "?")
 			wait.For(t, path+" has "+want, func() bool {

@@ -33,7 +33,7 @@ func (s *Server) startServices() {
 	}
 	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
 		Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
-	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected}
+	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
@@ -66,7 +66,10 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		"rule.save":      done(alerts.SaveRule),
 		"rule.remove":    done(func(ctx context.Context, name string) error { return s.jobs.RemoveAlertRule(ctx, name) }),
 		"rejected":       to(s.services.Rejected.Do),
-		"jobs.failing":   to(func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) { return s.jobs.Failing(ctx) }),
+		"rejected.change": to(func(ctx context.Context, q rejectedChange) (rejected.Result, error) {
+			return s.services.Rejected.DoHere(state.WithActor(ctx, q.By), q.Request)
+		}),
+		"jobs.failing": to(func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) { return s.jobs.Failing(ctx) }),
 	})
 }
 

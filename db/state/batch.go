@@ -15,11 +15,21 @@ import (
 // then share a read and a write. With a linger of 0, each runs at once.
 func (j *Jobs) Batched(linger func() time.Duration) *Jobs {
 	c := *j
-	c.batches = &batches{linger: linger, open: map[string]any{}}
+	c.batches = &batches{began: time.Now(), linger: linger, open: map[string]any{}}
 	return &c
 }
 
+// TickOrigin returns the time from which periodic writers count their ticks. It is the same for all users of a Batched copy, so that
+// they wake the process once and share batches. Otherwise it is zero.
+func (j *Jobs) TickOrigin() time.Time {
+	if j.batches == nil {
+		return time.Time{}
+	}
+	return j.batches.began
+}
+
 type batches struct {
+	began  time.Time
 	linger func() time.Duration
 	mu     sync.Mutex
 	open   map[string]any // the batch of each operation that takes requests

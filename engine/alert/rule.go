@@ -49,7 +49,7 @@ var Kinds = map[string]Kind{
 	Lag:          {Seconds, 300, "Job %s is lagging", "Job %s has caught up", "Look for the bottleneck in the graph of the job."},
 	OutOfSync:    {"", 0, "Job %s has tables that are out of sync", "The tables of job %s are in sync", "Copy these tables again."},
 	RetainedLog:  {Percent, 80, "The retained log of job %s is near its limit", "The retained log of job %s is below its limit", "Raise the limit on the source before it deletes unread changes."},
-	RejectedRows: {Rows, 0, "Job %s rejected rows", "Job %s finished without too many rejected rows", "Find the reasons in the log of the job."},
+	RejectedRows: {Rows, 0, "Job %s rejected rows", "Job %s finished without too many rejected rows", "Retry or discard them under Rejected rows."},
 	MissedStart:  {"", 0, "Job %s missed a start", "Job %s started on time", "Check the last run, or change the schedule."},
 	NoSuccess:    {Seconds, 26 * 3600, "Job %s has no recent success", "Job %s succeeded", "Check the last run and the trigger."},
 	NodeLost:     {"", 0, "Node %s is offline", "Node %s is online again", "Start the node, or remove it from the cluster."},

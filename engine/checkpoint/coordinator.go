@@ -6,6 +6,7 @@ package checkpoint
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -68,6 +69,7 @@ type Coordinator struct {
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob; 0:
 	// never.
 	StateBlobLimit int
+	TickOrigin     time.Time // see state.Jobs.TickOrigin; default: the start of Run
 
 	mu       sync.Mutex
 	inbox    []Event
@@ -119,8 +121,8 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 	base := time.Now()
 	clock := func() time.Duration { return time.Since(base) }
 	protocol := NewProtocol(c.Config, clock())
-	every := tickEvery(c.Config)
-	untilTick := func() time.Duration { return every - time.Since(tickOrigin)%every }
+	every, origin := tickEvery(c.Config), cmp.Or(c.TickOrigin, base)
+	untilTick := func() time.Duration { return every - time.Since(origin)%every }
 	tick := time.NewTimer(untilTick())
 	defer tick.Stop()
 	for {
@@ -161,9 +163,6 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 		}
 	}
 }
-
-// tickOrigin aligns the ticks of all coordinators in a process, so that they wake it once and their writes share batches.
-var tickOrigin = time.Now()
 
 func tickEvery(cfg Config) time.Duration {
 	every := time.Second

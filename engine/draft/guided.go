@@ -22,6 +22,7 @@ type Guided struct {
 	Format      string `json:"format,omitempty"`       // of files and messages
 	Existing    string `json:"existing,omitempty"`     // what happens to rows in the target: keep (default), replace, or stop the job
 	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
+	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
 	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
 }
 
@@ -53,6 +54,9 @@ func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
 	}
 	if to.hasFiles() {
 		to.Path = path.Clean("/"+g.Within) + "/"
+	}
+	if g.Encoding != "" {
+		from.Settings = append(from.Settings, conf.Entry("encoding", g.Encoding))
 	}
 	write := g.oneTable
 	if from.IsDatabase() && to.TakesTables() {

@@ -21,6 +21,8 @@ type Service struct {
 	Blobs storage.Store
 	// Write writes rows of a job to their targets, and returns by ID why it has not written the others.
 	Write func(ctx context.Context, jobID string, rows []Row) (map[string]error, error)
+	// AtMaster calls DoHere on the master, so that two nodes do not write the same row.
+	AtMaster func(context.Context, Request) (Result, error)
 
 	changing sync.Mutex
 }
@@ -47,8 +49,16 @@ var (
 	jobID   = regexp.MustCompile(`^-?\d+$`)
 )
 
-// Do carries out a request.
-func (s *Service) Do(ctx context.Context, r Request) (out Result, err error) {
+// Do carries out a request on a cluster.
+func (s *Service) Do(ctx context.Context, r Request) (Result, error) {
+	if r.Action == "list" {
+		return s.DoHere(ctx, r)
+	}
+	return s.AtMaster(ctx, r)
+}
+
+// DoHere carries out a request in this process, one change at a time.
+func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error) {
 	if audited[r.Action] == "" || !jobID.MatchString(r.JobID) {
 		return out, fmt.Errorf("%w: expected the ID of a job, and the action list, retry or discard", state.ErrNotFound)
 	}

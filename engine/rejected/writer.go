@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 	"seikan/engine/secret"
 	"seikan/storage"
 )
@@ -70,6 +71,9 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 	id := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q %d %s", task.Pipeline, task.Action, dirty.Table, dirty.Split, dirty.At.Rows, dirty.Raw))
 	row := Row{ID: hex.EncodeToString(id[:8]), AtMS: order / 1000, Order: order, Table: dirty.Table, Reason: secret.Mask(dirty.Err.Error()), Text: string(dirty.Raw),
 		Pipeline: task.Pipeline, Action: task.Action, Values: dirty.Values}
+	if len(row.Values) > 0 && record.RowKind(row.Values[0]) == record.Delete {
+		row.Text = "DELETE " + row.Text
+	}
 	if !utf8.Valid(dirty.Raw) {
 		row.Bytes = slices.Clone(dirty.Raw)
 	}

@@ -24,15 +24,16 @@ import (
 
 // CoordinatorConfig is what a pipeline's coordinator starts from.
 type CoordinatorConfig struct {
-	Plan     *plan.Plan
-	Pipeline *plan.Pipeline
-	Task     plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
-	Owner    *checkpoint.Owner    // the cluster; nil in local mode
-	Manifest *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
-	Interval time.Duration        // between checkpoints; 0: none
-	Timeout  time.Duration
-	Rows     checkpoint.Rows
-	Blobs    storage.Store
+	Plan       *plan.Plan
+	Pipeline   *plan.Pipeline
+	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
+	Owner      *checkpoint.Owner    // the cluster; nil in local mode
+	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
+	Interval   time.Duration        // between checkpoints; 0: none
+	Timeout    time.Duration
+	TickOrigin time.Time
+	Rows       checkpoint.Rows
+	Blobs      storage.Store
 	// StateBlobLimit is the size in bytes above which state is stored beside the manifest; 0: never.
 	StateBlobLimit int
 	Log            *slog.Logger
@@ -118,7 +119,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Blobs:     pc.cfg.Blobs,
 		Tasks:     pc,
 		Log:       pc.cfg.Log,
-		Permanent: plugin.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit,
+		Permanent: plugin.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit, TickOrigin: pc.cfg.TickOrigin,
 	}
 	return nil
 }

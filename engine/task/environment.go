@@ -36,7 +36,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	retention := checkpoint.Retention{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, Retained: e.Retained}
 	cfg := CoordinatorConfig{Plan: p, Pipeline: p.Pipelines[t.Pipeline-1], Task: t, Owner: e.Owner,
 		Interval: p.Env.CheckpointInterval, Timeout: e.CheckpointTimeout(p), StateBlobLimit: stateBlobLimit, Log: t.Log,
-		Rows: checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt), Blobs: e.Blobs, StoreTables: e.storeTables(t),
+		Rows: checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt), TickOrigin: e.Jobs.TickOrigin(), Blobs: e.Blobs, StoreTables: e.storeTables(t),
 		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) }}
 	if cfg.Interval == 0 && p.Env.Streaming {
 		cfg.Interval = e.Interval

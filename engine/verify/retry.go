@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -22,7 +21,7 @@ var (
 
 // Retry writes rejected rows, the newest first, to their targets, and returns by ID why it has not written the others. It never replaces a
 // row by an older version: if source and target are tables with a key, it copies the source's present row as Repair does, and otherwise it
-// adds only rows that the target does not have.
+// adds only rows that the source still has and the target lacks.
 func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected.Row) (map[string]error, error) {
 	c, problems := &Comparison{p: p, common: common}, map[string]error{}
 	if !slices.ContainsFunc(rows, func(r rejected.Row) bool { return r.Values != nil }) {
@@ -133,13 +132,14 @@ func (c *Comparison) refresh(ctx context.Context, t *target, rows []retried, pro
 		}
 		for key, s := range t.table.suspects {
 			if s.source == 0 && !deleted[key] {
-				reasons[key] = errors.New("the source no longer has this row, and the target has another version")
+				reasons[key] = errors.New("the source no longer has this row, but the target does; repair the table, or delete the row")
 			} else if try == repairs {
 				reasons[key] = cmp.Or(reasons[key], errors.New("the row was written, but the target differs from the source"))
 			}
 			if reasons[key] != nil {
 				delete(t.table.suspects, key)
 			}
+			deleted[key] = true // if the source deletes the row while it is written
 		}
 		if err := c.repair(ctx, t, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason })); err != nil {
 			return err
@@ -151,30 +151,42 @@ func (c *Comparison) refresh(ctx context.Context, t *target, rows []retried, pro
 	return nil
 }
 
-// replay inserts the rows whose key the target lacks. Without a key, that is all their values.
+// replay inserts the rows that the source still has and whose key the target lacks. It reads both in full.
 func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, problems map[string]error) (err error) {
 	if c.p.Env.Streaming || slices.ContainsFunc(rows, func(r retried) bool { return r.kind != record.Insert }) {
 		return errors.New("the row may have changed since, and the source cannot be read by its key; copy the table again")
 	}
-	t.table.beginRetry(rows)
-	if err := c.readTarget(ctx, t, t.source); err != nil {
+	hashes := map[string]uint64{}
+	for _, r := range rows {
+		t.table.beginRetry([]retried{r})
+		hashes[r.id] = t.table.source.values[r.key][0].row
+	}
+	t.table.fetch()
+	t.active = true
+	err = c.readAll(ctx)
+	if t.active = false; err != nil {
 		return err
 	}
-	present, reasons := maps.Clone(t.table.target.values), map[uint64]error{}
-	t.table.settle()
+	missing, present, reasons := map[uint64][]cells{}, t.table.target.values, map[uint64]error{}
+	for key, inSource := range t.table.source.values {
+		missing[key] = unmatched(inSource, present[key])
+	}
 	w, err := t.retrying.Writer(ctx, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 	for _, r := range slices.Backward(rows) {
-		switch {
-		case len(present[r.key]) > 0 && len(t.table.result.Keys) == 0:
-			problems[r.id] = errors.New("the target has an identical row; discard this one, or insert it by hand")
-		case t.table.suspects[r.key] == nil: // an earlier retry has written it
-		case len(present[r.key]) > 0:
+		same := func(c cells) bool { return c.row == hashes[r.id] }
+		switch at := slices.IndexFunc(missing[r.key], same); {
+		case at < 0 && slices.ContainsFunc(present[r.key], same):
+			problems[r.id] = errors.New("the target has an identical row; discard this one")
+		case at < 0:
+			problems[r.id] = errors.New("the source no longer has this row; discard it, or insert it by hand")
+		case len(present[r.key]) > 0 && len(t.table.result.Keys) > 0:
 			problems[r.id] = errOtherVersion
 		default:
+			missing[r.key] = slices.Delete(missing[r.key], at, at+1)
 			if err := w.Write(ctx, r.batch); err != nil {
 				return err
 			}

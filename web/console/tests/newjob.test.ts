@@ -64,8 +64,8 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   // The retry must not bring back the rejected version of row 2.
   const tab = (name: string) => page.getByRole('tab', { name }).click()
   psql('warehouse', 'ALTER TABLE crm.t12 ALTER v SET NOT NULL')
-  psql('crm', 'UPDATE t12 SET v = NULL WHERE id <= 2')
-  await expect.poll(() => seikan('job', 'rejected', id)).toContain('2 rows kept')
+  psql('crm', 'UPDATE t12 SET v = NULL WHERE id IN (1, 2, 4)')
+  await expect.poll(() => seikan('job', 'rejected', id)).toContain('3 rows kept')
   psql('crm', "UPDATE t12 SET v = 'newer' WHERE id = 2")
   await expect.poll(() => psql('warehouse', 'SELECT v FROM crm.t12 WHERE id = 2')).toContain('newer')
   await tab('Rejected rows')
@@ -73,7 +73,18 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await check()
   await shot(page, 'rejected')
   psql('warehouse', 'ALTER TABLE crm.t12 ALTER v DROP NOT NULL')
+  // The source deletes row 4 while the retry writes it.
+  psql(
+    'warehouse',
+    `DELETE FROM crm.t12 WHERE id = 4; CREATE TABLE released ();
+    CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN WHILE NOT EXISTS (TABLE public.released) LOOP PERFORM pg_sleep(0.1); END LOOP; RETURN new; END';
+    CREATE TRIGGER hold BEFORE INSERT ON crm.t12 FOR EACH ROW WHEN (new.id = 4) EXECUTE FUNCTION hold()`,
+  )
   await click('Retry all')
+  await expect.poll(() => psql('warehouse', 'SELECT wait_event FROM pg_stat_activity')).toContain('PgSleep')
+  psql('crm', 'DELETE FROM t12 WHERE id IN (4, 5)')
+  await expect.poll(() => psql('warehouse', 'SELECT count(*) FROM crm.t12')).toContain('98')
+  psql('warehouse', 'INSERT INTO released DEFAULT VALUES')
   await page.getByText('No rejected rows are kept').waitFor()
   await equal()
   await tab('Tables')
@@ -114,14 +125,15 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await expect.poll(() => seikan('sql', '--format', 'csv', '-c', "SELECT state FROM run_tables WHERE target_table = 'crm.late'")).toContain('following')
 
   await visit(page, '/new')
-  await page.getByLabel('upload a file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer: Buffer.from('id;city\n1;Köln\n2;Nara\n') })
+  await page.getByLabel('upload a file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer: Buffer.from('id;city\n1;\xcf\xf1\xea\xee\xe2\n2;Nara\n', 'latin1') })
   await row('city').waitFor()
+  await page.getByLabel('Encoding').fill('windows-1251')
   await click('Continue')
   await page.getByLabel('Connection', { exact: true }).selectOption('warehouse')
   await click('Continue')
   await check()
   await click('Start job')
   await row('Done').waitFor()
-  expect(psql('warehouse', "SELECT string_agg(id || city, ' ' ORDER BY id) FROM price_list")).toContain('1Köln 2Nara')
+  expect(psql('warehouse', "SELECT string_agg(id || city, ' ' ORDER BY id) FROM price_list")).toContain('1Псков 2Nara')
   expect(errors).toEqual([])
 })

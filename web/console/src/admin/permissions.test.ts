@@ -8,8 +8,8 @@ import { permissions } from './permissionList'
 // Where the routes of each permission begin. Viewers may use all others.
 const paths: Partial<Record<(typeof permissions)[number][0], string[]>> = {
   mayQuery: ['/sql'],
-  mayAct: ['/jobs'],
-  mayTest: ['/editor', '/connections/{name}/test'],
+  mayAct: ['/jobs', '/uploads'],
+  mayTest: ['/editor', '/connections/{name}/test', '/connections/{name}/catalog'],
   maySave: ['/saved-jobs', '/alerts/rules'],
   mayConnect: ['/connections', '/alerts/channels', '/alerts/test'],
   mayNodes: ['/nodes/{node}/effect', '/nodes/{node}/actions', '/nodes/{node}/tags'],

@@ -88,7 +88,7 @@ function JobTabs({ job }: { job: JobDetails }) {
       tabs={[
         ...(failed ? [exceptions] : []),
         ...(job.tables > 1 ? [tables, graph] : [graph, tables]),
-        ...(job.rejected_rows > 0 || job.saved_as ? [tab('rejected', t('rejectedRows'), () => <RejectedTab job={job} />)] : []),
+        ...(job.rejected_rows > 0 || failed || job.saved_as ? [tab('rejected', t('rejectedRows'), () => <RejectedTab job={job} />)] : []),
         tab('metrics', t('metrics'), () => <MetricsTab job={job} />),
         ...(checkpoints ? [tab('checkpoints', t('checkpoints'), () => <CheckpointsTab job={job} />)] : []),
         ...(failed ? [] : [exceptions]),

@@ -28,7 +28,7 @@ export function Component() {
   const steps = allSteps.filter(s => !upload || s !== 'trigger')
   const step = steps[at]!
   const picking = step === 'tables' && !upload
-  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous' }
+  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: upload ? 0 : 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous' }
   const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
   const connections = useGet('/connections')
   const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: picking })
@@ -71,6 +71,7 @@ export function Component() {
         </h1>
         {step === 'source' && <Sources connections={connections.data} choose={begin} />}
         {step === 'source' && <UploadField done={uploaded => begin(uploaded.path, uploaded)} />}
+        {step === 'tables' && (upload || source?.kind === 'files') && <Field label={t('encoding')} placeholder="UTF-8, GBK, Shift_JIS" value={job.encoding ?? ''} onChange={e => change({ encoding: e.target.value })} />}
         {step === 'tables' && upload && <UploadColumns upload={upload} />}
         {picking && source?.kind === 'files' && <Field label={t('path')} placeholder="/exports/*.csv" value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
         {picking && source?.kind !== 'files' && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}

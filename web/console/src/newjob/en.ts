@@ -64,6 +64,7 @@ export default {
   uploading: 'Uploading…',
   tooLarge: 'The file is larger than 64 MiB. Read it through a connection.',
   title_columns: 'Check the columns',
+  encoding: 'Encoding (detected if empty)',
   column: 'Column',
   type: 'Type',
   once: 'The job runs once. The uploaded file is removed with the run.',

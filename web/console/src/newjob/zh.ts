@@ -67,6 +67,7 @@ export default {
   uploading: '正在上传…',
   tooLarge: '文件大于 64 MiB，请通过连接读取。',
   title_columns: '检查列',
+  encoding: '编码（留空则自动检测）',
   column: '列',
   type: '类型',
   once: '作业只运行一次，上传的文件随该次运行一起删除。',
