@@ -32,7 +32,8 @@ test('JavaScript on first load', async () => {
   tell('JavaScript on first load, gzipped', `${Math.round(bytes / 1000)} KB`)
 }, 300_000)
 
-const thousandTables = `source { FakeSource { tables_configs = [${Array.from({ length: 1000 }, (_, i) => `{ row.num = 1, schema { table = t${i}, fields { id = int } } }`).join()}] } }
+const thousandTables = `env { job.mode = BATCH }
+source { FakeSource { tables_configs = [${Array.from({ length: 1000 }, (_, i) => `{ row.num = 1, schema { table = t${i}, fields { id = int } } }`).join()}] } }
 sink { Console { log.print.data = false } }`
 
 test.each([

@@ -28,7 +28,7 @@ test('5,000 jobs can be scrolled from end to end', async () => {
 test('a graph of 200 vertices can be opened by keyboard and read to its end', async () => {
   const job = await run(wide)
   const { page } = await open()
-  await visit(page, `/jobs/${job}`)
+  await visit(page, `/jobs/${job}#graph`)
   const vertices = page.locator('[data-vertex]')
   const closed = page.locator('button[data-pipeline]')
   await closed.first().waitFor()
@@ -38,7 +38,7 @@ test('a graph of 200 vertices can be opened by keyboard and read to its end', as
   }
   await vertices.first().waitFor()
 
-  await visit(page, `/jobs/${job}?view=table`)
+  await visit(page, `/jobs/${job}?view=table#graph`)
   expect(await page.locator('main tr').count()).toBeLessThanOrEqual(most)
   await page.keyboard.press('End')
   await page.getByText('shop.table_9').first().waitFor()

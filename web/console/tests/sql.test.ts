@@ -27,11 +27,11 @@ test('a question is asked, changed and shared by keyboard alone', async () => {
   await visit(page, '/overview')
   await page.keyboard.press('g')
   await page.keyboard.press('q')
-  await page.getByRole('button', { name: 'Saved' }).press('Enter')
+  await page.getByRole('button', { name: 'Saved', exact: true }).press('Enter')
   await page.getByRole('button', { name: 'Which tables received the most rows this week?' }).press('Enter')
-  await cells(page).getByText('shop.returns').waitFor()
+  await cells(page).getByText(/\/returns$/).waitFor()
   await page.getByRole('button', { name: 'Both' }).press('Enter')
-  await page.getByRole('list', { name: 'rows_written by table_path' }).waitFor() // the chart
+  await page.getByRole('list', { name: 'rows_written by table_name' }).waitFor() // the chart
 
   // Completion knows the views and their columns.
   const query = page.getByRole('textbox', { name: 'SQL query' })
@@ -95,7 +95,7 @@ test('an error is shown at its place, and a result becomes a chart, a file and a
   await page.getByRole('button', { name: 'Save query' }).click()
   await page.getByRole('dialog').getByLabel('Name').press('Enter')
   await page.getByRole('dialog').waitFor({ state: 'hidden' })
-  await page.getByRole('group', { name: 'Show' }).getByRole('button', { name: 'Saved' }).click()
+  await page.getByRole('group', { name: 'Show' }).getByRole('button', { name: 'Saved', exact: true }).click()
   await page.getByRole('button', { name: '作业 by hour', exact: true }).waitFor()
   await isAccessible(page)
   await page.getByRole('button', { name: 'Delete 作业 by hour' }).click()
