@@ -15,7 +15,7 @@ import { OwnFiles } from './OwnFiles'
 import { useText } from './text'
 
 /** Instead of the overview, until the first job is submitted. */
-export function FirstJob({ nodes }: { nodes: Node[] }) {
+export default function FirstJob({ nodes }: { nodes: Node[] }) {
   const t = useText()
   const { data: access } = useAccess()
   const navigate = useNavigate()

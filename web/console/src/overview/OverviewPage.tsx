@@ -1,5 +1,6 @@
 import './overview.css'
 
+import { lazy, Suspense } from 'react'
 import { Link } from 'react-router'
 
 import type { Overview } from '../api/client'
@@ -9,19 +10,23 @@ import { EventText } from '../events/EventText'
 import { useFormat } from '../i18n/format'
 import { Page } from '../shell/Page'
 import { Busiest } from './Busiest'
-import { FirstJob } from './FirstJob'
 import { Issues } from './Issues'
 import { MiniNodes } from './MiniNodes'
 import { RecentRuns } from './RecentRuns'
 import { useText } from './text'
 import { Throughput } from './Throughput'
 
+// Only a cluster without jobs needs it.
+const FirstJob = lazy(() => import('./FirstJob'))
+
 export function Component() {
   const t = useText()
   const { data, error, refetch } = useLive('overview')
   return (
     <Page title={t('title')}>
-      {data ? data.any_jobs ? <Summary of={data} /> : <FirstJob nodes={data.nodes} /> : error ? <Failure title={t('failedToLoad')} error={error} retry={() => void refetch()} /> : <Bones />}
+      <Suspense fallback={<Bones />}>
+        {data ? data.any_jobs ? <Summary of={data} /> : <FirstJob nodes={data.nodes} /> : error ? <Failure title={t('failedToLoad')} error={error} retry={() => void refetch()} /> : <Bones />}
+      </Suspense>
     </Page>
   )
 }
