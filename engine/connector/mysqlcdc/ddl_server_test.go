@@ -47,7 +47,7 @@ func (s *server) follows(tables []string, steps []ddlStep) {
 			}
 		}
 	}
-	if err != nil {
+	if err != nil && !s.t.Failed() { // a timeout must not earn a difference a rerun
 		s.t.Fatalf("%s: %v", ran[len(events)].statements, err)
 	}
 }

@@ -68,7 +68,7 @@ func (r *recording) read() (events []string, tables [][]*record.Schema, err erro
 	}
 	for deadline := time.Now().Add(wait.Timeout); len(events) < len(r.ends); {
 		if time.Now().After(deadline) {
-			return events, tables, fmt.Errorf("the log is at %s, before %s", at, r.ends[len(events)])
+			return events, tables, fmt.Errorf("%s the log reaches %s; it is at %s", wait.TimedOut, r.ends[len(events)], at)
 		}
 		if l == nil {
 			if l, err = r.db.Open(ctx, at, now); err != nil {
