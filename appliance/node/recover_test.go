@@ -79,8 +79,9 @@ func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	if got, err := c.nodes[0].Jobs().Job(t.Context(), j.ID); err != nil || got.Status != state.Finished {
 		t.Errorf("job is %s (%v)", got.Status, err)
 	}
-	if c.nodes[0].Disk.ClusterID() == old || c.nodes[0].Disk.LostCluster() != "" {
-		t.Errorf("cluster is %s, lost %q", c.nodes[0].Disk.ClusterID(), c.nodes[0].Disk.LostCluster())
+	wait.For(t, "the node has noted on its disk that the recovery is complete", func() bool { return c.nodes[0].Disk.LostCluster() == "" })
+	if c.nodes[0].Disk.ClusterID() == old {
+		t.Errorf("the cluster still has the ID %s", old)
 	}
 
 	c.start(2) // with an empty disk
