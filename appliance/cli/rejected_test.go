@@ -57,6 +57,8 @@ sink { Console {} }`)
 	id := regexp.MustCompile(`\d{15,}`).FindString(h.output(0, "jobs"))
 	h.says(0, `10,?002 rows, 2 not kept`, "job", "show", "-m", "local", id)
 	h.says(0, `10,?000 rows kept`, "job", "rejected", "-m", "local", "load")
+	// With keep-all, each row costs an fsync, so a few large rows fill the store.
+	h.file("in.csv", strings.Repeat("x,"+strings.Repeat("y", 1<<20)+"\n", 65))
 	h.says(1, `cannot be kept.*discard`, "run", "load.conf", "-i", "all=true")
 }
 
