@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	heartbeat = time.Second      // the server says where it is if it has no event for that long
-	silence   = 30 * time.Second // after which the connection is taken for lost
+	heartbeat   = time.Second      // interval at which an idle server reports its position
+	readTimeout = 30 * time.Second // without data or heartbeats, after which the connection is considered lost
 )
 
 // dump is the connection over which the server sends its binary log.
@@ -32,6 +32,7 @@ type dump struct {
 	left  int  // bytes of the packet that have not been read
 	more  bool // another packet continues it
 	close func() bool
+	idle  time.Duration // spent waiting since the last packet
 }
 
 // dial connects to the first server that answers.
@@ -126,7 +127,7 @@ func (d *dump) Close() error {
 	return d.conn.Close()
 }
 
-// await reports whether a packet begins within a time.
+// await reports whether a packet begins within wait. Missing heartbeats are an error, so that the caller reconnects.
 func (d *dump) await(wait time.Duration) (bool, error) {
 	if d.in.Buffered() < 5 {
 		if err := d.conn.SetReadDeadline(time.Now().Add(wait)); err != nil {
@@ -135,11 +136,15 @@ func (d *dump) await(wait time.Duration) (bool, error) {
 		_, err := d.in.Peek(5)
 		switch {
 		case errors.Is(err, os.ErrDeadlineExceeded):
+			if d.idle += max(wait, 0); d.idle > readTimeout {
+				return false, fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err)
+			}
 			return false, nil
 		case err != nil:
 			return false, err
 		}
-		return true, d.conn.SetReadDeadline(time.Now().Add(silence))
+		d.idle = 0
+		return true, d.conn.SetReadDeadline(time.Now().Add(readTimeout))
 	}
 	return true, nil
 }

@@ -59,7 +59,7 @@ func (db *database) scout(ctx context.Context, from, to offset, visit func(st *s
 
 // awaitEvent returns the next event. At the end of the log, that is a heartbeat.
 func (l *log) awaitEvent() (*event, error) {
-	e, err := l.in.next(silence)
+	e, err := l.in.next(readTimeout)
 	if e == nil && err == nil {
 		return nil, errors.New("the server has stopped sending its binary log")
 	}
