@@ -66,7 +66,7 @@ parts-stop: ## end what make parts started
 check: lint ## make lint and the quick tests: what every commit must pass
 	@$(STAGE) unit -short
 
-lint: ## gofmt, go mod tidy, go vet, staticcheck; of the web console: tsc, eslint, unit tests
+lint: ## gofmt, go mod tidy, go vet, staticcheck, a type check for macOS; of the web console: tsc, eslint, unit tests
 	@command -v node >/dev/null && console=console-lint || echo "Node is not installed: the web console is not checked"; \
 	$(MAKE) --no-print-directory -j2 go-lint $$console
 	@[ "$$(web/console/sources.sh)" = "$$(cat web/console/dist/sources.sha256 2>/dev/null)" ] || \
@@ -79,6 +79,7 @@ go-lint:
 	@bad=$$(gofmt -l $$(git ls-files -co --exclude-standard '*.go')); [ -z "$$bad" ] || { echo "not gofmt-ed:"; echo "$$bad"; exit 1; }
 	@go mod tidy -diff || { echo "go.mod is not tidy: run go mod tidy"; exit 1; }
 	go vet -tags $(TAGS),$$($(STAGE) -tags) ./...
+	go run ./appliance/testbed/typecheck -tags $(TAGS) ./appliance
 	go run $(STATICCHECK) -tags $(TAGS),$$($(STAGE) -tags) ./...
 
 comments: ## list exported names without a doc comment

@@ -28,6 +28,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 	alone := map[string][]string{
 		"engine/clock":            nil,
 		"engine/outage":           nil,
+		"engine/platform":         nil,
 		"engine/secret":           nil,
 		"engine/spelling":         nil,
 		"engine/workbook":         nil,
@@ -75,7 +76,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 			if strings.HasPrefix(name, "appliance/testbed/") && (strings.HasSuffix(rel, "_test.go") || strings.HasSuffix(filepath.Dir(rel), "test")) {
 				continue // tests anywhere, and packages that only tests import, may use the test bed
 			}
-			if name == "engine/clock" || name == "engine/outage" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {
+			if name == "engine/clock" || name == "engine/outage" || name == "engine/platform" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {
 				continue // they import nothing: every package may use them
 			}
 			if !contains(allowed, to) {

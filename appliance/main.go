@@ -8,9 +8,10 @@ import (
 	_ "time/tzdata" // zones by name on hosts without zone files
 
 	"seikan/appliance/cli"
+	"seikan/engine/platform"
 )
 
 func main() {
-	cli.SQLWorker = []string{"/proc/self/exe", "sql-worker"} // the running program, also when a newer one has replaced its file
+	cli.SQLWorker = []string{platform.Executable(), "sql-worker"}
 	os.Exit(cli.Main(os.Args, os.Stdin, os.Stdout, os.Stderr))
 }

@@ -21,6 +21,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
+	"seikan/engine/platform"
 	"seikan/web/auth"
 	"seikan/web/console"
 )
@@ -88,7 +89,7 @@ func runDev(ctx context.Context, t *terminal, r devRequest) (err error) {
 		out := &prefixed{to: t.out, prefix: devPrefix(i, t.out.color())}
 		n.process.Stdout, n.process.Stderr = out, out
 		// Ctrl-C goes to this process alone, which stops the nodes in order. If it dies, they are killed.
-		n.process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+		n.process.SysProcAttr = platform.ChildAttributes()
 		if err := n.process.Start(); err != nil {
 			stopDev(nodes, nil)
 			return fmt.Errorf("start %s: %w", n.name, err)

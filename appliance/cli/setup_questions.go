@@ -15,6 +15,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/setup"
+	"seikan/engine/platform"
 	"seikan/storage/open"
 )
 
@@ -82,15 +83,15 @@ func (q *questioner) secret(what string) string {
 		return q.line()
 	}
 	fd := int(f.Fd())
-	saved, err := unix.IoctlGetTermios(fd, unix.TCGETS)
+	saved, err := unix.IoctlGetTermios(fd, platform.GetTermios)
 	if err != nil {
 		return q.line()
 	}
 	silent := *saved
 	silent.Lflag &^= unix.ECHO
-	_ = unix.IoctlSetTermios(fd, unix.TCSETS, &silent) // if this fails, the input is visible, which the user notices
+	_ = unix.IoctlSetTermios(fd, platform.SetTermios, &silent) // if this fails, the input is visible, which the user notices
 	text := q.line()
-	_ = unix.IoctlSetTermios(fd, unix.TCSETS, saved)
+	_ = unix.IoctlSetTermios(fd, platform.SetTermios, saved)
 	fmt.Fprintln(q.t.err)
 	return text
 }

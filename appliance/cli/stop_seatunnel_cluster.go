@@ -42,7 +42,7 @@ func compatStop(ctx context.Context, t *terminal, argv []string) int {
 	var stopped []int
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
-		t.show(err, nil)
+		t.show(fmt.Errorf("this command requires Linux; stop the node with kill instead: %w", err), nil)
 		return exitFailed
 	}
 	for _, e := range entries {

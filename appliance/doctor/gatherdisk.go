@@ -99,7 +99,7 @@ func deviceOf(dir string) uint64 {
 	if unix.Stat(dir, &s) != nil {
 		return 0
 	}
-	return s.Dev
+	return uint64(s.Dev)
 }
 
 func probe(ctx context.Context, s config.Storage) error {

@@ -22,7 +22,7 @@ func (c *core) diskRoom() api.DiskRoom {
 	if unix.Statfs(c.Config.StateDir, &disk) != nil {
 		d.Min = 0
 	}
-	d.Free = int64(disk.Bavail) * disk.Bsize
+	d.Free = int64(disk.Bavail) * int64(disk.Bsize)
 	return d
 }
 

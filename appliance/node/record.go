@@ -103,7 +103,7 @@ func (r *record) usage() views.Usage {
 	}
 	var disk unix.Statfs_t
 	if unix.Statfs(r.Config.StateDir, &disk) == nil {
-		u.DiskFree = int64(disk.Bavail) * disk.Bsize
+		u.DiskFree = int64(disk.Bavail) * int64(disk.Bsize)
 	}
 	return u
 }
@@ -117,7 +117,7 @@ func (r *record) roomFor(size int64) error {
 	if unix.Statfs(r.Config.StateDir, &disk) != nil {
 		return nil
 	}
-	free, needs := int64(disk.Bavail)*disk.Bsize, r.Config.MinFreeBytes/4*5
+	free, needs := int64(disk.Bavail)*int64(disk.Bsize), r.Config.MinFreeBytes/4*5
 	if free < needs {
 		return fmt.Errorf("%s has %d MiB free, and the history is written from %d MiB on; free up disk space", r.Config.StateDir, free>>20, needs>>20)
 	}

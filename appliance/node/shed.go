@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"seikan/engine/clock"
+	"seikan/engine/platform"
 )
 
 // shedEvery is how often a witness returns memory.
@@ -49,9 +48,8 @@ func unmapProgram() error {
 		return err
 	}
 	for _, p := range parts {
-		_, _, _ = unix.Syscall(unix.SYS_MADVISE, p.from, p.to-p.from, unix.MADV_NOHUGEPAGE) // fails only if the kernel has no huge pages
-		if _, _, errno := unix.Syscall(unix.SYS_MADVISE, p.from, p.to-p.from, unix.MADV_DONTNEED); errno != 0 {
-			return fmt.Errorf("madvise: %w", errno)
+		if err := platform.ReleasePages(p.from, p.to-p.from); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -36,6 +36,9 @@ var ErrNoTimers = errors.New("systemd does not run timers for this user")
 func OwnTimers(ctx context.Context) (*Timers, error) {
 	t := &Timers{User: os.Geteuid() != 0}
 	paths, err := t.systemctl(ctx, "show", "--property=UnitPath", "--value")
+	if errors.Is(err, exec.ErrNotFound) {
+		return nil, fmt.Errorf("%w: local schedules require systemd, which is not installed; a cluster runs schedules without it", ErrNoTimers)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoTimers, err)
 	}

@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sys/unix"
 	"modernc.org/sqlite"
 
 	"seikan/db/views"
+	"seikan/engine/platform"
 )
 
 // Copy is a copy of the whole history, which other programs can open. It vanishes when everybody has closed it.
@@ -162,7 +162,7 @@ const pagesAtOnce = 256
 // make copies the file at the lowest CPU priority.
 func (c *copying) make(ctx context.Context, from string) (err error) {
 	runtime.LockOSThread() // and never unlock: the thread ends with the goroutine
-	if err := unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), 19); err != nil {
+	if err := platform.LowerThreadPriority(); err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
 	if c.file, err = os.CreateTemp(filepath.Dir(from), "history-part-*.db"); err != nil { // mode 0600

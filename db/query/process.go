@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"seikan/engine/platform"
 )
 
 // process is a worker as the gateway sees it.
@@ -42,13 +44,13 @@ func startProcess(command []string) (*process, error) {
 	}
 	stderr := &said{}
 	c := exec.Command(command[0], command[1:]...)
-	if command[0] == "/proc/self/exe" {
+	if command[0] == platform.Executable() {
 		c.Args[0] = "seikan" // for lists of processes
 	}
 	c.Env = append(os.Environ(), "GOMAXPROCS=1", "GOTRACEBACK=none")
 	c.Stdin, c.Stdout, c.Stderr = inR, outW, stderr
 	// It does not get the Ctrl-C that the node's terminal sends, and it never outlives the node.
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	c.SysProcAttr = platform.ChildAttributes()
 	started := make(chan error)
 	starter() <- func() { started <- c.Start() }
 	err = errors.Join(<-started, inR.Close(), outW.Close())

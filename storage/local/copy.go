@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"golang.org/x/sys/unix"
+	"seikan/engine/platform"
 )
 
 const (
@@ -41,7 +41,7 @@ func copyInto(ctx context.Context, f *os.File, r io.Reader) error {
 			buf = make([]byte, largeBuffer)
 		}
 		if size-begun >= writeBehind {
-			_ = unix.SyncFileRange(int(f.Fd()), begun, size-begun, unix.SYNC_FILE_RANGE_WRITE) // only a hint: the final fsync writes the rest
+			platform.StartWriteback(f, begun, size-begun)
 			begun = size
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/platform"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -67,13 +69,9 @@ func NewMeter() *Meter {
 // Read measures the process and the machine. The caller sets Connections, Clients and ClockAhead.
 func (m *Meter) Read() NodeStats {
 	v := NodeStats{Processors: runtime.NumCPU(), Now: time.Now()}
-	var info unix.Sysinfo_t
-	if unix.Sysinfo(&info) == nil { // else the values stay 0
-		unit := uint64(info.Unit)
-		v.PhysicalTotal, v.PhysicalFree = uint64(info.Totalram)*unit, uint64(info.Freeram)*unit
-		v.SwapTotal, v.SwapFree = uint64(info.Totalswap)*unit, uint64(info.Freeswap)*unit
-		v.LoadAverage = float64(info.Loads[0]) / (1 << 16)
-	}
+	machine := platform.ReadUsage()
+	v.PhysicalTotal, v.PhysicalFree, v.LoadAverage = machine.MemoryTotal, machine.MemoryFree, machine.LoadAverage
+	v.SwapTotal, v.SwapFree = machine.SwapTotal, machine.SwapFree
 	g := readRuntime()
 	v.HeapUsed, v.HeapTotal, v.HeapMax = g.heapUsed, g.heapMapped, g.limit
 	if v.HeapMax == math.MaxInt64 {
