@@ -147,6 +147,7 @@ type Checkpoint struct {
 
 // MapStore is the backup storage of the state database.
 type MapStore struct {
+	Map         string // key of its entry in hazelcast.map
 	Enabled     bool
 	ClusterName string  // separates clusters that share a storage
 	Storage     Storage // of the namespace, without ClusterName; zero unless Enabled

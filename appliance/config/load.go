@@ -30,15 +30,16 @@ type Options struct {
 }
 
 type loader struct {
-	o        Options
-	cfg      *Config
-	problems conf.Diagnostics
-	props    map[string]string // JVM system properties
-	dirs     []string          // directories to search for files
-	xmxFrom  string            // source of -Xmx, unless it is the options file
-	settings []Setting
-	index    map[string]int
-	shared   string // state directory; that of a worker may be inside it
+	o         Options
+	cfg       *Config
+	problems  conf.Diagnostics
+	props     map[string]string // JVM system properties
+	dirs      []string          // directories to search for files
+	xmxFrom   string            // source of -Xmx, unless it is the options file
+	overrides *conf.Node        // from the environment; may be nil
+	settings  []Setting
+	index     map[string]int
+	shared    string // state directory; that of a worker may be inside it
 }
 
 // Load reads all files that the role needs and reports all problems at once. The Config is never nil; it is
@@ -54,6 +55,7 @@ func Load(o Options) (*Config, conf.Diagnostics) {
 	l.role()
 	l.home()
 	l.jvm()
+	l.readOverrides()
 	tree, path := l.document(fileKind{name: "seatunnel.yaml", root: "seatunnel", property: "seatunnel.config", env: "SEATUNNEL_CONFIG", flag: o.SeaTunnelFile, shipped: shippedSeaTunnel})
 	l.cfg.Dir = filepath.Dir(path)
 	l.stateDir(tree)

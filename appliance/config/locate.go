@@ -137,5 +137,5 @@ func (l *loader) document(k fileKind) (tree *conf.Node, path string) {
 	if !l.cfg.Files[len(l.cfg.Files)-1].Found {
 		shown = ""
 	}
-	return l.source().tree(k.root, shown, data), path
+	return l.overridden(k.root, l.source().tree(k.root, shown, data)), path
 }

@@ -57,6 +57,7 @@ func (l *loader) mapStore(tree *conf.Node) {
 		default:
 			first = f
 			l.readMapStore(values)
+			l.cfg.MapStore.Map = f.Key
 			l.noteStorage("hazelcast.map."+f.Key+".map-store.properties.", l.cfg.MapStore.Storage.Kind, flatten(values.Tree("properties")))
 		}
 	}
