@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/config"
+	"seikan/appliance/doctor"
 	"seikan/engine/conf"
 )
 
@@ -40,6 +41,10 @@ func configCommand(t *terminal) *cobra.Command {
 			}
 			if p, pair := cfg.Network.Pair(); pair {
 				t.showFiles(conf.Diagnostics{p})
+			}
+			if err := doctor.CheckDirectories(cfg); err != nil {
+				t.show(err, nil)
+				ok = false
 			}
 		}
 		if err := printSettings(t, cfg, *output); err != nil {

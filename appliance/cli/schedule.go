@@ -124,6 +124,7 @@ func (r scheduleRequest) create(ctx context.Context, t *terminal, output string)
 	if err != nil {
 		given, _ := job.ParseVariables(r.variables) // they are valid, and not secret
 		command := runRequest{name: r.name, shown: given}.command(run.File)
+		command = shellWord(t.executable()) + strings.TrimPrefix(command, "seikan") // cron has a short PATH
 		return fmt.Errorf("%w\n  this line for cron does the same, without dates and alerts: %s cd %s && %s --restore last", err, r.times, shellWord(run.Dir), command)
 	}
 	text, err := json.Marshal(run)

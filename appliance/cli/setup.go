@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/config"
+	"seikan/appliance/doctor"
 	"seikan/appliance/setup"
 	"seikan/engine/job"
 	"seikan/storage/open"
@@ -26,20 +27,21 @@ import (
 
 // setupRequest has the flags of setup.
 type setupRequest struct {
-	home    string
-	role    string
-	name    string
-	members []string
-	port    int
-	http    int
-	backups int
-	remote  string
-	kind    string
-	space   string
-	keys    []string
-	witness bool
-	force   bool
-	given   func(flag string) bool
+	home      string
+	role      string
+	name      string
+	members   []string
+	port      int
+	http      int
+	backups   int
+	backupDir string
+	remote    string
+	kind      string
+	space     string
+	keys      []string
+	witness   bool
+	force     bool
+	given     func(flag string) bool
 }
 
 func setupCommand(t *terminal) *cobra.Command {
@@ -71,6 +73,7 @@ func setupCommand(t *terminal) *cobra.Command {
 	f.IntVar(&r.port, "port", 0, "port of the node")
 	f.IntVar(&r.http, "http-port", 0, "port of the console and REST V2; 0 turns both off")
 	f.IntVar(&r.backups, "backup-count", 0, "how many nodes may fail at once")
+	f.StringVar(&r.backupDir, "backup-dir", "", "back up the state continuously to `DIR`, which is created for the node's user; all nodes must share it")
 	f.StringVar(&r.remote, "remote", "", setup.RemoteDoc+": "+remotes)
 	f.StringVar(&r.kind, "storage", "", "where to store checkpoints: "+strings.Join(open.Kinds, ", "))
 	f.StringVar(&r.space, "namespace", "", "`DIR` of the checkpoints, or the prefix of their names")
@@ -86,7 +89,7 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 	}
 	o := packages.Options(config.Options{Home: r.home, Role: config.Role(r.role), Executable: t.executable()})
 	asked := &questioner{ctx: ctx, t: t}
-	asking := asked.possible() && !slices.ContainsFunc([]string{"role", "cluster-name", "member", "port", "http-port", "backup-count", "remote", "storage", "namespace", "storage-key"}, r.given)
+	asking := asked.possible() && !slices.ContainsFunc([]string{"role", "cluster-name", "member", "port", "http-port", "backup-count", "backup-dir", "remote", "storage", "namespace", "storage-key"}, r.given)
 	if asking && o.Role == "" {
 		fmt.Fprintln(t.err, "Press Enter to keep the value in [brackets].")
 		o.Role = config.Role(asked.one("role of this node: "+strings.Join([]string{string(config.Hybrid), string(config.Master), string(config.Worker)}, ", "), string(config.Hybrid), isRole))
@@ -203,6 +206,11 @@ func (r setupRequest) write(ctx context.Context, t *terminal, asked *questioner,
 	case replaced && !r.force:
 		return coded{exitFailed, errors.New("no files were written: use --force to replace them; copies of the old ones are kept")}
 	}
+	if r.given("backup-dir") {
+		if err := prepareBackups(a.BackupDir, cfg); err != nil {
+			return coded{exitConfig, fmt.Errorf("no files were written: %w", err)}
+		}
+	}
 	group := serviceGroup(cfg.Dir)
 	copies, err := setup.Write(changes, group, time.Now())
 	for _, c := range copies {
@@ -227,6 +235,18 @@ func (r setupRequest) write(ctx context.Context, t *terminal, asked *questioner,
 		fmt.Fprintln(t.out, "open: "+consoleAt(cfg))
 	}
 	return nil
+}
+
+// prepareBackups creates the backup directory, and checks that the node can write to it.
+func prepareBackups(dir string, cfg *config.Config) error {
+	uid := -1
+	if owner := doctor.NodeUser(cfg); owner.Known {
+		uid = int(owner.UID)
+	}
+	if err := setup.Directory(dir, uid); err != nil {
+		return fmt.Errorf("create the backup directory: %w", err)
+	}
+	return doctor.CheckDirectories(cfg)
 }
 
 // showChange prints the changes of a file, without secrets.
@@ -274,6 +294,9 @@ func (r setupRequest) answers(a setup.Answers) (setup.Answers, error) {
 	}
 	if r.given("backup-count") {
 		a.BackupCount = r.backups
+	}
+	if r.given("backup-dir") {
+		a.BackupDir = filepath.Clean(r.backupDir)
 	}
 	if r.given("remote") {
 		if a.Remote = setup.Remote(r.remote); !slices.Contains(setup.Remotes, a.Remote) {

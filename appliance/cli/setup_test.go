@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -236,4 +237,14 @@ sink { Jdbc { url = "jdbc:mysql://127.0.0.1:1/db?user=me&password=`+secret+`-url
 		}
 	}
 	b.home("support-bundle", "-f", path).check(t, 1, nil, []string{"choose another file with -f"})
+}
+
+func TestARelativePathIsReportedWithItsDirectory(t *testing.T) {
+	h := newHunt(t)
+	where := "relative to " + regexp.QuoteMeta(h.dir)
+	h.says(1, where, "look", "none.csv")
+	for _, source := range []string{`LocalFile { path = none.csv, file_format_type = csv, schema { fields { a = int } } }`, `Jdbc { url = "jdbc:sqlite:none.db", table_path = t }`} {
+		h.file("load.conf", "env {}\nsource { "+source+" }\nsink { Console {} }")
+		h.says(3, where, "run", "load.conf")
+	}
 }

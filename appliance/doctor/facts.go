@@ -12,6 +12,8 @@ import (
 
 // Facts are what is known about this host and its cluster.
 type Facts struct {
+	Unwritable error // result of CheckDirectories
+
 	Now      time.Time
 	Version  string // of this program
 	Host     string // name of this host

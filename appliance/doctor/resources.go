@@ -70,6 +70,9 @@ func diskSpeed(f Facts) []Finding {
 
 func storages(f Facts) []Finding {
 	l := list{check: "storage"}
+	if f.Unwritable != nil {
+		l.add(Problem, f.Host, f.Unwritable.Error(), "directories that the node can write to", "change their owner before you restart the node")
+	}
 	for _, s := range f.Storages {
 		where := s.What + " " + s.Where
 		switch {

@@ -37,17 +37,8 @@ func sealed(f Facts) []Finding {
 	return l.all
 }
 
-// addMapStore has the lines of hazelcast.yaml that turn backups on.
-const addMapStore = `on every node, add this to hazelcast.yaml below "hazelcast:", with a directory that exists, and restart the node:
-  map:
-    engine*:
-      map-store:
-        enabled: true
-        properties:
-          storage.type: hdfs
-          fs.defaultFS: file:///
-          namespace: /mnt/shared/backups
-other storages, such as HDFS and S3, work too: see man hazelcast.yaml`
+// enableBackups says how to turn backups on.
+const enableBackups = "on every node, run seikan setup --backup-dir /mnt/shared/backups and restart the node; for HDFS, S3 and others, see map-store in man hazelcast.yaml"
 
 // backups checks how old the newest backup of the state is.
 func backups(f Facts) []Finding {
@@ -70,7 +61,7 @@ func backups(f Facts) []Finding {
 		if slices.ContainsFunc(f.Units, func(u unit.Status) bool { return u.Name == unit.BackupTimer && u.Used() }) {
 			found += ", without which the daily copies of " + unit.BackupTimer + " fail"
 		}
-		l.add(Warning, name, found, "a copy of the state that survives the disks of the nodes", addMapStore)
+		l.add(Warning, name, found, "a copy of the state that survives the disks of the nodes", enableBackups)
 	}
 	return l.all
 }

@@ -3,11 +3,13 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,12 +30,14 @@ type Answers struct {
 	BackupCount int
 	Remote      Remote
 	Storage     Storage
-	Witness     bool // the node only votes
+	BackupDir   string // local or mounted directory for backups of the state; "" keeps the current setting
+	Witness     bool   // the node only votes
 
-	client []string // current settings of clients: the cluster's name, then its members
-	listen string   // current address of the HTTP port; "" is the default
-	cert   string   // current certificate of the HTTP port; "": it has none of its own
-	tls    bool     // the node port has a certificate, which the HTTP port uses, too
+	client  []string // current settings of clients: the cluster's name, then its members
+	mapName string   // entry of hazelcast.map that has the current map-store
+	listen  string   // current address of the HTTP port; "" is the default
+	cert    string   // current certificate of the HTTP port; "": it has none of its own
+	tls     bool     // the node port has a certificate, which the HTTP port uses, too
 }
 
 // Remote says who may use the HTTP port from other hosts.
@@ -89,6 +93,9 @@ func Of(c *config.Config) Answers {
 	a.client = []string{c.Client.ClusterName}
 	for _, m := range c.Client.Members {
 		a.client = append(a.client, m.String())
+	}
+	if a.mapName = cmp.Or(c.MapStore.Map, "engine*"); c.MapStore.Enabled && c.MapStore.Storage.Kind == open.Local {
+		a.BackupDir = c.MapStore.Storage.Location
 	}
 	s := c.Checkpoint.Storage
 	a.Storage = Storage{Kind: s.Kind, Namespace: s.Keys["namespace"], Keys: map[string]string{}}
@@ -154,6 +161,9 @@ func (a Answers) Check() error {
 	}
 	if a.BackupCount < 0 || a.BackupCount > 6 {
 		fail("the backup count %d: expected a number from 0 to 6", a.BackupCount)
+	}
+	if a.BackupDir != "" && !filepath.IsAbs(a.BackupDir) {
+		fail("the backup directory %q: expected an absolute path", a.BackupDir)
 	}
 	return errors.Join(append(all, a.Storage.check())...)
 }

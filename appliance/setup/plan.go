@@ -182,7 +182,23 @@ func editCluster(before, a Answers, d *document) error {
 		put(d, a.ClusterName != before.ClusterName, a.ClusterName, "hazelcast", "cluster-name"),
 		put(d, members, true, network("join", "tcp-ip", "enabled")...),
 		put(d, members, a.Members, network("join", "tcp-ip", "member-list")...),
-		put(d, a.Port != before.Port, a.Port, network("port", "port")...))
+		put(d, a.Port != before.Port, a.Port, network("port", "port")...),
+		editBackups(before, a, d))
+}
+
+func editBackups(before, a Answers, d *document) error {
+	if a.BackupDir == "" || a.BackupDir == before.BackupDir {
+		return nil
+	}
+	store := func(keys ...string) []string {
+		return append([]string{"hazelcast", "map", before.mapName, "map-store"}, keys...)
+	}
+	d.keepOnly(func(key string) bool { return !foreign(key, nil) }, store("properties")...)
+	return errors.Join(
+		d.set(true, store("enabled")...),
+		d.set(open.HDFS, store("properties", "storage.type")...),
+		d.set("file:///", store("properties", "fs.defaultFS")...),
+		d.set(a.BackupDir, store("properties", "namespace")...))
 }
 
 func editClient(before, a Answers, d *document) error {

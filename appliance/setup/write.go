@@ -98,3 +98,14 @@ func Key(path string, random func([]byte), group Owner) (made bool, err error) {
 	}
 	return true, nil
 }
+
+// Directory creates a directory for a user; -1 is the current one. An existing directory keeps its owner.
+func Directory(path string, uid int) error {
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := os.MkdirAll(path, 0o755); err != nil {
+		return err
+	}
+	return errors.Join(os.Chmod(path, 0o750), os.Chown(path, uid, -1))
+}
