@@ -16,6 +16,7 @@ import (
 	"seikan/engine/format/infer"
 	"seikan/engine/job"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
 	"seikan/engine/record"
 )
 
@@ -68,7 +69,7 @@ func survey(ctx context.Context, place Place, size int64) (*Sight, error) {
 	block := place.sourceBlock()
 	if place.IsLocal() {
 		if _, err := os.Stat(block.Get("path").Value.Text); err != nil {
-			return nil, err
+			return nil, location.ExplainRelative(err)
 		}
 	}
 	switch factory, _ := plugin.FindSource(s.Plugin); {

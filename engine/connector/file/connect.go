@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"path/filepath"
 	"strings"
 
 	"seikan/engine/conf"
@@ -132,6 +133,9 @@ func (c Connector) unusable(opts *option.Values, name string, err error) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return opts.Problem("path", "", "%v", err)
 	case c.NodeBound != "":
+		if abs, err := filepath.Abs(name); err == nil {
+			name = abs
+		}
 		return opts.Problem("path", "a path that exists there", "%s does not exist on this node", name)
 	}
 	return opts.Problem("path", "a path that exists", "%s does not exist", name)

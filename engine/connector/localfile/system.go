@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/file"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
 	"seikan/engine/plugin/pathguard"
 )
 
@@ -41,7 +42,7 @@ func (s System) Stat(_ context.Context, path string) (file.Info, error) {
 	}
 	info, err := os.Stat(native(path))
 	if err != nil {
-		return file.Info{}, err
+		return file.Info{}, location.ExplainRelative(err)
 	}
 	if !info.IsDir() && !info.Mode().IsRegular() {
 		return file.Info{}, notRegular(path)

@@ -57,3 +57,18 @@ func identity(path string) string {
 	}
 	return path
 }
+
+// ExplainRelative adds the directory and host in which a relative path was looked for to an error about a missing file.
+// It returns other errors unchanged.
+func ExplainRelative(err error) error {
+	var missing *fs.PathError
+	if !errors.Is(err, fs.ErrNotExist) || !errors.As(err, &missing) || filepath.IsAbs(missing.Path) {
+		return err
+	}
+	dir, dirErr := os.Getwd()
+	host, hostErr := os.Hostname()
+	if dirErr != nil || hostErr != nil {
+		return err
+	}
+	return fmt.Errorf("%w (relative to %s on %s)", err, dir, host)
+}

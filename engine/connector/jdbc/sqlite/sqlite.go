@@ -21,6 +21,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
 	"seikan/engine/record"
 )
 
@@ -72,6 +73,9 @@ func (files) Unreachable(c dialect.Endpoint) string {
 	}
 	if dir := filepath.Dir(file); file != "" {
 		if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
+			if abs, err := filepath.Abs(dir); err == nil {
+				dir = abs
+			}
 			return "directory " + dir + " not found; create it"
 		}
 	}
@@ -124,7 +128,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 		info, err := os.Stat(file)
 		if !c.Write {
 			if err != nil {
-				return nil, plugin.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), err))
+				return nil, plugin.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), location.ExplainRelative(err)))
 			}
 			pragmas["query_only"] = "1"
 		} else if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
