@@ -1,6 +1,6 @@
 # Seikan: `make help` lists what there is.
 SHELL := /bin/bash
-VERSION ?= 0.1.0
+VERSION ?= 0.2.0
 COMMIT  := $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X seikan/appliance/cli.Version=$(VERSION) -X seikan/appliance/cli.Commit=$(COMMIT)
 TAGS    := osusergo,netgo,sqlite_omit_load_extension
@@ -158,7 +158,7 @@ ifeq ($(origin VERSION),file)
 GROWTH := $(shell git describe --exact-match --match 'v$(VERSION)' >/dev/null 2>&1 || TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=+git%cd.%h 2>/dev/null)
 endif
 DISTDO := VERSION='$(VERSION)$(GROWTH)' COMMIT='$(COMMIT)' packaging/build.sh
-.PHONY: static sbom deb rpm tarball packages packages-ready packages-test
+.PHONY: static sbom deb rpm tarball image image-files packages packages-ready packages-test
 
 static: ## one static program for each of ARCHS (default this machine's; or "amd64 arm64"), in build/dist
 	@set -e; for a in $(ARCHS); do $(DISTDO) static $$a; done
@@ -175,7 +175,11 @@ rpm: sbom ## rpm packages
 tarball: sbom ## a SEATUNNEL_HOME to unpack anywhere, with bin/install.sh
 	@set -e; for a in $(ARCHS); do $(DISTDO) tarball $$a; done
 
-packages: deb rpm tarball ## all of them, and their checksums
+image: ## a container image as an OCI archive, without a daemon (buildah)
+image image-files: sbom
+	@set -e; for a in $(ARCHS); do $(DISTDO) $@ $$a; done
+
+packages: deb rpm tarball ## deb, rpm and tarball, and their checksums
 	@$(DISTDO) sums
 
 packages-ready: ## make ahead of time what packages-test links, calls and boots

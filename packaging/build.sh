@@ -5,6 +5,7 @@
 #   packaging/build.sh compile ARCH   only its Go packages, into Go's cache
 #   packaging/build.sh sbom ARCH      what it is made of, and the licenses' texts
 #   packaging/build.sh deb|rpm|tarball ARCH
+#   packaging/build.sh image ARCH     an OCI archive, built from the Dockerfile by buildah; image-files: only its files
 #   packaging/build.sh sums           SHA256SUMS of all of it
 #
 # VERSION, COMMIT, MAINTAINER and DIST come from the environment. The default maintainer
@@ -18,7 +19,7 @@ dist=${DIST:-build/dist} tags=osusergo,netgo,sqlite_omit_load_extension
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
 : "${GZIP_LEVEL:=6}" # 9 takes three times as long for a hundredth less
-export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
+export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 binary=$dist/seikan-linux-$arch name=seikan-$VERSION-linux-$arch stage=build/stage/$what-$VERSION-$arch
 mkdir -p "$dist"
 
@@ -99,7 +100,40 @@ tarball() {
   rm -rf "$stage"
 }
 
+image_files() {
+  stage=build/stage/image-$VERSION-$arch
+  local top=$stage/readonly home=$stage/readonly/opt/seikan script
+  rm -rf "$stage"
+  mkdir -p "$home/bin" "$top/etc/ssl/certs" "$stage"/writable/{data,tmp,var/lib/seikan/checkpoint}
+  chmod -R g+w "$stage/writable" # for runtimes that assign a user in group 0
+  chmod 1777 "$stage/writable/tmp"
+  install -m 0755 "$binary" "$home/bin/seikan"
+  for script in seatunnel seatunnel-cluster seatunnel-connector; do ln -s seikan "$home/bin/$script.sh"; done
+  cp -r packaging/container/config packaging/home/examples LICENSE "$home/"
+  ln -s hazelcast.yaml "$home/config/hazelcast-master.yaml"
+  ln -s hazelcast.yaml "$home/config/hazelcast-worker.yaml"
+  gzip -9n <"$dist/$name.notices.txt" >"$home/third-party-notices.txt.gz"
+  # Not the system's bundle, which also has the private authorities of this machine.
+  awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$top/etc/ssl/certs/ca-certificates.crt"
+  echo 'seikan:x:10001:0::/var/lib/seikan:/sbin/nologin' >"$top/etc/passwd"
+  chmod -R a+rX "$top"
+}
+
+image() {
+  command -v buildah >/dev/null || { echo "build.sh: buildah is missing: apt-get install buildah" >&2; exit 1; }
+  image_files
+  local store
+  store=$(mktemp -d)
+  buildah --root "$store/root" --runroot "$store/run" --storage-driver vfs build --quiet --isolation chroot --pull-never --arch "$arch" \
+    --timestamp "$SOURCE_DATE_EPOCH" --disable-compression=false --build-context files="$stage" \
+    --tag "oci-archive:$dist/$name.oci.tar:seikan:${VERSION%%+*}" packaging/container
+  rm -rf "$stage" "$store"
+  ls -l "$dist/$name.oci.tar"
+}
+
 case $what in
+  image) image ;;
+  image-files) image_files ;;
   static) static ;;
   compile) go_for_arch list -export -deps ./appliance >/dev/null ;;
   sbom) sbom ;;

@@ -119,20 +119,26 @@ func voters(m machine, addrs ...string) {
 	}
 }
 
-// hosts are machines with a network between them, a directory that all of them mount at /mnt/shared, and what the
-// manual takes for granted: names, and a way to copy a file. binds are further directories, by where they are mounted.
-func hosts(t *testing.T, tag, prefix string, names []string, binds ...string) map[string]machine {
+// newNetwork creates the network namespaces TAG-h1 to TAG-hN, with the addresses PREFIX.1 to PREFIX.N.
+func newNetwork(t *testing.T, tag, prefix string, n int) {
 	t.Helper()
 	network := []string{"NET_TAG=" + tag, "NET_PREFIX=" + prefix}
 	const netPart = root + "/appliance/testbed/parts/net.sh"
-	run(t, ".", network, netPart, "up", strconv.Itoa(len(names)))
+	run(t, ".", network, netPart, "up", strconv.Itoa(n))
 	t.Cleanup(func() {
 		c := exec.Command(netPart, "down")
 		c.Env = append(os.Environ(), network...)
 		if out, err := c.CombinedOutput(); err != nil {
-			t.Errorf("the network is not gone: %v\n%s", err, out)
+			t.Errorf("remove the network: %v\n%s", err, out)
 		}
 	})
+}
+
+// hosts are machines with a network between them, a directory that all of them mount at /mnt/shared, and what the
+// manual takes for granted: names, and a way to copy a file. binds are further directories, by where they are mounted.
+func hosts(t *testing.T, tag, prefix string, names []string, binds ...string) map[string]machine {
+	t.Helper()
+	newNetwork(t, tag, prefix, len(names))
 	var bind []string
 	for _, at := range append(binds, "/mnt/shared") {
 		dir := filepath.Join(workshop.dir, "shared-"+tag, at)

@@ -141,7 +141,7 @@ func buildFor(t *testing.T, kind, version, arch string) string {
 	once("sbom "+version+arch, func() { script(t, root, version, nil, "sbom", arch) })
 	once("tools", func() { script(t, root, version, nil, "tools") })
 	once(kind+" "+version+arch, func() { script(t, root, version, nil, kind, arch) })
-	pattern := map[string]string{"tarball": "*-" + arch + ".tar.gz", "deb": "*_" + arch + ".deb", "rpm": "*." + map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[arch] + ".rpm"}[kind]
+	pattern := map[string]string{"image": "*-" + arch + ".oci.tar", "tarball": "*-" + arch + ".tar.gz", "deb": "*_" + arch + ".deb", "rpm": "*." + map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[arch] + ".rpm"}[kind]
 	found, err := filepath.Glob(filepath.Join(distOf(version), pattern))
 	if err != nil || len(found) != 1 {
 		t.Fatalf("build.sh %s made %v, %v", kind, found, err)
@@ -151,7 +151,7 @@ func buildFor(t *testing.T, kind, version, arch string) string {
 		t.Fatal(err)
 	}
 	t.Logf("%s: %.1f MiB", filepath.Base(found[0]), float64(info.Size())/(1<<20))
-	if fullyCompressed(version) && info.Size() > 40<<20 {
+	if kind != "image" && fullyCompressed(version) && info.Size() > 40<<20 {
 		t.Errorf("%s has %d bytes, want 40 MiB or less", found[0], info.Size())
 	}
 	return found[0]

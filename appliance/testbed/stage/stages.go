@@ -40,5 +40,5 @@ var stages = map[string]stage{
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
 	"processes":  {flags: []string{"-parallel=6"}},
 	"faults":     {flags: []string{"-parallel=6"}},
-	"packages":   {packages: []string{"./packaging/test"}, flags: []string{"-parallel=6"}},
+	"packages":   {packages: []string{"./packaging/test"}, servers: []string{"containers", "postgres", "mysql"}, flags: []string{"-parallel=6"}},
 }
