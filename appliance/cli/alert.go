@@ -23,7 +23,7 @@ import (
 func alertCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{Use: "alert", Aliases: []string{"alerts"}, Short: "List a cluster's alerts; manage their channels and rules", Args: knownCommand,
 		Example: "  seikan alert channel set team --kind slack url=-\n  seikan alert channel test team\n  seikan alert rule set orders-lag --kind lag --job orders --threshold 30s\n  seikan alert"}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	listing := func(c *cobra.Command, short string, print func(alert.Overview) error) *cobra.Command {
 		c.Args, c.RunE = knownCommand, func(c *cobra.Command, _ []string) error {
 			var all alert.Overview
@@ -65,7 +65,7 @@ func alertCommand(t *terminal) *cobra.Command {
 	})
 }
 
-func setChannelCommand(t *terminal, p *place, output *string) *cobra.Command {
+func setChannelCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var channel alert.Channel
 	c := &cobra.Command{Use: "set NAME KEY=VALUE...", Short: "Create or replace a channel; the first one turns on rules for all jobs", Args: cobra.MinimumNArgs(2),
 		Long: "Chat channels and webhooks take url and, if they sign messages, secret. Email takes server (HOST:PORT), from, to, user, password and\n" +
@@ -93,7 +93,7 @@ func setChannelCommand(t *terminal, p *place, output *string) *cobra.Command {
 	return c
 }
 
-func setRuleCommand(t *terminal, p *place, output *string) *cobra.Command {
+func setRuleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var rule state.AlertRule
 	var threshold string
 	c := namedCommand("set", "Create or replace a rule", func(ctx context.Context, name string) (err error) {

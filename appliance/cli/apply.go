@@ -76,7 +76,7 @@ func applyCommand(t *terminal) *cobra.Command {
 		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
 			"A secret that is masked or omitted keeps its stored value. Files and folders whose names begin with _ or . are not jobs.",
 		Example: "  seikan export jobs\n  seikan apply jobs --dry-run\n  seikan apply jobs --prune"}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the files (repeatable)")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change")
 	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR")

@@ -23,7 +23,7 @@ func backupNowCommand(t *terminal, output *string) *cobra.Command {
 	local := &backupPlace{}
 	var ownJobs bool
 	now := &cobra.Command{Use: "now", Short: "Back up the state of the cluster now", Args: cobra.NoArgs}
-	p := placeFlags(now)
+	p := clusterTargetFlags(now)
 	local.flags(now, "storage")
 	now.Flags().BoolVar(&ownJobs, "local", false, "back up the state of jobs that ran here without a cluster, to --storage")
 	now.PersistentFlags().Lookup("cluster").Usage = "`NAME` of the cluster; with --local, of the folder with the backups"
@@ -41,7 +41,7 @@ func backupNowCommand(t *terminal, output *string) *cobra.Command {
 }
 
 // backUpNow makes a cluster back up its state.
-func backUpNow(ctx context.Context, t *terminal, p place, output string) error {
+func backUpNow(ctx context.Context, t *terminal, p clusterTarget, output string) error {
 	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err

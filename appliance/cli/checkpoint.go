@@ -29,13 +29,13 @@ func checkpointCommand(t *terminal) *cobra.Command {
 		Args: knownCommand,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	where := &choice{value: "local", choices: []string{"local", "cluster"}}
 	c.PersistentFlags().VarP(where, "master", "m", "checkpoints of local jobs or of a cluster: local or cluster")
 	add := func(use, short string, args cobra.PositionalArgs, f func(ctx context.Context, b checkpointStore, args []string) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Args: args, RunE: func(c *cobra.Command, args []string) error {
 			do := func(b checkpointStore) error { return f(c.Context(), b, args) }
-			if where.value == "local" && *p == (place{}) {
+			if where.value == "local" && *p == (clusterTarget{}) {
 				return withCheckpoints(c.Context(), t, do)
 			}
 			return withCluster(c.Context(), t, *p, func(b jobStore) error { return do(b.(clusterJobs)) })

@@ -24,14 +24,14 @@ func clusterCommand(t *terminal) *cobra.Command {
 		Args: knownCommand,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.AddCommand(clusterStatusCommand(t, p, output), clusterJoinCommand(t, p, output), clusterBootstrapCommand(t, p, output),
 		clusterTransferCommand(t, p, output), clusterRemoveCommand(t, p, output), clusterRecoverCommand(t, output))
 	return c
 }
 
 // ask sends one request to the cluster.
-func ask(ctx context.Context, t *terminal, p place, method string, request, response any) error {
+func ask(ctx context.Context, t *terminal, p clusterTarget, method string, request, response any) error {
 	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func ask(ctx context.Context, t *terminal, p place, method string, request, resp
 }
 
 // findNode finds a node of the cluster by id or address.
-func findNode(ctx context.Context, t *terminal, p place, name string) (api.NodeStatus, error) {
+func findNode(ctx context.Context, t *terminal, p clusterTarget, name string) (api.NodeStatus, error) {
 	var s api.ClusterStatus
 	if err := ask(ctx, t, p, "cluster.status", struct{}{}, &s); err != nil {
 		return api.NodeStatus{}, err

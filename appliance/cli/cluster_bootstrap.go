@@ -6,7 +6,7 @@ import (
 	"seikan/appliance/api"
 )
 
-func clusterBootstrapCommand(t *terminal, p *place, output *string) *cobra.Command {
+func clusterBootstrapCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "bootstrap", Short: "Form a new cluster at the node --at, without waiting for nodes that are offline", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := ask(c.Context(), t, *p, "cluster.bootstrap", api.NodeRequest{}, nil); err != nil {

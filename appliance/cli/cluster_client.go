@@ -19,17 +19,17 @@ import (
 	"seikan/engine/submit"
 )
 
-// place is the cluster, or the node of it, that a command talks to.
-type place struct {
+// clusterTarget is the cluster, or the node of it, that a command talks to.
+type clusterTarget struct {
 	cluster string // its name; "" is the one in hazelcast-client.yaml
 	node    string // host:port of the only node to ask; "" is any
 	jvm     string // -DJvmOption
 	compat  bool
 }
 
-// placeFlags adds the flags that choose the cluster.
-func placeFlags(c *cobra.Command) *place {
-	p := &place{}
+// clusterTargetFlags adds the flags that choose the cluster.
+func clusterTargetFlags(c *cobra.Command) *clusterTarget {
+	p := &clusterTarget{}
 	c.PersistentFlags().StringVar(&p.cluster, "cluster", "", "`NAME` of the cluster (default: as in hazelcast-client.yaml)")
 	c.PersistentFlags().StringVar(&p.node, "at", "", "ask the node at `HOST:PORT` (default: any node in hazelcast-client.yaml)")
 	return p
@@ -82,7 +82,7 @@ func (t *terminal) showFiles(problems conf.Diagnostics) {
 }
 
 // dial creates a client of the cluster and finds a node that answers.
-func (t *terminal) dial(ctx context.Context, p place, log *slog.Logger) (*api.Client, *config.Config, error) {
+func (t *terminal) dial(ctx context.Context, p clusterTarget, log *slog.Logger) (*api.Client, *config.Config, error) {
 	cfg, ok := t.loadConfig(config.Options{Role: config.Client, ClusterName: p.cluster, JVMOption: p.jvm})
 	if !ok {
 		return nil, nil, coded{code: exitConfig}
@@ -131,7 +131,7 @@ func tlsHint(cfg *config.Config) string {
 	return "set seatunnel.seikan.tls in seatunnel.yaml as on the nodes, or hazelcast-client.seikan.tls in hazelcast-client.yaml"
 }
 
-func withCluster(ctx context.Context, t *terminal, p place, f func(jobStore) error) error {
+func withCluster(ctx context.Context, t *terminal, p clusterTarget, f func(jobStore) error) error {
 	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
@@ -141,22 +141,24 @@ func withCluster(ctx context.Context, t *terminal, p place, f func(jobStore) err
 
 // scope says whose jobs or connections a command is about: this user's or a cluster's.
 type scope struct {
-	*place
+	*clusterTarget
 	where *choice
 }
 
 // scopeFlags adds -m and the flags that choose the cluster.
 func scopeFlags(c *cobra.Command, byDefault, usage string) *scope {
-	s := &scope{placeFlags(c), &choice{value: byDefault, choices: []string{"local", "cluster"}}}
+	s := &scope{clusterTargetFlags(c), &choice{value: byDefault, choices: []string{"local", "cluster"}}}
 	c.PersistentFlags().VarP(s.where, "master", "m", usage+": local or cluster")
 	return s
 }
 
-func (p *scope) cluster() bool { return p.where.value == "cluster" || *p.place != (place{}) }
+func (p *scope) cluster() bool {
+	return p.where.value == "cluster" || *p.clusterTarget != (clusterTarget{})
+}
 
 func (p *scope) withJobs(ctx context.Context, t *terminal, f func(jobStore) error) error {
 	if p.cluster() {
-		return withCluster(ctx, t, *p.place, f)
+		return withCluster(ctx, t, *p.clusterTarget, f)
 	}
 	return withLocal(ctx, t, f)
 }

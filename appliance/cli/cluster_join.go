@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func clusterJoinCommand(t *terminal, p *place, output *string) *cobra.Command {
+func clusterJoinCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "join HOST:PORT", Short: "Add the node --at to the cluster of the node at HOST:PORT", Args: exactlyOne("an address"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := ask(c.Context(), t, *p, "cluster.join", api.NodeRequest{Node: args[0]}, nil); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func clusterRemoveCommand(t *terminal, p *place, output *string) *cobra.Command {
+func clusterRemoveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var force bool
 	c := &cobra.Command{Use: "remove NODE", Short: "Remove a node that will not return", Args: exactlyOne("a node's id or address"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -19,7 +19,7 @@ func clusterRemoveCommand(t *terminal, p *place, output *string) *cobra.Command 
 	return c
 }
 
-func remove(ctx context.Context, t *terminal, p place, name string, force bool, output string) error {
+func remove(ctx context.Context, t *terminal, p clusterTarget, name string, force bool, output string) error {
 	n, err := findNode(ctx, t, p, name)
 	switch {
 	case err != nil:

@@ -16,14 +16,14 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func clusterStatusCommand(t *terminal, p *place, output *string) *cobra.Command {
+func clusterStatusCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "status", Short: "Show the nodes, which is master and which have a vote", Args: cobra.NoArgs,
 		Long: "Status shows the nodes of a cluster, which is master, which have a vote, and what needs attention.\n\n" +
 			"Exit codes: 0 the cluster was shown, 1 no cluster is formed yet or no node answers.",
 		RunE: func(c *cobra.Command, _ []string) error { return showStatus(c.Context(), t, *p, *output) }}
 }
 
-func showStatus(ctx context.Context, t *terminal, p place, output string) error {
+func showStatus(ctx context.Context, t *terminal, p clusterTarget, output string) error {
 	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err

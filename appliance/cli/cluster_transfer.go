@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func clusterTransferCommand(t *terminal, p *place, output *string) *cobra.Command {
+func clusterTransferCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "transfer [NODE]", Short: "Transfer leadership to another node, or to the one named", Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return transfer(c.Context(), t, *p, args, *output) }}
 }
 
-func transfer(ctx context.Context, t *terminal, p place, args []string, output string) error {
+func transfer(ctx context.Context, t *terminal, p clusterTarget, args []string, output string) error {
 	var q api.NodeRequest
 	done := "another node is master now"
 	if len(args) > 0 {

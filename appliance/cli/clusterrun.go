@@ -25,7 +25,7 @@ import (
 // clusterRun is a job to be run by a cluster.
 type clusterRun struct {
 	runRequest
-	place place
+	place clusterTarget
 	async bool // do not wait for the end
 	keep  bool // the job keeps running when the client is stopped
 }
@@ -45,7 +45,7 @@ func runOnCluster(ctx context.Context, t *terminal, r clusterRun) (*api.Client, 
 		}
 		return c, j, exitOK
 	}
-	w := &waiting{c: c, id: j.ID, log: log, planned: sync.OnceFunc(func() { printWarnings(ctx, t, c, j) })}
+	w := &jobWaiter{c: c, id: j.ID, log: log, planned: sync.OnceFunc(func() { printWarnings(ctx, t, c, j) })}
 	stop := showProgress(t, w, r.quiet, cfg.PrintJobMetricsEvery, log)
 	out, err := w.wait(ctx, r.keep)
 	stop(err == nil && out.Job.Status == state.Finished)
@@ -171,8 +171,8 @@ func sendJob(ctx context.Context, c *api.Client, r runRequest, file *job.File) (
 	return c.Submit(ctx, s)
 }
 
-// waiting is a client that waits for a job. (progressing)
-type waiting struct {
+// jobWaiter is a client that waits for a job. (progressing)
+type jobWaiter struct {
 	c       *api.Client
 	id      string
 	log     *slog.Logger
@@ -183,24 +183,24 @@ type waiting struct {
 }
 
 // JobID implements progressing.
-func (w *waiting) JobID() string { return w.id }
+func (w *jobWaiter) JobID() string { return w.id }
 
 // Counters implements progressing.
-func (w *waiting) Counters() map[string]int64 {
+func (w *jobWaiter) Counters() map[string]int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.last.Counters
 }
 
 // Before implements progressing.
-func (w *waiting) Before() map[string]int64 {
+func (w *jobWaiter) Before() map[string]int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return master.BaselineCounters(w.last.Job)
 }
 
 // Progress implements progressing.
-func (w *waiting) Progress() []master.PipelineProgress {
+func (w *jobWaiter) Progress() []master.PipelineProgress {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.last.Pipelines
@@ -217,7 +217,7 @@ var errLeft = errors.New("the client stopped waiting")
 
 // wait waits for the job's end, through whichever node answers. Ending ctx cancels the job, unless
 // it shall be kept.
-func (w *waiting) wait(ctx context.Context, keep bool) (master.Outcome, error) {
+func (w *jobWaiter) wait(ctx context.Context, keep bool) (master.Outcome, error) {
 	out, err := w.follow(ctx)
 	if ctx.Err() == nil || err == nil {
 		return out, err
@@ -236,7 +236,7 @@ func (w *waiting) wait(ctx context.Context, keep bool) (master.Outcome, error) {
 	return out, err
 }
 
-func (w *waiting) follow(ctx context.Context) (master.Outcome, error) {
+func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 	began, said, lost, waits := time.Now(), time.Now(), false, ""
 	for pause := firstLook; ; pause = min(pause*5/4, longestLook) {
 		p, err := w.c.Progress(ctx, w.id)

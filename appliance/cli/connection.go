@@ -84,7 +84,7 @@ func setConnectionCommand(t *terminal, s *scope, output *string) *cobra.Command 
 // onConnections calls a method of the cluster's connections, or the same of this user's.
 func onConnections[Q, A any](ctx context.Context, t *terminal, s *scope, method string, request Q, call func(*connection.Service, context.Context, Q) (A, error)) (answer A, err error) {
 	if s.cluster() {
-		err = ask(ctx, t, *s.place, method, request, &answer)
+		err = ask(ctx, t, *s.clusterTarget, method, request, &answer)
 	} else {
 		err = withState(ctx, t, func(l *local.State) (err error) { answer, err = call(l.Connections(), ctx, request); return err })
 	}

@@ -129,8 +129,8 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 }
 
 // name returns the name of the job, so that the same copy is the same job wherever it is started.
-func (r *copyRequest) name(from, to draft.Place) string {
-	where := func(p draft.Place, text string) string {
+func (r *copyRequest) name(from, to draft.Endpoint) string {
+	where := func(p draft.Endpoint, text string) string {
 		if p.Download != "" {
 			return p.Origin()
 		}
@@ -193,7 +193,7 @@ func (r runRequest) load(t *terminal) (*job.File, error) {
 }
 
 // printCopy prints the job file of a copy, with the names of its connections.
-func (t *terminal) printCopy(text []byte, from, to draft.Place) error {
+func (t *terminal) printCopy(text []byte, from, to draft.Endpoint) error {
 	file, err := draft.WithConnections(text, from, to)
 	if err != nil {
 		return err

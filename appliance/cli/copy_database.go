@@ -21,7 +21,7 @@ import (
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
-func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to draft.Place, env []*conf.Field) (int, error) {
+func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to draft.Endpoint, env []*conf.Field) (int, error) {
 	switch {
 	case len(r.keys) > 0:
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
@@ -55,7 +55,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	if r.print {
 		return exitOK, t.printCopy(text, from, to)
 	}
-	var leftOut plugin.LeftOut
+	var leftOut plugin.SkippedObjects
 	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut
 	var code int
 	if r.follows {
@@ -101,7 +101,7 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 
 // databaseName returns the name of the job. Copies of other tables may run at the same time. One that follows changes is resumed
 // with other tables instead.
-func (r *copyRequest) databaseName(from, to draft.Place) string {
+func (r *copyRequest) databaseName(from, to draft.Endpoint) string {
 	words := []string{"copy", secret.Mask(from.Absolute()), "to", secret.Mask(to.Absolute())}
 	if r.follows {
 		return strings.Join(append(words, "--follow"), " ")
@@ -117,7 +117,7 @@ func (r *copyRequest) databaseName(from, to draft.Place) string {
 // leftOutHandler keeps the list of what a sink has left out, for the end of the output, and passes on all other records.
 type leftOutHandler struct {
 	slog.Handler
-	list *plugin.LeftOut
+	list *plugin.SkippedObjects
 }
 
 func (h leftOutHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
@@ -126,7 +126,7 @@ func (h leftOutHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 
 func (h leftOutHandler) Handle(ctx context.Context, r slog.Record) error {
 	for a := range r.Attrs {
-		if list, ok := a.Value.Any().(plugin.LeftOut); ok {
+		if list, ok := a.Value.Any().(plugin.SkippedObjects); ok {
 			*h.list = list
 			return nil
 		}

@@ -13,9 +13,9 @@ import (
 	"seikan/engine/plugin"
 )
 
-// following is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job
+// followRun is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job
 // which catches up and finishes.
-type following struct {
+type followRun struct {
 	cutover bool
 	slot    string // of PostgreSQL, or ""
 
@@ -26,7 +26,7 @@ type following struct {
 
 // follow runs a copy until it is stopped, and then offers the cutover. It returns an exit code.
 func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int {
-	f := &following{cutover: r.cutover, slot: slot}
+	f := &followRun{cutover: r.cutover, slot: slot}
 	r.run.follow, r.run.byTable = f, false
 	running, stop := context.WithCancel(ctx)
 	defer stop()
@@ -52,7 +52,7 @@ func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int 
 }
 
 // report says how to go on, and what stays on the source server.
-func (f *following) report(t *terminal, code int) {
+func (f *followRun) report(t *terminal, code int) {
 	switch {
 	case code == exitConfig:
 		fmt.Fprintln(t.err, "note: --exclude leaves out tables that cannot be followed; seikan copy --tables, without --follow, copies them once")
@@ -69,7 +69,7 @@ func (f *following) report(t *terminal, code int) {
 }
 
 // begin is called when the job has started. Unless quiet, it says when all tables are copied. The caller must call end.
-func (f *following) begin(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
+func (f *followRun) begin(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
 	f.job = run.JobID()
 	if source, ok := p.Pipelines[0].Source.Source.(plugin.Releaser); ok {
 		f.retained = source.Retained()
@@ -92,7 +92,7 @@ func (f *following) begin(ctx context.Context, t *terminal, jobs *state.Jobs, ru
 }
 
 // reportCopied waits until no table is being copied, and says so.
-func (f *following) reportCopied(ctx context.Context, t *terminal, jobs *state.Jobs) {
+func (f *followRun) reportCopied(ctx context.Context, t *terminal, jobs *state.Jobs) {
 	for clock.Sleep(ctx, 500*time.Millisecond) == nil {
 		all, _ := jobs.CountTables(ctx) // read again soon
 		counts := all[f.job]

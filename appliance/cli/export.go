@@ -24,7 +24,7 @@ func exportCommand(t *terminal) *cobra.Command {
 		Long: "Export writes a file for each saved job and their triggers to " + manifestFile + ", for seikan apply.\n" +
 			"It overwrites only the files of an earlier export, and deletes none.",
 		Example: "  seikan export jobs && git add jobs"}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		var all []saved.Job
 		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))

@@ -92,7 +92,7 @@ func targetNode(o config.Options, instance string, given bool) (config.Options, 
 	}
 	if !given && unit.StateVariable() == "" {
 		cfg, _ := config.Load(o)
-		if p, ok := packages.Place(cfg.Dir, cfg.Role); ok && p.Instance == "" {
+		if p, ok := packages.Directories(cfg.Dir, cfg.Role); ok && p.Instance == "" {
 			if instances := packages.Instances(); len(instances) > 0 {
 				return o, coded{exitUsage, fmt.Errorf("this host has more than one node: choose --instance \"\" for the unit seikan (state in %s), or --instance %s (state below %s)",
 					p.State, strings.Join(instances, ", --instance "), filepath.Join(packages.State, "instances"))}

@@ -79,7 +79,7 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 	if err != nil {
 		return nil, err
 	}
-	sight, err := draft.Look(ctx, place, draft.LargeSample, infer.Target{Types: wanted.Types, Flat: wanted.Query == ""})
+	sight, err := draft.Inspect(ctx, place, draft.LargeSample, infer.Target{Types: wanted.Types, Flat: wanted.Query == ""})
 	if err != nil {
 		return nil, err
 	}

@@ -40,8 +40,8 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	}
 	c.AddCommand(&cobra.Command{Use: "list", Short: "List the runs, newest first", Args: cobra.NoArgs, RunE: list})
 	c.AddCommand(triggerCommands(t, s, output)...)
-	for _, sub := range []*cobra.Command{submitCommand(t, s.place, output), restoreCommand(t, s.place, output), logsCommand(t, s.place, output), diffCommand(t, s.place, output),
-		saveCommand(t, s.place, output), versionsCommand(t, s.place, output)} {
+	for _, sub := range []*cobra.Command{submitCommand(t, s.clusterTarget, output), restoreCommand(t, s.clusterTarget, output), logsCommand(t, s.clusterTarget, output), diffCommand(t, s.clusterTarget, output),
+		saveCommand(t, s.clusterTarget, output), versionsCommand(t, s.clusterTarget, output)} {
 		sub.Hidden = name == "jobs"
 		sub.PreRunE = func(sub *cobra.Command, _ []string) error {
 			if s.cluster() {
@@ -53,7 +53,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	}
 	c.AddCommand(forgetCommand(t, func(ctx context.Context, f func(b jobStore) error) error { return s.withJobs(ctx, t, f) }))
 	withJob := func(ctx context.Context, job string, f func(b jobStore) error) error {
-		if *s.place == (place{}) && !c.PersistentFlags().Changed("master") && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
+		if *s.clusterTarget == (clusterTarget{}) && !c.PersistentFlags().Changed("master") && ranLocally(ctx, t, job) { // the log of a job names this command wherever it runs
 			return withLocal(ctx, t, f)
 		}
 		return s.withJobs(ctx, t, f)

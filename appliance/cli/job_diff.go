@@ -13,7 +13,7 @@ import (
 	"seikan/engine/submit"
 )
 
-func diffCommand(t *terminal, p *place, output *string) *cobra.Command {
+func diffCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var variables []string
 	c := &cobra.Command{Use: "diff ID FILE", Short: "Compare a job file with a submitted job", Long: "Diff compares a job file with the job as it was submitted. Secrets are masked in both.\n\nExit codes: 0 no difference, 1 they differ.",
 		Args: cobra.ExactArgs(2),

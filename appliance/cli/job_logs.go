@@ -19,7 +19,7 @@ import (
 // followEvery is how often new log lines are fetched.
 const followEvery = 500 * time.Millisecond
 
-func logsCommand(t *terminal, p *place, output *string) *cobra.Command {
+func logsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var follow bool
 	c := &cobra.Command{Use: "logs ID", Short: "Print what the nodes logged about a job", Args: exactlyOne("a job id"),
 		RunE: func(c *cobra.Command, args []string) error {

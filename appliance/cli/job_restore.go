@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func restoreCommand(t *terminal, p *place, output *string) *cobra.Command {
+func restoreCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r clusterRun
 	var wait bool
 	c := &cobra.Command{Use: "restore ID [FILE]", Short: "Resume a job that ended from its newest checkpoint or savepoint, unchanged or with a changed file",

@@ -25,7 +25,7 @@ func afterFailureFlag(c *cobra.Command) *string {
 	return &setting.value
 }
 
-func saveCommand(t *terminal, p *place, output *string) *cobra.Command {
+func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r saved.Request
 	var variables []string
 	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
@@ -118,7 +118,7 @@ func printChanges(t *terminal, results []saved.Result, output string) error {
 	return err
 }
 
-func versionsCommand(t *terminal, p *place, output *string) *cobra.Command {
+func versionsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var show, diff int64
 	c := namedCommand("versions", "List, print or compare the versions of a saved job", func(ctx context.Context, name string) error {
 		var d, old saved.Details

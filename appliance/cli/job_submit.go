@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func submitCommand(t *terminal, p *place, output *string) *cobra.Command {
+func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r clusterRun
 	var wait bool
 	c := &cobra.Command{Use: "submit FILE", Short: "Submit a job file, with the variables, includes and environment of this machine", Args: exactlyOne("a job file"),

@@ -34,7 +34,7 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 			if startOver {
 				what = saved.StartOver
 			}
-			return actOnSaved(ctx, t, *s.place, saved.Action{Name: name, Action: what}, *output)
+			return actOnSaved(ctx, t, *s.clusterTarget, saved.Action{Name: name, Action: what}, *output)
 		}
 	}
 	pause := func(on bool) action {
@@ -51,11 +51,11 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(saved.Pause)),
 		one("resume", "Resume a saved job", pause(false), act(saved.Resume)),
 		one("remove", "Remove a saved job; its runs stay in the history", func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
-			tell(t, s.place, output, "saved.remove", "job %s is removed")),
+			tell(t, s.clusterTarget, output, "saved.remove", "job %s is removed")),
 		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
 			var all []saved.Job
 			if s.cluster() {
-				err = ask(c.Context(), t, *s.place, "saved.list", api.Empty{}, &all)
+				err = ask(c.Context(), t, *s.clusterTarget, "saved.list", api.Empty{}, &all)
 			} else {
 				err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) { all, err = saved.List(c.Context(), jobs, time.Now()); return err })
 			}
@@ -67,7 +67,7 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 }
 
 // tell returns a function that calls a method of the cluster with a name, and prints result with that name.
-func tell(t *terminal, p *place, output *string, method, result string) func(context.Context, string) error {
+func tell(t *terminal, p *clusterTarget, output *string, method, result string) func(context.Context, string) error {
 	return func(ctx context.Context, name string) error {
 		if err := ask(ctx, t, *p, method, name, nil); err != nil {
 			return err
@@ -76,7 +76,7 @@ func tell(t *terminal, p *place, output *string, method, result string) func(con
 	}
 }
 
-func actOnSaved(ctx context.Context, t *terminal, p place, a saved.Action, output string) error {
+func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a saved.Action, output string) error {
 	var j saved.Job
 	if err := ask(ctx, t, p, "saved.act", a, &j); err != nil {
 		return err

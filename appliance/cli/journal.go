@@ -12,7 +12,7 @@ import (
 
 // alsoLog returns where a node's log goes besides its files: to the journal with priorities, or to the output. A node in
 // the background has neither.
-func (t *terminal) alsoLog() joblog.Also {
+func (t *terminal) alsoLog() joblog.ExtraOutput {
 	if os.Getenv(daemonMark) != "" {
 		return nil
 	}

@@ -56,23 +56,23 @@ func lookCommand(t *terminal) *cobra.Command {
 	return c
 }
 
-// looked is what look has found.
-type looked struct {
-	sight  *draft.Sight
+// lookResult is what look has found.
+type lookResult struct {
+	sight  *draft.Inspection
 	tables []*profile.Table
 	notes  []string
 }
 
 // look looks at a place, and at a sample of its rows as a job would read them.
-func look(ctx context.Context, t *terminal, place draft.Place, types map[string]record.Type) (*looked, error) {
+func look(ctx context.Context, t *terminal, place draft.Endpoint, types map[string]record.Type) (*lookResult, error) {
 	remove, err := fetch(ctx, t, &place)
 	defer remove()
 	if err != nil {
 		return nil, err
 	}
-	sight, err := draft.Look(ctx, place, lookSize, infer.Target{Types: types})
+	sight, err := draft.Inspect(ctx, place, lookSize, infer.Target{Types: types})
 	if err != nil || sight.Source == nil {
-		return &looked{sight: sight}, err
+		return &lookResult{sight: sight}, err
 	}
 	warnings := &warningList{}
 	tables, err := profile.Of(ctx, sight.Source, lookSize, slog.New(warnings))
@@ -80,5 +80,5 @@ func look(ctx context.Context, t *terminal, place draft.Place, types map[string]
 	for i, note := range notes {
 		notes[i] = t.advice(note)
 	}
-	return &looked{sight, tables, notes}, err
+	return &lookResult{sight, tables, notes}, err
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // print writes what look has found, for people.
-func (v *looked) print(t *terminal) {
+func (v *lookResult) print(t *terminal) {
 	if s := v.sight; s.Parts != nil {
 		fmt.Fprintf(t.out, "%s with different columns, %s. Look at one of them:\n", counted(s.Files, "file"), size(s.Bytes))
 		for _, part := range s.Parts {
@@ -52,7 +52,7 @@ func (v *looked) print(t *terminal) {
 }
 
 // facts describes the data as a whole.
-func (v *looked) facts(table *profile.Table) []string {
+func (v *lookResult) facts(table *profile.Table) []string {
 	s := v.sight
 	var out []string
 	if s.Format != "" {
@@ -95,7 +95,7 @@ func (v *looked) facts(table *profile.Table) []string {
 }
 
 // sheets returns those of a workbook, beginning with the one that is read.
-func (v *looked) sheets() []string {
+func (v *lookResult) sheets() []string {
 	s := v.sight
 	if at := slices.Index(s.Sheets, s.Sheet); at > 0 {
 		return slices.Concat([]string{s.Sheet}, s.Sheets[:at], s.Sheets[at+1:])
@@ -157,7 +157,7 @@ func short(text string, most int) string {
 }
 
 // view is the JSON of look.
-func (v *looked) view() any {
+func (v *lookResult) view() any {
 	type column struct {
 		Name     string  `json:"name"`
 		Type     string  `json:"type"`

@@ -8,7 +8,7 @@ func nodeCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{Use: "node", Short: "List the nodes of a cluster, drain or tag one", Args: knownCommand,
 		Example: "  seikan node list\n  seikan node drain 10.0.0.3:5801\n  seikan node tags 10.0.0.3:5801 team=red zone=a",
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() }}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.AddCommand(nodeListCommand(t, p, output), nodeDrainCommand(t, p, output), nodeTagsCommand(t, p, output))
 	return c
 }

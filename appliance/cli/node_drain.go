@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func nodeDrainCommand(t *terminal, p *place, output *string) *cobra.Command {
+func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var off bool
 	c := &cobra.Command{Use: "drain NODE", Short: "Move the tasks of a node to other nodes and give it no new ones", Args: exactlyOne("a node's id or address"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -27,7 +27,7 @@ func nodeDrainCommand(t *terminal, p *place, output *string) *cobra.Command {
 }
 
 // changeNode sends a request about one node, which the user may call by a name that the cluster does not know.
-func changeNode(ctx context.Context, t *terminal, p place, method string, q api.NodeRequest) error {
+func changeNode(ctx context.Context, t *terminal, p clusterTarget, method string, q api.NodeRequest) error {
 	n, err := findNode(ctx, t, p, q.Node)
 	var c coded
 	if errors.As(err, &c) && c.code == exitNotFound {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func nodeTagsCommand(t *terminal, p *place, output *string) *cobra.Command {
+func nodeTagsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "tags NODE [KEY=VALUE…]", Short: "Replace the tags of a node until it restarts", Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			q := api.NodeRequest{Node: args[0], Tags: map[string]string{}}

@@ -29,17 +29,17 @@ func (r runRequest) loadToFind() (*job.File, error) {
 	return job.Load(r.file, opts)
 }
 
-// after is what --restore last does after the last run of a job.
-type after uint8
+// restoreAction is what --restore last does after the last run of a job.
+type restoreAction uint8
 
 const (
-	startNew after = iota
+	startNew restoreAction = iota
 	resume
 	leaveRunning
 )
 
 // afterLast decides by the status of the last run.
-func afterLast(s state.Status) after {
+func afterLast(s state.Status) restoreAction {
 	switch {
 	case !s.Ended():
 		return leaveRunning

@@ -63,7 +63,7 @@ func scheduleCommand(t *terminal) *cobra.Command {
 		}
 		r.file, r.times = args[0], args[1]
 		if p.cluster() {
-			return r.createOnCluster(c.Context(), t, *p.place, *output)
+			return r.createOnCluster(c.Context(), t, *p.clusterTarget, *output)
 		}
 		return r.create(c.Context(), t, *output)
 	}

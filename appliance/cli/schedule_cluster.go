@@ -20,7 +20,7 @@ func (p *scope) list(ctx context.Context, t *terminal, output string) error {
 	var views []schedules.View
 	var err error
 	if p.cluster() {
-		err = ask(ctx, t, *p.place, "schedule.list", api.Empty{}, &views)
+		err = ask(ctx, t, *p.clusterTarget, "schedule.list", api.Empty{}, &views)
 	} else {
 		scrubSchedules(ctx, t)
 		err = withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
@@ -35,7 +35,7 @@ func (p *scope) list(ctx context.Context, t *terminal, output string) error {
 }
 
 // createOnCluster has a cluster start a job at certain times. Variables, includes and secrets are those of now, apart from the date.
-func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p place, output string) error {
+func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clusterTarget, output string) error {
 	if r.environment != "" {
 		return coded{exitUsage, errors.New("--env-file is for timers: on a cluster, the job keeps the values that the environment has now")}
 	}
@@ -80,7 +80,7 @@ func startIn(zone string, at time.Time) string {
 	return startText(at)
 }
 
-func pauseOnCluster(ctx context.Context, t *terminal, p place, name string, pause bool, output string) error {
+func pauseOnCluster(ctx context.Context, t *terminal, p clusterTarget, name string, pause bool, output string) error {
 	var v schedules.View
 	if err := ask(ctx, t, p, "schedule.pause", api.ScheduleRequest{Name: name, Pause: pause}, &v); err != nil {
 		return notOnCluster(err, name)
@@ -88,7 +88,7 @@ func pauseOnCluster(ctx context.Context, t *terminal, p place, name string, paus
 	return printScheduled(t, v, output)
 }
 
-func removeOnCluster(ctx context.Context, t *terminal, p place, name, output string) error {
+func removeOnCluster(ctx context.Context, t *terminal, p clusterTarget, name, output string) error {
 	if err := ask(ctx, t, p, "schedule.remove", api.ScheduleRequest{Name: name}, nil); err != nil {
 		return notOnCluster(err, name)
 	}

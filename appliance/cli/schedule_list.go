@@ -47,26 +47,26 @@ func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command
 	}}
 	pause := one("pause", "Start a job no more until resume", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return pauseOnCluster(ctx, t, *p.place, name, true, *output)
+			return pauseOnCluster(ctx, t, *p.clusterTarget, name, true, *output)
 		}
 		return pauseSchedule(ctx, t, name, true, *output)
 	})
 	resume := one("resume", "Start a paused job again at its times; those that have passed are skipped", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return pauseOnCluster(ctx, t, *p.place, name, false, *output)
+			return pauseOnCluster(ctx, t, *p.clusterTarget, name, false, *output)
 		}
 		return pauseSchedule(ctx, t, name, false, *output)
 	})
 	remove := one("remove", "Remove a job from the schedule; a run that has started continues", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return removeOnCluster(ctx, t, *p.place, name, *output)
+			return removeOnCluster(ctx, t, *p.clusterTarget, name, *output)
 		}
 		return removeSchedule(ctx, t, name, *output)
 	})
 	due := false
 	start := one("start", "Run a scheduled job now, as its timer does, and report a failure", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return withCode(actOnSaved(ctx, t, *p.place, saved.Action{Name: name, Action: saved.Run}, *output))
+			return withCode(actOnSaved(ctx, t, *p.clusterTarget, saved.Action{Name: name, Action: saved.Run}, *output))
 		}
 		return startScheduled(ctx, t, name, due)
 	})

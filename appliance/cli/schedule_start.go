@@ -46,7 +46,7 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 	if err := json.Unmarshal([]byte(s.Job), &run); err != nil {
 		return fmt.Errorf("read the schedule of %s: %w", name, err)
 	}
-	said := &lastWords{}
+	said := &stderrTail{}
 	code, err := run.run(ctx, t, s, times, said)
 	if err != nil {
 		fmt.Fprintln(io.MultiWriter(t.err, said), "error:", err)
@@ -216,13 +216,13 @@ func settleScheduled(ctx context.Context, t *terminal, name string) error {
 // journalPriority begins each line that is written to the journal.
 var journalPriority = regexp.MustCompile(`(?m)^<[0-7]>`)
 
-// lastWords keeps the end of what a run prints as errors.
-type lastWords struct {
+// stderrTail keeps the end of what a run prints as errors.
+type stderrTail struct {
 	mu   sync.Mutex
 	text string
 }
 
-func (l *lastWords) Write(p []byte) (int, error) {
+func (l *stderrTail) Write(p []byte) (int, error) {
 	const longest = 4000
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -231,7 +231,7 @@ func (l *lastWords) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (l *lastWords) String() string {
+func (l *stderrTail) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return strings.TrimSpace(journalPriority.ReplaceAllString(strings.ToValidUTF8(l.text, ""), ""))

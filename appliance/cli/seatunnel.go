@@ -83,7 +83,9 @@ func compatUsageExit(t *terminal, err error) int {
 }
 
 // place returns the cluster that the flags choose.
-func (a compatArgs) place() place { return place{cluster: a.last("cluster"), jvm: a.jvm, compat: true} }
+func (a compatArgs) place() clusterTarget {
+	return clusterTarget{cluster: a.last("cluster"), jvm: a.jvm, compat: true}
+}
 
 // compatQuery returns the query or change of jobs that the flags ask for, or nil.
 func compatQuery(ctx context.Context, t *terminal, a compatArgs) func(jobStore) error {

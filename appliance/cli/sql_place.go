@@ -72,7 +72,7 @@ func (h historyOf) audit(ctx context.Context, t *terminal) func(query.Record) {
 	return func(r query.Record) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 		defer cancel()
-		node, _, err := t.dial(ctx, place{node: h.addr}, slog.New(slog.DiscardHandler))
+		node, _, err := t.dial(ctx, clusterTarget{node: h.addr}, slog.New(slog.DiscardHandler))
 		if err == nil {
 			err = node.Ask(ctx, api.MethodQueried, api.QueriedOf(r), nil)
 		}

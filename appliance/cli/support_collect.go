@@ -35,7 +35,7 @@ func (g gatherer) secrets() (out []string) {
 	nodes := slices.Clone(g.nodes)
 	if packages.Owns(g.cfg.Dir) {
 		for _, role := range unit.Roles {
-			u, _ := packages.Place(packages.Config, role)
+			u, _ := packages.Directories(packages.Config, role)
 			nodes = append(nodes, hostNode{options: config.Options{Home: g.nodes[0].options.Home, Executable: g.t.executable(), Role: role, Env: u.Env()}})
 		}
 		for _, name := range packages.Instances() {

@@ -21,7 +21,7 @@ func userCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{Use: "user", Short: "List and change who can sign in to the web console", Args: knownCommand,
 		Long:    "List and change who can sign in to the web console.\n\nWhile there is no admin, it prints a link that creates one. It requires the cluster key: run it on the host of a node as root or as the node's user.",
 		Example: "  seikan user\n  seikan user add ana --role operator\n  seikan user password ana"}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var u api.Users
 		if err := ask(c.Context(), t, *p, "user.list", api.Empty{}, &u); err != nil {
@@ -58,7 +58,7 @@ func printUsers(t *terminal, u api.Users) {
 	}
 }
 
-func userAddCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userAddCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	role := &choice{value: string(auth.Viewer)}
 	for _, r := range auth.Roles {
 		role.choices = append(role.choices, string(r))
@@ -83,7 +83,7 @@ func userAddCommand(t *terminal, p *place, output *string) *cobra.Command {
 }
 
 // inviteUser adds a user who sets the password with a link.
-func inviteUser(ctx context.Context, t *terminal, p *place, output string, q api.UserRequest) error {
+func inviteUser(ctx context.Context, t *terminal, p *clusterTarget, output string, q api.UserRequest) error {
 	var link api.InviteLink
 	if err := ask(ctx, t, *p, "user.invite", q, &link); err != nil {
 		return err
@@ -95,7 +95,7 @@ func inviteUser(ctx context.Context, t *terminal, p *place, output string, q api
 	return nil
 }
 
-func userRoleCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userRoleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "role NAME ROLE", Short: "Change the role of a user to viewer, analyst, operator or admin", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := ask(c.Context(), t, *p, "user.role", api.UserRequest{Name: args[0], Role: args[1]}, nil); err != nil {
@@ -105,7 +105,7 @@ func userRoleCommand(t *terminal, p *place, output *string) *cobra.Command {
 		}}
 }
 
-func userPasswordCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userPasswordCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "password NAME", Short: "Reset the password of a user, whose sessions end", Args: exactlyOne("a user name"),
 		Long: "Reset the password of a user, whose sessions end. It asks for the new password, or reads it from the first line of the standard input.",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -120,7 +120,7 @@ func userPasswordCommand(t *terminal, p *place, output *string) *cobra.Command {
 		}}
 }
 
-func userRemoveCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userRemoveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "remove NAME", Short: "Remove a user with all API tokens", Args: exactlyOne("a user name"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := ask(c.Context(), t, *p, "user.remove", api.UserRequest{Name: args[0]}, nil); err != nil {

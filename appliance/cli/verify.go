@@ -39,7 +39,7 @@ func verifyCommand(t *terminal) *cobra.Command {
 	c.Flags().IntVar(&o.Limit, "limit", 20, "print at most `N` rows that differ")
 	c.Flags().BoolVar(&o.Repair, "repair", false, "make the target equal to the source, after asking")
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask")
-	r.output, r.place = outputFlag(c), placeFlags(c)
+	r.output, r.place = outputFlag(c), clusterTargetFlags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.Limit < 1 {
 			return coded{exitUsage, fmt.Errorf("--limit %d: expected at least 1", o.Limit)}
@@ -64,7 +64,7 @@ type verifyRequest struct {
 	variables []string
 	yes       bool
 	output    *string
-	place     *place
+	place     *clusterTarget
 }
 
 // run compares source and target of a job and returns an exit code.

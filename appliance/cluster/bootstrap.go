@@ -92,7 +92,7 @@ func (b *Bootstrap) found(ctx context.Context, why string, planned int) error {
 		if err != nil {
 			return err
 		}
-		return b.Disk.become(noted{ID: id, Planned: planned}) // from here on, other nodes learn about the cluster and join
+		return b.Disk.become(membershipFile{ID: id, Planned: planned}) // from here on, other nodes learn about the cluster and join
 	})
 	if err != nil {
 		return err

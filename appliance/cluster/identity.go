@@ -75,7 +75,7 @@ func (e *Env) Owner() *checkpoint.Owner {
 
 // Set records that the node is a member of a cluster, which replaces others.
 func (m *Membership) Set(id string, replaces []string) error {
-	return m.become(noted{ID: id, Replaces: replaces})
+	return m.become(membershipFile{ID: id, Replaces: replaces})
 }
 
 // Replaced returns the clusters that this node's cluster replaces.
@@ -85,8 +85,8 @@ func (m *Membership) Replaced() []string {
 	return slices.Clone(m.Replaces)
 }
 
-// noted is the file format of a Membership after the cluster has been formed or joined.
-type noted struct {
+// membershipFile is the file format of a Membership after the cluster has been formed or joined.
+type membershipFile struct {
 	ID      string `json:"cluster_id"`
 	Lost    string `json:"lost,omitempty"`
 	Planned int    `json:"planned,omitempty"`
@@ -94,7 +94,7 @@ type noted struct {
 	Replaces []string `json:"replaces,omitempty"`
 }
 
-func (m *Membership) become(n noted) error {
+func (m *Membership) become(n membershipFile) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	fault.Point("identity.before")
@@ -110,13 +110,13 @@ func (m *Membership) become(n noted) error {
 func (m *Membership) gathered() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := m.note(noted{ID: m.ID, Lost: m.Lost, Replaces: m.Replaces}); err != nil {
+	if err := m.note(membershipFile{ID: m.ID, Lost: m.Lost, Replaces: m.Replaces}); err != nil {
 		return fmt.Errorf("record that the cluster accepts jobs: %w", err)
 	}
 	return nil
 }
 
-func (m *Membership) note(n noted) error {
+func (m *Membership) note(n membershipFile) error {
 	data, err := json.Marshal(n)
 	if err != nil {
 		return err

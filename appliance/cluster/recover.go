@@ -71,7 +71,7 @@ func Recover(cfg *config.Config) (addr string, err error) {
 	if err := durable.Write(filepath.Join(dir, "members.json"), only); err != nil {
 		return "", fmt.Errorf("remove the other members: %w", err)
 	}
-	return addr, disk.become(noted{ID: RandomID(16), Lost: disk.ClusterID(), Replaces: replacing(disk)})
+	return addr, disk.become(membershipFile{ID: RandomID(16), Lost: disk.ClusterID(), Replaces: replacing(disk)})
 }
 
 // mostReplaced is how many earlier clusters a node remembers: they are part of each handshake.

@@ -34,7 +34,7 @@ const closeBehind = 500
 
 // KeepVoters adjusts the number of voters to backup-count, one change at a time.
 func (q *Quorum) KeepVoters(ctx context.Context) {
-	absences, advice := absences{}, advised{}
+	absences, advice := unreachableSince{}, adviceState{}
 	for wait := votersSoon / 2; clock.Sleep(ctx, wait) == nil; {
 		wait = votersSoon
 		peers, err := q.Raft.Nodes(ctx, time.Second)
@@ -70,11 +70,11 @@ func (q *Quorum) KeepVoters(ctx context.Context) {
 	}
 }
 
-// advised is the advice that was found last, and the one that was logged last.
-type advised struct{ found, logged string }
+// adviceState is the advice that was found last, and the one that was logged last.
+type adviceState struct{ found, logged string }
 
 // tell logs new advice once two checks in a row agree. A single check may be wrong while nodes are joining.
-func (a *advised) tell(log *slog.Logger, found string) {
+func (a *adviceState) tell(log *slog.Logger, found string) {
 	again := found == a.found
 	a.found = found
 	switch {
@@ -88,10 +88,10 @@ func (a *advised) tell(log *slog.Logger, found string) {
 	a.logged = found
 }
 
-// absences records since when each unreachable member has not responded.
-type absences map[string]time.Time
+// unreachableSince records since when each unreachable member has not responded.
+type unreachableSince map[string]time.Time
 
-func (a absences) of(peers []raft.Peer, now time.Time) map[string]time.Duration {
+func (a unreachableSince) of(peers []raft.Peer, now time.Time) map[string]time.Duration {
 	out := map[string]time.Duration{}
 	for _, p := range peers {
 		switch since, away := a[p.ID]; {

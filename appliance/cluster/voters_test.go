@@ -41,7 +41,7 @@ func TestANodeThatLagsIsNoCandidate(t *testing.T) {
 
 func TestAbsenceIsCountedFromTheFirstSilence(t *testing.T) {
 	t.Parallel()
-	a, start := absences{}, time.Unix(1000, 0)
+	a, start := unreachableSince{}, time.Unix(1000, 0)
 	look := func(at time.Duration, there bool) time.Duration {
 		return a.of([]raft.Peer{{Member: raft.Member{ID: "n"}, Reachable: there}}, start.Add(at))["n"]
 	}
@@ -62,7 +62,7 @@ func TestAdviceIsGivenOnceItHolds(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&out, nil))
-	var a advised
+	var a adviceState
 	for _, c := range []struct{ found, says string }{
 		{"", ""}, {"one alone", ""}, {"", ""}, {"", ""}, // the node was still joining
 		{"one alone", ""}, {"one alone", "level=WARN"}, {"one alone", ""},

@@ -17,15 +17,15 @@ type Gap struct {
 	Log *slog.Logger
 	Now func() time.Time
 	// Others asks the other nodes what they have. It returns false while not all of them answer.
-	Others func(ctx context.Context) (map[string]Holding, bool)
+	Others func(ctx context.Context) (map[string]Coverage, bool)
 	// Fetch gets the history of a time from a node, as a file.
 	Fetch func(ctx context.Context, node string, since, until time.Time) (path string, err error)
 
 	parts chan part
 }
 
-// Holding says which history a node has.
-type Holding struct {
+// Coverage says which history a node has.
+type Coverage struct {
 	Missing time.Time // since when it lacks history itself; zero: it has everything
 	Oldest  time.Time // of what it has
 }

@@ -56,11 +56,11 @@ type Keeper struct {
 	counted    time.Time
 	totals     map[views.StartKey]map[string]int64 // as of counted
 	tables     [][]any                             // rows of views.TableProgress, likewise
-	waiting    []waiting
+	waiting    []pendingReports
 }
 
-// waiting is what other nodes have reported of jobs that this node does not know yet.
-type waiting struct {
+// pendingReports is what other nodes have reported of jobs that this node does not know yet.
+type pendingReports struct {
 	views.Batch
 	since time.Time
 }
@@ -242,7 +242,7 @@ func (k *Keeper) collect(ctx context.Context) error {
 	put := func(b views.Batch, since time.Time) {
 		err = errors.Join(err, k.Copy.To.Put(ctx, b))
 		if left := k.Copy.To.Left(); !left.Empty() && now.Sub(since) < waitForJob {
-			k.waiting = append(k.waiting, waiting{left, since})
+			k.waiting = append(k.waiting, pendingReports{left, since})
 		}
 	}
 	again := k.waiting

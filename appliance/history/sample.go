@@ -28,7 +28,7 @@ type Sampler struct {
 
 	before  map[rpc.TaskKey]rpc.TaskReport
 	started map[rpc.TaskKey]time.Time
-	minute  map[place]*amount
+	minute  map[counterKey]*amount
 	rows    [2]int64 // read and written in this minute
 
 	mu    sync.Mutex
@@ -42,8 +42,8 @@ type endedTask struct {
 	at time.Time
 }
 
-// place is where rows are counted.
-type place struct {
+// counterKey is where rows are counted.
+type counterKey struct {
 	job              string
 	pipeline, vertex int64
 	table            string
@@ -96,10 +96,10 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 	s.ended, s.begun, s.gone = nil, nil, nil
 	s.mu.Unlock()
 	if s.before == nil {
-		s.before, s.started, s.minute = map[rpc.TaskKey]rpc.TaskReport{}, map[rpc.TaskKey]time.Time{}, map[place]*amount{}
+		s.before, s.started, s.minute = map[rpc.TaskKey]rpc.TaskReport{}, map[rpc.TaskKey]time.Time{}, map[counterKey]*amount{}
 	}
 	maps.Copy(s.started, begun)
-	sums := map[place]*amount{}
+	sums := map[counterKey]*amount{}
 	over := map[rpc.TaskKey]bool{}
 	for _, e := range ended {
 		over[e.TaskKey] = true
@@ -138,11 +138,11 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 	}
 	use.RowsIn, use.RowsOut = s.rows[0], s.rows[1]
 	b.Measures = append(b.Measures, views.Measures{Node: s.Node, AtMS: at.Truncate(minute).UnixMilli(), Minute: true, Jobs: samplesOf(s.minute), Usage: use})
-	s.minute, s.rows = map[place]*amount{}, [2]int64{}
+	s.minute, s.rows = map[counterKey]*amount{}, [2]int64{}
 }
 
 // traffic is how many rows sources have read and sinks have written: only they count bytes.
-func traffic(sums map[place]*amount) (in, out int64) {
+func traffic(sums map[counterKey]*amount) (in, out int64) {
 	for _, a := range sums {
 		if a.hasBytes && a.queues == 0 {
 			in += a.out
@@ -154,7 +154,7 @@ func traffic(sums map[place]*amount) (in, out int64) {
 	return in, out
 }
 
-func sumsAt(sums map[place]*amount, p place) *amount {
+func sumsAt(sums map[counterKey]*amount, p counterKey) *amount {
 	if sums[p] == nil {
 		sums[p] = &amount{}
 	}
@@ -162,7 +162,7 @@ func sumsAt(sums map[place]*amount, p place) *amount {
 }
 
 // add adds what a subtask did since its last report.
-func (s *Sampler) add(sums map[place]*amount, r rpc.TaskReport) {
+func (s *Sampler) add(sums map[counterKey]*amount, r rpc.TaskReport) {
 	if r.Role != rpc.Subtask || len(r.Load) == 0 {
 		return
 	}
@@ -174,7 +174,7 @@ func (s *Sampler) add(sums map[place]*amount, r rpc.TaskReport) {
 	byTable := s.byTable(r, task.Since(r.Counters, last.Counters))
 	for _, l := range r.Load {
 		e := earlier[l.Vertex]
-		p := place{r.JobID, int64(r.Pipeline), int64(l.Vertex), ""}
+		p := counterKey{r.JobID, int64(r.Pipeline), int64(l.Vertex), ""}
 		load := amount{busy: l.Busy - e.Busy, blocked: l.Backpressured - e.Backpressured, elapsed: l.Elapsed - e.Elapsed,
 			rows: max(l.RowsIn-e.RowsIn, l.RowsOut-e.RowsOut)}
 		if l.QueueLimit > 0 {
@@ -262,7 +262,7 @@ func (a *amount) merge(o *amount) {
 	a.lags = append(a.lags, o.lags...)
 }
 
-func samplesOf(sums map[place]*amount) []views.Sample {
+func samplesOf(sums map[counterKey]*amount) []views.Sample {
 	out := make([]views.Sample, 0, len(sums))
 	known := func(n int64, has bool) *int64 {
 		if !has {

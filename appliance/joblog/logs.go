@@ -22,7 +22,7 @@ import (
 // configured. The format is SeaTunnel's.
 type Logs struct {
 	cfg   config.Logs
-	also  Also // may be nil
+	also  ExtraOutput // may be nil
 	now   func() time.Time
 	level slog.LevelVar
 	mu    sync.Mutex
@@ -39,11 +39,11 @@ type logFile struct {
 	used time.Time
 }
 
-// Also receives the lines of a node's log, too, to show them in a terminal or the journal.
-type Also func(level slog.Level, job, line string)
+// ExtraOutput receives the lines of a node's log, too, to show them in a terminal or the journal.
+type ExtraOutput func(level slog.Level, job, line string)
 
 // Open opens the log files of a node. also may be nil.
-func Open(cfg config.Logs, also Also) (*Logs, error) {
+func Open(cfg config.Logs, also ExtraOutput) (*Logs, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("create the log directory: %w; to choose another one, set seatunnel.seikan.logs.dir", err)
 	}

@@ -78,7 +78,7 @@ func (s *Server) handlers() map[string]adminHandler {
 		"history.since": to(func(_ context.Context, q history.JournalRequest) (history.JournalPage, error) {
 			return s.record.journal.Since(q), nil
 		}),
-		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Holding, error) { return s.record.holding(ctx) }),
+		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Coverage, error) { return s.record.holding(ctx) }),
 		"history.part":    to(s.record.makePart),
 		"history.piece":   to(s.record.piece),
 		"console.logs":    to(s.logAPI.entriesHere),

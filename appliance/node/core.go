@@ -25,7 +25,7 @@ type core struct {
 	jobs     *state.Jobs // forwards to the leader
 	worker   *worker.Worker
 	logs     *joblog.Logs // nil: this node writes no log files
-	figures  figures
+	figures  nodeMetrics
 	services consoleapi.Services
 	serving  sync.WaitGroup // servers, which stop after all background work has ended
 	started  time.Time

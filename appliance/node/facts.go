@@ -16,8 +16,8 @@ import (
 	"seikan/web/rest"
 )
 
-// figures are the measurements of this node that metrics and other nodes read.
-type figures struct {
+// nodeMetrics are the measurements of this node that metrics and other nodes read.
+type nodeMetrics struct {
 	size    stateSize
 	pool    jobPool
 	clients atomic.Int64          // open HTTP connections
@@ -25,7 +25,7 @@ type figures struct {
 }
 
 // connection counts open HTTP connections. It is an http.Server.ConnState callback.
-func (f *figures) connection(_ net.Conn, s http.ConnState) {
+func (f *nodeMetrics) connection(_ net.Conn, s http.ConnState) {
 	switch s {
 	case http.StateNew:
 		f.clients.Add(1)

@@ -21,7 +21,7 @@ type leader struct {
 	quorum    *cluster.Quorum
 	storages  *storages
 	uploads   *stateBackups
-	goodbyes  goodbyes
+	goodbyes  leavingNodes
 	schedules func(context.Context, *state.Jobs) // sends the alerts of scheduled jobs
 	full      bool                               // the disk was too full to become master, which has been logged
 }

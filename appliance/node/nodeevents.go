@@ -14,20 +14,20 @@ import (
 	"seikan/engine/outage"
 )
 
-// goodbyes are the nodes that have said that they stop. Every node remembers them, since the master itself may stop.
-type goodbyes struct {
+// leavingNodes are the nodes that have said that they stop. Every node remembers them, since the master itself may stop.
+type leavingNodes struct {
 	mu    sync.Mutex
 	nodes map[string]bool
 }
 
-func (g *goodbyes) has(node string) bool {
+func (g *leavingNodes) has(node string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.nodes[node]
 }
 
 // listen remembers goodbyes until ctx ends.
-func (g *goodbyes) listen(ctx context.Context, gossip *cluster.Gossip) {
+func (g *leavingNodes) listen(ctx context.Context, gossip *cluster.Gossip) {
 	for gossip.List() == nil { // this node has not joined a cluster
 		if clock.Sleep(ctx, time.Second) != nil {
 			return

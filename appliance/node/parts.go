@@ -45,23 +45,23 @@ type partRequest struct {
 }
 
 // holding answers which history this node has.
-func (r *record) holding(ctx context.Context) (history.Holding, error) {
+func (r *record) holding(ctx context.Context) (history.Coverage, error) {
 	k := r.keeper.Load()
 	if k == nil {
-		return history.Holding{}, errors.New("this node keeps no history now")
+		return history.Coverage{}, errors.New("this node keeps no history now")
 	}
 	db, err := views.Open(filepath.Join(r.Config.StateDir, views.File))
 	if err != nil {
-		return history.Holding{}, err
+		return history.Coverage{}, err
 	}
 	defer func() { _ = db.Close() }()
 	now := time.Now().UnixMilli()
 	var oldest int64
 	err = db.QueryRowContext(ctx, "SELECT min(COALESCE((SELECT min(event_ms) FROM events), ?1), COALESCE((SELECT min(submitted_ms) FROM job_runs), ?1))", now).Scan(&oldest)
 	if err != nil {
-		return history.Holding{}, fmt.Errorf("read the history: %w", err)
+		return history.Coverage{}, fmt.Errorf("read the history: %w", err)
 	}
-	return history.Holding{Missing: k.MissingSince(), Oldest: time.UnixMilli(oldest)}, nil
+	return history.Coverage{Missing: k.MissingSince(), Oldest: time.UnixMilli(oldest)}, nil
 }
 
 // makePart copies a part of the history to a file, and returns its name.
@@ -121,18 +121,18 @@ func (r *record) piece(_ context.Context, q pieceRequest) ([]byte, error) {
 }
 
 // others asks the other nodes which history they have.
-func (r *record) others(ctx context.Context) (map[string]history.Holding, bool) {
+func (r *record) others(ctx context.Context) (map[string]history.Coverage, bool) {
 	members, err := r.Raft.Members()
 	if err != nil || len(members) == 0 {
 		return nil, false
 	}
-	out, all := map[string]history.Holding{}, true
+	out, all := map[string]history.Coverage{}, true
 	for _, m := range members {
 		if m.ID == r.Raft.ID() {
 			continue
 		}
 		asking, cancel := context.WithTimeout(ctx, 5*time.Second)
-		var has history.Holding
+		var has history.Coverage
 		err := r.peers.Ask(asking, m.Addr, "history.holding", api.Empty{}, &has)
 		cancel()
 		if all = all && err == nil; err == nil {

@@ -62,24 +62,24 @@ func OpenBackups(ctx context.Context, cfg *config.Config) (storage.Store, error)
 	return OpenStorage(ctx, cfg.MapStore.Storage)
 }
 
-// place is a storage with its name in messages.
-type place struct {
+// namedStorage is a storage with its name in messages.
+type namedStorage struct {
 	what  string
 	key   string // where it is configured
 	store storage.Store
 }
 
-func (t *storages) places() []place {
-	out := []place{{"the checkpoint storage", "seatunnel.engine.checkpoint.storage in seatunnel.yaml", t.Blobs}}
+func (t *storages) places() []namedStorage {
+	out := []namedStorage{{"the checkpoint storage", "seatunnel.engine.checkpoint.storage in seatunnel.yaml", t.Blobs}}
 	if t.Backups != nil {
-		out = append(out, place{"the storage of backups", "map-store in hazelcast.yaml", t.Backups})
+		out = append(out, namedStorage{"the storage of backups", "map-store in hazelcast.yaml", t.Backups})
 	}
 	return out
 }
 
 // tryStorages writes, reads, and deletes a small object on each storage. It returns the storages that are
 // offline, and an error if one needs a change of configuration.
-func (t *storages) tryStorages(ctx context.Context) (down []place, err error) {
+func (t *storages) tryStorages(ctx context.Context) (down []namedStorage, err error) {
 	all := t.places()
 	for _, p := range all {
 		storage.OnNotice(p.store, func(note string) { t.Log.Error(p.what+": "+note, "storage", p.store.String()) })
@@ -113,7 +113,7 @@ func try(ctx context.Context, store storage.Store) (ahead time.Duration, err err
 }
 
 // tryAgain retries a storage that was offline at startup, and logs when it is available.
-func (t *storages) tryAgain(ctx context.Context, p place) {
+func (t *storages) tryAgain(ctx context.Context, p namedStorage) {
 	logged := ""
 	for clock.Sleep(ctx, tryEvery) == nil {
 		_, err := try(ctx, p.store)

@@ -32,35 +32,35 @@ func Installed() Installation {
 // Roles are the roles of the packages' units, without the instances of seikan@.
 var Roles = map[string]config.Role{"seikan": config.Hybrid, "seikan-master": config.Master, "seikan-worker": config.Worker}
 
-// Place is what systemd gives a unit: seikan and seikan-master share their directories, seikan-worker
+// Directories is what systemd gives a unit: seikan and seikan-master share their directories, seikan-worker
 // and each seikan@NAME have their own.
-type Place struct {
+type Directories struct {
 	Instance    string // NAME of seikan@NAME, otherwise empty
 	State, Logs string
 	environment []string
 	setsState   bool // the unit sets SEIKAN_STATE_DIR, which overrides seatunnel.yaml
 }
 
-// Place returns the directories of the unit that runs a role with a configuration directory. It returns
+// Directories returns the directories of the unit that runs a role with a configuration directory. It returns
 // false if the directory is not the packages'.
-func (i Installation) Place(dir string, role config.Role) (Place, bool) {
+func (i Installation) Directories(dir string, role config.Role) (Directories, bool) {
 	resolved, err := filepath.EvalSymlinks(dir)
 	if err != nil || !below(resolved, i.Config) {
-		return Place{}, false
+		return Directories{}, false
 	}
 	rest, isInstance := strings.CutPrefix(resolved, i.Config+"/instances/")
 	if name, _, _ := strings.Cut(rest, "/"); isInstance && name != "" {
-		return Place{Instance: name, State: filepath.Join(i.State, "instances", name), Logs: filepath.Join(i.Logs, name),
+		return Directories{Instance: name, State: filepath.Join(i.State, "instances", name), Logs: filepath.Join(i.Logs, name),
 			environment: slices.Concat(i.Environment, []string{filepath.Join(i.Config, "instances", name, "environment")})}, true
 	}
 	if role == config.Worker {
-		return Place{State: filepath.Join(i.State, "worker"), Logs: filepath.Join(i.Logs, "worker"), environment: i.Environment, setsState: true}, true
+		return Directories{State: filepath.Join(i.State, "worker"), Logs: filepath.Join(i.Logs, "worker"), environment: i.Environment, setsState: true}, true
 	}
-	return Place{State: i.State, Logs: i.Logs, environment: i.Environment}, true
+	return Directories{State: i.State, Logs: i.Logs, environment: i.Environment}, true
 }
 
 // Owns reports whether a configuration directory belongs to the packages.
-func (i Installation) Owns(dir string) bool { _, ok := i.Place(dir, config.Hybrid); return ok }
+func (i Installation) Owns(dir string) bool { _, ok := i.Directories(dir, config.Hybrid); return ok }
 
 // Instances returns the names of the configured instances of seikan@.
 func (i Installation) Instances() (names []string) {
@@ -80,7 +80,7 @@ func (i Installation) Options(o config.Options) config.Options {
 		return o
 	}
 	cfg, _ := config.Load(o)
-	if p, ok := i.Place(cfg.Dir, cfg.Role); ok {
+	if p, ok := i.Directories(cfg.Dir, cfg.Role); ok {
 		o.Env = p.Env()
 	}
 	return o
@@ -90,7 +90,7 @@ func (i Installation) Options(o config.Options) config.Options {
 // returns false if the instance does not exist.
 func (i Installation) InstanceOptions(o config.Options, name string) (config.Options, string, bool) {
 	dir := filepath.Join(i.Config, "instances", name)
-	p, ok := i.Place(dir, o.Role)
+	p, ok := i.Directories(dir, o.Role)
 	if !ok || p.Instance != name {
 		return o, dir, false
 	}
@@ -114,7 +114,7 @@ func (i Installation) StartCommand(home string, role config.Role) string {
 
 // Env returns a lookup of environment variables as the unit's node sees them. Variables of this process
 // take precedence.
-func (p Place) Env() func(string) string {
+func (p Directories) Env() func(string) string {
 	files := map[string]string{}
 	for _, path := range p.environment {
 		variables, err := Environment(path)

@@ -38,7 +38,7 @@ func TestUnitsHaveTheirOwnDirectories(t *testing.T) {
 		{i.Config + "/instances/a", config.Hybrid, i.State + "/instances/a", i.Logs + "/a"},
 		{i.Config + "/instances/a", config.Worker, i.State + "/instances/a", i.Logs + "/a"},
 	} {
-		if p, ok := i.Place(c.dir, c.role); !ok || p.State != c.state || p.Logs != c.logs {
+		if p, ok := i.Directories(c.dir, c.role); !ok || p.State != c.state || p.Logs != c.logs {
 			t.Errorf("%s of %s is %+v", c.role, c.dir, p)
 		}
 	}

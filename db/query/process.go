@@ -42,7 +42,7 @@ func startProcess(command []string) (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start a process for the query: %w", errors.Join(err, inR.Close(), inW.Close()))
 	}
-	stderr := &said{}
+	stderr := &stderrHead{}
 	c := exec.Command(command[0], command[1:]...)
 	if command[0] == platform.Executable() {
 		c.Args[0] = "seikan" // for lists of processes
@@ -106,20 +106,20 @@ func exitReason(err error, said string) error {
 	return fmt.Errorf("the process that ran the query has ended (%v): %s", err, strings.TrimSpace(said))
 }
 
-// said keeps the beginning of what a worker writes to standard error, which is nothing unless it fails.
-type said struct {
+// stderrHead keeps the beginning of what a worker writes to standard error, which is nothing unless it fails.
+type stderrHead struct {
 	mu   sync.Mutex
 	text []byte
 }
 
-func (t *said) Write(p []byte) (int, error) {
+func (t *stderrHead) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.text = append(t.text, p[:min(len(p), 2000-len(t.text))]...)
 	return len(p), nil
 }
 
-func (t *said) String() string {
+func (t *stderrHead) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return string(t.text)

@@ -16,17 +16,17 @@ type queue struct {
 	mu      sync.Mutex
 	running map[string]int
 	total   int
-	waiting []*turn // in the order in which they came
+	waiting []*queueEntry // in the order in which they came
 }
 
-type turn struct {
+type queueEntry struct {
 	user  string
 	ready chan struct{}
 }
 
 // enter waits for a turn. The caller calls leave when the query has ended.
 func (q *queue) enter(ctx context.Context, user string) error {
-	t := &turn{user, make(chan struct{})}
+	t := &queueEntry{user, make(chan struct{})}
 	q.mu.Lock()
 	q.waiting = append(q.waiting, t)
 	q.next()
@@ -44,7 +44,7 @@ func (q *queue) enter(ctx context.Context, user string) error {
 }
 
 // giveUp takes a query out of the queue, unless its turn has just come.
-func (q *queue) giveUp(t *turn, why error) error {
+func (q *queue) giveUp(t *queueEntry, why error) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	i := slices.Index(q.waiting, t)
@@ -82,7 +82,7 @@ func (q *queue) left(user string) {
 
 // next starts the queries whose turn has come.
 func (q *queue) next() {
-	q.waiting = slices.DeleteFunc(q.waiting, func(t *turn) bool {
+	q.waiting = slices.DeleteFunc(q.waiting, func(t *queueEntry) bool {
 		if q.total >= q.atOnce || q.running[t.user] >= q.perUser {
 			return false
 		}

@@ -19,10 +19,10 @@ func TestSwapsAreLinearizableUnderLeaderKills(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Clients keep the position of their node, as a killed node is replaced.
-	places := make([]*place, len(nodes))
+	places := make([]*nodeSlot, len(nodes))
 	var stores []db.Store
 	for i, n := range nodes {
-		places[i] = &place{}
+		places[i] = &nodeSlot{}
 		places[i].node.Store(n)
 		stores = append(stores, places[i], places[i])
 	}

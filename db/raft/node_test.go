@@ -199,15 +199,15 @@ func lend(t *testing.T, mu *sync.Mutex, s db.Store) db.Store {
 	return s
 }
 
-// place is a store on whichever node is at a place now.
-type place struct{ node atomic.Pointer[testNode] }
+// nodeSlot is a store on whichever node is at a place now.
+type nodeSlot struct{ node atomic.Pointer[testNode] }
 
-func (p *place) Write(ctx context.Context, s ...db.Statement) (db.Result, error) {
+func (p *nodeSlot) Write(ctx context.Context, s ...db.Statement) (db.Result, error) {
 	return p.node.Load().Forwarding().Write(ctx, s...)
 }
 
-func (p *place) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
+func (p *nodeSlot) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
 	return p.node.Load().Forwarding().Query(ctx, s)
 }
 
-func (p *place) Close() error { return nil }
+func (p *nodeSlot) Close() error { return nil }

@@ -85,7 +85,7 @@ func TestManifestVersion1IsUnchanged(t *testing.T) {
 // TestUnsupportedManifestVersionsAreRefused: they are whole, so no older checkpoint is taken for them.
 func TestUnsupportedManifestVersionsAreRefused(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	for version, todo := range map[uint32]string{ManifestVersion + 1: "upgrade this one", OldestManifest - 1: "with the seikan that wrote it"} {
 		id, err := NewRows(p.jobs, "1", 1, 1).Begin(t.Context(), record.Checkpoint, 0)

@@ -15,14 +15,14 @@ import (
 )
 
 // stateBlobs checks which checkpoints have state blobs on the storage.
-func (p *place) pieces(when string, want ...int64) {
+func (p *sweepFixture) pieces(when string, want ...int64) {
 	p.t.Helper()
 	if got := p.stored(ParseStateBlob); !slices.Equal(got, want) {
 		p.t.Errorf("%s: pieces of checkpoints %v are left, want %v", when, got, want)
 	}
 }
 
-func (p *place) acknowledge(id int64) {
+func (p *sweepFixture) acknowledge(id int64) {
 	p.t.Helper()
 	if err := NewRows(p.jobs, "1", 1, 1).Acknowledge(p.t.Context(), id); err != nil {
 		p.t.Fatal(err)
@@ -30,7 +30,7 @@ func (p *place) acknowledge(id int64) {
 }
 
 // whole checks that every checkpoint that has a completed row can be restored.
-func (p *place) whole(when string) {
+func (p *sweepFixture) whole(when string) {
 	p.t.Helper()
 	for _, c := range must[[]state.Checkpoint](p.t)(p.jobs.CompletedCheckpoints(p.t.Context(), "1", 1)) {
 		m, err := load(p.t.Context(), p.jobs, p.blobs, c.Key)
@@ -47,7 +47,7 @@ func (p *place) whole(when string) {
 // recorded and not acknowledged, is carried by the next ones. (Invariant 3)
 func TestStateBlobLivesAsLongAsItIsReferenced(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	first := p.large("1")
 	if err := NewRows(p.jobs, "1", 1, 1).Abort(ctx, 1, "late"); err != nil {
@@ -86,7 +86,7 @@ func TestStateBlobLivesAsLongAsItIsReferenced(t *testing.T) {
 
 func TestSavepointKeepsItsStateBlobs(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	owed := p.large("1")
 	p.record(owed)
@@ -112,7 +112,7 @@ func TestSavepointKeepsItsStateBlobs(t *testing.T) {
 
 func TestAbortedCheckpointIsDeletedWithItsStateBlobs(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	m := p.large("1")
 	p.put(ManifestName(m), must[[]byte](t)(m.Encode())) // late
@@ -135,7 +135,7 @@ func (m *Manifest) key() state.Key {
 // may be restored needs it; and fails once at each kind of object.
 type careful struct {
 	storage.Store
-	p      *place
+	p      *sweepFixture
 	failed map[bool]bool
 }
 
@@ -156,7 +156,7 @@ func (c careful) Delete(ctx context.Context, names ...string) error {
 // state blobs, and what is left behind is found.
 func TestInterruptedDeletionIsCompleted(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	for range 4 {
 		p.record(p.large("1"))
@@ -179,7 +179,7 @@ func TestInterruptedDeletionIsCompleted(t *testing.T) {
 
 func TestSweepDeletesUnreferencedStateBlobs(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	p.record(p.large("1"))
 	p.large("1") // 2: the attempt ends before its manifest is written
@@ -209,7 +209,7 @@ func TestSweepDeletesUnreferencedStateBlobs(t *testing.T) {
 
 func TestSweepOfARestoredStateKeepsUnknownStateBlobs(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	p.record(p.large("1"))
 	if err := p.jobs.AfterRestore(ctx, state.RestoredState{Incarnation: "second", From: "b.snap"}); err != nil {
@@ -231,7 +231,7 @@ func TestSweepOfARestoredStateKeepsUnknownStateBlobs(t *testing.T) {
 // TestUnreadableManifestPreventsDeletion: it may name any state blob.
 func TestUnreadableManifestPreventsDeletion(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	p.record(p.large("1"))
 	m := p.large("1")
@@ -250,7 +250,7 @@ func TestUnreadableManifestPreventsDeletion(t *testing.T) {
 // blobs of the one before, which must be kept.
 func TestConcurrentCheckpointPreventsDeletion(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	owed := p.large("1").Commits[0]
 	if err := NewRows(p.jobs, "1", 1, 1).Abort(ctx, 1, "late"); err != nil {
@@ -293,7 +293,7 @@ func (m *meanwhile) Query(ctx context.Context, s db.Statement) (*db.Rows, error)
 func TestSweepKeepsPreparedWorkOfAnEndingAttempt(t *testing.T) {
 	t.Parallel()
 	for _, before := range []string{"FROM checkpoint", "FROM pipeline"} {
-		p, ctx := newPlace(t), t.Context()
+		p, ctx := newSweepFixture(t), t.Context()
 		p.job("1")
 		owed := p.large("1").Commits[0]
 		if err := NewRows(p.jobs, "1", 1, 1).Abort(ctx, 1, "late"); err != nil {
@@ -318,7 +318,7 @@ func TestSweepKeepsPreparedWorkOfAnEndingAttempt(t *testing.T) {
 // TestCountersAreReadWithoutStateBlobs: whoever ends a job waits for them.
 func TestCountersAreReadWithoutStateBlobs(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	if _, err := Counters(ctx, p.jobs, p.blobs, "1", 1); !errors.Is(err, state.ErrNotFound) {
 		t.Errorf("without a checkpoint: %v", err)

@@ -13,13 +13,13 @@ import (
 
 // tenant is a cluster that may share its checkpoint storage with others.
 type tenant struct {
-	*place
+	*sweepFixture
 	owner Owner
 }
 
 func newTenant(t *testing.T, id, name string, blobs storage.Store) tenant {
 	t.Helper()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	if blobs != nil {
 		p.blobs = blobs
 	}
@@ -59,7 +59,7 @@ func (c tenant) complete(m *Manifest) {
 	encoded := must[[]byte](c.t)(m.Encode())
 	c.put(ManifestName(m), encoded)
 	rows := NewRows(c.jobs, m.JobID, 1, m.Attempt)
-	if err := c.place.complete(rows, m.Checkpoint, Ref{Name: ManifestName(m), Size: int64(len(encoded)), SHA256: sumOf(encoded)}); err != nil {
+	if err := c.sweepFixture.complete(rows, m.Checkpoint, Ref{Name: ManifestName(m), Size: int64(len(encoded)), SHA256: sumOf(encoded)}); err != nil {
 		c.t.Fatal(err)
 	}
 }

@@ -36,7 +36,7 @@ func TestUnreadableManifestDelaysRecoveryForAMinute(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		blobs := storagetest.NewMemory()
-		p := &place{t: t, blobs: blobs}
+		p := &sweepFixture{t: t, blobs: blobs}
 		m := &Manifest{JobID: "1", RunID: "r", Pipeline: 1, Checkpoint: 7, Attempt: 1, Kind: record.Checkpoint, Parallelism: 1}
 		name := ManifestName(m)
 		p.put(name, must[[]byte](t)(m.Encode()))
@@ -66,7 +66,7 @@ func TestUnreadableManifestDelaysRecoveryForAMinute(t *testing.T) {
 func TestRestartSkipsAnUnreadableManifest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		p := newPlace(t)
+		p := newSweepFixture(t)
 		job := p.job("1")
 		large := func(r Rows, id int64, ref Ref) error { // its row has no copy
 			ref.Inline = nil

@@ -15,7 +15,7 @@ import (
 )
 
 // rows are the numbers of the job's checkpoints that have a row, newest first.
-func (p *place) rows(job string) (out []int64) {
+func (p *sweepFixture) rows(job string) (out []int64) {
 	p.t.Helper()
 	for _, c := range must[[]state.Checkpoint](p.t)(p.jobs.Checkpoints(p.t.Context(), job, 100)) {
 		out = append(out, c.ID)
@@ -24,7 +24,7 @@ func (p *place) rows(job string) (out []int64) {
 }
 
 // stored are the numbers of checkpoints whose manifests, or state blobs, are on the storage, newest first.
-func (p *place) stored(parse func(string) (Object, bool)) (out []int64) {
+func (p *sweepFixture) stored(parse func(string) (Object, bool)) (out []int64) {
 	p.t.Helper()
 	for _, name := range p.names() {
 		if o, ok := parse(name); ok && !slices.Contains(out, o.Checkpoint) {
@@ -37,7 +37,7 @@ func (p *place) stored(parse func(string) (Object, bool)) (out []int64) {
 }
 
 // expect checks which checkpoints of the job have a row and a manifest.
-func (p *place) expect(when, job string, want ...int64) {
+func (p *sweepFixture) expect(when, job string, want ...int64) {
 	p.t.Helper()
 	if rows, stored := p.rows(job), p.stored(ParseName); !slices.Equal(rows, want) || !slices.Equal(stored, want) {
 		p.t.Errorf("%s: rows %v and manifests %v are left, want %v", when, rows, stored, want)
@@ -45,20 +45,20 @@ func (p *place) expect(when, job string, want ...int64) {
 }
 
 // several takes n checkpoints that are complete.
-func (p *place) several(job state.Job, n int) {
+func (p *sweepFixture) several(job state.Job, n int) {
 	p.t.Helper()
 	for range n {
 		p.take(job, record.Checkpoint, p.complete)
 	}
 }
 
-func (p *place) keeper(retained int) Retention {
+func (p *sweepFixture) keeper(retained int) Retention {
 	return Retention{p.jobs, p.blobs, p.logger(), retained}
 }
 
 func TestPruneKeepsNewestAndSavepoints(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.several(job, 3)
 	p.take(job, record.Savepoint, p.complete)
@@ -72,7 +72,7 @@ func TestPruneKeepsNewestAndSavepoints(t *testing.T) {
 // A running job goes back to a checkpoint by way of a savepoint, which must not displace that checkpoint.
 func TestPruneSparesAJobThatStopsWithASavepoint(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.several(job, 4)
 	must[state.Job](t)(p.jobs.SetDesired(t.Context(), "1", state.WantSavepoint))
@@ -83,7 +83,7 @@ func TestPruneSparesAJobThatStopsWithASavepoint(t *testing.T) {
 // TestPruneReachesEveryPipeline: a job may have hundreds, and some are far ahead of others.
 func TestPruneReachesEveryPipeline(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.several(job, 4)
 	for pipeline := range int64(3) {
@@ -109,7 +109,7 @@ func (away) Delete(context.Context, ...string) error { return errAway }
 
 func TestRowsAreKeptWhileTheStorageIsOffline(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.several(job, 5)
 	p.end("1", state.Finished)
@@ -142,7 +142,7 @@ func (s *slow) Delete(ctx context.Context, names ...string) error {
 // it has ended. It restores one that is there, or none, and keeps its own.
 func TestRestartedJobKeepsItsCheckpoints(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.several(job, 2)
 	p.end("1", state.Canceled)

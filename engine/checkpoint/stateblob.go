@@ -137,10 +137,10 @@ func (p StateBlobs) splits(ctx context.Context, checkpoint int64, of string, spl
 
 // stream saves what a writer streams: in w while it is short, else as a state blob.
 func (p StateBlobs) stream(ctx context.Context, checkpoint int64, of string, w *WriterState, from plugin.StateWriter) (err error) {
-	s := &spill{limit: p.Limit, begin: func() (*outlet, error) { return p.begin(ctx, checkpoint, partWriter, of), nil }}
+	s := &spill{limit: p.Limit, begin: func() (*blobUpload, error) { return p.begin(ctx, checkpoint, partWriter, of), nil }}
 	if p.Limit <= 0 {
 		s.limit = longestState
-		s.begin = func() (*outlet, error) {
+		s.begin = func() (*blobUpload, error) {
 			return nil, fmt.Errorf("the state is larger than %d bytes, and some nodes run a version that cannot restore such state: upgrade them first", longestState)
 		}
 	}
@@ -157,8 +157,8 @@ func (p StateBlobs) stream(ctx context.Context, checkpoint int64, of string, w *
 type spill struct {
 	limit int
 	short []byte
-	begin func() (*outlet, error)
-	out   *outlet
+	begin func() (*blobUpload, error)
+	out   *blobUpload
 }
 
 func (s *spill) Write(b []byte) (n int, err error) {
@@ -181,8 +181,8 @@ func (s *spill) Write(b []byte) (n int, err error) {
 // outletBuffer is the size in bytes of the buffer before the storage.
 const outletBuffer = 256 << 10
 
-// outlet writes a state blob to the storage while it is being produced.
-type outlet struct {
+// blobUpload writes a state blob to the storage while it is being produced.
+type blobUpload struct {
 	*bufio.Writer
 	pipe *io.PipeWriter
 	sum  hash.Hash
@@ -196,9 +196,9 @@ type stored struct {
 
 var errTakesNoMore = errors.New("the storage stopped reading")
 
-func (p StateBlobs) begin(ctx context.Context, checkpoint int64, what part, of string) *outlet {
+func (p StateBlobs) begin(ctx context.Context, checkpoint int64, what part, of string) *blobUpload {
 	r, w := io.Pipe()
-	o := &outlet{pipe: w, sum: sha256.New(), put: make(chan stored, 1)}
+	o := &blobUpload{pipe: w, sum: sha256.New(), put: make(chan stored, 1)}
 	o.Writer = bufio.NewWriterSize(io.MultiWriter(o.sum, w), outletBuffer)
 	go func() {
 		piece, err := p.put(ctx, checkpoint, what, of, r)
@@ -209,7 +209,7 @@ func (p StateBlobs) begin(ctx context.Context, checkpoint int64, what part, of s
 }
 
 // end waits for the storage. If err is not nil, the state was not complete and is not stored.
-func (o *outlet) end(err error) (*StateBlob, error) {
+func (o *blobUpload) end(err error) (*StateBlob, error) {
 	if err == nil {
 		err = o.Flush()
 	}

@@ -177,7 +177,7 @@ func TestStorageFailureDiffersFromWriterFailure(t *testing.T) {
 }
 
 // record puts m on the storage and completes its row.
-func (p *place) record(m *Manifest) state.Key {
+func (p *sweepFixture) record(m *Manifest) state.Key {
 	p.t.Helper()
 	ctx, rows := p.t.Context(), NewRows(p.jobs, m.JobID, 1, 1)
 	encoded := must[[]byte](p.t)(m.Encode())
@@ -194,7 +194,7 @@ func (p *place) record(m *Manifest) state.Key {
 }
 
 // large takes a checkpoint with state blobs; carry are commits of earlier ones.
-func (p *place) large(job string, carry ...Commit) *Manifest {
+func (p *sweepFixture) large(job string, carry ...Commit) *Manifest {
 	p.t.Helper()
 	id := must[int64](p.t)(NewRows(p.jobs, job, 1, 1).Begin(p.t.Context(), record.Checkpoint, 0))
 	m := pieced(p.t, p.blobs, job, id)
@@ -202,7 +202,7 @@ func (p *place) large(job string, carry ...Commit) *Manifest {
 	return m
 }
 
-func (p *place) get(name string) []byte {
+func (p *sweepFixture) get(name string) []byte {
 	p.t.Helper()
 	r := must[io.ReadCloser](p.t)(p.blobs.Get(p.t.Context(), name, 0, -1))
 	defer r.Close()
@@ -211,7 +211,7 @@ func (p *place) get(name string) []byte {
 
 func TestDamagedStateBlobRestoresThePreviousCheckpoint(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	p.job("1")
 	p.record(p.large("1"))
 	newest := p.large("1")
@@ -276,7 +276,7 @@ func TestDamagedStateBlobIsAlwaysAnError(t *testing.T) {
 
 func TestRecoveryAdoptsNoIncompleteCheckpoint(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	job := p.job("1")
 	for _, id := range []int64{40, 41} {
 		m := pieced(t, p.blobs, "1", id)

@@ -23,8 +23,8 @@ import (
 	blobs "seikan/storage/local"
 )
 
-// place is a real state and a real storage, with jobs by name.
-type place struct {
+// sweepFixture is a real state and a real storage, with jobs by name.
+type sweepFixture struct {
 	t     *testing.T
 	jobs  *state.Jobs
 	blobs storage.Store
@@ -32,7 +32,7 @@ type place struct {
 	store db.Store // of jobs
 }
 
-func newPlace(t *testing.T) *place {
+func newSweepFixture(t *testing.T) *sweepFixture {
 	t.Helper()
 	dir, err := os.MkdirTemp("/dev/shm", "checkpoint-test-") // no disk is tested here
 	if err != nil {
@@ -48,10 +48,10 @@ func newPlace(t *testing.T) *place {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &place{t, state.New(store, time.Now, state.RandomID), b, &bytes.Buffer{}, store}
+	return &sweepFixture{t, state.New(store, time.Now, state.RandomID), b, &bytes.Buffer{}, store}
 }
 
-func (p *place) logger() *slog.Logger { return slog.New(slog.NewTextHandler(p.log, nil)) }
+func (p *sweepFixture) logger() *slog.Logger { return slog.New(slog.NewTextHandler(p.log, nil)) }
 
 func must[T any](t *testing.T) func(T, error) T {
 	return func(v T, err error) T {
@@ -64,7 +64,7 @@ func must[T any](t *testing.T) func(T, error) T {
 }
 
 // job is a running job with one pipeline in its first attempt.
-func (p *place) job(id string) state.Job {
+func (p *sweepFixture) job(id string) state.Job {
 	p.t.Helper()
 	ctx := p.t.Context()
 	must[state.Job](p.t)(p.jobs.CreateJob(ctx, state.Submit{ID: id, Name: "copy", Mode: "STREAMING", Text: "{}", TextFormat: "json"}, "submit "+id))
@@ -75,7 +75,7 @@ func (p *place) job(id string) state.Job {
 	return must[state.Job](p.t)(p.jobs.Job(ctx, id))
 }
 
-func (p *place) end(id string, s state.Status) {
+func (p *sweepFixture) end(id string, s state.Status) {
 	p.t.Helper()
 	via := map[state.Status]state.Status{state.Canceled: state.Canceling, state.Failed: state.Failing}
 	if by, ok := via[s]; ok {
@@ -85,7 +85,7 @@ func (p *place) end(id string, s state.Status) {
 }
 
 // write puts a manifest on the storage, with or without a row.
-func (p *place) write(job state.Job, checkpoint int64, attempt int64, kind record.BarrierKind) Ref {
+func (p *sweepFixture) write(job state.Job, checkpoint int64, attempt int64, kind record.BarrierKind) Ref {
 	p.t.Helper()
 	m := &Manifest{JobID: job.ID, RunID: job.RunID, Pipeline: 1, Checkpoint: checkpoint, Attempt: attempt, Kind: kind, Parallelism: 1}
 	data := must[[]byte](p.t)(m.Encode())
@@ -98,13 +98,13 @@ func sumOf(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func (p *place) put(name string, data []byte) {
+func (p *sweepFixture) put(name string, data []byte) {
 	p.t.Helper()
 	must[storage.Info](p.t)(p.blobs.Put(p.t.Context(), name, bytes.NewReader(data)))
 }
 
 // take makes a checkpoint: PENDING with a manifest, then what end makes of it.
-func (p *place) take(job state.Job, kind record.BarrierKind, end func(Rows, int64, Ref) error) int64 {
+func (p *sweepFixture) take(job state.Job, kind record.BarrierKind, end func(Rows, int64, Ref) error) int64 {
 	p.t.Helper()
 	rows := NewRows(p.jobs, job.ID, 1, 1)
 	id := must[int64](p.t)(rows.Begin(p.t.Context(), kind, 0))
@@ -117,13 +117,15 @@ func (p *place) take(job state.Job, kind record.BarrierKind, end func(Rows, int6
 	return id
 }
 
-func (p *place) complete(r Rows, id int64, ref Ref) error {
+func (p *sweepFixture) complete(r Rows, id int64, ref Ref) error {
 	return errors.Join(r.Complete(p.t.Context(), id, ref), r.Acknowledge(p.t.Context(), id))
 }
 
-func (p *place) abort(r Rows, id int64, _ Ref) error { return r.Abort(p.t.Context(), id, "late") }
+func (p *sweepFixture) abort(r Rows, id int64, _ Ref) error {
+	return r.Abort(p.t.Context(), id, "late")
+}
 
-func (p *place) names() (out []string) {
+func (p *sweepFixture) names() (out []string) {
 	p.t.Helper()
 	page := must[storage.Page](p.t)(p.blobs.List(p.t.Context(), "", "", 1000))
 	for _, o := range page.Objects {
@@ -134,7 +136,7 @@ func (p *place) names() (out []string) {
 
 func TestSweepDeletesOldAndReportsUnknownObjects(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	live, done, failed := p.job("1001"), p.job("1002"), p.job("1003")
 	p.take(live, record.Checkpoint, p.complete)   // 1: beyond what is retained
 	p.take(live, record.Checkpoint, p.abort)      // 2
@@ -185,7 +187,7 @@ func TestSweepDeletesOldAndReportsUnknownObjects(t *testing.T) {
 
 func TestVerifyComparesManifestAndRow(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	id := p.take(job, record.Checkpoint, p.complete)
 	key := state.Key{JobID: "1", PipelineID: 1, ID: id}
@@ -252,7 +254,7 @@ func TestAdoptTakesTheNewestValidManifest(t *testing.T) {
 
 func TestRecoverAdoptsOnceAndRaisesNumbers(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.take(job, record.Checkpoint, p.complete)
 	newer := p.write(job, 40, 6, record.Checkpoint) // after the backup
@@ -296,7 +298,7 @@ func (failing) List(context.Context, string, string, int) (storage.Page, error) 
 
 func TestRecoveryFailsWhileTheStorageIsOffline(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	p.job("1")
 	ctx := t.Context()
 	if err := Recover(ctx, p.jobs, failing{p.blobs}, "second", "b", p.logger()); err == nil {
@@ -324,7 +326,7 @@ func TestRecoveryFailsWhileTheStorageIsOffline(t *testing.T) {
 
 func TestRestartFromAnOlderCheckpointDiscardsNewerOnes(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	job := p.job("1")
 	first := p.take(job, record.Checkpoint, p.complete)
 	p.take(job, record.Savepoint, p.complete)
@@ -367,7 +369,7 @@ func FuzzObjectName(f *testing.F) {
 // The state says that a job is over, but it may have been started again after the backup.
 func TestSweepOfARestoredStateKeepsUnknownObjects(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	job := p.job("1")
 	p.take(job, record.Checkpoint, p.complete)
 	p.end("1", state.Finished)

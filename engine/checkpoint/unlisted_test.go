@@ -58,7 +58,7 @@ func TestNewestManifestIsAdoptedWhileListingsLag(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p, ctx := newPlace(t), t.Context()
+			p, ctx := newSweepFixture(t), t.Context()
 			job := p.job("1")
 			p.take(job, record.Checkpoint, p.complete)
 			blobs := late{Store: p.blobs, listed: map[string]bool{}}
@@ -82,7 +82,7 @@ func TestNewestManifestIsAdoptedWhileListingsLag(t *testing.T) {
 
 func TestRecoveryFailsWhileNamesCannotBeTried(t *testing.T) {
 	t.Parallel()
-	p, ctx := newPlace(t), t.Context()
+	p, ctx := newSweepFixture(t), t.Context()
 	job := p.job("1")
 	p.take(job, record.Checkpoint, p.complete)
 	if err := Recover(ctx, p.jobs, late{Store: p.blobs, away: true}, "second", "b.snap", p.logger()); err == nil {
@@ -93,7 +93,7 @@ func TestRecoveryFailsWhileNamesCannotBeTried(t *testing.T) {
 // After a restore the numbers of a pipeline begin at the time: what is looked for is a few all the same.
 func TestFewNamesAreTried(t *testing.T) {
 	t.Parallel()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	now := time.Now().Unix()
 	rows := map[int][]state.Checkpoint{1: {{Key: state.Key{JobID: "1", PipelineID: 1, ID: now}, Attempt: now, Status: state.CheckpointPending}}}
 	if all, err := unlisted(t.Context(), late{Store: p.blobs}, "1", rows, nil); err != nil || len(all) != 0 {

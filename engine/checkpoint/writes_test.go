@@ -37,7 +37,7 @@ func (t committing) Barrier(b record.Barrier) {
 func (t committing) Complete(id int64) { tasks(t).Complete(id) }
 
 // counted is a place whose writes are counted, with job 1 and its pipelines.
-func counted(t *testing.T) (*counting, *place, state.Job, []state.Pipeline) {
+func counted(t *testing.T) (*counting, *sweepFixture, state.Job, []state.Pipeline) {
 	t.Helper()
 	inner, err := states.Open(filepath.Join(t.TempDir(), "state.db"), states.Options{})
 	if err != nil {
@@ -45,7 +45,7 @@ func counted(t *testing.T) (*counting, *place, state.Job, []state.Pipeline) {
 	}
 	t.Cleanup(func() { _ = inner.Close() })
 	store := &counting{Store: inner}
-	p := &place{t: t, jobs: state.New(store, time.Now, state.RandomID), blobs: openLocal(t)}
+	p := &sweepFixture{t: t, jobs: state.New(store, time.Now, state.RandomID), blobs: openLocal(t)}
 	job := p.job("1")
 	return store, p, job, must[[]state.Pipeline](t)(p.jobs.Pipelines(t.Context(), "1"))
 }

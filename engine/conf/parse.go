@@ -70,13 +70,13 @@ type parser struct {
 	scope *rawObject // for an included file: the object that contains the include
 }
 
-// place is the kind of object whose entries are being read.
-type place uint8
+// objectContext is the kind of object whose entries are being read.
+type objectContext uint8
 
 const (
-	inside  place = iota // ordinary entries
-	atRoot               // entries of the file: some are plugin sections
-	plugins              // blocks of a plugin section
+	inside  objectContext = iota // ordinary entries
+	atRoot                       // entries of the file: some are plugin sections
+	plugins                      // blocks of a plugin section
 )
 
 var sections = []string{"source", "transform", "sink"}
@@ -85,7 +85,7 @@ const pluginName = "plugin_name"
 
 // body collects the contents of an object or of a plugin section.
 type body struct {
-	place  place
+	place  objectContext
 	object *rawObject // inside, atRoot
 	list   *rawNode   // plugins
 }

@@ -128,17 +128,17 @@ func (n *notation) canonical(regular bool) func(text []byte) []byte {
 	}
 }
 
-// truths are texts for true and false, in lower case.
-type truths struct {
+// booleanLiterals are texts for true and false, in lower case.
+type booleanLiterals struct {
 	yes, no []string
 	strict  bool // other texts are errors
 }
 
 // usualTruths are texts that sources read without options.
-var usualTruths = truths{yes: []string{"true", "t", "yes", "y", "1"}, no: []string{"false", "f", "no", "n", "0"}}
+var usualTruths = booleanLiterals{yes: []string{"true", "t", "yes", "y", "1"}, no: []string{"false", "f", "no", "n", "0"}}
 
 // readTruths reads the options for truth values. It returns nil if there are none.
-func readTruths(opts *option.Values) (*truths, error) {
+func readTruths(opts *option.Values) (*booleanLiterals, error) {
 	yes, no := lower(opts.List(TrueValuesOption.Key)), lower(opts.List(FalseValuesOption.Key))
 	if len(yes)+len(no) == 0 {
 		return nil, nil
@@ -148,7 +148,7 @@ func readTruths(opts *option.Values) (*truths, error) {
 			return nil, opts.Problem(FalseValuesOption.Key, "other texts than in true_values", "%q would be both true and false", text)
 		}
 	}
-	return &truths{yes: yes, no: no, strict: len(no) > 0}, nil
+	return &booleanLiterals{yes: yes, no: no, strict: len(no) > 0}, nil
 }
 
 func lower(texts []string) []string {
@@ -160,7 +160,7 @@ func lower(texts []string) []string {
 }
 
 // canonical returns a function that returns true or false for a text, or nil for one with neither meaning.
-func (t *truths) canonical() func(text []byte) []byte {
+func (t *booleanLiterals) canonical() func(text []byte) []byte {
 	const most = 100
 	seen := map[string][]byte{} // columns have few different texts
 	return func(text []byte) []byte {
@@ -174,7 +174,7 @@ func (t *truths) canonical() func(text []byte) []byte {
 	}
 }
 
-func (t *truths) meaning(text []byte) []byte {
+func (t *booleanLiterals) meaning(text []byte) []byte {
 	word := strings.ToLower(string(bytes.TrimSpace(text)))
 	switch {
 	case slices.Contains(t.yes, word):

@@ -37,9 +37,9 @@ type Options struct {
 	Nested   Nesting
 	Base64   bool // BYTES as Base64 (RFC 4648, with padding), as always inside JSON
 
-	patterns *patterns // take precedence over Date, DateTime and Time
-	numbers  *notation // only for parsing; nil means the usual one
-	truths   *truths   // only for parsing; nil means true and false
+	patterns *patterns        // take precedence over Date, DateTime and Time
+	numbers  *notation        // only for parsing; nil means the usual one
+	truths   *booleanLiterals // only for parsing; nil means true and false
 
 	Strictness      Strictness          // only for parsing
 	SeparatorsGiven bool                // the job says how numbers are written, even if that is the usual way

@@ -21,7 +21,7 @@ import (
 	"seikan/storage"
 )
 
-// List is what the runs of the same job have delivered, as one pipeline of a run sees it. It implements plugin.Earlier.
+// List is what the runs of the same job have delivered, as one pipeline of a run sees it. It implements plugin.DeliveryHistory.
 type List struct {
 	Jobs     *state.Jobs
 	Blobs    storage.Store
@@ -35,7 +35,7 @@ type List struct {
 	known  items
 }
 
-var _ plugin.Earlier = (*List)(nil)
+var _ plugin.DeliveryHistory = (*List)(nil)
 
 func (l *List) open(ctx context.Context) error {
 	if l.folder != "" {
@@ -56,7 +56,7 @@ func (l *List) open(ctx context.Context) error {
 	return nil
 }
 
-// Known implements plugin.Earlier.
+// Known implements plugin.DeliveryHistory.
 func (l *List) Known(ctx context.Context) (func(key string) (string, bool), error) {
 	if err := l.open(ctx); err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (l *List) ownRun(name string) bool {
 	return ok && job == l.JobID && pipeline != l.Pipeline
 }
 
-// Claim implements plugin.Earlier. Of two runs that claim the same item at the same time, the first one to record its claim
+// Claim implements plugin.DeliveryHistory. Of two runs that claim the same item at the same time, the first one to record its claim
 // gets it: each writes its claim, records that, and only then reads the claims of the others.
 func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]string, error) {
 	if err := l.open(ctx); err != nil {
@@ -224,7 +224,7 @@ func (l *List) Check(ctx context.Context, name, file string) error {
 	return nil
 }
 
-// Claimed implements plugin.Earlier.
+// Claimed implements plugin.DeliveryHistory.
 func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
 	if err := l.open(ctx); err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ import (
 // Copy copies one table, or the sheets of a workbook, from one place to another.
 type Copy struct {
 	Name                string // of the job
-	From, To            Place
+	From, To            Endpoint
 	plugin.WriteRequest                        // its Table is ignored
 	Types               map[string]record.Type // see infer.Target
 	Query               string                 // of a Sql transform, or ""
@@ -41,9 +41,9 @@ type Job struct {
 
 // table is one table of a copy.
 type table struct {
-	*Sight
+	*Inspection
 	name   string
-	stored plugin.Stored
+	stored plugin.TargetInfo
 }
 
 // Print returns a job file for the user to keep.
@@ -80,9 +80,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 }
 
 // sheets returns the places to read. If the target is a database, the sheets of a workbook go to the tables of their names.
-func (c Copy) sheets(ctx context.Context, j *Job) (places []Place, _ error) {
+func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 	if !c.From.hasFiles() || !c.To.Scheme.Flat || c.From.sets(excel.SheetName.Key) {
-		return []Place{c.From}, nil
+		return []Endpoint{c.From}, nil
 	}
 	s, err := survey(ctx, c.From, FirstSample/16)
 	if err != nil {
@@ -99,7 +99,7 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Place, _ error) {
 	}
 	switch {
 	case len(places) == 0:
-		return []Place{c.From}, nil
+		return []Endpoint{c.From}, nil
 	case len(places) > 1 && (c.Query != "" || len(c.Types) > 0):
 		return nil, usage("--query and --type are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
 	case len(s.Hidden) > 0:
@@ -109,7 +109,7 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Place, _ error) {
 }
 
 // look decides how to read one table.
-func (c Copy) look(ctx context.Context, from Place, size int64, printed bool) (t table, err error) {
+func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool) (t table, err error) {
 	t.name = from.Name()
 	var notes []string
 	if t.stored, err = c.To.inspect(ctx, cmp.Or(c.To.Table, t.name)); err != nil && printed { // the job may run elsewhere
@@ -128,7 +128,7 @@ func (c Copy) look(ctx context.Context, from Place, size int64, printed bool) (t
 		target.Strictness = convert.Literal
 	}
 	for {
-		switch t.Sight, err = Look(ctx, from, size, target); {
+		switch t.Inspection, err = Inspect(ctx, from, size, target); {
 		case err != nil:
 			return t, err
 		case t.Source == nil:
@@ -138,14 +138,14 @@ func (c Copy) look(ctx context.Context, from Place, size int64, printed bool) (t
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
 		default:
-			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Sight))
+			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Inspection))
 			return t, nil
 		}
 	}
 }
 
 // formatNotes names the columns that the format of the source or the target does not keep exactly.
-func (c Copy) formatNotes(s *Sight) (notes []string) {
+func (c Copy) formatNotes(s *Inspection) (notes []string) {
 	for _, column := range s.Source.Tables()[0].Columns {
 		switch t := column.Type; {
 		case s.Format == "orc" && (t.Kind == record.Timestamp || t.Kind == record.TimestampTZ) && !t.Nanos():

@@ -24,7 +24,7 @@ func TestJobFile(t *testing.T) {
 		{"a.parquet", nil, []string{`n="array<bigint>"`, `path="."`, `file_format_type="parquet"`}},
 		{"out/", nil, []string{`path="out/"file_format_type="csv"`, `enable_header_write=true}`}},
 	} {
-		to, err := draft.ParsePlace(c.to)
+		to, err := draft.ParseEndpoint(c.to)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,7 +20,7 @@ import (
 // Database copies the tables of a database to another one, or to a folder with a folder for each.
 type Database struct {
 	Name     string
-	From, To Place
+	From, To Endpoint
 	// Tables and Exclude are patterns with * and ? for the names of tables, with or without their schema. No Tables means all.
 	Tables, Exclude []string
 	Names           []string      // of the tables, instead of patterns
@@ -33,16 +33,16 @@ type Database struct {
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
-func (p Place) IsDatabase() bool { return p.URL != "" && p.Table == "" && !p.sets("query") }
+func (p Endpoint) IsDatabase() bool { return p.URL != "" && p.Table == "" && !p.sets("query") }
 
 // TakesTables reports whether the place is a database or a folder, which can have several tables.
-func (p Place) TakesTables() bool {
+func (p Endpoint) TakesTables() bool {
 	k, err := kindOf(p.Path, "")
 	return p.IsDatabase() || p.Path != "" && err == nil && k.extension == ""
 }
 
 // Absolute returns the path or the URL of a place, which does not depend on the working directory.
-func (p Place) Absolute() string {
+func (p Endpoint) Absolute() string {
 	prefix, path := "", p.Path
 	if file, ok := strings.CutPrefix(p.URL, sqlite); ok {
 		prefix, path = sqlite, file
@@ -58,11 +58,11 @@ func (p Place) Absolute() string {
 }
 
 // Same reports whether two places are one database, as far as their files or addresses tell.
-func (p Place) Same(ctx context.Context, other Place) bool {
+func (p Endpoint) Same(ctx context.Context, other Endpoint) bool {
 	a, isServer, _ := jdbcurl.Parse(p.URL, nil)
 	b, both, _ := jdbcurl.Parse(other.URL, nil)
 	if !isServer || !both || a == nil || b == nil {
-		file := func(p Place) os.FileInfo {
+		file := func(p Endpoint) os.FileInfo {
 			path, _, _ := strings.Cut(strings.TrimPrefix(p.URL, sqlite), "?")
 			info, _ := os.Stat(path)
 			return info
@@ -86,7 +86,7 @@ const (
 
 // Text returns the job file.
 func (d Database) Text() ([]byte, error) {
-	for _, p := range []Place{d.From, d.To} {
+	for _, p := range []Endpoint{d.From, d.To} {
 		if t, isServer, _ := jdbcurl.Parse(p.URL, nil); isServer && t != nil && t.Product.MySQLProtocol() && t.Database == "" {
 			return nil, errors.New("the URL of MySQL names no database; expected mysql://HOST/DATABASE")
 		}

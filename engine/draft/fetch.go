@@ -22,7 +22,7 @@ const stallTime = time.Minute
 
 // Fetch saves standard input, a pipe or a download in a temporary file, because the data is read more than once, and sets Path to
 // that file. It does nothing for other places. The caller must call remove, even after an error.
-func (p *Place) Fetch(ctx context.Context, stdin io.Reader) (remove func(), err error) {
+func (p *Endpoint) Fetch(ctx context.Context, stdin io.Reader) (remove func(), err error) {
 	remove = func() {}
 	if info, err := os.Stat(p.Path); p.IsLocal() && err == nil && info.Mode()&fs.ModeNamedPipe != 0 {
 		pipe, err := os.Open(p.Path)
@@ -61,10 +61,10 @@ func (p *Place) Fetch(ctx context.Context, stdin io.Reader) (remove func(), err 
 }
 
 // IsTemporary reports whether Fetch saves the data in a temporary file.
-func (p Place) IsTemporary() bool { return p.Stream || p.Download != "" }
+func (p Endpoint) IsTemporary() bool { return p.Stream || p.Download != "" }
 
 // Origin names a temporary place. It leaves out the user and the parameters of a URL, which may be secret.
-func (p Place) Origin() string {
+func (p Endpoint) Origin() string {
 	switch at, err := url.Parse(p.Download); {
 	case p.Stream:
 		return "standard input"

@@ -9,7 +9,7 @@ import (
 
 // FlatQuery returns the query that makes a column of each nested field, for targets whose columns hold single values. It is "" if the
 // columns need no change. A row stays whole if the target has a column of its name.
-func (s *Sight) FlatQuery(table string, existing []record.Column) string {
+func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
 	columns := s.Source.Tables()[0].Columns
 	var fields []string
 	taken := map[string]bool{}

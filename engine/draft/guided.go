@@ -27,7 +27,7 @@ type Guided struct {
 }
 
 // Uploaded returns the place of an uploaded file, or false for another path.
-func Uploaded(path string, job plugin.Job) (Place, bool) {
+func Uploaded(path string, job plugin.Job) (Endpoint, bool) {
 	p := Local(path)
 	p.readUpload = job.ReadUpload
 	return p, strings.HasPrefix(path, plugin.UploadPrefix) && !strings.ContainsAny(path, "*?")
@@ -41,7 +41,7 @@ func (g Guided) env() []*conf.Field {
 }
 
 // Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.
-func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
+func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 	switch {
 	case len(g.Tables) == 0 && from.readUpload == nil:
 		return "", errors.New("choose at least one table")
@@ -69,7 +69,7 @@ func (g Guided) Text(ctx context.Context, from, to Place) (string, error) {
 	return WithConnections(text, from, to)
 }
 
-func (g Guided) database(ctx context.Context, from, to Place) ([]byte, error) {
+func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error) {
 	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format, Env: g.env()}
 	if g.Follow && !d.Replace {
 		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks
@@ -88,7 +88,7 @@ func (g Guided) database(ctx context.Context, from, to Place) ([]byte, error) {
 	return d.Text()
 }
 
-func (g Guided) oneTable(ctx context.Context, from, to Place) ([]byte, error) {
+func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error) {
 	switch {
 	case len(g.Tables) > 1:
 		return nil, errors.New("a job between these systems copies one table; choose one")
@@ -126,8 +126,8 @@ type CatalogTable struct {
 	Keyless bool     `json:"keyless,omitempty"` // it is known to have no primary key
 }
 
-// Catalog describes a NamedPlace. With list, it connects to find the tables.
-func (p Place) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
+// Catalog describes a NamedEndpoint. With list, it connects to find the tables.
+func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
 	out, d := Catalog{Kind: "topics", Tables: []CatalogTable{}}, Database{From: p, To: p}
 	if p.hasFiles() {
 		out.Kind, list = "files", false

@@ -11,9 +11,9 @@ import (
 	"seikan/engine/plugin"
 )
 
-// NamedPlace returns a table, topic or path, which may be empty, at a named connection.
-func NamedPlace(name string, spec *option.Spec, values *conf.Node, within string) (Place, error) {
-	p := Place{Connection: name, Scheme: plugin.SchemeOf(spec.Name), Location: plugin.Location{Options: values}}
+// NamedEndpoint returns a table, topic or path, which may be empty, at a named connection.
+func NamedEndpoint(name string, spec *option.Spec, values *conf.Node, within string) (Endpoint, error) {
+	p := Endpoint{Connection: name, Scheme: plugin.SchemeOf(spec.Name), Location: plugin.Location{Options: values}}
 	switch {
 	case p.Scheme == nil:
 		return p, fmt.Errorf("connections for %s can only be used in job files", spec.Name)
@@ -29,7 +29,7 @@ func NamedPlace(name string, spec *option.Spec, values *conf.Node, within string
 }
 
 // WithConnections returns a drafted job file that refers to the named connections of its places instead of containing their options.
-func WithConnections(text []byte, from, to Place) (string, error) {
+func WithConnections(text []byte, from, to Endpoint) (string, error) {
 	if from.Connection+to.Connection == "" {
 		return string(text), nil
 	}
@@ -42,7 +42,7 @@ func WithConnections(text []byte, from, to Place) (string, error) {
 	return string(conf.Format(file.Root)), nil
 }
 
-func (p Place) refer(kind string, block *conf.Node) {
+func (p Endpoint) refer(kind string, block *conf.Node) {
 	if p.Connection == "" {
 		return
 	}

@@ -21,7 +21,7 @@ type Password struct {
 
 // FindPassword looks for a password where psql and mysql do, if the place is a server whose URL has none: in PGPASSWORD and the password
 // file, in MYSQL_PWD, or in the variable of its scheme. It is for the person who runs a command; a node must not lend its own to a job. The error says why a file is ignored.
-func (p *Place) FindPassword() error {
+func (p *Endpoint) FindPassword() error {
 	if p.Connection != "" {
 		return nil
 	}
@@ -77,7 +77,7 @@ func passwordInFile(t *jdbcurl.Target) (string, error) {
 
 // HidePassword replaces the password that FindPassword has found by a reference to the environment, for a job file that is printed, and
 // returns a note about that. variable is the name to use for a password from a file.
-func (p *Place) HidePassword(variable string) (notes []string) {
+func (p *Endpoint) HidePassword(variable string) (notes []string) {
 	if p.Password.Text == "" {
 		return nil
 	}

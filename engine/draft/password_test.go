@@ -13,7 +13,7 @@ func TestPasswordsOfTheEnvironmentGoToTheirOwnKindOfServer(t *testing.T) {
 		"sqlite:shop.db/t":           "",
 		"rows.csv":                   "",
 	} {
-		p, err := ParsePlace(text)
+		p, err := ParseEndpoint(text)
 		if err == nil {
 			err = p.FindPassword()
 		}

@@ -23,7 +23,7 @@ func section(name, plugin string, block *conf.Node) *conf.Field {
 }
 
 // sinkBlock returns the options of the sink that writes to the place.
-func (p Place) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
+func (p Endpoint) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
 	write := p.Scheme.Write
 	if p.hasFiles() {
 		write = p.fileOptions
@@ -35,7 +35,7 @@ func (p Place) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
 	return p.block(options), nil
 }
 
-func (p Place) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
+func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	kind, err := kindOf(p.Path, r.Format)
 	switch {
 	case p.Download != "":
@@ -85,25 +85,25 @@ func (p Place) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 }
 
 // inspect returns what a table of the place holds now. It is empty for sinks whose target has no columns of its own.
-func (p Place) inspect(ctx context.Context, table string) (plugin.Stored, error) {
+func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo, error) {
 	if !p.Scheme.Flat {
-		return plugin.Stored{}, nil
+		return plugin.TargetInfo{}, nil
 	}
 	block, err := p.sinkBlock(plugin.WriteRequest{Table: table})
 	if err != nil {
-		return plugin.Stored{}, err
+		return plugin.TargetInfo{}, err
 	}
 	block.Remove("primary_keys") // the columns are not known yet
 	factory, _ := plugin.FindSink(p.Scheme.Plugin)
 	opts, problems := factory.Spec.Parse(block)
 	if err := problems.Err(); err != nil {
-		return plugin.Stored{}, err
+		return plugin.TargetInfo{}, err
 	}
 	sink, err := factory.New(ctx, unlogged, (&record.Schema{Path: record.TablePath{Table: table}}).Freeze(), opts)
-	if inspector, ok := sink.(plugin.Inspector); ok && err == nil {
+	if inspector, ok := sink.(plugin.TargetInspector); ok && err == nil {
 		return inspector.Inspect(ctx)
 	}
-	return plugin.Stored{}, err
+	return plugin.TargetInfo{}, err
 }
 
 // kind is a kind of file to write.
@@ -163,7 +163,7 @@ func kindOf(path, format string) (kind, error) {
 }
 
 // IsFile reports whether the place is a single file to write.
-func (p Place) IsFile() bool {
+func (p Endpoint) IsFile() bool {
 	k, err := kindOf(p.Path, "")
 	return err == nil && k.extension != "" && !columnInName.MatchString(p.Path)
 }

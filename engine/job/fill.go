@@ -20,8 +20,8 @@ type filler struct {
 	texts    map[string]indexed             // of the job file and its includes
 }
 
-// place is where a value stands.
-type place struct {
+// valueContext is where a value stands.
+type valueContext struct {
 	section string
 	block   *conf.Node                // the plugin's, or env
 	spec    *option.Spec              // nil if unknown
@@ -35,7 +35,7 @@ type place struct {
 const maxKey = 1000
 
 // enter moves p to an entry of its block.
-func (p *place) enter(key string) {
+func (p *valueContext) enter(key string) {
 	if len(p.key)+len(key) > maxKey {
 		return // data inside an option
 	}
@@ -60,7 +60,7 @@ func (f *File) fill(opts Options, problems *conf.Diagnostics) {
 	}
 	w := &filler{file: f, opts: opts, problems: problems, unset: map[string]bool{},
 		reported: map[string]bool{}, groups: map[*conf.Node]map[string]bool{}, texts: map[string]indexed{}}
-	env := place{section: "env", block: f.Env, options: map[string]*option.Option{}}
+	env := valueContext{section: "env", block: f.Env, options: map[string]*option.Option{}}
 	if opts.Specs != nil {
 		env.spec = opts.Specs("env", "env")
 	}
@@ -79,7 +79,7 @@ func (f *File) fill(opts Options, problems *conf.Diagnostics) {
 }
 
 func (w *filler) plugin(section string, block *conf.Node) {
-	at := place{section: section, block: block, top: true, options: map[string]*option.Option{}}
+	at := valueContext{section: section, block: block, top: true, options: map[string]*option.Option{}}
 	if name := block.Get(pluginName); name != nil {
 		w.text(name.Value, at)
 		if w.opts.Specs != nil {
@@ -94,7 +94,7 @@ func (w *filler) plugin(section string, block *conf.Node) {
 	w.fields(at.block, at)
 }
 
-func (w *filler) fields(v *conf.Node, outer place) {
+func (w *filler) fields(v *conf.Node, outer valueContext) {
 	for _, e := range v.Fields {
 		at := outer
 		if at.enter(e.Key); at.section == "env" && at.key == "dirty.sink" && e.Value.Kind == conf.Object {
@@ -108,7 +108,7 @@ func (w *filler) fields(v *conf.Node, outer place) {
 	}
 }
 
-func (w *filler) value(v *conf.Node, at place) {
+func (w *filler) value(v *conf.Node, at valueContext) {
 	switch v.Kind {
 	case conf.Object:
 		at.key, at.top = at.key+".", false
@@ -128,7 +128,7 @@ func (w *filler) value(v *conf.Node, at place) {
 }
 
 // text fills one text and checks it.
-func (w *filler) text(v *conf.Node, at place) {
+func (w *filler) text(v *conf.Node, at valueContext) {
 	sound := w.opts.Specs == nil || w.checkEnds(v, at)
 	if strings.Contains(v.Text, "${") && (w.opts.Variables != nil || w.opts.Specs != nil) {
 		if text := w.replace(v.Text, v, at); text != v.Text {
@@ -141,7 +141,7 @@ func (w *filler) text(v *conf.Node, at place) {
 }
 
 // replace returns text with its variables replaced. A replaced value is not searched again.
-func (w *filler) replace(text string, v *conf.Node, at place) string {
+func (w *filler) replace(text string, v *conf.Node, at valueContext) string {
 	var b strings.Builder
 	open := len(text) - strings.LastIndexByte(text, '}') - 1 // bytes at the end without a closing brace
 	for {
@@ -177,7 +177,7 @@ func (w *filler) replace(text string, v *conf.Node, at place) string {
 
 // lookup returns the value of a reference: that of -i, then the default, then the environment variable. ok is false if
 // the reference stays as text. An empty value of -i counts only if there is no default.
-func (w *filler) lookup(r reference, v *conf.Node, at place) (value string, ok bool) {
+func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value string, ok bool) {
 	if reserved(r.name) {
 		w.checkTablePart(r, v, at)
 		return "", false
@@ -228,7 +228,7 @@ func isReference(v *conf.Node) bool {
 
 // elements fills a list that is a single reference. The value may be a list itself: [${towns}] with -i towns=[Ulm,Bonn]
 // has two elements, and so has it with -i towns=Ulm,Bonn unless the reference is in quotes.
-func (w *filler) elements(v *conf.Node, at place) {
+func (w *filler) elements(v *conf.Node, at valueContext) {
 	item := v.Items[0]
 	before, quoted := item.Text, item.Quoted
 	w.value(item, at)

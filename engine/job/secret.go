@@ -24,7 +24,7 @@ const maxSecret = 64 << 10
 var environmentName = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
 
 // holdsSecret reports whether the option at a place is a secret, as in Redact.
-func (p *place) holdsSecret() bool {
+func (p *valueContext) holdsSecret() bool {
 	if p.section == "env" || p.option == nil {
 		return false
 	}
@@ -34,7 +34,7 @@ func (p *place) holdsSecret() bool {
 // secret returns the value of ${env:NAME} or ${file:PATH} in an option that holds a secret. ok is false for other
 // references: elsewhere, they are variables named env and file with a default, and so they are if the job is given such a
 // variable. A secret without a value is always an error, because no system accepts the reference in its place.
-func (w *filler) secret(r reference, v *conf.Node, at place) (value string, ok bool) {
+func (w *filler) secret(r reference, v *conf.Node, at valueContext) (value string, ok bool) {
 	if !r.hasDefault || r.name != envReference && r.name != fileReference || w.opts.Variables[r.name] != "" || w.opts.Specs == nil || !at.holdsSecret() {
 		return "", false
 	}
@@ -96,7 +96,7 @@ func (w *filler) fromFile(path string) (value, problem string) {
 }
 
 // checkEnvironment warns of ${env:NAME} without a value outside of secrets, which becomes the text NAME.
-func (w *filler) checkEnvironment(r reference, v *conf.Node, at place) {
+func (w *filler) checkEnvironment(r reference, v *conf.Node, at valueContext) {
 	if w.opts.Specs == nil || r.name != envReference || !environmentName.MatchString(r.value) {
 		return
 	}

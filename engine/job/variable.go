@@ -54,10 +54,10 @@ func ParseVariables(args []string) (map[string]string, conf.Diagnostics) {
 	return out, problems
 }
 
-// given is a variable of the command line. If name is empty, value is text that cannot be used.
-type given struct{ name, value string }
+// cliVariable is a variable of the command line. If name is empty, value is text that cannot be used.
+type cliVariable struct{ name, value string }
 
-func parseArgument(arg string) (out []given) {
+func parseArgument(arg string) (out []cliVariable) {
 	commas := "" // since the last variable, with nothing between them
 	for _, entry := range option.SplitCommas(unquote(strings.TrimRight(arg, "\r\n"))) {
 		name, value, ok := strings.Cut(entry, "=")
@@ -76,12 +76,12 @@ func parseArgument(arg string) (out []given) {
 		case last >= 0 && out[last].name != "" && (!ok || !variableName.MatchString(bare)):
 			out[last].value += commas + "," + entry
 		case !ok || bare == "":
-			out = append(out, given{value: entry})
+			out = append(out, cliVariable{value: entry})
 		default:
 			if strings.TrimRight(name, " \t") != name { // written as name = value
 				value = strings.TrimLeft(value, " \t")
 			}
-			out = append(out, given{bare, value})
+			out = append(out, cliVariable{bare, value})
 		}
 		commas = ""
 	}

@@ -19,8 +19,8 @@ type nodeCapacity struct {
 	bytes          int64 // reserved for jobs: the sum of jobs
 }
 
-// taken is one step of a trial placement, so that it can be undone.
-type taken struct {
+// placementStep is one step of a trial placement, so that it can be undone.
+type placementStep struct {
 	room, slots int
 	bytes       int64
 }

@@ -47,7 +47,7 @@ type decider struct {
 	Snapshot
 	capacities []nodeCapacity // sorted by node ID
 	index      map[string]int
-	trial      []taken                 // what was placed since fits started
+	trial      []placementStep         // what was placed since fits started
 	homes      map[string]TaskLocation // node of each job's node-bound pipelines, see home
 	out        []Action
 }

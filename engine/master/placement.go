@@ -131,7 +131,7 @@ func (d *decider) choose(j JobSnapshot, slots, free int, home TaskLocation, path
 		return TaskLocation{}, d.refusal(j, free, home, paths)
 	}
 	r := &d.capacities[best]
-	d.trial = append(d.trial, taken{best, slots, r.take(j, slots)})
+	d.trial = append(d.trial, placementStep{best, slots, r.take(j, slots)})
 	at := TaskLocation{Node: r.id, Incarnation: r.node.Info.Incarnation, Addr: r.node.Info.Addr, Files: r.node.Info.Files, Volumes: r.node.volumes(paths)}
 	if at.Volumes == "" && r.id == home.Node {
 		at.Volumes = home.Volumes

@@ -61,7 +61,7 @@ func (b *builder) changes(p *Pipeline) error {
 		}
 		for _, in := range arriving(paths, s.Inputs) {
 			t := tables[in.table.Table()]
-			keyed, ok := t.Sink.(plugin.Keyed)
+			keyed, ok := t.Sink.(plugin.KeyedSink)
 			if !ok || len(keyed.Key()) == 0 {
 				continue
 			}
@@ -148,7 +148,7 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 		}
 	}
 	if f, ok := t.(plugin.RowFilter); ok {
-		if tested = f.Tested(); in.mutable(tested) {
+		if tested = f.FilterColumns(); in.mutable(tested) {
 			next.leaves = node
 		}
 	}
@@ -165,9 +165,9 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 	return []changePath{next}, tested, t.Close()
 }
 
-// derivedFrom implements plugin.Deriver for any transform.
+// derivedFrom implements plugin.ColumnDeriver for any transform.
 func derivedFrom(t plugin.Transform, in, out *record.Schema, column int) (from []int) {
-	if d, ok := t.(plugin.Deriver); ok {
+	if d, ok := t.(plugin.ColumnDeriver); ok {
 		return d.DerivedFrom(column)
 	}
 	name := out.Columns[column].Name
@@ -192,7 +192,7 @@ func (p *Pipeline) keepUnchanged() (tables []string) {
 	able := map[string]int{}
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
-			k, ok := t.Sink.(plugin.Keyed)
+			k, ok := t.Sink.(plugin.KeyedSink)
 			if !ok || !k.KeepsUnchanged() || t.Schema.HasUniqueKey() {
 				continue
 			}

@@ -9,7 +9,7 @@ import (
 // SinkGroup is a set of tables of a SinkNode that share a writer.
 type SinkGroup struct {
 	Tables []int                 // positions in SinkNode.Tables
-	Joined plugin.MultiTableSink // nil for a table whose sink is no plugin.Joiner; it is the only one of its group
+	Joined plugin.MultiTableSink // nil for a table whose sink is no plugin.JoinableSink; it is the only one of its group
 }
 
 // Groups divides the tables by their writers, in the order of their first tables.
@@ -17,7 +17,7 @@ func (s *SinkNode) Groups() []SinkGroup {
 	var groups []SinkGroup
 	byKey := map[string]int{}
 	for i, t := range s.Tables {
-		if j, ok := t.Sink.(plugin.Joiner); ok {
+		if j, ok := t.Sink.(plugin.JoinableSink); ok {
 			key := j.JoinKey()
 			if g, known := byKey[key]; known {
 				groups[g].Tables = append(groups[g].Tables, i)
@@ -32,7 +32,7 @@ func (s *SinkNode) Groups() []SinkGroup {
 		for _, i := range groups[g].Tables {
 			sinks = append(sinks, s.Tables[i].Sink)
 		}
-		groups[g].Joined = sinks[0].(plugin.Joiner).Join(sinks)
+		groups[g].Joined = sinks[0].(plugin.JoinableSink).Join(sinks)
 	}
 	return groups
 }

@@ -53,7 +53,7 @@ func (p *Pipeline) Deliver(s *SinkNode) Delivery {
 func (s *SinkNode) settle(ctx context.Context) (err error) {
 	s.Overwrites = s.Guarantee == plugin.Idempotent
 	for i, t := range s.Tables {
-		g, ok := t.Sink.(plugin.Guaranteed)
+		g, ok := t.Sink.(plugin.GuaranteeReporter)
 		if !ok {
 			return nil
 		}

@@ -9,7 +9,7 @@ import (
 // warnOfMissedRows warns of sources that may miss new rows, because a sink would append those that they read again.
 func (b *builder) warnOfMissedRows(plan *Plan) {
 	for _, p := range plan.Pipelines {
-		s, ok := p.Source.Source.(plugin.Incremental)
+		s, ok := p.Source.Source.(plugin.IncrementalSource)
 		if !ok || b.common.Log == nil || !slices.ContainsFunc(p.Sinks, func(s *SinkNode) bool { return !s.Overwrites }) {
 			continue
 		}

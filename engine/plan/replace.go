@@ -24,8 +24,8 @@ func introduce(plan *Plan) {
 	}
 	byKey := map[string][]plugin.Sink{}
 	for _, s := range all {
-		if c, ok := s.(plugin.Companion); ok {
-			key := c.CompanionKey()
+		if c, ok := s.(plugin.SharedTargetSink); ok {
+			key := c.TargetKey()
 			byKey[key] = append(byKey[key], s)
 		}
 	}
@@ -34,7 +34,7 @@ func introduce(plan *Plan) {
 		for _, s := range sinks {
 			if !seen[s] {
 				seen[s] = true
-				s.(plugin.Companion).Companions(sinks)
+				s.(plugin.SharedTargetSink).ShareTarget(sinks)
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func introduce(plan *Plan) {
 func (b *builder) replacesInput(plan *Plan) {
 	type read struct {
 		action string
-		data   plugin.Data
+		data   plugin.Dataset
 	}
 	// The first thing that a source reads within each place. Sources are only asked if a sink replaces something.
 	reads := sync.OnceValue(func() map[string]read {

@@ -54,7 +54,7 @@ func (p *Plan) Flows() []Flow {
 
 // locate names a table of a source or sink. The name is empty for a plugin that stores nothing, such as Console.
 func locate(connector any, spec *option.Spec, options *option.Values, connection, table string) (System, string) {
-	named, ok := connector.(plugin.Named)
+	named, ok := connector.(plugin.TableNamer)
 	if !ok {
 		return System{Plugin: spec.Name}, ""
 	}

@@ -6,7 +6,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ChangeSource is a Source that copies tables and then follows the log of their database. See record.Batch.FromLog.
+// ChangeSource is a Source for change data capture: it takes a snapshot, then streams the database's log. See record.Batch.FromLog.
 type ChangeSource interface {
 	// OldRows describes the tables whose deletes and old rows lack columns, by name. It may connect.
 	OldRows(ctx context.Context) (map[string]OldRows, error)
@@ -22,8 +22,8 @@ type OldRows struct {
 
 // RowFilter is a Transform that may drop rows because of their values.
 type RowFilter interface {
-	// Tested returns the input columns that decide it, or nothing if it drops no rows.
-	Tested() []int
+	// FilterColumns returns the input columns that the filter tests, or nil if it drops no rows.
+	FilterColumns() []int
 }
 
 // KindFilter is a Transform that drops rows of some kinds, or gives them another kind.
@@ -32,15 +32,15 @@ type KindFilter interface {
 	Passes(kind record.RowKind) bool
 }
 
-// Deriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come from the one with its
+// ColumnDeriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come from the one with its
 // name or its place in the primary key, and otherwise from all.
-type Deriver interface {
+type ColumnDeriver interface {
 	// DerivedFrom returns the input columns from which a column of Schema is computed.
 	DerivedFrom(column int) []int
 }
 
-// Keyed is a Sink that may apply changes to the rows of its target.
-type Keyed interface {
+// KeyedSink is a Sink that may apply changes to the rows of its target.
+type KeyedSink interface {
 	// Key returns the input columns by which it finds a row, or nothing if it only appends.
 	Key() []int
 	// KeepsUnchanged reports whether it can apply updates that leave out values, see record.RowNote.Unchanged.

@@ -9,16 +9,16 @@ import (
 	"seikan/engine/option"
 )
 
-// Connect tries the connection of a block, for somebody who is filling in a form. opts has the options of the group
-// Connection alone, see option.Spec.ForConnection. It reads names only, never rows, and changes nothing. search limits Tables to names that contain it, in any case.
-type Connect func(ctx context.Context, job Job, opts *option.Values, search string) (Connection, error)
+// ConnectFunc tests the connection of a block, for the console's forms. opts has the options of the group
+// Connection alone, see option.Spec.ForConnection. It reads names only, never rows, and changes nothing. search limits Tables to names that contain it, ignoring case.
+type ConnectFunc func(ctx context.Context, job Job, opts *option.Values, search string) (Connection, error)
 
 // MaxTables is how many names a Connection has at most.
 const MaxTables = 500
 
-// Connection is what the connection options of a block lead to.
+// Connection is the result of a connection test.
 type Connection struct {
-	System string   // what answered, with its version: "SQLite 3.50.4"
+	System string   // product and version of the server: "SQLite 3.50.4"
 	Tables []string // tables, topics or files that are there, sorted, at most MaxTables
 	More   bool     // there are more of them
 	Option string   // the option that takes one of Tables as it is written there; "" if none does
@@ -30,8 +30,8 @@ func (c *Connection) List(names []string) {
 	c.Tables, c.More = names[:min(len(names), MaxTables)], len(names) > MaxTables
 }
 
-// Wanted reports whether a search finds a name: whether the name contains it, in any case.
-func Wanted(name, search string) bool {
+// MatchesSearch reports whether name contains search, ignoring case.
+func MatchesSearch(name, search string) bool {
 	return strings.Contains(strings.ToLower(name), strings.ToLower(search))
 }
 

@@ -21,7 +21,7 @@ const PiecesPerTask = 4
 type File interface {
 	// Name is the full path, for messages.
 	Name() string
-	// Size in bytes, or -1 when only reading tells.
+	// Size in bytes, or -1 if unknown.
 	Size() int64
 	// Open reads from the start.
 	Open(ctx context.Context) (io.ReadCloser, error)
@@ -40,9 +40,9 @@ type ReaderAtCloser interface {
 
 // Prefetcher is a ReaderAtCloser that fetches data before it is read.
 type Prefetcher interface {
-	// PrefetchUntil says that the reads from now on will probably end at an offset, so that nothing behind it is fetched for them.
+	// PrefetchUntil says that the reads from now on will probably end at an offset, so that nothing after it is fetched for them.
 	PrefetchUntil(offset int64)
-	// Prefetch says that these ranges, and no others, are about to be read side by side, each from its start to its end.
+	// Prefetch says that these ranges, and no others, are about to be read concurrently, each from its start to its end.
 	Prefetch(ranges []Range)
 }
 
@@ -90,7 +90,7 @@ type Format interface {
 }
 
 // Range is a piece of a file that can be read on its own: [From, To) in bytes, row groups or
-// stripes, as the format likes. To < 0 means to the end.
+// stripes, depending on the format. To < 0 means to the end.
 type Range struct {
 	From int64 `json:"from"`
 	To   int64 `json:"to"`

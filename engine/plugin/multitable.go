@@ -7,9 +7,9 @@ import (
 	"seikan/engine/record"
 )
 
-// Joiner is a Sink that shares one writer with the sinks of other tables, and so connections, transactions, buffers and open files.
+// JoinableSink is a Sink that shares one writer with the sinks of other tables, and so connections, transactions, buffers and open files.
 // The engine then calls the MultiTableSink instead of Sink.Writer and Finisher. Committers stay those of the tables.
-type Joiner interface {
+type JoinableSink interface {
 	// JoinKey is equal for the tables of a sink block that can share a writer. Placeholders may send tables to different servers.
 	JoinKey() string
 	// Join returns the sink of tables with the same key, of which this one is the first. It does not connect, and may be called repeatedly.
@@ -45,11 +45,11 @@ type Completer interface {
 	Complete(ctx context.Context, task Task) error
 }
 
-// LeftOut lists what the target lacks, such as views. A Completer logs it as the value of an attribute of one warning.
-type LeftOut []string
+// SkippedObjects lists the objects that were not copied, such as views. A Completer logs it as the value of an attribute of one warning.
+type SkippedObjects []string
 
 // String separates the items by semicolons.
-func (l LeftOut) String() string { return strings.Join(l, "; ") }
+func (l SkippedObjects) String() string { return strings.Join(l, "; ") }
 
 // SinkReleaser is a MultiTableSink that keeps uncommitted rows in its target for a restore.
 type SinkReleaser interface {
@@ -77,13 +77,13 @@ type MultiTableWriter interface {
 type MultiTableResumer interface {
 	// Resume returns the position up to which all tables have the rows of a split. table is the only one that gets rows of it, or AllTables.
 	Resume(ctx context.Context, table int, split string) (record.Position, bool, error)
-	// Held returns, by table, how many rows of a resumed split the target has. It may omit tables that have none.
-	Held(split string) map[int]int64
-	// Taken returns how many rows this writer was given that the target did not have.
-	Taken() int64
+	// StoredRows returns, by table, how many rows of a resumed split the target has. It may omit tables that have none.
+	StoredRows(split string) map[int]int64
+	// NewRows returns how many rows this writer was given that the target did not have.
+	NewRows() int64
 }
 
-// MultiTableBuffered is Buffered for a MultiTableWriter.
+// MultiTableBuffered is BufferedWriter for a MultiTableWriter.
 type MultiTableBuffered interface{ Buffered(table int) int64 }
 
 // MultiTableSchemaChanger is SchemaChanger for a MultiTableWriter.

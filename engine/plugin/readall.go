@@ -11,7 +11,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ReadAll passes all rows of a source that ends to see, without changing anything. The batches are valid during the call.
+// ReadAll passes all rows of a bounded source to see, without changing anything. The batches are valid during the call.
 func ReadAll(ctx context.Context, s Source, task Task, see func(*record.Batch) error) (err error) {
 	e, err := s.Enumerator(ctx, task, nil)
 	if err != nil {
@@ -65,26 +65,26 @@ func readSplit(ctx context.Context, r Reader, see func(*record.Batch) error) err
 	}
 }
 
-// Readable is a Sink whose target can be read again, to compare it with the source.
-type Readable interface {
-	// Written returns how to read the target. opts are those of the sink.
-	Written(opts *option.Values) (Written, error)
+// ReadableSink is a Sink whose target can be read back, to compare it with the source.
+type ReadableSink interface {
+	// ReadBack returns how to read the target. opts are those of the sink.
+	ReadBack(opts *option.Values) (ReadBackConfig, error)
 }
 
-// Repairable is a Readable Sink that can correct single rows of its target, also while the job runs.
-type Repairable interface {
-	// Repairing returns a sink that replaces and deletes rows by their key. It leaves everything else in the target alone, such as
+// RepairableSink is a ReadableSink that can correct single rows of its target, also while the job runs.
+type RepairableSink interface {
+	// RepairSink returns a sink that replaces and deletes rows by their key. It leaves everything else in the target alone, such as
 	// the ledger of the job. The error says why the sink cannot do that.
-	Repairing() (Sink, error)
-	// Retrying is Repairing for rejected rows: the sink writes them as the job would, with or without a key.
-	Retrying() Sink
+	RepairSink() (Sink, error)
+	// RetrySink is RepairSink for rejected rows: the sink writes them as the job would, with or without a key.
+	RetrySink() Sink
 }
 
-// Written says how to read what a sink has written.
-type Written struct {
+// ReadBackConfig configures a source that reads what a sink has written.
+type ReadBackConfig struct {
 	Plugin  string     // the source that reads it
 	Block   *conf.Node // its options
-	Place   string     // for people: "table orders", "directory /data/out"
+	Name    string     // for people: "table orders", "directory /data/out"
 	Columns []string   // the name in the target of each column of the sink's input; nil: the same
 	Key     []string   // columns of the input that identify a row, as far as the options tell
 	Updates bool       // a row replaces an earlier one with the same key

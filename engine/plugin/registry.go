@@ -14,16 +14,16 @@ var (
 	sinks      = map[string]*SinkFactory{}
 )
 
-// RegisterSource makes a source known under its spec's name. Call it from init.
+// RegisterSource registers a source under its spec's name. Call it from init.
 func RegisterSource(f *SourceFactory) { register(sources, "source", f.Spec, f) }
 
-// RegisterTransform makes a transform known under its spec's name. Call it from init.
+// RegisterTransform registers a transform under its spec's name. Call it from init.
 func RegisterTransform(f *TransformFactory) {
 	perTable(f.Spec)
 	register(transforms, "transform", f.Spec, f)
 }
 
-// RegisterSink makes a sink known under its spec's name. Call it from init.
+// RegisterSink registers a sink under its spec's name. Call it from init.
 func RegisterSink(f *SinkFactory) { register(sinks, "sink", f.Spec, f) }
 
 func register[F any](into map[string]F, kind string, spec *option.Spec, f F) {
@@ -35,22 +35,22 @@ func register[F any](into map[string]F, kind string, spec *option.Spec, f F) {
 	into[key] = f
 }
 
-// FindSource returns the factory of a source, by name in any case.
+// FindSource returns the factory of a source, by name, ignoring case.
 func FindSource(name string) (*SourceFactory, bool) {
 	f, ok := sources[strings.ToLower(name)]
 	return f, ok
 }
 
-// FindTransform returns the factory of a transform, by name in any case.
+// FindTransform returns the factory of a transform, by name, ignoring case.
 func FindTransform(name string) (*TransformFactory, bool) {
 	f, ok := transforms[strings.ToLower(name)]
 	return f, ok
 }
 
-// FindSink returns the factory of a sink, by name in any case.
+// FindSink returns the factory of a sink, by name, ignoring case.
 func FindSink(name string) (*SinkFactory, bool) { f, ok := sinks[strings.ToLower(name)]; return f, ok }
 
-// FindSpec returns the options of a source, transform or sink, by name in any case, or nil.
+// FindSpec returns the options of a source, transform or sink, by name, ignoring case, or nil.
 func FindSpec(kind, name string) *option.Spec {
 	switch kind {
 	case "source":

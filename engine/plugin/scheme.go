@@ -12,7 +12,7 @@ import (
 // Scheme is a kind of URL that leads to the data of a connector, for commands that take no job file.
 type Scheme struct {
 	Plugin string   // name of the source and the sink
-	Names  []string // what stands before the colon, in lower case
+	Names  []string // the part before the colon, in lower case
 	Form   string   // for messages: "s3://BUCKET/PATH"
 	// Parse reads a URL. It may look at the environment and the files of the user, so a node must not call it for someone else.
 	Parse func(url string) (Location, error)
@@ -27,7 +27,7 @@ type Scheme struct {
 	Flat bool
 }
 
-// Location is what a URL says.
+// Location is a parsed URL.
 type Location struct {
 	Options *conf.Node // of the connection, for the source and the sink
 	Path    string     // of a file or a folder; "" for tables
@@ -45,10 +45,10 @@ type WriteRequest struct {
 
 var schemes []*Scheme
 
-// RegisterScheme makes a scheme known. Call it from init.
+// RegisterScheme registers a scheme. Call it from init.
 func RegisterScheme(s *Scheme) { schemes = append(schemes, s) }
 
-// FindScheme returns the scheme with a name in any case, or nil.
+// FindScheme returns the scheme with the given name, ignoring case, or nil.
 func FindScheme(name string) *Scheme {
 	if i := slices.IndexFunc(schemes, func(s *Scheme) bool { return slices.Contains(s.Names, strings.ToLower(name)) }); i >= 0 {
 		return schemes[i]
@@ -73,14 +73,14 @@ func SchemeForms() (forms []string) {
 	return forms
 }
 
-// Inspector is a Sink whose target has columns of its own.
-type Inspector interface {
-	// Inspect looks at the target without changing it.
-	Inspect(ctx context.Context) (Stored, error)
+// TargetInspector is a Sink whose target has its own schema.
+type TargetInspector interface {
+	// Inspect examines the target without changing it.
+	Inspect(ctx context.Context) (TargetInfo, error)
 }
 
-// Stored is the target of a sink as it is now.
-type Stored struct {
+// TargetInfo describes the current state of a sink's target.
+type TargetInfo struct {
 	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
 	Columns []record.Column
 	HasRows bool

@@ -8,20 +8,20 @@ import (
 	"seikan/engine/record"
 )
 
-// Current is a Source that follows changes without an end, and whose tables can also be read as they are at the moment.
-type Current interface {
-	// Now returns a source of the same tables that ends.
-	Now(ctx context.Context) (Source, error)
+// SnapshotSource is a Source that streams changes and can also read a snapshot of its tables.
+type SnapshotSource interface {
+	// Snapshot returns a bounded source of the same tables.
+	Snapshot(ctx context.Context) (Source, error)
 }
 
-// Restricted is a Source whose server may hide rows from the user of the job.
-type Restricted interface {
+// RestrictedSource is a Source whose server may hide rows from the user of the job.
+type RestrictedSource interface {
 	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
 	CheckAllRowsVisible(ctx context.Context, table string) error
 }
 
-// Verbatim is a Source that may deliver values as their text, see Job.TargetSystem.
-type Verbatim interface {
+// VerbatimSource is a Source that may deliver values as their text, see Job.TargetSystem.
+type VerbatimSource interface {
 	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read. The schema
 	// is nil if the table is not read verbatim.
 	Logical(table string) (s *record.Schema, system string)
@@ -32,7 +32,7 @@ type Verbatim interface {
 	Literals(c record.Column) Literals
 }
 
-// Literals interprets a STRING column of a Verbatim source in which each text also tells the type of its value.
+// Literals interprets a STRING column of a VerbatimSource in which each text also tells the type of its value.
 type Literals interface {
 	// Convert returns the values in a type. Those that it cannot hold are null.
 	Convert(values arrow.Array, t record.Type) arrow.Array
@@ -46,13 +46,13 @@ type Selector interface {
 	// Divide returns a source of one table, with splits of about this many rows.
 	Divide(table string, rows int64) Selector
 	// PartOf returns which rows a split has. ok is false if another database could not tell that in the same way.
-	PartOf(split Split) (p Part, ok bool)
+	PartOf(split Split) (p RowSubset, ok bool)
 	// Select returns a source of a part of a table. ok is false if the column does not allow it.
-	Select(table string, p Part) (s Source, ok bool)
+	Select(table string, p RowSubset) (s Source, ok bool)
 }
 
-// Part is a part of the rows of a table: those with certain values in a column. The zero Part has all rows.
-type Part struct {
+// RowSubset is a subset of the rows of a table: those with certain values in a column. The zero RowSubset has all rows.
+type RowSubset struct {
 	Column   string
 	Null     bool     // the rows without a value
 	Values   []string // nil: the range

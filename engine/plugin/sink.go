@@ -23,7 +23,7 @@ type SinkFactory struct {
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.
-	Connect Connect
+	Connect ConnectFunc
 }
 
 // Guarantee is what a sink can promise about rows that are read again after a failure.
@@ -40,13 +40,13 @@ const (
 	Ledger
 )
 
-// String returns the words of the plan.
+// String returns the name shown in plans.
 func (g Guarantee) String() string {
 	return [...]string{"at-least-once", "at-least-once, idempotent", "exactly-once (staged)", "exactly-once (ledger)"}[g]
 }
 
-// Guaranteed is a Sink whose target decides, together with its options, what it can guarantee.
-type Guaranteed interface {
+// GuaranteeReporter is a Sink whose target decides, together with its options, what it can guarantee.
+type GuaranteeReporter interface {
 	// Guarantee may ask the target. A plan calls it for the first table of each sink. An error means that the job cannot write
 	// to the target.
 	Guarantee(ctx context.Context) (Guarantee, error)
@@ -72,7 +72,7 @@ type TablePreparer interface {
 	PrepareTable(ctx context.Context, task Task) error
 }
 
-// Finisher is a Sink that keeps notes in its target while a job runs.
+// Finisher is a Sink that keeps bookkeeping data in its target while a job runs.
 type Finisher interface {
 	// Finished removes them. It is called when all rows of a pipeline are written and committed; an error is only logged.
 	Finished(ctx context.Context, task Task) error
@@ -81,26 +81,26 @@ type Finisher interface {
 // DataReplacer is a Sink that deletes what its target holds, such as by a save mode. It returns nothing if the options
 // keep the old data.
 type DataReplacer interface {
-	Replaces(ctx context.Context) []Data
+	Replaces(ctx context.Context) []Dataset
 }
 
-// Forecast is what a job would do to the target of a sink, as that is now.
-type Forecast struct {
+// TargetImpact lists what a job would create or delete in the target of a sink.
+type TargetImpact struct {
 	Creates []string // names of what does not exist yet: tables, directories
 	Deletes []string // names of what has data that the job deletes
 }
 
-// Forecaster is a Sink that looks at its target, without changing it, to show what a job would do.
-type Forecaster interface {
-	Forecast(ctx context.Context) Forecast
+// ImpactReporter is a Sink that examines its target, without changing it, to show what a job would do.
+type ImpactReporter interface {
+	Impact(ctx context.Context) TargetImpact
 }
 
-// Companion is a Sink that must know which other sinks of the job write to the same place.
-type Companion interface {
-	// CompanionKey is equal for sinks that may write to the same place.
-	CompanionKey() string
-	// Companions is called once, before anything else, with one entry for each committer of the job that has the same key, including its own.
-	Companions(sinks []Sink)
+// SharedTargetSink is a Sink that must know which other sinks of the job write to the same target.
+type SharedTargetSink interface {
+	// TargetKey is equal for sinks that may write to the same target.
+	TargetKey() string
+	// ShareTarget is called once, before anything else, with one entry for each committer of the job that has the same key, including its own.
+	ShareTarget(sinks []Sink)
 }
 
 // Prepared is what a writer returns for a barrier.
@@ -124,20 +124,20 @@ type Resumer interface {
 	// Resume is called before a split's rows. It fences older attempts and returns the position up to
 	// which the target has this split.
 	Resume(ctx context.Context, split string) (record.Position, bool, error)
-	// Held returns how many rows of a resumed split the target has, including those of earlier attempts.
+	// StoredRows returns how many rows of a resumed split the target has, including those of earlier attempts.
 	// It is called after Resume and Prepare, until the split's last batch is written.
-	Held(split string) int64
-	// Taken returns how many rows this writer was given that the target did not have.
-	Taken() int64
+	StoredRows(split string) int64
+	// NewRows returns how many rows this writer was given that the target did not have.
+	NewRows() int64
 }
 
-// Buffered is a Writer that writes to the target before a checkpoint. It returns how many rows it was given that are not
+// BufferedWriter is a Writer that writes to the target before a checkpoint. It returns how many rows it was given that are not
 // in the target yet. They are no longer counted as written when the writer is closed.
-type Buffered interface{ Buffered() int64 }
+type BufferedWriter interface{ Buffered() int64 }
 
 // Flusher is a Writer that collects rows before it writes them to the target.
 type Flusher interface {
-	// Flush writes them. It is called when a source without an end has no more rows for the moment, so that changes arrive soon.
+	// Flush writes them. It is called when an unbounded source has no more rows for the moment, so that changes arrive soon.
 	Flush(ctx context.Context) error
 }
 

@@ -23,9 +23,9 @@ type SourceFactory struct {
 	// New checks what the spec cannot, and finds the schemas of the tables. It may connect to do so.
 	New func(ctx context.Context, job Job, opts *option.Values) (Source, error)
 	// Connect is nil if there is nothing to connect to.
-	Connect Connect
-	// Look is nil if the data itself says how to read it, as tables of a database do.
-	Look Look
+	Connect ConnectFunc
+	// Inspect is nil if the data is self-describing, as database tables are.
+	Inspect InspectFunc
 }
 
 // Source reads tables. One Source serves the enumerator and all readers of a node.
@@ -39,14 +39,14 @@ type Source interface {
 	Reader(ctx context.Context, task Task) (Reader, error)
 }
 
-// Locator is a Source that can find the place of a row it has read, for the errors of transforms.
+// Locator is a Source that can find the location of a row it has read, for the errors of transforms.
 type Locator interface {
-	// Locate returns the place of the row that follows skip rows after split.At, such as "orders.csv, line 4", or "" if it is
+	// Locate returns the location of the row that follows skip rows after split.At, such as "orders.csv, line 4", or "" if it is
 	// not known. It may read the data again.
 	Locate(ctx context.Context, split Split, skip int64) (string, error)
 }
 
-// Releaser is a Source for which its server keeps something, so that the job can be restored.
+// Releaser is a Source whose server retains a resource, such as a replication slot, so that the job can be restored.
 type Releaser interface {
 	// Release is called when the job was canceled, which deletes its checkpoints. It frees what is kept, unless saved says that the
 	// job has a savepoint. The error says why something stays, and is only logged.
@@ -63,7 +63,7 @@ type SourceTraits struct {
 	Stored     bool // reading can resume at a saved position (false: rows are lost or repeated after a restart)
 	Concurrent bool // a reader takes all its splits at once, not one after the other
 	Varies     bool // an Enumerator that starts again may divide the same data into other splits
-	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.Earlier)
+	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.History)
 	// FindsTables says that its tables are those that exist when it is made. So the job is planned again for each attempt.
 	FindsTables bool
 	// Evolves says that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
@@ -73,8 +73,8 @@ type SourceTraits struct {
 	NodeBound NodeAffinity
 }
 
-// Data is stored data that a source reads or a sink replaces.
-type Data struct {
+// Dataset is stored data that a source reads or a sink replaces.
+type Dataset struct {
 	Name string // for messages: "directory /data/in"
 	// Within identifies everything that contains the data, outermost first, and last the data itself: directories and a
 	// file, or a database and a table. Whoever replaces one of them replaces the data. Identities are unique among all
@@ -82,14 +82,14 @@ type Data struct {
 	Within []string
 }
 
-// Incremental is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again, see Task.Overwrites.
-type Incremental interface {
+// IncrementalSource is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again, see Task.Overwrites.
+type IncrementalSource interface {
 	// AppendWarning says which rows it may miss if a target does not replace rows by their key, or returns "".
 	AppendWarning() string
 }
 
-// Named is a Source or a Sink that knows what its tables are called in their system, for lineage.
-type Named interface {
+// TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.
+type TableNamer interface {
 	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system stands for the
 	// first connection option. It does not connect.
 	NameOf(table string) (system, name string)
@@ -97,7 +97,7 @@ type Named interface {
 
 // DataReader is a Source that knows what it reads. The plan rejects a job that replaces it.
 type DataReader interface {
-	Reads(ctx context.Context) []Data
+	Reads(ctx context.Context) []Dataset
 }
 
 // NodeAffinity says that data can be reached from one node only. The zero value means that all nodes
@@ -187,7 +187,7 @@ const (
 	Linger     = 5 * time.Millisecond
 )
 
-// RowLocator is a SplitReader that can find the place of a row, see Locator. Locate is called at most once, instead of Next. It
+// RowLocator is a SplitReader that can find the location of a row, see Locator. Locate is called at most once, instead of Next. It
 // returns ErrEnd if the split has no such row.
 type RowLocator interface {
 	Locate(ctx context.Context, skip int64) (string, error)

@@ -65,7 +65,7 @@ func (e *TableError) Error() string { return e.Err.Error() }
 // Unwrap returns Err.
 func (e *TableError) Unwrap() error { return e.Err }
 
-// Pruner is a Sink whose writer is a MultiTableActor.
+// Pruner is a Sink whose writer is a TableActionWriter.
 type Pruner interface {
 	// Prunable returns the name of the target table if all its rows come from this sink, so that they may be deleted for it. Otherwise it returns "".
 	Prunable() string
@@ -73,8 +73,8 @@ type Pruner interface {
 	Shared() bool
 }
 
-// MultiTableActor is a MultiTableWriter that deletes rows without being given their keys.
-type MultiTableActor interface {
+// TableActionWriter is a MultiTableWriter that deletes rows without being given their keys.
+type TableActionWriter interface {
 	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
 	// It is repeated after a restart.
 	Act(ctx context.Context, table int, action record.TableAction) error

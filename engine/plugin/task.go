@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Job is what a plugin knows of its job when it is made, and what the node lends it.
+// Job describes the job for which a plugin is created, and holds the node's services.
 type Job struct {
 	ID          string // empty while a file is only checked
 	Streaming   bool
@@ -108,12 +108,12 @@ type Task struct {
 	Prunes func(table string) []string
 	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
 	Shares func(table string) bool
-	// Earlier is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
-	Earlier Earlier
+	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
+	History DeliveryHistory
 }
 
-// Earlier is what earlier runs of the same job have delivered: items with a key, such as the path of a file, and a version.
-type Earlier interface {
+// DeliveryHistory records what earlier runs of the same job have delivered: items with a key, such as the path of a file, and a version.
+type DeliveryHistory interface {
 	// Known returns a function that tells the version in which an item was delivered, and false if it was not.
 	Known(ctx context.Context) (func(key string) (version string, known bool), error)
 	// Claim reserves items for this run, in place of its earlier claim. It returns those that no other run has reserved.
@@ -142,9 +142,9 @@ type DirtyRow struct {
 	Table  string
 	Split  string
 	At     record.Position
-	// Place finds the row in the source, if Err does not name its place: "orders.csv, line 4", or "" if it is not known. It may
+	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not known. It may
 	// read data again. The engine sets it for transforms.
-	Place func(ctx context.Context) string
+	Locate func(ctx context.Context) string
 }
 
 type permanent struct{ error }

@@ -26,7 +26,7 @@ type Transform interface {
 	Close() error
 }
 
-// SlowTransform is a Transform that waits for others, such as a language model, perhaps for minutes. Checkpoints do not
+// SlowTransform is a Transform that waits for an external service, such as a language model, perhaps for minutes. Checkpoints do not
 // wait for it: a barrier overtakes the batch that Apply works on, and after a restart from that checkpoint the whole
 // batch is read again. If a savepoint ends the job, the context of Apply ends and its result is dropped.
 type SlowTransform interface {
@@ -36,8 +36,8 @@ type SlowTransform interface {
 	BatchRows() int
 }
 
-// Multiplier is a Transform that returns many rows for one, perhaps more than fit into memory.
-type Multiplier interface {
+// RowMultiplier is a Transform that returns many rows for one, perhaps more than fit into memory.
+type RowMultiplier interface {
 	Transform
 	// Multiply is called in place of Apply. It passes the rows to yield in batches of the usual size, at least one, which yield
 	// releases. Each covers the same range of the split as in; a row may continue in the next batch, unless it is part of an update.

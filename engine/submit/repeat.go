@@ -12,8 +12,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// written says how far the earlier runs of a job got beyond the checkpoint that it is restored from.
-type written struct {
+// priorProgress says how far the earlier runs of a job got beyond the checkpoint that it is restored from.
+type priorProgress struct {
 	rows      bool // rows were written after it
 	committed bool // checkpoints after it were committed, and are gone
 	newRun    bool // the job gets a new run, for which ledgers start anew
@@ -21,9 +21,9 @@ type written struct {
 
 // writtenSince looks at what the earlier runs did after checkpoint k, which is nil if the job starts from the beginning.
 // Where the state does not tell, rows count as written.
-func writtenSince(h History, k *state.Checkpoint, discarded bool) written {
+func writtenSince(h History, k *state.Checkpoint, discarded bool) priorProgress {
 	discarded = discarded || h.Stops
-	out := written{rows: discarded, committed: discarded, newRun: discarded}
+	out := priorProgress{rows: discarded, committed: discarded, newRun: discarded}
 	var at time.Time
 	if k != nil {
 		at = k.Triggered
@@ -49,7 +49,7 @@ func writtenSince(h History, k *state.Checkpoint, discarded bool) written {
 }
 
 // repeats reports whether a sink gets rows a second time.
-func (w written) repeats(g plugin.Guarantee) bool {
+func (w priorProgress) repeats(g plugin.Guarantee) bool {
 	switch g {
 	case plugin.Ledger:
 		return w.newRun
@@ -68,7 +68,7 @@ func (t Target) String() string { return strings.TrimSpace(t.Plugin + " " + t.Na
 // rewritten adds the sinks of a file that get rows a second time. Some of it only the last run can tell: with options such as
 // primary_keys = ["${primary_key}"], the tables of the source decide whether rows are overwritten by their key, and a target
 // may not have let the job keep a ledger.
-func (r *Restore) rewritten(file *job.File, w written, last *master.PlanSummary) {
+func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSummary) {
 	for _, block := range file.Sink {
 		f, ok := plugin.FindSink(pluginName(block))
 		if !ok {

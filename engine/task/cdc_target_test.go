@@ -193,8 +193,8 @@ func (w *simulatedLedger) Resume(_ context.Context, split string) (record.Positi
 	return p, ok, nil
 }
 
-func (w *simulatedLedger) Held(string) int64 { return 0 }
-func (w *simulatedLedger) Taken() int64      { return w.taken }
+func (w *simulatedLedger) StoredRows(string) int64 { return 0 }
+func (w *simulatedLedger) NewRows() int64          { return w.taken }
 
 func (w *simulatedLedger) Write(ctx context.Context, b *record.Batch) error {
 	at, known := w.at[b.Split]

@@ -28,13 +28,13 @@ func keyed(s *plan.SinkNode) bool {
 	if len(s.Tables) == 0 {
 		return false
 	}
-	_, ok := s.Tables[0].Sink.(plugin.Keyed)
+	_, ok := s.Tables[0].Sink.(plugin.KeyedSink)
 	return ok
 }
 
 // mirrored returns yield for the output of a transform: with env.mirror, a row that leaves a filter is deleted.
 func mirrored(job plugin.Job, t plugin.Transform, yield func(*record.Batch) error) func(*record.Batch) error {
-	if f, ok := t.(plugin.RowFilter); !ok || !job.Mirror || len(f.Tested()) == 0 {
+	if f, ok := t.(plugin.RowFilter); !ok || !job.Mirror || len(f.FilterColumns()) == 0 {
 		return yield
 	}
 	return func(b *record.Batch) error { return yield(b.Crossed()) }

@@ -352,7 +352,7 @@ func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	t.Overwrites = !slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return !s.Overwrites })
 	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
 	if pc.cfg.Delivered != nil {
-		t.Earlier = pc.cfg.Delivered
+		t.History = pc.cfg.Delivered
 	}
 	return t
 }

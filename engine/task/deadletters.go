@@ -24,7 +24,7 @@ type BadRows struct {
 	Budget plan.Dirty
 	Log    *slog.Logger
 	Kept   *rejected.Writer // nil: the rows are not kept
-	warned plugin.Once
+	warned plugin.WarnOnce
 
 	mu    sync.Mutex
 	count int64
@@ -128,15 +128,15 @@ type deadLetters struct {
 	now    func() time.Time
 
 	mu     sync.Mutex
-	rows   []letter
+	rows   []deadLetter
 	bytes  int64
-	early  []letter
+	early  []deadLetter
 	passed int64         // newest barrier sent
 	moved  chan struct{} // closed when passed increases
 }
 
-// letter is a rejected row; its reader or writer had passed barrier number behind.
-type letter struct {
+// deadLetter is a rejected row; its reader or writer had passed barrier number behind.
+type deadLetter struct {
 	plugin.DirtyRow
 	behind int64
 }
@@ -167,11 +167,11 @@ func (d *deadLetters) add(ctx context.Context, row plugin.DirtyRow, passed int64
 		d.mu.Lock()
 	}
 	if passed > d.passed {
-		d.early = append(d.early, letter{row, passed})
+		d.early = append(d.early, deadLetter{row, passed})
 		d.mu.Unlock()
 		return nil
 	}
-	d.rows = append(d.rows, letter{row, passed})
+	d.rows = append(d.rows, deadLetter{row, passed})
 	d.bytes += int64(len(row.Raw))
 	full := len(d.rows) >= letterBatch || d.bytes >= letterChunk
 	d.mu.Unlock()

@@ -145,13 +145,13 @@ func (w ledgerWriter) Resume(_ context.Context, split string) (record.Position, 
 	return p, ok, nil
 }
 
-func (w ledgerWriter) Held(split string) int64 {
+func (w ledgerWriter) StoredRows(split string) int64 {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
 	return w.sink.held[fmt.Sprint(split, "/", w.task.Replica)]
 }
 
-func (w ledgerWriter) Taken() int64 { return w.taken }
+func (w ledgerWriter) NewRows() int64 { return w.taken }
 
 type followingWriter struct{ *fakeWriter }
 

@@ -36,7 +36,7 @@ func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity
 
 func (r *sinkRunner) run(ctx context.Context) error {
 	defer r.queue.drain()
-	s := silence{timer: time.NewTimer(0), wanted: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
+	s := flushTimer{timer: time.NewTimer(0), wanted: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
 	defer s.timer.Stop()
 	for {
 		var recount <-chan time.Time
@@ -242,7 +242,7 @@ func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.
 		if !known {
 			p = record.Position{}
 		}
-		for i, held := range g.ledger.Held(s.ID) {
+		for i, held := range g.ledger.StoredRows(s.ID) {
 			t := g.tables[i]
 			t.counter.Written.Add(max(0, held-s.Held[writerKey(r.index, t.name, r.replica)]))
 		}
@@ -266,7 +266,7 @@ func (r *sinkRunner) held(g *groupWriter, checkpoint int64) map[int]map[string]i
 	}
 	out := map[int]map[string]int64{}
 	for _, split := range r.subtask.openAt(checkpoint) {
-		for table, n := range g.ledger.Held(split) {
+		for table, n := range g.ledger.StoredRows(split) {
 			if n == 0 {
 				continue
 			}
@@ -305,7 +305,7 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 
 func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
-	actor, ok := t.group.plugin.(plugin.MultiTableActor)
+	actor, ok := t.group.plugin.(plugin.TableActionWriter)
 	if !ok { // the job was restored with another sink
 		return plugin.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
 	}

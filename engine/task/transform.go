@@ -70,7 +70,7 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 			return t.failed(err)
 		}
 		return eachOf(out, yield)
-	case plugin.Multiplier:
+	case plugin.RowMultiplier:
 		var later error // of what follows the transform
 		err := x.Multiply(ctx, t.task, in, func(out *record.Batch) error { later = yield(out); return later })
 		if later != nil {

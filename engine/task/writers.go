@@ -42,7 +42,7 @@ func (g *groupWriter) taken() int64 {
 	if g.ledger == nil {
 		return 0
 	}
-	return g.ledger.Taken()
+	return g.ledger.NewRows()
 }
 
 // open opens the writers with the states that those of the same sink, table and replica had in earlier attempts.
@@ -105,7 +105,7 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	if _, ok := w.(plugin.Resumer); ok {
 		g.ledger = one
 	}
-	if _, ok := w.(plugin.Buffered); ok {
+	if _, ok := w.(plugin.BufferedWriter); ok {
 		g.buffered = one
 	}
 	if _, ok := w.(plugin.SchemaChanger); ok {
@@ -161,13 +161,13 @@ func (s *singleTable) Resume(ctx context.Context, _ int, split string) (record.P
 	return s.writer.(plugin.Resumer).Resume(ctx, split)
 }
 
-func (s *singleTable) Held(split string) map[int]int64 {
-	return map[int]int64{0: s.writer.(plugin.Resumer).Held(split)}
+func (s *singleTable) StoredRows(split string) map[int]int64 {
+	return map[int]int64{0: s.writer.(plugin.Resumer).StoredRows(split)}
 }
 
-func (s *singleTable) Taken() int64 { return s.writer.(plugin.Resumer).Taken() }
+func (s *singleTable) NewRows() int64 { return s.writer.(plugin.Resumer).NewRows() }
 
-func (s *singleTable) Buffered(int) int64 { return s.writer.(plugin.Buffered).Buffered() }
+func (s *singleTable) Buffered(int) int64 { return s.writer.(plugin.BufferedWriter).Buffered() }
 
 func (s *singleTable) ChangeSchema(ctx context.Context, _ int, change *record.SchemaChange) error {
 	if err := s.writer.(plugin.SchemaChanger).ChangeSchema(ctx, change); err != nil {

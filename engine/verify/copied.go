@@ -117,7 +117,7 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 	}
 }
 
-func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Part) error {
+func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	t.table.beginPart()
 	if err := c.readPart(ctx, t, part); err != nil {
 		return err
@@ -135,7 +135,7 @@ func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Par
 }
 
 // readPart gives a part of both sides to the table of t.
-func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.Part) error {
+func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	p := t.parts
 	source, ok := p.source.Select(p.from, part)
 	theirs, inside := part, func(arrow.Array, int) bool { return true }
@@ -208,7 +208,7 @@ func (p *copied) sourceColumn(t *Table) string {
 }
 
 // within returns a function that tells whether a value belongs to a part, or false if that cannot be told for the type.
-func within(p plugin.Part, t record.Type) (func(arrow.Array, int) bool, bool) {
+func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
 	if p.Null {
 		return func(col arrow.Array, i int) bool { return col.IsNull(i) }, true
 	}

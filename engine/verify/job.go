@@ -108,12 +108,12 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 		c.streams[i] = map[stream]*target{}
 		for _, sink := range pipeline.Sinks {
 			for _, st := range sink.Tables {
-				readable, ok := st.Sink.(plugin.Readable)
+				readable, ok := st.Sink.(plugin.ReadableSink)
 				if !ok {
 					unreadable = append(unreadable, sink.Factory.Spec.Name)
 					continue
 				}
-				written, err := readable.Written(st.Options)
+				written, err := readable.ReadBack(st.Options)
 				if err != nil {
 					return err
 				}
@@ -128,7 +128,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 					t.choose(st.Sink, written, len(o.Keys) > 0)
 					known, c.targets = len(c.targets), append(c.targets, t)
 				} else if !c.targets[known].input.SameRow(st.Schema) {
-					return fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Place)
+					return fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
 				}
 				name := st.Table
 				if len(sink.Tables) == 1 {
@@ -151,23 +151,23 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 }
 
 // choose finds out whether the target can be repaired.
-func (t *target) choose(sink plugin.Sink, w plugin.Written, ownKeys bool) {
-	r, ok := sink.(plugin.Repairable)
+func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
+	r, ok := sink.(plugin.RepairableSink)
 	switch {
 	case !ok:
 		t.unrepairable = fmt.Errorf("%s cannot change single rows", t.sink)
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; leave --key out")
 	default:
-		t.retrying = r.Retrying()
-		t.repairing, t.unrepairable = r.Repairing()
+		t.retrying = r.RetrySink()
+		t.repairing, t.unrepairable = r.RepairSink()
 	}
 }
 
 // ending returns a source that reads the tables of n as they are now.
 func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
-	if current, ok := n.Source.(plugin.Current); ok {
-		source, err := current.Now(ctx)
+	if current, ok := n.Source.(plugin.SnapshotSource); ok {
+		source, err := current.Snapshot(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", n.Action, err)
 		}
@@ -180,7 +180,7 @@ func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 }
 
 // open opens what a sink has written. It is read verbatim if the rows of from are.
-func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.Written, o Options) (*target, error) {
+func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
 	if !ok {
 		return nil, fmt.Errorf("there is no source %s", w.Plugin)
@@ -225,7 +225,7 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 	if o.Wait > 0 || o.Repair {
 		table.most = max(table.most, heldKeys)
 	}
-	return &target{sink: w.Plugin, place: w.Place, input: input, names: w.Columns, source: source, table: table, active: true}, nil
+	return &target{sink: w.Plugin, place: w.Name, input: input, names: w.Columns, source: source, table: table, active: true}, nil
 }
 
 // inputNames returns the names in the input of columns of the target, or nothing if it does not have all of them.

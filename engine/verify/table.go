@@ -73,7 +73,7 @@ type side struct {
 	types    []record.Type
 	hash     []hashing
 	literals []plugin.Literals  // nil for most columns
-	special  []convert.Print    // nil unless a column has values that its type lacks, see plugin.Verbatim
+	special  []convert.Print    // nil unless a column has values that its type lacks, see plugin.VerbatimSource
 	sums     []sum              // by bucket
 	rows     []hashed           // of the wanted buckets
 	values   map[uint64][]cells // of the keys in Table.found

@@ -17,7 +17,7 @@ import (
 
 // logicalOf returns a table with its usual types and the kind of its database if source reads it verbatim, otherwise table and "".
 func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, string) {
-	if v, ok := source.(plugin.Verbatim); ok {
+	if v, ok := source.(plugin.VerbatimSource); ok {
 		if logical, system := v.Logical(table.Table()); logical != nil {
 			return logical, system
 		}
@@ -27,7 +27,7 @@ func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, stri
 
 // readVerbatim asks source how to interpret the columns of a table.
 func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
-	v, ok := source.(plugin.Verbatim)
+	v, ok := source.(plugin.VerbatimSource)
 	if !ok {
 		return
 	}

@@ -49,15 +49,15 @@ func Unreachable(err error) string {
 	return ""
 }
 
-// brief is an error with a shorter text.
-type brief struct {
+// shortError is an error with a shorter text.
+type shortError struct {
 	text string
 	err  error
 }
 
-func (e *brief) Error() string { return e.text }
+func (e *shortError) Error() string { return e.text }
 
-func (e *brief) Unwrap() error { return e.err }
+func (e *shortError) Unwrap() error { return e.err }
 
 // Brief shortens the error of a request without a response, without the details that SDKs add.
 func Brief(err error) error {
@@ -69,5 +69,5 @@ func Brief(err error) error {
 	if at, perr := url.Parse(u.URL); perr == nil {
 		where = at.Host
 	}
-	return &brief{strings.ToUpper(u.Op) + " to " + where + ": " + u.Err.Error(), err}
+	return &shortError{strings.ToUpper(u.Op) + " to " + where + ": " + u.Err.Error(), err}
 }

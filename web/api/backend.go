@@ -110,7 +110,7 @@ type API struct {
 	growth    growth
 	recent    recent
 	loads     loads
-	following following
+	following logTailCache
 	trying    chan struct{}          // has an element for each job file that connects to its systems
 	failing   cached[map[string]int] // checkpoints that have failed in a row, by job
 }

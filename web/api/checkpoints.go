@@ -58,7 +58,7 @@ func (a *API) checkpoints(c *Call) error {
 	if len(out.Checkpoints) > p.limit {
 		out.Checkpoints = out.Checkpoints[:p.limit]
 		last := out.Checkpoints[p.limit-1]
-		out.Next = place{Sort: "checkpoints", At: last.TriggeredMS, N: float64(last.PipelineID)}.cursor()
+		out.Next = rowCursor{Sort: "checkpoints", At: last.TriggeredMS, N: float64(last.PipelineID)}.cursor()
 	}
 	err = a.query(c.ctx(), func(r *sql.Rows) error {
 		var status string

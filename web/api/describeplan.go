@@ -40,8 +40,8 @@ func describePlan(ctx context.Context, p *plan.Plan) *Plan {
 			v.ExactlyOnce, v.Delivery = d.ExactlyOnce, d.Reason
 			out.ExactlyOnce = out.ExactlyOnce && d.ExactlyOnce
 			for _, t := range s.Tables {
-				if f, ok := t.Sink.(plugin.Forecaster); ok {
-					would := f.Forecast(ctx)
+				if f, ok := t.Sink.(plugin.ImpactReporter); ok {
+					would := f.Impact(ctx)
 					v.Creates, v.Deletes = merge(v.Creates, would.Creates), merge(v.Deletes, would.Deletes)
 				}
 			}

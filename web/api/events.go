@@ -71,7 +71,7 @@ func (a *API) events(c *Call) error {
 	if len(out.Events) > p.limit {
 		out.Events = out.Events[:p.limit]
 		last := out.Events[p.limit-1]
-		out.Next = place{Sort: "events", At: last.AtMS, ID: last.EventID}.cursor()
+		out.Next = rowCursor{Sort: "events", At: last.AtMS, ID: last.EventID}.cursor()
 	}
 	return c.answer(out)
 }

@@ -89,7 +89,7 @@ func (a *API) runs(c *Call) error {
 	}
 	if len(out.Runs) > p.limit {
 		out.Runs = out.Runs[:p.limit]
-		out.Next = place{Sort: "runs", At: int64(out.Runs[p.limit-1].RunNo)}.cursor()
+		out.Next = rowCursor{Sort: "runs", At: int64(out.Runs[p.limit-1].RunNo)}.cursor()
 	}
 	err = a.query(c.ctx(), func(r *sql.Rows) error { return r.Scan(&out.Total) }, "SELECT count(*) "+ofJob, e.job.JobID)
 	if err != nil {

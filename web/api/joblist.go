@@ -79,7 +79,7 @@ type listed struct {
 	Job
 	tables []string
 	text   string // what searches look at, in lower case
-	at     place
+	at     rowCursor
 }
 
 // allJobs returns all jobs with their live values.
@@ -204,7 +204,7 @@ func listJobs(all []listed, f filter, sort string, p page, now int64) JobList {
 	out.Total = len(found)
 	out.Users = append(out.Users, slices.Sorted(maps.Keys(users))...)
 	out.Connectors = append(out.Connectors, slices.Sorted(maps.Keys(connectors))...)
-	part, next := cut(found, p, func(j *listed) place { return j.at })
+	part, next := cut(found, p, func(j *listed) rowCursor { return j.at })
 	for _, j := range part {
 		out.Jobs = append(out.Jobs, j.Job)
 	}
@@ -213,12 +213,12 @@ func listJobs(all []listed, f filter, sort string, p page, now int64) JobList {
 }
 
 // placeOf returns where a job is in the list.
-func placeOf(j *Job, sort string, now int64) place {
+func placeOf(j *Job, sort string, now int64) rowCursor {
 	at := j.SubmittedMS
 	if j.StartedMS != nil {
 		at = *j.StartedMS
 	}
-	p := place{Sort: sort, At: -at, ID: j.JobID, Clock: now}
+	p := rowCursor{Sort: sort, At: -at, ID: j.JobID, Clock: now}
 	key, descending := strings.CutPrefix(sort, "-")
 	switch key {
 	case "status":

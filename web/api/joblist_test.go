@@ -18,7 +18,7 @@ func TestPagesStayRightWhileJobsAreAdded(t *testing.T) {
 			add(i)
 		}
 		seen := map[string]int{}
-		var order []place
+		var order []rowCursor
 		p := page{limit: 7}
 		for {
 			l := listJobs(all, filter{}, sort, p, 1000)
@@ -40,7 +40,7 @@ func TestPagesStayRightWhileJobsAreAdded(t *testing.T) {
 				t.Errorf("%s: job %d is on %d pages", sort, i, n)
 			}
 		}
-		if !slices.IsSortedFunc(order, place.compare) {
+		if !slices.IsSortedFunc(order, rowCursor.compare) {
 			t.Errorf("%s: the pages are not in order", sort)
 		}
 	}

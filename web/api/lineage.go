@@ -38,8 +38,8 @@ type LineageJob struct {
 	Table string   `json:"table"` // on its other side
 }
 
-func (t LineageTable) place() place {
-	p := place{Sort: "name", Text: t.Name, ID: t.System}
+func (t LineageTable) place() rowCursor {
+	p := rowCursor{Sort: "name", Text: t.Name, ID: t.System}
 	if !slices.ContainsFunc(t.Writers, func(j LineageJob) bool { return j.State == JobFailed }) {
 		p.N = 1
 	}

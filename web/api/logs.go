@@ -113,8 +113,8 @@ func (s LogSearch) awaits(l Logs) bool {
 	return len(s.From) > 0 && !s.Back && len(l.Lines) == 0 && !l.More
 }
 
-// following has the answers to those who follow a log. Many ask the same: whether there are new lines after the last one.
-type following struct {
+// logTailCache has the answers to those who follow a log. Many ask the same: whether there are new lines after the last one.
+type logTailCache struct {
 	mu      sync.Mutex
 	answers map[string]*cached[Logs]
 }

@@ -36,8 +36,8 @@ func (a *API) uploadFile(c *Call) error {
 	if err != nil {
 		return &Problem{Status: http.StatusConflict, Detail: sentenceOf(err)}
 	}
-	return a.atConnections(c, []string{path}, func(ctx context.Context, places []draft.Place) (any, error) {
-		sight, err := draft.Look(ctx, places[0], draft.LargeSample, infer.Target{})
+	return a.atConnections(c, []string{path}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
+		sight, err := draft.Inspect(ctx, places[0], draft.LargeSample, infer.Target{})
 		if err != nil {
 			return nil, err
 		}
@@ -53,7 +53,7 @@ func (a *API) catalog(c *Call) error {
 	if err != nil {
 		return err
 	}
-	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []draft.Place) (any, error) {
+	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
 		return places[0].Catalog(ctx, a.b.Control().Plugins(), list != "")
 	})
 }
@@ -63,14 +63,14 @@ func (a *API) draftJob(c *Call) error {
 	if err := c.strictBody(&g); err != nil {
 		return err
 	}
-	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []draft.Place) (any, error) {
+	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
 		text, err := g.Text(ctx, places[0], places[1])
 		return JobFile{Text: text, Format: "hocon"}, err
 	})
 }
 
 // atConnections answers with what do finds at some connections, and keeps their secrets out of its error.
-func (a *API) atConnections(c *Call, names []string, do func(context.Context, []draft.Place) (any, error)) error {
+func (a *API) atConnections(c *Call, names []string, do func(context.Context, []draft.Endpoint) (any, error)) error {
 	control, err := a.control()
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 		return err
 	}
 	defer done()
-	places, blocks := make([]draft.Place, len(names)), &conf.Node{Kind: conf.List}
+	places, blocks := make([]draft.Endpoint, len(names)), &conf.Node{Kind: conf.List}
 	for i, name := range names {
 		if place, is := draft.Uploaded(name, control.Plugins()); is && i == 0 {
 			places[i] = place
@@ -90,7 +90,7 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 		if err != nil {
 			return refused(err)
 		}
-		if places[i], err = draft.NamedPlace(name, spec, values, ""); err != nil {
+		if places[i], err = draft.NamedEndpoint(name, spec, values, ""); err != nil {
 			return badParameter("%s", sentenceOf(err))
 		}
 		blocks.Items = append(blocks.Items, values.Clone())

@@ -134,11 +134,11 @@ func span(c *Call, name string, otherwise time.Duration) (time.Duration, error) 
 // page is the part of a list that a request asks for.
 type page struct {
 	limit int
-	after *place // nil: from the beginning
+	after *rowCursor // nil: from the beginning
 }
 
-// place is where a row is in a list. Rows that are added later do not change it.
-type place struct {
+// rowCursor is where a row is in a list. Rows that are added later do not change it.
+type rowCursor struct {
 	Sort string  `json:"s,omitempty"`
 	N    float64 `json:"n,omitempty"`
 	Text string  `json:"t,omitempty"`
@@ -148,7 +148,7 @@ type place struct {
 	Clock int64 `json:"c,omitempty"`
 }
 
-func (p place) compare(o place) int {
+func (p rowCursor) compare(o rowCursor) int {
 	text := strings.Compare(p.Text, o.Text)
 	if strings.HasPrefix(p.Sort, "-") {
 		text = -text
@@ -156,7 +156,7 @@ func (p place) compare(o place) int {
 	return cmp.Or(cmp.Compare(p.N, o.N), text, cmp.Compare(p.At, o.At), strings.Compare(p.ID, o.ID))
 }
 
-func (p place) cursor() string {
+func (p rowCursor) cursor() string {
 	text, _ := json.Marshal(p) // always possible
 	return base64.RawURLEncoding.EncodeToString(text)
 }
@@ -173,7 +173,7 @@ func pageOf(c *Call, sort string) (page, error) {
 	}
 	if text := c.QueryParam(cursor); text != "" {
 		plain, err := base64.RawURLEncoding.DecodeString(text)
-		p.after = &place{}
+		p.after = &rowCursor{}
 		if err != nil || json.Unmarshal(plain, p.after) != nil || p.after.Sort != sort {
 			return p, badParameter("cursor: expected `next` of the page before, with the same sort, not %q.", clip(text))
 		}
@@ -182,9 +182,9 @@ func pageOf(c *Call, sort string) (page, error) {
 }
 
 // cut returns the page of rows, which are in order, and the cursor of the next one.
-func cut[T any](rows []T, p page, placeOf func(T) place) (part []T, next string) {
+func cut[T any](rows []T, p page, placeOf func(T) rowCursor) (part []T, next string) {
 	if p.after != nil {
-		i, found := slices.BinarySearchFunc(rows, *p.after, func(r T, at place) int { return placeOf(r).compare(at) })
+		i, found := slices.BinarySearchFunc(rows, *p.after, func(r T, at rowCursor) int { return placeOf(r).compare(at) })
 		if found {
 			i++
 		}

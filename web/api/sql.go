@@ -49,7 +49,7 @@ func (a *API) answerSQL(c *Call, in *SQLQuery, otherwise string) error {
 	if err != nil {
 		return sqlProblem(in.SQL, err)
 	}
-	var out written
+	var out encodedResult
 	defer func() { _ = out.spool.Close() }() // of a file that is deleted already
 	err = a.writeSQL(&out, rows, name, in, began)
 	if closing := rows.Close(); err == nil {

@@ -23,8 +23,8 @@ const (
 	truncatedHeader = "Seikan-Truncated"
 )
 
-// written is a result that is ready to be sent.
-type written struct {
+// encodedResult is a result that is ready to be sent.
+type encodedResult struct {
 	spool       spool.Spool
 	contentType string
 	extension   string // of a file; "": the answer is not for saving
@@ -34,7 +34,7 @@ type written struct {
 
 // writeSQL writes the whole result before any of it is sent. So the status and the headers are right, an incomplete result is
 // never taken for a complete one, and a slow client does not keep the query open.
-func (a *API) writeSQL(to *written, rows *query.Rows, name string, in *SQLQuery, began time.Time) error {
+func (a *API) writeSQL(to *encodedResult, rows *query.Rows, name string, in *SQLQuery, began time.Time) error {
 	to.asOf = rows.AsOf
 	if name == "json" {
 		to.contentType = "application/json"
@@ -105,7 +105,7 @@ func (a *API) writeResult(to io.Writer, rows *query.Rows, began time.Time) error
 }
 
 // send sends a result.
-func (w *written) send(c *Call) error {
+func (w *encodedResult) send(c *Call) error {
 	data, err := w.spool.Reader()
 	if err != nil {
 		return err

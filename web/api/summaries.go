@@ -92,8 +92,8 @@ func (s *JobSummary) in(group string) bool {
 	return true
 }
 
-func (s *JobSummary) place() place {
-	p := place{Sort: "status", Text: s.Name, N: 2}
+func (s *JobSummary) place() rowCursor {
+	p := rowCursor{Sort: "status", Text: s.Name, N: 2}
 	if s.Saved == nil {
 		p.ID = s.Last.JobID
 	}

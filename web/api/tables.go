@@ -52,11 +52,11 @@ func (a *API) jobTables(c *Call) error {
 	all = slices.DeleteFunc(all, func(t TableStats) bool {
 		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)
 	})
-	place := func(t TableStats) place {
+	place := func(t TableStats) rowCursor {
 		if urgency := slices.Index([]string{"waiting", "copying", "out_of_sync", "failed"}, t.State); urgency >= 0 {
-			return place{Sort: "tables", N: -1e18 * float64(1+urgency), Text: t.Table}
+			return rowCursor{Sort: "tables", N: -1e18 * float64(1+urgency), Text: t.Table}
 		}
-		return place{Sort: "tables", N: -float64(max(t.SinkRows, t.SourceRows)), Text: t.Table}
+		return rowCursor{Sort: "tables", N: -float64(max(t.SinkRows, t.SourceRows)), Text: t.Table}
 	}
 	slices.SortFunc(all, func(a, b TableStats) int { return place(a).compare(place(b)) })
 	out.Total = len(all)

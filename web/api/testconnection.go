@@ -19,7 +19,7 @@ import (
 )
 
 // connects returns how a plugin's connection is tested, or nil.
-func connects(kind, name string) plugin.Connect {
+func connects(kind, name string) plugin.ConnectFunc {
 	switch kind {
 	case "source":
 		if f, ok := plugin.FindSource(name); ok {

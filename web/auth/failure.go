@@ -2,17 +2,17 @@ package auth
 
 import "time"
 
-// sentence is an error that users see as it is.
-type sentence string
+// userError is an error that users see as it is.
+type userError string
 
 // Error returns the sentence.
-func (s sentence) Error() string { return string(s) }
+func (s userError) Error() string { return string(s) }
 
 var (
 	// ErrLink: a one-time link is wrong, has expired, or there is an admin already.
-	ErrLink error = sentence("This link is not valid: links work once and expire after 30 minutes. To print a new one, run seikan user on the host of any node.")
+	ErrLink error = userError("This link is not valid: links work once and expire after 30 minutes. To print a new one, run seikan user on the host of any node.")
 	// ErrNoKey: this node has no cluster key.
-	ErrNoKey error = sentence("This node has no cluster key yet, which one-time links need. Try again in a moment.")
+	ErrNoKey error = userError("This node has no cluster key yet, which one-time links need. Try again in a moment.")
 )
 
 // Invalid is a value that cannot be used.

@@ -190,7 +190,7 @@ type list struct {
 }
 
 func newList(c *Call) *list {
-	return &list{c: c, out: bufio.NewWriterSize(&patient{c.Response(), http.NewResponseController(c.Response())}, 64<<10)}
+	return &list{c: c, out: bufio.NewWriterSize(&deadlineWriter{c.Response(), http.NewResponseController(c.Response())}, 64<<10)}
 }
 
 func (l *list) add(v any) error {

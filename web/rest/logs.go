@@ -157,12 +157,12 @@ func (a *API) showLog(c *Call) error {
 	defer f.Close()
 	c.Response().Header().Set(echo.HeaderContentType, "text/plain; charset=UTF-8")
 	if file, ok := f.(io.ReadSeeker); ok {
-		out := &slowly{c.Response(), patient{c.Response(), http.NewResponseController(c.Response())}}
+		out := &deadlineResponseWriter{c.Response(), deadlineWriter{c.Response(), http.NewResponseController(c.Response())}}
 		http.ServeContent(out, c.Request(), "", time.Time{}, file)
 		return nil
 	}
 	c.Response().WriteHeader(http.StatusOK)
-	if _, err := io.Copy(&patient{c.Response(), http.NewResponseController(c.Response())}, f); err != nil {
+	if _, err := io.Copy(&deadlineWriter{c.Response(), http.NewResponseController(c.Response())}, f); err != nil {
 		return fmt.Errorf("send log file %s: %w", name, err)
 	}
 	return nil
@@ -178,13 +178,13 @@ func plainName(name string) string {
 
 const logPatience = time.Minute
 
-// patient gives the client a new deadline for each write.
-type patient struct {
+// deadlineWriter gives the client a new deadline for each write.
+type deadlineWriter struct {
 	w io.Writer
 	c *http.ResponseController
 }
 
-func (p *patient) Write(b []byte) (int, error) {
+func (p *deadlineWriter) Write(b []byte) (int, error) {
 	// Without support for deadlines, a write waits as long as the connection lasts.
 	if err := p.c.SetWriteDeadline(time.Now().Add(logPatience)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return 0, err
@@ -192,13 +192,13 @@ func (p *patient) Write(b []byte) (int, error) {
 	return p.w.Write(b)
 }
 
-// slowly is a response writer that gives the client a new deadline for each write.
-type slowly struct {
+// deadlineResponseWriter is a response writer that gives the client a new deadline for each write.
+type deadlineResponseWriter struct {
 	http.ResponseWriter
-	out patient
+	out deadlineWriter
 }
 
-func (s *slowly) Write(b []byte) (int, error) { return s.out.Write(b) }
+func (s *deadlineResponseWriter) Write(b []byte) (int, error) { return s.out.Write(b) }
 
 func page(items [][2]string) []byte {
 	var b strings.Builder

@@ -21,7 +21,7 @@ func (metaDelegate) LocalState(bool) []byte            { return nil }
 func (metaDelegate) MergeRemoteState(_ []byte, _ bool) {}
 
 func (t metaDelegate) NotifyMsg(text []byte) {
-	var g goodbye
+	var g leaveMessage
 	if err := json.Unmarshal(text, &g); err == nil && g.NodeID != "" {
 		t.l.board.leaving(g)
 	}

@@ -91,21 +91,21 @@ func (s *subscriber) feed(ctx context.Context, over <-chan struct{}, out chan<- 
 	}
 }
 
-// board keeps track of the nodes that are online and distributes events to subscribers.
-type board struct {
+// eventBus keeps track of the nodes that are online and distributes events to subscribers.
+type eventBus struct {
 	mu   sync.Mutex
 	subs map[*subscriber]struct{}
 	here map[string]Member // online nodes by ID
 	byes map[string]string // incarnation of online nodes that are leaving gracefully, by ID
 }
 
-func newBoard() *board {
-	return &board{subs: make(map[*subscriber]struct{}), here: make(map[string]Member), byes: make(map[string]string)}
+func newBoard() *eventBus {
+	return &eventBus{subs: make(map[*subscriber]struct{}), here: make(map[string]Member), byes: make(map[string]string)}
 }
 
 // post sends an event to all subscribers. It turns Failed into Left if the node left gracefully, and returns
 // the resulting kind.
-func (b *board) post(e Event) EventKind {
+func (b *eventBus) post(e Event) EventKind {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	id := e.Member.NodeID
@@ -125,7 +125,7 @@ func (b *board) post(e Event) EventKind {
 }
 
 // leaving records that a node is about to leave gracefully.
-func (b *board) leaving(g goodbye) {
+func (b *eventBus) leaving(g leaveMessage) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, ok := b.here[g.NodeID]; ok {
@@ -134,7 +134,7 @@ func (b *board) leaving(g goodbye) {
 }
 
 // join adds a subscriber, which first receives a Joined event for each online node.
-func (b *board) join() *subscriber {
+func (b *eventBus) join() *subscriber {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := &subscriber{wake: make(chan struct{}, 1)}
@@ -145,14 +145,14 @@ func (b *board) join() *subscriber {
 	return s
 }
 
-func (b *board) quit(s *subscriber) {
+func (b *eventBus) quit(s *subscriber) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.subs, s)
 }
 
 // members returns the online nodes, sorted by ID. The caller holds mu.
-func (b *board) members() []Member {
+func (b *eventBus) members() []Member {
 	out := make([]Member, 0, len(b.here))
 	for _, m := range b.here {
 		out = append(out, m)

@@ -22,8 +22,8 @@ const (
 
 func told(a Answer) bool { return a.Forms == ByRestore || a.Forms == ByForce }
 
-// Place is one address of an entry in the member list, with the response from it.
-type Place struct {
+// ProbedAddress is one address of an entry in the member list, with the response from it.
+type ProbedAddress struct {
 	Addr netip.AddrPort
 	// Extra is set for ports after the base port. They are asked only to find an existing cluster.
 	Extra bool
@@ -42,7 +42,7 @@ type Place struct {
 // of one family.
 type Entry struct {
 	Text   string
-	Places []Place
+	Places []ProbedAddress
 	// Problem says why Places is empty.
 	Problem string
 }
@@ -323,7 +323,7 @@ func conflict(name string, others []Answer) string {
 
 func listsItself(list []Entry) bool {
 	return slices.ContainsFunc(list, func(e Entry) bool {
-		return slices.ContainsFunc(e.Places, func(p Place) bool { return p.Self && !p.Extra })
+		return slices.ContainsFunc(e.Places, func(p ProbedAddress) bool { return p.Self && !p.Extra })
 	})
 }
 
@@ -366,14 +366,14 @@ const noAnswer = "no answer from "
 
 // unanswered returns the addresses of a family that have not responded, or nil if the entry has none of that
 // family.
-func unanswered(e Entry, family func(netip.Addr) bool) []Place {
-	var out []Place
+func unanswered(e Entry, family func(netip.Addr) bool) []ProbedAddress {
+	var out []ProbedAddress
 	for _, p := range e.Places {
 		if p.Extra || !family(p.Addr.Addr()) {
 			continue
 		}
 		if out == nil {
-			out = []Place{}
+			out = []ProbedAddress{}
 		}
 		if p.Answer == nil && !p.Self {
 			out = append(out, p)

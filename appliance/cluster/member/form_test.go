@@ -22,23 +22,23 @@ func worker(a *Answer) { a.Role = string(Worker) }
 
 func by(reason string) func(*Answer) { return func(a *Answer) { a.Forms = reason } }
 
-func place(addr string, a *Answer) Place {
-	return Place{Addr: netip.MustParseAddrPort(addr), Answer: a}
+func place(addr string, a *Answer) ProbedAddress {
+	return ProbedAddress{Addr: netip.MustParseAddrPort(addr), Answer: a}
 }
 
-func self(addr string, a *Answer) Place {
+func self(addr string, a *Answer) ProbedAddress {
 	p := place(addr, a)
 	p.Self = true
 	return p
 }
 
-func extra(p Place) Place { p.Extra = true; return p }
+func extra(p ProbedAddress) ProbedAddress { p.Extra = true; return p }
 
 func TestFirstFormation(t *testing.T) {
 	t.Parallel()
 	const a1, a2, a3, a10 = "10.0.0.1:5801", "10.0.0.2:5801", "10.0.0.3:5801", "10.0.0.10:5801"
 	me := answer("n1", a1)
-	entry := func(text string, places ...Place) Entry { return Entry{Text: text, Places: places} }
+	entry := func(text string, places ...ProbedAddress) Entry { return Entry{Text: text, Places: places} }
 	mine := entry("10.0.0.1", self(a1, me))
 	for _, c := range []struct {
 		name   string
@@ -56,7 +56,7 @@ func TestFirstFormation(t *testing.T) {
 		{"all who have it are named", Facts{Self: *me, List: []Entry{mine, entry(a3, place(a3, answer("n3", a3, of("c")))), entry(a2, place(a2, answer("n2", a2, of("c"))))}}, Join, a2 + " " + a3, nil},
 		{"two clusters", Facts{Self: *me, List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, of("c")))), entry(a3, place(a3, answer("n3", a3, of("d"))))}}, Refuse, "", []string{"c at " + a2, "d at " + a3, "do not merge"}},
 		{"two clusters, even when forced", Facts{Self: *answer("n1", a1, by(ByForce)), List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, of("c")))), entry(a3, place(a3, answer("n3", a3, of("d"))))}}, Refuse, "", nil},
-		{"one is silent", Facts{Self: *me, List: []Entry{mine, entry("node2", Place{Addr: netip.MustParseAddrPort(a2), Problem: "refused"})}}, Wait, "", []string{"node2 (" + a2 + ") [refused]", "cluster bootstrap"}},
+		{"one is silent", Facts{Self: *me, List: []Entry{mine, entry("node2", ProbedAddress{Addr: netip.MustParseAddrPort(a2), Problem: "refused"})}}, Wait, "", []string{"node2 (" + a2 + ") [refused]", "cluster bootstrap"}},
 		{"one cannot be resolved", Facts{Self: *me, List: []Entry{mine, {Text: "node2", Problem: "no such host"}}}, Wait, "", []string{"node2 [no such host]"}},
 		{"one is silent, forced", Facts{Self: *answer("n1", a1, by(ByForce)), List: []Entry{mine, entry(a2, place(a2, nil))}}, Bootstrap, "", []string{a2}},
 		{"forced, but one has a cluster", Facts{Self: *answer("n1", a1, by(ByForce)), List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, of("c"))))}}, Join, a2, nil},
@@ -70,7 +70,7 @@ func TestFirstFormation(t *testing.T) {
 		{"has a cluster, has moved", Facts{Returning: true, Self: *answer("n1", a1, of("c")), List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, of("c"))))}}, Resume, "", nil},
 		{"has a cluster, has moved, its id answers elsewhere", Facts{Returning: true, Self: *answer("n1", a1, of("c")), List: []Entry{mine, entry(a2, self(a2, answer("n1", a2, of("c"))))}}, Refuse, "", []string{a2, "copied"}},
 		{"has a cluster, another answers", Facts{Self: *answer("n1", a1, of("c")), List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, of("d"))))}}, Resume, "", []string{"do not merge"}},
-		{"has a cluster, another one refuses", Facts{Self: *answer("n1", a1, of("c")), List: []Entry{mine, entry(a2, Place{Addr: netip.MustParseAddrPort(a2), Refused: true, Problem: "other keys"})}}, Resume, "", []string{"other keys"}},
+		{"has a cluster, another one refuses", Facts{Self: *answer("n1", a1, of("c")), List: []Entry{mine, entry(a2, ProbedAddress{Addr: netip.MustParseAddrPort(a2), Refused: true, Problem: "other keys"})}}, Resume, "", []string{"other keys"}},
 		{"own port was taken", Facts{Self: *answer("n1", "10.0.0.1:5802", incremented), List: []Entry{entry("10.0.0.1",
 			place(a1, nil), extra(self("10.0.0.1:5802", answer("n1", "10.0.0.1:5802", incremented))))}}, Wait, "", []string{"configured port was in use", a1}},
 		{"an incremented one is no competitor", Facts{Self: *answer("n2", a2), List: []Entry{entry("10.0.0.2", self(a2, answer("n2", a2))),
@@ -88,7 +88,7 @@ func TestFirstFormation(t *testing.T) {
 		{"another one is told", Facts{Self: *me, List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, by(ByRestore)))), entry(a3, place(a3, answer("n3", a3)))}}, Wait, "", []string{a2 + " (seikan restore)"}},
 		{"another one is told while this one says it will", Facts{Self: *answer("n1", a1, by(AsLowest)), List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, by(ByForce))))}}, Wait, "", []string{a2 + " (seikan cluster bootstrap)"}},
 		{"a worker that is told is no competitor", Facts{Self: *me, List: []Entry{mine, entry(a2, place(a2, answer("n2", a2, worker, by(ByForce))))}}, Bootstrap, "", nil},
-		{"the told one has not answered yet", Facts{Self: *me, List: []Entry{mine, entry(a2, Place{Addr: netip.MustParseAddrPort(a2), Problem: "refused"}), entry(a3, place(a3, answer("n3", a3)))}}, Wait, "", []string{a2 + " [refused]"}},
+		{"the told one has not answered yet", Facts{Self: *me, List: []Entry{mine, entry(a2, ProbedAddress{Addr: netip.MustParseAddrPort(a2), Problem: "refused"}), entry(a3, place(a3, answer("n3", a3)))}}, Wait, "", []string{a2 + " [refused]"}},
 		{"one is just starting", Facts{Self: *me, List: []Entry{mine, entry(a2, place(a2, &Answer{ClusterName: "seatunnel", Role: string(Hybrid)}))}}, Wait, "", []string{a2 + " [it is just starting]"}},
 		{"prepared, not lowest", Facts{Self: *answer("n2", a2, by(ByRestore)), List: []Entry{entry(a1, place(a1, me)), entry(a2, self(a2, answer("n2", a2)))}}, Bootstrap, "", []string{"`seikan restore` told it"}},
 		{"prepared, and nobody else answers", Facts{Self: *answer("n2", a2, by(ByRestore)), List: []Entry{entry(a1, place(a1, nil)), entry(a2, self(a2, answer("n2", a2)))}}, Bootstrap, "", []string{a1}},

@@ -34,7 +34,7 @@ const (
 func (w *world) decide(m *machine) Decision {
 	f := *m.facts
 	f.List = slices.Clone(f.List)
-	each := func(do func(*Place)) {
+	each := func(do func(*ProbedAddress)) {
 		for i := range f.List {
 			f.List[i].Places = slices.Clone(f.List[i].Places)
 			for k := range f.List[i].Places {
@@ -50,25 +50,25 @@ func (w *world) decide(m *machine) Decision {
 	case mutantSilentGone:
 		f.List = slices.DeleteFunc(f.List, func(e Entry) bool { return e.Places[0].Answer == nil })
 	case mutantNotLowest:
-		each(func(p *Place) { p.Answer.Incremented = !p.Self })
+		each(func(p *ProbedAddress) { p.Answer.Incremented = !p.Self })
 	case mutantOverLive:
-		each(func(p *Place) { p.Answer.ClusterID = "" })
+		each(func(p *ProbedAddress) { p.Answer.ClusterID = "" })
 	case mutantOwnDisk:
 		if f.Self.ClusterID = ""; m.announced {
 			f.Self.Forms = AsLowest
 		}
-		each(func(p *Place) {
+		each(func(p *ProbedAddress) {
 			if p.Self {
 				p.Answer.ClusterID = ""
 			}
 		})
 	case mutantReturns:
-		each(func(p *Place) { p.Answer.Replaces = nil })
+		each(func(p *ProbedAddress) { p.Answer.Replaces = nil })
 	case mutantForeign:
-		each(func(p *Place) { p.Answer.ClusterName = f.Self.ClusterName })
+		each(func(p *ProbedAddress) { p.Answer.ClusterName = f.Self.ClusterName })
 	case mutantForcedBlind:
 		if told(f.Self) {
-			each(func(p *Place) {
+			each(func(p *ProbedAddress) {
 				if !p.Self {
 					p.Answer = nil
 				}
@@ -79,19 +79,19 @@ func (w *world) decide(m *machine) Decision {
 	case mutantWorkerForms:
 		f.Self.Role = string(Hybrid)
 	case mutantUntold:
-		each(func(p *Place) {
+		each(func(p *ProbedAddress) {
 			if !told(f.Self) {
 				p.Answer.Forms = ""
 			}
 		})
 	case mutantToldAlone:
-		each(func(p *Place) {
+		each(func(p *ProbedAddress) {
 			if told(f.Self) && told(*p.Answer) {
 				p.Answer.Forms = ""
 			}
 		})
 	case mutantToldFirst:
-		each(func(p *Place) {
+		each(func(p *ProbedAddress) {
 			if told(f.Self) && p.Answer.Forms == AsLowest {
 				p.Answer.Forms = ""
 			}

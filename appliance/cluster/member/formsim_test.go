@@ -80,7 +80,7 @@ func (w *world) ask(m *machine) {
 	i := m.unasked[0]
 	m.unasked = m.unasked[1:]
 	o := w.nodes[i]
-	place := Place{Addr: netip.MustParseAddrPort(o.answer.Addr)}
+	place := ProbedAddress{Addr: netip.MustParseAddrPort(o.answer.Addr)}
 	switch {
 	case o == m:
 		a := m.facts.Self
@@ -89,7 +89,7 @@ func (w *world) ask(m *machine) {
 		a := o.says()
 		place.Answer = &a
 	}
-	m.facts.List[slices.Index(m.list, i)] = Entry{Text: o.answer.Addr, Places: []Place{place}}
+	m.facts.List[slices.Index(m.list, i)] = Entry{Text: o.answer.Addr, Places: []ProbedAddress{place}}
 }
 
 // act carries out a decision and checks it.

@@ -68,7 +68,7 @@ const goodbyeWithin = time.Second
 // sayGoodbye tells every member that this node leaves gracefully, and waits until they have heard it. memberlist has the
 // information, but does not pass it on to its delegates.
 func (l *List) sayGoodbye(ctx context.Context) {
-	text, err := json.Marshal(goodbye{l.self.NodeID, l.self.Incarnation})
+	text, err := json.Marshal(leaveMessage{l.self.NodeID, l.self.Incarnation})
 	if err != nil {
 		return // cannot fail for two strings
 	}
@@ -97,8 +97,8 @@ func (l *List) sayGoodbye(ctx context.Context) {
 	}
 }
 
-// goodbye is the only message that Seikan adds to memberlist's.
-type goodbye struct {
+// leaveMessage is the only message that Seikan adds to memberlist's.
+type leaveMessage struct {
 	NodeID      string `json:"bye"`
 	Incarnation string `json:"i"`
 }

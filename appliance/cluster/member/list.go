@@ -46,7 +46,7 @@ type List struct {
 	ml    *memberlist.Memberlist
 	tr    *transport
 	keys  *memberlist.Keyring
-	board *board
+	board *eventBus
 	meta  atomic.Pointer[[]byte]
 	over  chan struct{}
 	wg    sync.WaitGroup

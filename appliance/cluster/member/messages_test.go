@@ -10,5 +10,5 @@ import (
 // 031d948.
 func TestGossipOfRelease031d948IsUnderstood(t *testing.T) {
 	t.Parallel()
-	wiretest.Golden(t, "testdata/gossip-031d948.json", map[string]any{"member": Member{}, "goodbye": goodbye{}})
+	wiretest.Golden(t, "testdata/gossip-031d948.json", map[string]any{"member": Member{}, "goodbye": leaveMessage{}})
 }

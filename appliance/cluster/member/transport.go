@@ -121,16 +121,16 @@ func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, e
 	defer t.mu.Unlock()
 	t.refused[addr] = refused
 	if err == nil && t.leaving.Load() {
-		c = lingering{c}
+		c = lingerConn{c}
 	}
 	return c, err
 }
 
-// lingering is a connection of a node that leaves. memberlist does not answer a message, but closes the connection once it has handled it.
-type lingering struct{ net.Conn }
+// lingerConn is a connection of a node that leaves. memberlist does not answer a message, but closes the connection once it has handled it.
+type lingerConn struct{ net.Conn }
 
 // Close waits for the other node to close first.
-func (c lingering) Close() error {
+func (c lingerConn) Close() error {
 	if c.SetReadDeadline(time.Now().Add(goodbyeWithin)) == nil {
 		_, _ = io.Copy(io.Discard, c.Conn) // the node leaves, whatever has ended the wait
 	}

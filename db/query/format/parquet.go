@@ -20,16 +20,16 @@ import (
 type parquetWriter struct {
 	to      io.Writer
 	columns []query.Column
-	found   []found
+	found   []columnStats
 	rows    keptRows
 }
 
-// found is what the values of a column are.
-type found struct {
+// columnStats is what the values of a column are.
+type columnStats struct {
 	integer, large, real, text, blob bool // large: an integer that a float64 would change
 }
 
-func (f *found) add(v any) {
+func (f *columnStats) add(v any) {
 	switch v := v.(type) {
 	case int64:
 		f.integer = true
@@ -44,7 +44,7 @@ func (f *found) add(v any) {
 }
 
 // kind returns the type that can hold all values. Text can hold any.
-func (f *found) kind(otherwise string) string {
+func (f *columnStats) kind(otherwise string) string {
 	number := f.integer || f.real
 	switch {
 	case f.text, f.blob && number, f.real && f.large:
@@ -60,7 +60,7 @@ func (f *found) kind(otherwise string) string {
 }
 
 func newParquet(to io.Writer, columns []query.Column, o Options) Writer {
-	w := &parquetWriter{to: to, columns: columns, found: make([]found, len(columns))}
+	w := &parquetWriter{to: to, columns: columns, found: make([]columnStats, len(columns))}
 	w.rows.spool.Dir = o.Dir
 	return w
 }

@@ -29,15 +29,15 @@ const (
 	classOID    = 1259 // of pg_class
 )
 
-// known is what the catalog says.
-type known struct {
+// catalogInfo is what the catalog says.
+type catalogInfo struct {
 	columns  map[string][]column // by schema and name of the table
 	oids     map[string]int64    // of tables, by schema and name
 	typeOIDs map[Type]int64
 }
 
-var catalog = sync.OnceValue(func() known {
-	k := known{columns: map[string][]column{}, oids: map[string]int64{}, typeOIDs: map[Type]int64{}}
+var catalog = sync.OnceValue(func() catalogInfo {
+	k := catalogInfo{columns: map[string][]column{}, oids: map[string]int64{}, typeOIDs: map[Type]int64{}}
 	for line := range strings.Lines(tableList) {
 		f := strings.Fields(line)
 		cols := make([]column, len(f)-2)

@@ -28,14 +28,14 @@ type expected struct {
 // maxUnexpected is the number of other rows that a writer remembers for the message.
 const maxUnexpected = 20
 
-// arrived are the rows that a writer has received.
-type arrived struct {
+// receivedRows are the rows that a writer has received.
+type receivedRows struct {
 	Rows  map[string]int64 `json:"rows,omitempty"`
 	Other int64            `json:"other,omitempty"` // rows that are not expected and not in Rows
 }
 
 // add joins what two writers have received.
-func (a *arrived) add(b *arrived) {
+func (a *receivedRows) add(b *receivedRows) {
 	if b == nil {
 		return
 	}
@@ -157,7 +157,7 @@ func (e *expected) text(dst []byte, kind record.RowKind, columns []arrow.Array, 
 }
 
 // note adds the rows of a batch to those that have arrived.
-func (e *expected) note(to *arrived, b *record.Batch) error {
+func (e *expected) note(to *receivedRows, b *record.Batch) error {
 	columns := make([]arrow.Array, len(e.columns))
 	for i, name := range e.names {
 		c := b.Schema.Index(name)
@@ -184,7 +184,7 @@ func (e *expected) note(to *arrived, b *record.Batch) error {
 
 // differences describes how the rows that have arrived differ, or returns "". A line with - is a row that is missing, one with +
 // a row that is not expected.
-func (e *expected) differences(have arrived) string {
+func (e *expected) differences(have receivedRows) string {
 	var missing, others []string
 	all := maps.Clone(e.rows)
 	for row := range have.Rows {

@@ -88,14 +88,14 @@ type rowCount struct {
 	Replica    int                `json:"replica,omitempty"`
 	Checkpoint int64              `json:"checkpoint"`
 	Kind       record.BarrierKind `json:"kind"`
-	Arrived    *arrived           `json:"arrived,omitempty"` // only for the rule rows
+	Arrived    *receivedRows      `json:"arrived,omitempty"` // only for the rule rows
 }
 
 type writer struct {
 	*sink
 	subtask, replica int
 	rows             int64
-	arrived          arrived
+	arrived          receivedRows
 }
 
 func (w *writer) Write(_ context.Context, b *record.Batch) error {
@@ -140,14 +140,14 @@ func (w *writer) Close() error { return nil }
 type committer struct{ *sink }
 
 func (c committer) Commit(_ context.Context, commits []plugin.State) error {
-	type place struct{ subtask, replica int }
-	final := map[place]rowCount{}
+	type writerID struct{ subtask, replica int }
+	final := map[writerID]rowCount{}
 	for _, state := range commits {
 		var t rowCount
 		if err := json.Unmarshal(state.Data, &t); err != nil {
 			return fmt.Errorf("reading a row count of table %s: %w", c.schema.Table(), err)
 		}
-		at := place{t.Subtask, t.Replica}
+		at := writerID{t.Subtask, t.Replica}
 		if t.Kind == record.CompletedPoint && t.Checkpoint >= final[at].Checkpoint {
 			final[at] = t
 		}
@@ -156,7 +156,7 @@ func (c committer) Commit(_ context.Context, commits []plugin.State) error {
 		return nil
 	}
 	var rows int64
-	var all arrived
+	var all receivedRows
 	for _, t := range final {
 		rows += t.Rows
 		all.add(t.Arrived)

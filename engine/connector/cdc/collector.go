@@ -95,7 +95,7 @@ func (c *collector) passed() bool {
 }
 
 // position returns where the log has been read to.
-func (c *collector) position(end *turn) (record.Position, error) {
+func (c *collector) position(end *endReason) (record.Position, error) {
 	at := c.f.at
 	at.Next = end
 	token, err := json.Marshal(at)
@@ -237,7 +237,7 @@ func (r *rows) text(row [][]byte) []byte {
 }
 
 // flush passes on the window. end is why the section ends, or nil.
-func (c *collector) flush(ctx context.Context, end *turn) error {
+func (c *collector) flush(ctx context.Context, end *endReason) error {
 	to, err := c.position(end)
 	if err != nil {
 		return err

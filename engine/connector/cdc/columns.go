@@ -36,7 +36,7 @@ func PolicyOf(opts *option.Values, evolves bool) Policy {
 }
 
 // described says what has changed, for people.
-func (t *turn) described() string {
+func (t *endReason) described() string {
 	if t.Statement != "" {
 		return t.Statement
 	}

@@ -16,7 +16,7 @@ import (
 // progress is the enumerator's state. First, tables are read: their splits are found and read. Then the log is read in sections. New
 // tables are read between two sections.
 type progress struct {
-	From    place                     `json:"from"`              // where the log continues after the tables
+	From    positionToken             `json:"from"`              // where the log continues after the tables
 	Tables  []*record.Schema          `json:"tables"`            // with their columns there
 	Kept    map[string]*record.Schema `json:"kept,omitempty"`    // see section
 	Reading []string                  `json:"reading,omitempty"` // tables whose snapshots are read now; none while the log is read

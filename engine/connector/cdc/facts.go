@@ -19,7 +19,7 @@ func (f *follower) noteOptions(t *record.Schema, options map[string]string) {
 }
 
 // withOptions returns tables with the Options that they have at a place.
-func (p *place) withOptions(tables []*record.Schema) []*record.Schema {
+func (p *positionToken) withOptions(tables []*record.Schema) []*record.Schema {
 	if len(p.Options) == 0 {
 		return tables
 	}

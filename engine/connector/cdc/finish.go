@@ -42,7 +42,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 			return err
 		}
 		for _, name := range tables {
-			f.note(incident{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
+			f.note(tableEvent{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
 		}
 		if f.due = len(tables) > 0; f.due {
 			return nil

@@ -22,14 +22,14 @@ type follower struct {
 	split plugin.Split
 	sec   *section
 
-	at      place    // what has been read
-	rows    int64    // number of rows of the section up to there
-	seen    int64    // number of rows of the current transaction that the log has given
-	skip    int64    // the first rows of it that have been read before
-	outputs []output // by table
-	muted   []bool   // by table; its rows are omitted
+	at      positionToken // what has been read
+	rows    int64         // number of rows of the section up to there
+	seen    int64         // number of rows of the current transaction that the log has given
+	skip    int64         // the first rows of it that have been read before
+	outputs []output      // by table
+	muted   []bool        // by table; its rows are omitted
 	copier  *copier
-	judges  []*judge // by table; nil for those without snapshots
+	judges  []*snapshotFilter // by table; nil for those without snapshots
 	current Transaction
 	due     bool // the section ends at the next end of a transaction
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
@@ -103,7 +103,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 // endAtOnce ends the section after the events that precede its rows.
 func (f *follower) endAtOnce() error {
 	at := f.at
-	at.Next = &turn{Fixed: f.r.fixed()}
+	at.Next = &endReason{Fixed: f.r.fixed()}
 	token, err := json.Marshal(at)
 	f.events = append(f.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: f.split.At, To: record.Position{Token: token, Done: true}}})
 	f.cancel = func() {}
@@ -245,7 +245,7 @@ func (f *follower) session(ctx context.Context) (err error) {
 	defer c.release()
 	f.skip, f.seen = f.at.Skip, 0
 	moved, asked := time.Now(), time.Now()
-	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared })
+	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
 	for {
 		wait := maxWait
 		if c.rows > 0 || clearing || f.due || f.copier.active() {
@@ -256,10 +256,10 @@ func (f *follower) session(ctx context.Context) (err error) {
 			return errors.Join(err, c.flush(ctx, nil))
 		}
 		boundary := e == nil && !inside || e != nil && (e.Kind == Commit || e.Kind == Idle)
-		var end *turn
+		var end *endReason
 		switch {
 		case clearing && (e == nil || !boundary && e.Kind != Cleared): // the event is read again, after the target has deleted the rows
-			end = &turn{}
+			end = &endReason{}
 		case e == nil:
 			if (f.regroup.Load() != nil || f.sec.CopyAgain || f.finish != "") && !inside { // the log may have been at its end already
 				end = f.endAt(f.at.Offset)
@@ -303,7 +303,7 @@ func (f *follower) session(ctx context.Context) (err error) {
 		}
 		switch {
 		case end != nil && end.Stopped && len(f.at.Incidents) > 0, end == nil && boundary && f.due:
-			end = &turn{}
+			end = &endReason{}
 		case end == nil && boundary && f.copier.active() && len(f.at.Incidents) == 0:
 			if end, err = f.copyPage(ctx, c); err != nil {
 				return errors.Join(err, c.flush(ctx, nil))
@@ -332,15 +332,15 @@ func (f *follower) moveTo(at Offset) {
 }
 
 // endAt returns why the section ends before the transaction at this place, or nil. It must end there each time it is read.
-func (f *follower) endAt(at Offset) *turn {
+func (f *follower) endAt(at Offset) *endReason {
 	switch db, regroup := f.r.s.db, f.regroup.Load(); {
 	case f.sec.Until != "" && !db.Reached(at, f.sec.Until):
 	case f.sec.Stop != "" && db.Reached(at, f.sec.Stop), f.finish != "" && db.Reached(at, f.finish):
-		return &turn{Stopped: true}
+		return &endReason{Stopped: true}
 	case regroup != nil && db.Reached(f.at.Offset, *regroup): // the position may lag behind at, and older rows of new tables may have other columns
-		return &turn{Tables: true}
+		return &endReason{Tables: true}
 	case f.sec.Pieces != nil || f.sec.CopyAgain:
-		return &turn{Passed: true}
+		return &endReason{Passed: true}
 	}
 	return nil
 }

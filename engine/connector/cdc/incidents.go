@@ -14,7 +14,7 @@ import (
 )
 
 // note records an incident in the position. The section ends at the next end of a transaction, and the enumerator decides what follows.
-func (f *follower) note(in incident) {
+func (f *follower) note(in tableEvent) {
 	if in.Failed {
 		f.mute(in.Table)
 	}
@@ -53,7 +53,7 @@ func (f *follower) noteRequests(ctx context.Context) (err error) {
 	}
 	for _, r := range requests {
 		f.due = true
-		f.note(incident{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+		f.note(tableEvent{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func (f *follower) fail(table string, err error) error {
 	if !f.r.s.mirror {
 		return plugin.Permanent(err)
 	}
-	f.note(incident{Table: table, Failed: true, What: err.Error()})
+	f.note(tableEvent{Table: table, Failed: true, What: err.Error()})
 	return nil
 }
 
@@ -101,7 +101,7 @@ func (f *follower) cleared(e *Event) bool {
 	if f.repeated() || f.muted[e.Table] || f.r.s.ignoresTruncate || slices.Contains(f.at.Cleared, name) {
 		return false
 	}
-	in := incident{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
+	in := tableEvent{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
 	if in.Cleared = f.r.rules(name).clears(); in.Cleared {
 		f.at.Cleared = append(slices.Clip(f.at.Cleared), name)
 	} else {
@@ -118,12 +118,12 @@ func (f *follower) altered(table int, effect Effect, what string) {
 		effect &= Adds
 	}
 	if effect != 0 && !f.repeated() && !f.muted[table] {
-		f.note(incident{Table: name, Effect: effect, What: abridged(cmp.Or(what, "its rows have changed without row events"))})
+		f.note(tableEvent{Table: name, Effect: effect, What: abridged(cmp.Or(what, "its rows have changed without row events"))})
 	}
 }
 
 // changed returns the end of the section if a table has another definition from here on.
-func (f *follower) changed(e *Event) *turn {
+func (f *follower) changed(e *Event) *endReason {
 	t := f.sec.Tables[e.Table]
 	same := t.SameRow(e.Schema)
 	if f.repeated() && (!same || len(e.Redefined) == 0) { // the log repeats what is known, also from before a change in the same transaction
@@ -148,7 +148,7 @@ func (f *follower) changed(e *Event) *turn {
 		f.altered(e.Table, e.Effect, e.Statement)
 		return nil
 	}
-	out := &turn{Table: e.Table, Before: t, Schema: after.Freeze(), Changes: schemadiff.Complete(t, &after, known), Statement: e.Statement}
+	out := &endReason{Table: e.Table, Before: t, Schema: after.Freeze(), Changes: schemadiff.Complete(t, &after, known), Statement: e.Statement}
 	out.SameRow = same && !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool {
 		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
 	})
@@ -161,10 +161,10 @@ func (f *follower) changed(e *Event) *turn {
 	}
 	f.altered(e.Table, effect, out.described())
 	if name := t.Table(); f.sec.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
-		f.note(incident{Table: name, Missing: true, What: abridged(out.described())})
+		f.note(tableEvent{Table: name, Missing: true, What: abridged(out.described())})
 	}
 	if t.PrimaryKey != nil && after.PrimaryKey == nil {
-		f.note(incident{Table: t.Table(), Differs: true, What: lostKey})
+		f.note(tableEvent{Table: t.Table(), Differs: true, What: lostKey})
 	}
 	return out
 }
@@ -173,7 +173,7 @@ func (f *follower) changed(e *Event) *turn {
 const lostKey = "its primary key was dropped, so rows with the same values in these columns replace each other in the target"
 
 // effectOf adds to the effect that the log reports what follows from the changes.
-func effectOf(t *turn, effect Effect) Effect {
+func effectOf(t *endReason, effect Effect) Effect {
 	key := schemadiff.Key(t.Schema)
 	for _, c := range t.Changes {
 		switch {

@@ -40,6 +40,6 @@ func (f *follower) add(c *collector, e *Event) {
 	c.change(e)
 	f.muted[e.Table] = false
 	if name := f.sec.Tables[e.Table].Table(); f.sec.States[name].Differs == "" {
-		f.note(incident{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
+		f.note(tableEvent{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
 	}
 }

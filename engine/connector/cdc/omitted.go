@@ -14,10 +14,10 @@ import (
 const omittedSplit = `{"omitted":true}`
 
 // omits reports whether rows of a table were omitted before this place.
-func (p *place) omits(table string) bool { return slices.Contains(p.Omitted, table) }
+func (p *positionToken) omits(table string) bool { return slices.Contains(p.Omitted, table) }
 
 // omit records that rows of a table are omitted.
-func (p *place) omit(table string) {
+func (p *positionToken) omit(table string) {
 	if !p.omits(table) {
 		p.Omitted = append(slices.Clip(p.Omitted), table)
 	}

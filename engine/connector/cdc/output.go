@@ -92,7 +92,7 @@ func sameShape(a, b *record.Schema) bool {
 func (f *follower) open() (events []record.Event, err error) {
 	r, sec := f.r, f.sec
 	var changes []record.Event
-	f.outputs, f.judges = make([]output, len(sec.Tables)), make([]*judge, len(sec.Tables))
+	f.outputs, f.judges = make([]output, len(sec.Tables)), make([]*snapshotFilter, len(sec.Tables))
 	for i, t := range sec.Tables {
 		name := t.Table()
 		if err := r.s.pattern.checkNotLeftOut(name); err != nil && !f.muted[i] {
@@ -122,7 +122,7 @@ func (f *follower) open() (events []record.Event, err error) {
 		default:
 			changes = append(changes, record.Event{Change: c})
 			if sec.Kept[name] != nil && !sec.Brief { // the policy was discard until this restore
-				f.note(incident{Table: name, Effect: Rewrites, What: "the target gets columns that it did not have: " + schemadiff.Describe(c.Changes)})
+				f.note(tableEvent{Table: name, Effect: Rewrites, What: "the target gets columns that it did not have: " + schemadiff.Describe(c.Changes)})
 			}
 		}
 		if p := sec.Pieces[name]; p != nil {
@@ -146,7 +146,7 @@ func (f *follower) open() (events []record.Event, err error) {
 func (f *follower) actions() (out []record.TableAction) {
 	if len(f.split.At.Token) > 0 { // a node of release 001bff20 has read on without them
 		for _, a := range f.sec.Actions {
-			f.note(incident{Table: a.Table, Differs: true, What: "a node of an earlier release could not delete rows from the target"})
+			f.note(tableEvent{Table: a.Table, Differs: true, What: "a node of an earlier release could not delete rows from the target"})
 		}
 		return nil
 	}

@@ -56,7 +56,7 @@ func newCopier(f *follower) *copier {
 func (c *copier) active() bool { return len(c.tables) > 0 || c.done }
 
 // copyPage delivers a page if the log has been read far enough. It is called between two transactions, and may end the section.
-func (f *follower) copyPage(ctx context.Context, out *collector) (end *turn, err error) {
+func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason, err error) {
 	c, db := f.copier, f.r.s.db
 	if c.end == "" {
 		if c.end, err = db.End(ctx); err != nil {
@@ -67,7 +67,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *turn, err
 		return nil, nil
 	}
 	if c.end = ""; c.done && (len(c.tables) == 0 || time.Since(c.began) > reportAfter) {
-		return &turn{}, nil
+		return &endReason{}, nil
 	}
 	table := c.tables[0]
 	t := f.sec.Tables[table]
@@ -77,8 +77,8 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *turn, err
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
 	case plugin.IsPermanent(err):
-		f.note(incident{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
-		return &turn{}, nil
+		f.note(tableEvent{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
+		return &endReason{}, nil
 	case err != nil:
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *turn, err
 
 // awaitChange lets the log bring a table to the definition that the catalog has, which is nil if the table is gone. If the log has been read
 // to its end without saying so, the section ends with that definition.
-func (f *follower) awaitChange(table int, now *record.Schema) *turn {
+func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 	c, t := f.copier, f.sec.Tables[table]
 	passed := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
 	c.awaited, c.missing = now, now == nil
@@ -110,11 +110,11 @@ func (f *follower) awaitChange(table int, now *record.Schema) *turn {
 	case !passed:
 		return nil
 	case now == nil:
-		f.note(incident{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
-		return &turn{}
+		f.note(tableEvent{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
+		return &endReason{}
 	}
-	end := &turn{Table: table, Before: t, Schema: now, Changes: schemadiff.Between(t, now)}
-	f.note(incident{Table: t.Table(), Missing: true, What: end.described()})
+	end := &endReason{Table: table, Before: t, Schema: now, Changes: schemadiff.Between(t, now)}
+	f.note(tableEvent{Table: t.Table(), Missing: true, What: end.described()})
 	return end
 }
 

@@ -101,8 +101,8 @@ func sortable(key []byte, t record.Type, v any) ([]byte, bool) {
 	return key, false
 }
 
-// judge decides which changes of a table are in its snapshots already.
-type judge struct {
+// snapshotFilter decides which changes of a table are in its snapshots already.
+type snapshotFilter struct {
 	pieces   *pieces
 	columns  []int // of the order
 	types    []record.Type
@@ -112,8 +112,8 @@ type judge struct {
 	key   []byte
 }
 
-func newJudge(db Database, t *record.Schema, p *pieces) (*judge, error) {
-	j := &judge{pieces: p, known: make([]uint8, len(p.Snapshots))}
+func newJudge(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error) {
+	j := &snapshotFilter{pieces: p, known: make([]uint8, len(p.Snapshots))}
 	for _, name := range p.Order {
 		i := t.Index(name)
 		if i < 0 {
@@ -135,10 +135,10 @@ func newJudge(db Database, t *record.Schema, p *pieces) (*judge, error) {
 }
 
 // begin is called at the start of each transaction.
-func (j *judge) begin() { clear(j.known) }
+func (j *snapshotFilter) begin() { clear(j.known) }
 
 // done reports whether the snapshot that has a row already contains what the transaction does to it.
-func (j *judge) done(t *Transaction, d Decoder, row [][]byte) bool {
+func (j *snapshotFilter) done(t *Transaction, d Decoder, row [][]byte) bool {
 	if len(j.pieces.From) == 0 {
 		return j.all(t)
 	}
@@ -157,7 +157,7 @@ func (j *judge) done(t *Transaction, d Decoder, row [][]byte) bool {
 }
 
 // all reports whether all snapshots contain the transaction. If only some do, the change is written again, which an upsert does not notice.
-func (j *judge) all(t *Transaction) bool {
+func (j *snapshotFilter) all(t *Transaction) bool {
 	for i := range j.contains {
 		if !j.in(t, i) {
 			return false
@@ -166,7 +166,7 @@ func (j *judge) all(t *Transaction) bool {
 	return len(j.contains) > 0
 }
 
-func (j *judge) in(t *Transaction, snapshot int) bool {
+func (j *snapshotFilter) in(t *Transaction, snapshot int) bool {
 	if j.known[snapshot] == 0 {
 		j.known[snapshot] = 2
 		if j.contains[snapshot](t) {

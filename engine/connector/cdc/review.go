@@ -40,7 +40,7 @@ func (s *source) noResync(table string) string {
 }
 
 // review gives the next section the states that follow from the end of the last one.
-func (e *enumerator) review(ctx context.Context, last, next *section, end place) error {
+func (e *enumerator) review(ctx context.Context, last, next *section, end positionToken) error {
 	for _, name := range next.States.names() {
 		if s := next.States[name]; s.Pass != 0 && next.From.Pages[name].Done {
 			e.finishPass(next, name)
@@ -81,7 +81,7 @@ func (e *enumerator) finishPass(next *section, table string) {
 }
 
 // apply changes the state of a table, and tells the user.
-func (e *enumerator) apply(last, next *section, in incident, fixed bool) {
+func (e *enumerator) apply(last, next *section, in tableEvent, fixed bool) {
 	name, before := in.Table, next.States[in.Table]
 	at := indexOf(next.Tables, name)
 	if at < 0 && !in.Failed {

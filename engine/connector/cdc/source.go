@@ -239,7 +239,7 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		if s.Table != "" || r.log == nil || len(s.At.Token) == 0 {
 			continue
 		}
-		var at place
+		var at positionToken
 		if err := decode(s.At.Token, &at, "position", s.ID); err != nil {
 			return err
 		}

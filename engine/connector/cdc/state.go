@@ -9,8 +9,8 @@ import (
 	"seikan/engine/record"
 )
 
-// place is the token of a position in the log: the log continues at Offset, and the first Skip rows there have been read.
-type place struct {
+// positionToken is the token of a position in the log: the log continues at Offset, and the first Skip rows there have been read.
+type positionToken struct {
 	Offset Offset `json:"at"`
 	Skip   int64  `json:"skip,omitempty"`
 	// Omitted are the tables of the section that have not been delivered completely up to here. See omitted.go.
@@ -22,13 +22,13 @@ type place struct {
 	// Options replace those of the section's tables, by table. See facts.go.
 	Options map[string]map[string]string `json:"options,omitempty"`
 	// Incidents are those of the section so far.
-	Incidents []incident `json:"incidents,omitempty"`
+	Incidents []tableEvent `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.
-	Next *turn `json:"next,omitempty"`
+	Next *endReason `json:"next,omitempty"`
 }
 
-// turn is why a part of the log ends.
-type turn struct {
+// endReason is why a part of the log ends.
+type endReason struct {
 	Table     int                   `json:"table"`            // whose columns change
 	Before    *record.Schema        `json:"before,omitempty"` // nil if release 001bff20 has stored it
 	Schema    *record.Schema        `json:"schema,omitempty"`
@@ -43,12 +43,12 @@ type turn struct {
 
 // section is a part of the log, the Data of its split.
 type section struct {
-	From   place            `json:"from"`
+	From   positionToken    `json:"from"`
 	Tables []*record.Schema `json:"tables"` // with their columns at From
 	// Kept are the columns of tables that the target has, where they differ from Tables.
 	Kept map[string]*record.Schema `json:"kept,omitempty"`
 	// Changed is the change of columns with which it begins. It may have been applied already.
-	Changed *turn `json:"changed,omitempty"`
+	Changed *endReason `json:"changed,omitempty"`
 	// Until is where the log has passed all snapshots. Before, the tables are not as they were at any one moment.
 	Until Offset `json:"until,omitempty"`
 	// Pieces are the snapshots of each table. They matter until then.
@@ -81,7 +81,7 @@ func sectionOf(split plugin.Split) (*section, error) {
 	}
 	s.restoreDefaults()
 	if len(split.At.Token) > 0 {
-		s.From = place{}
+		s.From = positionToken{}
 		return &s, decode(split.At.Token, &s.From, "position", split.ID)
 	}
 	return &s, nil

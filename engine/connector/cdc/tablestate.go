@@ -30,8 +30,8 @@ func (s tableState) tag() int {
 	return 0
 }
 
-// incident is something that may change the state of a table: an event of the log, or a request.
-type incident struct {
+// tableEvent is something that may change the state of a table: an event of the log, or a request.
+type tableEvent struct {
 	Table string `json:"table"`
 	What  string `json:"what,omitempty"` // a statement, or an error
 
@@ -58,7 +58,7 @@ type rules struct {
 func (r rules) clears() bool { return r.mirror && r.prunable }
 
 // after returns the state of a table after an incident. A new pass gets the number pass.
-func (s tableState) after(in incident, r rules, pass int) tableState {
+func (s tableState) after(in tableEvent, r rules, pass int) tableState {
 	prunes := r.clears()
 	switch {
 	case in.Failed:

@@ -34,7 +34,7 @@ func (c Connector) connectSource(ctx context.Context, job plugin.Job, opts *opti
 			return plugin.Connection{}, err
 		}
 		for _, i := range inside {
-			if plugin.Wanted(path.Base(i.Path), search) {
+			if plugin.MatchesSearch(path.Base(i.Path), search) {
 				names = append(names, i.Path)
 			}
 		}
@@ -114,7 +114,7 @@ func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option
 	}
 	var names []string
 	for _, i := range inside {
-		if base := path.Base(i.Path); i.Dir && !hidden(base) && plugin.Wanted(base, search) {
+		if base := path.Base(i.Path); i.Dir && !hidden(base) && plugin.MatchesSearch(base, search) {
 			names = append(names, i.Path)
 		}
 	}

@@ -77,7 +77,7 @@ func moment(opts *option.Values, key string) (time.Time, error) {
 }
 
 // take adds a file to out if the filter selects it.
-func (f filter) take(e Info, out *found) error {
+func (f filter) take(e Info, out *listResult) error {
 	selected, err := f.selects(e)
 	switch {
 	case err != nil:

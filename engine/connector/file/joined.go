@@ -8,10 +8,10 @@ import (
 	"seikan/engine/record"
 )
 
-// JoinKey implements plugin.Joiner. All tables share the limits of a writer, even if they are on different servers.
+// JoinKey implements plugin.JoinableSink. All tables share the limits of a writer, even if they are on different servers.
 func (s *sink) JoinKey() string { return "" }
 
-// Join implements plugin.Joiner.
+// Join implements plugin.JoinableSink.
 func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
 	j := make(joined, len(tables))
 	for i, t := range tables {

@@ -96,7 +96,7 @@ func (b *block) start(checkpoint []plugin.Prepared) {
 		states[i] = []plugin.State{p.Writer}
 	}
 	var err error
-	b.writer, err = b.sinks[0].(plugin.Joiner).Join(b.sinks).Writer(b.t.Context(), b.task, states)
+	b.writer, err = b.sinks[0].(plugin.JoinableSink).Join(b.sinks).Writer(b.t.Context(), b.task, states)
 	b.must(err)
 }
 

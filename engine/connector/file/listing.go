@@ -14,18 +14,18 @@ const maxDepth = 100
 // hiddenTemp is the directory for uncommitted files if tmp_path cannot be used. It is never listed.
 const hiddenTemp = ".seikan-tmp"
 
-// found is the result of listing a path.
-type found struct {
+// listResult is the result of listing a path.
+type listResult struct {
 	files                   files
 	empty, hidden, filtered int      // number of skipped files
 	unfinished              []string // skipped files that are still being written
 	underscored             []string // skipped files that may be data in spite of the underscore
 }
 
-func (f found) bytes() int64 { return f.files.size }
+func (f listResult) bytes() int64 { return f.files.size }
 
 // leftOut returns why existing files were skipped.
-func (f found) leftOut() string {
+func (f listResult) leftOut() string {
 	if f.empty+f.hidden+f.filtered == 0 {
 		return "none found"
 	}
@@ -33,8 +33,8 @@ func (f found) leftOut() string {
 }
 
 // list lists the files below root, which may also be a file.
-func (f filter) list(ctx context.Context, sys System, root string) (found, error) {
-	var out found
+func (f filter) list(ctx context.Context, sys System, root string) (listResult, error) {
+	var out listResult
 	info, err := sys.Stat(ctx, root)
 	if l, ok := sys.(Lister); ok && err == nil && info.Dir && !f.shallow {
 		err = l.Files(ctx, root, func(i Info) error { return f.below(root, i, &out) })
@@ -63,7 +63,7 @@ func unfinished(base string) bool {
 	return slices.ContainsFunc([]string{"._COPYING_", ".filepart", ".crdownload", ".partial"}, func(suffix string) bool { return strings.HasSuffix(base, suffix) })
 }
 
-func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out *found) error {
+func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out *listResult) error {
 	if depth > maxDepth {
 		return fmt.Errorf("%s is nested deeper than %d directories; check for a loop of symbolic links", dir, maxDepth)
 	}
@@ -85,7 +85,7 @@ func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out
 }
 
 // file adds a file to out unless it is hidden, unfinished or not selected.
-func (f filter) file(e Info, out *found) error {
+func (f filter) file(e Info, out *listResult) error {
 	switch base := path.Base(e.Path); {
 	case hidden(base):
 		out.hidden++
@@ -101,7 +101,7 @@ func (f filter) file(e Info, out *found) error {
 }
 
 // below is file for one at any depth below root. Files in hidden directories do not count.
-func (f filter) below(root string, e Info, out *found) error {
+func (f filter) below(root string, e Info, out *listResult) error {
 	for dir := path.Dir(relative(root, e.Path)); dir != "."; dir = path.Dir(dir) {
 		if hidden(path.Base(dir)) {
 			return nil

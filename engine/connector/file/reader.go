@@ -25,7 +25,7 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 		return nil, plugin.Permanent(fmt.Errorf("split %s belongs to table %d of %d: the job file was changed", split.ID, p.Table+1, len(s.tables)))
 	}
 	if split.At.Done {
-		return ended{}, nil
+		return exhaustedReader{}, nil
 	}
 	t := s.tables[p.Table]
 	info, err := t.sys.Stat(ctx, p.Path)
@@ -56,11 +56,11 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	return r, nil
 }
 
-// ended is the reader of a split that was already read completely.
-type ended struct{}
+// exhaustedReader is the reader of a split that was already read completely.
+type exhaustedReader struct{}
 
-func (ended) Next(context.Context) (*record.Batch, error) { return nil, plugin.ErrEnd }
-func (ended) Close() error                                { return nil }
+func (exhaustedReader) Next(context.Context) (*record.Batch, error) { return nil, plugin.ErrEnd }
+func (exhaustedReader) Close() error                                { return nil }
 
 // unchanged returns an error if the rows of a piece, or its remaining rows, may have changed since it was planned. If
 // the file has grown, it assumes that lines were appended.

@@ -61,20 +61,20 @@ func ProbeRename(ctx context.Context, sys System, from, to string) (bool, error)
 	return true, sys.Remove(ctx, moved)
 }
 
-// Untouched is the content of an upload. An upload can only be repeated as long as nothing of it was read.
-type Untouched struct {
+// UploadBody is the content of an upload. An upload can only be repeated as long as nothing of it was read.
+type UploadBody struct {
 	io.Reader
 	touched bool
 }
 
 // Read implements io.Reader.
-func (u *Untouched) Read(p []byte) (int, error) {
+func (u *UploadBody) Read(p []byte) (int, error) {
 	u.touched = true
 	return u.Reader.Read(p)
 }
 
 // Again returns an error if an upload cannot be repeated.
-func (u *Untouched) Again() error {
+func (u *UploadBody) Again() error {
 	if u.touched {
 		return errors.New("the connection was lost while the file was written")
 	}
@@ -82,11 +82,11 @@ func (u *Untouched) Again() error {
 }
 
 // Upload returns a file that send writes: it reads all content until the file is synced or closed.
-func Upload(send func(content *Untouched) error) Handle {
+func Upload(send func(content *UploadBody) error) Handle {
 	r, w := io.Pipe()
 	u := &upload{PipeWriter: w, done: make(chan error, 1)}
 	go func() {
-		err := send(&Untouched{Reader: r})
+		err := send(&UploadBody{Reader: r})
 		_ = r.CloseWithError(err) // never fails
 		u.done <- err
 	}()

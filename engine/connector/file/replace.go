@@ -45,12 +45,12 @@ func (s *sink) replacedByOptions() replacing {
 	return replacesAll
 }
 
-// CompanionKey implements plugin.Companion. The directories of any two sinks of a connector may contain each other.
-func (s *sink) CompanionKey() string { return s.connector.Name }
+// TargetKey implements plugin.SharedTargetSink. The directories of any two sinks of a connector may contain each other.
+func (s *sink) TargetKey() string { return s.connector.Name }
 
-// Companions implements plugin.Companion. Sinks that share a directory replace it once, together. Directories of other
+// ShareTarget implements plugin.SharedTargetSink. Sinks that share a directory replace it once, together. Directories of other
 // sinks below it are left to them. The first call sets this up for all sinks.
-func (s *sink) Companions(sinks []plugin.Sink) {
+func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	if s.sharing > 0 {
 		return
 	}

@@ -262,7 +262,7 @@ func TestSinksOfAJobReplaceADirectoryOnce(t *testing.T) {
 		put(t, dir, map[string]string{"out/below/old": "1,old,0"})
 		one, two := mustSink(t, cities(), dir, c.one), mustSink(t, cities(), dir, c.two)
 		for _, s := range []plugin.Sink{one, two} {
-			s.(plugin.Companion).Companions([]plugin.Sink{one, two})
+			s.(plugin.SharedTargetSink).ShareTarget([]plugin.Sink{one, two})
 		}
 		a, b := open(t, one, "1", 0), open(t, two, "1", 0)
 		b.task.Pipeline = 2

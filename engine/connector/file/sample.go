@@ -46,7 +46,7 @@ func (e *enumerator) sample(ctx context.Context, t *table, size int64) (out []pl
 }
 
 // within reports whether a sample of some bytes includes all files.
-func (f found) within(size int64) bool {
+func (f listResult) within(size int64) bool {
 	return size == plugin.WholeData || f.bytes() <= size && f.files.len() <= sampledFiles
 }
 

@@ -28,7 +28,7 @@ type sink struct {
 	layout      *layout        // nil if there are no partitions
 	columns     []int          // of the table, in file order
 	schema      *record.Schema // of the file
-	warned      *plugin.Once
+	warned      *plugin.WarnOnce
 	batchSize   int64 // rows per part
 	single      bool  // single_file_mode
 	createEmpty bool  // create_empty_file_when_no_data
@@ -38,7 +38,7 @@ type sink struct {
 }
 
 func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
-	s := &sink{warned: new(plugin.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
+	s := &sink{warned: new(plugin.WarnOnce), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		dir: opts.String("path"), temp: opts.String("tmp_path"), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
 	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused

@@ -18,7 +18,7 @@ import (
 type source struct {
 	connector Connector
 	tables    []*table
-	warned    plugin.Once
+	warned    plugin.WarnOnce
 }
 
 func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job, *option.Values) (plugin.Source, error) {
@@ -86,9 +86,9 @@ func pieceSize(total int64, parallelism int) int64 {
 	return min(max(total/int64(plugin.PiecesPerTask*max(parallelism, 1)), minPiece), maxPiece)
 }
 
-// place is the progress of discovery: all files of earlier tables, and those of this table up to a path, are
+// discoveryCursor is the progress of discovery: all files of earlier tables, and those of this table up to a path, are
 // assigned.
-type place struct {
+type discoveryCursor struct {
 	Table int    `json:"table"`
 	After string `json:"after,omitempty"`
 }
@@ -128,13 +128,13 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 type enumerator struct {
 	source *source
 	task   plugin.Task
-	found  []found // files to read, by table
-	at     place
+	found  []listResult // files to read, by table
+	at     discoveryCursor
 }
 
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	for e.at.Table < len(e.source.tables) && e.found[e.at.Table].files.len() == 0 {
-		e.at = place{Table: e.at.Table + 1} // move on, because a Discover without splits causes a pause
+		e.at = discoveryCursor{Table: e.at.Table + 1} // move on, because a Discover without splits causes a pause
 	}
 	if e.at.Table >= len(e.source.tables) {
 		return plugin.Discovery{Done: true}, nil
@@ -155,7 +155,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		return plugin.Discovery{}, err
 	}
 	if last {
-		e.at = place{Table: e.at.Table + 1}
+		e.at = discoveryCursor{Table: e.at.Table + 1}
 	} else {
 		e.at.After = files[len(files)-1].Path
 	}

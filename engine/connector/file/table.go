@@ -27,7 +27,7 @@ type table struct {
 	reading plugin.FileReading
 	codec   compress.Codec
 	archive string // value of archive_compress_codec, or ""
-	found   found
+	found   listResult
 
 	onlyNew  bool   // discovery_mode is new
 	onChange string // on_changed_file

@@ -155,13 +155,13 @@ func (s *System) Within(_ context.Context, name string) []string {
 
 // Create makes or empties a file.
 func (s *System) Create(ctx context.Context, name string) (file.Handle, error) {
-	return file.Upload(func(content *file.Untouched) error {
+	return file.Upload(func(content *file.UploadBody) error {
 		return run(context.WithoutCancel(ctx), s, "write", name, func(c *client, _ bool) error { return c.upload(name, content) })
 	}), nil
 }
 
 // upload makes a missing directory. Others may make or remove it at the same time, so the server is asked again even if it is there.
-func (c *client) upload(name string, content *file.Untouched) error {
+func (c *client) upload(name string, content *file.UploadBody) error {
 	var err error
 	for range 3 {
 		if err = content.Again(); err != nil {

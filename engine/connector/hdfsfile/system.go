@@ -172,7 +172,7 @@ func (s *System) AppendAt(ctx context.Context, from, to string, at int64) error 
 // Create makes or empties a file.
 func (s *System) Create(ctx context.Context, name string) (file.Handle, error) {
 	ctx = context.WithoutCancel(ctx) // the file may be written longer
-	return file.Upload(func(content *file.Untouched) error {
+	return file.Upload(func(content *file.UploadBody) error {
 		return s.do(ctx, "put", name, func(f *hdfs.Files, _ bool) error {
 			if err := content.Again(); err != nil {
 				return err

@@ -129,7 +129,7 @@ func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.C
 		if err != nil {
 			return err
 		}
-		found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.Wanted(name, search) }))
+		found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.MatchesSearch(name, search) }))
 		return dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = system(d.Name(), fmt.Sprint(row[0])) })
 	})
 	return found, err
@@ -299,7 +299,7 @@ func (c *Capture) Order(table string) (columns []string) {
 // Pieces returns the parts of a split that has been read, in the order of the table.
 func (c *Capture) Pieces(split plugin.Split) ([]Piece, error) {
 	var b bounds
-	var p place
+	var p positionToken
 	if err := errors.Join(json.Unmarshal(split.Data, &b), json.Unmarshal(split.At.Token, &p)); err != nil {
 		return nil, plugin.Permanent(fmt.Errorf("position of split %s: %w", split.ID, err))
 	}
@@ -316,15 +316,15 @@ func (c *Capture) Pieces(split plugin.Split) ([]Piece, error) {
 	return out, nil
 }
 
-// passage is the snapshot from which the rows behind a position were read.
-type passage struct {
+// snapshotSpan is the snapshot from which the rows behind a position were read.
+type snapshotSpan struct {
 	After    []stored `json:"after,omitempty"` // order columns of the row before; empty at the start of the split
 	Snapshot string   `json:"snapshot"`
 }
 
 // enter starts the transaction for the rest of a split, and notes its snapshot.
 func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
-	var at place
+	var at positionToken
 	if token := s.split.At.Token; len(token) > 0 {
 		if err := json.Unmarshal(token, &at); err != nil {
 			return plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
@@ -335,12 +335,12 @@ func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	if s.split.At.Rows == 0 {
-		at = place{}
+		at = positionToken{}
 	}
 	if s.t.checksummed { // this snapshot has the rows before the position, too, or the split fails
 		at.Snapshots = nil
 	}
-	s.snapshots = append(at.Snapshots, passage{After: at.Key, Snapshot: snapshot})
+	s.snapshots = append(at.Snapshots, snapshotSpan{After: at.Key, Snapshot: snapshot})
 	at.Snapshots = s.snapshots
 	token, err := json.Marshal(at)
 	if err != nil {

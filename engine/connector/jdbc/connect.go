@@ -15,7 +15,7 @@ import (
 )
 
 // connector returns the function that tries the connection of a source or, with write, of a sink.
-func connector(write bool) plugin.Connect {
+func connector(write bool) plugin.ConnectFunc {
 	key := "table_path"
 	if write {
 		key = "table"
@@ -47,7 +47,7 @@ func connector(write bool) plugin.Connect {
 		err = dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = system(d.Name(), fmt.Sprint(row[0])) })
 		if err == nil {
 			err = dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) {
-				if name, _ := row[0].(string); plugin.Wanted(name, search) {
+				if name, _ := row[0].(string); plugin.MatchesSearch(name, search) {
 					names = append(names, name)
 				}
 			})

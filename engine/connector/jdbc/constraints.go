@@ -65,7 +65,7 @@ func (c *completion) run(ctx context.Context) error {
 		}
 	}
 	if len(leftOut) > 0 {
-		c.task.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.LeftOut(leftOut))
+		c.task.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.SkippedObjects(leftOut))
 	}
 	if listed == nil {
 		return nil

@@ -36,7 +36,7 @@ func (s *sink) literalTest(c record.Column, test func(text []byte) bool, integer
 	}
 }
 
-// Literals implements plugin.Verbatim.
+// Literals implements plugin.VerbatimSource.
 func (s *source) Literals(c record.Column) plugin.Literals {
 	if !hasLiterals(s.d, c) {
 		return nil

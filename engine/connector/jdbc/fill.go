@@ -39,7 +39,7 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 		f.checksum = &checksum{columns: len(s.t.schema.Columns)}
 	}
 	f.watched = s.t.watchedKeys()
-	var p place
+	var p positionToken
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
 			f.last[i] = k.v
@@ -118,14 +118,14 @@ func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, e
 	b.From = f.at
 	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
 	if len(f.last) > 0 || f.checksum != nil {
-		p := place{Key: make([]stored, len(f.last)), Same: f.same, Snapshots: f.s.snapshots}
+		p := positionToken{Key: make([]stored, len(f.last)), Same: f.same, Snapshots: f.s.snapshots}
 		for i, v := range f.last {
 			p.Key[i] = stored{v}
 		}
 		if f.s.sorted {
 			p.Key, p.Last = nil, p.Key
 		} else if len(f.last) == 0 {
-			p = place{Sum: f.checksum.sum, Snapshots: f.s.snapshots}
+			p = positionToken{Sum: f.checksum.sum, Snapshots: f.s.snapshots}
 		}
 		token, err := json.Marshal(p)
 		if err != nil {

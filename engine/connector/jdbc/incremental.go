@@ -57,7 +57,7 @@ func (t *table) mayRepeat() bool {
 		!slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return slices.Equal(key, only) })
 }
 
-// AppendWarning implements plugin.Incremental.
+// AppendWarning implements plugin.IncrementalSource.
 func (s *source) AppendWarning() string {
 	var names []string
 	for _, t := range s.tables {
@@ -74,10 +74,10 @@ func (s *source) AppendWarning() string {
 
 // findNew determines what the run reads of each incremental table. resumed says that it has begun before.
 func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
-	if e.task.Earlier == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
+	if e.task.History == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
 		return nil
 	}
-	known, err := e.task.Earlier.Known(ctx)
+	known, err := e.task.History.Known(ctx)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 	e.windows = e.s.windows(known)
 	var mine map[string]string
 	if resumed {
-		if mine, err = e.task.Earlier.Claimed(ctx); err == nil {
+		if mine, err = e.task.History.Claimed(ctx); err == nil {
 			e.followClaim(mine, log)
 		}
 	} else {
@@ -186,7 +186,7 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 	if len(fresh) == 0 {
 		return nil, nil
 	}
-	return e.task.Earlier.Claim(ctx, fresh)
+	return e.task.History.Claim(ctx, fresh)
 }
 
 // newItem returns the item that stands for the new rows of a table. key is "" if there are none.

@@ -41,6 +41,6 @@ func (s *source) address() string {
 		abs, _ := filepath.Abs(file) // without a working directory, the name must do
 		return cmp.Or(abs, file)
 	}
-	place := s.d.Place(s.c.Endpoint)
+	place := s.d.Location(s.c.Endpoint)
 	return place[len(place)-1] + "/" + s.d.DefaultSchema(s.c.Endpoint)
 }

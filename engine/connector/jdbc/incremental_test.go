@@ -48,7 +48,7 @@ func (e *earlier) run(t *testing.T, db, options string, halfway bool) string {
 	s := mustSource(t, db, options)
 	task := plugintest.Task(t, 1)
 	e.log.Reset()
-	task.Earlier, task.Overwrites, task.Log = e, e.overwrites, slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	task.History, task.Overwrites, task.Log = e, e.overwrites, slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	var splits []plugin.Split
 	var state *plugin.State
 	for done := false; !done; {
@@ -141,7 +141,7 @@ func TestTheGreatestValueIsReadAgainForATargetWithAKey(t *testing.T) {
 		"table_path = t, incremental_column = id":                         false,
 		`query = "select * from t", incremental_column = id`:              false,
 	} {
-		if got := mustSource(t, db, options).(plugin.Incremental).AppendWarning(); (got != "") != warns {
+		if got := mustSource(t, db, options).(plugin.IncrementalSource).AppendWarning(); (got != "") != warns {
 			t.Errorf("%s: warning %q", options, got)
 		}
 	}

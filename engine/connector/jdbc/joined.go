@@ -18,10 +18,10 @@ type joined struct {
 	defined atomic.Bool // what the tables need is created, see prepareDefinitions
 }
 
-// JoinKey implements plugin.Joiner.
+// JoinKey implements plugin.JoinableSink.
 func (s *sink) JoinKey() string { return fmt.Sprintf("%q %q", s.c.identity(s.Dialect), s.ledgerOption) }
 
-// Join implements plugin.Joiner.
+// Join implements plugin.JoinableSink.
 func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
 	j := &joined{first: s}
 	for _, t := range tables {
@@ -83,6 +83,6 @@ func (w singleResumer) Resume(ctx context.Context, split string) (record.Positio
 	return resumer{w.writer}.Resume(ctx, 0, split)
 }
 
-func (w singleResumer) Held(split string) int64 { return resumer{w.writer}.Held(split)[0] }
+func (w singleResumer) StoredRows(split string) int64 { return resumer{w.writer}.StoredRows(split)[0] }
 
-func (w singleResumer) Taken() int64 { return w.positions.taken }
+func (w singleResumer) NewRows() int64 { return w.positions.taken }

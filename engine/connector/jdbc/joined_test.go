@@ -45,7 +45,7 @@ func prepareMany(t *testing.T, db string, n int, text string) manyTables {
 		in.Path.Table = fmt.Sprint("t", i)
 		sinks, all = append(sinks, mustSink(t, db, in, "generate_sink_sql = true\nis_exactly_once = true\n"+text)), append(all, i)
 	}
-	m := manyTables{t, sinks[0].(plugin.Joiner).Join(sinks).(*joined), db}
+	m := manyTables{t, sinks[0].(plugin.JoinableSink).Join(sinks).(*joined), db}
 	m.must(m.PrepareTables(t.Context(), plugintest.Task(t, 1), all, func() error { return nil }))
 	return m
 }
@@ -118,7 +118,7 @@ func TestTablesOfOneSplitResumeExactly(t *testing.T) {
 
 		next := m.writer(plugintest.Task(t, 2))
 		m.resumesAt(next, plugin.AllTables, "log", 12)
-		if held := next.Held("log"); held[0] != 15 || held[1] != 3 || held[2] != 0 {
+		if held := next.StoredRows("log"); held[0] != 15 || held[1] != 3 || held[2] != 0 {
 			t.Errorf("held rows: %v", held)
 		}
 		if _, err := old.Prepare(t.Context(), record.Barrier{}); err == nil {

@@ -34,7 +34,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 	return nil
 }
 
-// Overwrites implements plugin.Guaranteed. Rows with a null key would be added again.
+// Overwrites implements plugin.GuaranteeReporter. Rows with a null key would be added again.
 func (s *sink) Overwrites() bool {
 	return s.own == nil && s.notNull && len(s.Keys) > 0 && s.Upsert && !s.InsertOnly
 }
@@ -42,7 +42,7 @@ func (s *sink) Overwrites() bool {
 // askWithin limits the time for which a plan waits for the target.
 const askWithin = 5 * time.Second
 
-// Guarantee implements plugin.Guaranteed.
+// Guarantee implements plugin.GuaranteeReporter.
 func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
 	if s.ledger != "" && !s.required && s.Dialect.File(s.c.Endpoint) == "" {
 		ctx, cancel := context.WithTimeout(ctx, askWithin)

@@ -28,7 +28,7 @@ func TestOnlyASourceWithPositionsNeedsALedger(t *testing.T) {
 		"source without positions": mustSink(t, t.TempDir()+"/out.db", in, generated),
 		"turned off":               defaultSink(t, t.TempDir()+"/out.db", in, generated+"is_exactly_once = false"),
 	} {
-		if got, err := s.(plugin.Guaranteed).Guarantee(t.Context()); got != plugin.Idempotent || err != nil {
+		if got, err := s.(plugin.GuaranteeReporter).Guarantee(t.Context()); got != plugin.Idempotent || err != nil {
 			t.Errorf("%s: %s", name, got)
 		}
 		w, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)

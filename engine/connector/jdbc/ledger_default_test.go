@@ -68,7 +68,7 @@ func TestAJobIsExactlyOnceIfItMayKeepALedger(t *testing.T) {
 			in := schemaOf("id int", "name string")
 			db := c.target(t)
 			s := defaultSink(t, db.job, in, generated)
-			if got, err := s.(plugin.Guaranteed).Guarantee(t.Context()); got != c.want || err != nil {
+			if got, err := s.(plugin.GuaranteeReporter).Guarantee(t.Context()); got != c.want || err != nil {
 				t.Errorf("the plan says %s, want %s", got, c.want)
 			}
 			want := "3"

@@ -76,7 +76,7 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 			}
 			done = e.Batch.To.Done
 			e.Batch.Release()
-			if w.(plugin.Buffered).Buffered() == 0 && !done {
+			if w.(plugin.BufferedWriter).Buffered() == 0 && !done {
 				if flushes--; flushes == 0 {
 					return false
 				}

@@ -11,13 +11,13 @@ import (
 )
 
 // data identifies a table for the plan.
-func (c connection) data(d dialect.Dialect, table record.TablePath) plugin.Data {
-	within, id := d.Place(c.Endpoint), c.qualified(d, table)
+func (c connection) data(d dialect.Dialect, table record.TablePath) plugin.Dataset {
+	within, id := d.Location(c.Endpoint), c.qualified(d, table)
 	shown := id
 	if id.Schema == d.DefaultSchema(c.Endpoint) {
 		shown.Schema = ""
 	}
-	return plugin.Data{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
+	return plugin.Dataset{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
 }
 
 // qualified returns a table with its schema, or with its database if there are no schemas.
@@ -34,7 +34,7 @@ func (c connection) qualified(d dialect.Dialect, table record.TablePath) record.
 
 func (c connection) nameOf(d dialect.Dialect, table record.TablePath) (system, name string) {
 	if system = strings.TrimPrefix(c.Shown(), "jdbc:"); c.Target != nil {
-		within := d.Place(c.Endpoint)
+		within := d.Location(c.Endpoint)
 		system = within[len(within)-1]
 	}
 	if table.Table == "" {
@@ -43,7 +43,7 @@ func (c connection) nameOf(d dialect.Dialect, table record.TablePath) (system, n
 	return system, c.qualified(d, table).String()
 }
 
-// NameOf implements plugin.Named.
+// NameOf implements plugin.TableNamer.
 func (s *source) NameOf(table string) (system, name string) {
 	var path record.TablePath
 	if t, err := s.find(table); err == nil {
@@ -52,7 +52,7 @@ func (s *source) NameOf(table string) (system, name string) {
 	return s.c.nameOf(s.d, path)
 }
 
-// NameOf implements plugin.Named.
+// NameOf implements plugin.TableNamer.
 func (s *sink) NameOf(string) (system, name string) {
 	path := s.Path
 	if s.own != nil {
@@ -62,12 +62,12 @@ func (s *sink) NameOf(string) (system, name string) {
 }
 
 // Reads implements plugin.DataReader. It names the stored tables behind the source's views and queries, as far as the database tells.
-func (s *source) Reads(ctx context.Context) []plugin.Data {
+func (s *source) Reads(ctx context.Context) []plugin.Dataset {
 	db, conn, err := connect(ctx, s.d, s.c)
 	if err == nil {
 		defer func() { _ = errors.Join(release(conn, !s.ownQuery()), db.Close()) }() // nothing was changed
 	}
-	var out []plugin.Data
+	var out []plugin.Dataset
 	for _, t := range s.tables {
 		var names []record.TablePath
 		if conn != nil {
@@ -84,9 +84,9 @@ func (s *source) Reads(ctx context.Context) []plugin.Data {
 }
 
 // Replaces implements plugin.DataReplacer.
-func (s *sink) Replaces(context.Context) []plugin.Data {
+func (s *sink) Replaces(context.Context) []plugin.Dataset {
 	if s.own != nil || s.schemaMode != recreateSchema && s.dataMode != dropData {
 		return nil
 	}
-	return []plugin.Data{s.c.data(s.Dialect, s.Path)}
+	return []plugin.Dataset{s.c.data(s.Dialect, s.Path)}
 }

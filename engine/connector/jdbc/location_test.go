@@ -29,7 +29,7 @@ func TestASourceKnowsWhatItReads(t *testing.T) {
 		"table_path = other\n where_condition = \"where id in (select id from main.tree)\"": true,
 	} {
 		reads := mustSource(t, path, text).(plugin.DataReader).Reads(t.Context())
-		if got := slices.ContainsFunc(reads, func(d plugin.Data) bool { return slices.Contains(d.Within, replaced[len(replaced)-1]) }); got != want {
+		if got := slices.ContainsFunc(reads, func(d plugin.Dataset) bool { return slices.Contains(d.Within, replaced[len(replaced)-1]) }); got != want {
 			t.Errorf("%s reads %v", text, reads)
 		}
 	}

@@ -55,7 +55,7 @@ func TestTablesOfOneNameAreReported(t *testing.T) {
 			sinks = append(sinks, s)
 		}
 		for _, s := range sinks {
-			s.(plugin.Companion).Companions(sinks)
+			s.(plugin.SharedTargetSink).ShareTarget(sinks)
 		}
 		if strings.Count(log.String(), "eu.orders, us.orders") != want {
 			t.Errorf("%q: the log is %q", option, &log)

@@ -20,8 +20,8 @@ type link struct {
 	strict  bool // the target has refused a step of the transaction, so each row is one
 }
 
-// ties describes how a table is tied to others.
-type ties struct {
+// tableRelations describes how a table is tied to others.
+type tableRelations struct {
 	link       *link        // nil if it is not
 	same       *tableWriter // the first one with the same target
 	depth      int          // greater than that of the tables it refers to, except in a cycle
@@ -54,7 +54,7 @@ func (w *writer) tie(ctx context.Context) error {
 		if targets[name] == nil {
 			targets[name] = t
 		}
-		if t.ties = (ties{same: targets[name]}); t.same != t {
+		if t.tableRelations = (tableRelations{same: targets[name]}); t.same != t {
 			join(t.same, t)
 		}
 	}
@@ -96,8 +96,8 @@ func (w *writer) targets() []*sink {
 	return sinks
 }
 
-// arrival is a buffered batch. The rows of batches with the same window are in the order of their ordinals.
-type arrival struct {
+// bufferedBatch is a buffered batch. The rows of batches with the same window are in the order of their ordinals.
+type bufferedBatch struct {
 	table  *tableWriter
 	batch  *record.Batch
 	window int
@@ -106,7 +106,7 @@ type arrival struct {
 // unit is a table, or some that are tied, with their buffered batches.
 type unit struct {
 	tables   []*tableWriter
-	arrivals []arrival
+	arrivals []bufferedBatch
 	ordered  bool // it is written in steps
 }
 

@@ -14,15 +14,15 @@ const (
 	grownBytes    = 16 << 20
 )
 
-// pace lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each commit, the session waits
+// commitPacer lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each commit, the session waits
 // until its log is on the disk; in a longer transaction, another process of the server has written most of it by then.
-type pace struct {
+type commitPacer struct {
 	doublings int
 	committed time.Time // when the last transaction ended
 }
 
 // full reports whether the buffered rows make a transaction. usual is the number of rows of one that has not grown.
-func (p pace) full(usual, rows int, bytes int64, endOfSplit bool) bool {
+func (p commitPacer) full(usual, rows int, bytes int64, endOfSplit bool) bool {
 	if endOfSplit { // no more rows may come, and these should not stay in memory
 		p.doublings = 0
 	}
@@ -30,7 +30,7 @@ func (p pace) full(usual, rows int, bytes int64, endOfSplit bool) bool {
 }
 
 // after returns the pace after a transaction. plain says that it only added rows, none of which was rejected.
-func (p pace) after(began, ended time.Time, plain bool) pace {
+func (p commitPacer) after(began, ended time.Time, plain bool) commitPacer {
 	waited, worked := began.Sub(p.committed), ended.Sub(began)
 	switch {
 	case !plain:

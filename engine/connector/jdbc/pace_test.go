@@ -8,7 +8,7 @@ import (
 
 func TestTransactionsGrowWhileTheServerIsSlower(t *testing.T) {
 	t.Parallel()
-	var p pace
+	var p commitPacer
 	now := time.Unix(1000, 0)
 	var sizes []int
 	for _, step := range []struct {

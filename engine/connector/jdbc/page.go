@@ -159,7 +159,7 @@ func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *P
 			b.Release()
 		}
 	}
-	var at place
+	var at positionToken
 	if err := json.Unmarshal(to.Token, &at); err != nil {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *P
 	if to.Done && to.Rows-split.At.Rows < pageRows { // the query has not reached its limit
 		return p, nil
 	}
-	p.Next, err = json.Marshal(place{Key: at.Key})
+	p.Next, err = json.Marshal(positionToken{Key: at.Key})
 	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, func(k stored) bool { return k.v == nil })) {
 		err = plugin.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
 	}

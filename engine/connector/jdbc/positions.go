@@ -191,8 +191,8 @@ func (w resumer) Resume(ctx context.Context, table int, split string) (record.Po
 	return at, at.Rows > 0 || at.Done, nil
 }
 
-// Held implements plugin.MultiTableResumer.
-func (w resumer) Held(split string) map[int]int64 {
+// StoredRows implements plugin.MultiTableResumer.
+func (w resumer) StoredRows(split string) map[int]int64 {
 	held := map[int]int64{}
 	if s := w.positions.splits[split]; s != nil {
 		for table, row := range s.tables {
@@ -202,8 +202,8 @@ func (w resumer) Held(split string) map[int]int64 {
 	return held
 }
 
-// Taken implements plugin.MultiTableResumer.
-func (w resumer) Taken() int64 { return w.positions.taken }
+// NewRows implements plugin.MultiTableResumer.
+func (w resumer) NewRows() int64 { return w.positions.taken }
 
 // resumed returns the positions of a split, from the ledger if the writer does not have them.
 func (w *writer) resumed(ctx context.Context, table int, split string) (s *splitPositions, err error) {

@@ -102,7 +102,7 @@ func TestPostgresInheritingTables(t *testing.T) {
 		}
 	}
 	const sink = "generate_sink_sql = true\ntable = log"
-	written, err := mustSink(t, db, both.Tables()[0], sink).(plugin.Readable).Written(options(t, sinkSpec(), db, sink))
+	written, err := mustSink(t, db, both.Tables()[0], sink).(plugin.ReadableSink).ReadBack(options(t, sinkSpec(), db, sink))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -183,7 +183,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []part {
 func readOn(t *testing.T, d dialect.Dialect, in *record.Schema) string {
 	key := []orderColumn{{name: "id", typ: record.Of(record.String), index: 1}, {name: "line", typ: record.Of(record.Int), index: 0}}
 	table := &table{schema: in, from: d.Table(record.TablePath{Table: "orders"}) + " tmp", key: key, unique: true, column: &key[0]}
-	token, err := json.Marshal(place{Key: []stored{{"b7"}, {int64(3)}}, Same: 1})
+	token, err := json.Marshal(positionToken{Key: []stored{{"b7"}, {int64(3)}}, Same: 1})
 	if err != nil {
 		t.Fatal(err)
 	}

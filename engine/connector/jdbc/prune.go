@@ -58,7 +58,7 @@ type action struct {
 	table *tableWriter
 }
 
-// Act implements plugin.MultiTableActor.
+// Act implements plugin.TableActionWriter.
 func (w *writer) Act(_ context.Context, table int, a record.TableAction) error {
 	w.actions = append(w.actions, action{a, w.tables[table]})
 	return nil

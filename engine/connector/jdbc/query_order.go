@@ -37,7 +37,7 @@ func (t *table) keepOrder(d dialect.Dialect, query, condition string) {
 // continues by the key.
 func (t *table) keepsOrder(split plugin.Split) bool {
 	var b bounds
-	var p place
+	var p positionToken
 	if t.sorted == "" || json.Unmarshal(split.Data, &b) != nil || b.From != nil || b.To != nil || b.Null {
 		return false
 	}
@@ -48,7 +48,7 @@ var errResultChanged = plugin.Permanent(errors.New("cannot resume a query with i
 	"or repeats a key there. Run the job from the start; without ORDER BY, it resumes by the key"))
 
 // check is called for each row before covers. It fails unless the rows to skip end with the key in p.last.
-func (p *passed) check(key func(i int) driver.Value) error {
+func (p *rowSkipper) check(key func(i int) driver.Value) error {
 	if p.last == nil || p.rows > 1 {
 		return nil
 	}

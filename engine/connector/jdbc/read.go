@@ -20,9 +20,9 @@ import (
 	"seikan/engine/record"
 )
 
-// place is the token of a position: the order columns of the last row, and how many rows with the same values were
+// positionToken is the token of a position: the order columns of the last row, and how many rows with the same values were
 // read.
-type place struct {
+type positionToken struct {
 	Key  []stored `json:"k"`
 	Same int64    `json:"n"`
 	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
@@ -30,11 +30,11 @@ type place struct {
 	// Sum replaces Key in a table without one, see checksum.
 	Sum uint64 `json:"c,omitempty"`
 	// Snapshots are those from which the rows before were read, see Capture.
-	Snapshots []passage `json:"s,omitempty"`
+	Snapshots []snapshotSpan `json:"s,omitempty"`
 }
 
-// passed skips rows before a position.
-type passed struct {
+// rowSkipper skips rows before a position.
+type rowSkipper struct {
 	key  []driver.Value // order columns of the last row to skip
 	same int64          // number of rows with that key to skip
 	rows int64          // number of rows to skip regardless of their key
@@ -43,7 +43,7 @@ type passed struct {
 }
 
 // covers reports whether the row with key was already read.
-func (p *passed) covers(key func(i int) driver.Value) bool {
+func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
 	if p.rows > 0 {
 		p.rows--
 		return true
@@ -92,7 +92,7 @@ type splitReader struct {
 	sorted bool    // the rows come in the order of the query, not in that of order
 	shared *shared // nil for the newest data
 
-	snapshots []passage // see Capture
+	snapshots []snapshotSpan // see Capture
 	chunks    chan chunk
 	cancel    context.CancelFunc
 }
@@ -179,7 +179,7 @@ func (s *splitReader) Close() error {
 }
 
 // statement returns the SELECT for the rest of the split, and the rows to skip in its result.
-func (s *splitReader) statement() (text string, args []any, skip passed, err error) {
+func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err error) {
 	d, t := s.r.s.d, s.t
 	var b bounds
 	if err := json.Unmarshal(s.split.Data, &b); err != nil {
@@ -245,24 +245,24 @@ func (s *splitReader) statement() (text string, args []any, skip passed, err err
 }
 
 // after returns the condition that excludes rows before the split's position.
-func (s *splitReader) after(first int) (text string, args []any, skip passed, err error) {
+func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper, err error) {
 	at := s.split.At
 	if at.Rows == 0 {
 		return "", nil, skip, nil
 	}
-	byCount := passed{rows: at.Rows}
+	byCount := rowSkipper{rows: at.Rows}
 	if len(at.Token) == 0 {
 		return "", nil, byCount, nil
 	}
-	var p place
+	var p positionToken
 	if err := json.Unmarshal(at.Token, &p); err != nil {
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 	}
 	if s.t.checksummed && p.Key == nil {
-		return "", nil, passed{rows: at.Rows, sum: &p.Sum}, nil
+		return "", nil, rowSkipper{rows: at.Rows, sum: &p.Sum}, nil
 	}
 	if s.sorted && len(p.Last) == len(s.order) {
-		return "", nil, passed{rows: at.Rows, last: p.Last}, nil
+		return "", nil, rowSkipper{rows: at.Rows, last: p.Last}, nil
 	}
 	if len(p.Key) != len(s.order) {
 		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
@@ -321,7 +321,7 @@ func (s *splitReader) notBefore(key []driver.Value, first int) (text string, arg
 }
 
 // scan runs the statement and passes on its rows in batches.
-func (s *splitReader) scan(ctx context.Context, statement string, args []any, skip passed) (err error) {
+func (s *splitReader) scan(ctx context.Context, statement string, args []any, skip rowSkipper) (err error) {
 	d := s.r.s.d
 	done, err := s.r.db.Resource.turn(ctx)
 	if err != nil {

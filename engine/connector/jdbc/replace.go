@@ -26,13 +26,13 @@ func (s *sink) stages() bool {
 
 func (s *sink) replaces() bool { return s.schemaMode == recreateSchema || s.dataMode == dropData }
 
-// CompanionKey implements plugin.Companion.
-func (s *sink) CompanionKey() string {
-	return fmt.Sprintf("Jdbc %q %s", s.Dialect.Place(s.c.Endpoint), s.key())
+// TargetKey implements plugin.SharedTargetSink.
+func (s *sink) TargetKey() string {
+	return fmt.Sprintf("Jdbc %q %s", s.Dialect.Location(s.c.Endpoint), s.key())
 }
 
-// Companions implements plugin.Companion. Sinks that write to one table replace it once, together.
-func (s *sink) Companions(sinks []plugin.Sink) {
+// ShareTarget implements plugin.SharedTargetSink. Sinks that write to one table replace it once, together.
+func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	s.warnOfSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {

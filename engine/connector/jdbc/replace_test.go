@@ -160,7 +160,7 @@ func TestSinksOfAJobReplaceATableOnce(t *testing.T) {
 			path := full(t)
 			one, two := mustSink(t, path, plugintest.Schema(), dropping), mustSink(t, path, plugintest.Schema(), other)
 			for _, s := range []plugin.Sink{one, two} {
-				s.(plugin.Companion).Companions([]plugin.Sink{one, two})
+				s.(plugin.SharedTargetSink).ShareTarget([]plugin.Sink{one, two})
 			}
 			a, b := start(t, one, "1", 0, nil), start(t, two, "1", 0, nil)
 			b.committer = committer{two.(*sink), b.task}

@@ -12,7 +12,7 @@ import (
 	"seikan/engine/record"
 )
 
-// CheckAllRowsVisible implements plugin.Restricted.
+// CheckAllRowsVisible implements plugin.RestrictedSource.
 func (s *source) CheckAllRowsVisible(ctx context.Context, name string) error {
 	d, ok := s.d.(dialect.RowSecurity)
 	if !ok {

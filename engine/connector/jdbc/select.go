@@ -18,8 +18,8 @@ import (
 // valuesPerSplit is the number of values that a statement looks for.
 const valuesPerSplit = 500
 
-// Now implements plugin.Current.
-func (c *Capture) Now(context.Context) (plugin.Source, error) {
+// Snapshot implements plugin.SnapshotSource.
+func (c *Capture) Snapshot(context.Context) (plugin.Source, error) {
 	out := *c.source
 	out.begin = nil
 	return &out, nil
@@ -60,18 +60,18 @@ func ordered(t record.Type) bool {
 }
 
 // PartOf implements plugin.Selector.
-func (s *source) PartOf(split plugin.Split) (plugin.Part, bool) {
+func (s *source) PartOf(split plugin.Split) (plugin.RowSubset, bool) {
 	t, err := s.find(split.Table)
 	var b bounds
 	if err != nil || json.Unmarshal(split.Data, &b) != nil || b.Parts > 0 || b.Pages != nil || b.Above || b.UpTo {
-		return plugin.Part{}, false
+		return plugin.RowSubset{}, false
 	}
 	if b.From == nil && b.To == nil && !b.Null {
-		return plugin.Part{}, true
+		return plugin.RowSubset{}, true
 	}
 	from, fok := endOf(t.column.typ, b.From)
 	to, tok := endOf(t.column.typ, b.To)
-	return plugin.Part{Column: t.column.name, Null: b.Null, From: from, To: to}, fok && tok && t.column.index >= 0 && ordered(t.column.typ)
+	return plugin.RowSubset{Column: t.column.name, Null: b.Null, From: from, To: to}, fok && tok && t.column.index >= 0 && ordered(t.column.typ)
 }
 
 // endOf returns an end of a range as text, or false if it is no whole number and no date.
@@ -97,7 +97,7 @@ func endOf(t record.Type, s *stored) (string, bool) {
 }
 
 // Select implements plugin.Selector.
-func (s *source) Select(name string, p plugin.Part) (plugin.Source, bool) {
+func (s *source) Select(name string, p plugin.RowSubset) (plugin.Source, bool) {
 	t, err := s.find(name)
 	if err != nil {
 		return nil, false
@@ -129,7 +129,7 @@ func (s *source) Select(name string, p plugin.Part) (plugin.Source, bool) {
 }
 
 // boundsOf returns the bounds that select a part by the split column.
-func (t *table) boundsOf(p plugin.Part) ([]bounds, bool) {
+func (t *table) boundsOf(p plugin.RowSubset) ([]bounds, bool) {
 	value := func(text string) (driver.Value, bool) {
 		switch typ := t.column.typ; {
 		case typ.Kind.Integer():

@@ -46,14 +46,14 @@ func TestPartsOfATable(t *testing.T) {
 			values []string
 			rows   int
 		}{"id": {[]string{"4", "7", "48"}, 2}, "NAME": {[]string{"n1", "n'x\\"}, 1}, "amount": {[]string{"3", "99999999999999999999"}, 1}, "day": {[]string{"2024-12-02"}, 1}} {
-			if got := partOf(t, path, plugin.Part{Column: column, Values: c.values}); len(got) != c.rows {
+			if got := partOf(t, path, plugin.RowSubset{Column: column, Values: c.values}); len(got) != c.rows {
 				t.Errorf("%s: %s in %s: %q", name, column, c.values, got)
 			}
 		}
 	}
 }
 
-func partOf(t *testing.T, path string, p plugin.Part) []string {
+func partOf(t *testing.T, path string, p plugin.RowSubset) []string {
 	t.Helper()
 	s := mustSource(t, path, "table_path = t")
 	part, ok := s.(plugin.Selector).Select(s.Tables()[0].Table(), p)

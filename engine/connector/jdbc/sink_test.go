@@ -37,7 +37,7 @@ func TestSinkConformance(t *testing.T) {
 				if strings.Contains(c.text, "query") {
 					exec(t, path, "CREATE TABLE t (id INTEGER, name TEXT)")
 				}
-				if g, err := mustSink(t, path, plugintest.Schema(), c.text).(plugin.Guaranteed).Guarantee(t.Context()); g != c.guarantee || err != nil {
+				if g, err := mustSink(t, path, plugintest.Schema(), c.text).(plugin.GuaranteeReporter).Guarantee(t.Context()); g != c.guarantee || err != nil {
 					t.Fatalf("guarantee %s, want %s", g, c.guarantee)
 				}
 				return plugintest.SinkCase{Guarantee: c.guarantee,

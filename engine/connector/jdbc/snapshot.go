@@ -51,8 +51,8 @@ func (r *reader) joined(split plugin.Split) (*shared, error) {
 	return nil, nil
 }
 
-// seat is the session of a reader that joins the snapshot when it starts.
-type seat struct {
+// snapshotSession is the session of a reader that joins the snapshot when it starts.
+type snapshotSession struct {
 	conn   *sql.Conn
 	err    error
 	ready  chan struct{} // closed when conn or err is set
@@ -60,8 +60,8 @@ type seat struct {
 	busy   sync.Mutex // held while a split is read
 }
 
-func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *seat {
-	out := &seat{ready: make(chan struct{})}
+func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
+	out := &snapshotSession{ready: make(chan struct{})}
 	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		defer close(out.ready)
@@ -72,7 +72,7 @@ func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *seat {
 	return out
 }
 
-func (s *seat) close() error {
+func (s *snapshotSession) close() error {
 	s.cancel()
 	<-s.ready
 	s.busy.Lock()

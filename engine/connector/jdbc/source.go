@@ -288,7 +288,7 @@ type reader struct {
 	s    *source
 	task plugin.Task
 	db   *lease
-	seat *seat // nil if the reader has no session of its own
+	seat *snapshotSession // nil if the reader has no session of its own
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {

@@ -192,7 +192,7 @@ func TestAWrongPasswordIsTriedOnce(t *testing.T) {
 	onServers(t, func(t *testing.T, db string) {
 		var l line
 		wrong := regexp.MustCompile("password=[^&]*").ReplaceAllLiteralString(l.through(t, db), "password=s3cret")
-		_, err := defaultSink(t, wrong, plugintest.Schema(), generated).(plugin.Guaranteed).Guarantee(t.Context())
+		_, err := defaultSink(t, wrong, plugintest.Schema(), generated).(plugin.GuaranteeReporter).Guarantee(t.Context())
 		wantError(t, err, "check the options user and password")
 		if !plugin.IsPermanent(err) || strings.Contains(err.Error(), "s3cret") || l.connections.Load() != 1 {
 			t.Errorf("%d tries: %v", l.connections.Load(), err)

@@ -10,10 +10,10 @@ import (
 	"seikan/engine/record"
 )
 
-// Key implements plugin.Keyed.
+// Key implements plugin.KeyedSink.
 func (s *sink) Key() []int { return s.Keys }
 
-// KeepsUnchanged implements plugin.Keyed.
+// KeepsUnchanged implements plugin.KeyedSink.
 func (s *sink) KeepsUnchanged() bool { return s.Upserts() && s.Dialect.Begin() != "" }
 
 // rekeyed returns b, with the same owner, in which updates of the table's key are deletes and inserts.

@@ -57,7 +57,7 @@ func (t *table) orderedByTime() bool {
 	return t.column != nil && temporal(*t.column) || slices.ContainsFunc(t.key, temporal)
 }
 
-// Logical implements plugin.Verbatim.
+// Logical implements plugin.VerbatimSource.
 func (s *source) Logical(name string) (*record.Schema, string) {
 	t, err := s.find(name)
 	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim || c.Numeral != nil }) {
@@ -66,7 +66,7 @@ func (s *source) Logical(name string) (*record.Schema, string) {
 	return t.logical, s.d.(dialect.VerbatimReader).System()
 }
 
-// Printer implements plugin.Verbatim.
+// Printer implements plugin.VerbatimSource.
 func (s *source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
 	return specialPrinter(s.d, c)
 }

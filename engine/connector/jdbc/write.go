@@ -34,12 +34,12 @@ type tableWriter struct {
 	fold     folding
 	keys     keyRecorder
 
-	ties
+	tableRelations
 	untied     bool        // the foreign keys have been read again for this transaction, see keepOrder
-	collisions []collision // see displace.go
+	collisions []collision // see uniqueconflict.go
 	displaced  bool
 
-	held, decided bool         // s is the table of held rows; it is known whether rows are held, see held.go
+	held, decided bool         // s is the table of held rows; it is known whether rows are held, see heldrows.go
 	holder        *tableWriter // writes the held rows of change data capture, see held_changes.go; or nil
 }
 

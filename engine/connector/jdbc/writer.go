@@ -33,16 +33,16 @@ type writer struct {
 	waiting []*tableWriter // tables with buffered rows, in the order of their first ones
 	rows    int
 	bytes   int64
-	pace    pace
+	pace    commitPacer
 	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
 	writing *tableWriter          // whose statements are running; nil for those of all tables
 
-	arrivals  []arrival // the buffered batches
-	window    int       // of the next one
-	changes   bool      // their order matters
-	continues bool      // they end within a transaction of the source
-	tied      bool      // the ties of the tables are known
-	nests     bool      // each unit of the transaction has a savepoint; changes do without until one has failed
+	arrivals  []bufferedBatch // the buffered batches
+	window    int             // of the next one
+	changes   bool            // their order matters
+	continues bool            // they end within a transaction of the source
+	tied      bool            // the ties of the tables are known
+	nests     bool            // each unit of the transaction has a savepoint; changes do without until one has failed
 
 	postponed bool   // see postponeLinked
 	log       string // the split for which the holders are known, see held_changes.go
@@ -153,7 +153,7 @@ func (w *writer) add(table int, b *record.Batch) {
 	}
 	b.Retain()
 	b = t.s.rekeyed(b)
-	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, arrival{t, b, w.window}), w.changes || isChanges(b)
+	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, bufferedBatch{t, b, w.window}), w.changes || isChanges(b)
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes

@@ -38,7 +38,7 @@ func listTopics(ctx context.Context, job plugin.Job, opts *option.Values, search
 	}
 	var names []string
 	for _, name := range topics.Names() {
-		if plugin.Wanted(name, search) {
+		if plugin.MatchesSearch(name, search) {
 			names = append(names, name)
 		}
 	}

@@ -22,12 +22,12 @@ type enumerator struct {
 	task   plugin.Task
 	client *kgo.Client
 	admin  *kadm.Client
-	known  known
+	known  enumeratorState
 	began  bool // the partitions that the job starts with are found
 }
 
-// known is the state of the enumerator: the topics of each table whose partitions have been found.
-type known map[string]map[string]foundTopic
+// enumeratorState is the state of the enumerator: the topics of each table whose partitions have been found.
+type enumeratorState map[string]map[string]foundTopic
 
 type foundTopic struct {
 	ID         string `json:"id,omitempty"`
@@ -40,7 +40,7 @@ type foundTopic struct {
 const stateVersion = 1
 
 // knownOf decodes the state of an enumerator. It returns nil if the job had not found its partitions yet.
-func knownOf(state *plugin.State) (k known, err error) {
+func knownOf(state *plugin.State) (k enumeratorState, err error) {
 	if state == nil || len(state.Data) == 0 {
 		return nil, nil
 	}
@@ -59,7 +59,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if err != nil {
 		return nil, err
 	}
-	e := &enumerator{s: s, task: task, known: known{}, began: saved != nil}
+	e := &enumerator{s: s, task: task, known: enumeratorState{}, began: saved != nil}
 	maps.Copy(e.known, saved)
 	if e.client, err = s.connection.open(ctx); err != nil {
 		return nil, err

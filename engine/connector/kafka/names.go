@@ -2,7 +2,7 @@ package kafka
 
 import "strings"
 
-// NameOf implements plugin.Named.
+// NameOf implements plugin.TableNamer.
 func (s *source) NameOf(table string) (system, name string) {
 	for _, t := range s.tables {
 		if t.schema.Table() == table {
@@ -12,5 +12,5 @@ func (s *source) NameOf(table string) (system, name string) {
 	return "", name
 }
 
-// NameOf implements plugin.Named.
+// NameOf implements plugin.TableNamer.
 func (s *sink) NameOf(string) (system, name string) { return "", s.topic }

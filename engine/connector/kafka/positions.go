@@ -49,8 +49,8 @@ func (s *sink) positions(ctx context.Context, task plugin.Task) (*positions, err
 
 func (p *positions) close() { p.client.Close() }
 
-// written is how much of a split Kafka has.
-type written struct {
+// splitProgress is how much of a split Kafka has.
+type splitProgress struct {
 	at   record.Position
 	rows int64
 }
@@ -73,7 +73,7 @@ func (p *positions) group(split string) string {
 }
 
 // move stores a position inside a transaction.
-func (p *positions) move(ctx context.Context, in transaction, split string, w written) error {
+func (p *positions) move(ctx context.Context, in transaction, split string, w splitProgress) error {
 	n := note{Split: split, Attempt: p.attempt, Rows: w.rows, Done: w.at.Done, Token: w.at.Token}
 	text, err := json.Marshal(n)
 	if len(text) > noteBytes && err == nil {
@@ -102,7 +102,7 @@ func shortened(text string, size int) string {
 
 // find returns the position of a split. found is false if there is none at which a source can resume: then it reads again what
 // the caller must drop, up to the position.
-func (p *positions) find(ctx context.Context, split string) (w written, found bool, err error) {
+func (p *positions) find(ctx context.Context, split string) (w splitProgress, found bool, err error) {
 	at, metadata, err := p.committed(ctx, p.group(split))
 	if err != nil || at < 0 {
 		return w, false, err
@@ -111,7 +111,7 @@ func (p *positions) find(ctx context.Context, split string) (w written, found bo
 	if err := json.Unmarshal([]byte(metadata), &n); err != nil {
 		return w, false, plugin.Permanent(fmt.Errorf("group %s does not have the position of a split, but %.100q: %w", p.group(split), metadata, err))
 	}
-	w = written{at: record.Position{Rows: at, Token: n.Token, Done: n.Done}, rows: n.Rows}
+	w = splitProgress{at: record.Position{Rows: at, Token: n.Token, Done: n.Done}, rows: n.Rows}
 	return w, !n.Cut && (at > 0 || n.Done), nil
 }
 

@@ -30,7 +30,7 @@ type reader struct {
 	messages []plugin.Message                 // reused
 	quiet    time.Time                        // when the last messages came, or when the reader last looked why none do
 
-	warned     plugin.Once
+	warned     plugin.WarnOnce
 	skipped    map[*table]int
 	committing chan struct{} // closed after the newest commit
 }

@@ -52,12 +52,12 @@ func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
 }
 
 // look finds the columns of a topic whose messages are JSON objects. Other formats know their columns, or have a single one.
-func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Sight, error) {
+func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
 	opts, problems := plugin.FindSpec("source", "Kafka").Parse(block)
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	s := &plugin.Sight{Block: block}
+	s := &plugin.Inspection{Block: block}
 	if !opts.Given("message_columns") && !strings.EqualFold(opts.String("format"), (native{}).Name()) {
 		s.Notes = []string{"Only the values of the messages are read. For a column with their keys, set message_columns.key = key."}
 	}

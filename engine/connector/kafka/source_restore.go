@@ -49,7 +49,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 }
 
 // formerNames returns the saved tables that have topics of t and are no longer in the job.
-func (s *source) formerNames(t *table, saved known) (names []string) {
+func (s *source) formerNames(t *table, saved enumeratorState) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(saved)) {
 		if s.find(name) == nil && slices.ContainsFunc(slices.Collect(maps.Keys(saved[name])), t.reads) {
 			names = append(names, name)

@@ -121,7 +121,7 @@ func (w *writer) Prepare(ctx context.Context, _ record.Barrier) (plugin.Prepared
 	return plugin.Prepared{}, w.flush(ctx)
 }
 
-// Buffered implements plugin.Buffered.
+// Buffered implements plugin.BufferedWriter.
 func (w *writer) Buffered() int64 { return w.client.BufferedProduceRecords() }
 
 // Close implements plugin.Writer.

@@ -30,7 +30,7 @@ type transactionWriter struct {
 	lasting   time.Duration
 
 	mu      sync.Mutex // for the commits by the timer
-	splits  map[string]written
+	splits  map[string]splitProgress
 	moved   map[string]bool
 	taken   int64
 	rows    int  // in the open transaction
@@ -50,7 +50,7 @@ func (s *sink) transactionWriter(ctx context.Context, task plugin.Task) (plugin.
 	if err != nil {
 		return nil, err
 	}
-	w := &transactionWriter{positions: p, id: p.writer(task.Subtask, task.Replica), lasting: s.lasting, splits: map[string]written{}, moved: map[string]bool{}}
+	w := &transactionWriter{positions: p, id: p.writer(task.Subtask, task.Replica), lasting: s.lasting, splits: map[string]splitProgress{}, moved: map[string]bool{}}
 	w.closing, w.end = context.WithCancel(context.WithoutCancel(ctx))
 	if w.writer, err = s.plainWriter(ctx, task, kgo.TransactionalID(w.id), kgo.TransactionTimeout(s.c.transactionsWithin())); err != nil {
 		p.close()
@@ -103,15 +103,15 @@ func (w *transactionWriter) resume(ctx context.Context, split string) (record.Po
 	return has.at, true, nil
 }
 
-// Held implements plugin.Resumer.
-func (w *transactionWriter) Held(split string) int64 {
+// StoredRows implements plugin.Resumer.
+func (w *transactionWriter) StoredRows(split string) int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.splits[split].rows
 }
 
-// Taken implements plugin.Resumer.
-func (w *transactionWriter) Taken() int64 { return w.taken }
+// NewRows implements plugin.Resumer.
+func (w *transactionWriter) NewRows() int64 { return w.taken }
 
 // Write implements plugin.Writer.
 func (w *transactionWriter) Write(ctx context.Context, b *record.Batch) error {
@@ -260,7 +260,7 @@ func (w *transactionWriter) Prepare(ctx context.Context, _ record.Barrier) (plug
 	return plugin.Prepared{}, w.commit(ctx)
 }
 
-// Buffered implements plugin.Buffered.
+// Buffered implements plugin.BufferedWriter.
 func (w *transactionWriter) Buffered() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()

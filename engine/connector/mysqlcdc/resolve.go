@@ -17,7 +17,7 @@ import (
 )
 
 // On a busy server, some transactions end while MySQL takes a snapshot, and nothing says which of them it contains. But the log has
-// their rows, and the snapshot shows in which state these rows are (doubts.go).
+// their rows, and the snapshot shows in which state these rows are (indoubt.go).
 
 const (
 	resolveTime = 10 * time.Second // for which the end of these transactions is awaited
@@ -89,7 +89,7 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 }
 
 // collect reads what the transactions in all do to the rows of the job.
-func (db *database) collect(ctx context.Context, from offset, contained, all gtidSet) (*doubts, error) {
+func (db *database) collect(ctx context.Context, from offset, contained, all gtidSet) (*inDoubtSet, error) {
 	l, err := db.openAt(ctx, from, db.tables, randomID())
 	if err != nil {
 		return nil, err
@@ -102,8 +102,8 @@ func (db *database) collect(ctx context.Context, from offset, contained, all gti
 		}
 		defer decoders[i].Release()
 	}
-	out := new(doubts)
-	var now *doubtful
+	out := new(inDoubtSet)
+	var now *inDoubtTransaction
 	for rows := 0; !l.gtids.Contain(all); {
 		e, err := l.Next(ctx, time.Millisecond)
 		if err != nil {

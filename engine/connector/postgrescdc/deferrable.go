@@ -15,7 +15,7 @@ type takenKeys struct {
 var keySeed = maphash.MakeSeed()
 
 // watchKey is called for the last event of the chunk, which is a change of a row.
-func (r *receiver) watchKey(k *known) {
+func (r *receiver) watchKey(k *knownRelation) {
 	if entry := r.tables[k.table].entry; entry == nil || !slices.ContainsFunc(entry.Indexes, func(x index) bool { return x.Primary && x.Deferred }) {
 		return
 	}

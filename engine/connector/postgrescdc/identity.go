@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// hazard is why the server rejects UPDATE and DELETE on a table or a partition once it is published.
-type hazard struct {
+// identityProblem is why the server rejects UPDATE and DELETE on a table or a partition once it is published.
+type identityProblem struct {
 	reason, help string
 }
 
@@ -22,18 +22,18 @@ type identity struct {
 }
 
 // hazard returns nil if the table can be published.
-func (id identity) hazard() *hazard {
+func (id identity) hazard() *identityProblem {
 	const otherKey = "give it a primary key that is not DEFERRABLE and has no generated column, and ALTER TABLE %s REPLICA IDENTITY DEFAULT"
 	const unpublished = "the replica identity of %s contains the generated column %s, which is not published"
 	switch {
 	case id.full && id.generated != "":
-		return &hazard{fmt.Sprintf(unpublished, id.table, id.generated), fmt.Sprintf(otherKey, id.table)}
+		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.generated), fmt.Sprintf(otherKey, id.table)}
 	case id.inIndex != "":
-		return &hazard{fmt.Sprintf(unpublished, id.table, id.inIndex), fmt.Sprintf(otherKey, id.table)}
+		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.inIndex), fmt.Sprintf(otherKey, id.table)}
 	case id.full || id.index:
 		return nil
 	}
-	out := &hazard{id.table + " has no replica identity (a DEFERRABLE key or an invalid index does not count)", "ALTER TABLE " + id.table + " REPLICA IDENTITY FULL"}
+	out := &identityProblem{id.table + " has no replica identity (a DEFERRABLE key or an invalid index does not count)", "ALTER TABLE " + id.table + " REPLICA IDENTITY FULL"}
 	if id.generated != "" {
 		out.help = fmt.Sprintf(otherKey, id.table)
 	}
@@ -41,9 +41,9 @@ func (id identity) hazard() *hazard {
 }
 
 // hazardOf returns the first hazard of publishing a table, with the help for all of them, or nil.
-func hazardOf(ids []identity) *hazard {
+func hazardOf(ids []identity) *identityProblem {
 	const mostShown = 10
-	var first *hazard
+	var first *identityProblem
 	var help []string
 	for _, id := range ids {
 		if h := id.hazard(); h != nil {

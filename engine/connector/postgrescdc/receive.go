@@ -14,7 +14,7 @@ type receiver struct {
 	watcher
 	s         *stream
 	chunk     *chunk
-	relations map[uint32]*known
+	relations map[uint32]*knownRelation
 	described uint32    // the last relation since the last change, or 0
 	at        lsn       // the end of the newest transaction
 	inside    bool      // a transaction
@@ -23,8 +23,8 @@ type receiver struct {
 	taken     takenKeys // by it
 }
 
-// known is a relation of the log and the table that it is.
-type known struct {
+// knownRelation is a relation of the log and the table that it is.
+type knownRelation struct {
 	*relation
 	table  int // among those of the stream, or -1
 	layout *layout
@@ -98,7 +98,7 @@ func (r *receiver) change(in input) error {
 func (r *receiver) passChange() { r.position.Changes, r.described = r.position.Changes+1, 0 }
 
 // known returns the relation of a change.
-func (r *receiver) known(id uint32) (*known, error) {
+func (r *receiver) known(id uint32) (*knownRelation, error) {
 	if k := r.relations[id]; k != nil {
 		return k, nil
 	}
@@ -125,7 +125,7 @@ func (r *receiver) truncate(in *input) error {
 }
 
 // broken reports that a row cannot be read, once in a transaction.
-func (r *receiver) broken(k *known, err error) {
+func (r *receiver) broken(k *knownRelation, err error) {
 	if t := &r.tables[k.table]; t.failed != r.position.Commit {
 		t.failed = r.position.Commit
 		r.add(cdc.Event{Kind: cdc.Broken, Table: k.table, Err: fmt.Errorf("table %s: %w", quoted(k.schema, k.name), err)})
@@ -166,7 +166,7 @@ func (r *receiver) row(kind byte, in *input) error {
 }
 
 // counted returns a change without values. The job only counts its rows: it has read them before, or has stopped the table.
-func (r *receiver) counted(kind byte, k *known, part byte) cdc.Event {
+func (r *receiver) counted(kind byte, k *knownRelation, part byte) cdc.Event {
 	row := make([][]byte, len(r.tables[k.table].Columns))
 	switch {
 	case kind == insertMessage:
@@ -180,7 +180,7 @@ func (r *receiver) counted(kind byte, k *known, part byte) cdc.Event {
 }
 
 // decode adds the event of a changed row.
-func (r *receiver) decode(kind byte, k *known, in *input) error {
+func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 	e := cdc.Event{Kind: cdc.Insert, Table: k.table}
 	part := in.byte()
 	var err error
@@ -226,7 +226,7 @@ func (r *receiver) decode(kind byte, k *known, in *input) error {
 }
 
 // values reads a row and arranges it like the columns of the table. lacks reports whether it has values that are unchanged.
-func (r *receiver) values(k *known, in *input) (row [][]byte, lacks bool, err error) {
+func (r *receiver) values(k *knownRelation, in *input) (row [][]byte, lacks bool, err error) {
 	row = r.chunk.row(len(k.columns))
 	if lacks, err = in.row(row); err != nil {
 		return nil, false, err

@@ -165,7 +165,7 @@ func (s *stream) report() {
 
 // receive passes on the changes in chunks.
 func (s *stream) receive(from lsn) error {
-	r := &receiver{s: s, relations: map[uint32]*known{}, at: from, chunk: &chunk{}}
+	r := &receiver{s: s, relations: map[uint32]*knownRelation{}, at: from, chunk: &chunk{}}
 	if err := r.track(s.tables); err != nil {
 		return err
 	}

@@ -280,7 +280,7 @@ func (r *receiver) repeats(table int) bool {
 
 // relation learns the columns of a table. The message comes before its first row, and again after each change.
 func (r *receiver) relation(id uint32, rel *relation) error {
-	k := &known{relation: rel, table: -1}
+	k := &knownRelation{relation: rel, table: -1}
 	r.relations[id], r.described = k, id
 	table, named := r.byName[[2]string{rel.schema, rel.name}]
 	if !named {
@@ -307,7 +307,7 @@ func (r *receiver) relation(id uint32, rel *relation) error {
 }
 
 // redefine gives a table the columns of a relation.
-func (r *receiver) redefine(id uint32, k *known) error {
+func (r *receiver) redefine(id uint32, k *knownRelation) error {
 	t := &r.tables[k.table]
 	if err := r.refresh(k.table); err != nil {
 		return err
@@ -367,7 +367,7 @@ func (r *receiver) truncated(table int) error {
 }
 
 // checkLabels notes that a row has a value that its enum no longer has. It may have been added and renamed between two queries.
-func (r *receiver) checkLabels(k *known, row [][]byte) error {
+func (r *receiver) checkLabels(k *knownRelation, row [][]byte) error {
 	t := &r.tables[k.table]
 	unknown := func(i int) bool {
 		a := t.entry.attribute(t.Columns[i].Number)

@@ -75,8 +75,8 @@ type Alternative struct {
 	Scanner   Splitter
 }
 
-// found is how a file looks with a certain delimiter.
-type found struct {
+// delimiterTrial is how a file looks with a certain delimiter.
+type delimiterTrial struct {
 	header.Match
 	scanner  Splitter
 	width    int  // number of fields that all rows have, or 0 if they differ
@@ -86,7 +86,7 @@ type found struct {
 }
 
 // named reports whether the file has a header with all columns.
-func (f *found) named() bool { return f.Header != nil && len(f.Missing) == 0 }
+func (f *delimiterTrial) named() bool { return f.Header != nil && len(f.Missing) == 0 }
 
 // look changes the layout of a file to what its first rows show.
 func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
@@ -144,7 +144,7 @@ func (l *Layout) findUnread() error {
 }
 
 // match finds the delimiter and the columns of a file.
-func (c *Fields) match(h Head, l *Layout) (found, error) {
+func (c *Fields) match(h Head, l *Layout) (delimiterTrial, error) {
 	expected := l.Scanner.(Splitter)
 	rows := h.rows(expected)
 	separator := separatorLine(rows)
@@ -193,7 +193,7 @@ func separatorLine(rows [][]byte) bool {
 	return len(rows) > 0 && len(rows[0]) <= len("sep=,") && bytes.HasPrefix(bytes.ToLower(rows[0]), []byte("sep="))
 }
 
-func (c *Fields) find(h Head, rows [][]byte, s Splitter) (found, error) {
+func (c *Fields) find(h Head, rows [][]byte, s Splitter) (delimiterTrial, error) {
 	sample := header.Sample{}
 	for _, row := range h.Skipped {
 		sample.Skipped = append(sample.Skipped, s.Split(row))
@@ -217,7 +217,7 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (found, error) {
 		}
 	}
 	m, err := header.Find(c.Columns, sample, c.Mode)
-	f := found{Match: m, scanner: s, width: max(width, 0), fits: fit > 0 && fit >= rest}
+	f := delimiterTrial{Match: m, scanner: s, width: max(width, 0), fits: fit > 0 && fit >= rest}
 	f.surplus = slices.ContainsFunc(sample.Rows, func(row []string) bool { return strings.Join(row[min(len(row), len(c.Columns)):], "") != "" })
 	if err == nil && len(rows) > m.Skip && !slices.ContainsFunc(rows, func(row []byte) bool { return len(row) > 0 && row[0] != '"' }) {
 		f.rowNames = f.RowNames(sample.Rows[m.Skip:]) // R puts them in quotes, like the header
@@ -227,10 +227,10 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (found, error) {
 
 // otherDelimiter checks whether the file has another delimiter than the expected one: whether only that one finds a
 // header with all columns, or as many fields as there are columns.
-func (c *Fields) otherDelimiter(h Head, separator bool, m *found, l *Layout) error {
+func (c *Fields) otherDelimiter(h Head, separator bool, m *delimiterTrial, l *Layout) error {
 	var named, fit []Alternative
 	also := "" // a delimiter that fits as well as the default
-	matches := map[string]found{}
+	matches := map[string]delimiterTrial{}
 	for _, a := range c.Others {
 		if a.Delimiter == " " && len(named)+len(fit) > 0 {
 			break
@@ -273,7 +273,7 @@ func (c *Fields) otherDelimiter(h Head, separator bool, m *found, l *Layout) err
 }
 
 // complete handles columns that the file does not have.
-func (c *Fields) complete(ctx context.Context, f plugin.File, m *found, l *Layout) error {
+func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial, l *Layout) error {
 	missing := m.Missing
 	if m.Header == nil && m.width > 0 && m.width < len(c.Columns) { // all rows are too short
 		missing = c.Columns[m.width:]

@@ -22,7 +22,7 @@ type MessageWriting struct {
 	Log  *slog.Logger
 
 	fractions cutFractions
-	warned    plugin.Once
+	warned    plugin.WarnOnce
 }
 
 // Encoder implements plugin.MessageWriting.

@@ -38,7 +38,7 @@ type Source struct {
 	guessed      bool // Null is not set in the job
 	keepsStrings bool // Null does not apply to columns of type string
 	maxRow       int  // other than MaxRow, for tests
-	warned       plugin.Once
+	warned       plugin.WarnOnce
 }
 
 // Schema implements plugin.FileReading. It looks at the first file, to report problems before the job starts.

@@ -84,7 +84,7 @@ type reading struct {
 	mode      header.Mode
 	values    convert.Options
 	folder    *header.Folder
-	warned    plugin.Once
+	warned    plugin.WarnOnce
 }
 
 // Schema implements plugin.FileReading. It looks at the first file, to report problems before the job starts.

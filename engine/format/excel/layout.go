@@ -151,7 +151,7 @@ func (r *reading) sample(b *book, from *sheet) (first header.Sample, numbers []i
 		if err := rows.next(&s.row); err == io.EOF {
 			break
 		} else if err != nil {
-			return first, nil, fmt.Errorf("%s: %w", s.Place(), err)
+			return first, nil, fmt.Errorf("%s: %w", s.Location(), err)
 		}
 		if !s.row.filled {
 			continue

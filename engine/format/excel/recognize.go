@@ -103,7 +103,7 @@ func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Reco
 		if err := rows.next(&s.row); err == io.EOF {
 			break
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", s.Place(), err)
+			return fmt.Errorf("%s: %w", s.Location(), err)
 		}
 		for i := len(s.row.cells) - 1; i >= 0 && s.row.number >= data; i-- {
 			c := &s.row.cells[i]

@@ -113,8 +113,10 @@ func (s *scanner) Raw() []byte {
 	return out
 }
 
-// Place implements rowwise.Rows.
-func (s *scanner) Place() string { return fmt.Sprintf("sheet %s, row %d", s.sheet.name, s.row.number) }
+// Location implements rowwise.Rows.
+func (s *scanner) Location() string {
+	return fmt.Sprintf("sheet %s, row %d", s.sheet.name, s.row.number)
+}
 
 // Close implements rowwise.Rows.
 func (s *scanner) Close() error { return errors.Join(s.rows.Close(), s.book.Close()) }

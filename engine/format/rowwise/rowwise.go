@@ -27,8 +27,8 @@ type Rows interface {
 	Bytes() int
 	// Raw returns the current row for the report of a rejected row.
 	Raw() []byte
-	// Place returns the position of the current row in the file: "line 3".
-	Place() string
+	// Location returns the position of the current row in the file: "line 3".
+	Location() string
 	Close() error
 }
 
@@ -77,7 +77,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 			r.ended = true
 			break
 		} else if err != nil {
-			return nil, fmt.Errorf("reading %s, %s: %w", r.file, r.rows.Place(), err)
+			return nil, fmt.Errorf("reading %s, %s: %w", r.file, r.rows.Location(), err)
 		}
 		if r.skip > 0 {
 			r.skip--
@@ -100,7 +100,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 
 // reject passes row n of the batch to the task as rejected.
 func (r *reader) reject(ctx context.Context, n int64, err error) error {
-	err = plugin.Permanent(fmt.Errorf("%s, %s: %w", r.file, r.rows.Place(), err))
+	err = plugin.Permanent(fmt.Errorf("%s, %s: %w", r.file, r.rows.Location(), err))
 	if r.task.Dirty == nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (r *reader) Locate(ctx context.Context, skip int64) (string, error) {
 			return "", err
 		}
 	}
-	return fmt.Sprintf("%s, %s", r.file, r.rows.Place()), nil
+	return fmt.Sprintf("%s, %s", r.file, r.rows.Location()), nil
 }
 
 // Close implements plugin.SplitReader.

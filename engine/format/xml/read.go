@@ -423,8 +423,8 @@ func (s *scanner) Raw() []byte {
 	return []byte(b.String())
 }
 
-// Place implements rowwise.Rows.
-func (s *scanner) Place() string {
+// Location implements rowwise.Rows.
+func (s *scanner) Location() string {
 	if s.row == nil {
 		line, column := s.decoder.InputPos()
 		return fmt.Sprintf("line %d, column %d", line, column)

@@ -88,7 +88,7 @@ type reading struct {
 	schema     *record.Schema
 	values     convert.Options
 	charset    *delimited.Charset
-	warned     plugin.Once
+	warned     plugin.WarnOnce
 	given      bool // the character set is set in the job, so declarations in files are ignored
 }
 

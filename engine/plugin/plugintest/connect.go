@@ -15,7 +15,7 @@ func Connect(t *testing.T, kind, name, block, search string, guard pathguard.Pat
 	if err != nil {
 		t.Fatal(err)
 	}
-	var connect plugin.Connect
+	var connect plugin.ConnectFunc
 	if f, ok := plugin.FindSource(name); ok && kind == "source" {
 		connect = f.Connect
 	}

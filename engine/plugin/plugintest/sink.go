@@ -228,15 +228,15 @@ func ledger(t *testing.T, c SinkCase) {
 		t.Fatalf("the ledger says %v (known %v), want row 5", at, known)
 	}
 	k := next.writer.(plugin.Resumer)
-	if n := k.Held(split); n != 5 {
+	if n := k.StoredRows(split); n != 5 {
 		t.Fatalf("the ledger holds %d rows, want 5", n)
 	}
 	next.write(3, 9) // a reader may begin earlier; rows at or before the position are dropped
-	if n := k.Taken(); n != 4 {
+	if n := k.NewRows(); n != 4 {
 		t.Fatalf("the writer took %d rows, want 4", n)
 	}
 	next.prepare(timed)
-	if n := k.Held(split); n != 9 {
+	if n := k.StoredRows(split); n != 9 {
 		t.Fatalf("the ledger holds %d rows, want 9", n)
 	}
 	next.must("end", next.writer.Write(t.Context(), End(Schema(), split, 9)))
@@ -244,7 +244,7 @@ func ledger(t *testing.T, c SinkCase) {
 	third := begin(t, c, 3, nil)
 	at, known, err = third.writer.(plugin.Resumer).Resume(t.Context(), split)
 	third.must("resume", err)
-	if n := third.writer.(plugin.Resumer).Held(split); !known || at.Rows != 9 || !at.Done || n != 9 {
+	if n := third.writer.(plugin.Resumer).StoredRows(split); !known || at.Rows != 9 || !at.Done || n != 9 {
 		t.Fatalf("the ledger says %+v (known %v, %d rows), want row 9, done", at, known, n)
 	}
 	third.close()

@@ -48,8 +48,8 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.schema }
 
-// Tested implements plugin.RowFilter. A row that is rejected is not filtered.
-func (t *transform) Tested() (columns []int) {
+// FilterColumns implements plugin.RowFilter. A row that is rejected is not filtered.
+func (t *transform) FilterColumns() (columns []int) {
 	for _, r := range t.rules {
 		if (t.way == skip || t.way == route) && !slices.Contains(columns, r.field) {
 			columns = append(columns, r.field)

@@ -76,8 +76,8 @@ func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 // BatchRows implements plugin.SlowTransform.
 func (t *transform) BatchRows() int { return t.client.BatchRows(t.size) }
 
-// wanted is a text and the position for its vector.
-type wanted struct {
+// pendingText is a text and the position for its vector.
+type pendingText struct {
 	field, row int
 	text       string
 }
@@ -86,14 +86,14 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	if in.Data == nil {
 		return in.With(t.Schema(), nil), nil
 	}
-	var all []wanted
+	var all []pendingText
 	vectors := make([][][]float32, len(t.places)) // by field and row; nil for null
 	for f, place := range t.places {
 		vectors[f] = make([][]float32, in.Rows())
 		col := in.Data.Column(place)
 		for row := range in.Rows() {
 			if !col.IsNull(row) {
-				all = append(all, wanted{f, row, t.texts[f](col, row)})
+				all = append(all, pendingText{f, row, t.texts[f](col, row)})
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 }
 
 // ask requests the vectors for some texts.
-func (t *transform) ask(ctx context.Context, part []wanted, vectors [][][]float32) error {
+func (t *transform) ask(ctx context.Context, part []pendingText, vectors [][][]float32) error {
 	texts := make([]string, len(part))
 	for i, w := range part {
 		texts[i] = w.text

@@ -65,7 +65,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.schema }
 
-// DerivedFrom implements plugin.Deriver.
+// DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int { return []int{t.from[column]} }
 
 func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {

@@ -76,7 +76,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
-// DerivedFrom implements plugin.Deriver.
+// DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int {
 	if column < len(t.input.Columns) {
 		return []int{column}

@@ -35,7 +35,7 @@ type Client struct {
 	retries           int
 	concurrency       int // simultaneous requests of one Each
 	http              *http.Client
-	pace              pace
+	pace              rateLimiter
 	log               *slog.Logger
 
 	parse   *jsonpath.Path // CUSTOM

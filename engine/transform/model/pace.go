@@ -21,16 +21,16 @@ const (
 	maxLimited   = time.Hour // longest wait that a service may ask for
 )
 
-// pace holds back all requests of a client while the service limits their rate.
-type pace struct {
+// rateLimiter holds back all requests of a client while the service limits their rate.
+type rateLimiter struct {
 	mu       sync.Mutex
 	until    time.Time
 	answered int // requests that have succeeded
-	warned   plugin.Once
+	warned   plugin.WarnOnce
 }
 
 // wait waits until requests may be sent.
-func (p *pace) wait(ctx context.Context) error {
+func (p *rateLimiter) wait(ctx context.Context) error {
 	for {
 		p.mu.Lock()
 		left := time.Until(p.until)
@@ -42,14 +42,14 @@ func (p *pace) wait(ctx context.Context) error {
 }
 
 // success notes that a request has succeeded.
-func (p *pace) success() {
+func (p *rateLimiter) success() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.answered++
 }
 
 // progress reports whether more than answered requests have succeeded, and updates answered.
-func (p *pace) progress(answered *int) bool {
+func (p *rateLimiter) progress(answered *int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := *answered
@@ -58,7 +58,7 @@ func (p *pace) progress(answered *int) bool {
 }
 
 // hold lets no request out for a while.
-func (p *pace) hold(log *slog.Logger, pause time.Duration, why error) {
+func (p *rateLimiter) hold(log *slog.Logger, pause time.Duration, why error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if until := time.Now().Add(pause); until.After(p.until) {

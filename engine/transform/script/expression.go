@@ -60,7 +60,7 @@ func (v *variables) compile(text string) (*expression, error) {
 	for _, c := range v.schema.Columns {
 		names[c.Name] = types.Any
 	}
-	seen := &mentioned{}
+	seen := &variableCollector{}
 	program, err := expr.Compile(text, expr.Env(names), expr.MaxNodes(maxNodes), expr.Patch(seen),
 		expr.DisableBuiltin("now")) // results must only depend on the row
 	if err != nil {
@@ -102,13 +102,13 @@ func (v *variables) json(data arrow.RecordBatch, row int) []byte {
 	return append(out, '}')
 }
 
-// mentioned collects the variables that an expression uses.
-type mentioned struct {
+// variableCollector collects the variables that an expression uses.
+type variableCollector struct {
 	names []string
 	all   bool // $env is used, which can access any variable
 }
 
-func (n *mentioned) Visit(node *ast.Node) {
+func (n *variableCollector) Visit(node *ast.Node) {
 	if id, ok := (*node).(*ast.IdentifierNode); ok {
 		n.names = append(n.names, id.Value)
 		n.all = n.all || id.Value == "$env"

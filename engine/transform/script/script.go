@@ -93,15 +93,15 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
-// Tested implements plugin.RowFilter.
-func (t *transform) Tested() []int {
+// FilterColumns implements plugin.RowFilter.
+func (t *transform) FilterColumns() []int {
 	if t.filter == nil {
 		return nil
 	}
 	return t.filter.columns
 }
 
-// DerivedFrom implements plugin.Deriver.
+// DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int {
 	for _, c := range slices.Backward(t.columns) {
 		if c.name == t.Schema().Columns[column].Name {

@@ -2,15 +2,15 @@ package sql
 
 import "slices"
 
-// Tested implements plugin.RowFilter.
-func (t *transform) Tested() []int {
+// FilterColumns implements plugin.RowFilter.
+func (t *transform) FilterColumns() []int {
 	if t.where == nil {
 		return nil
 	}
 	return t.where.Columns()
 }
 
-// DerivedFrom implements plugin.Deriver.
+// DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int {
 	o := t.outputs[column]
 	from := []int{o.column}
@@ -25,10 +25,10 @@ func (t *transform) DerivedFrom(column int) []int {
 	return from
 }
 
-// Tested implements plugin.RowFilter. The elements of an array decide which rows there are.
-func (m *multiplied) Tested() []int { return m.inputsOf(m.transform.Tested(), true) }
+// FilterColumns implements plugin.RowFilter. The elements of an array decide which rows there are.
+func (m *multiplied) FilterColumns() []int { return m.inputsOf(m.transform.FilterColumns(), true) }
 
-// DerivedFrom implements plugin.Deriver.
+// DerivedFrom implements plugin.ColumnDeriver.
 func (m *multiplied) DerivedFrom(column int) []int {
 	return m.inputsOf(m.transform.DerivedFrom(column), false)
 }

@@ -137,7 +137,7 @@ func (m *multiplied) Apply(ctx context.Context, task plugin.Task, in *record.Bat
 	return out, err
 }
 
-// Multiply implements plugin.Multiplier.
+// Multiply implements plugin.RowMultiplier.
 func (m *multiplied) Multiply(ctx context.Context, task plugin.Task, in *record.Batch, yield func(*record.Batch) error) error {
 	return m.multiply(ctx, task, in, plugin.BatchRows, yield)
 }

@@ -124,7 +124,7 @@ func TestLargeExpansionsComeInParts(t *testing.T) {
 	schema := transformtest.Schema(t, "wide string", "list string")
 	text := strings.Repeat("w", 1000)
 	in := transformtest.Batch(t, schema, `[{"wide":"`+text+`","list":"`+strings.Repeat("e,", 29999)+`e"},{"wide":"-","list":"last"}]`)
-	tr := transformtest.MustOpen(t, "Sql", schema, `query = "SELECT wide, x FROM t LATERAL VIEW EXPLODE(SPLIT(list, ',')) AS x"`).(plugin.Multiplier)
+	tr := transformtest.MustOpen(t, "Sql", schema, `query = "SELECT wide, x FROM t LATERAL VIEW EXPLODE(SPLIT(list, ',')) AS x"`).(plugin.RowMultiplier)
 	rows, parts := 0, 0
 	err := tr.Multiply(t.Context(), plugintest.Task(t, 1), in, func(b *record.Batch) error {
 		defer b.Release()

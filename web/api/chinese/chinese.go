@@ -25,13 +25,13 @@ type entry struct {
 	fixed            int            // length of english without them
 }
 
-type book struct {
+type dictionary struct {
 	exact    map[string]string
 	patterns []entry // the most specific first
 }
 
-var load = sync.OnceValue(func() book {
-	b := book{exact: map[string]string{}}
+var load = sync.OnceValue(func() dictionary {
+	b := dictionary{exact: map[string]string{}}
 	for _, e := range entries() {
 		if e.pattern == nil {
 			b.exact[e.english] = e.chinese
@@ -112,7 +112,7 @@ func Text(english string) string {
 }
 
 // find also knows texts that stand one after the other.
-func (b book) find(english string) (string, bool) {
+func (b dictionary) find(english string) (string, bool) {
 	if chinese, ok := b.one(english); ok {
 		return chinese, true
 	}
@@ -130,7 +130,7 @@ func (b book) find(english string) (string, bool) {
 	}
 }
 
-func (b book) one(english string) (string, bool) {
+func (b dictionary) one(english string) (string, bool) {
 	if chinese, ok := b.exact[english]; ok {
 		return chinese, true
 	}

@@ -7,7 +7,7 @@ import (
 
 func TestText(t *testing.T) {
 	t.Parallel()
-	var b book
+	var b dictionary
 	b.exact = map[string]string{"First.": "一。", "a number": "数字", "Write ${now}.": "写 ${now}。"}
 	b.patterns = []entry{newEntry("{key} must be {expected}", "{key} 应为{expected}"), newEntry("Only with `{what}`.", "仅在 `{what}` 时有效。")}
 	for english, want := range map[string]string{

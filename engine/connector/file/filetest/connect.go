@@ -64,7 +64,7 @@ func look(t *testing.T, c Case) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := file.SourceFactory(c.Connector).Look(t.Context(), plugin.Job{}, v, 1<<20)
+	s, err := file.SourceFactory(c.Connector).Inspect(t.Context(), plugin.Job{}, v, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}

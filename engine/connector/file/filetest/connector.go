@@ -59,7 +59,7 @@ func Connector(t *testing.T, c Case) {
 	c = c.connected(t)
 	for name, test := range map[string]func(*testing.T, Case){
 		"Sink": sinks, "Source": source, "Crashes": func(t *testing.T, c Case) { Crashes(t, c, 2) },
-		"Formats": func(t *testing.T, c Case) { Formats(t, c) }, "Partitions": partitions, "ReplaceData": replaceData, "SameName": sameName, "Connect": connections, "Look": look,
+		"Formats": func(t *testing.T, c Case) { Formats(t, c) }, "Partitions": partitions, "ReplaceData": replaceData, "SameName": sameName, "Connect": connections, "Inspect": look,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -77,7 +77,7 @@ func Variant(t *testing.T, c Case) {
 	c = c.connected(t)
 	Formats(t, c, "csv")
 	t.Run("Connect", func(t *testing.T) { connections(t, c) })
-	t.Run("Look", func(t *testing.T) { look(t, c) })
+	t.Run("Inspect", func(t *testing.T) { look(t, c) })
 }
 
 // parse parses a block with the options of the connection. $DIR stands for dir.

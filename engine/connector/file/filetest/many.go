@@ -13,7 +13,7 @@ import (
 )
 
 // manyFiles lists a directory that servers return in several parts: of 1000 names at most in HDFS and S3, of 100 in OpenSSH.
-func manyFiles(p place) {
+func manyFiles(p testDir) {
 	count := 1_100
 	if seeds.Soak() {
 		count = 100_000

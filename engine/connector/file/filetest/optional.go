@@ -10,7 +10,7 @@ import (
 )
 
 // renameNew tests a file.Exclusive.
-func renameNew(p place) {
+func renameNew(p testDir) {
 	x, ok := p.sys.(file.Exclusive)
 	if !ok {
 		return
@@ -35,7 +35,7 @@ func renameNew(p place) {
 }
 
 // stage tests a file.Stager.
-func stage(p place) {
+func stage(p testDir) {
 	s, ok := p.sys.(file.Stager)
 	if !ok {
 		return
@@ -75,7 +75,7 @@ func stage(p place) {
 }
 
 // identity tests a file.Locator.
-func identity(p place) {
+func identity(p testDir) {
 	l, ok := p.sys.(file.Locator)
 	if !ok {
 		return

@@ -40,7 +40,7 @@ func Cables(t *testing.T) (cut func()) {
 
 // Outage tests that a file can be read on after the server was away, and that everything else works again.
 func Outage(t *testing.T, sys file.System, dir string, harm func()) {
-	p := place{T: t, sys: sys, dir: dir}
+	p := testDir{T: t, sys: sys, dir: dir}
 	content := strings.Repeat("0123456789abcdef", 1<<19)
 	p.write("large", content)
 	stream, err := sys.Open(t.Context(), dir+"/large")

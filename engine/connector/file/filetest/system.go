@@ -21,33 +21,33 @@ import (
 
 // System runs the suite for file systems. open returns a file system and a new directory in it, without files.
 func System(t *testing.T, open func(t *testing.T) (file.System, string)) {
-	for name, test := range map[string]func(p place){
+	for name, test := range map[string]func(p testDir){
 		"Names": names, "Missing": missing, "Directories": directories, "Replace": replace, "EmptyFile": emptyFile, "RandomAccess": randomAccess,
 		"Concurrency": concurrency, "RenameNew": renameNew, "Stage": stage, "Identity": identity, "ManyFiles": manyFiles,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sys, dir := open(t)
-			test(place{T: t, sys: sys, dir: strings.TrimSuffix(dir, "/")})
+			test(testDir{T: t, sys: sys, dir: strings.TrimSuffix(dir, "/")})
 		})
 	}
 }
 
-// place is a directory of a file system to test in.
-type place struct {
+// testDir is a directory of a file system to test in.
+type testDir struct {
 	*testing.T
 	sys file.System
 	dir string
 }
 
-func (p place) must(err error) {
+func (p testDir) must(err error) {
 	p.Helper()
 	if err != nil {
 		p.Fatal(err)
 	}
 }
 
-func (p place) fill(h file.Handle, err error, content []byte) {
+func (p testDir) fill(h file.Handle, err error, content []byte) {
 	p.Helper()
 	p.must(err)
 	for len(content) > 0 {
@@ -60,13 +60,13 @@ func (p place) fill(h file.Handle, err error, content []byte) {
 	p.must(h.Close())
 }
 
-func (p place) write(name, content string) {
+func (p testDir) write(name, content string) {
 	p.Helper()
 	h, err := p.sys.Create(p.Context(), p.dir+"/"+name)
 	p.fill(h, err, []byte(content))
 }
 
-func (p place) read(name string) string {
+func (p testDir) read(name string) string {
 	p.Helper()
 	r, err := p.sys.Open(p.Context(), p.dir+"/"+name)
 	p.must(err)
@@ -75,7 +75,7 @@ func (p place) read(name string) string {
 	return string(content)
 }
 
-func (p place) expect(name, content string) {
+func (p testDir) expect(name, content string) {
 	p.Helper()
 	if got := p.read(name); got != content {
 		p.Errorf("%s has %.50q, want %.50q", name, got, content)
@@ -83,7 +83,7 @@ func (p place) expect(name, content string) {
 }
 
 // list returns the names in a directory. Those of directories end with a slash.
-func (p place) list(name string) []string {
+func (p testDir) list(name string) []string {
 	p.Helper()
 	dir := path.Join(p.dir, name)
 	entries, err := p.sys.ReadDir(p.Context(), dir)
@@ -103,7 +103,7 @@ func (p place) list(name string) []string {
 	return out
 }
 
-func (p place) expectList(dir string, want ...string) {
+func (p testDir) expectList(dir string, want ...string) {
 	p.Helper()
 	if got := p.list(dir); !slices.Equal(got, want) {
 		p.Errorf("%q has %q, want %q", dir, got, want)
@@ -111,7 +111,7 @@ func (p place) expectList(dir string, want ...string) {
 }
 
 // gone fails unless a path does not exist.
-func (p place) gone(name string) {
+func (p testDir) gone(name string) {
 	p.Helper()
 	if _, err := p.sys.Stat(p.Context(), p.dir+"/"+name); !errors.Is(err, fs.ErrNotExist) {
 		p.Errorf("%s is there: %v", name, err)
@@ -122,7 +122,7 @@ func (p place) gone(name string) {
 var oddNames = []string{"a b", " leading", "a+b", "100%", "%41", "a%2Fb", "a#b", "a?b=c&d", "订单 数据", "ümlaut", "quo'te", `dou"ble`, "a;b", "[a]*{b}", "a:b", "@a=b,c$!",
 	strings.Repeat("long", 50), strings.Repeat("长", 70)}
 
-func names(p place) {
+func names(p testDir) {
 	for _, name := range oddNames {
 		if h, err := p.sys.Create(p.Context(), p.dir+"/"+name); errors.Is(errors.Join(err, closed(h)), fs.ErrInvalid) {
 			continue // the system rejects such names
@@ -155,7 +155,7 @@ func closed(h file.Handle) error {
 	return h.Close()
 }
 
-func missing(p place) {
+func missing(p testDir) {
 	ctx, none := p.Context(), p.dir+"/none"
 	p.write("x", "x")
 	_, stat := p.sys.Stat(ctx, none)
@@ -185,7 +185,7 @@ func missing(p place) {
 	p.expect("x", "x")
 }
 
-func directories(p place) {
+func directories(p testDir) {
 	ctx := p.Context()
 	p.must(p.sys.MkdirAll(ctx, p.dir+"/a/b"))
 	p.must(p.sys.MkdirAll(ctx, p.dir+"/a/b"))
@@ -215,7 +215,7 @@ func directories(p place) {
 	p.gone("empty")
 }
 
-func replace(p place) {
+func replace(p testDir) {
 	p.write("a", "a long text")
 	p.write("a", "short")
 	p.expect("a", "short")
@@ -226,7 +226,7 @@ func replace(p place) {
 	p.expectList("", "b")
 }
 
-func emptyFile(p place) {
+func emptyFile(p testDir) {
 	p.write("empty", "")
 	p.expect("empty", "")
 	p.must(p.sys.Rename(p.Context(), p.dir+"/empty", p.dir+"/moved"))
@@ -236,7 +236,7 @@ func emptyFile(p place) {
 	}
 }
 
-func randomAccess(p place) {
+func randomAccess(p testDir) {
 	content := make([]byte, 12<<20+7)
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range content {
@@ -271,7 +271,7 @@ func randomAccess(p place) {
 	p.must(f.Close())
 }
 
-func concurrency(p place) {
+func concurrency(p testDir) {
 	var group errgroup.Group
 	group.SetLimit(8)
 	for i := range 40 {

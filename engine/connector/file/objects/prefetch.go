@@ -10,14 +10,14 @@ import (
 // mostAnnounced limits the requests that one Prefetch starts. Further places are requested when they are read.
 const mostAnnounced = 64
 
-// announced is a place that a format is about to read in order, with the size of its requests.
-type announced struct {
+// prefetchRange is a place that a format is about to read in order, with the size of its requests.
+type prefetchRange struct {
 	plugin.Range
 	size int64
 }
 
 // next returns the length of the request that begins at an offset.
-func (a announced) next(from int64) int64 { return min(a.size, a.To-from) }
+func (a prefetchRange) next(from int64) int64 { return min(a.size, a.To-from) }
 
 // Prefetch implements plugin.Prefetcher. Otherwise each column of a row group would begin with small requests, one after another.
 func (r *ranges) Prefetch(places []plugin.Range) {
@@ -31,7 +31,7 @@ func (r *ranges) Prefetch(places []plugin.Range) {
 
 // announce shares the memory among places by their lengths, because they are read side by side. Neighbors that fit into one request
 // become one place.
-func announce(places []plugin.Range) (out []announced) {
+func announce(places []plugin.Range) (out []prefetchRange) {
 	places = slices.DeleteFunc(slices.Clone(places), func(p plugin.Range) bool { return p.From < 0 || p.To <= p.From })
 	slices.SortFunc(places, func(a, b plugin.Range) int { return cmp.Compare(a.From, b.From) })
 	var total float64
@@ -46,7 +46,7 @@ func announce(places []plugin.Range) (out []announced) {
 			out[n].To, out[n].size = p.To, p.To-out[n].From
 			continue
 		}
-		out, whole = append(out, announced{p, size}), size >= length
+		out, whole = append(out, prefetchRange{p, size}), size >= length
 	}
 	return out[:min(len(out), mostAnnounced)]
 }

@@ -33,8 +33,8 @@ type ranges struct {
 // line is a place that is read in order, such as a column of a parquet file.
 type line struct {
 	start     int64
-	announced announced // zero without a Prefetch
-	parts     []*part   // without gaps. The first one was read before, because readers go back a little
+	announced prefetchRange // zero without a Prefetch
+	parts     []*part       // without gaps. The first one was read before, because readers go back a little
 }
 
 // part is a range that was requested.

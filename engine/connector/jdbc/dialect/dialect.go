@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open, Place, Ascending,
+// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open, Location, Ascending,
 // Hash, Version, Tables, Describe, DescribeQuery, Declare, Retype, ReadRows, Binder and Classify. What only some databases can do is in
 // the optional interfaces of capabilities.go and bulk.go.
 type Dialect interface {
@@ -31,8 +31,8 @@ type Driver interface {
 	Name() string
 	// Open returns a pool for reading or writing. It may connect later.
 	Open(c Endpoint) (*sql.DB, error)
-	// Place identifies the database and what contains it, see plugin.Data.
-	Place(c Endpoint) []string
+	// Location identifies the database and what contains it, see plugin.Dataset.
+	Location(c Endpoint) []string
 	// File is the path of the database's file, or "" for servers.
 	File(c Endpoint) string
 	// Rest prepares an unused pool for reuse. It fails if an open connection would affect others.

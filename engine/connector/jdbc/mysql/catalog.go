@@ -24,8 +24,8 @@ func pathPart(name string) string {
 	return "IF(" + name + " LIKE '%.%', CONCAT('`', REPLACE(" + name + ", '`', '``'), '`'), " + name + ")"
 }
 
-// Place identifies the server, because a connection reaches all of its databases.
-func (family) Place(c dialect.Endpoint) []string {
+// Location identifies the server, because a connection reaches all of its databases.
+func (family) Location(c dialect.Endpoint) []string {
 	return []string{"mysql://" + strings.ToLower(c.Target.Hosts[0].String())}
 }
 

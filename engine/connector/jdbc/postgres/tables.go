@@ -35,8 +35,8 @@ WHERE c.relkind IN ('r', 'v', 'm', 'f', 'p') AND NOT c.relispartition AND n.nspn
 ORDER BY 1`
 }
 
-// Place identifies a database by its server, which may have other names as well.
-func (family) Place(c dialect.Endpoint) []string {
+// Location identifies a database by its server, which may have other names as well.
+func (family) Location(c dialect.Endpoint) []string {
 	server := "postgresql://" + strings.ToLower(c.Target.Hosts[0].String())
 	return []string{server, server + "/" + cmp.Or(c.Target.Database, c.Target.User)}
 }

@@ -40,7 +40,7 @@ func (files) Tables() string {
 	return `SELECT iif(name LIKE '%.%', printf('"%w"', name), name), type = 'view' FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite\_%' ESCAPE '\'`
 }
 
-func (files) Place(c dialect.Endpoint) []string { return location.Within(sqliteFile(c)) }
+func (files) Location(c dialect.Endpoint) []string { return location.Within(sqliteFile(c)) }
 
 // AltersText reports a column that turns texts like 007 into numbers. A type name that SQLite does not know, such as
 // STRING, has NUMERIC affinity (https://sqlite.org/datatype3.html, 3.1).

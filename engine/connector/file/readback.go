@@ -15,12 +15,12 @@ import (
 // ownFormats are formats whose files have a schema of their own.
 var ownFormats = []string{"parquet", "orc"}
 
-// Written implements plugin.Readable.
-func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
+// ReadBack implements plugin.ReadableSink.
+func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if s.binary() {
-		return plugin.Written{}, opts.Problem("file_format_type", "", "binary files cannot be compared by their rows")
+		return plugin.ReadBackConfig{}, opts.Problem("file_format_type", "", "binary files cannot be compared by their rows")
 	}
-	w := plugin.Written{Plugin: s.connector.Name, Place: "directory " + s.dir, Block: &conf.Node{Kind: conf.Object, Pos: opts.Pos()}}
+	w := plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: &conf.Node{Kind: conf.Object, Pos: opts.Pos()}}
 	kind := s.format.Name()
 	for _, o := range plugin.FindSpec("source", s.connector.Name).Options {
 		if o.Key == "schema" || o.Key == "tables_configs" || isFormatOption(o.Key) && !slices.ContainsFunc(s.format.ReadOptions(), func(r option.Option) bool { return r.Key == o.Key }) {

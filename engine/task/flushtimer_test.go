@@ -12,7 +12,7 @@ import (
 func TestRowsAreWrittenAfterAMoment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := silence{timer: time.NewTimer(time.Hour), wanted: true}
+		s := flushTimer{timer: time.NewTimer(time.Hour), wanted: true}
 		rows := record.Event{Batch: plugintest.Batch(plugintest.Schema(), "s", 0, 1)}
 		defer rows.Batch.Release()
 		waited := func() time.Duration {

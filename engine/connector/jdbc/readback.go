@@ -13,9 +13,9 @@ import (
 	"seikan/engine/record"
 )
 
-// Written implements plugin.Readable.
-func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
-	path, w, at := s.Path, plugin.Written{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}, "table"
+// ReadBack implements plugin.ReadableSink.
+func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
+	path, w, at := s.Path, plugin.ReadBackConfig{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}, "table"
 	if s.own != nil {
 		var ok bool
 		if path, w.Columns, w.Updates, ok = s.own.inserts(s.Dialect, len(s.Input.Columns)); !ok {
@@ -25,7 +25,7 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 	} else if s.Dialect.SchemaFirst() || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database
 		path.Database = ""
 	}
-	w.Plugin, w.Place, w.Block = "Jdbc", "table "+path.String(), &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
+	w.Plugin, w.Name, w.Block = "Jdbc", "table "+path.String(), &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	w.Zone = s.c.zone()
 	for _, o := range connectionOptions {
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
@@ -44,16 +44,16 @@ func (s *sink) Written(opts *option.Values) (plugin.Written, error) {
 	return w, nil
 }
 
-// Repairing implements plugin.Repairable.
-func (s *sink) Repairing() (plugin.Sink, error) {
+// RepairSink implements plugin.RepairableSink.
+func (s *sink) RepairSink() (plugin.Sink, error) {
 	if !s.Overwrites() {
 		return nil, errors.New("the job does not replace rows by their key; set generate_sink_sql = true and primary_keys")
 	}
-	return s.Retrying(), nil
+	return s.RetrySink(), nil
 }
 
-// Retrying implements plugin.Repairable.
-func (s *sink) Retrying() plugin.Sink {
+// RetrySink implements plugin.RepairableSink.
+func (s *sink) RetrySink() plugin.Sink {
 	out := *s
 	out.schemaMode, out.dataMode, out.customSQL, out.joins = ignoreSchema, appendData, "", false
 	out.ledger, out.required, out.log = "", false, nil

@@ -13,24 +13,24 @@ import (
 )
 
 // findPassword gives a place the password that the user keeps for the database's own client.
-func findPassword(t *terminal, p *draft.Place) {
+func findPassword(t *terminal, p *draft.Endpoint) {
 	if err := p.FindPassword(); err != nil {
 		fmt.Fprintln(t.err, "warning:", err)
 	}
 }
 
-// parsePlace reads a path, a URL, or @NAME with an optional table or path. A file whose name begins with @ takes precedence.
-func (t *terminal) parsePlace(text string) (draft.Place, error) {
+// parseEndpoint reads a path, a URL, or @NAME with an optional table or path. A file whose name begins with @ takes precedence.
+func (t *terminal) parseEndpoint(text string) (draft.Endpoint, error) {
 	first, rest, _ := strings.Cut(text, "/")
 	name, named := strings.CutPrefix(first, "@")
 	if _, err := os.Stat(first); err == nil || !named {
-		return draft.ParsePlace(text)
+		return draft.ParseEndpoint(text)
 	}
 	spec, values, err := t.findConnection(context.Background(), name)
 	if err != nil {
-		return draft.Place{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
+		return draft.Endpoint{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
 	}
-	return draft.NamedPlace(name, spec, values, rest)
+	return draft.NamedEndpoint(name, spec, values, rest)
 }
 
 // corrections are the flags with which users correct what a command infers about their data.
@@ -49,13 +49,13 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 // name flags instead of the options of job files.
 func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy, err error) {
 	t.advice = draft.AsFlags
-	if out.From, err = t.parsePlace(source); err != nil {
+	if out.From, err = t.parseEndpoint(source); err != nil {
 		return out, err
 	}
 	findPassword(t, &out.From)
-	var to *draft.Place
+	var to *draft.Endpoint
 	if target != "" {
-		if out.To, err = t.parsePlace(target); err != nil {
+		if out.To, err = t.parseEndpoint(target); err != nil {
 			return out, err
 		}
 		to = &out.To
@@ -71,8 +71,8 @@ func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy,
 	return out, err
 }
 
-// fetch is Place.Fetch. From here on, messages name where the data came from instead of its temporary file.
-func fetch(ctx context.Context, t *terminal, p *draft.Place) (remove func(), err error) {
+// fetch is Endpoint.Fetch. From here on, messages name where the data came from instead of its temporary file.
+func fetch(ctx context.Context, t *terminal, p *draft.Endpoint) (remove func(), err error) {
 	if remove, err = p.Fetch(ctx, t.in); err == nil && p.IsTemporary() {
 		names := strings.NewReplacer(p.Path, p.Origin())
 		t.advice = func(text string) string { return draft.AsFlags(names.Replace(text)) }

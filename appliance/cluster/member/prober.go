@@ -16,8 +16,8 @@ import (
 	"seikan/appliance/mux"
 )
 
-// Looker collects the Facts: it resolves the member list and asks every node on it.
-type Looker struct {
+// Prober collects the Facts: it resolves the member list and asks every node on it.
+type Prober struct {
 	// Self returns the current identity of this node.
 	Self func() Answer
 	// List is the member list: hosts, with or without ports.
@@ -51,8 +51,8 @@ const MostExtra = 9
 
 const mostAsked = 64 // concurrent requests
 
-// Look asks every listed node once.
-func (l *Looker) Look(ctx context.Context) Facts {
+// Probe asks every listed node once.
+func (l *Prober) Probe(ctx context.Context) Facts {
 	timeout := l.Timeout
 	if timeout == 0 {
 		timeout = 3 * time.Second
@@ -80,7 +80,7 @@ func (l *Looker) Look(ctx context.Context) Facts {
 }
 
 // entry resolves an entry of the member list.
-func (l *Looker) entry(ctx context.Context, text string) Entry {
+func (l *Prober) entry(ctx context.Context, text string) Entry {
 	e := Entry{Text: strings.TrimSpace(text)}
 	host, number := split(e.Text, l.BasePort)
 	hostPort, extra := net.JoinHostPort(host, number), 0
@@ -98,14 +98,14 @@ func (l *Looker) entry(ctx context.Context, text string) Entry {
 	}
 	for _, a := range addrs {
 		for i := 0; i <= extra && int(a.Port())+i <= 65535; i++ {
-			e.Places = append(e.Places, Place{Addr: netip.AddrPortFrom(a.Addr(), a.Port()+uint16(i)), Extra: i > 0})
+			e.Places = append(e.Places, ProbedAddress{Addr: netip.AddrPortFrom(a.Addr(), a.Port()+uint16(i)), Extra: i > 0})
 		}
 	}
 	return e
 }
 
 // fill asks the node at an address, unless it is this node.
-func (l *Looker) fill(ctx context.Context, text string, p *Place, self Answer) {
+func (l *Prober) fill(ctx context.Context, text string, p *ProbedAddress, self Answer) {
 	if l.own(text, p.Addr, self) {
 		p.Self, p.Answer = true, &self
 		return
@@ -133,7 +133,7 @@ func brief(err error) string {
 
 // own reports whether an entry is this node, judging by its name. The node may not be able to connect to
 // itself: Debian resolves the host's name to 127.0.1.1, where nothing listens.
-func (l *Looker) own(text string, at netip.AddrPort, self Answer) bool {
+func (l *Prober) own(text string, at netip.AddrPort, self Answer) bool {
 	host, number, err := net.SplitHostPort(self.Addr)
 	if err != nil || number != strconv.Itoa(int(at.Port())) {
 		return false
@@ -146,8 +146,8 @@ func (l *Looker) own(text string, at netip.AddrPort, self Answer) bool {
 	return strings.EqualFold(listed, host) || err == nil && strings.EqualFold(listed, name)
 }
 
-// Await repeats Look until the node can act. It logs the reason for waiting whenever it changes.
-func (l *Looker) Await(ctx context.Context, every time.Duration) (Decision, error) {
+// Await repeats Probe until the node can act. It logs the reason for waiting whenever it changes.
+func (l *Prober) Await(ctx context.Context, every time.Duration) (Decision, error) {
 	log := l.Log
 	if log == nil {
 		log = slog.Default()
@@ -156,7 +156,7 @@ func (l *Looker) Await(ctx context.Context, every time.Duration) (Decision, erro
 	defer tick.Stop()
 	logged := ""
 	for {
-		d := Form(l.Look(ctx))
+		d := Form(l.Probe(ctx))
 		if err := ctx.Err(); err != nil {
 			return d, err
 		}

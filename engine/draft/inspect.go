@@ -20,16 +20,16 @@ import (
 	"seikan/engine/record"
 )
 
-// Sight is what is known of the data at a place.
-type Sight struct {
-	plugin.Sight
+// Inspection is what is known of the data at a place.
+type Inspection struct {
+	plugin.Inspection
 	Plugin string        // the source that reads it
 	Source plugin.Source // nil for several tables: Parts or Tables has them
 	System string        // the database, with its version
 	Tables []string      // its tables
 	More   bool          // it has more of them
 
-	place    Place
+	place    Endpoint
 	declared infer.Declaration
 }
 
@@ -44,14 +44,14 @@ const (
 // unlogged is the job of plugins that are only looked at.
 var unlogged = plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}
 
-func (p Place) job() plugin.Job {
+func (p Endpoint) job() plugin.Job {
 	out := unlogged
 	out.ReadUpload = p.readUpload
 	return out
 }
 
-// Look finds out how to read the data at a place for a target, from about size bytes of it.
-func Look(ctx context.Context, place Place, size int64, target infer.Target) (*Sight, error) {
+// Inspect finds out how to read the data at a place for a target, from about size bytes of it.
+func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Target) (*Inspection, error) {
 	s, err := survey(ctx, place, size)
 	if err != nil || s.Block == nil {
 		return s, err
@@ -64,8 +64,8 @@ func Look(ctx context.Context, place Place, size int64, target infer.Target) (*S
 }
 
 // survey looks at a place without deciding on types. The Block of the result is nil if there are several tables.
-func survey(ctx context.Context, place Place, size int64) (*Sight, error) {
-	s := &Sight{Plugin: place.Scheme.Plugin, place: place}
+func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error) {
+	s := &Inspection{Plugin: place.Scheme.Plugin, place: place}
 	block := place.sourceBlock()
 	if place.IsLocal() {
 		if _, err := os.Stat(block.Get("path").Value.Text); err != nil {
@@ -81,12 +81,12 @@ func survey(ctx context.Context, place Place, size int64) (*Sight, error) {
 		found, err := factory.Connect(ctx, unlogged, opts, "")
 		s.System, s.Tables, s.More = found.System, found.Tables, found.More
 		return s, err
-	case factory.Look != nil:
-		found, err := factory.Look(ctx, place.job(), block, size)
+	case factory.Inspect != nil:
+		found, err := factory.Inspect(ctx, place.job(), block, size)
 		if err != nil {
 			return nil, err
 		}
-		s.Sight = *found
+		s.Inspection = *found
 	default:
 		s.Block = block
 	}
@@ -94,7 +94,7 @@ func survey(ctx context.Context, place Place, size int64) (*Sight, error) {
 }
 
 // open completes the block for a target, and sets Source.
-func (s *Sight) open(ctx context.Context, target infer.Target) (err error) {
+func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) {
 	if target.Strictness = max(target.Strictness, convert.Exact); !s.Sampled || s.place.sets(convert.StrictnessOption.Key) {
 		target.Strictness = convert.Exact
 	}
@@ -130,7 +130,7 @@ func (s *Sight) open(ctx context.Context, target infer.Target) (err error) {
 var errNoColumns = errors.New("the data has neither rows nor names of columns")
 
 // retyped returns the columns that the data has by itself, with the types that the user has chosen.
-func (s *Sight) retyped(types map[string]record.Type) (infer.Declaration, error) {
+func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, error) {
 	if plugin.FindSpec("source", s.Plugin).Find("schema") == nil {
 		return infer.Declaration{}, usage("--type is for files and messages; to convert a column of a database, use CAST in --query")
 	}
@@ -146,7 +146,7 @@ func (s *Sight) retyped(types map[string]record.Type) (infer.Declaration, error)
 	return infer.Declaration{Columns: columns, Unproven: true}, nil
 }
 
-func (s *Sight) newSource(ctx context.Context) (plugin.Source, error) {
+func (s *Inspection) newSource(ctx context.Context) (plugin.Source, error) {
 	factory, _ := plugin.FindSource(s.Plugin)
 	opts, problems := factory.Spec.Parse(s.Block)
 	if err := problems.Err(); err != nil {
@@ -156,7 +156,7 @@ func (s *Sight) newSource(ctx context.Context) (plugin.Source, error) {
 }
 
 // SeveralTables returns the error for a sight without a Source, where one table is needed.
-func (s *Sight) SeveralTables() error {
+func (s *Inspection) SeveralTables() error {
 	all := ""
 	if s.place.IsDatabase() {
 		all = ", or copy all to a database or a folder"
@@ -166,7 +166,7 @@ func (s *Sight) SeveralTables() error {
 
 // SourceBlock returns the block for a job file in which the rows are called table. In a printed file, a temporary place is the variable
 // file, and a password is a reference to the environment; the notes say so.
-func (s *Sight) SourceBlock(table string, printed bool) (block *conf.Node, notes []string) {
+func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, notes []string) {
 	block, place := s.Block.Clone(), s.place
 	if block.Get("schema") == nil && place.hasFiles() {
 		block.Put("schema", conf.ObjectOf())

@@ -12,7 +12,7 @@ import (
 )
 
 // Change data capture copies each table at another moment, so foreign keys may refuse rows until the log has passed all snapshots. These
-// rows are held as in held.go, and the changes of their tables are applied to the staging tables. The writer of the log moves them when the
+// rows are held as in heldrows.go, and the changes of their tables are applied to the staging tables. The writer of the log moves them when the
 // source says that its tables are consistent. Staging tables are looked up again after each checkpoint, because other writers create
 // and drop them.
 

@@ -66,7 +66,7 @@ func TestNodesOnRealPortsFormOneCluster(t *testing.T) {
 	var formed atomic.Int32
 	for _, d := range doors {
 		wg.Go(func() {
-			l := &Looker{Self: d.self, List: list, BasePort: 5801, Ask: d.Ask, Announce: d.says.Store, Log: slog.New(slog.DiscardHandler)}
+			l := &Prober{Self: d.self, List: list, BasePort: 5801, Ask: d.Ask, Announce: d.says.Store, Log: slog.New(slog.DiscardHandler)}
 			got, err := l.Await(ctx, 10*time.Millisecond)
 			switch {
 			case err != nil:
@@ -100,17 +100,17 @@ func TestEntryWithoutPortFindsAClusterOnALaterPort(t *testing.T) {
 	}
 	id := "c1"
 	second.cluster.Store(&id)
-	l := &Looker{Self: first.self, List: []string{"127.0.0.1"}, BasePort: base, Extra: 100, Ask: first.Ask}
-	if d := Form(l.Look(t.Context())); d.Do != Join || d.ClusterID != "c1" {
+	l := &Prober{Self: first.self, List: []string{"127.0.0.1"}, BasePort: base, Extra: 100, Ask: first.Ask}
+	if d := Form(l.Probe(t.Context())); d.Do != Join || d.ClusterID != "c1" {
 		t.Errorf("%+v", d)
 	}
 	l.Extra = 0
-	if d := Form(l.Look(t.Context())); d.Do != Announce {
+	if d := Form(l.Probe(t.Context())); d.Do != Announce {
 		t.Errorf("without auto-increment: %+v", d)
 	}
 	second.cluster.Store(new(string))
-	l = &Looker{Self: second.self, List: []string{"127.0.0.1"}, BasePort: base, Extra: 100, Ask: second.Ask}
-	if d := Form(l.Look(t.Context())); d.Do != Wait || !strings.Contains(d.Reason, "configured port was in use") {
+	l = &Prober{Self: second.self, List: []string{"127.0.0.1"}, BasePort: base, Extra: 100, Ask: second.Ask}
+	if d := Form(l.Probe(t.Context())); d.Do != Wait || !strings.Contains(d.Reason, "configured port was in use") {
 		t.Errorf("the later one: %+v", d)
 	}
 }
@@ -123,7 +123,7 @@ func TestWaitingIsLoggedWhenItsReasonChanges(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	rounds := 0
-	l := &Looker{Self: d.self, List: []string{d.Addr().String(), "10.9.9.9:5801"}, Announce: d.says.Store, Log: slog.New(slog.NewTextHandler(log, nil)),
+	l := &Prober{Self: d.self, List: []string{d.Addr().String(), "10.9.9.9:5801"}, Announce: d.says.Store, Log: slog.New(slog.NewTextHandler(log, nil)),
 		Ask: func(context.Context, string, string) (Answer, error) {
 			if rounds++; rounds == 5 {
 				other.Store(true)
@@ -153,7 +153,7 @@ func TestNodeKnowsItsOwnEntryWithoutCallingIt(t *testing.T) {
 		t.Skip(err)
 	}
 	me := *answer("n1", "10.0.0.1:5801")
-	l := &Looker{Self: func() Answer { return me }, BasePort: 5801,
+	l := &Prober{Self: func() Answer { return me }, BasePort: 5801,
 		Resolve: func(context.Context, string) ([]netip.Addr, error) {
 			return []netip.Addr{netip.MustParseAddr("127.0.1.1")}, nil
 		},
@@ -162,7 +162,7 @@ func TestNodeKnowsItsOwnEntryWithoutCallingIt(t *testing.T) {
 		}}
 	for list, want := range map[string]Action{name: Announce, name + ":5801": Announce, "10.0.0.1": Announce, name + ":5802": Wait, "10.0.0.2": Wait} {
 		l.List = []string{list}
-		if d := Form(l.Look(t.Context())); d.Do != want {
+		if d := Form(l.Probe(t.Context())); d.Do != want {
 			t.Errorf("%s: %+v", list, d)
 		}
 	}
@@ -173,13 +173,13 @@ func TestNodeIsCalledByItsListedName(t *testing.T) {
 	t.Parallel()
 	me := *answer("n1", "10.0.0.1:5801")
 	asked := make(chan string, 2)
-	l := &Looker{Self: func() Answer { return me }, List: []string{"node2", "10.0.0.3:5802"}, BasePort: 5801,
+	l := &Prober{Self: func() Answer { return me }, List: []string{"node2", "10.0.0.3:5802"}, BasePort: 5801,
 		Resolve: names(map[string]string{"node2": "10.0.0.2"}),
 		Ask: func(_ context.Context, addr, host string) (Answer, error) {
 			asked <- addr + " " + host
 			return Answer{}, errors.New("nobody is there")
 		}}
-	l.Look(t.Context())
+	l.Probe(t.Context())
 	got := []string{<-asked, <-asked}
 	slices.Sort(got)
 	if !slices.Equal(got, []string{"10.0.0.2:5801 node2", "10.0.0.3:5802 10.0.0.3"}) {
@@ -190,12 +190,12 @@ func TestNodeIsCalledByItsListedName(t *testing.T) {
 func TestEntriesThatAreNoAddressesAreNamed(t *testing.T) {
 	t.Parallel()
 	me := *answer("n1", "10.0.0.1:5801")
-	l := &Looker{Self: func() Answer { return me }, List: []string{"10.0.0.1", "node:http", "", "a b"}, BasePort: 5801,
+	l := &Prober{Self: func() Answer { return me }, List: []string{"10.0.0.1", "node:http", "", "a b"}, BasePort: 5801,
 		Resolve: func(_ context.Context, host string) ([]netip.Addr, error) {
 			return nil, fmt.Errorf("lookup %q: no such host", host)
 		},
 		Ask: func(context.Context, string, string) (Answer, error) { return me, nil }}
-	d := Form(l.Look(t.Context()))
+	d := Form(l.Probe(t.Context()))
 	if d.Do != Wait || len(d.Missing) != 3 || !strings.Contains(d.Reason, "node:http") {
 		t.Errorf("%+v", d)
 	}

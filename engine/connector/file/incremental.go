@@ -51,18 +51,18 @@ func version(f Info) string {
 }
 
 // selectFiles returns the files that the job reads. resumed says that it has begun to read them before.
-func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool) ([]found, error) {
-	out := make([]found, len(s.tables))
+func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool) ([]listResult, error) {
+	out := make([]listResult, len(s.tables))
 	for i, t := range s.tables {
 		out[i] = t.found
 	}
-	if task.Earlier == nil || !s.Traits().OnlyNew { // without earlier runs, such as in a check
+	if task.History == nil || !s.Traits().OnlyNew { // without earlier runs, such as in a check
 		return out, nil
 	}
 	var mine map[string]string
 	var err error
 	if resumed {
-		mine, err = task.Earlier.Claimed(ctx)
+		mine, err = task.History.Claimed(ctx)
 	} else {
 		mine, err = s.claim(ctx, task)
 	}
@@ -90,7 +90,7 @@ func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool
 
 // claim reserves the new files for this run.
 func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string, error) {
-	known, err := task.Earlier.Known(ctx)
+	known, err := task.History.Known(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -124,5 +124,5 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 	if len(fresh) == 0 {
 		return nil, nil
 	}
-	return task.Earlier.Claim(ctx, fresh)
+	return task.History.Claim(ctx, fresh)
 }

@@ -55,13 +55,13 @@ func unmapProgram() error {
 	return nil
 }
 
-// area is a range of addresses.
-type area struct{ from, to uintptr }
+// addressRange is a range of addresses.
+type addressRange struct{ from, to uintptr }
 
 // untouched returns the read-only areas of a file that are as they are on disk. Others have been relocated by the
 // linker, and would lose that.
-func untouched(smaps io.Reader, file string) (out []area, err error) {
-	var a area
+func untouched(smaps io.Reader, file string) (out []addressRange, err error) {
+	var a addressRange
 	var mode, name string
 	lines := bufio.NewScanner(smaps)
 	for lines.Scan() {

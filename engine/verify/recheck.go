@@ -72,7 +72,7 @@ func (c *Comparison) look(ctx context.Context, t *target) error {
 func (c *Comparison) lookAt(ctx context.Context, t *target, keys []uint64) error {
 	values, ok := t.table.beginLook(keys)
 	if t.parts != nil && ok {
-		err := c.readPart(ctx, t, plugin.Part{Column: t.parts.sourceColumn(t.table), Values: values})
+		err := c.readPart(ctx, t, plugin.RowSubset{Column: t.parts.sourceColumn(t.table), Values: values})
 		if err == nil {
 			t.table.settle()
 		}

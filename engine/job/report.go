@@ -31,7 +31,7 @@ func (w *filler) report(p conf.Diagnostic) {
 }
 
 // reportUnset reports a variable without a value, once for each name.
-func (w *filler) reportUnset(name string, v *conf.Node, at place, o *option.Option) {
+func (w *filler) reportUnset(name string, v *conf.Node, at valueContext, o *option.Option) {
 	if w.unset[name] {
 		return
 	}
@@ -59,7 +59,7 @@ func (w *filler) reportUnset(name string, v *conf.Node, at place, o *option.Opti
 var groupName = regexp.MustCompile(`\(\?<([A-Za-z]\w*)>`)
 
 // isGroup reports whether name is a group of a regular expression in the same plugin.
-func (w *filler) isGroup(name string, at place) bool {
+func (w *filler) isGroup(name string, at valueContext) bool {
 	if at.option == nil || !slices.Contains(at.option.Placeholders, option.AnyPlaceholder) {
 		return false
 	}
@@ -81,7 +81,7 @@ func (w *filler) setByFile(name string) bool {
 }
 
 // checkTablePart reports ${table_name} and the like where no sink replaces them.
-func (w *filler) checkTablePart(r reference, v *conf.Node, at place) {
+func (w *filler) checkTablePart(r reference, v *conf.Node, at valueContext) {
 	o := at.option
 	if w.opts.Specs == nil || o == nil || at.section == "sink" && at.top && !o.Excluded || o.Replaces(r.name) ||
 		slices.Contains(o.Placeholders, option.AnyPlaceholder) || w.unset[r.name] {
@@ -93,7 +93,7 @@ func (w *filler) checkTablePart(r reference, v *conf.Node, at place) {
 }
 
 // reportOpen reports a variable without its closing brace.
-func (w *filler) reportOpen(v *conf.Node, at place) {
+func (w *filler) reportOpen(v *conf.Node, at valueContext) {
 	o := at.option
 	if w.opts.Specs == nil || o == nil || slices.Contains(o.Placeholders, option.AnyPlaceholder) {
 		return
@@ -103,7 +103,7 @@ func (w *filler) reportOpen(v *conf.Node, at place) {
 
 // checkEmpty reports a path that loses a directory because a variable is empty: the job would read or write the
 // directory above.
-func (w *filler) checkEmpty(r reference, before, after string, v *conf.Node, at place) {
+func (w *filler) checkEmpty(r reference, before, after string, v *conf.Node, at valueContext) {
 	o := at.option
 	if w.opts.Specs == nil || r.hasDefault || o == nil || !o.Path || before != "" && !strings.HasSuffix(before, "/") || after != "" && after[0] != '/' {
 		return
@@ -151,7 +151,7 @@ func inQuotes(text string) bool {
 
 // checkEnds reports a value with a wrong beginning or end: in quotes that are not quotes in HOCON and therefore belong to
 // it, with a semicolon, or cut off by a comment. It returns false after reporting something.
-func (w *filler) checkEnds(v *conf.Node, at place) bool {
+func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 	if v.Text == "" || at.spec == nil {
 		return true
 	}
@@ -181,7 +181,7 @@ func (w *filler) checkEnds(v *conf.Node, at place) bool {
 
 // checkKey reports names inside an option, such as those of columns, that are in quotes that HOCON does not know or have
 // invisible characters.
-func (w *filler) checkKey(e *conf.Field, at place) {
+func (w *filler) checkKey(e *conf.Field, at valueContext) {
 	if at.option == nil || !strings.Contains(at.key, ".") {
 		return // unknown options are reported with a suggestion
 	}
@@ -209,7 +209,7 @@ var (
 )
 
 // checkText reports characters that nobody sees, and paths that cannot be meant as they stand.
-func (w *filler) checkText(v *conf.Node, at place) {
+func (w *filler) checkText(v *conf.Node, at valueContext) {
 	o := at.option
 	if o == nil {
 		return

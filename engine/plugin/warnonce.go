@@ -5,12 +5,12 @@ import (
 	"sync"
 )
 
-// Once logs each kind of warning once, so that many files with the same flaw do not fill the log. The zero Once is
+// WarnOnce logs each kind of warning once, so that many files with the same flaw do not fill the log. The zero WarnOnce is
 // ready to use.
-type Once struct{ seen sync.Map }
+type WarnOnce struct{ seen sync.Map }
 
 // Warn logs a warning, unless there was one of the same kind before. log may be nil; then the warning is dropped.
-func (o *Once) Warn(log *slog.Logger, kind, message string, attrs ...any) {
+func (o *WarnOnce) Warn(log *slog.Logger, kind, message string, attrs ...any) {
 	if log == nil {
 		return
 	}

@@ -26,9 +26,9 @@ import (
 )
 
 // look returns the function that finds out how to read the files at the path of a block.
-func (c Connector) look(spec *option.Spec) plugin.Look {
-	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Sight, error) {
-		l := &looker{connector: c, spec: spec, job: job, size: size}
+func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
+	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
+		l := &inspector{connector: c, spec: spec, job: job, size: size}
 		if err := l.use(block); err != nil {
 			return nil, err
 		}
@@ -56,7 +56,7 @@ func (c Connector) look(spec *option.Spec) plugin.Look {
 }
 
 // find lists the files of a block that is not a table yet.
-func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values) (sys System, root string, all found, err error) {
+func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values) (sys System, root string, all listResult, err error) {
 	root = opts.String("path")
 	files, err := newFilter(opts)
 	if err != nil {
@@ -69,8 +69,8 @@ func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values
 	return sys, root, all, c.unusable(opts, root, err)
 }
 
-// looker looks at the files of a block.
-type looker struct {
+// inspector looks at the files of a block.
+type inspector struct {
 	connector Connector
 	spec      *option.Spec
 	job       plugin.Job
@@ -78,11 +78,11 @@ type looker struct {
 	opts      *option.Values
 	sys       System
 	root      string
-	found     found
+	found     listResult
 }
 
 // use parses a block that may lack required options.
-func (l *looker) use(block *conf.Node) error {
+func (l *inspector) use(block *conf.Node) error {
 	loose := *l.spec
 	loose.Rules = nil
 	var problems conf.Diagnostics
@@ -90,13 +90,13 @@ func (l *looker) use(block *conf.Node) error {
 	return problems.Err()
 }
 
-func (l *looker) file(i Info) *input {
+func (l *inspector) file(i Info) *input {
 	return &input{sys: l.sys, info: i, relative: relative(l.root, i.Path)}
 }
 
 // chooseEncoding sets the character set that all files seem to have. It looks at each of them, because a reader cannot tell that a file is
 // not in a character set such as windows-1252.
-func (l *looker) chooseEncoding(ctx context.Context) (notes []string, _ error) {
+func (l *inspector) chooseEncoding(ctx context.Context) (notes []string, _ error) {
 	var name, example string
 	for f := range l.found.files.all() {
 		switch guess, err := delimited.GuessCharset(ctx, compress.Detect(l.file(f))); {
@@ -117,12 +117,12 @@ func (l *looker) chooseEncoding(ctx context.Context) (notes []string, _ error) {
 }
 
 // sight looks at the files, compares them and reads their values.
-func (l *looker) sight(ctx context.Context) (*plugin.Sight, error) {
+func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 	given, err := convert.FromSourceOptions(l.opts)
 	if err != nil {
 		return nil, err
 	}
-	var all []seen
+	var all []inspectedFile
 	var skipped []string
 	every := l.found.within(l.size)
 	choices := chosen(&l.found.files, every)
@@ -130,7 +130,7 @@ func (l *looker) sight(ctx context.Context) (*plugin.Sight, error) {
 	for _, choice := range choices {
 		switch format, r, err := recognize(ctx, l.file(choice.Info), probe); {
 		case err == nil:
-			all = append(all, seen{choice.Info, format, r})
+			all = append(all, inspectedFile{choice.Info, format, r})
 		case len(choices) == 1 || ctx.Err() != nil || errors.Is(err, delimited.ErrNotUTF8):
 			return nil, err
 		default:
@@ -141,7 +141,7 @@ func (l *looker) sight(ctx context.Context) (*plugin.Sight, error) {
 		return nil, errors.New(strings.Join(skipped[:min(len(skipped), samplePieces)], "\n"))
 	}
 	if parts := apart(all); parts != nil {
-		return &plugin.Sight{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
+		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
 	}
 	s := compare(all)
 	s.Notes, s.Files, s.Bytes = append(skipped, s.Notes...), l.found.files.len(), l.found.bytes()
@@ -163,7 +163,7 @@ func (l *looker) sight(ctx context.Context) (*plugin.Sight, error) {
 }
 
 // complete sets the block of a sight. extension is that of the files to read, or "" for all.
-func (l *looker) complete(s *plugin.Sight, extension string) {
+func (l *inspector) complete(s *plugin.Inspection, extension string) {
 	s.Block = l.opts.Raw().Clone()
 	s.Block.Put("file_format_type", s.Format)
 	if extension != "" && !l.opts.Given("filename_extension") {
@@ -224,7 +224,7 @@ func ignoreEnd(err error) error {
 }
 
 // survey reads a sample with columns of strings, and adds the values to the sight.
-func (l *looker) survey(ctx context.Context, s *plugin.Sight) error {
+func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 	fields := conf.ObjectOf()
 	for _, name := range s.Columns {
 		fields.Fields = append(fields.Fields, conf.Entry(name, "string"))

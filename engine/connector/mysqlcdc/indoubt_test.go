@@ -30,7 +30,7 @@ func TestWhatASnapshotLacksIsWritten(t *testing.T) {
 			server[key] = random.IntN(3)
 			snapshot[key] = server[key]
 		}
-		var d doubts
+		var d inDoubtSet
 		var log [][]step
 		for i := range 1 + random.IntN(6) {
 			var steps []step

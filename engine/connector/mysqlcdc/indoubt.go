@@ -6,18 +6,18 @@ import (
 	"slices"
 )
 
-// doubts are the transactions that ended while a snapshot was taken, and the states through which they took their rows.
+// inDoubtSet are the transactions that ended while a snapshot was taken, and the states through which they took their rows.
 //
 // One row does not always tell whether the snapshot contains a transaction, because a row can return to an earlier state: it is inserted
 // and deleted, or a flag is set and cleared. So a transaction counts as contained only if some row cannot be explained without it.
-type doubts struct {
-	transactions []*doubtful
+type inDoubtSet struct {
+	transactions []*inDoubtTransaction
 	rows         []*history
 	byKey        map[string]*history
 }
 
-// doubtful is a transaction that may be in the snapshot.
-type doubtful struct {
+// inDoubtTransaction is a transaction that may be in the snapshot.
+type inDoubtTransaction struct {
 	gtid    string
 	in, out bool // what is proven
 }
@@ -26,20 +26,20 @@ type doubtful struct {
 type history struct {
 	table  int
 	key    []any
-	by     []*doubtful      // in the order of the log
-	states [][]driver.Value // before the first transaction, and after each; nil if there is no row
-	fits   []int            // the states that equal the row of the snapshot
+	by     []*inDoubtTransaction // in the order of the log
+	states [][]driver.Value      // before the first transaction, and after each; nil if there is no row
+	fits   []int                 // the states that equal the row of the snapshot
 }
 
 // begin adds a transaction. contained says that the snapshot is known to contain it.
-func (d *doubts) begin(gtid string, contained bool) *doubtful {
-	t := &doubtful{gtid: gtid, in: contained}
+func (d *inDoubtSet) begin(gtid string, contained bool) *inDoubtTransaction {
+	t := &inDoubtTransaction{gtid: gtid, in: contained}
 	d.transactions = append(d.transactions, t)
 	return t
 }
 
 // change notes that the newest transaction changes a row.
-func (d *doubts) change(t *doubtful, table int, key []any, before, after []driver.Value) {
+func (d *inDoubtSet) change(t *inDoubtTransaction, table int, key []any, before, after []driver.Value) {
 	name := fmt.Sprintf("%d %#v", table, key)
 	h := d.byKey[name]
 	if h == nil {
@@ -57,9 +57,9 @@ func (d *doubts) change(t *doubtful, table int, key []any, before, after []drive
 }
 
 // decide returns the fewest transactions that explain the rows of the snapshot. read returns one of these rows, or nil.
-func (d *doubts) decide(read func(table int, key []any) ([]driver.Value, error)) (gtids []string, err error) {
+func (d *inDoubtSet) decide(read func(table int, key []any) ([]driver.Value, error)) (gtids []string, err error) {
 	for _, h := range d.rows {
-		if !slices.ContainsFunc(h.by, func(t *doubtful) bool { return !t.in && !t.out }) {
+		if !slices.ContainsFunc(h.by, func(t *inDoubtTransaction) bool { return !t.in && !t.out }) {
 			continue
 		}
 		row, err := read(h.table, h.key)

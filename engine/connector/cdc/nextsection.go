@@ -13,7 +13,7 @@ import (
 
 // turn makes what follows a section of the log.
 func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
-	var end place
+	var end positionToken
 	if err := decode(ended.At.Token, &end, "position", ended.ID); err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 	}
 	next := last
 	next.Tables = end.withOptions(last.Tables)
-	next.From = place{Offset: end.Offset, Skip: end.Skip, Omitted: end.Omitted, Cleared: end.Cleared, Pages: end.Pages}
+	next.From = positionToken{Offset: end.Offset, Skip: end.Skip, Omitted: end.Omitted, Cleared: end.Cleared, Pages: end.Pages}
 	next.Changed, next.Actions, next.Brief, next.Unread, next.CopyAgain = nil, nil, false, false, false
 	if e.s.changes == Evolve { // the target has got the columns of last.Tables
 		next.Kept = nil
@@ -61,7 +61,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 }
 
 // change gives a table another definition from the next section on. ready is false if the job has to wait.
-func (e *enumerator) change(next *section, t *turn) (ready bool, err error) {
+func (e *enumerator) change(next *section, t *endReason) (ready bool, err error) {
 	before := next.Tables[t.Table]
 	name := before.Table()
 	t.Before = before
@@ -129,7 +129,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	for _, t := range added {
 		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
-		in := incident{Table: t.Table(), Missing: e.task.Completes && e.s.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
+		in := tableEvent{Table: t.Table(), Missing: e.task.Completes && e.s.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
 		if i := slices.Index(e.Removed, in.Table); i >= 0 {
 			e.Removed, in.Effect, in.What = slices.Delete(e.Removed, i, i+1), Removes, "it was removed from the job and added again"
 		}
@@ -165,9 +165,9 @@ func (e *enumerator) issue() (plugin.Split, error) {
 }
 
 // takeStale returns an incident for each table whose first copy was given up, see reader.giveUp.
-func (e *enumerator) takeStale() (out []incident) {
+func (e *enumerator) takeStale() (out []tableEvent) {
 	for _, name := range slices.Sorted(maps.Keys(e.Stale)) {
-		out = append(out, incident{Table: name, Missing: true, What: "its columns changed while it was copied"})
+		out = append(out, tableEvent{Table: name, Missing: true, What: "its columns changed while it was copied"})
 	}
 	e.Stale = nil
 	return out

@@ -11,7 +11,7 @@ import (
 func (c *Subtask) locating(t plugin.Task) plugin.Task {
 	reject := t.Dirty
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
-		row.Place = func(ctx context.Context) string { return c.locate(ctx, row) }
+		row.Locate = func(ctx context.Context) string { return c.locate(ctx, row) }
 		return reject(ctx, row)
 	}
 	return t
@@ -34,10 +34,10 @@ func (c *Subtask) locate(ctx context.Context, row plugin.DirtyRow) string {
 
 // placed returns the error of a rejected row, with the place of the row.
 func placed(ctx context.Context, row plugin.DirtyRow) error {
-	if row.Place == nil {
+	if row.Locate == nil {
 		return row.Err
 	}
-	place := row.Place(ctx)
+	place := row.Locate(ctx)
 	if place == "" {
 		place = fmt.Sprintf("row %d of split %s", row.At.Rows+1, row.Split)
 	}

@@ -18,8 +18,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Place is where data is or should go, as people write it on a command line: a path, or a URL with the scheme of a connector.
-type Place struct {
+// Endpoint is where data is or should go, as people write it on a command line: a path, or a URL with the scheme of a connector.
+type Endpoint struct {
 	plugin.Location
 	Scheme     *plugin.Scheme
 	URL        string                                        // JDBC URL, if it is a database
@@ -35,18 +35,18 @@ const sqlite = jdbc.SQLitePrefix
 
 var schemeName = regexp.MustCompile(`^([a-zA-Z][a-zA-Z0-9]+)(\+\w+)?:|^([\w.+-]+)://`)
 
-// ParsePlace reads a place: "-", a path, which may have wildcards, or a URL.
-func ParsePlace(text string) (Place, error) {
+// ParseEndpoint reads a place: "-", a path, which may have wildcards, or a URL.
+func ParseEndpoint(text string) (Endpoint, error) {
 	m := schemeName.FindStringSubmatch(text)
 	switch {
 	case text == "":
-		return Place{}, errors.New("a place is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
+		return Endpoint{}, errors.New("a place is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
 	case text == "-":
 		p := Local("")
 		p.Stream = true
 		return p, nil
 	case m == nil && (isSQLite(text) || isSQLite(filepath.Dir(text))):
-		return ParsePlace(sqlite + text)
+		return ParseEndpoint(sqlite + text)
 	case m == nil:
 		return Local(text), nil
 	case strings.EqualFold(m[1], "http") || strings.EqualFold(m[1], "https"):
@@ -59,14 +59,14 @@ func ParsePlace(text string) (Place, error) {
 		if _, err := os.Stat(text); err == nil {
 			return Local(text), nil
 		}
-		return Place{}, fmt.Errorf("no connector has the scheme %s; expected a path (write ./ before one with a colon), https://HOST/FILE, %s",
+		return Endpoint{}, fmt.Errorf("no connector has the scheme %s; expected a path (write ./ before one with a colon), https://HOST/FILE, %s",
 			m[0], strings.Join(plugin.SchemeForms(), ", "))
 	}
 	at, err := scheme.Parse(text)
 	if err != nil {
-		return Place{}, fmt.Errorf("%w; expected %s", err, scheme.Form)
+		return Endpoint{}, fmt.Errorf("%w; expected %s", err, scheme.Form)
 	}
-	p := Place{Location: at, Scheme: scheme}
+	p := Endpoint{Location: at, Scheme: scheme}
 	if scheme.Plugin == "Jdbc" {
 		p.URL = at.Options.Get("url").Value.Text
 	}
@@ -74,8 +74,8 @@ func ParsePlace(text string) (Place, error) {
 }
 
 // Local returns the place of a file or folder on this machine.
-func Local(path string) Place {
-	return Place{Scheme: plugin.FindScheme("file"), Location: plugin.Location{Options: conf.ObjectOf(), Path: path}}
+func Local(path string) Endpoint {
+	return Endpoint{Scheme: plugin.FindScheme("file"), Location: plugin.Location{Options: conf.ObjectOf(), Path: path}}
 }
 
 func isSQLite(path string) bool {
@@ -93,15 +93,15 @@ func isSQLite(path string) bool {
 }
 
 // IsLocal reports whether the place is a file or a folder of this machine.
-func (p Place) IsLocal() bool {
+func (p Endpoint) IsLocal() bool {
 	return p.Path != "" && p.readUpload == nil && p.Scheme == plugin.FindScheme("file")
 }
 
 // hasFiles reports whether the connector of the place reads and writes files, not tables.
-func (p Place) hasFiles() bool { return p.Scheme.Read == nil }
+func (p Endpoint) hasFiles() bool { return p.Scheme.Read == nil }
 
 // block returns the options of the connection, then some others, and then the user's.
-func (p Place) block(others *conf.Node) *conf.Node {
+func (p Endpoint) block(others *conf.Node) *conf.Node {
 	block := p.Options.Clone()
 	p.setPassword(block)
 	block.Fields = append(block.Fields, others.Fields...)
@@ -117,12 +117,12 @@ func apply(block *conf.Node, settings []*conf.Field) {
 }
 
 // sets reports whether the user has set an option.
-func (p Place) sets(key string) bool {
+func (p Endpoint) sets(key string) bool {
 	return slices.ContainsFunc(p.Settings, func(f *conf.Field) bool { return f.Key == key })
 }
 
 // sourceBlock returns the options of the source that reads the place.
-func (p Place) sourceBlock() *conf.Node {
+func (p Endpoint) sourceBlock() *conf.Node {
 	_, missing := os.Stat(p.Path)
 	switch {
 	case p.hasFiles() && (missing != nil || !p.IsLocal()) && strings.ContainsAny(p.Path, "*?"):
@@ -148,14 +148,14 @@ func globOptions(glob string) *conf.Node {
 }
 
 // setPassword writes the place's password, if it has one, into the block of a source or sink.
-func (p Place) setPassword(block *conf.Node) {
+func (p Endpoint) setPassword(block *conf.Node) {
 	if p.Password.Text != "" {
 		block.Put(p.Scheme.PasswordKey, p.Password.Text)
 	}
 }
 
 // Database returns the name of the database in the URL of a server, or "".
-func (p Place) Database() string {
+func (p Endpoint) Database() string {
 	address, _, _ := strings.Cut(p.URL, "?")
 	if parts := strings.Split(address, "/"); len(parts) > 3 && !strings.HasPrefix(p.URL, sqlite) {
 		return parts[3]
@@ -164,7 +164,7 @@ func (p Place) Database() string {
 }
 
 // Name returns a short name for the data: that of the table, or of the file without its extensions.
-func (p Place) Name() string {
+func (p Endpoint) Name() string {
 	if p.Table != "" {
 		return p.Table[strings.LastIndexByte(p.Table, '.')+1:]
 	}

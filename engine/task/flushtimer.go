@@ -8,9 +8,9 @@ import (
 	"seikan/engine/record"
 )
 
-// silence says when a sink writes what it has collected of a source without an end, although no checkpoint asks for it: when nothing
+// flushTimer says when a sink writes what it has collected of a source without an end, although no checkpoint asks for it: when nothing
 // has come for a moment, or when the first rows have waited for long enough.
-type silence struct {
+type flushTimer struct {
 	timer  *time.Timer
 	wanted bool
 	since  time.Time // when the first rows came that wait; zero if there are none
@@ -23,7 +23,7 @@ const (
 )
 
 // heard is called for each event.
-func (s *silence) heard(e record.Event) {
+func (s *flushTimer) heard(e record.Event) {
 	switch {
 	case !s.wanted:
 	case e.Batch != nil:
@@ -40,7 +40,7 @@ func (s *silence) heard(e record.Event) {
 }
 
 // over reports whether the rows should be written, when the timer has fired.
-func (s *silence) over() bool {
+func (s *flushTimer) over() bool {
 	if s.since.IsZero() || s.within {
 		return false
 	}

@@ -12,9 +12,9 @@ import (
 	"seikan/engine/record"
 )
 
-// Forecast implements plugin.Forecaster.
-func (s *sink) Forecast(ctx context.Context) plugin.Forecast {
-	unknown := plugin.Forecast{}
+// Impact implements plugin.ImpactReporter.
+func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
+	unknown := plugin.TargetImpact{}
 	for _, data := range s.Replaces(ctx) { // unless the database says that there is nothing
 		unknown.Deletes = append(unknown.Deletes, data.Name)
 	}
@@ -22,7 +22,7 @@ func (s *sink) Forecast(ctx context.Context) plugin.Forecast {
 	c.Write, c.Probe, c.pool = false, true, nil
 	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-			return plugin.Forecast{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
+			return plugin.TargetImpact{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
 		}
 	}
 	db, conn, err := connect(ctx, s.Dialect, c)
@@ -64,9 +64,9 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 	return errors.Is(conn.QueryRowContext(ctx, s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)).Scan(&one), sql.ErrNoRows)
 }
 
-// Inspect implements plugin.Inspector.
-func (s *sink) Inspect(ctx context.Context) (plugin.Stored, error) {
-	out := plugin.Stored{Holds: func(t record.Type) bool {
+// Inspect implements plugin.TargetInspector.
+func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
+	out := plugin.TargetInfo{Holds: func(t record.Type) bool {
 		d, rounds := s.Dialect.(dialect.Rounder)
 		declared, err := s.Dialect.Declare(record.Column{Type: t})
 		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)

@@ -37,7 +37,7 @@ func TestOnlyNewFiles(t *testing.T) {
 			return "", err
 		}
 		task := plugintest.Task(t, 1)
-		task.Earlier = e
+		task.History = e
 		found, err := s.Enumerator(t.Context(), task, nil)
 		if err != nil {
 			return "", err

@@ -12,15 +12,15 @@ import (
 	"seikan/engine/plugin"
 )
 
-// seen is a file that was looked at.
-type seen struct {
+// inspectedFile is a file that was looked at.
+type inspectedFile struct {
 	Info
 	format string
 	*plugin.Recognized
 }
 
 // compare returns what the files have in common. The most frequent format is read, and all columns of its files.
-func compare(all []seen) *plugin.Sight {
+func compare(all []inspectedFile) *plugin.Inspection {
 	counts := map[string]int{}
 	for _, f := range all {
 		counts[f.format]++
@@ -31,7 +31,7 @@ func compare(all []seen) *plugin.Sight {
 			first = f
 		}
 	}
-	s := &plugin.Sight{Format: first.format, Recognized: *first.Recognized}
+	s := &plugin.Inspection{Format: first.format, Recognized: *first.Recognized}
 	s.Options, s.Columns, s.Notes = slices.Clone(s.Options), slices.Clone(s.Columns), nil
 	files := map[string][]string{} // of each note, which has their name at its start
 	var notes []string
@@ -58,7 +58,7 @@ func compare(all []seen) *plugin.Sight {
 }
 
 // merge adds a file to what is known of the others, and returns the notes about it.
-func merge(s *plugin.Sight, f seen, first string) []string {
+func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
 	if f.format != s.Format {
 		return []string{fmt.Sprintf("%s is a %s file, not %s.", f.Path, f.format, s.Format)}
 	}
@@ -96,7 +96,7 @@ func missing(names, wanted []string) []string {
 
 // apart describes the files if they have different tables: if some have less than half of their columns in common with the
 // first one of the same format. It lists one file for each set of columns.
-func apart(all []seen) (parts []string) {
+func apart(all []inspectedFile) (parts []string) {
 	first, listed := map[string][]string{}, map[string]bool{}
 	different := false
 	for _, f := range all {
@@ -115,7 +115,7 @@ func apart(all []seen) (parts []string) {
 }
 
 // onlyOf returns the extension that all files of a format have and no others, or "" if all files have the format.
-func onlyOf(all []seen, files *files, format string) string {
+func onlyOf(all []inspectedFile, files *files, format string) string {
 	extension := ""
 	for _, f := range all {
 		if f.format == format {

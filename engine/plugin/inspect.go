@@ -12,12 +12,12 @@ import (
 	"seikan/engine/record"
 )
 
-// Look finds out how to read the data that a block names, for jobs that are yet to be written. It reads about size bytes, or
+// InspectFunc detects how to read the data that a block names, in order to generate a job. It reads about size bytes, or
 // all with WholeData. Options that the block has are not guessed.
-type Look func(ctx context.Context, job Job, block *conf.Node, size int64) (*Sight, error)
+type InspectFunc func(ctx context.Context, job Job, block *conf.Node, size int64) (*Inspection, error)
 
-// Sight is what Look has found.
-type Sight struct {
+// Inspection is the result of an InspectFunc.
+type Inspection struct {
 	Block *conf.Node // with all options that the source needs, except for those that Values decides
 	Recognized
 	Values  *infer.Table // nil if the data has a schema of its own
@@ -33,7 +33,7 @@ type Sight struct {
 // WholeData is a size of a sample that includes all data.
 const WholeData = math.MaxInt64
 
-// Recognizer is a Format that finds out by itself how to read a file: for jobs that are yet to be written.
+// Recognizer is a Format that detects how to read a file, in order to generate a job.
 type Recognizer interface {
 	// Recognize looks at a file. It returns nil if the file is of another format.
 	Recognize(ctx context.Context, f File, p Probe) (*Recognized, error)

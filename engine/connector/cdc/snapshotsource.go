@@ -1,0 +1,24 @@
+package cdc
+
+import (
+	"context"
+	"errors"
+
+	"seikan/engine/plugin"
+)
+
+// Snapshot implements plugin.SnapshotSource.
+func (s *source) Snapshot(ctx context.Context) (plugin.Source, error) {
+	if c, ok := s.capture.(plugin.SnapshotSource); ok && s.records == nil {
+		return c.Snapshot(ctx)
+	}
+	return nil, errors.New("the tables cannot be read apart from their changes")
+}
+
+// NameOf implements plugin.TableNamer.
+func (s *source) NameOf(table string) (system, name string) {
+	if named, ok := s.capture.(plugin.TableNamer); ok {
+		return named.NameOf(table)
+	}
+	return "", table
+}
