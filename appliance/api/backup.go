@@ -25,9 +25,9 @@ type BackupStatus struct {
 func (b *BackupStatus) Warning() string {
 	switch {
 	case b == nil:
-		return "the state is not backed up: the master's hazelcast.yaml has no map-store, though that of this node has"
+		return "the state is not backed up: the master's hazelcast.yaml has no map-store, though this node's does"
 	case b.Behind >= BackupsBehind:
-		return fmt.Sprintf("the newest backup of the state is %v behind: %s", b.Behind.Round(time.Second), cmp.Or(b.Error, b.Late, "it takes that long"))
+		return fmt.Sprintf("the newest backup of the state is %v behind: %s", b.Behind.Round(time.Second), cmp.Or(b.Error, b.Late, "backups take that long"))
 	}
 	return b.Late
 }

@@ -21,7 +21,7 @@ func (c *Client) unreached(err error) error {
 	case c.scheme == "https" && (errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF)):
 		return reworded{ErrTLS, "the node ended the connection: it may not use TLS, which this host does"}
 	case strings.HasSuffix(err.Error(), "tls: certificate required"):
-		return reworded{ErrTLS, "the node requires a certificate of clients, and this host has none for commands"}
+		return reworded{ErrTLS, "the node requires a client certificate, and this host has none for commands"}
 	case errors.As(err, &wrapped):
 		return wrapped.Err
 	}

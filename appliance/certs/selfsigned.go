@@ -25,11 +25,11 @@ const Validity = 825 * 24 * time.Hour
 func SelfSigned(names []string, now time.Time) (cert, key []byte, err error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a private key: %w", err)
+		return nil, nil, fmt.Errorf("generate a private key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a serial number: %w", err)
+		return nil, nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	c := &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{Organization: []string{organization}},
 		NotBefore: now.Add(-time.Hour), NotAfter: now.Add(Validity - time.Hour), // the clocks of clients may be behind
@@ -46,7 +46,7 @@ func SelfSigned(names []string, now time.Time) (cert, key []byte, err error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, c, c, &private.PublicKey, private)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	secret, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {

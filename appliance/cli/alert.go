@@ -40,7 +40,7 @@ func alertCommand(t *terminal) *cobra.Command {
 			return []any{c.Name, c.Kind, c.Settings.URL + c.Settings.To, timeText(c.SentMS), c.Queued, c.Problem}
 		})
 	})
-	channel.AddCommand(setChannelCommand(t, p, output), namedCommand("remove", "Remove a channel", tell(t, p, output, "channel.remove", "channel %s is removed")),
+	channel.AddCommand(setChannelCommand(t, p, output), namedCommand("remove", "Remove a channel", tell(t, p, output, "channel.remove", "channel %s removed")),
 		namedCommand("test", "Send a test message", func(ctx context.Context, name string) error {
 			if err := ask(ctx, t, *p, "channel.test", alert.Channel{Name: name}, nil); err != nil {
 				return err
@@ -56,7 +56,7 @@ func alertCommand(t *terminal) *cobra.Command {
 			return []any{r.Name, r.Kind, threshold, cmp.Or(r.Job, "all"), cmp.Or(strings.Join(r.Channels, ", "), "all")}
 		})
 	})
-	rule.AddCommand(setRuleCommand(t, p, output), namedCommand("remove", "Remove a rule", tell(t, p, output, "rule.remove", "rule %s is removed")))
+	rule.AddCommand(setRuleCommand(t, p, output), namedCommand("remove", "Remove a rule", tell(t, p, output, "rule.remove", "rule %s removed")))
 	c.AddCommand(channel, rule)
 	return listing(c, "List firing and recent alerts", func(all alert.Overview) error {
 		return printTable(t, *output, all.Alerts, "RULE\tSUBJECT\tFIRED\tRESOLVED\tCAUSE", func(a state.Alert) []any {
@@ -69,7 +69,7 @@ func setChannelCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 	var channel alert.Channel
 	c := &cobra.Command{Use: "set NAME KEY=VALUE...", Short: "Create or replace a channel; the first one turns on rules for all jobs", Args: cobra.MinimumNArgs(2),
 		Long: "Chat channels and webhooks take url and, if they sign messages, secret. Email takes server (HOST:PORT), from, to, user, password and\n" +
-			"security (starttls, tls or none). KEY=- reads the value from the standard input."}
+			"security (starttls, tls or none). KEY=- reads the value from standard input."}
 	c.Flags().StringVar(&channel.Kind, "kind", "", "email, slack, dingtalk, feishu, wecom or webhook")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if channel.Name = args[0]; channel.Kind == "" {

@@ -28,7 +28,7 @@ func (t *terminal) readAssignments(ctx context.Context, args []string) (map[stri
 				value, _ = lines.ReadString('\n')
 			}
 			if value = strings.TrimRight(value, "\r\n"); value == "" {
-				return nil, coded{exitUsage, fmt.Errorf("no value for %s on the standard input", key)}
+				return nil, coded{exitUsage, fmt.Errorf("no value for %s on standard input", key)}
 			}
 		}
 		if out[key] = value; value == "" {

@@ -20,8 +20,8 @@ func checkpointCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "checkpoint",
 		Short: "List, show, verify and delete checkpoints",
-		Long: "A checkpoint is named JOB/PIPELINE/NUMBER, as list prints it. The commands are about jobs that ran here without a\n" +
-			"cluster; with -m cluster, --cluster or --at they are about the jobs of a cluster.",
+		Long: "A checkpoint is named JOB/PIPELINE/NUMBER, as list prints it. The commands apply to jobs that ran here without a\n" +
+			"cluster; with -m cluster, --cluster or --at they apply to the jobs of a cluster.",
 		Example: "  seikan checkpoint list                      # of all jobs that ran here, newest first\n" +
 			"  seikan checkpoint list -m cluster           # of all jobs of the cluster\n" +
 			"  seikan checkpoint show 871234567890123456/1/5\n" +

@@ -127,7 +127,7 @@ func rootCommand(t *terminal) *cobra.Command {
 		Short: "Moves data between systems; runs SeaTunnel job files",
 		Long: "Seikan moves data between systems. It runs SeaTunnel's job files (HOCON, JSON, SQL) as they are.\n" +
 			"Called as seatunnel.sh, it takes SeaTunnel's flags.",
-		Example: "  seikan look customers.csv                  # what is in it\n" +
+		Example: "  seikan look customers.csv                  # shows format and columns\n" +
 			"  seikan copy customers.csv sqlite:shop.db/customers --key id\n" +
 			"  seikan init LocalFile Console > job.conf   # a commented job file to start from\n" +
 			"  seikan check job.conf --sample 5           # shows what it would do\n" +

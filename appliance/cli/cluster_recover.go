@@ -16,7 +16,7 @@ func clusterRecoverCommand(t *terminal, output *string) *cobra.Command {
 	var sure bool
 	c := &cobra.Command{
 		Use:   "recover",
-		Short: "Make the stopped node of this host the only voter, after the majority is lost for good",
+		Short: "Make the stopped node of this host the only voter, after the majority is permanently lost",
 		Long: "Recover is for a cluster that has lost the disks of the majority of its voters. Run it on the surviving node with the\n" +
 			"newest state, while that node is stopped. When the node starts, it is a cluster of one; the others join it with empty\n" +
 			"state directories. State that only the lost disks had is lost.\n\n" +

@@ -17,8 +17,8 @@ import (
 )
 
 func clusterStatusCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
-	return &cobra.Command{Use: "status", Short: "Show the nodes, which is master and which have a vote", Args: cobra.NoArgs,
-		Long: "Status shows the nodes of a cluster, which is master, which have a vote, and what needs attention.\n\n" +
+	return &cobra.Command{Use: "status", Short: "Show the nodes, the master and the voters", Args: cobra.NoArgs,
+		Long: "Status shows the nodes of a cluster, the master, the voters, and what needs attention.\n\n" +
 			"Exit codes: 0 the cluster was shown, 1 no cluster is formed yet or no node answers.",
 		RunE: func(c *cobra.Command, _ []string) error { return showStatus(c.Context(), t, *p, *output) }}
 }

@@ -231,7 +231,7 @@ func (w *jobWaiter) wait(ctx context.Context, keep bool) (master.Outcome, error)
 		return out, fmt.Errorf("cancel job %s: %w", w.id, err)
 	}
 	if out, err = w.follow(ctx); err != nil && ctx.Err() != nil {
-		return out, fmt.Errorf("job %s is asked to cancel and has not ended within %v; seatunnel.sh -j %s shows it", w.id, cancelWait, w.id)
+		return out, fmt.Errorf("job %s was asked to cancel but has not ended within %v; seatunnel.sh -j %s shows it", w.id, cancelWait, w.id)
 	}
 	return out, err
 }
@@ -249,7 +249,7 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 			w.log.Warn("the cluster stopped responding; still waiting", "error", err)
 			lost = true
 		case err == nil && lost:
-			w.log.Info("the cluster responds again")
+			w.log.Info("the cluster is responding again")
 			lost = false
 		}
 		if err == nil {

@@ -56,7 +56,7 @@ func connectionCommand(t *terminal) *cobra.Command {
 func setConnectionCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	var r connection.Request
 	c := &cobra.Command{Use: "set NAME KEY=VALUE...", Short: "Create or change a connection, after testing it", Args: cobra.MinimumNArgs(2),
-		Long: "Set takes the connection options of a connector. KEY=- reads the value from the standard input, and KEY= removes the option.\n" +
+		Long: "Set takes the connection options of a connector. KEY=- reads the value from standard input, and KEY= removes the option.\n" +
 			"Other options stay, but secrets must be entered again if the address or the user changes."}
 	c.Flags().StringVar(&r.Plugin, "type", "", "`CONNECTOR` of a new connection, such as Jdbc, Kafka or S3File")
 	c.Flags().BoolVar(&r.Force, "force", false, "save it even if the test fails")
@@ -67,7 +67,7 @@ func setConnectionCommand(t *terminal, s *scope, output *string) *cobra.Command 
 		}
 		outcome, err := onConnections(c.Context(), t, s, "connection.save", r, (*connection.Service).Save)
 		if err == nil {
-			err = printOutcome(t, outcome, *output, "connection "+r.Name+" is not saved; correct it, or add --force")
+			err = printOutcome(t, outcome, *output, "connection "+r.Name+" was not saved; correct it, or add --force")
 		}
 		if err == nil && *output != "json" {
 			where := "on this machine"

@@ -37,16 +37,16 @@ func copyCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy a file, a folder, a table or a whole database, without a job file",
-		Long: "Copy finds out the format and the columns of SOURCE, as look does, and runs a job that writes them to TARGET.\n" +
+		Long: "Copy detects the format and the columns of SOURCE, as look does, and runs a job that writes them to TARGET.\n" +
 			"Both are a path or a URL: sqlite:, postgresql://, mysql://, s3://, sftp://, hdfs://, kafka:// and others. - is standard input\n" +
-			"or output. SOURCE may have wildcards, or be a file at https://. The end of a file's name tells its format.\n\n" +
+			"or output. SOURCE may have wildcards, or be a file at https://. The file extension determines the format.\n\n" +
 			"A column gets a type only if all of its values keep their digits, and an existing table decides the types. --type and --set\n" +
-			"correct a guess. Nested fields become columns of their own in databases and csv files.\n\n" +
+			"correct a guess. Nested fields become separate columns in databases and csv files.\n\n" +
 			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
-			"defaults, checks, foreign keys and sequences, and the copy ends with a list of what it has left out. If it is killed,\n" +
+			"defaults, checks, foreign keys and sequences, and the copy ends with a list of the skipped objects. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
 			"With --follow, the copy of a PostgreSQL, MySQL or MariaDB database stays in sync: changes of rows and columns, and new tables,\n" +
-			"are copied until Ctrl-C, which offers a cutover. Rows that the source loses are deleted from the target.\n\n" +
+			"are copied until Ctrl-C, which offers a cutover. Rows deleted from the source are deleted from the target.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy 'exports/*.csv' s3://my-bucket/exports.parquet --type zip=string\n" +
@@ -57,7 +57,7 @@ func copyCommand(t *terminal) *cobra.Command {
 			"  seikan copy customers.csv sqlite:shop.db/customers --print > job.conf",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 || args[1] == "" {
-				return coded{exitUsage, errors.New("copy expects two arguments, where the data is and where it should go; put a path with wildcards in quotes")}
+				return coded{exitUsage, errors.New("copy expects two arguments, a source and a target; quote paths that contain wildcards")}
 			}
 			return nil
 		},
@@ -78,12 +78,12 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.replace, "replace", false, "replace the target's rows or files when the copy is complete")
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
 	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
-	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not tell it: csv, json, parquet, orc, excel, xml or text")
-	f.StringSliceVar(&r.tables, "tables", nil, "of a database, copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
-	f.StringSliceVar(&r.exclude, "exclude", nil, "of a database, leave out the tables that match `PATTERN` (repeatable)")
+	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: csv, json, parquet, orc, excel, xml or text")
+	f.StringSliceVar(&r.tables, "tables", nil, "copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
+	f.StringSliceVar(&r.exclude, "exclude", nil, "skip the tables that match `PATTERN` (repeatable)")
 	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
-	f.BoolVar(&r.run.restart, "restart", false, "start the copy of a database over, instead of resuming one that was interrupted")
-	f.BoolVar(&r.follows, "follow", false, "after the copy of a database, keep the target in sync with it")
+	f.BoolVar(&r.run.restart, "restart", false, "restart an interrupted database copy instead of resuming it")
+	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")

@@ -69,7 +69,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	case code == exitCanceled && to.URL != "":
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
 	case code != exitOK && to.URL == "" && !r.replace:
-		fmt.Fprintln(t.err, "note: if the folders of the tables have files, --replace replaces them")
+		fmt.Fprintln(t.err, "note: if the table folders contain files, --replace replaces them")
 	case len(leftOut) > 0:
 		fmt.Fprintln(t.err, "warning: the target lacks these definitions of the source:")
 		for _, about := range leftOut {

@@ -57,7 +57,7 @@ func (f *followRun) report(t *terminal, code int) {
 	case code == exitConfig:
 		fmt.Fprintln(t.err, "note: --exclude leaves out tables that cannot be followed; seikan copy --tables, without --follow, copies them once")
 	case f.finished:
-		fmt.Fprintln(t.err, "The cutover is complete: later changes of the source are not copied.")
+		fmt.Fprintln(t.err, "The cutover is complete: later changes to the source are not copied.")
 	case f.suspended, code == exitOK: // or stopped with a savepoint
 		fmt.Fprintln(t.err, "The same command resumes the copy. With --cutover, it catches up and ends the copy.")
 		fallthrough

@@ -115,7 +115,7 @@ func TestAJobFileWarnsOnceOfCutFractions(t *testing.T) {
 		in := b.file("in.csv", strings.Repeat("2024-01-31 "+at+"\n", 10_000))
 		r := b.run("run", b.file("job.conf", fmt.Sprintf(`env {}, source { LocalFile { path = %q, file_format_type = csv, schema { fields { at = timestamp } } } }
 sink { LocalFile { path = %q } }`, in, b.dir+"/out")))
-		if r.code != 0 || strings.Count(r.err, "fractions of seconds are cut off") != warnings {
+		if r.code != 0 || strings.Count(r.err, "fractional seconds are truncated") != warnings {
 			t.Errorf("%s: %+v", at, r)
 		}
 	}

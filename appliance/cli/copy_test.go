@@ -39,7 +39,7 @@ func TestCopy(t *testing.T) {
 	if r := b.finish(c); r.code != 0 || strings.TrimSpace(r.out) != `{"id":"007","city":"Osaka"}` {
 		t.Errorf("%+v", r)
 	}
-	b.run("copy", orders, "out.doc").check(t, 2, nil, []string{"does not tell the format"})
+	b.run("copy", orders, "out.doc").check(t, 2, nil, []string{"cannot infer the format"})
 	b.run("copy", db, out, "--replace").check(t, 1, nil, []string{"several tables", "orders"})
 }
 

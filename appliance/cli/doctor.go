@@ -20,7 +20,7 @@ func doctorCommand(t *terminal) *cobra.Command {
 		Long: "Doctor checks the configuration and its permissions, the cluster key, certificates, ports, names, disks and their speed,\n" +
 			"the storage of checkpoints and backups, and limits. If nodes are running, it also checks whether they agree on members,\n" +
 			"time and version, and which have a vote. It writes a few small files and removes them. It works as any user and lists\n" +
-			"what it could not check. Of the packages' units, it checks each that is enabled, running or failed.\n\n" +
+			"what it could not check. It checks each packaged systemd unit that is enabled, running or failed.\n\n" +
 			"Exit codes: 0 no problems, 1 warnings, 2 problems. With --problems-only, warnings are printed and the exit code is 0: for scripts,\n" +
 			"since a healthy node can have warnings, such as that there are no backups yet.",
 		Example: "  seikan doctor\n  seikan doctor --problems-only   # in a script that stops after an error\n  seikan doctor -o json | jq '.findings[] | select(.level == \"problem\")'",

@@ -24,9 +24,9 @@ func initCommand(t *terminal) *cobra.Command {
 		Use:   "init SOURCE SINK",
 		Short: "Print a commented job file to start from",
 		Long: "Init prints a job file with every option of the chosen plugins. Required options have an example and the mark FILL IN,\n" +
-			"the others are commented out with their defaults. Once the marked places are filled in, seikan check accepts the file.\n\n" +
+			"the others are commented out with their defaults. Once the marked values are filled in, seikan check accepts the file.\n\n" +
 			"With --from, the options and the schema of the source are those of a file, a folder or a table. Nested fields get a Sql\n" +
-			"transform that makes columns of them.",
+			"transform that flattens them into columns.",
 		Example: "  seikan init LocalFile Jdbc > job.conf\n  seikan init LocalFile Jdbc --from customers.jsonl > job.conf\n  seikan init FakeSource Console --transform Sql --transform FilterRowKind",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {

@@ -11,7 +11,7 @@ func restoreCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 	var wait bool
 	c := &cobra.Command{Use: "restore ID [FILE]", Short: "Resume a job that ended from its newest checkpoint or savepoint, unchanged or with a changed file",
 		Long: "Restore resumes a job under the same id. If FILE differs from the submitted one, restore prints the difference and refuses\n" +
-			"a file that the saved state does not fit.\n\n" +
+			"a file that is incompatible with the saved state.\n\n" +
 			"--from resumes from an older checkpoint, numbered as in job show and checkpoint list: rows since then are written a\n" +
 			"second time, and newer checkpoints and savepoints of the job are deleted.\n\n" +
 			"Before it starts, restore says which rows are written a second time, and to which tables. With --no-repeat it refuses.",
@@ -33,7 +33,7 @@ func restoreCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 		}}
 	c.Flags().StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	restoreFlags(c, &r.runRequest)
-	c.Flags().BoolVarP(&wait, "wait", "w", false, "wait for the end; Ctrl-C cancels the job")
+	c.Flags().BoolVarP(&wait, "wait", "w", false, "wait for the job to end; Ctrl-C cancels the job")
 	return c
 }
 

@@ -21,10 +21,10 @@ type resyncRequest struct {
 func resyncCommand(t *terminal, output *string, with func(ctx context.Context, job string, f func(l jobStore) error) error) *cobra.Command {
 	var r resyncRequest
 	c := &cobra.Command{Use: "resync JOB TABLE", Short: "Copy a table of a change data capture job again while the job runs",
-		Long: "JOB is the id or the name of a job. TABLE is the full name of a table of its source, or the end of that name if it is unambiguous.\n\n" +
+		Long: "JOB is the id or the name of a job. TABLE is the full name of a table of its source, or an unambiguous suffix of that name.\n\n" +
 			"The rows are overwritten by their key, and the other tables keep following changes. Afterwards, the rows that the source no longer\n" +
 			"has are deleted from target tables that get rows from this table only. The command names these tables and asks first.\n" +
-			"It does not wait for the copy. A job that is stopped begins it when it is restored.",
+			"It does not wait for the copy. A stopped job starts the resync when it is restored.",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) != 2 {
 				return coded{exitUsage, fmt.Errorf("resync expects two arguments, a job and a table; see %s --help", c.CommandPath())}
@@ -36,7 +36,7 @@ func resyncCommand(t *terminal, output *string, with func(ctx context.Context, j
 			return with(c.Context(), r.job, func(l jobStore) error { return r.run(c.Context(), t, l, *output) })
 		}}
 	c.Flags().BoolVar(&r.keepRows, "keep-rows", false, "keep the rows that the source no longer has")
-	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask")
+	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation")
 	return c
 }
 
@@ -85,7 +85,7 @@ func (r resyncRequest) confirm(ctx context.Context, t *terminal) error {
 	switch asked := (&questioner{ctx: ctx, t: t}); {
 	case r.yes:
 	case !asked.possible():
-		return errors.New("nothing was changed, because there is no terminal to ask: add --yes to delete these rows, or --keep-rows to keep them")
+		return errors.New("nothing was changed, because there is no terminal for confirmation: add --yes to delete these rows, or --keep-rows to keep them")
 	case !asked.yes("Resync now?"):
 		return errors.New("nothing was changed")
 	}

@@ -112,7 +112,7 @@ func printChanges(t *terminal, results []saved.Result, output string) error {
 	})
 	for _, r := range results {
 		if r.Starts && r.Problem != "" {
-			err = errors.Join(err, fmt.Errorf("job %s is not started: %s", r.Name, r.Problem))
+			err = errors.Join(err, fmt.Errorf("job %s was not started: %s", r.Name, r.Problem))
 		}
 	}
 	return err

@@ -19,6 +19,6 @@ func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command
 	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringVar(&r.id, "job-id", "", "`ID` for the job, a number")
-	f.BoolVarP(&wait, "wait", "w", false, "wait for the end; Ctrl-C cancels the job")
+	f.BoolVarP(&wait, "wait", "w", false, "wait for the job to end; Ctrl-C cancels the job")
 	return c
 }

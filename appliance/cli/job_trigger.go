@@ -51,7 +51,7 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(saved.Pause)),
 		one("resume", "Resume a saved job", pause(false), act(saved.Resume)),
 		one("remove", "Remove a saved job; its runs stay in the history", func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
-			tell(t, s.clusterTarget, output, "saved.remove", "job %s is removed")),
+			tell(t, s.clusterTarget, output, "saved.remove", "job %s removed")),
 		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
 			var all []saved.Job
 			if s.cluster() {

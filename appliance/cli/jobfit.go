@@ -30,7 +30,7 @@ func reviewRestore(ctx context.Context, b jobStore, req runRequest, file *job.Fi
 	r, err := submit.CanRestore(h, req.from, file)
 	if err == nil && req.noRepeat {
 		if err := r.CheckNoRepeat(id); err != nil {
-			return nil, fmt.Errorf("%w. Leave out --no-repeat to accept that", err)
+			return nil, fmt.Errorf("%w. Omit --no-repeat to accept duplicates", err)
 		}
 	}
 	if err == nil {
@@ -46,6 +46,6 @@ func reviewRestore(ctx context.Context, b jobStore, req runRequest, file *job.Fi
 	if err != nil || r.From == "" {
 		return lines, err
 	}
-	notes := append([]string{"every source and sink is the same plugin at the same place"}, r.Notes...)
+	notes := append([]string{"every source and sink is the same plugin in the same position"}, r.Notes...)
 	return append(lines, fmt.Sprintf("its %s fits: %s", r.From, strings.Join(notes, "; "))), nil
 }

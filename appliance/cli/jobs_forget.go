@@ -13,7 +13,7 @@ import (
 func forgetCommand(t *terminal, with func(ctx context.Context, f func(l jobStore) error) error) *cobra.Command {
 	return &cobra.Command{Use: "forget NAME", Short: "Forget what a job has delivered, so that its next run reads everything again",
 		Long: "Forget is for jobs that read only what is new (discovery_mode = new). NAME is the job.name or, for a job without one, the path\n" +
-			"of its file. The rows stay where they were written: empty the target first, or they are there twice.",
+			"of its file. The rows stay where they were written: empty the target first, or they will be duplicated.",
 		Args: exactlyOne("the name of a job"),
 		RunE: func(c *cobra.Command, args []string) error {
 			name, file := args[0], ""
@@ -28,7 +28,7 @@ func forgetCommand(t *terminal, with func(ctx context.Context, f func(l jobStore
 					return err
 				}
 				if !found {
-					return coded{exitNotFound, fmt.Errorf("nothing is known of %s: no job of this name has delivered anything with discovery_mode = new", name)}
+					return coded{exitNotFound, fmt.Errorf("no delivery history for %s: no job of this name has delivered anything with discovery_mode = new", name)}
 				}
 				fmt.Fprintf(t.out, "%s: forgotten; the next run reads everything\n", name)
 				return nil

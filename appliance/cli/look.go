@@ -21,7 +21,7 @@ func lookCommand(t *terminal) *cobra.Command {
 		Use:   "look PLACE",
 		Short: "Show what is in a file, a folder or a table",
 		Long: "Look shows the format of the data, its columns with their types, nulls, smallest and largest values, and the first rows.\n" +
-			"PLACE is a path or a URL, as for seikan copy, or - for standard input. Of several files, it also says how they differ. Of more than 16 MB,\n" +
+			"PLACE is a path or a URL, as for seikan copy, or - for standard input. For several files, it also shows how they differ. Above 16 MB,\n" +
 			"it reads a sample from all parts.",
 		Example: "  seikan look customers.csv\n" +
 			"  seikan look exports/\n" +

@@ -76,11 +76,11 @@ func (v *lookResult) facts(table *profile.Table) []string {
 	}
 	switch {
 	case s.Header > 0:
-		out = append(out, fmt.Sprintf("names in row %d", s.Header))
+		out = append(out, fmt.Sprintf("header in row %d", s.Header))
 	case s.Format == "xml":
 		out = append(out, fmt.Sprintf("rows are the elements %q", s.Block.Get("xml_row_tag").Value.Text))
 	case s.Columns != nil && s.Format != "json":
-		out = append(out, "no row with names")
+		out = append(out, "no header row")
 	}
 	if len(s.Sheets) > 0 {
 		out = append(out, "sheet "+s.Sheet)

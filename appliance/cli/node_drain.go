@@ -18,11 +18,11 @@ func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comm
 				return err
 			}
 			if off {
-				return printResult(t, *output, fmt.Sprintf("node %s takes tasks again", args[0]))
+				return printResult(t, *output, fmt.Sprintf("node %s accepts tasks again", args[0]))
 			}
-			return printResult(t, *output, fmt.Sprintf("node %s is draining: its tasks move to other nodes, and it takes no new ones", args[0]))
+			return printResult(t, *output, fmt.Sprintf("node %s is draining: its tasks move to other nodes, and it accepts no new ones", args[0]))
 		}}
-	c.Flags().BoolVar(&off, "off", false, "let the node take tasks again")
+	c.Flags().BoolVar(&off, "off", false, "let the node accept tasks again")
 	return c
 }
 

@@ -23,7 +23,7 @@ func restoreStateCommand(t *terminal) *cobra.Command {
 			"and in no cluster. Start it first; any number of other nodes join with empty state directories. Jobs resume from their\n" +
 			"latest checkpoints. Damaged backups are skipped, with a warning. Nothing is overwritten. A cluster whose nodes all start\n" +
 			"with empty disks and have a map-store restores itself without this command.\n\n" +
-			"Stop the cluster of the backup first, or its jobs run twice. If it is still running, restore notices that within seconds\n" +
+			"Stop the cluster that made the backup first, or its jobs run twice. If it is still running, restore notices that within seconds\n" +
 			"and refuses.\n\n" +
 			"With --to the state is only written to a file, an SQLite database.",
 		Example: "  seikan restore --from s3a://bucket/imap --cluster orders\n" +
@@ -35,7 +35,7 @@ func restoreStateCommand(t *terminal) *cobra.Command {
 	place.folderFlag(c)
 	c.Flags().StringVar(&asOf, "as-of", "", "restore the newest backup taken at or before `TIME`: 2024-01-31 12:00:00 (local time) or 2024-01-31T12:00:00Z")
 	c.Flags().StringVar(&to, "to", "", "write the state to `FILE`, which must not exist, and leave this node alone")
-	c.Flags().BoolVar(&force, "force", false, "restore even if the cluster of the backup is running; its jobs then run twice and delete each other's checkpoints and staged files")
+	c.Flags().BoolVar(&force, "force", false, "restore even if the cluster that made the backup is running; its jobs then run twice and delete each other's checkpoints and staged files")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		at, err := parseTime(asOf)
 		if err != nil {

@@ -73,15 +73,15 @@ func runCommand(t *terminal) *cobra.Command {
 	var r runRequest
 	c := &cobra.Command{
 		Use:   "run FILE",
-		Short: "Run a job file in this process and wait for its end",
+		Short: "Run a job file in this process and wait for it to end",
 		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints what was moved.\n\n" +
-			"What is known of the job lies in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
+			"The job's state is stored in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
 			"seikan jobs lists it and --restore resumes it after a crash.\n\n" +
 			"With --console, the web console shows the job while it runs and afterwards, until Ctrl-C.\n\n" +
-			"Ctrl-C cancels the job: what is committed stays, what is not is removed. A second Ctrl-C ends the process at once.\n" +
+			"Ctrl-C cancels the job: committed data stays, and uncommitted data is removed. A second Ctrl-C ends the process at once.\n" +
 			"SIGTERM cancels a batch job, too. A streaming job takes a last checkpoint instead, and --restore resumes it.\n\n" +
-			"Exit codes: 0 finished or stopped by a savepoint, 1 failed, 2 wrong flags, 3 the file is invalid, 6 cancelled or stopped by SIGTERM,\n" +
-			"7 with --restore last: the job is running already, 130 ended at once.",
+			"Exit codes: 0 finished or stopped by a savepoint, 1 failed, 2 invalid flags, 3 the file is invalid, 6 cancelled or stopped by SIGTERM,\n" +
+			"7 with --restore last: the job is already running, 130 interrupted twice.",
 		Example: "  seikan run job.conf\n" +
 			"  seikan run job.conf -i date=2024-01-31 -i region=eu\n" +
 			"  seikan run job.conf --restore last   # for cron: resumes the last run if it failed\n" +
@@ -91,7 +91,7 @@ func runCommand(t *terminal) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			r.file = args[0]
 			if r.id != "" && r.restore != "" {
-				return coded{exitUsage, errors.New("--restore keeps the job's id: leave --job-id out")}
+				return coded{exitUsage, errors.New("--restore keeps the job's id: omit --job-id")}
 			}
 			if c.Flags().Changed("from") && r.restore == "" {
 				return coded{exitUsage, errors.New("--from names a checkpoint of the job in --restore: add --restore ID")}
@@ -103,7 +103,7 @@ func runCommand(t *terminal) *cobra.Command {
 				return err
 			}
 			if c.Flags().Changed("from") && r.restore == restoreLast {
-				return coded{exitUsage, errors.New("--from names a checkpoint of a certain job: replace last with its id, which seikan jobs shows")}
+				return coded{exitUsage, errors.New("--from names a checkpoint of a specific job: replace last with its id, which seikan jobs shows")}
 			}
 			for _, id := range []string{r.id, strings.TrimPrefix(r.restore, restoreLast)} {
 				if err := checkID(id); err != nil {
@@ -117,13 +117,13 @@ func runCommand(t *terminal) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file; several with commas or by repeating")
-	f.StringVarP(&r.name, "name", "n", "", "job name; wins over env.job.name")
+	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file; comma-separated or repeated")
+	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringVar(&r.id, "job-id", "", "`ID` for a new job, a number")
 	f.StringVarP(&r.restore, "restore", "r", "", "resume job `ID` from its latest checkpoint or savepoint; last: the last run of this job, if it did not finish, else start a new one")
 	restoreFlags(c, &r)
 	f.BoolVarP(&r.quiet, "quiet", "q", false, "print neither progress nor statistics; errors and exit code only")
-	f.BoolVar(&r.console, "console", false, "show the job in the web console, and keep that open until Ctrl-C")
+	f.BoolVar(&r.console, "console", false, "show the job in the web console, and keep the console open until Ctrl-C")
 	_ = c.RegisterFlagCompletionFunc("restore", completeJobs(func(s state.Status) bool { return s.Ended() && s != state.Finished })) // the flag is there
 	return c
 }

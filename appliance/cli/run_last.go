@@ -113,7 +113,7 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 		}
 		if differs(given, before) {
 			old, now := runRequest{shown: before}, *r
-			fmt.Fprintf(t.err, "warning: it continues with its own variables, %s. Then run the command again for %s\n", strings.Join(old.flags(), " "), strings.Join(now.flags(), " "))
+			fmt.Fprintf(t.err, "warning: the resumed run keeps its own variables, %s. Then run the command again for %s\n", strings.Join(old.flags(), " "), strings.Join(now.flags(), " "))
 		}
 		maps.Copy(given, before)
 	}

@@ -233,7 +233,7 @@ func TestWrongArgumentsAreUsageErrors(t *testing.T) {
 		"expected table or json":     {"jobs", "-o", "yaml"},
 		"init expects two arguments": {"init", "FakeSource"},
 		"expected source, transf":    {"connectors", "-k", "verb"},
-		"leave --job-id out":         {"run", "x", "--job-id", "1", "--restore", "2"},
+		"omit --job-id":              {"run", "x", "--job-id", "1", "--restore", "2"},
 	} {
 		b.run(args...).check(t, 2, nil, []string{want})
 	}

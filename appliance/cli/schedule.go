@@ -29,11 +29,11 @@ func scheduleCommand(t *terminal) *cobra.Command {
 	var r scheduleRequest
 	c := &cobra.Command{
 		Use:   "schedule [FILE TIMES]",
-		Short: "Run a job file at certain times, such as every night",
+		Short: "Run a job file on a schedule, such as every night",
 		Long: "Schedule creates a systemd timer that runs a job file. With -m cluster, --cluster or --at, the job is stored in the cluster,\n" +
 			"whose master starts it. TIMES is in quotes: minute, hour, day of the month, month and day of\n" +
 			"the week, as in crontab(5). Scheduling the job again changes its times and everything else.\n\n" +
-			"A start that was missed because the machine was off happens once, later. A start is skipped while the job still runs.\n" +
+			"A start that was missed because the machine was off happens once, later. A start is skipped while the job is still running.\n" +
 			"Each start sets the variables run_date (2024-01-31) and run_time (02:00:00), which are those of the planned start.\n\n" +
 			"With --on-failure, the first failure is reported, and the first success after it. A URL receives JSON by POST, which chat\n" +
 			"programs such as Slack and Mattermost show. Anything else is a shell command, which reads the message as its input.\n\n" +
@@ -69,10 +69,10 @@ func scheduleCommand(t *terminal) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&r.zone, "timezone", "", "time zone of TIMES, such as Europe/Berlin (default: that of this machine)")
-	f.StringVar(&r.alert, "on-failure", "", "`URL` or command that gets a message when the job fails, and when it works again")
+	f.StringVar(&r.alert, "on-failure", "", "`URL` or command that gets a message when the job fails, and when it recovers")
 	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
-	f.StringVar(&r.environment, "env-file", "", "`FILE` with environment variables for the job, one NAME=VALUE a line")
+	f.StringVar(&r.environment, "env-file", "", "`FILE` with environment variables for the job, one NAME=VALUE per line")
 	r.afterFailure = afterFailureFlag(c)
 	c.AddCommand(scheduleSubcommands(t, p, output)...)
 	return c

@@ -45,13 +45,13 @@ func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command
 	list := &cobra.Command{Use: "list", Short: "List the scheduled jobs with their next and last start", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error {
 		return p.list(c.Context(), t, *output)
 	}}
-	pause := one("pause", "Start a job no more until resume", func(ctx context.Context, name string) error {
+	pause := one("pause", "Pause a scheduled job", func(ctx context.Context, name string) error {
 		if p.cluster() {
 			return pauseOnCluster(ctx, t, *p.clusterTarget, name, true, *output)
 		}
 		return pauseSchedule(ctx, t, name, true, *output)
 	})
-	resume := one("resume", "Start a paused job again at its times; those that have passed are skipped", func(ctx context.Context, name string) error {
+	resume := one("resume", "Resume a paused job; missed starts are skipped", func(ctx context.Context, name string) error {
 		if p.cluster() {
 			return pauseOnCluster(ctx, t, *p.clusterTarget, name, false, *output)
 		}
@@ -72,7 +72,7 @@ func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command
 	})
 	start.Flags().BoolVar(&due, "due", false, "only if a start is due")
 	_ = start.Flags().MarkHidden("due") // the flag is there; timers use it
-	settle := one("settle", "Report how the last run ended, if nobody has", func(ctx context.Context, name string) error { return settleScheduled(ctx, t, name) })
+	settle := one("settle", "Report how the last run ended, unless it was already reported", func(ctx context.Context, name string) error { return settleScheduled(ctx, t, name) })
 	settle.Hidden = true
 	return []*cobra.Command{list, pause, resume, remove, start, settle}
 }

@@ -64,7 +64,7 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 	case r.text != nil:
 		resume = "after fixing the cause, run the same command again"
 	case !r.compat && !r.cluster:
-		resume += "\n  in cron, use --restore last: it resumes the last run if that failed, and else starts a new one"
+		resume += "\n  in cron, use --restore last: it resumes the last run if it failed, and otherwise starts a new one"
 	}
 	if r.compat {
 		log.Error(block(fatal, fatalReason, err.Error()+"\n\n"+resume))

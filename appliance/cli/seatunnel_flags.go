@@ -78,7 +78,7 @@ func parseCompat(argv []string) (compatArgs, error) {
 		}
 		switch {
 		case f == nil && i > 1 && !strings.HasPrefix(word, "-") && findCompat(straightDashes(argv[i-2])) == variableFlag:
-			return out, fmt.Errorf("%s follows the value of %s: put a value with blanks in quotes, and write -i before each variable", word, argv[i-2])
+			return out, fmt.Errorf("%s follows the value of %s: quote values that contain spaces, and write -i before each variable", word, argv[i-2])
 		case f == nil:
 			out.unknown = append(out.unknown, word)
 		case f.arg == "":

@@ -197,7 +197,7 @@ func applyLimits(cfg *config.Config, log *slog.Logger) error {
 		limit, err := memlimit.Set(memlimit.WithRatio(float64(cfg.JVM.MemoryShare)/100),
 			memlimit.WithProvider(memlimit.ApplyFallback(memlimit.FromCgroup, memlimit.FromSystem)))
 		if err != nil {
-			return fmt.Errorf("find the size of the memory: %w", err)
+			return fmt.Errorf("determine the memory size: %w", err)
 		}
 		log.Debug("memory limit", "bytes", limit)
 	default: // the limit of the container, if there is one

@@ -39,7 +39,7 @@ func sqlCommand(t *terminal) *cobra.Command {
 			"Root and the node's user query the history of the node on this machine. Without a node, or as another user, you query the\n" +
 			"jobs that you ran here with seikan run. With --at, a node answers for its cluster. That requires an API token with the analyst\n" +
 			"role: create it in the web console and set it as SEIKAN_TOKEN.\n\n" +
-			"Exit codes: 0 done, 1 a statement failed or the history cannot be read, 2 wrong flags.",
+			"Exit codes: 0 done, 1 a statement failed or the history cannot be read, 2 invalid flags.",
 		Example: "  seikan sql\n" +
 			"  seikan sql -c 'SELECT job_name, status, duration_ms FROM job_runs ORDER BY submitted_ms DESC LIMIT 10'\n" +
 			"  seikan sql --format parquet <query.sql >runs.parquet\n" +
@@ -55,7 +55,7 @@ func sqlCommand(t *terminal) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringArrayVarP(&r.statements, "command", "c", nil, "run the `SQL`, or a command such as .tables, and exit; may be repeated")
-	f.StringVarP(&r.file, "file", "f", "", "run the statements in `FILE` and exit; - is the standard input")
+	f.StringVarP(&r.file, "file", "f", "", "run the statements in `FILE` and exit; - is standard input")
 	f.VarP(r.format, "format", "o", "format of results: "+strings.Join(r.format.choices[:len(r.format.choices)-1], ", ")+" or "+r.format.choices[len(r.format.choices)-1])
 	f.BoolVar(&r.exact, "exact", false, "with csv: do not put a ' before text that a spreadsheet would run as a formula")
 	r.place.flags(f)
@@ -65,7 +65,7 @@ func sqlCommand(t *terminal) *cobra.Command {
 
 func runSQL(ctx context.Context, t *terminal, r sqlRequest) (err error) {
 	if r.file != "" && len(r.statements) > 0 {
-		return coded{exitUsage, errors.New("-c and -f exclude each other")}
+		return coded{exitUsage, errors.New("-c and -f are mutually exclusive")}
 	}
 	if f, err := format.Find(r.format.value); err == nil && !sqlshell.IsText(f) && t.out.screen {
 		return coded{exitUsage, fmt.Errorf("%s is not text: redirect it to a file, such as >runs.%s", f.Name, f.Extension)}

@@ -36,7 +36,7 @@ type sqlPlace struct {
 
 func (p *sqlPlace) flags(f *pflag.FlagSet) {
 	f.StringVar(&p.at, "at", "", "ask the node with the HTTP address `URL`, such as n1:8080")
-	f.BoolVar(&p.local, "local", false, "query the jobs that you ran here without a cluster, although there is a node")
+	f.BoolVar(&p.local, "local", false, "query the jobs that you ran here without a cluster, even if there is a node")
 	f.StringVar(&p.tokenFile, "token-file", "", "with --at: read the API token from `FILE` (default: $"+tokenVariable+")")
 	f.StringVar(&p.ca, "cacert", "", "with --at: trust the certificates in `FILE` (PEM)")
 }
@@ -44,7 +44,7 @@ func (p *sqlPlace) flags(f *pflag.FlagSet) {
 func (p *sqlPlace) open(ctx context.Context, t *terminal) (sqlshell.Source, error) {
 	switch {
 	case p.at != "" && p.local:
-		return nil, coded{exitUsage, errors.New("--at and --local exclude each other")}
+		return nil, coded{exitUsage, errors.New("--at and --local are mutually exclusive")}
 	case p.at != "":
 		return p.remote(t)
 	case p.tokenFile != "" || p.ca != "":

@@ -27,7 +27,7 @@ func supportBundleCommand(t *terminal) *cobra.Command {
 		Long: "Support-bundle writes a .tar.gz with the effective configuration, versions, the findings of seikan doctor, the status of\n" +
 			"the cluster, jobs, recent logs, goroutines and metrics of each node, the sizes of the state files and the status of the\n" +
 			"systemd units. Values of secret options, and everything that looks like a secret, are masked. manifest.json lists the\n" +
-			"content and what could not be collected. Read the files before you share them: they have names of hosts, tables and jobs.",
+			"content and what could not be collected. Read the files before you share them: they contain names of hosts, tables and jobs.",
 		Example: "  seikan support-bundle\n  seikan support-bundle -f - | tar tz",
 		Args:    cobra.NoArgs,
 	}

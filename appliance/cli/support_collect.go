@@ -206,7 +206,7 @@ func (g gatherer) logs(dirs []logDir, since time.Time) {
 		}
 		text, err := tail(f.path, maxText)
 		left -= len(text)
-		g.b.Add(f.name, "a log; of a large one, the end", text, err)
+		g.b.Add(f.name, "a log file, or its tail if it is large", text, err)
 	}
 }
 

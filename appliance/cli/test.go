@@ -25,8 +25,8 @@ func testCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test FILE...",
 		Short: "Test job files with given rows",
-		Long: "Test runs a job file with the rows and the rules that stand beside it, in FILE.test.conf (job.test.conf for job.conf).\n" +
-			"The rows take the place of the job's sources and the rules that of its sinks, so no real data is read or written.\n" +
+		Long: "Test runs a job file with the rows and the rules in FILE.test.conf (job.test.conf for job.conf).\n" +
+			"The rows replace the job's sources and the rules replace its sinks, so no real data is read or written.\n" +
 			"Transforms run as they are.\n\n" +
 			"Exit codes: 0 all tests passed, 1 a test failed, 3 a file is invalid.",
 		Example: "  seikan test sales.conf\n  seikan test jobs/*.conf",

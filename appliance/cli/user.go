@@ -64,7 +64,7 @@ func userAddCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 		role.choices = append(role.choices, string(r))
 	}
 	c := &cobra.Command{Use: "add NAME", Short: "Add a user", Args: exactlyOne("a user name"),
-		Long: "Add a user. It asks for the password, or reads it from the first line of the standard input. If you enter none, it prints a link with which the user sets one.",
+		Long: "Add a user. It asks for the password, or reads it from the first line of standard input. If you enter none, it prints a link with which the user sets one.",
 		RunE: func(c *cobra.Command, args []string) error {
 			password, err := newPassword(c.Context(), t, "Password, or Enter for a link that lets "+args[0]+" set one: ")
 			if err != nil {
@@ -106,8 +106,8 @@ func userRoleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 }
 
 func userPasswordCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
-	return &cobra.Command{Use: "password NAME", Short: "Reset the password of a user, whose sessions end", Args: exactlyOne("a user name"),
-		Long: "Reset the password of a user, whose sessions end. It asks for the new password, or reads it from the first line of the standard input.",
+	return &cobra.Command{Use: "password NAME", Short: "Reset a user's password and end their sessions", Args: exactlyOne("a user name"),
+		Long: "Reset a user's password and end their sessions. The command asks for the new password, or reads it from the first line of standard input.",
 		RunE: func(c *cobra.Command, args []string) error {
 			password, err := newPassword(c.Context(), t, "")
 			if err != nil {
@@ -126,7 +126,7 @@ func userRemoveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 			if err := ask(c.Context(), t, *p, "user.remove", api.UserRequest{Name: args[0]}, nil); err != nil {
 				return err
 			}
-			return printResult(t, *output, fmt.Sprintf("user %s is removed", args[0]))
+			return printResult(t, *output, fmt.Sprintf("user %s removed", args[0]))
 		}}
 }
 
@@ -138,7 +138,7 @@ func newPassword(ctx context.Context, t *terminal, orNone string) (string, error
 		line, err := bufio.NewReader(t.in).ReadString('\n')
 		line = strings.TrimRight(line, "\r\n")
 		if line == "" {
-			return "", errors.Join(errors.New("no password on the standard input"), err)
+			return "", errors.Join(errors.New("no password on standard input"), err)
 		}
 		return line, auth.CheckPassword(line)
 	}

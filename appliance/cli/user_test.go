@@ -24,7 +24,7 @@ func TestUsersAreManagedOnANode(t *testing.T) {
 		{password, "add ana --role operator", "user ana can sign in with the operator role"},
 		{password, "add Ana", "there is a user of this name already"},
 		{password, "add a/b", "letters, digits"},
-		{"", "role ana boss", `"boss" is no role`},
+		{"", "role ana boss", `"boss" is not a valid role`},
 		{"", "role ana viewer", "user ana has the viewer role"},
 		{"battery staple\n", "password ana", "user ana has a new password"},
 		{"", "remove eve", "user eve: not found"},

@@ -35,17 +35,17 @@ func verifyCommand(t *terminal) *cobra.Command {
 	}
 	c.Flags().StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	c.Flags().StringSliceVarP(&o.Keys, "key", "k", nil, "`COLUMN` that identifies a row (repeatable)")
-	c.Flags().DurationVar(&o.Wait, "wait", 0, "how long a running job may take to write a change; rows that differ are looked at again for this `TIME` (default: 10s for streaming jobs)")
+	c.Flags().DurationVar(&o.Wait, "wait", 0, "how long a running job may take to write a change; rows that differ are rechecked for this `TIME` (default: 10s for streaming jobs)")
 	c.Flags().IntVar(&o.Limit, "limit", 20, "print at most `N` rows that differ")
-	c.Flags().BoolVar(&o.Repair, "repair", false, "make the target equal to the source, after asking")
-	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask")
+	c.Flags().BoolVar(&o.Repair, "repair", false, "make the target equal to the source, after confirmation")
+	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation")
 	r.output, r.place = outputFlag(c), clusterTargetFlags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.Limit < 1 {
 			return coded{exitUsage, fmt.Errorf("--limit %d: expected at least 1", o.Limit)}
 		}
 		if o.Wait < 0 {
-			return coded{exitUsage, fmt.Errorf("--wait %v: expected a time such as 30s", o.Wait)}
+			return coded{exitUsage, fmt.Errorf("--wait %v: expected a duration such as 30s", o.Wait)}
 		}
 		if !c.Flags().Changed("wait") {
 			o.Wait = -1
@@ -159,7 +159,7 @@ func (r verifyRequest) agreed(ctx context.Context, t *terminal, results []verify
 	case r.yes:
 		return true
 	case !asked.possible():
-		fmt.Fprintln(t.err, "Nothing was changed, because there is no terminal to ask. To repair without a question, add --yes.")
+		fmt.Fprintln(t.err, "Nothing was changed, because there is no terminal for confirmation. To repair without confirmation, add --yes.")
 		return false
 	}
 	return asked.yes("Repair now?")

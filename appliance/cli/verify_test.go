@@ -32,7 +32,7 @@ sink {
 		t.Fatal(err)
 	}
 	b.run("verify", jobFile, "-i", "end=3").check(t, 1, nil, []string{"no such file"})
-	b.run("verify", b.file("console.conf", good)).check(t, 1, nil, []string{"Console has written cannot be read again"})
+	b.run("verify", b.file("console.conf", good)).check(t, 1, nil, []string{"Console cannot be read back"})
 }
 
 func TestVerifySaysWhatItCouldNotCompare(t *testing.T) {

@@ -99,7 +99,7 @@ func (b *Bootstrap) found(ctx context.Context, why string, planned int) error {
 	}
 	b.Log.Info("formed a new cluster", "cluster", b.Config.ClusterName, "id", id, "why", why)
 	if p.From != "" {
-		b.Log.Warn("restored the cluster from a backup: what was accepted after the backup is lost", "backup", p.From, "taken", p.Taken)
+		b.Log.Warn("restored the cluster from a backup: changes made after the backup are lost", "backup", p.From, "taken", p.Taken)
 	}
 	return os.RemoveAll(filepath.Join(b.Config.StateDir, pastDir))
 }
@@ -193,7 +193,7 @@ func LockStopped(cfg *config.Config) (held *StoppedNode, err error) {
 	case err != nil:
 		return nil, err
 	case disk.ClusterID() != "":
-		return nil, fmt.Errorf("the node of %s is in cluster %s, and a backup is never restored over live data: empty the directory if that cluster is given up", cfg.StateDir, disk.ClusterID())
+		return nil, fmt.Errorf("the node of %s is in cluster %s, and a backup is never restored over live data: empty the directory if that cluster is no longer needed", cfg.StateDir, disk.ClusterID())
 	}
 	return v, nil
 }

@@ -263,7 +263,7 @@ func (g *Gossip) Members() []member.Member {
 // Force makes this node form a cluster without the nodes that do not respond.
 func (f *Formation) Force(context.Context, api.Empty) (api.Empty, error) {
 	if id := f.Disk.ClusterID(); id != "" {
-		return api.Empty{}, fmt.Errorf("this node is in cluster %s already", id)
+		return api.Empty{}, fmt.Errorf("this node is already in cluster %s", id)
 	}
 	f.forced.Store(true)
 	f.Log.Warn("forming a cluster without the offline nodes, as an administrator asked")
@@ -273,7 +273,7 @@ func (f *Formation) Force(context.Context, api.Empty) (api.Empty, error) {
 // Join makes this node, which is in no cluster yet, join the cluster of the node at the given address.
 func (f *Formation) Join(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
 	if id := f.Disk.ClusterID(); id != "" {
-		return api.Empty{}, fmt.Errorf("this node is in cluster %s already; to move it, stop it and remove its state directory %s", id, f.Config.StateDir)
+		return api.Empty{}, fmt.Errorf("this node is already in cluster %s; to move it, stop it and remove its state directory %s", id, f.Config.StateDir)
 	}
 	m, err := config.ParseMember(q.Node)
 	if err != nil {

@@ -42,7 +42,7 @@ func ReadMembership(dir string) (*Membership, error) {
 		err = json.Unmarshal(data, m)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read which cluster this node is in: %w", err)
+		return nil, fmt.Errorf("read this node's cluster membership: %w", err)
 	}
 	return m, nil
 }
@@ -99,7 +99,7 @@ func (m *Membership) become(n membershipFile) error {
 	defer m.mu.Unlock()
 	fault.Point("identity.before")
 	if err := m.note(n); err != nil {
-		return fmt.Errorf("record which cluster this node is in: %w", err)
+		return fmt.Errorf("record this node's cluster membership: %w", err)
 	}
 	fault.Point("identity.after")
 	return nil

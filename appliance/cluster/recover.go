@@ -100,7 +100,7 @@ func (b *Bootstrap) AfterRecover(ctx context.Context) error {
 	if lost == "" {
 		return nil
 	}
-	b.Log.Error("THIS CLUSTER WAS RECOVERED FROM ONE DISK, by `seikan cluster recover`: what only the lost nodes held is lost, and none of them may come back with its old disk",
+	b.Log.Error("THIS CLUSTER WAS RECOVERED FROM ONE DISK, by `seikan cluster recover`: state that only the lost nodes held is gone, and none of them may come back with its old disk",
 		"was", lost, "is", b.Disk.ClusterID())
 	if err := checkpoint.Recover(ctx, b.Master.Jobs, b.Blobs, b.Disk.ClusterID(), "recovery of cluster "+lost, b.Log); err != nil {
 		return err

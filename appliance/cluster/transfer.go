@@ -39,7 +39,7 @@ func (h transferCandidate) unfit(index uint64) string {
 	case h.draining:
 		return "is drained"
 	case h.index+farBehind < index:
-		return fmt.Sprintf("is %d entries of the log behind", index-h.index)
+		return fmt.Sprintf("is %d log entries behind", index-h.index)
 	}
 	return ""
 }

@@ -21,7 +21,7 @@ func TestLeadershipIsTransferredToASuitableNode(t *testing.T) {
 			t.Errorf("wanted %q: %q, %v", wanted, got, err)
 		}
 	}
-	for wanted, why := range map[string]string{"drained": "is drained", "behind": "1001 entries of the log behind", "silent": "does not answer", "follower": "has no vote"} {
+	for wanted, why := range map[string]string{"drained": "is drained", "behind": "1001 log entries behind", "silent": "does not answer", "follower": "has no vote"} {
 		if got, err := successor("self", wanted, all); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("wanted %q: %q, %v", wanted, got, err)
 		}

@@ -81,9 +81,9 @@ func (a *adviceState) tell(log *slog.Logger, found string) {
 	case !again || found == a.logged:
 		return
 	case found == "":
-		log.Info("the cluster tolerates as many failed nodes as backup-count asks for")
+		log.Info("the cluster tolerates as many failed nodes as backup-count requires")
 	default:
-		log.Warn("the cluster tolerates fewer failed nodes than backup-count asks for", "why", found)
+		log.Warn("the cluster tolerates fewer failed nodes than backup-count requires", "why", found)
 	}
 	a.logged = found
 }

@@ -26,7 +26,7 @@ var hazelcastSpec = &option.Spec{
 
 var networkSection = section("network", "How nodes find and connect to each other.", slices.Concat([]option.Option{
 	section("rest-api", "REST V1 on the node port.",
-		toggle("enabled", false, "Turn it on."),
+		toggle("enabled", false, "Enable the API."),
 		mapping("endpoint-groups", "`GROUP: {enabled: true}` for HEALTH_CHECK, CLUSTER_READ, CLUSTER_WRITE, DATA. The first two are on by default.")),
 	section("join", "How nodes find the members.", slices.Concat([]option.Option{
 		section("tcp-ip", "A list of members.", slices.Concat([]option.Option{

@@ -247,7 +247,7 @@ func (n Network) Pair() (conf.Diagnostic, bool) {
 	if len(n.Members) != 2 {
 		return conf.Diagnostic{}, false
 	}
-	return conf.Diagnostic{Code: codeMember, Pos: n.Members[0].Pos, Warning: true, Message: "a cluster of two nodes survives the loss of one of them only: the other has the only vote, and without it all jobs stop",
+	return conf.Diagnostic{Code: codeMember, Pos: n.Members[0].Pos, Warning: true, Message: "a cluster of two nodes has only one voter: if that node is lost, all jobs stop",
 		Help: "add a third, small voter: run `seikan setup --witness` on another host, and list all three on every node"}, true
 }
 

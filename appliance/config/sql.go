@@ -23,13 +23,13 @@ const LeastSQLMemory = 16 << 20
 
 func sqlSection() option.Option {
 	return section("sql", "Queries of the job history with SQL.",
-		whole("postgres-port", 0, 0, 65535, "Port for clients of PostgreSQL, such as psql, Grafana and pgx, which can read the job history there. It has the bind address and the certificate of the HTTP port. PostgreSQL uses 5432. 0 means off."),
-		whole("max-seconds", 30, 1, 3600, "Seconds after which a query is ended, with the time in which its result is sent."),
-		whole("max-rows", 100_000, 1, 100_000_000, "Rows after which a result is cut off."),
-		text("max-bytes", "64m", "Size at which a result is cut off."),
-		text("max-memory", "256m", "Memory at which a query fails. Each query has a process of its own, so it cannot take the node's memory. All of them together get at most a quarter of the node's memory limit, if it has one."),
+		whole("postgres-port", 0, 0, 65535, "Port for PostgreSQL clients, such as psql, Grafana and pgx, which can read the job history there. It has the bind address and the certificate of the HTTP port. PostgreSQL uses 5432. 0 means off."),
+		whole("max-seconds", 30, 1, 3600, "Query timeout in seconds, including the time to send the result."),
+		whole("max-rows", 100_000, 1, 100_000_000, "Rows after which a result is truncated."),
+		text("max-bytes", "64m", "Size at which a result is truncated."),
+		text("max-memory", "256m", "Memory at which a query fails. Each query has its own process, so it cannot take the node's memory. All of them together get at most a quarter of the node's memory limit, if it has one."),
 		whole("max-queries", 4, 1, 1000, "How many queries a node runs at the same time. Others wait for up to 10 seconds."),
-		whole("max-queries-per-user", 2, 1, 1000, "How many of them can be of the same user."))
+		whole("max-queries-per-user", 2, 1, 1000, "Maximum number of concurrent queries per user."))
 }
 
 func (l *loader) sql(s *option.Values) {
@@ -45,6 +45,6 @@ func (l *loader) sql(s *option.Values) {
 func (l *loader) sqlPorts() {
 	c := l.cfg
 	if p := c.SQL.PostgresPort; p > 0 && (p == c.Network.Port || c.HTTP.Enabled && p == c.HTTP.Port) {
-		l.fail(conf.Pos{}, codeConflict, "choose another seatunnel.seikan.sql.postgres-port", "the port for clients of PostgreSQL is also the node port or the HTTP port: %d", p)
+		l.fail(conf.Pos{}, codeConflict, "choose another seatunnel.seikan.sql.postgres-port", "the port for PostgreSQL clients is also the node port or the HTTP port: %d", p)
 	}
 }

@@ -43,7 +43,7 @@ const (
 
 // Run deletes history past its age until ctx ends.
 func (r *Retention) Run(ctx context.Context) {
-	failures := outage.Log{To: r.Log, What: "history past its age could not be archived and deleted; retrying every minute"}
+	failures := outage.Log{To: r.Log, What: "expired history could not be archived and deleted; retrying every minute"}
 	for more := true; more; more = clock.Sleep(ctx, retainEvery) == nil { // run immediately, so that it also happens if leaders change often
 		failures.Note(ctx, r.Pass(ctx))
 	}

@@ -87,7 +87,7 @@ func (l *State) OpenConsole(ctx context.Context, logs *joblog.Logs, version stri
 	server := web.NewServer(web.ConsoleHandler(web.Config{Login: accounts.Login, Log: quiet}, api), quiet)
 	c.serving.Go(func() {
 		if err := web.Serve(running, server, listener, time.Second); err != nil {
-			l.log.Warn("the web console has ended", "error", err)
+			l.log.Warn("web console stopped", "error", err)
 		}
 	})
 	c.address, c.key = "http://localhost:"+port, key

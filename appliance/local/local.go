@@ -81,7 +81,7 @@ func Open(ctx context.Context, dir string, log *slog.Logger) (*State, error) {
 	}
 	old := history.Retention{Jobs: jobs, Blobs: checkpoints, Log: log, Now: time.Now, Policy: localHistory}
 	if err := old.Pass(ctx); err != nil {
-		log.Debug("old jobs are not all deleted", "error", err)
+		log.Debug("cannot delete all old jobs", "error", err)
 	}
 	return l, nil
 }

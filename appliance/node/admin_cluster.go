@@ -89,7 +89,7 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 		}
 	}
 	if err := c.peers.AskMaster(ctx, "key", api.Empty{}, &out.Key); err != nil { // no master, or one of an earlier version
-		c.Log.Debug("the master does not say which jobs wait for the cluster key", "error", err)
+		c.Log.Debug("the master did not report which jobs wait for the cluster key", "error", err)
 	} else if w := out.Key.Warning(); w != "" {
 		out.Warnings = append(out.Warnings, w)
 	}

@@ -132,7 +132,7 @@ func (s *Server) handlers() map[string]adminHandler {
 func (s *Server) answer(ctx context.Context, method string, body json.RawMessage) (any, error) {
 	q := s.admin[method]
 	if q == nil {
-		return nil, fmt.Errorf("%w: this node, in version %s, does not know %q", api.ErrRequest, s.Version, method)
+		return nil, fmt.Errorf("%w: this node, version %s, does not support %q", api.ErrRequest, s.Version, method)
 	}
 	return q(ctx, body)
 }

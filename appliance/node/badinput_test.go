@@ -74,7 +74,7 @@ func TestAStartThatFailsSaysWhy(t *testing.T) {
 	}{
 		"the state directory is a file": {func(t *testing.T, c *config.Config) { write(t, c.StateDir, "") }, []string{"state directory", "SEIKAN_STATE_DIR"}},
 		"what it says of the cluster is damaged": {func(t *testing.T, c *config.Config) { write(t, filepath.Join(c.StateDir, "cluster.json"), "{") },
-			[]string{"which cluster this node is in"}},
+			[]string{"this node's cluster membership"}},
 		"its id is gone": {func(t *testing.T, c *config.Config) { write(t, filepath.Join(c.StateDir, "raft", "node-id"), "") }, []string{"node-id", "is empty"}},
 		"its state is gone": {func(t *testing.T, c *config.Config) {
 			write(t, filepath.Join(c.StateDir, "cluster.json"), `{"cluster_id":"abc"}`)

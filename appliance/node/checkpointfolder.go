@@ -73,7 +73,7 @@ func (c *checkpointFolder) open(ctx context.Context) error {
 	case err == nil && found != "" && found == c.known.Identity:
 		c.now.Store(&folderState{identity: found})
 	case c.Disk.ClusterID() != "":
-		c.now.Store(&folderState{waits: "it checks its checkpoint directory " + c.folder.Path()})
+		c.now.Store(&folderState{waits: "it is checking its checkpoint directory " + c.folder.Path()})
 	}
 	return nil
 }
@@ -114,7 +114,7 @@ func (c *checkpointFolder) watch(ctx context.Context) {
 		case now.waits != "" && now.waits != was.waits:
 			c.Log.Error("this node takes no jobs", "why", now.waits)
 		case now.waits == "" && was.waits != "":
-			c.Log.Info("the checkpoint directory is there: this node takes jobs", "directory", c.folder.Path())
+			c.Log.Info("the checkpoint directory is available: this node takes jobs", "directory", c.folder.Path())
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (c *checkpointFolder) look(ctx context.Context) (folderState, error) {
 	if time.Since(c.asked) >= othersEvery || time.Since(c.started) < othersStart {
 		others := map[string]string{}
 		if err := c.peers.AskMaster(ctx, "folders", nil, &others); err != nil {
-			c.Log.Debug("the master does not say which checkpoint directories the nodes have", "error", err) // it may have an older version
+			c.Log.Debug("the master did not report which checkpoint directories the nodes have", "error", err) // it may have an older version
 		}
 		delete(others, c.Raft.Addr())
 		c.others, c.asked = others, time.Now()

@@ -63,7 +63,7 @@ func (c *comparing) begin(op, id string) (*comparison, bool, error) {
 		}
 	}
 	if running >= maxComparisons {
-		return nil, false, fmt.Errorf("%w: this node already compares %d jobs; wait until one of them is done", state.ErrConflict, running)
+		return nil, false, fmt.Errorf("%w: this node is already comparing %d jobs; wait until one of them is done", state.ErrConflict, running)
 	}
 	if c.all == nil {
 		c.all = map[string]*comparison{}

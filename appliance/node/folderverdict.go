@@ -63,7 +63,7 @@ func (f folderFacts) judge() (v folderVerdict, why string) {
 	case known != "" && len(nodes[known]) > 0:
 		return folderWrong, elsewhere(known)
 	case known != "" && f.mount != "" && f.known.Mount != "" && f.mount != f.known.Mount:
-		return folderWrong, fmt.Sprintf("the checkpoint directory %s is not there: nothing is mounted at %s", f.path, f.known.Mount)
+		return folderWrong, fmt.Sprintf("the checkpoint directory %s is missing: nothing is mounted at %s", f.path, f.known.Mount)
 	}
 	return folderUnknown, ""
 }

@@ -71,7 +71,7 @@ func TestASlowDiskIsGivenTimeWhileANodeStarts(t *testing.T) {
 	}
 	c := startCluster(t, 1)
 	if c.nodes[0].Watchdog().sync() <= 0 {
-		t.Error("nothing is known of the disk of a node that has started")
+		t.Error("no delivery history for the disk of a node that has started")
 	}
 }
 

@@ -95,7 +95,7 @@ func (k storageKeeper) run(ctx context.Context) {
 func (k storageKeeper) tellOf(others []checkpoint.ForeignCluster, warned map[string]bool) {
 	for _, o := range others {
 		if !warned[o.Cluster] {
-			k.log.Warn("ANOTHER CLUSTER KEEPS ITS CHECKPOINTS IN THE SAME PLACE, or has left them there; they are left alone. Give each cluster a namespace of its own: seatunnel.engine.checkpoint.storage.plugin-config.namespace in seatunnel.yaml",
+			k.log.Warn("ANOTHER CLUSTER KEEPS ITS CHECKPOINTS IN THE SAME PLACE, or has left them there; they are left alone. Give each cluster its own namespace: seatunnel.engine.checkpoint.storage.plugin-config.namespace in seatunnel.yaml",
 				"storage", k.sweeper.Blobs.String(), "cluster", o.Name, "id", o.Cluster, "job", o.Job)
 		}
 		warned[o.Cluster] = true

@@ -29,10 +29,10 @@ func watchMemory(ctx context.Context, jvm config.JVM, log *slog.Logger) {
 		}
 		path, err := writeHeap(jvm.DumpPath, time.Now())
 		if err != nil {
-			log.Warn("memory is nearly used up, and no heap profile could be written", "live_bytes", live, "limit_bytes", limit, "error", err)
+			log.Warn("memory is nearly exhausted, and no heap profile could be written", "live_bytes", live, "limit_bytes", limit, "error", err)
 			return
 		}
-		log.Warn("memory is nearly used up; a heap profile is written", "live_bytes", live, "limit_bytes", limit, "profile", path)
+		log.Warn("memory is nearly exhausted; a heap profile is written", "live_bytes", live, "limit_bytes", limit, "profile", path)
 		return
 	}
 }

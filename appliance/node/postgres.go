@@ -22,12 +22,12 @@ func (s *Server) servePostgres(ctx context.Context) error {
 	}
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(port)))
 	if err != nil {
-		return fmt.Errorf("open the port for clients of PostgreSQL: %w; stop the program that uses it, or set another seatunnel.seikan.sql.postgres-port", err)
+		return fmt.Errorf("open the port for PostgreSQL clients: %w; stop the program that uses it, or set another seatunnel.seikan.sql.postgres-port", err)
 	}
 	server := postgres.New(postgres.Config{Queries: s.sql, Accounts: s.http.accounts, TLS: func() *tls.Config { return s.http.https.config.Load() }, Log: s.Log})
 	s.serving.Go(func() {
 		if err := server.Serve(ctx, l); err != nil {
-			s.Log.Warn("the port for clients of PostgreSQL was closed", "error", err)
+			s.Log.Warn("the port for PostgreSQL clients was closed", "error", err)
 		}
 	})
 	return nil

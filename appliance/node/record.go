@@ -119,7 +119,7 @@ func (r *record) roomFor(size int64) error {
 	}
 	free, needs := int64(disk.Bavail)*int64(disk.Bsize), r.Config.MinFreeBytes/4*5
 	if free < needs {
-		return fmt.Errorf("%s has %d MiB free, and the history is written from %d MiB on; free up disk space", r.Config.StateDir, free>>20, needs>>20)
+		return fmt.Errorf("%s has %d MiB free, and the history requires %d MiB; free up disk space", r.Config.StateDir, free>>20, needs>>20)
 	}
 	if free-size < needs {
 		return fmt.Errorf("%s has %d MiB free, and %d MiB are needed; free up disk space", r.Config.StateDir, free>>20, (needs+size)>>20)
@@ -194,7 +194,7 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 		r.read[m.ID] = next[i]
 	}
 	if err := errors.Join(failed...); err != nil { // nodes that are offline or older are no problem of this one
-		r.Log.Debug("some nodes do not answer what they have recorded", "error", err)
+		r.Log.Debug("some nodes did not report their history", "error", err)
 	}
 	return slices.Concat(found...), nil
 }

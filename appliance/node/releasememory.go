@@ -26,7 +26,7 @@ func (s *Server) shedProgram(ctx context.Context) {
 	}
 	for wait := 5 * time.Second; clock.Sleep(ctx, wait) == nil; wait = shedEvery {
 		if err := unmapProgram(); err != nil {
-			s.Log.Debug("cannot return the memory of the program file", "error", err)
+			s.Log.Debug("cannot release the memory of the program file", "error", err)
 			return
 		}
 	}

@@ -96,7 +96,7 @@ func (s *Server) Reload(ctx context.Context, cfg *config.Config) (Reloaded, erro
 		s.Guard.SetMembers(cluster.MemberTexts(cfg.Network.Members))
 		s.network.Listed.Set(cfg.Network.Members)
 		if s.network.BindHost != "" && s.network.Alone && !config.OnlyThisHost(config.Resolve(ctx, net.DefaultResolver, cfg.Network.Members), config.LocalAddresses()) {
-			out.Restart = append(out.Restart, "bind-address: this node listens on "+s.network.BindHost+" alone, where other hosts do not reach it")
+			out.Restart = append(out.Restart, "bind-address: this node listens on "+s.network.BindHost+" only, so other hosts cannot reach it")
 		}
 	}
 	s.figures.size.limits.Store(&cfg.State)

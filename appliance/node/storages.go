@@ -72,7 +72,7 @@ type namedStorage struct {
 func (t *storages) places() []namedStorage {
 	out := []namedStorage{{"the checkpoint storage", "seatunnel.engine.checkpoint.storage in seatunnel.yaml", t.Blobs}}
 	if t.Backups != nil {
-		out = append(out, namedStorage{"the storage of backups", "map-store in hazelcast.yaml", t.Backups})
+		out = append(out, namedStorage{"the backup storage", "map-store in hazelcast.yaml", t.Backups})
 	}
 	return out
 }

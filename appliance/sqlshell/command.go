@@ -30,11 +30,11 @@ var commands []command
 
 func init() { // .help lists them
 	commands = []command{
-		{names: []string{".tables", ".views", `\dt`, `\dv`, "show tables"}, args: "[PART]", doc: "list the views, or those whose names have this part", do: (*Shell).showViews},
+		{names: []string{".tables", ".views", `\dt`, `\dv`, "show tables"}, args: "[PART]", doc: "list the views, or those whose names contain this text", do: (*Shell).showViews},
 		{names: []string{".schema", `\d`, "describe", "desc"}, args: "[VIEW]", doc: "describe the columns of a view, or list all views", do: (*Shell).showView, values: viewNames},
 		{names: []string{".questions"}, args: "[NUMBER]", doc: "list the sample queries, or run one", do: (*Shell).question, values: questionNumbers},
 		{names: []string{".mode", `\pset format`}, args: "FORMAT", doc: "show results as " + formatNames(", ", " or "), do: (*Shell).setMode, values: func(*Schema) []string { return textFormats() }},
-		{names: []string{".once", ".output", `\o`}, args: "FILE", doc: "write the next result to a file, whose ending is the format", do: (*Shell).setOnce},
+		{names: []string{".once", ".output", `\o`}, args: "FILE", doc: "write the next result to a file, whose extension selects the format", do: (*Shell).setOnce},
 		{names: []string{".read", `\i`}, args: "FILE", doc: "run the statements in a file", do: (*Shell).read},
 		{names: []string{".limit"}, args: "ROWS", doc: "show at most this many rows", do: (*Shell).setLimit},
 		{names: []string{".help", `\?`, "help"}, doc: "list the commands and keys", do: (*Shell).help},
@@ -118,7 +118,7 @@ func (s *Shell) read(ctx context.Context, file string) error {
 func (s *Shell) setLimit(_ context.Context, rows string) error {
 	n, err := strconv.Atoi(rows)
 	if err != nil || n < 1 {
-		return fmt.Errorf(".limit expects a number of rows from 1 on; it is %d", s.MaxRows)
+		return fmt.Errorf(".limit expects a positive number of rows; the limit is %d", s.MaxRows)
 	}
 	s.MaxRows = n
 	return nil
@@ -131,7 +131,7 @@ func (s *Shell) help(context.Context, string) error {
 	}
 	writeList(s.Out, rows, s.width())
 	_, err := io.WriteString(s.Out, "\nA statement ends with ; and may have several lines. Tab completes names,\n"+
-		"Ctrl-R searches earlier statements, Ctrl-C ends a query, Ctrl-D leaves.\n")
+		"Ctrl-R searches earlier statements, Ctrl-C ends a query, Ctrl-D exits.\n")
 	return err
 }
 

@@ -45,7 +45,7 @@ func (s *Shell) Interact(ctx context.Context, history string) error {
 		switch {
 		case errors.Is(err, liner.ErrPromptAborted):
 			if aborted++; aborted > 1 {
-				fmt.Fprintln(s.Err, "Ctrl-D leaves the shell.")
+				fmt.Fprintln(s.Err, "Ctrl-D exits the shell.")
 			}
 			before = ""
 			continue

@@ -109,7 +109,7 @@ func (n *Node) ask(ctx context.Context, method, path string, body []byte) (*http
 	defer func() { _ = answer.Body.Close() }()
 	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<16))
 	if err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return nil, n.refused(answer, text)
 }

@@ -131,7 +131,7 @@ func (s *Shell) write(rows Rows) (n int, err error) {
 	}
 	if to == s.Out && !IsText(f) {
 		if s.results++; s.results > 1 {
-			return 0, fmt.Errorf("%s has room for only one result: run each statement on its own", f.Name)
+			return 0, fmt.Errorf("%s can hold only one result: run each statement on its own", f.Name)
 		}
 	}
 	w := f.New(to, rows.Columns(), format.Options{Width: width, Exact: s.Exact})

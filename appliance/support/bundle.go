@@ -48,7 +48,7 @@ type Bundle struct {
 func New(w io.Writer, folder, host, version string, at time.Time, scrub *Scrubber) *Bundle {
 	b := &Bundle{scrub: scrub, folder: folder, zip: gzip.NewWriter(w)}
 	b.Manifest = Manifest{Created: at.UTC(), Host: host, Version: version, Files: []Entry{}, Missing: []Missing{},
-		Note: "Values of secret options, and everything that looks like a secret, are replaced by " + masked + ". Read the files before you share them: they have names of hosts, tables and jobs."}
+		Note: "Values of secret options, and everything that looks like a secret, are replaced by " + masked + ". Read the files before you share them: they contain names of hosts, tables and jobs."}
 	b.tar = tar.NewWriter(b.zip)
 	return b
 }

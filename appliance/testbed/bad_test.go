@@ -272,8 +272,8 @@ func TestMonstrousJobFilesAreRefused(t *testing.T) {
 		"open objects":  {"env { x = " + strings.Repeat("{ a = ", deep), "nest deeper"},
 		"types":         {"env {}\nsource { FakeSource { schema { fields { id = \"" + strings.Repeat("map<int,", deep) + "int" + strings.Repeat(">", deep) + "\" } } } }\nsink { Console {} }", "unsupported data type"},
 		"expression":    {"env {}\nsource { FakeSource { schema { table = t, fields { id = int } } } }\ntransform { Sql { query = \"select " + strings.Repeat("(", deep) + "id" + strings.Repeat(")", deep) + " from t\" } }\nsink { Console {} }", "SQL parse failed"},
-		"substitutions": {"x0 = aaaaaaaaaaaaaaaa\n" + long("x%d = ${x%d}${x%d}") + "env { x = ${x40} }" + rest, "substitutions expand to too much"},
-		"itself":        {"a = ${b}\nb = ${a}\nenv { x = ${a} }" + rest, "substitutions need each other"},
+		"substitutions": {"x0 = aaaaaaaaaaaaaaaa\n" + long("x%d = ${x%d}${x%d}") + "env { x = ${x40} }" + rest, "substitutions exceed the size limit"},
+		"itself":        {"a = ${b}\nb = ${a}\nenv { x = ${a} }" + rest, "substitutions depend on each other"},
 		"include":       {"include \"job.conf\"\nenv {}" + rest, "include each other"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -116,7 +116,7 @@ func (c confinement) explain(err error) error {
 		hint = c.hidden(path)
 	}
 	if hint == "" && c.filtered && errors.Is(err, syscall.EPERM) {
-		hint = "SystemCallFilter= does not let it through, or a capability is missing that CapabilityBoundingSet= has dropped"
+		hint = "SystemCallFilter= does not allow the system call, or a capability is missing that CapabilityBoundingSet= has dropped"
 	}
 	if hint == "" && errors.Is(err, syscall.ENOMEM) {
 		hint = "MemoryMax= may be too small"

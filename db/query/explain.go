@@ -38,7 +38,7 @@ func (e *Error) explain(sql string) {
 	case strings.HasPrefix(what, `near "`):
 		hint = e.syntaxHint(sql)
 	case strings.HasPrefix(what, "misuse of aggregate"):
-		hint = "Conditions on aggregates belong into HAVING, after GROUP BY."
+		hint = "Conditions on aggregates belong in HAVING, after GROUP BY."
 	case what == "incomplete input":
 		e.Offset, hint = len(strings.TrimRight(sql, " \t\r\n;")), "The query ends too early. Perhaps a parenthesis is not closed."
 	case strings.HasPrefix(what, "cannot modify"):

@@ -25,7 +25,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		"SELECT TOP ^10 * FROM jobs":                            `near "10": syntax error. Write LIMIT 10 at the end of the query.`,
 		"SELECT job_id, ^FROM jobs":                             `near "FROM": syntax error. Remove the comma before FROM.`,
 		"SELECT extract(year ^from submitted_at) FROM job_runs": `near "from": syntax error. Use strftime, such as strftime('%Y-%m', submitted_at).`,
-		"SELECT * FROM jobs WHERE ^count(*) > 1":                "misuse of aggregate function count(). Conditions on aggregates belong into HAVING, after GROUP BY.",
+		"SELECT * FROM jobs WHERE ^count(*) > 1":                "misuse of aggregate function count(). Conditions on aggregates belong in HAVING, after GROUP BY.",
 		"SELECT (1^":                                            "incomplete input. The query ends too early. Perhaps a parenthesis is not closed.",
 		"^selec 1":                                              `near "selec": syntax error`,
 		"SELECT 1; ^SELECT 2":                                   "Only one statement can run at a time. Remove what follows the first semicolon.",

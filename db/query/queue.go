@@ -59,9 +59,9 @@ func (q *queue) giveUp(t *queueEntry, why error) error {
 	if why != nil {
 		return why
 	}
-	text := fmt.Sprintf("%d queries already run on this node, and none has ended within %v. Try again later.", q.total, q.wait)
+	text := fmt.Sprintf("%d queries are already running on this node, and none has ended within %v. Try again later.", q.total, q.wait)
 	if n := q.running[t.user]; n >= q.perUser {
-		text = fmt.Sprintf("%d of your queries already run on this node, and none has ended within %v. Wait for them, or cancel one.", n, q.wait)
+		text = fmt.Sprintf("%d of your queries are already running on this node, and none has ended within %v. Wait for them, or cancel one.", n, q.wait)
 	}
 	return &Error{Code: TooMany, Message: text, Offset: -1}
 }

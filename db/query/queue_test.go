@@ -39,7 +39,7 @@ func TestQueue(t *testing.T) {
 		expect("ana bob cleo ana")
 
 		var e *Error
-		for user, want := range map[string]string{"ana": "1 of your queries", "dan": "2 queries already run"} {
+		for user, want := range map[string]string{"ana": "1 of your queries", "dan": "2 queries are already running"} {
 			if err := q.enter(t.Context(), user); !errors.As(err, &e) || e.Code != TooMany || !strings.HasPrefix(e.Message, want) {
 				t.Errorf("%s did not have to wait too long: %v", user, err)
 			}

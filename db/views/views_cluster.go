@@ -3,7 +3,7 @@ package views
 // metrics is a view of a table of metrics.
 func metrics(name, table, doc, step string) view {
 	return view{name, doc, [][]column{
-		moment("bucket", "begin of the "+step),
+		moment("bucket", "start of the "+step),
 		text("run_id", "r.run_id", "the run"),
 		text("job_id", "r.job_id", "the job ID"),
 		text("node_id", "(SELECT node_id FROM node n WHERE n.n = s.node)", "the node that measured"),
@@ -14,11 +14,11 @@ func metrics(name, table, doc, step string) view {
 		count("rows_out", "m.rows_out", "rows sent on, or written by a sink"),
 		bytes("bytes_in", "m.bytes_in", "size of rows_in; NULL if unknown"),
 		bytes("bytes_out", "m.bytes_out", "size of rows_out; NULL if unknown"),
-		ratio("busy_ratio", "m.busy / 1000.0", "part of the time that the vertex worked"),
-		ratio("idle_ratio", "max(0, 1000 - m.busy - m.backpressured) / 1000.0", "part of the time that it waited for rows"),
-		ratio("backpressured_ratio", "m.backpressured / 1000.0", "part of the time that it waited for the vertices after it"),
+		ratio("busy_ratio", "m.busy / 1000.0", "fraction of the time that the vertex worked"),
+		ratio("idle_ratio", "max(0, 1000 - m.busy - m.backpressured) / 1000.0", "fraction of the time that it waited for rows"),
+		ratio("backpressured_ratio", "m.backpressured / 1000.0", "fraction of the time that it waited for the vertices after it"),
 		ratio("queue_fill_ratio", "m.queue / 1000.0", "how full the queue before it was; NULL if it has none"),
-		real("process_ns_per_row", "ns", "m.per_row * 1.0", "time that the vertex worked for a row, in the mean; NULL if it had no rows"),
+		real("process_ns_per_row", "ns", "m.per_row * 1.0", "mean processing time per row; NULL if it had no rows"),
 		millis("lag_ms_p50", "m.lag_p50", "median lag of the rows that a sink wrote; NULL if unknown"),
 		millis("lag_ms_p95", "m.lag_p95", "95 % of the lags were at most this; NULL if unknown"),
 	}, table + ` m JOIN series s ON s.n = m.series LEFT JOIN run r ON r.n = s.run LEFT JOIN moment b ON b.at = m.at`}
@@ -26,9 +26,9 @@ func metrics(name, table, doc, step string) view {
 
 func nodeMetrics(name, table, doc, step string) view {
 	return view{name, doc, [][]column{
-		moment("bucket", "begin of the "+step),
+		moment("bucket", "start of the "+step),
 		text("node_id", "n.node_id", "the node"),
-		ratio("cpu_ratio", "m.cpu / 1000.0", "part of the machine's processor time in use"),
+		ratio("cpu_ratio", "m.cpu / 1000.0", "fraction of the machine's processor time in use"),
 		bytes("mem_used_bytes", "m.mem_used", "memory of the machine in use"),
 		bytes("heap_bytes", "m.heap", "memory that Seikan has allocated"),
 		count("goroutines", "m.goroutines", "goroutines"),
@@ -74,8 +74,8 @@ var clusterViews = []view{
 		bytes("mem_total_bytes", "n.mem_total", "memory"),
 		count("slot_total", "n.slots", "slots; 0: as many as memory allows"),
 		text("tags_json", "n.tags_json", "its tags"),
-		instant("first_seen", "n.first_ms", "when it was seen first"),
-		instant("last_seen", "n.last_ms", "when it was seen last"),
+		instant("first_seen", "n.first_ms", "when it was first seen"),
+		instant("last_seen", "n.last_ms", "when it was last seen"),
 	}, "node n WHERE n.addr <> ''"},
 
 	nodeMetrics("node_metrics_1m", "node_metric_1m", "What each node used in each minute.", "minute"),

@@ -65,14 +65,14 @@ var listViews = []view{
 		text("address", "c.address", "where it connects to"),
 		text("used_by_json", "c.used_by", "names of the saved and running jobs that use it"),
 		text("saved_by", "c.saved_by", "who changed it last"),
-		instant("saved", "c.saved_ms", "when it was changed last"),
-		instant("tested", "nullif(c.tested_ms, 0)", "when it was tested last"),
+		instant("saved", "c.saved_ms", "when it was last changed"),
+		instant("tested", "nullif(c.tested_ms, 0)", "when it was last tested"),
 		text("test_error", "c.problem", "why that test failed; empty if it passed"),
 	}, "saved_connection c"},
 	{"alert_channels", "Where alerts are sent.", [][]column{
 		text("channel_name", "c.name", "name"),
 		text("kind", "c.kind", "email, slack, dingtalk, feishu, wecom or webhook"),
-		instant("last_sent", "nullif(c.sent_ms, 0)", "when a message was delivered last"),
+		instant("last_sent", "nullif(c.sent_ms, 0)", "when a message was last delivered"),
 		text("delivery_error", "c.problem", "why the last delivery failed; empty if it did not"),
 	}, "alert_channel c"},
 	{"alert_rules", "Conditions that fire alerts.", [][]column{

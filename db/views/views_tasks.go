@@ -17,9 +17,9 @@ var taskViews = []view{
 		count("rows_out", "(SELECT sum(l.rows_out) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "rows sent on, or written by a sink"),
 		bytes("bytes_in", "(SELECT sum(l.bytes_in) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "size of rows_in; NULL if unknown"),
 		bytes("bytes_out", "(SELECT sum(l.bytes_out) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "size of rows_out; NULL if unknown"),
-		ratio("busy_ratio_avg", part("l.busy_ms"), "part of the time that it worked"),
-		ratio("idle_ratio_avg", part("l.elapsed_ms - l.busy_ms - l.backpressured_ms"), "part of the time that it waited for rows"),
-		ratio("backpressured_ratio_avg", part("l.backpressured_ms"), "part of the time that it waited for the vertices after it"),
+		ratio("busy_ratio_avg", part("l.busy_ms"), "fraction of the time that it worked"),
+		ratio("idle_ratio_avg", part("l.elapsed_ms - l.busy_ms - l.backpressured_ms"), "fraction of the time that it waited for rows"),
+		ratio("backpressured_ratio_avg", part("l.backpressured_ms"), "fraction of the time that it waited for the vertices after it"),
 	}, "run r JOIN graph_vertex v ON v.graph = r.graph"},
 
 	{"edges", "Edges: which vertex passes rows to which.", [][]column{

@@ -47,15 +47,15 @@ func (s Settings) check(kind string) error {
 	u, err := url.Parse(s.URL)
 	switch {
 	case !known:
-		return submit.Invalid("unknown kind of channel %.70q: expected one of %s", kind, strings.Join(slices.Sorted(maps.Keys(transports)), ", "))
+		return submit.Invalid("unknown channel kind %.70q: expected one of %s", kind, strings.Join(slices.Sorted(maps.Keys(transports)), ", "))
 	case s.Secret != "" && !t.signs:
-		return submit.Invalid("a channel of the kind %s has no signing secret", kind)
+		return submit.Invalid("a channel of kind %s has no signing secret", kind)
 	case kind == email:
 		return s.checkEmail()
 	case err != nil || !IsURL(s.URL) || u.Host == "" || strings.Contains(s.URL, secret.Masked):
 		return submit.Invalid("url: expected the whole http or https address of the webhook")
 	case s != (Settings{URL: s.URL, Secret: s.Secret}):
-		return submit.Invalid("a channel of the kind %s has no settings for email", kind)
+		return submit.Invalid("a channel of kind %s has no settings for email", kind)
 	}
 	return nil
 }

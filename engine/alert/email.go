@@ -39,7 +39,7 @@ func (s Settings) checkEmail() error {
 	case s.Security == "none" && s.User != "":
 		return submit.Invalid("a login requires the security starttls or tls")
 	case s.URL != "":
-		return submit.Invalid("a channel of the kind email has no url")
+		return submit.Invalid("a channel of kind email has no url")
 	}
 	return nil
 }

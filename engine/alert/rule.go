@@ -71,13 +71,13 @@ func checkRule(r state.AlertRule) error {
 	kind, known := Kinds[r.Kind]
 	switch {
 	case !known:
-		return submit.Invalid("unknown kind of rule %.70q: expected one of %s", r.Kind, strings.Join(slices.Sorted(maps.Keys(Kinds)), ", "))
+		return submit.Invalid("unknown rule kind %.70q: expected one of %s", r.Kind, strings.Join(slices.Sorted(maps.Keys(Kinds)), ", "))
 	case kind.Unit == "" && r.Threshold != 0:
-		return submit.Invalid("a rule of the kind %s has no threshold", r.Kind)
+		return submit.Invalid("a rule of kind %s has no threshold", r.Kind)
 	case r.Threshold < 0, kind.Unit == Percent && r.Threshold > 100, kind.Unit == Seconds && r.Threshold > maxSeconds:
 		return submit.Invalid("a threshold of %d %s is out of range", r.Threshold, kind.Unit)
 	case r.Kind == NodeLost && r.Job != "":
-		return submit.Invalid("a rule of the kind %s cannot be limited to a job", r.Kind)
+		return submit.Invalid("a rule of kind %s cannot be limited to a job", r.Kind)
 	}
 	return submit.CheckName(r.Name)
 }

@@ -212,7 +212,7 @@ func Verify(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key stat
 	case i.Size != c.Manifest.Size || i.SHA256 != c.Manifest.Checksum:
 		return i, fmt.Errorf("manifest %s: %w: its size or checksum differs from its row", c.Manifest.Name, ErrDamaged)
 	case i.Key() != key:
-		return i, fmt.Errorf("manifest %s: %w: it belongs to another checkpoint than %v", c.Manifest.Name, ErrDamaged, key)
+		return i, fmt.Errorf("manifest %s: %w: it belongs to a checkpoint other than %v", c.Manifest.Name, ErrDamaged, key)
 	}
 	return i, verifyStateBlobs(ctx, blobs, m)
 }

@@ -13,7 +13,7 @@ type Code struct {
 // code is used but not listed here.
 var Codes = []Code{
 	// Syntax of a job file.
-	{"CFG-001", "Syntax error", "The text is not HOCON or JSON at this place: often a missing `}`, `=` or quote further up.", "Correct the marked place. If it looks right, check the lines before it."},
+	{"CFG-001", "Syntax error", "The text is not valid HOCON or JSON at this position: often a missing `}`, `=` or quote further up.", "Correct the marked position. If it looks right, check the lines before it."},
 	{"CFG-002", "File too large", "The file, its includes or its substitutions are too large or nested too deeply.", "Split the job, or remove the include or substitution that repeats itself."},
 	{"CFG-003", "Include failed", "An included file cannot be read, includes itself, or its form of `include` is not supported. A job submitted over REST cannot include files.", "Write `include \"other.conf\"` with a path relative to the including file."},
 	{"CFG-004", "Substitution failed", "`${…}` values refer to each other in a cycle, or join parts that do not fit, such as text and a list.", "Break the cycle, or give the value in one piece."},
@@ -21,12 +21,12 @@ var Codes = []Code{
 	{"CFG-006", "Duplicate key", "A block has the same key twice. The last one applies.", "Remove one of them."},
 	// Options of a plugin, of env or of a configuration file.
 	{"CFG-010", "Renamed option", "The option has a new name. The old one still works.", "Use the name that the message gives."},
-	{"CFG-011", "Text instead of a list", "A list option got one text, which is split at its commas.", "Write `[a, b]`."},
+	{"CFG-011", "String instead of a list", "A list option was given a string, which is split at its commas.", "Write `[a, b]`."},
 	{"CFG-012", "Unknown option", "No option has this name, so it has no effect. Usually a typo.", "Use the suggested name, or remove the option. `seikan connectors NAME` lists the options of a plugin, and [Configuration](configuration.md) the keys of a node."},
-	{"CFG-013", "Option without effect", "The option is accepted, because SeaTunnel has it, but it changes nothing: never, or not together with the other options of the block.", "Remove it. The message says why it has no effect."},
+	{"CFG-013", "Option without effect", "The option is accepted, because SeaTunnel has it, but it has no effect, either at all or in combination with the other options of the block.", "Remove it. The message says why it has no effect."},
 	{"CFG-020", "Missing option", "A required option is not set.", "Set the options that the message names."},
 	{"CFG-021", "One option of a group is required", "None of several alternatives is set.", "Set exactly one of them."},
-	{"CFG-022", "Options exclude each other", "Two options are set of which only one is allowed.", "Remove one of them."},
+	{"CFG-022", "Options are mutually exclusive", "Two options are set of which only one is allowed.", "Remove one of them."},
 	{"CFG-023", "Options belong together", "Only some options of a group are set, such as a user without a password.", "Set all of them or none."},
 	{"CFG-024", "Option required by another one", "The value of another option makes this one required.", "Set it, or change the value of the other option."},
 	{"CFG-030", "Wrong type or value", "The value has the wrong type, is out of bounds, or is not one of the choices.", "Use a value of the kind that the message expects."},
@@ -39,8 +39,8 @@ var Codes = []Code{
 	{"CFG-053", "Encrypted option cannot be decrypted", "`shade.identifier` is unknown, its key is missing or wrong, or the value was not encrypted with it.", "Check `shade.identifier` and the key, and encrypt the file again with `seikan encrypt FILE`. See [secrets](../job-files.md#secrets)."},
 	{"CFG-054", "Schema error", "A `schema` block has a column without a type, an unknown type, or a key on a column that does not exist.", "Correct the marked column. See [schema](../job-files.md#schema)."},
 	{"CFG-055", "Variable without a value", "The job file has `${name}`, and neither `-i`, a default nor the environment gives it a value. As a warning, it stays as text.", "Pass `-i name=value`, or write a default: `${name:value}`. See [variables](../job-files.md#variables)."},
-	{"CFG-056", "Value that cannot be meant as it stands", "The value is in single or typographic quotes, which HOCON takes as part of it; or a path begins with `~` or a blank, or has invisible characters.", "Follow the message. See [quotes, blanks and paths](../job-files.md#quotes-blanks-and-paths)."},
-	{"CFG-057", "Hidden value that is not known", "An edited job file has `******` at an option that the job before has no value for, such as the password of a new sink. Or a draft of the console has `******(re-enter)`, because the browser keeps no secrets.", "Enter the value, or use a variable."},
+	{"CFG-056", "Suspicious value", "The value is in single or typographic quotes, which HOCON takes as part of it; or a path begins with `~` or a space, or has invisible characters.", "Follow the message. See [quotes, blanks and paths](../job-files.md#quotes-blanks-and-paths)."},
+	{"CFG-057", "Unknown hidden value", "An edited job file has `******` at an option that the previous job has no value for, such as the password of a new sink. Or a draft of the console has `******(re-enter)`, because the browser keeps no secrets.", "Enter the value, or use a variable."},
 	{"CFG-058", "Connection cannot be used", "A block names a connection that does not exist or is for another connector, or sets an option that belongs to the connection.", "Create the connection, or remove the option from the block."},
 	// The plan.
 	{"CFG-060", "Unbounded source in a batch job", "The source never ends, and `job.mode` is `BATCH`.", "Set `job.mode = STREAMING` in `env`."},
@@ -48,7 +48,7 @@ var Codes = []Code{
 	{"CFG-063", "Multi-table source mixed with others", "A sink reads a source of several tables and another input as well.", "Use one sink for each of them."},
 	{"CFG-064", "No node has the tags", "`env.tag_filter` requires tags, and the job runs in local mode, where no node has any.", "Submit the job to a cluster, or remove `tag_filter`."},
 	{"CFG-065", "No table left", "A transform drops every table of its input.", "Correct its patterns. The message has the names of the tables."},
-	{"CFG-070", "Exactly-once not possible", "The sink is asked for exactly-once, and this source and sink cannot keep it.", "Turn off the sink's exactly-once option, or accept repeated rows with `guarantee = best-effort` in `env`. See [delivery guarantees](../guarantees.md)."},
+	{"CFG-070", "Exactly-once not possible", "The sink is asked for exactly-once, and this source and sink cannot guarantee it.", "Turn off the sink's exactly-once option, or accept repeated rows with `guarantee = best-effort` in `env`. See [delivery guarantees](../guarantees.md)."},
 	{"CFG-071", "Job replaces what it reads", "A save mode of a sink (`DROP_DATA`, `RECREATE_SCHEMA`) would delete data that a source of the same job reads.", "Write to another directory or table and swap the two after the job, or keep the old data with `data_save_mode = APPEND_DATA`."},
 	{"CFG-072", "New data would replace all", "A source reads only what is new (`discovery_mode = new` or `incremental_column`), and a sink would delete what earlier runs delivered.", "Set `data_save_mode = APPEND_DATA`, or remove the source's option to deliver everything again."},
 	{"CFG-073", "Changes lack old values", "A filter or the key of a target needs a column that deletes and the old rows of updates do not have. With `mirror` this is an error, otherwise a warning.", "In PostgreSQL, set `REPLICA IDENTITY FULL`. See [targets of change data capture](../cdc-targets.md#filters-and-keys)."},

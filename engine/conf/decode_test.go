@@ -41,8 +41,8 @@ func TestInvisibleCharactersBetweenTokensAreBlanks(t *testing.T) {
 func TestValuesThatReplaceOthersInTheSameBlock(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"a = 1\nb = 2\na = 3":          `j.conf:3:1: "a" has a value already, in line 1; this one applies`,
-		"x { a = 1, a = 2 }":           `j.conf:1:12: "a" has a value already, in line 1; this one applies`,
+		"a = 1\nb = 2\na = 3":          `j.conf:3:1: "a" already has a value in line 1; this one applies`,
+		"x { a = 1, a = 2 }":           `j.conf:1:12: "a" already has a value in line 1; this one applies`,
 		"a = 1\na = 1":                 "",
 		"a = 1\na = ${?b}":             "",
 		"x { a = 1 }\nx { a = 2 }":     "",

@@ -74,7 +74,7 @@ func (p *parser) open(b *body, name string, pos Pos, required bool) {
 	case !filepath.IsLocal(name):
 		problem.Message = fmt.Sprintf("cannot include %q", name)
 		problem.Label = "not within the directory of this file"
-		problem.Help = "included files stand beside this file or below it, and are named relative to it"
+		problem.Help = "included files must be in this file's directory or below, with relative paths"
 	case len(p.run.files) > maxIncludeDepth || p.run.includes >= maxIncludes:
 		problem.Message = fmt.Sprintf("too many includes: %d deep, %d in all", len(p.run.files)-1, p.run.includes)
 		problem.Help = fmt.Sprintf("at most %d deep and %d in all", maxIncludeDepth, maxIncludes)
@@ -87,7 +87,7 @@ func (p *parser) open(b *body, name string, pos Pos, required bool) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !required:
 		problem.Message = fmt.Sprintf("included file %q does not exist; nothing is included", name)
-		problem.Help = fmt.Sprintf(`write include required("%s") to insist on it`, name)
+		problem.Help = fmt.Sprintf(`write include required("%s") to make this an error`, name)
 		p.run.warn(problem)
 		return
 	case err != nil:

@@ -68,7 +68,7 @@ func (p *parser) jsonFail(label string) {
 	case r == '#' || p.has("//") || p.has("/*"):
 		problem.Help = "JSON has no comments; a file whose name does not end in .json may have them"
 	case r == '\'':
-		problem.Help = "JSON wants double quotes"
+		problem.Help = "JSON requires double quotes"
 	}
 	p.fail(problem)
 	p.stop()
@@ -126,7 +126,7 @@ func (p *parser) jsonObject() *rawNode {
 			return nil
 		}
 		if old := n.object.index[key]; old != nil {
-			p.run.warn(Diagnostic{Code: codeDuplicate, Pos: pos, Message: fmt.Sprintf("key %q stands twice in this object; the last one counts", key)})
+			p.run.warn(Diagnostic{Code: codeDuplicate, Pos: pos, Message: fmt.Sprintf("key %q appears twice in this object; the last one applies", key)})
 			old.stack = nil
 		}
 		n.object.put(key, pos, v)

@@ -23,19 +23,19 @@ func TestHostileInputIsRefused(t *testing.T) {
 		{"10000 objects", strings.Repeat("a {", 10_000) + strings.Repeat("}", 10_000), "nest deeper than 512 levels"},
 		{"10000 lists", "a = " + strings.Repeat("[", 10_000) + strings.Repeat("]", 10_000), "nest deeper than 512 levels"},
 		{"a path of 10000 keys", strings.Repeat("a -> ", 10_000) + "a = 1", "nest deeper than 512 levels"},
-		{"text that doubles", doubling("NEXT\"x\"NEXT", "x"), "substitutions expand to too much"},
-		{"lists that double", doubling("[NEXT, NEXT]", "1"), "substitutions expand to too much"},
-		{"objects that double", doubling("{a = NEXT, b = NEXT}", "{x = 1}"), "substitutions expand to too much"},
-		{"nothing that doubles", doubling("NEXTNEXT", "${?nope}"), "substitutions expand to too much"},
-		{"doubling on the way to a key", "r = ${k0 -> x -> y}\n" + doubling("NEXT NEXT", "{a = 1}"), "substitutions expand to too much"},
+		{"text that doubles", doubling("NEXT\"x\"NEXT", "x"), "substitutions exceed the size limit"},
+		{"lists that double", doubling("[NEXT, NEXT]", "1"), "substitutions exceed the size limit"},
+		{"objects that double", doubling("{a = NEXT, b = NEXT}", "{x = 1}"), "substitutions exceed the size limit"},
+		{"nothing that doubles", doubling("NEXTNEXT", "${?nope}"), "substitutions exceed the size limit"},
+		{"doubling on the way to a key", "r = ${k0 -> x -> y}\n" + doubling("NEXT NEXT", "{a = 1}"), "substitutions exceed the size limit"},
 		{"a long chain", func() string {
 			var b strings.Builder
 			for i := range 5000 {
 				fmt.Fprintf(&b, "k%d = ${k%d}\n", i, i+1)
 			}
 			return b.String()
-		}(), "substitutions expand to too much"},
-		{"a long chain of self-references", "a = x\n" + strings.Repeat("a = ${a}\n", 100_000), "substitutions expand to too much"},
+		}(), "substitutions exceed the size limit"},
+		{"a long chain of self-references", "a = x\n" + strings.Repeat("a = ${a}\n", 100_000), "substitutions exceed the size limit"},
 		{"16 MiB and more", strings.Repeat("#", maxInput+1), "more than 16 MiB"},
 	} {
 		t.Run(row.name, func(t *testing.T) {

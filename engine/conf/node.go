@@ -135,7 +135,7 @@ func Entry(key string, value any) *Field {
 	case *Node:
 		return &Field{Key: key, Value: v}
 	}
-	panic(fmt.Sprintf("no value of a configuration: %T", value))
+	panic(fmt.Sprintf("not a configuration value: %T", value))
 }
 
 // ObjectOf returns an object with pairs of a key and a value, as Entry takes them.

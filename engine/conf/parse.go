@@ -150,7 +150,7 @@ func (p *parser) entries(b *body, opened Pos, braces bool) {
 			return
 		case r == '}' || r == ']':
 			p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s", p.token()),
-				Label: "nothing is open that this could close"})
+				Label: "there is no matching opening bracket"})
 			p.next()
 			continue
 		case r == ',':
@@ -244,10 +244,10 @@ func (p *parser) entry(b *body) bool {
 	if !more && !p.take("=") && !p.take(":") && p.peek() != '{' {
 		problem := Diagnostic{Code: codeSyntax, Pos: keyPos, Message: fmt.Sprintf("no value follows %q", name), Label: "expected =, : or {"}
 		if strings.ContainsAny(name, "<>()") {
-			problem.Help = `a value with a comma in it, such as "map<string, int>", must stand in quotes`
+			problem.Help = `a value with a comma in it, such as "map<string, int>", must be quoted`
 		}
 		if strings.ContainsAny(name, "'‘’“”") {
-			problem.Help = `text stands in double quotes: single ones do not protect a comma or other special characters`
+			problem.Help = `strings need double quotes: single quotes do not protect a comma or other special characters`
 		}
 		p.reset(afterKey)
 		if p.blanks(); p.peek() != '\n' && p.peek() != eof && !strings.ContainsRune(",}]", p.peek()) {
@@ -258,7 +258,7 @@ func (p *parser) entry(b *body) bool {
 	}
 	afterSign := p.mark()
 	newline := p.space()
-	missing := Diagnostic{Code: codeSyntax, Pos: keyPos, Message: fmt.Sprintf("%q has no value", name), Help: `write "" for an empty text`}
+	missing := Diagnostic{Code: codeSyntax, Pos: keyPos, Message: fmt.Sprintf("%q has no value", name), Help: `write "" for an empty string`}
 	if r := p.peek(); r == eof || strings.ContainsRune(",}]", r) {
 		p.fail(missing)
 		return true
@@ -300,7 +300,7 @@ func (p *parser) store(b *body, path []element, keyPos Pos, n *rawNode, section 
 	}
 	n.section = n.section || section
 	if old := b.object.index[path[0].name]; old != nil && n.kind == scalarNode && p.overwrites(old, n) {
-		p.run.warn(Diagnostic{Code: codeDuplicate, Pos: keyPos, Message: fmt.Sprintf("%q has a value already, in line %d; this one applies", path[0].name, old.keyPos.Line)})
+		p.run.warn(Diagnostic{Code: codeDuplicate, Pos: keyPos, Message: fmt.Sprintf("%q already has a value in line %d; this one applies", path[0].name, old.keyPos.Line)})
 	}
 	b.object.put(path[0].name, keyPos, n)
 }
@@ -365,7 +365,7 @@ func (p *parser) key() ([]element, bool) {
 			ok := finish()
 			return path, ok
 		case strings.ContainsRune(reserved, r):
-			problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("%s must not stand in a key outside of quotes", p.token())}
+			problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("%s is not allowed in an unquoted key", p.token())}
 			if r == '$' {
 				problem.Help = "a substitution cannot be part of a key"
 			}

@@ -71,7 +71,7 @@ func (p *parser) part(section, after bool) *rawNode {
 		return p.substitution()
 	case strings.ContainsRune(reserved, r):
 		problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s in a value", p.token()),
-			Label: "must stand in quotes", Help: `put the whole value in double quotes, as in "a:b"`}
+			Label: "must be quoted", Help: `put the whole value in double quotes, as in "a:b"`}
 		if r == '=' && after {
 			problem.Help = "a new line or a comma must separate two entries; or put the whole value in double quotes"
 		}

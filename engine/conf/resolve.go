@@ -67,7 +67,7 @@ func (r *resolver) exhausted(pos Pos) bool {
 		if len(r.trail) > 0 {
 			pos = r.trail[0].pos
 		}
-		r.fail(Diagnostic{Code: codeLimit, Pos: pos, Message: "substitutions expand to too much",
+		r.fail(Diagnostic{Code: codeLimit, Pos: pos, Message: "substitutions exceed the size limit",
 			Help: fmt.Sprintf("at most %d values, %d MiB of text and %d levels", maxSubstSteps, maxSubstText>>20, maxSubstDepth)})
 		r.log.stopped = true
 	}
@@ -341,8 +341,8 @@ func (r *resolver) blame(n *rawNode, ring []*rawNode) {
 	if known {
 		return
 	}
-	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Message: "substitutions need each other: " + strings.Join(append(names, names[0]), " → "),
-		Label: "ends where it began", Help: "give one of these keys a value of its own"})
+	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Message: "substitutions depend on each other: " + strings.Join(append(names, names[0]), " → "),
+		Label: "ends where it began", Help: "give one of these keys its own value"})
 }
 
 // concat joins the parts of a value.
@@ -426,7 +426,7 @@ func (r *resolver) section(v *Node) *Node {
 func (r *resolver) plugin(name string, keyPos Pos, v *Node) *Node {
 	if v.Kind != Object {
 		r.fail(Diagnostic{Code: codeSection, Pos: keyPos, Message: fmt.Sprintf("%q is not a plugin", name), Label: "expected a block { … } after a plugin's name",
-			Help: "source, transform and sink hold plugins only; their options stand inside the plugin's block"})
+			Help: "source, transform and sink hold plugins only; their options belong inside the plugin's block"})
 		return v
 	}
 	if v.Get(pluginName) == nil {

@@ -247,8 +247,8 @@ func (s *scanner) quoted(triple bool) string {
 	for {
 		switch r := s.peek(); r {
 		case eof, '\n':
-			s.fail(Diagnostic{Code: codeSyntax, Pos: s.since(start), Message: "the text in quotes does not end on its line",
-				Label: `expected a closing "`, Help: `text of several lines stands in """ … """`})
+			s.fail(Diagnostic{Code: codeSyntax, Pos: s.since(start), Message: "the quoted string does not end on its line",
+				Label: `expected a closing "`, Help: `put multiline strings in """ … """`})
 			return strings.TrimRight(b.String(), " \t\r")
 		case '"':
 			s.next()
@@ -266,7 +266,7 @@ func (s *scanner) tripleQuoted(start mark) string {
 	for !s.has(`"""`) {
 		if s.peek() == eof {
 			s.fail(Diagnostic{Code: codeSyntax, Pos: Pos{s.file, start.line, start.col, start.col + 3},
-				Message: `the text that begins with """ here never ends`, Label: `expected """ further down`})
+				Message: `the text that begins with """ here is never closed`, Label: `expected """ further down`})
 			return b.String()
 		}
 		b.WriteRune(s.next())
@@ -318,7 +318,7 @@ func (s *scanner) escape(b *strings.Builder) {
 			return
 		}
 		s.fail(Diagnostic{Code: codeSyntax, Pos: s.since(start), Message: fmt.Sprintf(`unknown escape \%c`, r),
-			Label: `a backslash itself is written \\`, Help: `or put the text in """ … """, where a backslash is just one`})
+			Label: `a backslash itself is written \\`, Help: `or put the text in """ … """, where a backslash is literal`})
 		b.WriteByte('\\')
 		b.WriteRune(r)
 	}

@@ -12,7 +12,7 @@ const ColumnNullKey = "null_format"
 
 // ColumnFormatsOption overrides the options of a source for single columns.
 var ColumnFormatsOption = option.Option{Key: "column_formats", Type: option.Objects, Rules: []option.Rule{option.Required("column")},
-	Doc: "Formats of single columns, which override those of the source.", Example: `[{ column = day, date_format = "dd.MM.yyyy" }]`,
+	Doc: "Per-column formats, which override those of the source.", Example: `[{ column = day, date_format = "dd.MM.yyyy" }]`,
 	Fields: append([]option.Option{
 		{Key: "column", Main: true, Doc: "Name of the column. A nested field is written as `customer.born`."},
 		{Key: ColumnNullKey, Doc: "Text that is null in this column, unless its type is string.", Example: "NA"},

@@ -13,13 +13,13 @@ import (
 // Options of sources for numbers and truth values as people write them.
 var (
 	DecimalSeparatorOption = option.Option{Key: "decimal_separator", Type: option.String, Default: ".", Example: ",",
-		Doc: "What stands before the fraction of a number: `,` reads 12,50. When it is not set and thousands_separator is a point, it is a comma."}
+		Doc: "Decimal separator: `,` reads 12,50. If not set and thousands_separator is a point, it is a comma."}
 	ThousandsSeparatorOption = option.Option{Key: "thousands_separator", Type: option.String, Example: ".",
-		Doc: "What stands between groups of digits: `.` reads 1.234.567. A blank also stands for the narrow and no-break ones, `'` also for ’."}
+		Doc: "Thousands separator: `.` reads 1.234.567. A space also matches narrow and no-break spaces, and `'` also matches ’."}
 	TrueValuesOption = option.Option{Key: "true_values", Type: option.List, Example: `["ja", "x"]`,
-		Doc: "Texts that mean true, in any case. Without false_values, all others are false, except for true, t, yes, y and 1."}
+		Doc: "Strings that mean true, ignoring case. Without false_values, all others are false, except for true, t, yes, y and 1."}
 	FalseValuesOption = option.Option{Key: "false_values", Type: option.List, Example: `["nein", "-"]`,
-		Doc: "Texts that mean false, in any case. Texts that neither this option nor true_values lists are errors, except for the usual ones, such as no and 0."}
+		Doc: "Strings that mean false, ignoring case. Strings that neither this option nor true_values lists are errors, except for the usual ones, such as no and 0."}
 )
 
 // notation says how numbers are written.
@@ -47,7 +47,7 @@ func readNotation(opts *option.Values) (*notation, error) {
 		}
 	}
 	if decimal == thousands {
-		return nil, opts.Problem(ThousandsSeparatorOption.Key, "another character than decimal_separator", "%q also stands before the fraction", thousands)
+		return nil, opts.Problem(ThousandsSeparatorOption.Key, "a character other than decimal_separator", "%q is also the decimal separator", thousands)
 	}
 	return notationOf(decimal, thousands), nil
 }
@@ -145,7 +145,7 @@ func readTruths(opts *option.Values) (*booleanLiterals, error) {
 	}
 	for _, text := range yes {
 		if slices.Contains(no, text) {
-			return nil, opts.Problem(FalseValuesOption.Key, "other texts than in true_values", "%q would be both true and false", text)
+			return nil, opts.Problem(FalseValuesOption.Key, "strings that are not in true_values", "%q would be both true and false", text)
 		}
 	}
 	return &booleanLiterals{yes: yes, no: no, strict: len(no) > 0}, nil

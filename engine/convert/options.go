@@ -28,9 +28,9 @@ var (
 	DateFormatOption = option.Option{Key: "date_format", Type: option.String, Default: dateFormats[0], Choices: dateFormats,
 		Doc: "How to write DATE."}
 	DateTimeFormatOption = option.Option{Key: "datetime_format", Type: option.String, Default: dateTimeFormats[0], Choices: dateTimeFormats,
-		Doc: "How to write TIMESTAMP. Fraction digits that the pattern has no place for are left out; the format that ends in `.#` keeps all of them. json and xml: ISO 8601 by default."}
+		Doc: "How to write TIMESTAMP. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: ISO 8601 by default."}
 	TimeFormatOption = option.Option{Key: "time_format", Type: option.String, Default: timeFormats[0], Choices: timeFormats,
-		Doc: "How to write TIME. Fraction digits that the pattern has no place for are left out; the format that ends in `.#` keeps all of them. json and xml: all digits by default."}
+		Doc: "How to write TIME. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: all digits by default."}
 )
 
 // FormatOptions returns these three options, for sinks.
@@ -58,7 +58,7 @@ func FromSourceOptions(opts *option.Values) (Options, error) {
 	}
 	for key, known := range map[string][]string{DateFormatOption.Key: dateFormats, DateTimeFormatOption.Key: dateTimeFormats, TimeFormatOption.Key: timeFormats} {
 		if slices.Contains(known, opts.String(key)) {
-			opts.Ignore(key, "a source recognizes this format by itself")
+			opts.Ignore(key, "a source recognizes this format automatically")
 		}
 	}
 	err := out.readColumns(opts)

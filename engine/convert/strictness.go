@@ -122,5 +122,5 @@ func UnknownField(name string, repeated bool) error {
 	if repeated {
 		return fmt.Errorf("field %.60q appears twice; to keep only its last value, set strictness = LENIENT", name)
 	}
-	return fmt.Errorf("field %.60q is not in the schema; to leave out such fields, set strictness = LENIENT", name)
+	return fmt.Errorf("field %.60q is not in the schema; to ignore such fields, set strictness = LENIENT", name)
 }

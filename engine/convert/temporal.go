@@ -24,7 +24,7 @@ func (i Instant) UnixNanos() (int64, bool) {
 
 // Descriptions of valid dates and times, for messages.
 const (
-	expectedDate     = "a day such as 2024-12-31, 2024/12/31, 2024.12.31, 20241231 or 2024年12月31日"
+	expectedDate     = "a date such as 2024-12-31, 2024/12/31, 2024.12.31, 20241231 or 2024年12月31日"
 	expectedTime     = "a time such as 23:59:58 or 23:59:58.123"
 	expectedDateTime = "a date and time such as 2024-12-31 23:59:58.123, 2024/12/31T23:59:58 or 20241231235958, without time zone"
 	expectedInstant  = "an instant such as 2024-12-31T23:59:58Z or 2024-12-31 23:59:58+02:00"

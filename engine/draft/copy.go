@@ -103,7 +103,7 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 	case len(places) > 1 && (c.Query != "" || len(c.Types) > 0):
 		return nil, usage("--query and --type are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
 	case len(s.Hidden) > 0:
-		j.Notes = append(j.Notes, fmt.Sprintf("These sheets are left out: %s. To copy one, set sheet_name = %q.", infer.List(s.Hidden), s.Hidden[0]))
+		j.Notes = append(j.Notes, fmt.Sprintf("These sheets are skipped: %s. To copy one, set sheet_name = %q.", infer.List(s.Hidden), s.Hidden[0]))
 	}
 	return places, nil
 }

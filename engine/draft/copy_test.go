@@ -39,7 +39,7 @@ func TestJobFile(t *testing.T) {
 			}
 		}
 	}
-	for to, want := range map[string]string{"a.parquet.gz": "compressed inside", "a.doc": "does not tell the format"} {
+	for to, want := range map[string]string{"a.parquet.gz": "compressed internally", "a.doc": "cannot infer the format"} {
 		if _, err := (draft.Copy{From: from, To: draft.Local(to)}).Print(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", to, err)
 		}

@@ -88,7 +88,7 @@ const (
 func (d Database) Text() ([]byte, error) {
 	for _, p := range []Endpoint{d.From, d.To} {
 		if t, isServer, _ := jdbcurl.Parse(p.URL, nil); isServer && t != nil && t.Product.MySQLProtocol() && t.Database == "" {
-			return nil, errors.New("the URL of MySQL names no database; expected mysql://HOST/DATABASE")
+			return nil, errors.New("the MySQL URL names no database; expected mysql://HOST/DATABASE")
 		}
 	}
 	if d.Follow {
@@ -192,10 +192,10 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 		if d.To.URL != "" {
 			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
 		} else if !isFolderName(t.Path) {
-			return nil, fmt.Errorf("table %q cannot give its name to a folder; leave it out with --exclude, and copy it to a file", t.Table())
+			return nil, fmt.Errorf("table %q cannot be used as a folder name; skip it with --exclude, and copy it to a file", t.Table())
 		}
 		if other, taken := seen[name]; taken {
-			return nil, fmt.Errorf("tables %s and %s would both be written to %s; leave one of them out, and copy it under another name", other, t.Table(), name)
+			return nil, fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name", other, t.Table(), name)
 		}
 		seen[name] = t.Table()
 		for _, c := range t.Columns {

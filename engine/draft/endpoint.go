@@ -40,7 +40,7 @@ func ParseEndpoint(text string) (Endpoint, error) {
 	m := schemeName.FindStringSubmatch(text)
 	switch {
 	case text == "":
-		return Endpoint{}, errors.New("a place is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
+		return Endpoint{}, errors.New("the source or target is empty; expected a file, a folder or a database such as sqlite:shop.db/customers")
 	case text == "-":
 		p := Local("")
 		p.Stream = true

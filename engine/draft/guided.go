@@ -93,7 +93,7 @@ func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error)
 	case len(g.Tables) > 1:
 		return nil, errors.New("a job between these systems copies one table; choose one")
 	case g.Follow:
-		return nil, errors.New("only a database can follow the changes of another one")
+		return nil, errors.New("change data capture requires a database as both source and target")
 	case from.readUpload != nil:
 	case from.hasFiles():
 		from.Path = path.Clean("/" + g.Tables[0])

@@ -57,7 +57,7 @@ func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Targe
 		return s, err
 	}
 	if others := slices.DeleteFunc(slices.Concat(s.Sheets, s.Hidden), func(name string) bool { return name == s.Sheet }); len(others) > 0 && !place.sets(excel.SheetName.Key) {
-		s.Notes = append(s.Notes, fmt.Sprintf("Only sheet %s is read. These sheets are left out: %s. To choose one, set sheet_name = %q. A copy to a database without a table reads all sheets.",
+		s.Notes = append(s.Notes, fmt.Sprintf("Only sheet %s is read. These sheets are skipped: %s. To choose one, set sheet_name = %q. A copy to a database without a table reads all sheets.",
 			s.Sheet, infer.List(others), others[0]))
 	}
 	return s, s.open(ctx, target)
@@ -127,7 +127,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 	return err
 }
 
-var errNoColumns = errors.New("the data has neither rows nor names of columns")
+var errNoColumns = errors.New("the data has neither rows nor column names")
 
 // retyped returns the columns that the data has by itself, with the types that the user has chosen.
 func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, error) {

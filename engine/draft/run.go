@@ -71,7 +71,7 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 		}
 		cause, _, _ := strings.Cut(plugin.MismatchOf(err).Error(), "; ") // without the advice
 		cause, _, _ = strings.Cut(cause, ": expected")
-		r.Note("The sample did not show everything: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
+		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
 	}
 }
 
@@ -94,14 +94,14 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	source := t.Source.Tables()[0]
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
 	if t.stored.HasRows && !keyed && !c.Replace && !c.To.sets("data_save_mode") && !t.Source.Traits().OnlyNew {
-		r.Warn(fmt.Sprintf("table %s has rows already, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
+		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
 			cmp.Or(c.To.Table, t.name)))
 	}
 	return nil
 }
 
 // SkipAdvice says how a copy gets past rows that cannot be read.
-const SkipAdvice = "to leave out up to N such rows, use --set dirty.max-count=N"
+const SkipAdvice = "to skip up to N such rows, use --set dirty.max-count=N"
 
 // toFile replaces an existing file by renaming the new one, because a sink never overwrites a single file.
 func (c Copy) toFile(ctx context.Context, r Runner) error {

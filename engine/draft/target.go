@@ -141,19 +141,19 @@ func kindOf(path, format string) (kind, error) {
 		k = kinds[i]
 		k.extension = path[len(name)-len(k.extension):]
 		if k.codec = codec; codec != "" && !slices.Contains([]string{"csv", "json", "xml", "text"}, k.format) {
-			return k, fmt.Errorf("%s files are compressed inside: leave %s out of the name %s", k.format, packed, path)
+			return k, fmt.Errorf("%s files are compressed internally: remove %s from the name %s", k.format, packed, path)
 		}
 	}
 	if format == "" && k.format == "" {
 		if filepath.Ext(name) != "" && !strings.HasSuffix(name, "/") {
-			return k, fmt.Errorf("the name %s does not tell the format; use one that ends in .csv, .jsonl, .parquet, .orc, .xlsx, .xml or .txt, or end it in / for a folder", path)
+			return k, fmt.Errorf("cannot infer the format from the name %s; use a name that ends in .csv, .jsonl, .parquet, .orc, .xlsx, .xml or .txt, or end it in / for a folder", path)
 		}
 		format = "csv"
 	}
 	if format != "" && format != k.format {
 		i := slices.IndexFunc(kinds, func(k kind) bool { return k.format == format })
 		if i < 0 {
-			return k, fmt.Errorf("the format %q is not known; expected csv, json, parquet, orc, excel, xml or text", format)
+			return k, fmt.Errorf("unknown format %q; expected csv, json, parquet, orc, excel, xml or text", format)
 		}
 		extension := k.extension
 		k = kinds[i]

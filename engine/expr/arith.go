@@ -41,7 +41,7 @@ func (c *compiler) unary(x *syntax.Unary) (*node, error) {
 		default:
 			v := r.int(0)
 			if v != 0 && wrap(-v, t.Kind) == v {
-				return fmt.Errorf("-(%d) is beyond the range of %s", v, t)
+				return fmt.Errorf("-(%d) is out of range for %s", v, t)
 			}
 			r.setInt(-v)
 		}
@@ -203,7 +203,7 @@ func (c *compiler) intArith(e syntax.Expr, op byte, t record.Type, l, r *node) *
 		}
 		for i, v := range out.i {
 			if !out.isNull(i) && overflows(op, a.i[i&a.mask], b.i[i&b.mask], v, int32s) {
-				f.fail(i, fmt.Errorf("%d %c %d is beyond the range of %s", a.i[i&a.mask], op, b.i[i&b.mask], t))
+				f.fail(i, fmt.Errorf("%d %c %d is out of range for %s", a.i[i&a.mask], op, b.i[i&b.mask], t))
 				out.setNull(i, f.n)
 			}
 		}

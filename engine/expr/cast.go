@@ -70,7 +70,7 @@ func (c *compiler) cast(x syntax.Expr, n *node, t record.Type) (*node, error) {
 	n = c.local(x, n)
 	from := n.typ.Kind
 	refused := func(accepted string) (*node, error) {
-		return nil, at(x, "%s: %s cannot be cast to %s; accepted are %s", x, typeName(n.typ), typeName(t), accepted)
+		return nil, at(x, "%s: %s cannot be cast to %s; CAST accepts %s", x, typeName(n.typ), typeName(t), accepted)
 	}
 	switch {
 	case n.typ.Equal(t):
@@ -83,7 +83,7 @@ func (c *compiler) cast(x syntax.Expr, n *node, t record.Type) (*node, error) {
 		return c.castTemporal(x, n, t)
 	case t.Kind == record.Boolean:
 		if from != record.String && !from.Numeric() {
-			return refused("numbers and texts")
+			return refused("numbers and strings")
 		}
 		return c.castBoolean(x, n), nil
 	case from == record.Boolean:
@@ -95,7 +95,7 @@ func (c *compiler) cast(x syntax.Expr, n *node, t record.Type) (*node, error) {
 			return nil
 		})
 	case from != record.String && !from.Numeric():
-		return refused("numbers and texts that are numbers")
+		return refused("numbers and numeric strings")
 	}
 	return c.castNumber(x, n, t), nil
 }
@@ -125,7 +125,7 @@ func (c *compiler) castNumber(x syntax.Expr, n *node, t record.Type) *node {
 	return c.rows(x, t, []*node{n.full()}, func(r *row) error {
 		v, err := integerAt(r.a[0], r.i)
 		if err == nil && wrap(v, t.Kind) != v {
-			err = fmt.Errorf("%d is beyond the range of %s", v, t)
+			err = fmt.Errorf("%d is out of range for %s", v, t)
 		}
 		r.setInt(v)
 		return err
@@ -153,7 +153,7 @@ func (c *compiler) parseNumber(x syntax.Expr, n *node, t record.Type) *node {
 			return notWhole(r.str(0), t)
 		}
 		if wrap(v, t.Kind) != v {
-			return fmt.Errorf("%d is beyond the range of %s", v, t)
+			return fmt.Errorf("%d is out of range for %s", v, t)
 		}
 		r.setInt(v)
 		return nil

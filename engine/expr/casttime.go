@@ -73,7 +73,7 @@ func (c *compiler) castTemporal(x syntax.Expr, n *node, t record.Type) (*node, e
 		record.Date:      "texts, TIMESTAMP, DATE and INT (yyyyMMdd)",
 		record.Time:      "texts, TIMESTAMP, DATE, TIME and INT (HHmmss)",
 	}[t.Kind]
-	return nil, at(x, "%s: %s cannot be cast to %s; accepted are %s", x, typeName(n.typ), t, accepted)
+	return nil, at(x, "%s: %s cannot be cast to %s; CAST accepts %s", x, typeName(n.typ), t, accepted)
 }
 
 func packedDate(v int64) (time.Time, error) {

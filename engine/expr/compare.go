@@ -100,7 +100,7 @@ func (c *compiler) beside(e syntax.Expr, n, other *node) (*node, error) {
 		}
 	}
 	if err != nil {
-		return nil, at(n.src, "%s compares %s, which is %s, with %s, which is no %s", e, other.src, typeName(other.typ), n.src, typeName(other.typ))
+		return nil, at(n.src, "%s compares %s, which is %s, with %s, which is not a valid %s", e, other.src, typeName(other.typ), n.src, typeName(other.typ))
 	}
 	return out, nil
 }

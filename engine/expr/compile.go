@@ -179,7 +179,7 @@ func (c *compiler) columnRef(x *syntax.Column) (*node, error) {
 				return nil, at(x, "%s: the keys of the map are %s; only maps with STRING keys can be read by name", x.Path(), n.typ.Key)
 			}
 			if rest := len(parts) - 2 - k; rest > 1 {
-				return nil, at(x, "%s: a map must be the last part but one, or but two when its values are rows", x.Path())
+				return nil, at(x, "%s: a map must be the second-to-last part, or third-to-last when its values are rows", x.Path())
 			}
 			n = c.entry(x, n, p.Text)
 		default:
@@ -212,7 +212,7 @@ func (c *compiler) unknown(x *syntax.Column) error {
 	} else if near := option.Nearest(x.Parts[len(x.Parts)-1].Text, c.schema.Names()); near != "" {
 		hint = "; did you mean " + near + "?"
 	} else if len(x.Parts) == 1 && x.Parts[0].Quote == '"' {
-		hint = "; a text is written in single quotes"
+		hint = "; a string is written in single quotes"
 	}
 	return at(x, "can't find field [%s]%s", x.Path(), hint)
 }

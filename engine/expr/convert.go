@@ -147,7 +147,7 @@ func (c *compiler) toNumber(e syntax.Expr, n *node, t record.Type) *node {
 	return c.rows(e, t, []*node{n}, func(r *row) error {
 		v, err := integerAt(r.a[0], r.i)
 		if err == nil && wrap(v, t.Kind) != v {
-			err = fmt.Errorf("%d is beyond the range of %s", v, t)
+			err = fmt.Errorf("%d is out of range for %s", v, t)
 		}
 		r.setInt(v)
 		return err
@@ -241,14 +241,14 @@ func integerAt(v *vec, i int) (int64, error) {
 	case famFloat:
 		x := math.Round(v.f[k])
 		if !(x >= -1<<63 && x < 1<<63) {
-			return 0, fmt.Errorf("%g is beyond the range of BIGINT", v.f[k])
+			return 0, fmt.Errorf("%g is out of range for BIGINT", v.f[k])
 		}
 		return int64(x), nil
 	}
 	whole, err := rescale(v.d[k], v.typ.Scale, 0, halfUp)
 	out, ok := small(whole)
 	if !ok && err == nil {
-		err = fmt.Errorf("%s is beyond the range of BIGINT", whole.BigInt())
+		err = fmt.Errorf("%s is out of range for BIGINT", whole.BigInt())
 	}
 	return out, err
 }

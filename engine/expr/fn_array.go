@@ -15,9 +15,9 @@ import (
 var arrayFunctions = []builtin{
 	{name: "ARRAY", params: "a:any b:any*", doc: "An array of the values, in their common type.", make: arrayOf},
 	{name: "MAP", params: "key:any value:any more:any*", form: "MAP(key, value, …)", doc: "A map of keys and values, each in their common type.", make: mapOf},
-	{name: "SPLIT", params: "s:text sep:text", doc: "The parts of a text between separators, as an array.", make: split},
-	{name: "ARRAY_MAX", params: "a:array", doc: "The greatest element; nulls do not count.", make: extreme(1)},
-	{name: "ARRAY_MIN", params: "a:array", doc: "The least element; nulls do not count.", make: extreme(-1)},
+	{name: "SPLIT", params: "s:text sep:text", doc: "The parts of a string between separators, as an array.", make: split},
+	{name: "ARRAY_MAX", params: "a:array", doc: "The greatest element; nulls are ignored.", make: extreme(1)},
+	{name: "ARRAY_MIN", params: "a:array", doc: "The least element; nulls are ignored.", make: extreme(-1)},
 }
 
 // arrayOf compiles ARRAY.
@@ -128,7 +128,7 @@ func extreme(sign int) func(k *call) (*node, error) {
 		}
 		t := *arg.typ.Elem
 		if familyOf(t.Kind) == famArray {
-			return nil, k.fail(0, "%s has no order", t)
+			return nil, k.fail(0, "%s is not sortable", t)
 		}
 		return k.c.node(k.e, t, k.args, func(f *frame, out *vec) {
 			in, items := arg.run(f), &f.slots[slot]

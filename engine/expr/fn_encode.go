@@ -22,19 +22,19 @@ import (
 )
 
 var encodingFunctions = []builtin{
-	{name: "MD5", params: "s:bytes", doc: "MD5 hash of a text or of bytes, as 32 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+	{name: "MD5", params: "s:bytes", doc: "MD5 hash of a string or of bytes, as 32 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
 		sum := md5.Sum(data)
 		return hex.AppendEncode(dst, sum[:])
 	})},
-	{name: "SHA256", params: "s:bytes", doc: "SHA-256 hash of a text or of bytes, as 64 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+	{name: "SHA256", params: "s:bytes", doc: "SHA-256 hash of a string or of bytes, as 64 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
 		sum := sha256.Sum256(data)
 		return hex.AppendEncode(dst, sum[:])
 	})},
-	{name: "SHA512", params: "s:bytes", doc: "SHA-512 hash of a text or of bytes, as 128 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
+	{name: "SHA512", params: "s:bytes", doc: "SHA-512 hash of a string or of bytes, as 128 hexadecimal digits.", make: digest(func(dst, data []byte) []byte {
 		sum := sha512.Sum512(data)
 		return hex.AppendEncode(dst, sum[:])
 	})},
-	{name: "MURMUR64", params: "s:bytes", doc: "64-bit hash of a text or of bytes: the first half of MurmurHash3 x64 128 with seed 0, as Guava gives it.", make: func(k *call) (*node, error) {
+	{name: "MURMUR64", params: "s:bytes", doc: "64-bit hash of a string or of bytes: the first half of MurmurHash3 x64 128 with seed 0, as Guava gives it.", make: func(k *call) (*node, error) {
 		return k.rows(record.BigInt, func(r *row) error { r.setInt(int64(murmur64(r.text(0)))); return nil })
 	}},
 	{name: "TO_BASE64", params: "s:bytes charset:text?", doc: "A text in UTF-8 or another character set, or bytes, in Base64.", make: func(k *call) (*node, error) {
@@ -56,7 +56,7 @@ var encodingFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "FROM_BASE64", params: "s:text charset:text?", doc: "Reverses TO_BASE64. The result is a text.", make: func(k *call) (*node, error) {
+	{name: "FROM_BASE64", params: "s:text charset:text?", doc: "Reverses TO_BASE64. The result is a string.", make: func(k *call) (*node, error) {
 		charset, err := k.charset(1)
 		if err != nil {
 			return nil, err
@@ -74,7 +74,7 @@ var encodingFunctions = []builtin{
 				}
 			}
 			if err != nil || !utf8.Valid(out) || charset != nil && bytes.ContainsRune(out, utf8.RuneError) {
-				return errors.New("FROM_BASE64: the decoded bytes are no text in this character set")
+				return errors.New("FROM_BASE64: the decoded bytes are not valid text in this character set")
 			}
 			return nil
 		})

@@ -18,7 +18,7 @@ import (
 
 var encryptionFunctions = []builtin{
 	{name: "AES_ENCRYPT", params: "s:text key:text iv:text?", volatile: true, doc: "AES in CBC mode, in Base64. The key is base64: followed by 16, 24 or 32 bytes in Base64, or any password, " +
-		"of whose SHA-256 hash the first 16 bytes count. The result starts with a random initialization vector, unless iv, a text of 16 bytes, is given.", make: func(k *call) (*node, error) {
+		"of whose SHA-256 hash the first 16 bytes count. The result starts with a random initialization vector, unless iv, a string of 16 bytes, is given.", make: func(k *call) (*node, error) {
 		key := k.block(1, aesKey)
 		return k.rows(record.String, func(r *row) error {
 			block, err := key(r)
@@ -75,7 +75,7 @@ var encryptionFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "DES_DECRYPT", params: "password:text s:text mode:text?", doc: "Reverses DES_ENCRYPT. The first release of Seikan encrypted in ECB mode, which a text does not show: " +
+	{name: "DES_DECRYPT", params: "password:text s:text mode:text?", doc: "Reverses DES_ENCRYPT. The first release of Seikan encrypted in ECB mode, which the ciphertext does not reveal: " +
 		"the mode 'ECB' reads such texts.", make: func(k *call) (*node, error) {
 		key, mode := k.block(0, desKey), "CBC"
 		if len(k.args) == 3 {
@@ -104,7 +104,7 @@ var encryptionFunctions = []builtin{
 var (
 	desVector       = []byte("12345678") // SeaTunnel's initialization vector
 	errVector       = errors.New("iv, the initialization vector, must have 16 bytes")
-	errNotEncrypted = errors.New("the text was not encrypted with this key, or in another way")
+	errNotEncrypted = errors.New("the text was not encrypted with this key, or was encrypted in a different mode")
 )
 
 func desKey(password []byte) (cipher.Block, error) {

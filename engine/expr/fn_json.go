@@ -11,7 +11,7 @@ import (
 
 var jsonFunctions = []builtin{
 	{name: "GET_JSON_OBJECT", params: "json:bytes path:text", doc: "The value at a path of a JSON text, such as $.items[0].name; objects and arrays as JSON. " +
-		"Null when nothing is there or the text is not JSON. The transform JsonPath knows the same paths.", make: func(k *call) (*node, error) {
+		"Null when the path does not exist or the text is not JSON. The JsonPath transform supports the same paths.", make: func(k *call) (*node, error) {
 		var fixed *jsonpath.Path
 		if text, ok := k.literal(1); ok {
 			var err error

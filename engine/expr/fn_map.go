@@ -51,7 +51,7 @@ func (v *vec) distinct(from, n int) error {
 		}
 		for j := from; j < i; j++ {
 			if v.order(i, j) == 0 {
-				return fmt.Errorf("MAP: the key %s is there twice", quoted(string(appendText(nil, v, i))))
+				return fmt.Errorf("MAP: the key %s appears twice", quoted(string(appendText(nil, v, i))))
 			}
 		}
 	}

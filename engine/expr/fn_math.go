@@ -10,7 +10,7 @@ import (
 )
 
 var mathFunctions = []builtin{
-	{name: "ABS", params: "x:number", doc: "Without the sign.", make: func(k *call) (*node, error) {
+	{name: "ABS", params: "x:number", doc: "Absolute value.", make: func(k *call) (*node, error) {
 		shown := k.args[0].typ
 		k.args[0] = k.args[0].full()
 		t := k.args[0].typ
@@ -26,7 +26,7 @@ var mathFunctions = []builtin{
 					v = wrap(-v, t.Kind)
 				}
 				if v < 0 {
-					return fmt.Errorf("ABS(%d) is beyond the range of %s", v, t)
+					return fmt.Errorf("ABS(%d) is out of range for %s", v, t)
 				}
 				r.setInt(v)
 			}
@@ -103,7 +103,7 @@ var mathFunctions = []builtin{
 	{name: "PI", doc: "The number π.", make: func(k *call) (*node, error) {
 		return k.rows(record.Double, func(r *row) error { r.setFloat(math.Pi); return nil })
 	}},
-	{name: "RAND RANDOM", params: "seed:int?", volatile: true, doc: "A number from 0 up to, not including, 1; with a seed always the same.", make: func(k *call) (*node, error) {
+	{name: "RAND RANDOM", params: "seed:int?", volatile: true, doc: "A random number from 0 (inclusive) to 1 (exclusive); deterministic with a seed.", make: func(k *call) (*node, error) {
 		return k.rows(record.Double, func(r *row) error {
 			if len(r.a) == 1 {
 				r.setFloat(javaRandom(r.int(0)))

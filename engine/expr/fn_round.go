@@ -11,9 +11,9 @@ import (
 var roundFunctions = []builtin{
 	{name: "CEIL CEILING", params: "x:number", doc: "The least whole number not below x. Integers keep their type; a DECIMAL with more than 18 digits before the point stays one.", make: wholeBy(math.Ceil, ceiling)},
 	{name: "FLOOR", params: "x:number", doc: "The greatest whole number not above x. Its type is that of CEIL.", make: wholeBy(math.Floor, floor)},
-	{name: "ROUND", params: "x:number d:int?", doc: "Rounded to d digits behind the point, ties away from 0. A DECIMAL gets d as its scale, if d is written out.", make: roundBy(halfUp)},
-	{name: "TRUNC TRUNCATE", params: "x:number d:int?", doc: "Cut to d digits behind the point. A DECIMAL gets d as its scale, if d is written out.", make: roundBy(down)},
-	{name: "TRIM_SCALE", params: "x:number", doc: "The number as a text without zeros at the end.", make: func(k *call) (*node, error) {
+	{name: "ROUND", params: "x:number d:int?", doc: "Rounded to d decimal places, ties away from 0. A DECIMAL gets d as its scale, if d is a literal.", make: roundBy(halfUp)},
+	{name: "TRUNC TRUNCATE", params: "x:number d:int?", doc: "Truncated to d decimal places. A DECIMAL gets d as its scale, if d is a literal.", make: roundBy(down)},
+	{name: "TRIM_SCALE", params: "x:number", doc: "The number as a string without trailing zeros.", make: func(k *call) (*node, error) {
 		x := k.args[0].full()
 		return k.c.rows(k.e, record.Of(record.String), []*node{x}, func(r *row) error {
 			v, scale, err := numberAt(r.a[0], r.i)
@@ -52,7 +52,7 @@ func wholeBy(fn func(float64) float64, mode rounding) func(k *call) (*node, erro
 			if familyOf(x.typ.Kind) == famFloat {
 				f := fn(r.float(0))
 				if !(f >= -1<<63 && f < 1<<63) {
-					return fmt.Errorf("%s(%s) is beyond the range of BIGINT", k.name, appendFloat(nil, r.float(0), 64))
+					return fmt.Errorf("%s(%s) is out of range for BIGINT", k.name, appendFloat(nil, r.float(0), 64))
 				}
 				r.setInt(int64(f))
 				return nil

@@ -11,8 +11,8 @@ import (
 )
 
 var searchFunctions = []builtin{
-	{name: "LOCATE POSITION", params: "search:text s:text start:int?", doc: "Place of search in s, counted from 1; 0 when it is not there. A negative start searches backwards from the end.", make: locating(1, 0)},
-	{name: "INSTR", params: "s:text search:text start:int?", doc: "LOCATE with the texts the other way round.", make: locating(0, 1)},
+	{name: "LOCATE POSITION", params: "search:text s:text start:int?", doc: "Position of search in s, counted from 1; 0 if not found. A negative start searches backwards from the end.", make: locating(1, 0)},
+	{name: "INSTR", params: "s:text search:text start:int?", doc: "LOCATE with the arguments swapped.", make: locating(0, 1)},
 	{name: "TO_CHAR", params: "v:any fmt:text?", doc: "A value as text, as CAST gives it; a date or time by a Java pattern, if there is one. Numbers ignore it.", make: toChar},
 }
 
@@ -163,7 +163,7 @@ func parseFlags(text string) (regex.Flags, error) {
 		case 'm':
 			out |= regex.Multiline
 		default:
-			return 0, fmt.Errorf("unknown regular expression flag %q; known are i, c, n, m", c)
+			return 0, fmt.Errorf("unknown regular expression flag %q; expected one of i, c, n, m", c)
 		}
 	}
 	return out, nil

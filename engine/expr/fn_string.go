@@ -16,7 +16,7 @@ import (
 )
 
 var stringFunctions = []builtin{
-	{name: "ASCII", params: "s:text", doc: "Unicode number of the first character; 0 for an empty text.", make: func(k *call) (*node, error) {
+	{name: "ASCII", params: "s:text", doc: "Unicode code point of the first character; 0 for an empty string.", make: func(k *call) (*node, error) {
 		return k.rows(record.Int, func(r *row) error {
 			r.setInt(0)
 			if s := r.text(0); len(s) > 0 {
@@ -26,15 +26,15 @@ var stringFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "BIT_LENGTH", params: "s:bytes", doc: "Length in bits; of a text in UTF-8.", make: lengthBy(func(s []byte) int { return 8 * len(s) })},
-	{name: "OCTET_LENGTH", params: "s:bytes", doc: "Length in bytes; of a text in UTF-8.", make: lengthBy(func(s []byte) int { return len(s) })},
+	{name: "BIT_LENGTH", params: "s:bytes", doc: "Length in bits; of a string in UTF-8.", make: lengthBy(func(s []byte) int { return 8 * len(s) })},
+	{name: "OCTET_LENGTH", params: "s:bytes", doc: "Length in bytes; of a string in UTF-8.", make: lengthBy(func(s []byte) int { return len(s) })},
 	{name: "CHAR_LENGTH LENGTH", params: "s:bytes", doc: "Length in characters; of BYTES in bytes.", make: func(k *call) (*node, error) {
 		if k.args[0].typ.Kind == record.Bytes {
 			return lengthBy(func(s []byte) int { return len(s) })(k)
 		}
 		return lengthBy(charLen)(k)
 	}},
-	{name: "CHAR CHR", params: "n:int", doc: "The character with this Unicode number.", make: func(k *call) (*node, error) {
+	{name: "CHAR CHR", params: "n:int", doc: "The character with this Unicode code point.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, func(r *row) error {
 			n := r.int(0)
 			if n < 0 || n > utf8.MaxRune || !utf8.ValidRune(rune(n)) {
@@ -44,10 +44,10 @@ var stringFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "CONCAT", params: "a:text a:text*", doc: "Joins texts; nulls are left out.", make: func(k *call) (*node, error) {
+	{name: "CONCAT", params: "a:text a:text*", doc: "Concatenates strings; nulls are skipped.", make: func(k *call) (*node, error) {
 		return k.c.concat(k.e, k.args, false), nil
 	}},
-	{name: "CONCAT_WS", params: "sep:text a:text*", doc: "Joins texts with a separator between; nulls are left out, a null separator is empty.", make: func(k *call) (*node, error) {
+	{name: "CONCAT_WS", params: "sep:text a:text*", doc: "Concatenates strings with a separator; nulls are skipped, and a null separator is empty.", make: func(k *call) (*node, error) {
 		return k.loose(record.String, false, func(r *row) error {
 			first := true
 			for i := 1; i < len(r.a); i++ {
@@ -81,7 +81,7 @@ var stringFunctions = []builtin{
 					s = s[4:]
 				}
 				if utf16.IsSurrogate(char) || char == utf8.RuneError && c != utf8.RuneError {
-					return fmt.Errorf("HEXTORAW: %04x is only half of a character", c)
+					return fmt.Errorf("HEXTORAW: %04x is an unpaired surrogate", c)
 				}
 				r.out.data = utf8.AppendRune(r.out.data, char)
 			}
@@ -103,7 +103,7 @@ var stringFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "INSERT", params: "s:text start:int len:int add:text", doc: "Puts add in place of len characters from start; a text without that place stays as it is.", make: func(k *call) (*node, error) {
+	{name: "INSERT", params: "s:text start:int len:int add:text", doc: "Replaces len characters from start with add; returns the string unchanged if start is out of range.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, insertText)
 	}},
 	{name: "LOWER LCASE", params: "s:text", doc: "In lower case.", make: caseChange('A', 'Z', cases.Lower)},
@@ -123,25 +123,25 @@ var stringFunctions = []builtin{
 			return nil
 		})
 	}},
-	{name: "LPAD", params: "s:text n:int pad:text?", doc: "Fills up on the left to n characters with pad, again and again, or with blanks; cuts what is longer.", make: padding(true)},
-	{name: "RPAD", params: "s:text n:int pad:text?", doc: "Fills up on the right to n characters; like LPAD.", make: padding(false)},
-	{name: "LTRIM", params: "s:text c:text?", doc: "Removes blanks from the left end, or any of the characters of c.", make: trimming(true, false)},
+	{name: "LPAD", params: "s:text n:int pad:text?", doc: "Pads on the left to n characters with pad, or with spaces; truncates longer strings.", make: padding(true)},
+	{name: "RPAD", params: "s:text n:int pad:text?", doc: "Pads on the right to n characters; like LPAD.", make: padding(false)},
+	{name: "LTRIM", params: "s:text c:text?", doc: "Removes spaces from the left end, or any of the characters of c.", make: trimming(true, false)},
 	{name: "RTRIM", params: "s:text c:text?", doc: "Removes characters from the right end; like LTRIM.", make: trimming(false, true)},
 	{name: "TRIM", params: "s:text c:text?", doc: "Removes characters from both ends; like LTRIM.", make: trimming(true, true)},
-	{name: "REPEAT", params: "s:text n:int", doc: "n copies of a text.", make: func(k *call) (*node, error) {
+	{name: "REPEAT", params: "s:text n:int", doc: "n copies of a string.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, func(r *row) error { return repeat(r, r.text(0), r.int(1)) })
 	}},
 	{name: "SPACE", params: "n:int", doc: "n blanks.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, func(r *row) error { return repeat(r, []byte{' '}, r.int(0)) })
 	}},
-	{name: "REPLACE", params: "s:text find:text rep:text?", doc: "Puts rep in place of every find; removes it without rep.", make: func(k *call) (*node, error) {
+	{name: "REPLACE", params: "s:text find:text rep:text?", doc: "Replaces every occurrence of find with rep, or removes it if rep is omitted.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, replaceText)
 	}},
 	{name: "SOUNDEX", params: "s:text", doc: "The Soundex code: a letter and three digits.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, func(r *row) error { r.append(soundex(r.text(0))...); return nil })
 	}},
 	{name: "SUBSTRING SUBSTR", params: "s:text start:int len:int?", doc: "Characters from start, counted from 1 or, when negative, from the end.", make: substring},
-	{name: "TRANSLATE", params: "s:text from:text to:text", doc: "Puts the character at the same place of to in place of each character of from; removes those without one.", make: translating},
+	{name: "TRANSLATE", params: "s:text from:text to:text", doc: "Replaces each character of from with the corresponding character of to, or removes it if there is none.", make: translating},
 }
 
 func lengthBy(length func([]byte) int) func(k *call) (*node, error) {

@@ -22,7 +22,7 @@ func padding(left bool) func(k *call) (*node, error) {
 				return nil
 			}
 			if want > maxValue/utf8.UTFMax {
-				return fmt.Errorf("%s: a text of %d characters may be longer than %d bytes", k.name, want, maxValue)
+				return fmt.Errorf("%s: a string of %d characters may be longer than %d bytes", k.name, want, maxValue)
 			}
 			if !left {
 				r.append(s...)

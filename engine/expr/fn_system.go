@@ -11,7 +11,7 @@ import (
 var systemFunctions = []builtin{
 	{name: "COALESCE", params: "a:any b:any*", doc: "The first argument that is not null, in the common type of all.", make: coalesce},
 	{name: "IFNULL", params: "a:any b:any", doc: "a, or b where a is null.", make: coalesce},
-	{name: "MULTI_IF", params: "condition:any value:any more:any*", form: "MULTI_IF(condition, value, …, otherwise)", doc: "The value behind the first condition that is true, else the last one. Like CASE WHEN.", make: multiIf},
+	{name: "MULTI_IF", params: "condition:any value:any more:any*", form: "MULTI_IF(condition, value, …, otherwise)", doc: "The value after the first condition that is true, else the last one. Like CASE WHEN.", make: multiIf},
 	{name: "NULLIF", params: "a:any b:any", doc: "Null where a equals b, else a.", make: nullIf},
 	{name: "UUID", volatile: true, doc: "A random UUID.", make: func(k *call) (*node, error) {
 		return k.rows(record.String, func(r *row) error {
@@ -71,7 +71,7 @@ func nullIf(k *call) (*node, error) {
 
 func multiIf(k *call) (*node, error) {
 	if len(k.args)%2 == 0 {
-		return nil, at(k.e, "MULTI_IF has %d arguments; it is called as %s", len(k.args), k.def.usage(k.name))
+		return nil, at(k.e, "MULTI_IF has %d arguments; usage: %s", len(k.args), k.def.usage(k.name))
 	}
 	var conds, values []*node
 	for i, a := range k.args {

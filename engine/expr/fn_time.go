@@ -13,11 +13,11 @@ var timeFunctions = []builtin{
 	{name: "CURRENT_DATE", volatile: true, doc: "Today. The clock is read once for each batch of rows; parentheses are optional.", make: clock(record.Date)},
 	{name: "CURRENT_TIME", volatile: true, doc: "The time of day.", make: clock(record.Time)},
 	{name: "CURRENT_TIMESTAMP NOW", volatile: true, doc: "Date and time.", make: clock(record.Timestamp)},
-	{name: "DATEADD TIMESTAMPADD", params: "t:temporal n:int unit:unit?", doc: "t moved by n units, days without one: " + strings.Join(unitNames, ", ") + ". A DATE moved by hours or less is a TIMESTAMP; days do not change a TIME.", make: dateAdd},
-	{name: "DATEDIFF", params: "a:temporal b:temporal unit:unit?", doc: "Full units from a to b, days without one: " + strings.Join(diffNames, ", ") + ". Units from DAY on count by the calendar: from 23:00 to 01:00 is a day. DAYTIME is 24 hours.", make: dateDiff},
-	{name: "DATE_TRUNC", params: "t:temporal unit:unit?", doc: "The start of the unit, of the day without one: " + strings.Join(truncNames, ", ") + ". Weeks start on Monday.", make: dateTrunc},
+	{name: "DATEADD TIMESTAMPADD", params: "t:temporal n:int unit:unit?", doc: "t plus n units, days by default: " + strings.Join(unitNames, ", ") + ". A DATE moved by hours or less is a TIMESTAMP; days do not change a TIME.", make: dateAdd},
+	{name: "DATEDIFF", params: "a:temporal b:temporal unit:unit?", doc: "Full units from a to b, days by default: " + strings.Join(diffNames, ", ") + ". Units from DAY on count by the calendar: from 23:00 to 01:00 is a day. DAYTIME is 24 hours.", make: dateDiff},
+	{name: "DATE_TRUNC", params: "t:temporal unit:unit?", doc: "The start of the unit, of the day by default: " + strings.Join(truncNames, ", ") + ". Weeks start on Monday.", make: dateTrunc},
 	{name: "FORMATDATETIME", params: "t:temporal fmt:text", doc: "Date and time by a Java pattern.", make: formatMoment},
-	{name: "PARSEDATETIME TO_DATE", params: "s:text fmt:text", doc: "Reads a text by a Java pattern. The pattern, a constant, decides about the type: DATE, TIME or TIMESTAMP.", make: parseByPattern},
+	{name: "PARSEDATETIME TO_DATE", params: "s:text fmt:text", doc: "Parses a string with a Java pattern. The pattern, a constant, determines the type: DATE, TIME or TIMESTAMP.", make: parseByPattern},
 	{name: "IS_DATE", params: "s:text fmt:text", doc: "Whether TO_DATE can read the text.", make: isDate},
 }
 
@@ -47,7 +47,7 @@ func (k *call) unitOr(otherwise string, known ...string) (string, error) {
 			return u, nil
 		}
 	}
-	return "", at(k.e, "%s does not know the unit %s; known are %s", k.name, quoted(k.unit), strings.Join(known, ", "))
+	return "", at(k.e, "%s does not support the unit %s; expected one of %s", k.name, quoted(k.unit), strings.Join(known, ", "))
 }
 
 func dateAdd(k *call) (*node, error) {
@@ -198,7 +198,7 @@ func readerOf(p *datepattern.Pattern) (record.Kind, func(text string) (time.Time
 		case err != nil:
 			return time.Time{}, err
 		case kind != record.Time && !got.HasDate || kind != record.Date && !got.HasTime:
-			return time.Time{}, fmt.Errorf("the date pattern %q gives no whole %s", p, kind)
+			return time.Time{}, fmt.Errorf("the date pattern %q does not specify a complete %s", p, kind)
 		case got.Moved:
 			return time.Time{}, fmt.Errorf("text %q: the month has no such day", text)
 		}

@@ -192,7 +192,7 @@ func vectorReduce(k *call) (*node, error) {
 	}
 	n, ok := writtenInt(k.exprs[1])
 	if !ok || n < 1 {
-		return nil, k.fail(1, "the number of dimensions must be a number from 1 on, written out")
+		return nil, k.fail(1, "the number of dimensions must be a positive integer literal")
 	}
 	var last atomic.Pointer[projection] // nearly all vectors of a column have the same dimensions
 	return k.newVectors(func(dst, v []float64) ([]float64, error) {

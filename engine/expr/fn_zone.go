@@ -69,7 +69,7 @@ func instant(t time.Time, zone *time.Location) (time.Time, error) {
 	h, mi, s := t.Clock()
 	at := time.Date(y, m, d, h, mi, s, t.Nanosecond(), zone)
 	if !wall(at, zone).Equal(t) {
-		return at, fmt.Errorf("no clock in %s shows %s: they are set forward", zone, t.Format(time.DateTime))
+		return at, fmt.Errorf("time zone %s skips %s: the clocks are set forward", zone, t.Format(time.DateTime))
 	}
 	if change, _ := at.ZoneBounds(); !change.IsZero() {
 		_, before := change.Add(-1).Zone()

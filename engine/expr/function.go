@@ -200,7 +200,7 @@ func (c *compiler) call(e *syntax.Call, name string, exprs []syntax.Expr) (*node
 		}
 	}
 	if len(exprs) < minArgs || len(exprs) > maxArgs {
-		return nil, at(e, "%s has %d arguments; it is called as %s", e, len(exprs), def.usage(strings.ToUpper(name)))
+		return nil, at(e, "%s has %d arguments; usage: %s", e, len(exprs), def.usage(strings.ToUpper(name)))
 	}
 	k := &call{c: c, def: def, e: e, name: strings.ToUpper(name), exprs: exprs}
 	for i, x := range exprs {
@@ -235,7 +235,7 @@ func unitOf(x syntax.Expr) (string, error) {
 			return strings.ToUpper(u.Parts[0].Text), nil
 		}
 	}
-	return "", at(x, "the unit must be written out, as in 'MONTH'")
+	return "", at(x, "the unit must be a literal, as in 'MONTH'")
 }
 
 // argument converts n to the kind of its parameter.
@@ -286,7 +286,7 @@ func (c *compiler) argument(k *call, p param, i int, n *node) (*node, error) {
 			return n, nil
 		}
 		if familyOf(kind) == famArray {
-			return nil, mistyped("a text or BYTES")
+			return nil, mistyped("a string or BYTES")
 		}
 		return c.convert(e, n, record.Of(record.String))
 	case "int":
@@ -323,7 +323,7 @@ func (c *compiler) count(e syntax.Expr, n *node) *node {
 	return c.rows(e, record.Of(record.BigInt), []*node{c.toDouble(e, n)}, func(r *row) error {
 		switch x := math.Round(r.float(0)); {
 		case math.IsNaN(x):
-			return errors.New("NaN is no whole number")
+			return errors.New("NaN is not a whole number")
 		case x >= 1<<63:
 			r.setInt(math.MaxInt64)
 		case x < -1<<63:

@@ -44,7 +44,7 @@ func (c *compiler) matcher(x *syntax.Like, pattern *node) (func(r *row) (bool, e
 	if x.Escape != nil {
 		lit, ok := x.Escape.(*syntax.Text)
 		if !ok || utf8.RuneCountInString(lit.Value) != 1 {
-			return nil, at(x.Escape, "ESCAPE needs a text of one character")
+			return nil, at(x.Escape, "ESCAPE needs a string of one character")
 		}
 		escape, _ = utf8.DecodeRuneInString(lit.Value)
 	}
@@ -72,7 +72,7 @@ const (
 	anyRune rune = -2
 )
 
-var errEscape = errors.New("LIKE: the escape character must stand before %, _ or itself")
+var errEscape = errors.New("LIKE: the escape character must precede %, _ or itself")
 
 func compileLike(p string, escape rune) (likePattern, error) {
 	var out likePattern

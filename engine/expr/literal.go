@@ -43,7 +43,7 @@ func (c *compiler) number(e syntax.Expr, text string) (*node, error) {
 	}
 	v, err := strconv.ParseFloat(text, 64)
 	if err != nil {
-		return nil, at(e, "the number %s is beyond the range of DOUBLE", text)
+		return nil, at(e, "the number %s is out of range for DOUBLE", text)
 	}
 	n := written(c.constant(e, record.Of(record.Double), func(out *vec) { out.f[0] = v }))
 	n.inner = exact
@@ -74,7 +74,7 @@ func (c *compiler) digitsOf(e syntax.Expr, text string) *node {
 // fails if that would change the value.
 func (c *compiler) read(e syntax.Expr, n *node, t record.Type) (*node, error) {
 	src := n.src
-	fail := func() (*node, error) { return nil, at(src, "%s is no %s", src, typeName(t)) }
+	fail := func() (*node, error) { return nil, at(src, "%s is not a valid %s", src, typeName(t)) }
 	if n.isNull() {
 		return c.nullOf(n.at, t), nil
 	}

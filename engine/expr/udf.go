@@ -129,5 +129,5 @@ func (v *vec) unbox(i int, x any) error {
 			return v.setTime(i, x)
 		}
 	}
-	return fmt.Errorf("the function returned a %T, which is no %s", x, v.typ)
+	return fmt.Errorf("the function returned a %T, which is not a valid %s", x, v.typ)
 }

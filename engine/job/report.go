@@ -42,7 +42,7 @@ func (w *filler) reportUnset(name string, v *conf.Node, at valueContext, o *opti
 	w.unset[name] = true
 	switch near := option.Nearest(name, w.unusedNames()); {
 	case w.setByFile(name):
-		p.Help = fmt.Sprintf("the file sets %s itself: ${%s} refers to it only outside of quotes", name, name)
+		p.Help = fmt.Sprintf("the file sets %s itself: ${%s} refers to it only outside quotes", name, name)
 	case w.opts.Getenv == nil:
 		p.Help = "put the value in its place, or add a default: ${" + name + ":…}. Only the command line has variables (-i)"
 	case near != "":
@@ -168,8 +168,8 @@ func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 		p.Label, p.Help = `write double quotes: "…"`, "to keep these quotes in the value, put double quotes around them"
 	case comment:
 		p.Warning = o == nil || !o.Path
-		p.Message, p.Label = fmt.Sprintf("a comment follows the value of %s without a blank", at.key), "the value ends here"
-		p.Help = "if # or // belongs to the value, put the value in double quotes; otherwise put a blank before it"
+		p.Message, p.Label = fmt.Sprintf("a comment follows the value of %s without a space", at.key), "the value ends here"
+		p.Help = "if # or // belongs to the value, put the value in double quotes; otherwise put a space before it"
 	case strings.HasSuffix(v.Text, ";") && (o != nil && o.Path || v.Quoted && strings.HasPrefix(w.from(v.Pos.File, v.Pos.Line, v.Pos.EndCol-2), `";`)):
 		p.Message, p.Help = fmt.Sprintf("the semicolon becomes part of the value of %s", at.key), "remove it: entries end with their line, or with a comma"
 	default:
@@ -225,19 +225,19 @@ func (w *filler) checkText(v *conf.Node, at valueContext) {
 	p := conf.Diagnostic{Code: codeOdd, Pos: v.Pos}
 	switch {
 	case strings.TrimSpace(v.Text) != v.Text:
-		p.Message, p.Help = "begins or ends with a blank", "remove the blank; if the directory's name ends with one, put a / after it"
+		p.Message, p.Help = "begins or ends with a space", "remove the space; if the directory's name ends with one, put a / after it"
 	case inQuotes(v.Text), len(v.Text) > 1 && v.Text[0] == '"' && v.Text[len(v.Text)-1] == '"':
 		p.Message, p.Help = "is in quotes twice", "remove the inner quotes"
 	case v.Text == "~" || strings.HasPrefix(v.Text, "~/"):
 		p.Message, p.Help = "begins with ~, which stands for your home directory only in a shell", `write the whole path, or "${HOME}/…"`
 	case strings.ContainsFunc(v.Text, unicode.IsControl):
-		p.Message, p.Help = "contains a tab or line end", `in double quotes, \t and \n have this meaning: write \\ or /`
+		p.Message, p.Help = "contains a tab or line break", `in double quotes, \t and \n have this meaning: write \\ or /`
 	case runtime.GOOS != "windows" && windowsPath.MatchString(v.Text):
 		p.Message, p.Help = "is a Windows path, and this is not Windows", "write the path as it is on the machine that runs the job, such as /data/out"
 	case blankEnds.MatchString(v.Text):
-		p.Warning, p.Message, p.Help = true, "has a directory whose name begins or ends with a blank", "remove the blank, also in the value of -i"
+		p.Warning, p.Message, p.Help = true, "has a directory whose name begins or ends with a space", "remove the space, also in the value of -i"
 	case strings.ContainsRune(v.Text, 0xa0):
-		p.Warning, p.Message, p.Help = true, "contains a non-breaking blank", "type the blank again instead of copying it"
+		p.Warning, p.Message, p.Help = true, "contains a non-breaking space", "type the space again instead of copying it"
 	case shellValue.MatchString(v.Text):
 		p.Warning, p.Message, p.Help = true, "contains a variable of a shell or scheduler, which stays as text", "write ${name}, and pass -i name=…"
 	default:

@@ -36,7 +36,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	case err != nil && status == state.Canceled:
 		status, message, out.Err = state.Failed, err.Error(), err
 	case err != nil: // the job's own error matters more; a restore settles again
-		r.local.Log.Warn("cannot remove what the job staged; a restore will", "error", err)
+		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}
 	if status == state.Failed && !suspended {
 		if left := r.published(ctx); left != "" {

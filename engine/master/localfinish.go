@@ -29,7 +29,7 @@ func (r *LocalRun) releaseSources(ctx context.Context) {
 	for _, p := range r.plan.Pipelines {
 		if source, ok := p.Source.Source.(plugin.Releaser); ok {
 			if err := source.Release(ctx, false); err != nil {
-				r.local.Log.Warn("what the source keeps for the job stays there", "source", p.Source.Action, "reason", err)
+				r.local.Log.Warn("cannot release the job's resources in the source", "source", p.Source.Action, "reason", err)
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func (p *parser) refuseShared(block *conf.Node, options []Option) {
 				f = f.Value.Fields[i]
 				name += "." + f.Key
 			}
-			p.add(f.KeyPos, o.Key, CodeConnection, "remove it, or set it in the connection", "", "option %q cannot be set beside connection %q", name, p.connection)
+			p.add(f.KeyPos, o.Key, CodeConnection, "remove it, or set it in the connection", "", "option %q cannot be set together with connection %q", name, p.connection)
 		}
 	}
 }

@@ -36,15 +36,15 @@ func (p *Pipeline) Deliver(s *SinkNode) Delivery {
 	t.Replayable = p.replayable(s.Replicas)
 	switch {
 	case !t.Stored && !t.Replayable:
-		return Delivery{Reason: "the source keeps no position: a restart reads again from its beginning or loses what was on the way"}
+		return Delivery{Reason: "the source keeps no position: a restart reads again from its beginning or loses in-flight rows"}
 	case s.Guarantee == plugin.TwoPhaseCommit:
 		return Delivery{ExactlyOnce: true, Reason: "rows are staged and published by the checkpoint that saves the source's position"}
 	case s.Guarantee == plugin.Ledger && t.Replayable:
 		return Delivery{ExactlyOnce: true, Reason: "the target keeps each split's position in the transaction that writes its rows"}
 	case s.Guarantee == plugin.Ledger:
-		return Delivery{Reason: "the source cannot give the same rows again from a position, so a ledger in the target cannot tell them apart"}
+		return Delivery{Reason: "the source cannot replay the same rows from a position, so a ledger in the target cannot tell them apart"}
 	case s.Guarantee == plugin.Idempotent:
-		return Delivery{Reason: "rows since the last checkpoint may be written again, each over itself by its key"}
+		return Delivery{Reason: "rows since the last checkpoint may be written again, as idempotent upserts"}
 	}
 	return Delivery{Reason: "rows since the last checkpoint may be written again after a failure"}
 }

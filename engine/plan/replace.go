@@ -79,7 +79,7 @@ func (b *builder) replacesInput(plan *Plan) {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(),
 						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, found.action, found.data.Name),
 						Label:   "its save mode deletes the old data",
-						Help:    "write to another place and swap the two after the job, or set data_save_mode = APPEND_DATA"})
+						Help:    "write to another location and swap the two after the job, or set data_save_mode = APPEND_DATA"})
 				}
 			}
 		}
@@ -96,9 +96,9 @@ func (b *builder) replacesEarlier(plan *Plan) {
 			for _, t := range s.Tables {
 				if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(b.ctx)) > 0 {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-072", Pos: t.Options.Pos(),
-						Message: fmt.Sprintf("%s would replace everything by the new data, because %s reads only what is new", s.Action, p.Source.Action),
+						Message: fmt.Sprintf("%s would replace everything with the new data, because %s reads only what is new", s.Action, p.Source.Action),
 						Label:   "its save mode deletes the data of earlier runs",
-						Help:    "set data_save_mode = APPEND_DATA to keep that, or remove discovery_mode or incremental_column to deliver everything again"})
+						Help:    "set data_save_mode = APPEND_DATA to keep the data, or remove discovery_mode or incremental_column to deliver everything again"})
 				}
 			}
 		}

@@ -112,7 +112,7 @@ func TestNewDataMustNotReplaceAllOfIt(t *testing.T) {
 		err := build(t, fmt.Sprintf(`env { }
 source { LocalFile { path = "%[1]s/in", file_format_type = text, discovery_mode = new } }
 sink { LocalFile { path = "%[1]s/out", file_format_type = text, data_save_mode = %[2]s } }`, dir, mode))
-		if is := err != nil && strings.Contains(err.Error(), "would replace everything by the new data"); is != rejected {
+		if is := err != nil && strings.Contains(err.Error(), "would replace everything with the new data"); is != rejected {
 			t.Errorf("%s: %v", mode, err)
 		}
 	}

@@ -151,7 +151,7 @@ func forTable(s *record.Schema, tables int, err error) error {
 	if tables == 1 || !errors.As(err, &p) || p.Help != "" {
 		return err
 	}
-	p.Help = fmt.Sprintf("this is about the table %s; table_match_regex and table_transform choose the options for each table", s.Table())
+	p.Help = fmt.Sprintf("this applies to table %s; table_match_regex and table_transform choose the options for each table", s.Table())
 	return p
 }
 
@@ -185,7 +185,7 @@ func (b *builder) mergeable(n *node, tn *TransformNode) bool {
 			for _, o := range all {
 				if s.Table() == o.Table() && !s.SameRow(o) {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
-						Label: difference(o, s), Help: "give the tables the same columns before, or different names"})
+						Label: difference(o, s), Help: "give the tables the same columns first, or different names"})
 					return false
 				}
 			}
@@ -207,14 +207,14 @@ func difference(a, b *record.Schema) string {
 	for i, c := range a.Columns {
 		switch {
 		case i >= len(b.Columns):
-			return fmt.Sprintf("one has the column %s, another has not", c.Name)
+			return fmt.Sprintf("one has the column %s, another does not", c.Name)
 		case c.Name != b.Columns[i].Name:
 			return fmt.Sprintf("column %d is %s in one and %s in another", i+1, c.Name, b.Columns[i].Name)
 		case !c.Type.Equal(b.Columns[i].Type):
 			return fmt.Sprintf("%s is %s in one and %s in another", c.Name, c.Type, b.Columns[i].Type)
 		}
 	}
-	return fmt.Sprintf("one has the column %s, another has not", b.Columns[len(a.Columns)].Name)
+	return fmt.Sprintf("one has the column %s, another does not", b.Columns[len(a.Columns)].Name)
 }
 
 // tableChoice says which options of a transform's block apply to each table: an entry of table_transform, those of the block

@@ -80,5 +80,5 @@ func perTable(spec *option.Spec) {
 		option.Option{Key: TableMatchRegex, Type: option.String, Default: ".*", Group: option.Table, Example: `shop\\.order.*`,
 			Doc: "Which tables the options of this block apply to, if the input has several: a regular expression for the whole name, such as `shop.orders`. Other tables pass unchanged."},
 		option.Option{Key: TableTransform, Type: option.Objects, Group: option.Table, Fields: own, Rules: append([]option.Rule{option.Required(TablePath)}, spec.Rules...), PerTable: true,
-			Doc: "Options for single tables, in place of those of the block."})
+			Doc: "Per-table options, which override those of the block."})
 }

@@ -145,7 +145,7 @@ func FromArrow(dt arrow.DataType) (Type, error) {
 		}
 		return RowOf(fields...), nil
 	}
-	return Type{}, fmt.Errorf("arrow type %s has no counterpart", dt)
+	return Type{}, fmt.Errorf("arrow type %s has no equivalent", dt)
 }
 
 func unitScale(u arrow.TimeUnit) int {

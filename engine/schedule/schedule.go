@@ -39,7 +39,7 @@ func Parse(expression, zone string) (Times, error) {
 		return Times{}, err
 	}
 	if strings.Contains(expression, "TZ=") {
-		return Times{}, fmt.Errorf("%q: the time zone is a setting of its own, not a part of the times", expression)
+		return Times{}, fmt.Errorf("%q: the time zone is a separate setting, not part of the schedule", expression)
 	}
 	parsed, err := parser.Parse(expression)
 	if err != nil {

@@ -76,7 +76,7 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 		err = r.Release(ctx, saved)
 	}
 	if err != nil {
-		cfg.Log.Warn("what the source keeps for the job stays there", "source", source.Action, "reason", err)
+		cfg.Log.Warn("cannot release the job's resources in the source", "source", source.Action, "reason", err)
 	}
 }
 

@@ -68,7 +68,7 @@ func (pc *PipelineCoordinator) acknowledgeEnd(ctx context.Context) {
 	defer cancel()
 	if state := pc.enumeration.sourceState(); state != nil {
 		if err := source.AcknowledgeEnd(ctx, *state); err != nil {
-			pc.cfg.Log.Warn("the source does not know that its rows are written; a new job may read them again", "error", err)
+			pc.cfg.Log.Warn("cannot acknowledge the written rows to the source; a new job may read them again", "error", err)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func (c *Subtask) notifyOfLast(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		defer cancel()
 		if err := c.notifyReader(ctx, id); err != nil {
-			c.cfg.Task.Log.Warn("the source does not know that its rows are written", "error", err)
+			c.cfg.Task.Log.Warn("cannot acknowledge the written rows to the source", "error", err)
 		}
 	default:
 	}

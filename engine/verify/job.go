@@ -145,7 +145,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 		}
 	}
 	if len(c.targets) == 0 {
-		return fmt.Errorf("nothing can be compared: what %s has written cannot be read again", unreadable[0])
+		return fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0])
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool)
 	case !ok:
 		t.unrepairable = fmt.Errorf("%s cannot change single rows", t.sink)
 	case ownKeys:
-		t.unrepairable = errors.New("rows are replaced by the key of the job; leave --key out")
+		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
 	default:
 		t.retrying = r.RetrySink()
 		t.repairing, t.unrepairable = r.RepairSink()
@@ -174,7 +174,7 @@ func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 		return source, nil
 	}
 	if n.Source.Traits().Unbounded {
-		return nil, fmt.Errorf("%s never ends, so its rows cannot be compared", n.Action)
+		return nil, fmt.Errorf("%s is unbounded, so its rows cannot be compared", n.Action)
 	}
 	return n.Source, nil
 }

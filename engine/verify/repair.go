@@ -196,7 +196,7 @@ func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *rec
 		default:
 			text = print(text[:0], from, i)
 			if err := add(to, text); err != nil {
-				return fmt.Errorf("%s is no %s: %w", text, typ, err)
+				return fmt.Errorf("%s is not a valid %s: %w", text, typ, err)
 			}
 		}
 	}

@@ -31,7 +31,7 @@ func (w *Worker) watchLease(ctx context.Context) {
 		w.lastCheck.Store(int64(time.Since(w.began)))
 		lapsed := w.rules.Lapsed(w.now())
 		if lapsed && !lost {
-			w.cfg.Log.Warn("lease expired without contact to a master; stopping all tasks on this node")
+			w.cfg.Log.Warn("lease expired without contact with a master; stopping all tasks on this node")
 		}
 		if lost = lapsed; lost {
 			w.stopTasks("the lease ran out")

@@ -118,7 +118,7 @@ func (s *Store) hint(code string, status int, err error) string {
 	case errors.Is(err, errNoCredentials):
 		return fmt.Sprintf("set %s and %s, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment", keyAccess, keySecret)
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
-		return fmt.Sprintf("check %s and %s, and that they allow to list, read, write and delete in bucket %s", keyAccess, keySecret, s.c.Bucket)
+		return fmt.Sprintf("check %s and %s, and that they allow listing, reading, writing and deleting in bucket %s", keyAccess, keySecret, s.c.Bucket)
 	case status == http.StatusMovedPermanently:
 		return fmt.Sprintf("change %s or %s: the bucket is in another region", keyRegion, keyEndpoint)
 	case status == http.StatusBadRequest || status == http.StatusMethodNotAllowed || isForeign(err):

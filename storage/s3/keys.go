@@ -31,13 +31,13 @@ var Keys = []storage.Key{
 	{Name: keyAccess, Doc: "The access key ID. Default: credentials from the environment, the container or the machine's role.", Aliases: []string{"fs.s3n.awsAccessKeyId", "fs.s3n.access.key"}},
 	{Name: keySecret, Doc: "The secret of the access key.", Sensitive: true, Aliases: []string{"fs.s3n.awsSecretAccessKey", "fs.s3n.secret.key"}},
 	{Name: keyToken, Doc: "The session token of temporary keys.", Sensitive: true},
-	{Name: keyEndpoint, Doc: "Host or address of the store. Default: Amazon's of the region.", Example: "http://minio.example.com:9000", Aliases: []string{"fs.s3n.endpoint"}},
+	{Name: keyEndpoint, Doc: "Host or address of the store. Default: Amazon's endpoint for the region.", Example: "http://minio.example.com:9000", Aliases: []string{"fs.s3n.endpoint"}},
 	{Name: keyRegion, Doc: "The region. Default: the one in the endpoint's name, then `AWS_REGION`, then us-east-1."},
 	{Name: keyPathStyle, Doc: "Put the bucket in the path, as most stores except Amazon's need it. Default: true if the endpoint is an IP address or `localhost`."},
 	{Name: keyProvider, Doc: "Class names of Hadoop or AWS, tried in order: the Simple, Temporary, EnvironmentVariable, Instance profile (IAM), Container and Anonymous providers."},
 	{Name: keySSL, Doc: "Use HTTPS for an endpoint without a scheme.", Default: "true"},
 	{Name: keyPartSize, Doc: "Part size of large objects, 5M to 1G. An object has at most 10000 parts.", Default: "5M"},
-	{Name: keyEncrypt, Doc: "Encryption by the store: `AES256` or `SSE-KMS`.", Aliases: []string{"fs.s3a.server-side-encryption-algorithm"}},
+	{Name: keyEncrypt, Doc: "Server-side encryption: `AES256` or `SSE-KMS`.", Aliases: []string{"fs.s3a.server-side-encryption-algorithm"}},
 	{Name: keyKMS, Doc: "The KMS key for `SSE-KMS`. Default: the account's.", Aliases: []string{"fs.s3a.server-side-encryption.key"}},
 }
 

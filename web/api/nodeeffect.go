@@ -179,7 +179,7 @@ func (f nodeChange) makeMaster() Effect {
 	out := Effect{Lines: []EffectLine{}}
 	switch {
 	case f.node.Master:
-		out.Reason = "The node is the master already."
+		out.Reason = "The node is already the master."
 	case !f.node.Reachable:
 		out.Reason = "The node is offline."
 	case f.node.Draining:

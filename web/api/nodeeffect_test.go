@@ -61,7 +61,7 @@ func TestTheEffectOfAnActionOnANode(t *testing.T) {
 		{of(node("n1", 0), node("n2", 0)).remove(nil, nil), "not allowed: The node is running. Stop it first, or drain it to keep it without tasks."},
 		{of(node("n1", 0, offline), node("n2", 0), node("n3", 0), node("n4", 0)).remove([]*entry{jobs["7"]}, waiting), "lost files_lost tills; kept nodes_left count=3 spare=1"},
 		{of(node("n11", 0, offline), node("n2", 0), node("n3", 0)).remove([]*entry{jobs["7"]}, waiting), "kept nodes_left count=2 spare=0"},
-		{of(node("n1", 0, master)).makeMaster(), "not allowed: The node is the master already."},
+		{of(node("n1", 0, master)).makeMaster(), "not allowed: The node is already the master."},
 		{of(node("n1", 0, draining)).makeMaster(), "not allowed: The node is draining. Stop draining it first."},
 		{of(node("n1", 0, novote)).makeMaster(), "not allowed: The node has no vote."},
 		{of(node("n1", 0), node("n2", 3, busy, master)).makeMaster(), "kept tasks_stay count=3; lost master_moves"},

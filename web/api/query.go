@@ -52,7 +52,7 @@ func (a *API) explain(c *Call, err error) error {
 	case errors.As(err, &away):
 		return &Problem{Status: http.StatusServiceUnavailable, Code: "not_ready", Detail: "The cluster has no master at the moment. Try again in a few seconds.", RetryAfterMS: 1000}
 	case errors.Is(err, context.DeadlineExceeded):
-		return &Problem{Status: http.StatusGatewayTimeout, Code: "timeout", Detail: "This takes longer than " + within.String() + ". Try again, or ask for less."}
+		return &Problem{Status: http.StatusGatewayTimeout, Code: "timeout", Detail: "This is taking longer than " + within.String() + ". Try again, or ask for less."}
 	}
 	a.log.Error("a request of the console failed", "path", c.Request().URL.Path, "error", err)
 	return &Problem{Status: http.StatusInternalServerError, Code: "internal", Detail: "This didn't work because of an internal error. The log of node " + a.b.Addr() + " has the details."}
@@ -126,7 +126,7 @@ func span(c *Call, name string, otherwise time.Duration) (time.Duration, error) 
 	n, err := strconv.Atoi(text[:len(text)-1])
 	unit := units[text[len(text)-1]]
 	if err != nil || unit == 0 || n < 1 || n > int(longest/unit) {
-		return 0, badParameter("%s: expected a time such as 15m, 24h or 7d, not %q.", name, clip(text))
+		return 0, badParameter("%s: expected a duration such as 15m, 24h or 7d, not %q.", name, clip(text))
 	}
 	return time.Duration(n) * unit, nil
 }
@@ -175,7 +175,7 @@ func pageOf(c *Call, sort string) (page, error) {
 		plain, err := base64.RawURLEncoding.DecodeString(text)
 		p.after = &rowCursor{}
 		if err != nil || json.Unmarshal(plain, p.after) != nil || p.after.Sort != sort {
-			return p, badParameter("cursor: expected `next` of the page before, with the same sort, not %q.", clip(text))
+			return p, badParameter("cursor: expected `next` of the previous page, with the same sort, not %q.", clip(text))
 		}
 	}
 	return p, nil

@@ -61,7 +61,7 @@ func (a *API) writeSQL(to *encodedResult, rows *query.Rows, name string, in *SQL
 	case f.Marks:
 		_, err = fmt.Fprintf(&to.spool, "\nThese are the first %d rows. There are more.\n", n)
 	case n != in.MaxRows:
-		detail := "The result is larger than this node allows, and " + name + " has no place to say that rows are missing. Select less"
+		detail := "The result is larger than this node allows, and " + name + " cannot indicate that rows are missing. Select less"
 		if n > 0 {
 			detail += fmt.Sprintf(", or set max_rows=%d to get only the first rows", n)
 		}

@@ -52,7 +52,7 @@ func (a *API) stopAndRestore(ctx context.Context, control Control, row state.Job
 	for stopped := false; !stopped; {
 		select {
 		case <-ctx.Done():
-			return "", &Problem{Status: http.StatusGatewayTimeout, Code: notRestored, Detail: "The job takes long to stop. Restore it when it has stopped."}
+			return "", &Problem{Status: http.StatusGatewayTimeout, Code: notRestored, Detail: "The job is taking a long time to stop. Restore it when it has stopped."}
 		case <-time.After(lookEvery):
 		}
 		now, err := a.b.Jobs().Job(ctx, row.ID)

@@ -32,7 +32,7 @@ func (a *API) submitJob(c *Call) error {
 		return err
 	}
 	if in.Restore == "" && in.Checkpoint > 0 {
-		return badParameter("checkpoint goes with restore, the job to resume.")
+		return badParameter("checkpoint requires restore, the job to resume.")
 	}
 	if err := a.unchanged(c, in); err != nil {
 		return err

@@ -231,7 +231,7 @@ func (a *Accounts) RemoveUser(ctx context.Context, by state.Actor, name string) 
 
 func checkRole(role Role) error {
 	if !role.Known() {
-		return invalid("role", fmt.Sprintf("%q is no role: expected viewer, analyst, operator or admin", role))
+		return invalid("role", fmt.Sprintf("%q is not a valid role: expected viewer, analyst, operator or admin", role))
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (a *Accounts) NewToken(r *http.Request, user *Login, name string, role Role
 	}
 	err := a.Jobs.AddToken(r.Context(), ActorOf(r, user), t)
 	if errors.Is(err, state.ErrTooMany) {
-		err = invalid("name", "You have 100 API tokens already. Revoke some first.")
+		err = invalid("name", "You already have 100 API tokens. Revoke some first.")
 	}
 	return t, secret, err
 }

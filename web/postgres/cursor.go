@@ -10,7 +10,7 @@ func (c *session) declare(p *prepared, args []any) error {
 	case c.status != begun:
 		return &failure{code: "25P01", message: "Cursors need a transaction.", hint: "Begin one with BEGIN."}
 	case c.portals[p.Name] != nil:
-		return &failure{code: "42P03", message: fmt.Sprintf("There is a cursor %q already.", p.Name)}
+		return &failure{code: "42P03", message: fmt.Sprintf("There is already a cursor %q.", p.Name)}
 	case len(c.portals) >= maxPortals:
 		return errPortals
 	}

@@ -73,7 +73,7 @@ func (c *session) extended(m pgproto3.FrontendMessage) error {
 
 func (c *session) prepare(m *pgproto3.Parse) error {
 	if m.Name != "" && c.statements[m.Name] != nil {
-		return &failure{code: "42P05", message: fmt.Sprintf("There is a prepared statement %q already.", m.Name)}
+		return &failure{code: "42P05", message: fmt.Sprintf("There is already a prepared statement %q.", m.Name)}
 	}
 	kept := len(m.Query)
 	for _, p := range c.statements {
@@ -93,7 +93,7 @@ func (c *session) prepare(m *pgproto3.Parse) error {
 	case 1:
 		p.Statement = statements[0]
 	default:
-		return &failure{code: "42601", message: "A prepared statement must be a single one."}
+		return &failure{code: "42601", message: "A prepared statement must contain a single statement."}
 	}
 	for i, t := range p.Params {
 		if i == len(p.params) {
@@ -124,7 +124,7 @@ func (c *session) bind(m *pgproto3.Bind) error {
 		return &failure{code: "08P01", message: fmt.Sprintf("The query has %d parameters, but %d were given.", len(p.params), len(m.Parameters))}
 	}
 	if m.DestinationPortal != "" && c.portals[m.DestinationPortal] != nil {
-		return &failure{code: "42P03", message: fmt.Sprintf("There is a portal %q already.", m.DestinationPortal)}
+		return &failure{code: "42P03", message: fmt.Sprintf("There is already a portal %q.", m.DestinationPortal)}
 	}
 	c.closePortal(m.DestinationPortal)
 	out := &portal{prepared: p, formats: slices.Clone(m.ResultFormatCodes)}

@@ -83,7 +83,7 @@ func (r *result) read() bool {
 	r.ended = true
 	if r.last = r.rows.Err(); r.last == nil && r.rows.Truncated() {
 		// Clients could not tell a part of a result from all of it.
-		r.last = &failure{code: "54000", message: fmt.Sprintf("The result is larger than a query may return. It was cut off after %d rows.", r.sent+len(r.ahead)),
+		r.last = &failure{code: "54000", message: fmt.Sprintf("The result is larger than a query may return. It was truncated after %d rows.", r.sent+len(r.ahead)),
 			hint: "Add a condition or LIMIT, or aggregate. To get everything, download the history file."}
 	}
 	_ = r.rows.Close() // lets the next query begin
@@ -226,7 +226,7 @@ func misfit(f field, v any) error {
 	if len(text) > 40 {
 		text = append(text[:40], '…')
 	}
-	return &failure{code: "22000", message: fmt.Sprintf("The column %s was announced as %s, but has the value %q.", f.name, f.kind.name, string(text)),
+	return &failure{code: "22000", message: fmt.Sprintf("The column %s was described as %s, but has the value %q.", f.name, f.kind.name, string(text)),
 		hint: fmt.Sprintf("Cast it in the query, such as (%s)::text.", f.name)}
 }
 

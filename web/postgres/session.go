@@ -135,7 +135,7 @@ func (c *session) receive() (pgproto3.FrontendMessage, error) {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		err = &failure{code: "57P05", message: fmt.Sprintf("The connection was idle for %s.", maxIdle)}
 	case errors.As(err, &large):
-		err = &failure{code: "54000", message: fmt.Sprintf("The message has %d bytes, and the most is %d.", large.ActualBodyLen, maxMessage)}
+		err = &failure{code: "54000", message: fmt.Sprintf("The message has %d bytes, and the limit is %d.", large.ActualBodyLen, maxMessage)}
 	default:
 		err = &failure{code: "08P01", message: "The message is not valid: " + err.Error()}
 	}

@@ -107,7 +107,7 @@ func (s *settings) set(name, value string) error {
 	case "statement_timeout":
 		d, ok := duration(value)
 		if !ok {
-			bad.hint = "Use milliseconds, or a time such as 5s."
+			bad.hint = "Use milliseconds, or a duration such as 5s."
 			return bad
 		}
 		s.limit = d

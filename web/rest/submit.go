@@ -30,7 +30,7 @@ const (
 func readParams(get func(key string) string) (submit.Request, error) {
 	r := submit.Request{Name: get("jobName"), Restore: isTrue(get("isStartWithSavePoint")), NoRepeat: isTrue(get(noRepeatParameter))}
 	if r.NoRepeat && !r.Restore {
-		return r, bad("%s goes with isStartWithSavePoint=true and a jobId", noRepeatParameter)
+		return r, bad("%s requires isStartWithSavePoint=true and a jobId", noRepeatParameter)
 	}
 	if from := get(fromParameter); from != "" {
 		n, err := strconv.ParseInt(from, 10, 64)
@@ -38,7 +38,7 @@ func readParams(get func(key string) string) (submit.Request, error) {
 		case err != nil || n < 1:
 			return r, bad("%s %q: expected the number of a checkpoint, from 1", fromParameter, clip(from))
 		case !r.Restore:
-			return r, bad("%s goes with isStartWithSavePoint=true and a jobId", fromParameter)
+			return r, bad("%s requires isStartWithSavePoint=true and a jobId", fromParameter)
 		}
 		r.From = n
 	}

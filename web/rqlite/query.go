@@ -29,7 +29,7 @@ func readOptions(q url.Values) (o options, err error) {
 	for name, to := range map[string]*time.Duration{"db_timeout": &o.timeout, "freshness": &o.fresh} {
 		if text := q.Get(name); text != "" {
 			if *to, err = time.ParseDuration(text); err != nil {
-				return o, badRequest("%s: expected a time such as 10s, not %q", name, text)
+				return o, badRequest("%s: expected a duration such as 10s, not %q", name, text)
 			}
 		}
 	}

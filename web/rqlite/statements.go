@@ -69,7 +69,7 @@ func parse(body string) ([]statement, error) {
 			return nil, badRequest("statement %d is empty: %s", i+1, wanted)
 		}
 		if out[i].sql, ok = list[0].(string); !ok {
-			return nil, badRequest("statement %d is no text: %s", i+1, wanted)
+			return nil, badRequest("statement %d is not a string: %s", i+1, wanted)
 		}
 		for _, v := range list[1:] {
 			if err := out[i].add(v); err != nil {
@@ -98,7 +98,7 @@ func (s *statement) add(v any) error {
 	return nil
 }
 
-var errValue = errors.New("the value of a parameter must be null, true, false, a number, a text, or a blob as an array of bytes")
+var errValue = errors.New("the value of a parameter must be null, true, false, a number, a string, or a blob as an array of bytes")
 
 // value converts the value of a parameter as rqlite does.
 func value(v any) (any, error) {

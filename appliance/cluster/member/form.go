@@ -205,7 +205,7 @@ func Form(f Facts) Decision {
 	case lowest.NodeID != f.Self.NodeID:
 		d.Reason = "waiting for " + lowest.Addr + ", the lowest address, to form the cluster"
 	case f.Self.Forms == "":
-		d.Do, d.Reason = Announce, f.Self.Addr+" is the lowest address: looking once more before it forms the cluster"
+		d.Do, d.Reason = Announce, f.Self.Addr+" is the lowest address: checking once more before it forms the cluster"
 	default:
 		d.Do, d.Reason = Bootstrap, "every listed node answered, none is in a cluster, and "+f.Self.Addr+" is the lowest address"
 	}

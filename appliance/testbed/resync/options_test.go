@@ -60,7 +60,7 @@ func TestOptionsThatWouldChangeRowsAreRefused(t *testing.T) {
 		`debezium { column.mask.with.3.chars = "a.b.c" }`:   "does not support debezium.column.mask.with.3.chars",
 		`debezium { "snapshot.mode" = never }`:              "use startup.mode",
 		`debezium { skipped.operations = "t,d" }`:           "FilterRowKind",
-		`debezium { column.exclude.list = ".*users[.]id" }`: "key cannot be excluded",
+		`debezium { column.exclude.list = ".*users[.]id" }`: "cannot exclude key columns",
 		"keyless-tables = reject":                           "has no primary key",
 	} {
 		j.options = options

@@ -139,7 +139,7 @@ CREATE TABLE empty (id int); CREATE TABLE eu_orders (id int); CREATE TABLE "../u
 	seikan(t, state, 0, "run", printedJob(t, "", source.url, target.url, "--tables", "eu.*,*orders", "--exclude", "eu_*"))
 	target.expect("SELECT name FROM sqlite_schema ORDER BY 1; SELECT v FROM orders; SELECT v FROM eu_orders", "eu_orders, orders, sqlite_autoindex_eu_orders_1, sqlite_autoindex_orders_1, us, eu")
 
-	contains(t, seikan(t, state, 1, "copy", source.url, folder), "cannot give its name to a folder")
+	contains(t, seikan(t, state, 1, "copy", source.url, folder), "cannot be used as a folder name")
 	args := []string{"copy", source.url, folder, "--exclude", "*up"}
 	seikan(t, state, 0, args...)
 	contains(t, seikan(t, state, 1, args...), "data")

@@ -44,7 +44,7 @@ func lex(s string) ([]token, error) {
 	for i := 0; ; {
 		i = skipSpace(s, i)
 		if i < 0 {
-			return nil, bad(len(s), "a comment that begins with /* does not end")
+			return nil, bad(len(s), "a comment that begins with /* is not closed")
 		}
 		if i == len(s) {
 			return append(out, token{kind: tokenEnd, at: i, end: i}), nil
@@ -194,7 +194,7 @@ func quoted(s string, at, i int, quote byte, kind tokenKind) (token, error) {
 		}
 		b.WriteByte(quote)
 	}
-	return token{}, bad(at, "a text in quotes does not end: a quote ("+string(quote)+") is missing")
+	return token{}, bad(at, "unterminated quoted string: a quote ("+string(quote)+") is missing")
 }
 
 // escaped reads a string such as E'a\tb'.
@@ -214,7 +214,7 @@ func escaped(s string, at int) (token, error) {
 			b.WriteByte(s[i])
 		}
 	}
-	return token{}, bad(at, "a text in quotes does not end: a quote (') is missing")
+	return token{}, bad(at, "unterminated quoted string: a quote (') is missing")
 }
 
 // escape writes what stands for an escape sequence, and returns its length without the backslash.
@@ -260,7 +260,7 @@ func dollarQuoted(s string, at int) (token, error) {
 	tag := s[at : end+1]
 	text, _, ok := strings.Cut(s[end+1:], tag)
 	if !ok {
-		return token{}, bad(at, "a text in "+tag+" does not end")
+		return token{}, bad(at, "a string quoted with "+tag+" does not end")
 	}
 	return token{kind: tokenString, at: at, end: end + 1 + len(text) + len(tag), text: text}, nil
 }

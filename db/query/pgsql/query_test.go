@@ -81,7 +81,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 		"SELECT * FROM job_runs WHERE submitted_at > 'soon'": `44 invalid input syntax for type timestamptz: "soon"`,
 		"SELECT 1; DELETE FROM jobs":                         "10 DELETE is not possible: the history of jobs can only be read. Use SELECT",
 		"SELECT now() - interval '3 lightyears'":             `15 invalid input syntax for type interval: "3 lightyears". Write it like '1 day 02:00:00' or '30 minutes'`,
-		"SELECT 'a'::regclass":                               `7 relation "a" does not exist: SELECT table_name FROM information_schema.tables lists what there is`,
+		"SELECT 'a'::regclass":                               `7 relation "a" does not exist: SELECT table_name FROM information_schema.tables lists the tables`,
 		"SELECT a FROM":                                      "13 syntax error at the end: expected a table",
 	} {
 		_, err := Parse(sql, session)

@@ -249,7 +249,7 @@ func (r *resolver) table(s *source) *relation {
 	}
 	if s.schema != "" && s.schema != "main" {
 		t := r.tokens[s.from]
-		panic(syntaxError{&query.Error{Code: query.BadSQL, Offset: t.at, Message: "relation " + quote(s.schema+"."+s.name) + " does not exist: SELECT table_name FROM information_schema.tables lists what there is"}})
+		panic(syntaxError{&query.Error{Code: query.BadSQL, Offset: t.at, Message: "relation " + quote(s.schema+"."+s.name) + " does not exist: SELECT table_name FROM information_schema.tables lists the tables"}})
 	}
 	return &relation{}
 }

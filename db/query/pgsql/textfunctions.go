@@ -67,7 +67,7 @@ var textFunctions = map[string]scalar{
 	"repeat": {2, 2, func(a []driver.Value) (driver.Value, error) {
 		s, n := textOf(a[0]), max(0, intOf(a[1]))
 		if len(s)*n > maxText {
-			return nil, fmt.Errorf("repeat would make a text of more than %d bytes", maxText)
+			return nil, fmt.Errorf("repeat would make a string of more than %d bytes", maxText)
 		}
 		return strings.Repeat(s, n), nil
 	}, false},
@@ -199,7 +199,7 @@ func pad(a []driver.Value, before bool) (driver.Value, error) {
 	case n <= len(s):
 		return string(s[:max(0, n)]), nil
 	case n > maxText:
-		return nil, fmt.Errorf("a text cannot be filled up to more than %d characters", maxText)
+		return nil, fmt.Errorf("a string cannot be padded to more than %d characters", maxText)
 	case len(fill) == 0:
 		return string(s), nil
 	}

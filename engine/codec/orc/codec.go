@@ -52,7 +52,7 @@ type decompressor struct {
 
 func newDecompressor(codec Codec, limit uint64) (*decompressor, error) {
 	if codec != None && (limit == 0 || limit > 1<<28) {
-		return nil, fmt.Errorf("compressed chunks of up to %d bytes are announced", limit)
+		return nil, fmt.Errorf("the file declares compressed chunks of up to %d bytes", limit)
 	}
 	d := &decompressor{codec: codec, limit: int(limit)}
 	switch codec {
@@ -64,7 +64,7 @@ func newDecompressor(codec Codec, limit uint64) (*decompressor, error) {
 	case Zstd:
 		z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(max(limit, 1<<20)))
 		if err != nil {
-			return nil, fmt.Errorf("making a zstd decoder: %w", err)
+			return nil, fmt.Errorf("creating a zstd decoder: %w", err)
 		}
 		d.zstd = z
 	default:

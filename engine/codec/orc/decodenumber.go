@@ -89,7 +89,7 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 		return sec*1_000_000 + nano/1000, nil
 	}
 	if sec > math.MaxInt64/1_000_000_000-1 || sec < math.MinInt64/1_000_000_000+1 {
-		return 0, fmt.Errorf("%s is out of the range of TIMESTAMP(9); read it as TIMESTAMP", time.Unix(sec, nano).UTC())
+		return 0, fmt.Errorf("%s is out of range for TIMESTAMP(9); read it as TIMESTAMP", time.Unix(sec, nano).UTC())
 	}
 	return sec*1_000_000_000 + nano, nil
 }

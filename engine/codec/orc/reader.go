@@ -50,11 +50,11 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 			return nil, err
 		}
 		if string(head) != magic {
-			return nil, errors.New("it is not an ORC file: the magic word ORC is missing")
+			return nil, errors.New("it is not an ORC file: the magic number ORC is missing")
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the file is damaged or cut off: reading the postscript: %w", err)
+		return nil, fmt.Errorf("the file is damaged or truncated: reading the postscript: %w", err)
 	}
 	end := uint64(size) - uint64(n) - 1
 	if ps.footer > end || ps.footer > maxTail {
@@ -74,7 +74,7 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 	}
 	for i, s := range foot.stripes {
 		if s.Rows < 0 || s.offset > end || s.index > end-s.offset || s.data > end-s.offset-s.index || s.footer > end-s.offset-s.index-s.data || s.footer > maxTail {
-			return nil, fmt.Errorf("the file is damaged: stripe %d lies outside of it", i)
+			return nil, fmt.Errorf("the file is damaged: stripe %d lies outside it", i)
 		}
 	}
 	r.stripes, r.julian = foot.stripes, foot.julian()
@@ -148,7 +148,7 @@ func (r *Reader) Open(stripe int, columns []Column) (*Rows, error) {
 	at := s.offset
 	for _, sec := range sf.sections {
 		if sec.length > uint64(foot)-at {
-			return nil, fmt.Errorf("the file is damaged: a stream lies outside of stripe %d", stripe)
+			return nil, fmt.Errorf("the file is damaged: a stream lies outside stripe %d", stripe)
 		}
 		if sec.kind <= secondary {
 			open.streams[streamKey{sec.column, sec.kind}] = &stream{file: r.file, at: int64(at), end: int64(at + sec.length), codec: r.codec}

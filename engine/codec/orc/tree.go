@@ -66,10 +66,10 @@ func newNode(types []typeInfo, used []bool, id uint64, depth int) (*node, error)
 // supported returns why a column cannot be read, or nil.
 func (n *node) supported() error {
 	if n.kind == kUnion || n.kind > kInstant {
-		return fmt.Errorf("orc type %s has no counterpart", n.kind)
+		return fmt.Errorf("orc type %s has no equivalent", n.kind)
 	}
 	if n.kind == kStruct && len(n.children) == 0 {
-		return errors.New("a struct without fields has no counterpart")
+		return errors.New("a struct without fields has no equivalent")
 	}
 	for _, c := range n.children {
 		if err := c.supported(); err != nil {

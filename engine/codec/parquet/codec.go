@@ -52,7 +52,7 @@ func newCompressor(codec Codec) (*compressor, error) {
 		e, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedDefault),
 			zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20))
 		if err != nil {
-			return nil, fmt.Errorf("making a zstd encoder: %w", err)
+			return nil, fmt.Errorf("creating a zstd encoder: %w", err)
 		}
 		c.zstd = e
 	default:

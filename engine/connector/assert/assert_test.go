@@ -210,7 +210,7 @@ func TestRowsAreCountedOverAllSubtasksAtTheEnd(t *testing.T) {
 			if (err == nil) != c.ok {
 				t.Errorf("%s: %v", c.rules, err)
 			}
-			if err != nil && !strings.Contains(err.Error(), "table db.t has 6 rows in all") {
+			if err != nil && !strings.Contains(err.Error(), "table db.t has 6 rows in total") {
 				t.Error(err)
 			}
 		}

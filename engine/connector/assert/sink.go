@@ -163,11 +163,11 @@ func (c committer) Commit(_ context.Context, commits []plugin.State) error {
 	}
 	if e := c.rules.exact; e != nil {
 		if differences := e.differences(all); differences != "" {
-			return failed("table %s has other rows than expected (-: missing, +: not expected):%s", c.schema.Table(), differences)
+			return failed("table %s does not have the expected rows (-: missing, +: not expected):%s", c.schema.Table(), differences)
 		}
 	}
 	if err := c.rules.count(rows); err != nil {
-		return failed("table %s has %d rows in all; failed rule: %w", c.schema.Table(), rows, err)
+		return failed("table %s has %d rows in total; failed rule: %w", c.schema.Table(), rows, err)
 	}
 	return nil
 }

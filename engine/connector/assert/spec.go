@@ -94,7 +94,7 @@ var catalogOptions = []option.Option{
 		{Key: "name", Main: true, Type: option.String, Doc: "The column."},
 		{Key: "type", Type: option.Any, Doc: "Its type."},
 		{Key: "column_length", Type: option.Long, Doc: "Its length."},
-		{Key: "nullable", Type: option.Bool, Doc: "Whether it may be null."},
+		{Key: "nullable", Type: option.Bool, Doc: "Whether the column may be null."},
 		{Key: "default_value", Type: option.String, Doc: "Its default value, as text."},
 		{Key: "comment", Type: option.String, Doc: "Its comment."},
 	}},

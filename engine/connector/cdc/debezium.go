@@ -19,12 +19,12 @@ const debeziumJSON = "compatible_debezium_json"
 // DebeziumOptions are the fields of the option debezium that all connectors have.
 var DebeziumOptions = []option.Option{
 	{Key: "column.exclude.list", Doc: "Regular expressions for columns that are not copied, separated by commas. They match `database.table.column`, in PostgreSQL `schema.table.column`. A target that has such a column keeps it.", Example: `shop\\.customers\\.password`},
-	{Key: "column.include.list", Doc: "The same for the only columns that are copied. Those of the key always are.", Example: `shop\\.customers\\.(id|name)`},
-	{Key: "skipped.operations", Doc: "`t` is the same as `bulk-changes = ignore` for TRUNCATE. Use the transform FilterRowKind in place of `c`, `u` and `d`.", Example: "t"},
-	{Key: "database.server.name", Aliases: []string{"topic.prefix"}, AnyName: true, Doc: "With `format = compatible_debezium_json`: the first part of the names of topics.", Example: "shop"},
-	{Key: "key.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether keys have the parts schema and payload."},
-	{Key: "value.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether values have the parts schema and payload."},
-	{Key: "tombstones.on.delete", Type: option.Bool, Default: false, Doc: "With `format = compatible_debezium_json`: whether a record without a value follows each delete."},
+	{Key: "column.include.list", Doc: "Regular expressions for the only columns to copy. Key columns are always copied.", Example: `shop\\.customers\\.(id|name)`},
+	{Key: "skipped.operations", Doc: "`t` is the same as `bulk-changes = ignore` for TRUNCATE. Use the FilterRowKind transform in place of `c`, `u` and `d`.", Example: "t"},
+	{Key: "database.server.name", Aliases: []string{"topic.prefix"}, AnyName: true, Doc: "With `format = compatible_debezium_json`: the prefix of topic names.", Example: "shop"},
+	{Key: "key.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether keys have a schema and payload envelope."},
+	{Key: "value.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether values have a schema and payload envelope."},
+	{Key: "tombstones.on.delete", Type: option.Bool, Default: false, Doc: "With `format = compatible_debezium_json`: whether a tombstone follows each delete."},
 	{Key: "decimal.handling.mode", Type: option.Enum, Choices: []string{"precise", "double", "string"}, Default: "precise", Doc: "With `format = compatible_debezium_json`: the type of decimals. `precise` writes them as JSON numbers with all digits."},
 }
 
@@ -50,7 +50,7 @@ var unsupportedOptions = []unsupported{
 	{key: regexp.MustCompile(`^debezium\.replica\.identity\.autoset\.values$`), harmless: []string{""}, instead: "run ALTER TABLE … REPLICA IDENTITY yourself"},
 	{key: regexp.MustCompile(`^debezium\.skip\.messages\.without\.change$`), harmless: []string{"false"}, instead: "every update is passed on"},
 	{key: regexp.MustCompile(`^debezium\.(hstore|interval)\.handling\.mode$`), instead: "such values are written as PostgreSQL prints them", records: true},
-	{key: regexp.MustCompile(`^debezium\.money\.fraction\.digits$`), harmless: []string{"2"}, instead: "money has two digits after the point"},
+	{key: regexp.MustCompile(`^debezium\.money\.fraction\.digits$`), harmless: []string{"2"}, instead: "money has two decimal places"},
 	{key: regexp.MustCompile(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
 }
 
@@ -84,7 +84,7 @@ func checkUnsupported(job plugin.Job, opts *option.Values) error {
 	}
 	walk("", opts.Raw())
 	if d := opts.Object("debezium"); d != nil && slices.ContainsFunc(skippedOperations(opts), func(op string) bool { return op != "t" && op != "none" }) {
-		refuse(d.KeyPos("skipped.operations"), "debezium.skipped.operations", "leave out inserts, updates or deletes with the transform FilterRowKind")
+		refuse(d.KeyPos("skipped.operations"), "debezium.skipped.operations", "leave out inserts, updates or deletes with the FilterRowKind transform")
 	}
 	return problems.Err()
 }

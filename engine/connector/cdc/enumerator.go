@@ -75,7 +75,7 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 	e.Tables = e.s.capture.Tables()
 	if e.task.First == 0 { // a preview reads only the tables
 		if e.From.Offset, err = e.s.db.Prepare(ctx, e.Tables); err != nil {
-			return fmt.Errorf("prepare the log of the database: %w", err)
+			return fmt.Errorf("prepare the database's log: %w", err)
 		}
 	}
 	if e.s.start != nil {

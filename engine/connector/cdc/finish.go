@@ -34,7 +34,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 		}
 	}
 	if len(differing) > 0 {
-		return plugin.Permanent(fmt.Errorf("it cannot finish until these tables are resynced or left out:%s", strings.Join(differing, "")))
+		return plugin.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
 	}
 	if c := f.r.s.Captured(); c != nil && !f.r.cascadesCopied {
 		tables, err := c.Cascading(ctx)

@@ -202,7 +202,7 @@ func (f *follower) run(ctx context.Context) {
 			return
 		}
 		if f.r.task.Log != nil {
-			f.r.task.Log.Info("the connection to the log of the database is lost; it is opened again", "error", err)
+			f.r.task.Log.Info("lost the connection to the database's log; reconnecting", "error", err)
 		}
 		if clock.Sleep(ctx, pause) != nil {
 			return

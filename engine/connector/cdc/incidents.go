@@ -87,7 +87,7 @@ func (f *follower) broken(e *Event) error {
 	}
 	name, err := f.sec.Tables[e.Table].Table(), e.Err
 	if !f.r.s.mirror {
-		err = fmt.Errorf("%w; then submit the job again to copy table %s anew", err, name)
+		err = fmt.Errorf("%w; then submit the job again to copy table %s again", err, name)
 	}
 	return f.fail(name, err)
 }

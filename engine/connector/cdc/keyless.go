@@ -17,7 +17,7 @@ func (f *Findings) Keyless(option, name string, t *record.Schema) {
 		f.Warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
 		return
 	}
-	f.Wrong(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes could not be assigned to rows", t.Table())
+	f.Wrong(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes cannot be matched to rows", t.Table())
 }
 
 // appendOnly reports whether the target cannot find the rows of a table. Records of Debezium say what has changed.

@@ -124,7 +124,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	next.Tables, next.From.Omitted = tables, nil
 	if len(added) > 0 {
 		if _, err := e.s.db.Prepare(ctx, tables); err != nil {
-			return fmt.Errorf("add tables to the log of the database: %w", err)
+			return fmt.Errorf("add tables to the database's log: %w", err)
 		}
 	}
 	for _, t := range added {

@@ -117,7 +117,7 @@ func newJudge(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error)
 	for _, name := range p.Order {
 		i := t.Index(name)
 		if i < 0 {
-			return nil, fmt.Errorf("table %s has no column %s any more, by which it was read", t.Table(), name)
+			return nil, fmt.Errorf("table %s no longer has column %s, by which the snapshot was split", t.Table(), name)
 		}
 		j.columns, j.types = append(j.columns, i), append(j.types, t.Columns[i].Type)
 	}

@@ -12,7 +12,7 @@ func (s *source) Snapshot(ctx context.Context) (plugin.Source, error) {
 	if c, ok := s.capture.(plugin.SnapshotSource); ok && s.records == nil {
 		return c.Snapshot(ctx)
 	}
-	return nil, errors.New("the tables cannot be read apart from their changes")
+	return nil, errors.New("the tables cannot be read separately from their changes")
 }
 
 // NameOf implements plugin.TableNamer.

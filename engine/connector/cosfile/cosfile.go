@@ -28,11 +28,11 @@ var settings = objects.Settings{
 var connector = file.Connector{
 	Name:     "CosFile",
 	Summary:  "files in a bucket of Tencent Cloud Object Storage.",
-	Doc:      "Large files are uploaded in parts and appear at once when the job commits them, without a copy.",
+	Doc:      "Large files are uploaded in parts and appear atomically when the job commits them, without a copy.",
 	Example:  "  bucket = \"cosn://my-bucket-1250000000\"\n  region = \"ap-chengdu\"\n  secret_id = \"${env:COS_SECRET_ID}\"\n  secret_key = \"${env:COS_SECRET_KEY}\"\n",
 	Required: []string{"bucket", "region", "secret_id", "secret_key"},
 	Options: []option.Option{
-		{Key: "bucket", Group: option.Connection, Main: true, Type: option.String, Doc: "The bucket with the number of the account: `cosn://name-1250000000`.", Example: "cosn://my-bucket-1250000000"},
+		{Key: "bucket", Group: option.Connection, Main: true, Type: option.String, Doc: "The bucket with the account ID: `cosn://name-1250000000`.", Example: "cosn://my-bucket-1250000000"},
 		{Key: "region", Group: option.Connection, Main: true, Type: option.String, Doc: "The region of the bucket, such as `ap-chengdu`."},
 		{Key: "endpoint", Group: option.Connection, Type: option.String, Doc: "Host or address of the store, if it is not in Tencent's public cloud. Default: the one of the region."},
 		{Key: "secret_id", Group: option.Connection, Main: true, Type: option.String, Doc: "The ID of the API key."},

@@ -90,7 +90,7 @@ func (m *maker) nested(t record.Type) (generator, int64, error) {
 			return nil, 0, err
 		}
 		if t.Key.Kind == record.Null {
-			return nil, 0, m.opts.Problem("schema", "a map key cannot be null", "cannot make up values of type %s", t)
+			return nil, 0, m.opts.Problem("schema", "a map key cannot be null", "cannot generate values of type %s", t)
 		}
 		value, vw, err := m.column(*t.Elem, inner)
 		return maps(t.Arrow().(*arrow.MapType), count, key, value), 4 + int64(count)*(kw+vw), err
@@ -120,7 +120,7 @@ func whole[T int8 | int16 | int32 | int64](m *maker, what string, dt arrow.DataT
 		}
 	}
 	if low > high {
-		return nil, m.opts.Problem(what+".min", "at most "+what+".max", "%d is more than %d", low, high)
+		return nil, m.opts.Problem(what+".min", "at most "+what+".max", "%d is greater than %d", low, high)
 	}
 	return integers(dt, T(low), uint64(high)-uint64(low)), nil
 }
@@ -155,7 +155,7 @@ func real[T float32 | float64](m *maker, what string, dt arrow.DataType, limit f
 	}
 	low, high := m.opts.Double(what+".min"), m.opts.Double(what+".max")
 	if low > high || low < -limit || high > limit {
-		return nil, m.opts.Problem(what+".min", "at most "+what+".max", "%v is more than %v", low, high)
+		return nil, m.opts.Problem(what+".min", "at most "+what+".max", "%v is greater than %v", low, high)
 	}
 	return floats[T](dt, low, high, digits), nil
 }

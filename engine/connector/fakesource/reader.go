@@ -42,7 +42,7 @@ func (r *reader) Poll(ctx context.Context) (record.Event, error) {
 	}
 	b, err := r.rows.batch(r.at.Rows, r.maxRows)
 	if err != nil {
-		return record.Event{}, fmt.Errorf("making row %d of split %s: %w", r.at.Rows+1, r.split.ID, err)
+		return record.Event{}, fmt.Errorf("generating row %d of split %s: %w", r.at.Rows+1, r.split.ID, err)
 	}
 	b.Split, b.From = r.split.ID, r.at
 	r.at.Rows += int64(b.Rows())
@@ -72,7 +72,7 @@ func (r *reader) next(ctx context.Context) (ready bool, err error) {
 	r.split, r.waiting = r.waiting[0], r.waiting[1:]
 	t := r.source.find(r.split.Table)
 	if t == nil {
-		return false, plugin.Permanent(fmt.Errorf("split %s is of table %q, which the job file no longer has", r.split.ID, r.split.Table))
+		return false, plugin.Permanent(fmt.Errorf("split %s belongs to table %q, which the job file no longer has", r.split.ID, r.split.Table))
 	}
 	var b bounds
 	if err := json.Unmarshal(r.split.Data, &b); err != nil {

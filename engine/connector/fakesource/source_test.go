@@ -367,13 +367,13 @@ func TestBadOptionsAreRefused(t *testing.T) {
 	const schema = "schema { fields { id = int, name = string, v = float_vector } }\n"
 	for text, want := range map[string]string{
 		"row.num = 5":                                                                               "mutually exclusive",
-		schema + "int.min = 7\nint.max = 3":                                                         "7 is more than 3",
+		schema + "int.min = 7\nint.max = 3":                                                         "7 is greater than 3",
 		schema + "int.template = [1, x]":                                                            `"x" cannot be used`,
 		schema + "int.fake.mode = TEMPLATE":                                                         "int.template",
 		schema + "split.num = 0":                                                                    "split.num",
 		schema + "row.num = -1":                                                                     "row.num",
 		schema + "string.length = 268435457":                                                        "string.length",
-		schema + "vector.float.min = 3\nvector.float.max = 1":                                       "3 is more than 1",
+		schema + "vector.float.min = 3\nvector.float.max = 1":                                       "3 is greater than 1",
 		schema + "rows = [ { kind = INSERT, fields = [1] } ]":                                       "it has 1 values; the schema has 3 columns",
 		schema + "rows = [ { kind = UPSERT, fields = [1, a, null] } ]":                              `row kind "UPSERT"`,
 		schema + "rows = [ { kind = INSERT } ]":                                                     `"fields" is missing`,

@@ -118,7 +118,7 @@ func (t *table) sizes(s sizes, i int, c record.Column) (sizes, error) {
 	}
 	if s.text = 0; c.Length != nil {
 		if *c.Length > maxSize {
-			return s, t.opts.Problem("schema", fmt.Sprintf("at most %d", maxSize), "column %q is %d letters long", c.Name, *c.Length)
+			return s, t.opts.Problem("schema", fmt.Sprintf("at most %d", maxSize), "column %q is %d characters long", c.Name, *c.Length)
 		}
 		if s.text = int(*c.Length); s.text > 0 {
 			s.bytes = s.text

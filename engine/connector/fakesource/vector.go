@@ -23,7 +23,7 @@ func (m *maker) vector(t record.Type, dimension int) (generator, int64, error) {
 	}
 	low, high = max(low, -limit), min(high, limit)
 	if low > high {
-		return nil, 0, m.opts.Problem("vector.float.min", "at most vector.float.max", "%v is more than %v", low, high)
+		return nil, 0, m.opts.Problem("vector.float.min", "at most vector.float.max", "%v is greater than %v", low, high)
 	}
 	elements := floats[float32](arrow.PrimitiveTypes.Float32, low, high, -1)
 	switch t.Kind {
@@ -39,7 +39,7 @@ func (m *maker) vector(t record.Type, dimension int) (generator, int64, error) {
 	case record.SparseFloatVector:
 		return maps(t.Arrow().(*arrow.MapType), size, dimensions(size), elements), int64(size)*8 + 4, nil
 	}
-	return nil, 0, fmt.Errorf("FakeSource cannot make up values of type %s", t)
+	return nil, 0, fmt.Errorf("FakeSource cannot generate values of type %s", t)
 }
 
 // halves returns a generator of vectors with two bytes per element, little endian.

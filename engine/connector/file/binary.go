@@ -49,7 +49,7 @@ func (w *writer) binaryFile(name string, rows *record.Batch, from int) (file wri
 		file.Partition = ""
 	}
 	if w.next[name]++; w.next[name] > 1 {
-		return file, 0, plugin.Permanent(fmt.Errorf("rows of the binary file %s came after those of %d others; they must come together", name, maxOpen))
+		return file, 0, plugin.Permanent(fmt.Errorf("rows of the binary file %s came after those of %d others; they must be contiguous", name, maxOpen))
 	}
 	index := rows.Data.Column(w.sink.schema.Index(binary.PartIndex)).(*array.Int64)
 	if index.IsNull(from) || index.Value(from) == 0 {
@@ -68,7 +68,7 @@ func (w *writer) binaryFile(name string, rows *record.Batch, from int) (file wri
 		file.Name = other
 	}
 	if _, ok := w.sink.sys.(Appender); !ok {
-		return file, first, plugin.Permanent(fmt.Errorf("a checkpoint fell into the binary file %s and %s cannot append to files; run the job without checkpoint.interval", name, w.sink.connector.Name))
+		return file, first, plugin.Permanent(fmt.Errorf("a checkpoint occurred in the middle of the binary file %s and %s cannot append to files; run the job without checkpoint.interval", name, w.sink.connector.Name))
 	}
 	return file, first, nil
 }

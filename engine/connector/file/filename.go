@@ -20,7 +20,7 @@ const nullName = "null"
 
 // fileName is the option for names that people choose.
 var fileName = option.Option{Key: "file_name", Group: option.Writing, Main: true, Type: option.String, Example: "sales-{month}",
-	Doc: "Name of the files without suffix. `{Region}` is the value of the column Region, and `{day:yyyy-MM}` the month of a date: each value gets a file of its own. `batch_size` is ignored."}
+	Doc: "Name of the files without suffix. `{Region}` is the value of the column Region, and `{day:yyyy-MM}` the month of a date: each value gets its own file. `batch_size` is ignored."}
 
 // named reports whether file_name applies.
 func named(opts *option.Values) bool {
@@ -37,7 +37,7 @@ func parseFileName(opts *option.Values, table *record.Schema) ([]dirStep, error)
 	case opts.Bool("custom_filename"):
 		return nil, problem("remove custom_filename and file_name_expression", "there are two names for the files")
 	case strings.Trim(text, " .") == "", strings.ContainsAny(text, "/\x00"), strings.HasPrefix(text, "."), strings.HasPrefix(text, "_"):
-		return nil, problem("a name without directories that does not begin with . or _", "%q is not the name of a file that readers see", text)
+		return nil, problem("a name without directories that does not begin with . or _", "%q is not a visible file name", text)
 	}
 	var steps []dirStep
 	for text != "" {
@@ -62,7 +62,7 @@ func parseFileName(opts *option.Values, table *record.Schema) ([]dirStep, error)
 		if dated {
 			p, err := datepattern.Compile(pattern)
 			if err != nil || !typ.Kind.Temporal() || p.NeedsZone() || p.NeedsDate() && typ.Kind == record.Time || p.NeedsTime() && typ.Kind == record.Date {
-				return nil, problem("a pattern for a date or time, such as {day:yyyy-MM}", "%q does not suit column %q of type %s", pattern, name, typ)
+				return nil, problem("a pattern for a date or time, such as {day:yyyy-MM}", "%q does not match column %q of type %s", pattern, name, typ)
 			}
 			print = convert.PatternPrinter(typ, p)
 		}
@@ -97,7 +97,7 @@ func (w *writer) named(group string, number int) written {
 	dir = strings.TrimRight(dir, "/")
 	if number > 0 && !w.budget.warned && slices.Contains(w.transaction.Files, written{Partition: dir, Name: w.sink.naming.numbered(name, number-1, w.distinct)}) {
 		w.budget.warned = true
-		w.task.Log.Warn("rows for more files than can be open at once: those that come later get a file of their own. Sort the rows by the columns in file_name",
+		w.task.Log.Warn("rows for more files than can be open at once: those that come later get their own file. Sort the rows by the columns in file_name",
 			"open files", maxNamed, "file", name)
 	}
 	return written{Partition: dir, Name: w.sink.naming.numbered(name, number, w.distinct)}

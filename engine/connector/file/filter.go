@@ -17,8 +17,8 @@ func filterOptions() []option.Option {
 	return []option.Option{
 		{Key: "read_partitions", Group: option.Reading, Type: option.List, Doc: "Read only files whose path contains one of these strings.", Example: `["dt=2024-01-01"]`},
 		{Key: "file_filter_pattern", Group: option.Reading, Main: true, Type: option.String, Doc: "Regular expression that the whole file name must match. One that contains a `/` may match the whole path instead.", Example: `.*\.csv`},
-		{Key: "recursive_file_scan", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to read the files in the directories below `path`, too."},
-		{Key: "filename_extension", Group: option.Reading, Type: option.String, Doc: "Read only files whose names end in this extension, in any case.", Example: ".csv"},
+		{Key: "recursive_file_scan", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to read the subdirectories of `path`, too."},
+		{Key: "filename_extension", Group: option.Reading, Type: option.String, Doc: "Read only files whose names end in this extension, ignoring case.", Example: ".csv"},
 		{Key: "file_filter_modified_start", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified at this time or later: `yyyy-MM-dd HH:mm:ss` in the time zone of the node, or with an offset such as `+01:00` after it.", Example: "2024-05-01 00:00:00"},
 		{Key: "file_filter_modified_end", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified before this time.", Example: "2024-06-01 00:00:00"},
 	}

@@ -75,7 +75,7 @@ func mergeOptions(lists ...[]option.Option) []option.Option {
 func checkChoices(opts *option.Values, format string, list []option.Option) error {
 	for _, o := range list {
 		if o.Type == option.Enum && opts.Given(o.Key) && !slices.Contains(o.Choices, opts.String(o.Key)) {
-			return opts.Problem(o.Key, "one of "+strings.Join(o.Choices, ", "), "%q is not known to %s files", opts.String(o.Key), format)
+			return opts.Problem(o.Key, "one of "+strings.Join(o.Choices, ", "), "%q is not supported for %s files", opts.String(o.Key), format)
 		}
 	}
 	return nil
@@ -94,7 +94,7 @@ func codecOf(opts *option.Values, format plugin.Format, own []option.Option, kno
 	case name == none.Name || has(own, compress.OptionKey):
 		return none, nil
 	case !slices.Contains(lineFormats, format.Name()):
-		opts.Ignore(compress.OptionKey, format.Name()+" files say themselves how they are compressed, or never are")
+		opts.Ignore(compress.OptionKey, format.Name()+" files record their own compression, or are never compressed")
 		return none, nil
 	}
 	if err := checkChoices(opts, format.Name(), []option.Option{known}); err != nil {

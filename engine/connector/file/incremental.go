@@ -24,7 +24,7 @@ const (
 // newOptions are the options of a source that leave out what earlier runs delivered.
 func newOptions() []option.Option {
 	return []option.Option{
-		{Key: "discovery_mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{discoverAll, discoverNew}, Default: discoverAll, Doc: "`new` reads only files that no earlier run of the same job delivered. Runs are of the same job if `job.name` is the same or, without one, the job file. `seikan jobs forget NAME` starts over."},
+		{Key: "discovery_mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{discoverAll, discoverNew}, Default: discoverAll, Doc: "`new` reads only files that no earlier run of the same job delivered. Runs belong to the same job if `job.name` is the same or, without one, the job file. `seikan jobs forget NAME` starts over."},
 		{Key: "on_changed_file", Group: option.Reading, Type: option.Enum, Choices: []string{failIfChanged, readChanged, skipChanged}, Default: failIfChanged, Doc: "With `discovery_mode = new`: what to do with a delivered file whose size or time has changed since. `fail` ends the job before it reads anything, `read` reads the whole file again, `skip` leaves it out."},
 	}
 }

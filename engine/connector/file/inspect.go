@@ -109,7 +109,7 @@ func (l *inspector) chooseEncoding(ctx context.Context) (notes []string, _ error
 		}
 	}
 	if name = cmp.Or(name, "UTF-8"); name != "UTF-8" {
-		notes = []string{fmt.Sprintf("%s is not in UTF-8. Its letters look like %s. If some of them are wrong, set encoding.", example, name)}
+		notes = []string{fmt.Sprintf("%s is not in UTF-8. The encoding looks like %s. If characters are garbled, set encoding.", example, name)}
 	}
 	block := l.opts.Raw().Clone()
 	block.Put(delimited.Encoding.Key, name)
@@ -213,7 +213,7 @@ func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.R
 	if known != "" {
 		return "", nil, plugin.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
 	}
-	return "", nil, plugin.Permanent(fmt.Errorf("%s is neither text nor in a known format; they are %s", f.Name(), strings.Join(formatNames(), ", ")))
+	return "", nil, plugin.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(), strings.Join(formatNames(), ", ")))
 }
 
 func ignoreEnd(err error) error {

@@ -67,7 +67,7 @@ func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
 	s.Options = slices.DeleteFunc(s.Options, func(o *conf.Field) bool {
 		same := slices.ContainsFunc(f.Options, func(p *conf.Field) bool { return p.Key == o.Key && p.Value.Text == o.Value.Text })
 		if !same {
-			notes = append(notes, fmt.Sprintf("%s has another %s than %s.", f.Path, o.Key, first))
+			notes = append(notes, fmt.Sprintf("%s has a different %s than %s.", f.Path, o.Key, first))
 		}
 		return !same && s.Format != "xml"
 	})

@@ -63,7 +63,7 @@ func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
 	for rest := expression; rest != ""; {
 		before, after, ok := strings.Cut(rest, "${")
 		if slices.Contains(strings.Split(before, "/"), "..") {
-			return nil, opts.Problem("partition_dir_expression", "directories below path", "%q leads out of path", expression)
+			return nil, opts.Problem("partition_dir_expression", "directories below path", "%q is outside path", expression)
 		}
 		if before != "" {
 			l.steps = append(l.steps, dirStep{text: before, column: -1})

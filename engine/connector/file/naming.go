@@ -45,7 +45,7 @@ func newNaming(opts *option.Values, extension string, single bool) (naming, erro
 	}
 	n.now = now.Format
 	if name := n.name("T", "", 0, "", time.Unix(0, 0)); strings.Trim(path.Clean("/"+name), "/") != name || strings.ContainsRune(name, 0) || strings.HasPrefix(path.Base(name), ".") {
-		return n, opts.Problem("file_name_expression", "a file name", "%q is not the name of a file below path that readers see", name)
+		return n, opts.Problem("file_name_expression", "a file name", "%q is not a visible file name under path", name)
 	}
 	return n, nil
 }

@@ -117,7 +117,7 @@ func writeError(what, path string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
-		return fmt.Errorf("%s %s: %w; free space there or set tmp_path and path to a place with more; what was committed before stays", what, path, err)
+		return fmt.Errorf("%s %s: %w; free space there or set tmp_path and path to a larger file system; committed files are kept", what, path, err)
 	case permanent(err):
 		return plugin.Permanent(fmt.Errorf("%s %s: %w", what, path, err))
 	}

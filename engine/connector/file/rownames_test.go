@@ -30,8 +30,8 @@ func TestFilesAreNamedByTheirRows(t *testing.T) {
 		}
 	}
 	for options, want := range map[string]string{
-		`file_name = "{town}"`: "no column", `file_name = "a/b"`: "not the name of a file", `file_name = "{city"`: "not closed",
-		"file_name = a\ncustom_filename = true": "two names", `file_name = "{city:yyyy}"`: "does not suit",
+		`file_name = "{town}"`: "no column", `file_name = "a/b"`: "not a visible file name", `file_name = "{city"`: "not closed",
+		"file_name = a\ncustom_filename = true": "two names", `file_name = "{city:yyyy}"`: "does not match",
 	} {
 		if _, err := newSink(t, cities(), t.TempDir(), csvOut+options); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", options, err)

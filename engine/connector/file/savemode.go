@@ -33,7 +33,7 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 		return s.opts.Problem("path", "a directory", "%s is a file", s.dir)
 	}
 	if s.replaces != replacesNothing && strings.Contains(s.dir, "${") {
-		return s.opts.Problem("path", "a directory", "variable in %q has no value, so it is not known what to replace", s.dir)
+		return s.opts.Problem("path", "a directory", "variable in %q has no value, so the directory to replace is unknown", s.dir)
 	}
 	switch mode := s.opts.String("schema_save_mode"); {
 	case mode == errorIfMissing && !exists:

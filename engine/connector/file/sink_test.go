@@ -263,7 +263,7 @@ func TestInvalidSinkOptions(t *testing.T) {
 		csvOut + "have_partition = true\npartition_by = [id, city, n]":                                                         {"no column is left"},
 		csvOut + "have_partition = true\npartition_by = [id, id]":                                                              {"twice"},
 		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"${v1}\"":                            {"partition_dir_expression", "${v1}"},
-		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"../${v0}\"":                         {"partition_dir_expression", "out of path"},
+		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"../${v0}\"":                         {"partition_dir_expression", "outside path"},
 		csvOut + "sink_columns = [nothing]":                                                                                    {"sink_columns", "id, city, n"},
 		csvOut + "compress_codec = bzip2":                                                                                      {"compress_codec"},
 		csvOut + "batch_size = 0":                                                                                              {"batch_size"},

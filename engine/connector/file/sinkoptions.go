@@ -40,7 +40,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		{Key: "is_enable_transaction", Group: option.Writing, Type: option.Bool, OnlyWith: "custom_filename = true", Default: true, Doc: "Whether `file_name_expression` must contain `${transactionId}`. Files are committed the same way in either case."},
 		{Key: "batch_size", Group: option.Writing, Type: option.Int, Default: int64(1_000_000), Min: 1, Max: math.MaxInt32, Doc: "Number of rows after which the next file is started."},
 		compress.WriteOption(),
-		{Key: compress.ArchiveOptionKey, Type: option.Enum, Default: "none", Choices: compress.ArchiveOption().Choices, NoEffect: "sinks write no archives.", Doc: "What to pack the files in."},
+		{Key: compress.ArchiveOptionKey, Type: option.Enum, Default: "none", Choices: compress.ArchiveOption().Choices, NoEffect: "sinks write no archives.", Doc: "Archive format."},
 		{Key: "schema_save_mode", Group: option.Writing, Type: option.Enum, Default: createIfMissing, Choices: []string{recreate, createIfMissing, errorIfMissing, ignore}, Doc: "What to do with the directory `path`. RECREATE_SCHEMA replaces all files in it when the job publishes its first ones; the other modes apply before the job starts."},
 		{Key: "data_save_mode", Group: option.Writing, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, errorIfData}, Doc: "What to do with existing files in `path`. DROP_DATA replaces them when the job publishes its first files, with `partition_by` only in the partitions that the job writes. ERROR_WHEN_DATA_EXISTS stops the job before it starts."},
 	}}

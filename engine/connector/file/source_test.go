@@ -143,7 +143,7 @@ func TestDirectoriesBecomeColumns(t *testing.T) {
 	equal(t, rowsOf(t, mustSource(t, dir, csvSchema+path+"parse_partition_from_path = false")), []string{"+I|1|a", "+I|2|b", "+I|3|c"})
 	equal(t, rowsOf(t, mustSource(t, dir, csvSchema+path+"read_columns = [name, day]")), []string{"+I|a|1|New/York", "+I|b|2|∅", "+I|c|3|∅"})
 	_, err := newSource(t, dir, csvSchema+path+"read_columns = [day]")
-	wrong(t, err, "read_columns", "directories only")
+	wrong(t, err, "read_columns", "only partition columns")
 	own := "file_format_type = csv\nschema { fields { id = bigint, day = string } }\n"
 	equal(t, rowsOf(t, mustSource(t, dir, own+path)), []string{"+I|1|a|New/York", "+I|2|b|∅", "+I|3|c|∅"})
 	equal(t, mustSource(t, dir, csvSchema+path).Tables()[0].PartitionKeys, []string{"day", "city"})

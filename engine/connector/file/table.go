@@ -47,7 +47,7 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 	}
 	ignoreOthers(opts, t.format, plugin.Format.ReadOptions)
 	if !t.onlyNew {
-		opts.Ignore("on_changed_file", "it is for discovery_mode = new")
+		opts.Ignore("on_changed_file", "it applies only to discovery_mode = new")
 	}
 	var err error
 	if t.codec, err = codecOf(opts, t.format, nil, compress.ReadOption()); err != nil {
@@ -128,7 +128,7 @@ func (t *table) columns(ctx context.Context, opts *option.Values, declared *reco
 			return slices.Contains(t.partitions, name) && (declared == nil || declared.Index(name) < 0)
 		})
 		if len(wanted) == 0 {
-			return opts.Problem("read_columns", "at least one column of the files", "it names directories only, whose columns come anyway")
+			return opts.Problem("read_columns", "at least one column of the files", "it names only partition columns, which are always included")
 		}
 	}
 	var err error

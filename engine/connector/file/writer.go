@@ -157,7 +157,7 @@ func (w *writer) warnOfChanges(b *record.Batch) {
 	}
 	for _, k := range b.Kinds {
 		if k != record.Insert {
-			w.task.Log.Warn("files are only appended to: updates and deletes are written as rows like any others", "table", w.sink.schema.Table())
+			w.task.Log.Warn("files are append-only: updates and deletes are written as ordinary rows", "table", w.sink.schema.Table())
 			w.warned = true
 			return
 		}

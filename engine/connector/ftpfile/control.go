@@ -98,7 +98,7 @@ func (a *accepted) wait() error {
 			conn, err := a.listener.Accept()
 			switch {
 			case err != nil:
-				a.err = fmt.Errorf("the server opens no connection to this node; try %s = %s: %w", mode, passive, err)
+				a.err = fmt.Errorf("the server did not open a data connection to this node; try %s = %s: %w", mode, passive, err)
 			case !conn.RemoteAddr().(*net.TCPAddr).IP.Equal(a.from.(*net.TCPAddr).IP):
 				conn.Close() // somebody else
 			default:

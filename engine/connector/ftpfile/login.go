@@ -85,7 +85,7 @@ func (l *login) connect(ctx context.Context) (*client, error) {
 	defer context.AfterFunc(ctx, func() { commands.Close() })()
 	if err := server.Login(l.user, l.secret); err != nil {
 		_ = server.Quit() // it may be gone
-		return nil, l.explain(password, "the password of this user", fmt.Errorf("%s does not let the user %q in: %w", l.address, l.user, err))
+		return nil, l.explain(password, "the password of this user", fmt.Errorf("%s rejected the login of user %q: %w", l.address, l.user, err))
 	}
 	c := &client{ServerConn: server, home: "/"}
 	if home, err := server.CurrentDir(); err == nil {

@@ -34,7 +34,7 @@ const (
 var connector = file.Connector{
 	Name:    "HdfsFile",
 	Summary: "files in HDFS.",
-	Doc:     "The job speaks to the NameNode and the DataNodes itself; no Hadoop installation is needed.",
+	Doc:     "The job connects to the NameNode and the DataNodes directly; no Hadoop installation is needed.",
 	Example: "  \"fs.defaultFS\" = \"hdfs://namenode:8020\"\n",
 	Options: []option.Option{
 		{Key: defaultFS, Group: option.Connection, Main: true, Type: option.String, Doc: "The NameNode, several separated by commas, or the name of a nameservice in `hdfs_site_path`.", Example: "hdfs://127.0.0.1:8020"},
@@ -64,7 +64,7 @@ func configure(job plugin.Job, opts *option.Values) (hdfs.Config, error) {
 	for _, key := range keys {
 		value := opts.String(key)
 		if key == krb5 && opts.String(principal) == "" {
-			opts.Ignore(key, "it is for "+principal)
+			opts.Ignore(key, "it applies only to "+principal)
 			continue
 		}
 		if given[key] = value; value == "" || key == defaultFS || key == user || key == principal {

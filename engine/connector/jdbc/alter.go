@@ -20,7 +20,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 		return nil
 	}
 	if w.s.own != nil {
-		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a statement of the job's own cannot follow; use generate_sink_sql, or start the job again with another query",
+		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
 			w.s.Input.Table(), change.Statement))
 	}
 	if len(change.Changes) == 0 { // the target stays as it is

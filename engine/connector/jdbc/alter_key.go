@@ -65,7 +65,7 @@ func (w *tableWriter) changeKey(ctx context.Context, change *record.SchemaChange
 	if left, unknown := w.keyStatements(ctx, change, after); unknown == nil && len(left) == 0 {
 		return nil
 	}
-	return fmt.Errorf("giving it the key (%s): %w; if its rows are in the way, set mirror = true or empty the table, and restore the job", strings.Join(after.Names(after.Keys), ", "), err)
+	return fmt.Errorf("changing the key to (%s): %w; if existing rows conflict, set mirror = true or empty the table, and restore the job", strings.Join(after.Names(after.Keys), ", "), err)
 }
 
 // keyStatements returns what replaces the key by which rows were written before a change.

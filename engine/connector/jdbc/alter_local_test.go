@@ -66,7 +66,7 @@ func TestChangesThatCannotBeFollowedAreErrors(t *testing.T) {
 	change := &record.SchemaChange{Before: before, After: after, Statement: "DROP id", Changes: []record.ColumnChange{{Kind: record.DropColumn, OldName: "id"}}}
 	for text, want := range map[string]string{
 		generated + "primary_keys = [id]":         "key column id",
-		"query = \"insert into t values (?, ?)\"": "statement of the job's own",
+		"query = \"insert into t values (?, ?)\"": "custom query",
 	} {
 		path := t.TempDir() + "/out.db"
 		exec(t, path, "CREATE TABLE t (id INT PRIMARY KEY, a TEXT)")

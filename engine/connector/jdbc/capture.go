@@ -200,7 +200,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	t.logged = t.schema.Freeze()
 	if t.schema = o.visible(t.logged); t.schema != t.logged {
 		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
-			return nil, plugin.Permanent(fmt.Errorf("table %s: the columns of its key cannot be excluded, nor all of its columns", t.path))
+			return nil, plugin.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
 		}
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0

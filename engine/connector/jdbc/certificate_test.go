@@ -119,9 +119,9 @@ func TestConnectionsAreEncryptedAsTheURLSays(t *testing.T) {
 				{"127.0.0.1", "&sslMode=REQUIRED", c.yes},
 				{"127.0.0.1", "", c.yes},
 				{"127.0.0.1", "&sslmode=disable", "0"},
-				{"127.0.0.1", "&sslmode=verify-full" + ca, "name the server in the option url as in its certificate"},
-				{"localhost", "&sslmode=verify-full&sslrootcert=" + mine + "/other.pem", "as sslrootcert in the option url"},
-				{"127.0.0.1", "&sslmode=verify-ca&sslrootcert=" + mine + "/other.pem", "as sslrootcert in the option url"},
+				{"127.0.0.1", "&sslmode=verify-full" + ca, "name the server in the url option as in its certificate"},
+				{"localhost", "&sslmode=verify-full&sslrootcert=" + mine + "/other.pem", "as sslrootcert in the url option"},
+				{"127.0.0.1", "&sslmode=verify-ca&sslrootcert=" + mine + "/other.pem", "as sslrootcert in the url option"},
 			} {
 				url := strings.Replace(plain, "127.0.0.1", one.host, 1) + one.parameters
 				if !strings.Contains(one.want, " ") {

@@ -30,7 +30,7 @@ func (s *splitReader) changed(ctx context.Context, failed error) (err error) {
 	}
 	for _, c := range s.t.schema.Columns {
 		if info.Schema.Index(c.Name) < 0 {
-			return fmt.Errorf("%w; column %s of table %s was dropped while the job was running: restore the job to read on without it", failed, c.Name, s.t.path)
+			return fmt.Errorf("%w; column %s of table %s was dropped while the job was running: restore the job to continue without it", failed, c.Name, s.t.path)
 		}
 	}
 	return failed

@@ -74,7 +74,7 @@ func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
 			continue
 		}
 		if i := s.inputOf(c); i >= 0 && s.Input.Columns[i].Type.Kind == record.String && s.Input.Columns[i].Numeral == nil && !s.keepsType(i, c.Source) {
-			log.Warn(s.Dialect.Name()+" turns texts that look like numbers into numbers in this column, so that 007 becomes 7; declare it as text to keep them",
+			log.Warn(s.Dialect.Name()+" converts numeric strings to numbers in this column, so that 007 becomes 7; declare it as text to keep them",
 				"table", info.Schema.Path.Table, "column", c.Name, "declared", c.Source)
 		}
 	}

@@ -72,7 +72,7 @@ func (j *joined) advanceSequences(ctx context.Context, conn *sql.Conn, task plug
 			return err
 		}
 		if reason != "" {
-			task.Log.Warn("cannot advance a sequence past the copied keys, so inserts may fail; run the statement as a user who may", "statement", o.SQL, "reason", reason)
+			task.Log.Warn("cannot advance a sequence past the copied keys, so inserts may fail; run the statement as a user with the required privilege", "statement", o.SQL, "reason", reason)
 		}
 	}
 	return err

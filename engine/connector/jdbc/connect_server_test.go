@@ -59,7 +59,7 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 				t.Errorf("a wrong password: %s", text)
 			}
 			_, err = try(t, "source", fmt.Sprintf("url = %q, user = parts, password = parts-secret", address[:strings.LastIndexByte(address, '/')]+"/nosuchdb"), "", nil)
-			wantError(t, err, "nosuchdb", "the option url names the database")
+			wantError(t, err, "nosuchdb", "the url option names the database")
 		})
 	}
 }

@@ -62,7 +62,7 @@ func connectionOf(job plugin.Job, opts *option.Values, write bool) (connection, 
 	if t := c.Target; t != nil {
 		files = append(files, t.TLS.CA, t.TLS.Cert, t.TLS.Key)
 		if driver := opts.String("driver"); driver != "" && !t.Product.DriverOf(driver) {
-			opts.Ignore("driver", "the URL is one of "+string(t.Product))
+			opts.Ignore("driver", "the URL is for "+string(t.Product))
 		}
 	}
 	for _, file := range files {
@@ -83,7 +83,7 @@ func (c *connection) dialect(opts *option.Values) (dialect.Dialect, error) {
 		return sqlite.New(), nil
 	}
 	if c.Target == nil {
-		return nil, opts.Problem("url", "this build speaks "+sqlite.Scheme+", "+strings.Join(jdbcurl.Prefixes(), ", "), "no dialect for %q", c.Shown())
+		return nil, opts.Problem("url", "this build supports "+sqlite.Scheme+", "+strings.Join(jdbcurl.Prefixes(), ", "), "no dialect for %q", c.Shown())
 	}
 	if mode := opts.String("compatible_mode"); mode != "" {
 		product, err := c.Target.Product.Mode(mode)
@@ -126,7 +126,7 @@ func (c *connection) resolve() *jdbcurl.Error {
 func (c connection) check(d dialect.Dialect, log *slog.Logger) error {
 	c.Log = log
 	if c.Target != nil && len(c.Target.Unknown) > 0 && log != nil {
-		log.Warn("some parameters of the connection are not used", "parameters", c.Target.Unknown)
+		log.Warn("some connection parameters are not used", "parameters", c.Target.Unknown)
 	}
 	c.warnOfParameters(log)
 	db, err := d.Open(c.Endpoint)

@@ -13,7 +13,7 @@ import (
 func (c *connection) narrowIntegers(opts *option.Values) {
 	switch {
 	case c.Target == nil || !c.Target.Product.MySQLProtocol():
-		opts.Ignore("int_type_narrowing", "it is for MySQL")
+		opts.Ignore("int_type_narrowing", "it applies only to MySQL")
 	case !opts.Bool("int_type_narrowing"):
 		if c.Properties == nil {
 			c.Properties = map[string]string{}

@@ -117,7 +117,7 @@ func (j *joined) checkApart() error {
 			name = strings.ToLower(name)
 		}
 		if other := seen[name]; other != nil {
-			return plugin.Permanent(fmt.Errorf("tables %s and %s would both be written to %s; leave one of them out, and copy it under another name", other.Input.Table(), s.Input.Table(), s.Path))
+			return plugin.Permanent(fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name", other.Input.Table(), s.Input.Table(), s.Path))
 		}
 		seen[name] = s
 	}

@@ -18,7 +18,7 @@ func (w *tableWriter) refills(refused error) error {
 	return errors.Join(errAnotherWay, refused)
 }
 
-const notExchanged = "if two rows exchanged this value, they must be deleted for a moment, but the user of the job may not do so, a foreign key refers " +
+const notExchanged = "if two rows exchanged this value, they must be deleted temporarily, but the job's user may not do so, a foreign key refers " +
 	"to the table, or the job does not write all of its columns; drop the unique key, or declare it DEFERRABLE INITIALLY DEFERRED in PostgreSQL"
 
 // replaceable reports whether rows can be deleted and inserted again without a loss: no foreign key refers to them, and they have no

@@ -18,7 +18,7 @@ import (
 // such tables are moved at once. A job whose rows arrive in a valid order pays nothing for this.
 
 // errOrphan ends a transaction, so that the writer can decide whether to hold back the rows of a table.
-var errOrphan = errors.New("a row refers to one that is missing")
+var errOrphan = errors.New("a row references a missing row")
 
 // holding returns the sink that writes to the table of a job's held rows.
 func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
@@ -86,15 +86,15 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 	})
 	switch {
 	case err == nil && w.s.block.captured:
-		w.task.Log.Info("rows arrive before those that they refer to, so they wait in a staging table until all tables are copied", "table", w.s.table(), "staging", held.Path.String())
+		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until all tables are copied", "table", w.s.table(), "staging", held.Path.String())
 		w.holder = w.newHolder()
 		return nil
 	case err == nil:
-		w.task.Log.Info("rows arrive before those that they refer to, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
+		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
 		w.held = true
 		return w.writeTo(held)
 	case plugin.IsPermanent(err): // the row is rejected
-		w.task.Log.Warn("rows arrive before those that they refer to, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
+		w.task.Log.Warn("rows arrive before the rows they reference, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
 		return nil
 	}
 	return err
@@ -139,7 +139,7 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 	return err
 }
 
-var errHeldChange = plugin.Permanent(errors.New("updates and deletes cannot follow rows that wait for those they refer to; write the referenced table first, in a job of its own"))
+var errHeldChange = plugin.Permanent(errors.New("updates and deletes cannot be applied to rows staged for a foreign key; write the referenced table first, in its own job"))
 
 // moveHeld moves the held rows of all tables.
 func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
@@ -174,7 +174,7 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("writing the rows that have waited for those they refer to: %w. They stay in %s for a restore; drop that if you start over", err, strings.Join(names, ", "))
+		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over", err, strings.Join(names, ", "))
 	}
 	return nil
 }

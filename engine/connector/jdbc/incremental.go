@@ -32,7 +32,7 @@ type window struct {
 func (t *table) incrementalOn(block *option.Values, name string) error {
 	for _, other := range []string{"partition_column", "partition_lower_bound", "partition_upper_bound"} {
 		if block.Given(other) {
-			return block.Problem(other, "remove it", "incremental_column decides already which rows are read")
+			return block.Problem(other, "remove it", "incremental_column already determines which rows are read")
 		}
 	}
 	i := t.schema.Index(name)
@@ -41,10 +41,10 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	}
 	c := t.schema.Columns[i]
 	if !splittable(c.Type) && c.Type.Kind != record.Timestamp && c.Type.Kind != record.TimestampTZ {
-		return block.Problem("incremental_column", "a time, a date or a number that only grows", "column %q is a %s", name, c.Type)
+		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
 	}
 	if t.overlap = block.Int("incremental_overlap"); t.overlap > 0 && c.Type.Kind == record.String {
-		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a text", name)
+		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
 	}
 	t.column, t.nullable, t.onlyNew = &orderColumn{name: name, typ: c.Type, index: i}, !c.NotNull, true
 	return nil
@@ -273,7 +273,7 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 	switch x := v.(type) {
 	case int64:
 		if x < x-by {
-			return nil, errors.New("the column has the smallest number there is")
+			return nil, errors.New("integer underflow")
 		}
 		return x - by, nil
 	case float64:

@@ -108,8 +108,8 @@ func TestIncrementalColumnsMustGrow(t *testing.T) {
 	for options, want := range map[string]string{
 		"incremental_column = when":                          "no column",
 		"incremental_column = data":                          "a time, a date or a number",
-		"incremental_column = name, incremental_overlap = 5": "is a text",
-		"incremental_column = id, partition_column = id":     "decides already",
+		"incremental_column = name, incremental_overlap = 5": "is a string",
+		"incremental_column = id, partition_column = id":     "already determines",
 	} {
 		_, err := openSource(t, db, "table_path = t, "+options)
 		wantError(t, err, want)

@@ -34,7 +34,7 @@ func (c *completion) updateColumns(ctx context.Context) error {
 			return fmt.Errorf("table %s no longer exists", g.s.Path)
 		}
 		for _, u := range g.columnUpdates(infos[i].Schema, defined.Tables[i].Clauses) {
-			reason := "the source got it after the table was created"
+			reason := "it was added to the source after the table was created"
 			if u.statement != "" {
 				if reason, err = refusal(ctx, c.conn, d, u.statement); err != nil {
 					return err

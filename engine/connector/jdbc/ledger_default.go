@@ -18,7 +18,7 @@ import (
 
 // repeatsWithoutLedger is the warning of a job that could be exactly-once if its user had more privileges.
 const repeatsWithoutLedger = "rows since the last checkpoint are written again after a failure, because the job cannot keep a ledger in the target. " +
-	"Grant the privilege, or set is_exactly_once = false to accept that"
+	"Grant the privilege, or set is_exactly_once = false to accept duplicates"
 
 // chooseLedger decides by the job file and the source.
 func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
@@ -76,7 +76,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	}
 	if err != nil {
 		if s.log != nil {
-			s.log.Warn("the target does not answer; the job will try again", "error", err)
+			s.log.Warn("the target is not responding; the job will retry", "error", err)
 		}
 		return nil, nil
 	}

@@ -32,7 +32,7 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 			return err
 		}
 		if loose != "" && (in.Source == "" || loose != in.Source && loose != in.Collation) {
-			log.Warn("the table may take different keys for equal, such as those that differ in case, accents or trailing spaces, and their rows then replace each other; "+
+			log.Warn("the table may treat different keys as equal, such as those that differ in case, accents or trailing spaces, and their rows then replace each other; "+
 				"to keep them apart, make the column a varchar with a binary collation that does not pad", "table", s.table(), "column", stored.Name, "comparison", loose)
 		}
 	}

@@ -37,11 +37,11 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 			continue
 		}
 		if block.Given("query") {
-			return nil, block.Problem("use_regex", "false", "excludes query, which names one table")
+			return nil, block.Problem("use_regex", "false", "cannot be combined with query, which names one table")
 		}
 		pattern, err := regexp.Compile("^(?:" + name + ")$")
 		if err != nil || name == "" {
-			return nil, block.Problem("table_path", `a regular expression, such as shop\\.order_\\d+`, "%q is none", name)
+			return nil, block.Problem("table_path", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", name)
 		}
 		if all == nil {
 			if all, err = storedTables(ctx, conn, d); err != nil {

@@ -150,7 +150,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 			return nil, nil, err
 		}
 		if _, text := minimum.(string); text && !p.d.Typed() {
-			return nil, nil, plugin.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; leave the bounds out and use where_condition", p.t.column.name))
+			return nil, nil, plugin.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
 		}
 	}
 	for _, end := range []struct {

@@ -262,9 +262,9 @@ func (w *writer) writeUnknown(ctx context.Context, table int, b *record.Batch) e
 	case w.bytes <= partsBytes:
 		return nil
 	case w.first.required:
-		return plugin.Permanent(fmt.Errorf("the transforms make more than %d MiB of row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
+		return plugin.Permanent(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
 			partsBytes>>20, b.From.Rows+1))
 	}
-	w.task.Log.Warn("the output of the transforms for a few rows exceeds the size of a transaction; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
+	w.task.Log.Warn("transform output exceeds the transaction limit; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
 	return w.flush(ctx)
 }

@@ -31,7 +31,7 @@ func TestPostgresErrorsSayWhatToDo(t *testing.T) {
 		t.Errorf("the job would try again, or the password is shown: %v", err)
 	}
 	_, err = openSource(t, strings.Replace(db, "/parts?", "/nowhere?", 1), "table_path = orders")
-	wantError(t, err, "nowhere", "the option url names the database")
+	wantError(t, err, "nowhere", "the url option names the database")
 	_, err = openSource(t, db, "table_path = order")
 	wantError(t, err, "table order not found", "did you mean orders?")
 	_, err = openSource(t, db, "query = \"select * from orders where nme = 'a'\"")

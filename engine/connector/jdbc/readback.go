@@ -19,7 +19,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if s.own != nil {
 		var ok bool
 		if path, w.Columns, w.Updates, ok = s.own.inserts(s.Dialect, len(s.Input.Columns)); !ok {
-			return w, opts.Problem("query", "insert into t (a, b) values (?, ?)", "cannot tell from the statement what it writes where")
+			return w, opts.Problem("query", "insert into t (a, b) values (?, ?)", "cannot determine the target table and columns from the statement")
 		}
 		at = "query"
 	} else if s.Dialect.SchemaFirst() || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database

@@ -132,7 +132,7 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 			format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
 			if c.numericKey {
 				format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
-					"make the column a text, cast the value in a transform, or set rounding = %s in the sink"
+					"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"
 			}
 			rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
 				if !rounded(row) {
@@ -150,7 +150,7 @@ func (w *tableWriter) warnOfRounding(c *narrowColumn) {
 	c.warned = true
 	text, remedy := "values are rounded or truncated to fit this column", "widen it"
 	if c.numericKey {
-		text, remedy = "texts become numbers in this column that are written in another way", "make it a text column"
+		text, remedy = "strings are converted to numbers in this column, which changes their formatting", "make it a text column"
 	}
 	if slices.Contains(w.s.Keys, c.index) {
 		text += ", so rows with different keys may replace each other"

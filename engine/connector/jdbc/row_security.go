@@ -27,7 +27,7 @@ func (s *source) CheckAllRowsVisible(ctx context.Context, name string) error {
 		if err != nil || !hidden {
 			return err
 		}
-		return plugin.Permanent(fmt.Errorf("row-level security may hide rows of %s from the user of the job; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
+		return plugin.Permanent(fmt.Errorf("row-level security may hide rows of %s from the job's user; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
 	})
 }
 
@@ -61,11 +61,11 @@ func (s *source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog
 		}
 	}
 	if len(names) > 0 {
-		log.Warn("row-level security may hide rows from the user of the job, and they are not read; to read all, use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)",
+		log.Warn("row-level security may hide rows from the job's user, and they are not read; to read all, use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)",
 			"tables", firstNames(names))
 	}
 	if err != nil {
-		log.Warn("cannot tell whether row-level security hides rows from the user of the job", "error", err)
+		log.Warn("cannot tell whether row-level security hides rows from the job's user", "error", err)
 	}
 }
 

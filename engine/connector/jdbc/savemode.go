@@ -120,7 +120,7 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 	}
 	s.block.warnedOfRows.Do(func() {
 		if s.runLog != nil {
-			s.runLog.Warn("tables have rows already: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
+			s.runLog.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
 				"or data_save_mode = "+dropData, "first", s.table())
 		}
 	})

@@ -173,7 +173,7 @@ func (s *sink) path(opts *option.Values) error {
 		database = s.Input.Path.Database
 	}
 	if generates(opts) && s.c.elsewhere(s.Dialect, database) {
-		return opts.Problem("database", "leave it out", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
+		return opts.Problem("database", "omit it", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
 	}
 	schema, table := splitTable(name, s.Input.Path)
 	s.namedByInput = table == s.Input.Path.Table
@@ -233,7 +233,7 @@ func (s *sink) supports(columns []int) error {
 		}
 	}
 	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
-		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d a statement", s.Input.Table(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
+		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.Input.Table(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
 	}
 	return nil
 }

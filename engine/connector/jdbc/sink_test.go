@@ -243,7 +243,7 @@ func TestWhatIsWrongWithASinkIsSaid(t *testing.T) {
 		wantError(t, err, want...)
 	}
 	_, err := openSink(t, ":memory:", in, generated)
-	wantError(t, err, "in memory", "lost when the writer closes")
+	wantError(t, err, "in-memory", "lost when the writer closes")
 	_, err = openSink(t, path, schemaOf("id int", "tags float_vector"), generated)
 	wantError(t, err, "column tags", "no type for FLOAT_VECTOR")
 }

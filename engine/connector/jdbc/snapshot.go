@@ -26,7 +26,7 @@ func canShare(d dialect.Dialect, c connection, opts *option.Values, parallelism 
 	case !ok:
 		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
 	case how.Early() && c.readers > 0 && c.readers < parallelism:
-		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs a connection of its own in %s", parallelism, d.Name())
+		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs its own connection in %s", parallelism, d.Name())
 	}
 	return nil
 }

@@ -242,7 +242,7 @@ func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, erro
 		return nil, fmt.Errorf("splitting table %s: %w", name, err)
 	}
 	if t.column == nil && len(all) == 1 && e.s.how.parallelism > 1 && e.task.Log != nil {
-		e.task.Log.Info("one reader reads the whole table, because it has no key; partition_column divides it", "table", name)
+		e.task.Log.Info("one reader reads the whole table, because it has no key; set partition_column to split it", "table", name)
 	}
 	e.rest, e.done[name] = p.rest, p.rest == nil
 	return t.splits(all, rows, first, e.from)

@@ -104,7 +104,7 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		}
 		t.fixed = single && block.Given("query") && block.Given("partition_column")
 		if !t.fixed {
-			block.Ignore("partition_num", "it applies to a query with partition_column, outside of table_list")
+			block.Ignore("partition_num", "it applies to a query with partition_column, outside table_list")
 		}
 		t.counted = opts.Bool("use_select_count") || t.hasOwnQuery
 		_, ordered := t.order()
@@ -204,7 +204,7 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		var names []string
 		if err := dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {
 			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near == t.path.String() {
-				return plugin.Permanent(fmt.Errorf("table %s has no columns that the user may read; leave it out", t.path))
+				return plugin.Permanent(fmt.Errorf("table %s has no columns that the user may read; exclude it", t.path))
 			} else if near != "" {
 				return plugin.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near)})
 			}
@@ -298,7 +298,7 @@ func (t *table) splitOn(block *option.Values) error {
 	if name := block.String("incremental_column"); name != "" {
 		return t.incrementalOn(block, name)
 	}
-	block.Ignore("incremental_overlap", "it is for incremental_column")
+	block.Ignore("incremental_overlap", "it applies only to incremental_column")
 	if name := block.String("partition_column"); name != "" {
 		i := t.schema.Index(name)
 		if i < 0 {
@@ -306,7 +306,7 @@ func (t *table) splitOn(block *option.Values) error {
 		}
 		c := t.schema.Columns[i]
 		if !splittable(c.Type) {
-			return block.Problem("partition_column", "a number, text or date", "column %q is a %s, of which no ranges can be made", name, c.Type)
+			return block.Problem("partition_column", "a number, text or date", "column %q is a %s, which cannot be split into ranges", name, c.Type)
 		}
 		t.column, t.nullable = &orderColumn{name: name, typ: c.Type, index: i}, !c.NotNull
 		return t.checkBounds(block)

@@ -12,14 +12,14 @@ func (s *sink) possible(opts *option.Values) error {
 	switch {
 	case s.ledger != "" && s.Dialect.LedgerDDL(s.ledger) == "":
 		return opts.Problem("is_exactly_once", "false",
-			"%s cannot store the positions of rows together with them; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
+			"%s cannot store positions in the same transaction as the rows; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
 	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.TransactionalDDL()):
 		key := "data_save_mode"
 		if s.schemaMode == recreateSchema {
 			key = "schema_save_mode"
 		}
 		return opts.Problem(key, "data_save_mode = "+customProcessing,
-			`%s cannot replace the rows of a table at once; to delete the old ones when the job starts, set custom_sql = "TRUNCATE TABLE %s"`, s.Dialect.Name(), s.Path)
+			`%s cannot replace the rows of a table atomically; to delete the old ones when the job starts, set custom_sql = "TRUNCATE TABLE %s"`, s.Dialect.Name(), s.Path)
 	}
 	return nil
 }

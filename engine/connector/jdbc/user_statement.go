@@ -104,7 +104,7 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 	case marks > 0 && names > 0:
 		return nil, errors.New("mixes ? and :column; use one of them")
 	case names == 0 && marks != len(input.Columns):
-		return nil, fmt.Errorf("has %d ? for the %d columns %s; use :column to leave some out", marks, len(input.Columns), strings.Join(input.Names(), ", "))
+		return nil, fmt.Errorf("has %d ? for the %d columns %s; use :column to omit some", marks, len(input.Columns), strings.Join(input.Names(), ", "))
 	}
 	out.pieces = append(out.pieces, query[start:])
 	return out, nil

@@ -189,7 +189,7 @@ func (w *tableWriter) writePending(ctx context.Context) error {
 }
 
 // errAnotherWay means that the rows of a table must be written again. The writer has been told how: see tableWriter.careful and folding.
-var errAnotherWay = errors.New("the transaction must be written in another way")
+var errAnotherWay = errors.New("the transaction needs a different write strategy")
 
 // carefully makes the transaction repeat with a savepoint for each statement, which usually is not worth its price.
 func (w *tableWriter) carefully(refused error) error {
@@ -230,13 +230,13 @@ func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
 		if !w.s.Dialect.AbortsOnError() {
 			return nil
 		}
-		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be left out", cause, w.s.Dialect.Name())
+		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.s.Dialect.Name())
 	}
 	if w.s.Dialect.AbortsOnError() {
 		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
 	}
 	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {
-		return fmt.Errorf("%w; the database has rolled back the whole transaction, so that no row of it can be left out", cause)
+		return fmt.Errorf("%w; the database has rolled back the whole transaction, so individual rows cannot be skipped", cause)
 	}
 	return w.exec(ctx, "SAVEPOINT seikan_rows")
 }
@@ -247,7 +247,7 @@ func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	if len(s.Keys) == 0 {
 		if k := b.Kind(i); k != record.Insert && k != record.UpdateAfter && !w.warned {
 			w.warned = true
-			w.task.Log.Warn("the table has no key: every change is written as one more row", "table", s.table(), "kind", k.Short())
+			w.task.Log.Warn("the table has no key: every change is appended as a new row", "table", s.table(), "kind", k.Short())
 		}
 		return put, true
 	}

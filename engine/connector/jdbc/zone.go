@@ -131,7 +131,7 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 			continue
 		}
 		if in := s.Input.Columns[i]; in.Type.Kind == record.Timestamp && in.Zone != "" && in.Zone != zone {
-			log.Warn("the source gives local times of one time zone and the target takes them in another, which shifts them; "+
+			log.Warn("the source returns local times in one time zone and the target interprets them in another, which shifts them; "+
 				"remove the zone from the source, or name the same one with "+parameter+" in the sink's url",
 				"table", info.Schema.Path.Table, "column", c.Name, "source_zone", in.Zone, "target_zone", zone)
 		}

@@ -65,9 +65,9 @@ func (c *config) apply(to *connection) error {
 		case p.unused != "":
 			c.warn(name, p.unused, "has no effect")
 		case p.side == ofSource && sink:
-			c.warn(name, "it is for sources", "has no effect")
+			c.warn(name, "it applies only to sources", "has no effect")
 		case p.side == ofSink && !sink:
-			c.warn(name, "it is for sinks", "has no effect")
+			c.warn(name, "it applies only to sinks", "has no effect")
 		case p.set != nil:
 			if err := p.set(to, value); err != nil {
 				return c.problem(name, "", "%v", err)

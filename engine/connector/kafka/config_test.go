@@ -87,13 +87,13 @@ func TestLoginModules(t *testing.T) {
 func TestPropertiesWithoutEffect(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ kind, config, want string }{
-		{"sink", `acks = all, buffer.memory = 33554432, retries = 3`, `"retries" of kafka.config has no effect: messages are sent again until`},
-		{"sink", `acks = 1`, "acknowledged by all replicas"},
+		{"sink", `acks = all, buffer.memory = 33554432, retries = 3`, `"retries" of kafka.config has no effect: messages are retried until`},
+		{"sink", `acks = 1`, "acknowledged by all in-sync replicas"},
 		{"source", `enable.auto.commit = "false", max.poll.records = 500, auto.offset.reset = latest`, ""},
 		{"source", `value.deserializer = org.apache.kafka.common.serialization.StringDeserializer`, ""},
 		{"source", `value.deserializer = io.confluent.kafka.serializers.KafkaAvroDeserializer`, "the option format"},
-		{"source", `linger.ms = 5`, "it is for sinks"},
-		{"sink", `fetch.min.bytes = 5`, "it is for sources"},
+		{"source", `linger.ms = 5`, "it applies only to sinks"},
+		{"sink", `fetch.min.bytes = 5`, "it applies only to sources"},
 		{"source", `security.protokoll = SSL`, `"security.protokoll" of kafka.config is unknown: did you mean "security.protocol"?`},
 		{"source", `zzz = SSL`, "is unknown: it is ignored"},
 		{"source", `sasl.mechanism = PLAIN`, "it needs security.protocol = SASL_SSL or SASL_PLAINTEXT"},

@@ -99,7 +99,7 @@ func (a *attempts) reach(ctx context.Context, client *kgo.Client) error {
 	if first == nil {
 		return nil
 	}
-	return a.unreachable("the brokers send clients to addresses that cannot be reached from here; correct advertised.listeners of the brokers, or the network", first)
+	return a.unreachable("the brokers advertise addresses that cannot be reached from here; correct advertised.listeners of the brokers, or the network", first)
 }
 
 // unreachable is the error if no broker can be reached.

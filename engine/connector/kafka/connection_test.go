@@ -95,10 +95,10 @@ func TestWrongWaysToConnect(t *testing.T) {
 		{"login where there is none", "KAFKA_ADDR", "security.protocol = SASL_PLAINTEXT\n" + login("PLAIN", "client", "hunter22"), "security.protocol in kafka.config to PLAINTEXT"},
 		{"login where there is none, encrypted", "KAFKA_TLS_ADDR", "security.protocol = SASL_SSL\n" + trust + login("PLAIN", "client", "hunter22"), "security.protocol in kafka.config to SSL"},
 		{"no login", "KAFKA_SASL_ADDR", "", "SASL_PLAINTEXT"},
-		{"no login, encrypted", "KAFKA_SASL_TLS_ADDR", "security.protocol = SSL\n" + trust, "ask for a login"},
+		{"no login, encrypted", "KAFKA_SASL_TLS_ADDR", "security.protocol = SSL\n" + trust, "require authentication"},
 		{"no encryption", "KAFKA_TLS_ADDR", "", "SSL"},
 		{"no encryption, login", "KAFKA_SASL_TLS_ADDR", "security.protocol = SASL_PLAINTEXT\n" + login("PLAIN", "client", "hunter22"), "SSL"},
-		{"encryption where there is none", "KAFKA_ADDR", "security.protocol = SSL", "not encrypt on this port"},
+		{"encryption where there is none", "KAFKA_ADDR", "security.protocol = SSL", "not use TLS on this port"},
 		{"unknown authority", "KAFKA_TLS_ADDR", "security.protocol = SSL", "ssl.truststore.location"},
 		{"password of a store", "KAFKA_TLS_ADDR", fmt.Sprintf("security.protocol = SSL, ssl.truststore.location = %q, ssl.truststore.password = hunter22", e["KAFKA_CERTIFICATES"]+"/trust.p12"), "password of the store is wrong"},
 	} {
@@ -153,7 +153,7 @@ func TestMissingRightsAndTopics(t *testing.T) {
 	defer client.Close()
 	admin := kadm.NewClient(client)
 	_, err = admin.CreateTopic(t.Context(), 1, 1, nil, "client-forbidden")
-	permanently(t, c.failed(createTopic("client-forbidden"), err), "user guest lacks the right Create on topic client-forbidden: kafka-acls --bootstrap-server "+e["KAFKA_SASL_ADDR"]+" --add --allow-principal User:guest --operation Create --topic client-forbidden")
+	permanently(t, c.failed(createTopic("client-forbidden"), err), "user guest lacks the permission Create on topic client-forbidden: kafka-acls --bootstrap-server "+e["KAFKA_SASL_ADDR"]+" --add --allow-principal User:guest --operation Create --topic client-forbidden")
 	offsets, err := admin.FetchOffsets(t.Context(), "client group")
 	if err == nil {
 		err = offsets.Error()

@@ -77,9 +77,9 @@ func (c *connection) explain(a action, err error) (text string, lasting bool) {
 		case c.patient(): // the job has been connected, so its options are right
 			return "the connection is closed at once; the broker, or the one behind a proxy, may be restarting", false
 		case c.encrypted:
-			return "the broker closes the connection at once; it may not encrypt on this port, or ask for a login (security.protocol in kafka.config)", true
+			return "the broker closes the connection at once; it may not use TLS on this port, or may require authentication (security.protocol in kafka.config)", true
 		}
-		return "the broker closes the connection at once; it may ask for a login or encrypt on this port (security.protocol = SASL_PLAINTEXT, SASL_SSL or SSL in kafka.config)", true
+		return "the broker closes the connection at once; it may require authentication or TLS on this port (security.protocol = SASL_PLAINTEXT, SASL_SSL or SSL in kafka.config)", true
 	}
 	var code *kerr.Error
 	if errors.As(err, &code) {
@@ -110,7 +110,7 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasti
 		if a.name != "" {
 			resource += " " + shellWord(a.name)
 		}
-		return fmt.Sprintf("user %s lacks the right %s on %s: kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
+		return fmt.Sprintf("user %s lacks the permission %s on %s: kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
 			user, a.operation, strings.TrimSpace(a.resource+" "+a.name), c.servers[0], shellWord("User:"+user), a.operation, resource), true
 	case kerr.UnknownTopicOrPartition:
 		return "it does not exist, or the user may not see it", !c.started // a broker that has just started may not know it yet
@@ -123,7 +123,7 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasti
 	case kerr.InvalidTransactionTimeout:
 		return "transaction.timeout.ms in kafka.config is above the brokers' transaction.max.timeout.ms", true
 	case kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend:
-		return "fewer replicas are in sync than min.insync.replicas asks for; other brokers are down", false
+		return "fewer replicas are in sync than min.insync.replicas requires; other brokers are down", false
 	}
 	return code.Description + " (" + code.Message + ")", false
 }
@@ -143,7 +143,7 @@ func (c *connection) explainLogin(err error) (text string, lasting bool) {
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
 		return fmt.Sprintf("the broker does not accept the sasl.mechanism in kafka.config (%v)", err), true
 	case errors.Is(err, kerr.IllegalSaslState):
-		return "this listener of the broker has no login; set security.protocol in kafka.config to " + map[bool]string{false: "PLAINTEXT", true: "SSL"}[c.encrypted] + ", or use the port of another listener", true
+		return "this listener does not use SASL; set security.protocol in kafka.config to " + map[bool]string{false: "PLAINTEXT", true: "SSL"}[c.encrypted] + ", or use the port of another listener", true
 	}
 	return "", false
 }
@@ -163,11 +163,11 @@ func (c *connection) explainTLS(err error) string {
 	case errors.As(err, new(*tls.CertificateVerificationError)):
 		return "the broker's certificate is not valid: " + errors.Unwrap(findVerification(err)).Error()
 	case errors.As(err, &header):
-		return "the broker does not encrypt on this port; set security.protocol = " + with + " in kafka.config, or use the port of its listener with TLS"
+		return "the broker does not use TLS on this port; set security.protocol = " + with + " in kafka.config, or use the port of its listener with TLS"
 	case errors.As(err, &alert), strings.Contains(err.Error(), "remote error: tls: "):
-		return "the broker refuses the encrypted connection (" + tail(err.Error(), "remote error: ") + "); it may ask for a certificate of the client: ssl.keystore.location in kafka.config"
+		return "the broker refuses the encrypted connection (" + tail(err.Error(), "remote error: ") + "); it may require a client certificate: ssl.keystore.location in kafka.config"
 	case !c.encrypted && strings.Contains(err.Error(), "tls alert record"):
-		return "the broker encrypts on this port; set security.protocol = " + map[bool]string{false: "SSL", true: "SASL_SSL"}[c.login] + " in kafka.config"
+		return "the broker requires TLS on this port; set security.protocol = " + map[bool]string{false: "SSL", true: "SASL_SSL"}[c.login] + " in kafka.config"
 	}
 	return ""
 }

@@ -22,7 +22,7 @@ func partitionerOf(opts *option.Values) (partitioner, error) {
 	}
 	for _, text := range opts.List("assign_partitions") {
 		if text == "" {
-			return p, opts.Problem("assign_partitions", "", "every message contains an empty text")
+			return p, opts.Problem("assign_partitions", "", "every message contains an empty string")
 		}
 		p.assigned = append(p.assigned, []byte(text))
 	}

@@ -47,7 +47,7 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		for group, offsets := range groups {
 			answer, err := r.admin.CommitOffsets(ctx, group, offsets)
 			if err = errors.Join(err, answer.Error()); err != nil {
-				r.warned.Warn(r.task.Log, "commit "+group, "the consumer group does not show how far the job is; the job itself does not need it", "error", r.s.connection.failed(useGroup(group), err))
+				r.warned.Warn(r.task.Log, "commit "+group, "cannot commit offsets to the consumer group; the job does not depend on them", "error", r.s.connection.failed(useGroup(group), err))
 			}
 		}
 	}()

@@ -35,7 +35,7 @@ func (r *reader) look(ctx context.Context) error {
 	}
 	found, err := r.admin.ListTopics(ctx, names...)
 	if err != nil {
-		r.warned.Warn(r.task.Log, "away", "the brokers do not answer; the job waits for them", "error", err)
+		r.warned.Warn(r.task.Log, "away", "the brokers are not responding; the job waits for them", "error", err)
 		return nil
 	}
 	for name, topic := range found {
@@ -127,7 +127,7 @@ func (r *reader) peek(ctx context.Context, topic kadm.TopicDetail, n int32, at i
 		return nil, err
 	}
 	if len(a.Topics) != 1 || len(a.Topics[0].Partitions) != 1 {
-		return nil, errors.New("the broker's answer has no partition")
+		return nil, errors.New("the broker's response has no partition")
 	}
 	out := &a.Topics[0].Partitions[0]
 	return out, kerr.ErrorForCode(out.ErrorCode)

@@ -49,9 +49,9 @@ func (r *reader) sameTopic(topic, id string) error {
 				continue
 			}
 			if !r.s.streaming {
-				return plugin.Permanent(fmt.Errorf("topic %s was deleted and created again since the job started; start a new job to read the new topic", topic))
+				return plugin.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
 			}
-			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and created again; the job continues with the first message of the new one", "topic", topic)
+			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and recreated; the job continues with the first message of the new one", "topic", topic)
 			r.end(a)
 		}
 	}

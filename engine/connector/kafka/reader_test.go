@@ -207,7 +207,7 @@ func TestATopicThatIsCreatedAnew(t *testing.T) {
 		fresh := connect(t, b.address)
 		fresh.send(topic, 0, numbered(11, 18)...) // its offsets have grown past the saved one
 		if !job.Streaming {
-			begin(t, source, plugintest.Task(t, 2), state, split).fails("topic "+topic, "created again")
+			begin(t, source, plugintest.Task(t, 2), state, split).fails("topic "+topic, "recreated")
 			continue
 		}
 		r.rows = nil

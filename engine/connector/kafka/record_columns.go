@@ -79,7 +79,7 @@ func recordColumnsOf(opts *option.Values, schema *record.Schema) (recordColumns,
 			continue
 		}
 		if slices.ContainsFunc(columns, func(c record.Column) bool { return c.Name == name }) {
-			return nil, nil, names.Problem(part.name, "another name", "the table has a column %q already", name)
+			return nil, nil, names.Problem(part.name, "another name", "the table already has a column %q", name)
 		}
 		columns = append(columns, record.Column{Name: name, Type: part.typ})
 		out = append(out, part)

@@ -28,7 +28,7 @@ func (c *connection) tokens(module loginModule) (sasl.Mechanism, error) {
 	const key, id, secret = "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.credentials.client.secret"
 	endpoint, err := url.Parse(c.config.text(key))
 	if err != nil || endpoint.Host == "" || endpoint.Scheme != "http" && endpoint.Scheme != "https" {
-		return nil, c.config.problem(key, "", "it must be the http or https URL that gives tokens")
+		return nil, c.config.problem(key, "", "it must be the http or https URL of the token endpoint")
 	}
 	credentials := clientcredentials.Config{TokenURL: endpoint.String(), AuthStyle: oauth2.AuthStyleInHeader,
 		ClientID: cmp.Or(c.config.text(id), module.options["clientid"]), ClientSecret: cmp.Or(c.config.text(secret), module.options["clientsecret"]),

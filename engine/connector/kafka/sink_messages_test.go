@@ -146,8 +146,8 @@ func TestTheTopicMayBeAColumn(t *testing.T) {
 		g.delete(south)
 		t.Cleanup(func() { g.delete(north); g.delete(south) })
 		rejected := g.written(t, options+"\ntopic_partitions = 2\ntopic_replicas = 1", batch(t, `{"id": 1, "region": "`+north+`"}`, `{"id": 2, "region": "`+south+`"}`, `{"id": 3}`, `{"id": 4, "region": "a b"}`, `{"id": 5, "region": "`+north+`"}`))
-		want(t, rejected, "row 3: column region has the topic and is null",
-			`row 4: a topic cannot have the name "a b": expected up to 249 letters, digits, dots, underscores and hyphens`)
+		want(t, rejected, "row 3: column region holds the topic name but is null",
+			`row 4: invalid topic name "a b": expected up to 249 letters, digits, dots, underscores and hyphens`)
 		if got := len(g.messages(north)); got != 2 {
 			t.Errorf("%d messages in %s", got, north)
 		}

@@ -34,16 +34,16 @@ func sinkSpec() *option.Spec {
 		{Key: "partition_key_fields", Group: option.Writing, Main: true, Type: option.List, Doc: "Columns that are the key of the message, in the same format. Messages with the same key go to the same partition, also those of other programs.", Example: "[\"id\"]"},
 		{Key: "partition", Group: option.Writing, Type: option.Int, Min: 0, Max: 1 << 30, Doc: "Partition of all messages."},
 		{Key: "assign_partitions", Group: option.Writing, Type: option.List, Doc: "Texts to look for in the messages: those with the first text go to partition 0, those with the second to partition 1 and so on, and all others to the remaining partitions.", Example: "[\"north\", \"south\"]"},
-		{Key: "message_columns", Group: option.Writing, Type: option.Object, Doc: "Columns that are another part of the message than its value, which leaves them out.", Fields: []option.Option{
+		{Key: "message_columns", Group: option.Writing, Type: option.Object, Doc: "Columns to write to the key, headers or metadata of the message. They are omitted from the value.", Fields: []option.Option{
 			{Key: "key", Doc: "Column with the key, a STRING or BYTES.", Example: "order_key"},
 			{Key: "headers", Doc: "Column with the headers, a MAP of STRING to STRING or BYTES.", Example: "headers"},
 			{Key: "timestamp", Doc: "Column with the time of the message: a TIMESTAMP in UTC, or a BIGINT in milliseconds since 1970. By default, the time at which it is written."},
 			{Key: "topic", Doc: "Column with the topic, which then replaces `topic`."},
 			{Key: "partition", Doc: "Column with the partition, an INT or BIGINT."},
 		}},
-		{Key: "tombstones", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether a deleted row becomes a message with its key and without a value, which removes the key from a compacted topic."},
+		{Key: "tombstones", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether a deleted row becomes a tombstone, which removes the key from a compacted topic."},
 		{Key: "semantics", Group: option.Writing, Main: true, Type: option.Enum, Choices: []string{non, atLeastOnce, exactlyOnce}, Default: non, Doc: "`EXACTLY_ONCE` writes in transactions of at most five seconds, so that consumers with `isolation.level = read_committed` get every row once, even after a failure. With the other two, which are the same, they may get rows since the last checkpoint twice."},
-		{Key: "transaction_prefix", Group: option.Writing, OnlyWith: "semantics = EXACTLY_ONCE", Default: "SeaTunnel", Doc: "Beginning of the transactional IDs, and of the consumer groups in which the job notes how far it has written. If Kafka checks rights, the user needs WRITE on these IDs, READ on these groups (and DELETE, so that the job can remove them at its end), and READ and WRITE on the topic."},
+		{Key: "transaction_prefix", Group: option.Writing, OnlyWith: "semantics = EXACTLY_ONCE", Default: "SeaTunnel", Doc: "Prefix of the transactional IDs, and of the consumer groups in which the job records its position. If Kafka uses ACLs, the user needs WRITE on these IDs, READ on these groups (and DELETE, so that the job can remove them at its end), and READ and WRITE on the topic."},
 	}...)
 	for _, f := range formats {
 		for _, o := range f.WriteOptions() {

@@ -56,7 +56,7 @@ func TestRightsOfTheSink(t *testing.T) {
 				change(r, false)
 				var err error
 				wait.For(t, "the loss of "+r.String(), func() bool { err = try(); return err != nil })
-				if !plugin.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the right "+strings.ToLower(r.String())) {
+				if !plugin.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the permission "+strings.ToLower(r.String())) {
 					t.Errorf("without %s: %v", r, err)
 				}
 				change(r, true)

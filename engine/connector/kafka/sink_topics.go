@@ -51,7 +51,7 @@ var topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
 // checkTopicName checks a name by Kafka's rules.
 func checkTopicName(name string) error {
 	if name == "." || name == ".." || !topicName.MatchString(name) {
-		return fmt.Errorf("a topic cannot have the name %.250q: expected up to 249 letters, digits, dots, underscores and hyphens", name)
+		return fmt.Errorf("invalid topic name %.250q: expected up to 249 letters, digits, dots, underscores and hyphens", name)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.discovery = time.Duration(every) * time.Millisecond
 	}
 	if !s.streaming {
-		opts.Ignore("partition-discovery.interval-millis", "a BATCH job reads the partitions that there are when it starts")
+		opts.Ignore("partition-discovery.interval-millis", "a BATCH job reads the partitions that exist when it starts")
 	}
 	blocks := opts.Objects("table_list")
 	if !opts.Given("table_list") {

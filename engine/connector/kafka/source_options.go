@@ -27,7 +27,7 @@ func tableOptions() []option.Option {
 	own := []option.Option{
 		{Key: "topic", Group: option.Table, Main: true, Type: option.String, Doc: "Topic to read, or several, separated by commas. With `pattern = true`, a regular expression that the whole name must match. Several topics are one table.", Example: "orders"},
 		{Key: "pattern", Group: option.Table, Type: option.Bool, Default: false, Doc: "Whether `topic` is a regular expression."},
-		{Key: "consumer.group", Group: option.Reading, Main: true, Type: option.String, Default: "SeaTunnel-Consumer-Group", Doc: "Consumer group whose offsets show how far the job is. The job does not join the group, so other consumers cannot take partitions from it."},
+		{Key: "consumer.group", Group: option.Reading, Main: true, Type: option.String, Default: "SeaTunnel-Consumer-Group", Doc: "Consumer group whose offsets show the job's progress. The job does not join the group, so other consumers cannot take partitions from it."},
 		{Key: "start_mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{earliest, latest, groupOffsets, atTimestamp, specificOffsets}, Default: groupOffsets,
 			Doc: "Where a new job starts to read. `group_offsets` continues where `consumer.group` has stopped, and starts at the first message if the group has not read the partition (`auto.offset.reset` in `kafka.config` changes that). A job that is restored continues where it was."},
 		{Key: "start_mode.timestamp", Group: option.Reading, Type: option.Long, Doc: "With `start_mode = timestamp`: the first message at or after this time, in milliseconds since 1970."},
@@ -35,7 +35,7 @@ func tableOptions() []option.Option {
 		{Key: "start_mode.offsets", Group: option.Reading, Type: option.Map, Doc: "With `start_mode = specific_offsets`: the first offset to read of each partition, as `topic-partition = offset`. Other partitions are read from their first message.", Example: "{ orders-0 = 1200, orders-1 = 0 }"},
 		{Key: "format", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(), Default: "json", Doc: "Format of the messages."},
 		{Key: "schema", Group: option.Format, Main: true, Type: option.Schema, Doc: "Columns of the messages. By default, the whole message is one STRING column, `content`, unless the format knows its columns. The table has the name of the topic, unless the schema has a `table`."},
-		{Key: "message_columns", Group: option.Format, Type: option.Object, Doc: "Columns for other parts of the message than its value. They follow the columns of the schema.", Fields: []option.Option{
+		{Key: "message_columns", Group: option.Format, Type: option.Object, Doc: "Columns for the key, headers and metadata of the message. They follow the columns of the schema.", Fields: []option.Option{
 			{Key: "key", Doc: "Name of a STRING column with the key. A key that is not text rejects the message; `format = native` has keys as BYTES."},
 			{Key: "headers", Doc: "Name of a column with the headers, a MAP of STRING to BYTES."},
 			{Key: "timestamp", Doc: "Name of a TIMESTAMP_TZ column with the time of the message."},
@@ -43,7 +43,7 @@ func tableOptions() []option.Option {
 			{Key: "partition", Doc: "Name of an INT column with the partition."},
 			{Key: "offset", Doc: "Name of a BIGINT column with the offset."},
 		}},
-		{Key: "format_error_handle_way", Group: option.Errors, Type: option.Enum, Choices: []string{failOnError, skipErrors}, Default: failOnError, Doc: "What to do with a message that cannot be converted: `fail` rejects it, as the options `dirty` of `env` say, which by default ends the job; `skip` leaves it out and counts it in the log."},
+		{Key: "format_error_handle_way", Group: option.Errors, Type: option.Enum, Choices: []string{failOnError, skipErrors}, Default: failOnError, Doc: "What to do with a message that cannot be converted: `fail` rejects it, subject to `env.dirty`, which by default fails the job; `skip` drops it and counts it in the log."},
 	}
 	for _, f := range formats {
 		for _, o := range f.ReadOptions() {
@@ -72,10 +72,10 @@ func init() {
 			"Positions are saved in the job's checkpoints, so that no message is lost or read twice after a restart.",
 		Options: append(append(slices.Clone(connectionOptions), []option.Option{
 			{Key: "table_list", Group: option.Table, Type: option.Objects, Fields: tables, Rules: []option.Rule{option.Required("topic")}, Doc: "Several tables in one source: a list of blocks, each with the options for one table."},
-			{Key: "commit_on_checkpoint", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to commit the offsets of each completed checkpoint to `consumer.group`, so that other programs see how far the job is. The job itself continues from its checkpoints."},
-			{Key: "partition-discovery.interval-millis", Group: option.Reading, Type: option.Long, Default: int64(60000), Min: -1, Max: 1 << 40, Doc: "In STREAMING mode: how often to look for new partitions and, with `pattern = true`, for new topics, in milliseconds. They are read from their first message. -1 never looks."},
+			{Key: "commit_on_checkpoint", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to commit the offsets of each completed checkpoint to `consumer.group`, so that other programs see the job's progress. The job itself continues from its checkpoints."},
+			{Key: "partition-discovery.interval-millis", Group: option.Reading, Type: option.Long, Default: int64(60000), Min: -1, Max: 1 << 40, Doc: "In STREAMING mode: how often to look for new partitions and, with `pattern = true`, for new topics, in milliseconds. They are read from their first message. -1 disables discovery."},
 			{Key: "on_expired_messages", Group: option.Errors, Type: option.Enum, Choices: []string{failOnError, skipErrors}, Default: failOnError, Doc: "What to do if Kafka has deleted messages that the job has yet to read, because their retention time has passed: `fail` ends the job with a message that names them, `skip` continues with the oldest message that is left."},
-			{Key: "poll.timeout", Group: option.Reading, Type: option.Long, NoEffect: "messages are processed as soon as they arrive.", Doc: "Milliseconds to wait for them."},
+			{Key: "poll.timeout", Group: option.Reading, Type: option.Long, NoEffect: "messages are processed as soon as they arrive.", Doc: "Milliseconds to wait for messages."},
 			{Key: "reader_cache_queue_size", Group: option.Reading, Type: option.Int, Later: true, NoEffect: "`memory.bytes` of `env` limits what is read ahead."},
 		}...), tables...),
 		Rules:   []option.Rule{option.Required("bootstrap.servers"), option.OneOf("topic", "table_list")},

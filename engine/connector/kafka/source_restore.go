@@ -31,7 +31,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 			case 1:
 				t.schema = t.schema.Named(record.TablePath{Table: names[0]})
 			default:
-				return blocks[i].Problem("topic", "a block of its own for each of them", "the checkpoint has these topics in several tables: %q", names)
+				return blocks[i].Problem("topic", "a separate block for each topic", "the checkpoint has these topics in several tables: %q", names)
 			}
 		}
 		topics := saved[t.schema.Table()]

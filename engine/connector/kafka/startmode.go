@@ -28,10 +28,10 @@ func startOf(c *connection, opts *option.Values) (start, error) {
 		return s, opts.Problem("start_mode", "", "needs start_mode.timestamp")
 	}
 	if s.mode != atTimestamp {
-		opts.Ignore("start_mode.timestamp", "it is for start_mode = timestamp")
+		opts.Ignore("start_mode.timestamp", "it applies only to start_mode = timestamp")
 	}
 	if s.mode != specificOffsets {
-		opts.Ignore("start_mode.offsets", "it is for start_mode = specific_offsets")
+		opts.Ignore("start_mode.offsets", "it applies only to start_mode = specific_offsets")
 		return s, nil
 	}
 	s.offsets = map[string]int64{}

@@ -72,7 +72,7 @@ func (w *writer) watch() {
 			last, idle = stored, -1
 		}
 	}
-	w.fail(fmt.Errorf("no message has reached Kafka for %s: the brokers that lead the partitions do not answer", limit))
+	w.fail(fmt.Errorf("no message has reached Kafka for %s: the partition leaders are not responding", limit))
 	w.client.Close()
 }
 

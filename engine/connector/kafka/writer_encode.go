@@ -138,7 +138,7 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 	if c.topic >= 0 {
 		names := b.Data.Column(c.topic)
 		if names.IsNull(i) {
-			return fmt.Errorf("column %s has the topic and is null", b.Schema.Columns[c.topic].Name)
+			return fmt.Errorf("column %s holds the topic name but is null", b.Schema.Columns[c.topic].Name)
 		}
 		if r.Topic = names.ValueStr(i); r.Topic == e.to {
 			r.Topic = e.to // the same text in memory

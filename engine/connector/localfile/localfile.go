@@ -25,7 +25,7 @@ var connector = file.Connector{
 	Scheme: &plugin.Scheme{Names: []string{"file"}, Form: "file:///PATH", Parse: func(text string) (plugin.Location, error) {
 		at, err := url.Parse(text)
 		if err != nil || at.Path == "" || at.Host+at.RawQuery+at.Fragment != "" {
-			return plugin.Location{}, errors.New("the URL is not that of a local file")
+			return plugin.Location{}, errors.New("the URL does not refer to a local file")
 		}
 		return plugin.Location{Options: conf.ObjectOf(), Path: at.Path}, nil
 	}},

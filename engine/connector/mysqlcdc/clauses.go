@@ -51,7 +51,7 @@ func (db *database) alterationOf(st *statement) *alteration {
 	t := st.body
 	switch {
 	case st.failed:
-		a.fail("what a statement has done that ended with an error")
+		a.fail("the effect of a statement that failed")
 	case st.sqlMode&otherDialects != 0 && db.mariadb:
 		a.fail("statements with this sql_mode")
 	case st.action == createsTable:

@@ -29,7 +29,7 @@ func denied(err error) bool {
 func noSuchTable(err error) bool { return errors.Is(err, &driver.MySQLError{Number: 1146}) }
 
 // again is what to do when the log cannot continue.
-const again = "submit the job again to copy the tables anew"
+const again = "submit the job again to copy the tables again"
 
 // causes explain errReading by parts of its texts.
 var causes = []struct{ text, cause string }{
@@ -65,7 +65,7 @@ func (db *database) explain(err error) error {
 	case e.Code == errReplicaID && len(db.ids) == 1:
 		return plugin.Permanent(fmt.Errorf("another job or replica reads the binary log with the ID %d; choose another one in server-id", db.ids[0]))
 	case e.Code == errReplicaID:
-		return errors.New("another replica has the ID of the job, which takes another one")
+		return errors.New("another replica uses the job's server ID; switching to a different ID")
 	}
 	return db.conn.Failed(&driver.MySQLError{Number: e.Code, Message: e.Message}, "")
 }

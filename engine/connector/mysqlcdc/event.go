@@ -206,7 +206,7 @@ func (r *events) open() error {
 		r.inner = r.zstd
 		return r.zstd.Reset(packed)
 	}
-	return fmt.Errorf("compression %d is not known", how)
+	return fmt.Errorf("unknown compression type %d", how)
 }
 
 // lengthFrom reads a number in the protocol's form of variable length.

@@ -128,7 +128,7 @@ func taggedGTID(body []byte) (string, error) {
 		return "", errShort
 	}
 	if err := serialization.Unmarshal(body, &m); err != nil || len(server.Value) != 16 || tag.Value == "" {
-		return "", errors.Join(errors.New("a GTID with a tag cannot be read"), err)
+		return "", errors.Join(errors.New("a tagged GTID cannot be read"), err)
 	}
 	return fmt.Sprintf("%s:%s:%d", uuid.UUID(server.Value), tag.Value, number.Value), nil
 }

@@ -93,5 +93,5 @@ func (db *database) redefines(st *statement, table record.TablePath, column stri
 
 func unknownMember(number uint64, known []string) error {
 	return fmt.Errorf("the log has member number %d of the ENUM or SET, and the job knows %d members for the time of this change; "+
-		"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting, and submit the job again to copy the table anew", number, len(known))
+		"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting, and submit the job again to copy the table again", number, len(known))
 }

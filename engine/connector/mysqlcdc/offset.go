@@ -34,7 +34,7 @@ func parseOffset(text cdc.Offset) (o offset, err error) {
 	o.server, o.gtids, _ = strings.Cut(rest, " ")
 	at := strings.LastIndexByte(place, ':')
 	if at < 0 {
-		return o, fmt.Errorf("%q is no place in the binary log", text)
+		return o, fmt.Errorf("%q is not a valid binary log position", text)
 	}
 	o.file = place[:at]
 	o.pos, err = strconv.ParseUint(place[at+1:], 10, 64)

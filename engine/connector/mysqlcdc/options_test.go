@@ -130,7 +130,7 @@ func TestOptions(t *testing.T) {
 			}
 		},
 		"server-id": func(t *testing.T) {
-			refused([]string{`"x" is no ID`}, one+", server-id = x")(t)
+			refused([]string{`"x" is not a valid server ID`}, one+", server-id = x")(t)
 			rows(one+", server-id = 5400-5408", "+I|1|a")(t)
 		},
 		"server-time-zone": func(t *testing.T) {

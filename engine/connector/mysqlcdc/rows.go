@@ -62,7 +62,7 @@ func (l *log) change(e *event, how rowEvent) error {
 	}
 	n := c.length()
 	if !mapped && n > 0 { // an event without columns only ends a statement
-		return plugin.Permanent(fmt.Errorf("the log has rows without the name of their table behind %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
+		return plugin.Permanent(fmt.Errorf("the log has rows without the name of their table after %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
 	}
 	if t == nil {
 		return nil

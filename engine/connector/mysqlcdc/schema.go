@@ -52,7 +52,7 @@ var hashColumn = regexp.MustCompile(`^DB_ROW_HASH_\d+$`)
 func (db *database) readable(s *record.Schema, m *tableMap) error {
 	known := factsOf(s)
 	if known.Versioned {
-		return errors.New("it is system-versioned, so the log has the rows of its history among the present ones")
+		return errors.New("it is system-versioned, so the log mixes historical and current rows")
 	}
 	hashes := len(slices.DeleteFunc(known.Indexes, func(x index) bool { return !x.Hash }))
 	for n := len(m.columns) - 1; db.mariadb && n >= 0 && m.columns[n].kind == typeLongLong; n-- {
@@ -74,7 +74,7 @@ func (db *database) readable(s *record.Schema, m *tableMap) error {
 		case typeOf(c).characters() && c.Collation == "" && db.collations[f.collation] == "":
 			return fmt.Errorf("the character set of column %s at this time is not known; run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", c.Name)
 		case typeOf(c).arg(0) > 0 && (f.kind == typeTime || f.kind == typeDateTime || f.kind == typeTimestamp):
-			return fmt.Errorf("column %s has fractions of seconds in the format of MariaDB 5.3; ALTER TABLE %s FORCE converts it", c.Name, sqlName(s.Path))
+			return fmt.Errorf("column %s has fractional seconds in the format of MariaDB 5.3; ALTER TABLE %s FORCE converts it", c.Name, sqlName(s.Path))
 		}
 	}
 	return nil

@@ -251,9 +251,9 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		if at.gtids == "" {
 			if !byFile && at.server == db.server() {
 				return plugin.Permanent(fmt.Errorf("the server has deleted the file %s of its binary log, from which the job has to continue; "+
-					"submit the job again to copy the tables anew, and keep the log for longer (binlog_expire_logs_seconds)", at.file))
+					"submit the job again to copy the tables again, and keep the log for longer (binlog_expire_logs_seconds)", at.file))
 			} else if !byFile {
-				return plugin.Permanent(fmt.Errorf("this is another server (%s) than the one that the job has read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables anew",
+				return plugin.Permanent(fmt.Errorf("this is a different server (%s) from the one that the job has read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
 					db.server(), at.server))
 			}
 			return nil
@@ -265,7 +265,7 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		have, want := parseGTIDs(now, db.mariadb), resumePoint(at.gtids, db.mariadb)
 		if want != nil && (have == nil || !have.Contain(want)) {
 			return plugin.Permanent(fmt.Errorf("the server does not have all transactions that the job has read (up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
-				"submit the job again to copy the tables anew", at.gtids, now))
+				"submit the job again to copy the tables again", at.gtids, now))
 		}
 		return nil
 	})

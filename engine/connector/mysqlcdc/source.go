@@ -156,7 +156,7 @@ func replicaIDs(opts *option.Values) (ids []uint32, err error) {
 		last, err = strconv.ParseUint(strings.TrimSpace(high), 10, 32)
 	}
 	if err != nil || first == 0 || last < first {
-		return nil, opts.Problem("server-id", "a number from 1 to 4294967295, or a range such as 5400-5408", "%q is no ID of a replica", text)
+		return nil, opts.Problem("server-id", "a number from 1 to 4294967295, or a range such as 5400-5408", "%q is not a valid server ID", text)
 	}
 	for id := first; id <= min(last, first+1000); id++ {
 		ids = append(ids, uint32(id))

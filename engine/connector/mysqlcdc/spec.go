@@ -26,9 +26,9 @@ func spec() *option.Spec {
 	s := &option.Spec{
 		Name:         "MySQL-CDC",
 		ConnectionOf: "Jdbc",
-		Summary:      "Copies tables of MySQL and MariaDB, and follows their changes.",
+		Summary:      "Change data capture for MySQL and MariaDB: takes a snapshot of tables, then streams their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the binary log of the server, and each change arrives once. " +
-			"With MySQL, that needs GTIDs (`gtid_mode = ON`); without them, changes may arrive again, which targets with a key do not notice.\n\n" +
+			"With MySQL, that needs GTIDs (`gtid_mode = ON`); without them, changes may arrive again, which is harmless for targets with a key.\n\n" +
 			"The server must be MySQL 5.6 or newer, or MariaDB, with `binlog_format = ROW` and `binlog_row_image = FULL`. `binlog_row_metadata = FULL` is recommended: the log then has the names of the columns. " +
 			"The user needs SELECT, REPLICATION SLAVE and REPLICATION CLIENT. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +
@@ -46,19 +46,19 @@ func spec() *option.Spec {
 	}
 	return s.With(cdc.Options).With([]option.Option{
 		{Key: "startup.mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{initial, earliest, latest, specific, timestamp}, Default: initial, Doc: "`initial` copies the tables first. `earliest` starts with the oldest change in the log, `latest` with the next change, `specific` at a position, and `timestamp` at a time."},
-		{Key: "startup.timestamp", Group: option.Reading, OnlyWith: "startup.mode = timestamp", Type: option.Long, Min: 0, Max: 1 << 50, Doc: "Time with which to start, in milliseconds since 1970. The log has whole seconds, so the job starts with the first transaction of that second."},
-		{Key: "startup.specific-offset.file", Group: option.Reading, OnlyWith: "startup.mode = specific", Doc: "File of the binary log with which to start.", Example: "binlog.000012"},
+		{Key: "startup.timestamp", Group: option.Reading, OnlyWith: "startup.mode = timestamp", Type: option.Long, Min: 0, Max: 1 << 50, Doc: "Time to start from, in milliseconds since 1970. The log has whole seconds, so the job starts with the first transaction of that second."},
+		{Key: "startup.specific-offset.file", Group: option.Reading, OnlyWith: "startup.mode = specific", Doc: "Binary log file to start from.", Example: "binlog.000012"},
 		{Key: "startup.specific-offset.pos", Group: option.Reading, OnlyWith: "startup.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file. A transaction must begin there."},
 		{Key: "stop.mode", Group: option.Reading, Type: option.Enum, Choices: []string{never, latest, specific}, Default: never, Doc: "`latest` ends the job when it has read the changes up to its start, `specific` at a position. Such a job may run in BATCH mode."},
-		{Key: "stop.specific-offset.file", Group: option.Reading, OnlyWith: "stop.mode = specific", Doc: "File of the binary log with which to stop.", Example: "binlog.000012"},
+		{Key: "stop.specific-offset.file", Group: option.Reading, OnlyWith: "stop.mode = specific", Doc: "Binary log file to stop at.", Example: "binlog.000012"},
 		{Key: "stop.specific-offset.pos", Group: option.Reading, OnlyWith: "stop.mode = specific", Type: option.Long, Min: 4, Max: 1 << 50, Doc: "Position in that file."},
 		{Key: "database-pattern", Group: option.Table, Doc: "Regular expression for the databases in which `table-pattern` looks for tables."},
 		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether TINYINT(1) is a BOOLEAN. If false, it is a TINYINT."},
 		{Key: "server-id", PerJob: true, Group: option.Connection, Doc: "ID of the job among the replicas of the server, or a range of IDs. No other replica and no other job may have it. Default: a random one.", Example: "5400-5408"},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone for TIMESTAMP columns, which then become a TIMESTAMP. Without it, they are a TIMESTAMP_TZ.", Example: "Asia/Shanghai"},
-		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{
+		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Debezium properties.", Fields: append([]option.Option{
 			{Key: "include.schema.changes", Type: option.Bool, Default: false, Doc: "The same as `schema-changes.enabled`."},
-			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to save the position.", NoEffect: "the position moves although no table changes."},
+			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to save the position.", NoEffect: "the position advances even if no table changes."},
 		}, cdc.DebeziumOptions...)},
 	})
 }

@@ -30,12 +30,12 @@ var huaweiHost = regexp.MustCompile(`^(?:https?://)?obs\.([a-z0-9-]+)\.myhuaweic
 var connector = file.Connector{
 	Name:     "ObsFile",
 	Summary:  "files in a bucket of Huawei Cloud's Object Storage Service.",
-	Doc:      "Large files are uploaded in parts and appear at once when the job commits them, without a copy.",
+	Doc:      "Large files are uploaded in parts and appear atomically when the job commits them, without a copy.",
 	Example:  "  bucket = \"obs://my-bucket\"\n  endpoint = \"obs.cn-north-4.myhuaweicloud.com\"\n  access_key = \"${env:OBS_ACCESS_KEY}\"\n  access_secret = \"${env:OBS_ACCESS_SECRET}\"\n",
 	Required: []string{"bucket", "endpoint", "access_key", "access_secret"},
 	Options: []option.Option{
 		{Key: "bucket", Group: option.Connection, Main: true, Type: option.String, Doc: "The bucket: `obs://name`.", Example: "obs://my-bucket"},
-		{Key: "endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the store, such as `obs.cn-north-4.myhuaweicloud.com`. Without a scheme, it is reached by https."},
+		{Key: "endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the store, such as `obs.cn-north-4.myhuaweicloud.com`. Without a scheme, HTTPS is used."},
 		{Key: "access_key", Group: option.Connection, Main: true, Type: option.String, Doc: "The access key ID."},
 		{Key: "access_secret", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the access key."},
 	},

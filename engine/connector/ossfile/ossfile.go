@@ -31,14 +31,14 @@ func connector(name, remark string, multiTable bool) file.Connector {
 	return file.Connector{
 		Name:       name,
 		Summary:    "files in a bucket of Alibaba Cloud Object Storage Service.",
-		Doc:        "Large files are uploaded in parts and appear at once when the job commits them, without a copy." + remark,
+		Doc:        "Large files are uploaded in parts and appear atomically when the job commits them, without a copy." + remark,
 		Example:    "  bucket = \"oss://my-bucket\"\n  endpoint = \"oss-cn-hangzhou.aliyuncs.com\"\n  access_key = \"${env:OSS_ACCESS_KEY}\"\n  access_secret = \"${env:OSS_ACCESS_SECRET}\"\n",
 		Required:   []string{"bucket", "endpoint", "access_key", "access_secret"},
 		MultiTable: multiTable,
 		Options: []option.Option{
 			{Key: "bucket", Group: option.Connection, Main: true, Type: option.String, Doc: "The bucket: `oss://name`.", Example: "oss://my-bucket"},
-			{Key: "endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the region, such as `oss-cn-hangzhou.aliyuncs.com`. Without a scheme, it is reached by https."},
-			{Key: "region", Group: option.Connection, Type: option.String, Doc: "The region, for signatures of version 4. Default: the one in `endpoint`."},
+			{Key: "endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the region, such as `oss-cn-hangzhou.aliyuncs.com`. Without a scheme, HTTPS is used."},
+			{Key: "region", Group: option.Connection, Type: option.String, Doc: "The region, for V4 signatures. Default: the one in `endpoint`."},
 			{Key: "access_key", Group: option.Connection, Main: true, Type: option.String, Doc: "The access key ID."},
 			{Key: "access_secret", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the access key."},
 		},

@@ -112,11 +112,11 @@ func (db *database) refusal(s slotState) (why, help string) {
 	switch owner := s.owner; {
 	case !s.exists:
 	case !s.usable:
-		return fmt.Sprintf("slot %s is of another database or for another output plugin than pgoutput", db.slot), "set another slot.name, or " + drop
+		return fmt.Sprintf("slot %s belongs to another database or uses an output plugin other than pgoutput", db.slot), "set another slot.name, or " + drop
 	case s.lost || s.confirmed == "" || db.resumes || owner.job == db.job || owner.identity == "" || db.identity == "":
 	case owner.identity != db.identity || owner.identity == anonymous:
 		return fmt.Sprintf("slot %s belongs to job %s, which has another name or file and can still be restored", db.slot, owner.job),
-			"set another slot.name; or, to give up that job, " + drop
+			"set another slot.name; or, to abandon that job, " + drop
 	}
 	return "", ""
 }

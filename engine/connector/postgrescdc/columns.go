@@ -26,7 +26,7 @@ func (d definition) withColumns(columns []attribute, e *entry) *change {
 	c.Columns = make([]columnFacts, len(columns))
 	origins, byName := d.origins(columns)
 	if byName {
-		c.note(cdc.Rewrites, "a column has got the name of another one")
+		c.note(cdc.Rewrites, "a column has taken the name of another one")
 	}
 	names := d.schema.Names()
 	for i, name := range names {

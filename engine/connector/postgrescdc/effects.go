@@ -62,7 +62,7 @@ func (d definition) replacedBy(columns []attribute) *change {
 	for i, a := range columns {
 		c.Columns[i].Number, c.Last = a.Number, max(c.Last, a.Number)
 	}
-	c.effect, c.reasons = replaced, []string{"another table has got its name"}
+	c.effect, c.reasons = replaced, []string{"another table has taken its name"}
 	return c
 }
 
@@ -106,7 +106,7 @@ func (d definition) comparePublication(c *change, e *entry) {
 	switch now.join(e); {
 	case d.Member == "" || now.Member == "":
 	case d.Member != now.Member:
-		c.note(cdc.Adds|cdc.Removes, "the publication has lacked the table for a while")
+		c.note(cdc.Adds|cdc.Removes, "the table was temporarily missing from the publication")
 	case d.Revision != now.Revision && d.Settings == now.Settings:
 		c.note(cdc.Adds|cdc.Removes, "the options of the publication were changed")
 	}

@@ -34,11 +34,11 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	again := "ALTER PUBLICATION " + name + " DROP TABLE ONLY " + table + "; ALTER PUBLICATION " + name + " ADD TABLE ONLY " + table
 	unlogged := slices.ContainsFunc(e.Parts, func(p part) bool { return !p.Logged })
 	add(e.Partition, "table-names", "name the partitioned table", "table %s is a partition, whose changes are in the log of the whole table", table)
-	add(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so the log has no changes of it", table)
-	add(unlogged && e.Kind == "p", "table-names", "ALTER TABLE … SET LOGGED, or detach it", "a partition of table %s is unlogged or foreign, so the log has no changes of it", table)
+	add(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", table)
+	add(unlogged && e.Kind == "p", "table-names", "ALTER TABLE … SET LOGGED, or detach it", "a partition of table %s is unlogged or foreign, so its changes are not in the log", table)
 	add(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
-	add(len(unlisted) > 0, "debezium", again, "the column list of publication %s leaves out (%s) of table %s", name, strings.Join(unlisted, ", "), table)
-	add(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s leaves out some kinds of changes", name)
+	add(len(unlisted) > 0, "debezium", again, "the column list of publication %s omits (%s) of table %s", name, strings.Join(unlisted, ", "), table)
+	add(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s omits some kinds of changes", name)
 	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
 	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows

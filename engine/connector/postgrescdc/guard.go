@@ -46,9 +46,9 @@ func (db *database) danger(ctx context.Context) (kind, text string, err error) {
 	db.retainedLog.Store(plugin.RetainedLog{Bytes: kept, LimitBytes: max(limit, 0)})
 	switch {
 	case limit >= 0 && left < limit/4:
-		return "limit", fmt.Sprintf("the server will delete changes that the job has not read when it has written %d MiB more: the job is too slow, or a transaction is open for long; raise max_slot_wal_keep_size", max(left, 0)>>20), nil
+		return "limit", fmt.Sprintf("the server will delete changes that the job has not read when it has written %d MiB more: the job is too slow, or a transaction has been open for a long time; raise max_slot_wal_keep_size", max(left, 0)>>20), nil
 	case kept > muchLog:
-		return "size", fmt.Sprintf("the server keeps %d GiB of its log for the job, which is too slow, or for a transaction that is open for long; watch the disk of the server", kept>>30), nil
+		return "size", fmt.Sprintf("the server keeps %d GiB of its log for the job, which is too slow, or for a long-running transaction; monitor the server's disk space", kept>>30), nil
 	}
 	return "", "", nil
 }

@@ -42,7 +42,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	if why, help := db.refusal(s); why != "" {
 		i.Wrong("slot.name", help, "%s", why)
 	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keep && s.owner.job != db.job {
-		i.Warn("slot.name", "each job needs a slot.name of its own", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
+		i.Warn("slot.name", "each job needs its own slot.name", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
 	}
 	return nil
 }
@@ -92,14 +92,14 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 		return i.db.conn.Failed(err, ask)
 	}
 	if level != "logical" {
-		i.Wrong("base-url", "ALTER SYSTEM SET wal_level = logical; then restart the server", "the server keeps no log of changes: its wal_level is %s, not logical", level)
+		i.Wrong("base-url", "ALTER SYSTEM SET wal_level = logical; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
 	}
 	if !may {
 		i.Wrong("username", "ALTER ROLE "+quoted(user)+" REPLICATION", "user %s may not read the log", user)
 	}
 	if free <= 0 && !exists {
 		i.Wrong("slot.name", "drop one that is not needed: SELECT slot_name, active FROM pg_replication_slots; or ALTER SYSTEM SET max_replication_slots, and restart the server",
-			"all replication slots of the server are taken")
+			"all replication slots of the server are in use")
 	}
 	if keeps == "-1" {
 		i.Warn("slot.name", "ALTER SYSTEM SET max_slot_wal_keep_size = '50GB'; SELECT pg_reload_conf()",
@@ -169,9 +169,9 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case f.root != "":
 		i.Wrong(option, "name "+f.root, "table %s is a partition, whose changes are in the log of the whole table", name)
 	case e.Kind != "r" && e.Kind != "p":
-		i.Wrong(option, "", "%s is not a table, so the log has no changes of it", name)
+		i.Wrong(option, "", "%s is not a table, so its changes are not in the log", name)
 	case e.Kind == "r" && !e.Parts[0].Logged:
-		i.Wrong(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so the log has no changes of it", name)
+		i.Wrong(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", name)
 	case !f.readable:
 		i.Wrong("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
 	case t.PrimaryKey == nil && (h == nil || !i.AcceptsKeyless()):
@@ -183,9 +183,9 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case h != nil: // rejecting the job would not help the application, which may only insert
 		i.Warn(option, h.help, "table %s is already published, so UPDATE and DELETE on it fail: %s", name, h.reason)
 	case e.Kind == "p" && !f.keyed:
-		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs a replica identity of its own, or UPDATE and DELETE on it fail", name)
+		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs its own replica identity, or UPDATE and DELETE on it fail", name)
 	case f.identity != "f" && f.large && !generated:
-		i.Warn(option, identify, "the log of table %s leaves out large values that an update does not change; unless the target keeps them, the job reads them from the table, where they may be newer", name)
+		i.Warn(option, identify, "the log of table %s omits unchanged TOAST values; unless the target keeps them, the job reads them from the table, where they may be newer", name)
 	}
 	if len(i.Errors) > before {
 		return
@@ -234,7 +234,7 @@ func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists boo
 	}
 	if err == nil && (!may || !owned) {
 		i.Wrong("username", "an administrator can do so: "+statement,
-			"the user may not publish the changes of the tables: that takes their owner, who also owns the publication or, to create it, has the privilege CREATE on the database")
+			"the user may not publish the changes of the tables: this requires their owner, who also owns the publication or, to create it, has the privilege CREATE on the database")
 	}
 	return err
 }

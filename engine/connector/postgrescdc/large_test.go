@@ -60,7 +60,7 @@ func TestACheckMentionsLargeValues(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, body text)")
 	s.exec("INSERT INTO t VALUES (1, '" + large(s, "one") + "')")
-	cdctest.WantError(t, s.warnings(one), "leaves out large values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
+	cdctest.WantError(t, s.warnings(one), "omits unchanged TOAST values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
 }
 
 func TestOnlyTheWholeTableHasFullRows(t *testing.T) {

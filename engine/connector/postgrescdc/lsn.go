@@ -20,7 +20,7 @@ func parseLSN(text cdc.Offset) (lsn, error) {
 	a, err := strconv.ParseUint(high, 16, 32)
 	b, too := strconv.ParseUint(low, 16, 32)
 	if err != nil || too != nil {
-		return 0, plugin.Permanent(fmt.Errorf("%q is not a place in the log of PostgreSQL", text))
+		return 0, plugin.Permanent(fmt.Errorf("%q is not a valid PostgreSQL LSN", text))
 	}
 	return lsn(a<<32 | b), nil
 }

@@ -56,7 +56,7 @@ func (m *input) text() string {
 	return string(m.take(end + 1)[:end])
 }
 
-var errShort = errors.New("a message of pgoutput is shorter than it should be")
+var errShort = errors.New("truncated pgoutput message")
 
 func (m *input) err() error {
 	if m.short {

@@ -43,7 +43,7 @@ func TestAServerChanges(t *testing.T) {
 		t.Errorf("%s %s %v", kind, text, err)
 	}
 	s.exec(write, "SELECT pg_switch_wal()", "CHECKPOINT")
-	cdctest.WantError(t, s.follow(one, saved).Err(), "has deleted the log", "max_slot_wal_keep_size", "copies the tables anew")
+	cdctest.WantError(t, s.follow(one, saved).Err(), "has deleted the log", "max_slot_wal_keep_size", "copies the tables again")
 	// A new job replaces the slot, even if its user does not own the publication.
 	anew := cdctest.StartJob(t, plugin.Job{ID: "7", Streaming: true, Parallelism: 1}, "Postgres-CDC", s.reader("t").block(one), nil)
 	anew.Rows(3)
@@ -95,5 +95,5 @@ func TestAFailover(t *testing.T) {
 	other.exec("SELECT pg_promote()", "INSERT INTO t VALUES (-2)")
 	same(t, "after the failover", other.follow(one, saved).Rows(2), "+I|-1", "+I|-2")
 	err := cdctest.Start(t, "Postgres-CDC", strings.Replace(late, s.address, other.address, 1), lost).Err()
-	cdctest.WantError(t, err, "does not exist any more", "failover", "copies the tables anew")
+	cdctest.WantError(t, err, "no longer exists", "failover", "copies the tables again")
 }

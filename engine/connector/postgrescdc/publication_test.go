@@ -108,7 +108,7 @@ func TestACheckWarnsOfTablesThatItAccepts(t *testing.T) {
 	cdctest.WantError(t, s.warnings(one), "inherit from")
 	cdctest.WantError(t, s.warnings("table-names = [p], table-names-config = [{ table = p, primaryKeys = [id] }]"), "each new partition")
 	cdctest.WantError(t, s.warnings("table-names = [appended]"), "already published", "no replica identity")
-	if err := s.warnings("table-names = [g]"); strings.Contains(fmt.Sprint(err), "large values") {
+	if err := s.warnings("table-names = [g]"); strings.Contains(fmt.Sprint(err), "TOAST values") {
 		t.Errorf("REPLICA IDENTITY FULL would block the application, but is advised: %v", err)
 	}
 }

@@ -31,7 +31,7 @@ func (db *database) retained() string {
 	if db.publication.own && db.publication.name == db.slot {
 		drop += " DROP PUBLICATION IF EXISTS " + quoted(db.publication.name) + ";"
 	}
-	return fmt.Sprintf("PostgreSQL keeps its WAL for replication slot %s until then. To give up the job, run in the source database: %s", db.slot, drop)
+	return fmt.Sprintf("PostgreSQL keeps its WAL for replication slot %s until then. To abandon the job, run in the source database: %s", db.slot, drop)
 }
 
 func (db *database) drop(ctx context.Context, conn *sql.Conn) error {

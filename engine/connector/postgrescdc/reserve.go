@@ -43,7 +43,7 @@ func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset,
 	if err := db.exec(ctx, conn, "SET application_name = "+literal(db.mark())); err != nil {
 		return "", err
 	}
-	defer db.watch(ctx, "the slot is created when the transactions that are open now have ended")()
+	defer db.watch(ctx, "waiting for open transactions to end before the slot is created")()
 	if err := db.ask(ctx, conn, &at, "SELECT lsn FROM "+db.creation(ctx, conn)); err != nil {
 		return "", err
 	}
@@ -113,7 +113,7 @@ func (db *database) settle(ctx context.Context, conn *sql.Conn) error {
 	if err := db.ask(ctx, conn, &after, "SELECT pg_snapshot_xmax(pg_current_snapshot())"); err != nil {
 		return err
 	}
-	defer db.watch(ctx, "the log has the changes of new tables when the transactions that are open now have ended")()
+	defer db.watch(ctx, "waiting for open transactions to end before changes to new tables are captured")()
 	for {
 		var passed bool
 		if err := db.ask(ctx, conn, &passed, "SELECT pg_snapshot_xmin(pg_current_snapshot()) >= $1::text::xid8", after); err != nil || passed {

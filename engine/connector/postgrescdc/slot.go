@@ -84,20 +84,20 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 	if err != nil {
 		return err
 	}
-	const again = "start the job again without its checkpoint, so that it copies the tables anew"
+	const again = "start the job again without its checkpoint, so that it copies the tables again"
 	confirmed, err := parseLSN(cdc.Offset(slot[0]))
 	end, too := parseLSN(cdc.Offset(slot[2]))
 	switch {
 	case err != nil || too != nil:
 		return errors.Join(err, too)
 	case slot[1] == "":
-		return plugin.Permanent(fmt.Errorf("the slot does not exist any more, so changes behind %s are lost. Somebody has dropped it, or the server is another one after a failover; %s", from, again))
+		return plugin.Permanent(fmt.Errorf("the slot no longer exists, so changes after %s are lost. The slot was dropped, or lost in a failover; %s", from, again))
 	case slot[1] == "lost":
-		return plugin.Permanent(fmt.Errorf("the server has deleted the log behind %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
+		return plugin.Permanent(fmt.Errorf("the server has deleted the log after %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
 	case confirmed > from:
-		return plugin.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs a slot.name of its own; %s", confirmed, from, again))
+		return plugin.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs its own slot.name; %s", confirmed, from, again))
 	case from > end:
-		return plugin.Permanent(fmt.Errorf("the log of the server ends at %s, but the job has read it up to %s: after a failover, the new server lacks the last changes; %s", end, from, again))
+		return plugin.Permanent(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: after a failover, the new server lacks the last changes; %s", end, from, again))
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ FROM pg_replication_slots s JOIN pg_stat_activity a ON a.pid = s.active_pid WHER
 		return err
 	}
 	if user[1] != db.mark() {
-		return plugin.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs a slot.name of its own", user[1], user[3], user[2], user[0]))
+		return plugin.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs its own slot.name", user[1], user[3], user[2], user[0]))
 	}
 	_, err = catalog.row(ctx, "SELECT pg_terminate_backend($1)", user[0])
 	return err

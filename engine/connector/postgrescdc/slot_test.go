@@ -73,9 +73,9 @@ func TestAJobNeverContinuesWithoutItsLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = e.Close()
-		cdctest.WantError(t, s.follow(one, saved).Err(), "the slot begins at", "Another job", "copies the tables anew")
+		cdctest.WantError(t, s.follow(one, saved).Err(), "the slot begins at", "Another job", "copies the tables again")
 		s.exec("SELECT pg_drop_replication_slot('" + s.name + "')")
-		cdctest.WantError(t, s.follow(one, saved).Err(), "does not exist any more", "failover", "copies the tables anew")
+		cdctest.WantError(t, s.follow(one, saved).Err(), "no longer exists", "failover", "copies the tables again")
 	})
 }
 

@@ -23,7 +23,7 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn) (snapshot string,
 // Contains implements cdc.Database.
 func (db *database) Contains(snapshot string) (func(t *cdc.Transaction) bool, error) {
 	parts := strings.Split(snapshot, ":")
-	wrong := plugin.Permanent(fmt.Errorf("%q is not a snapshot of PostgreSQL", snapshot))
+	wrong := plugin.Permanent(fmt.Errorf("%q is not a valid PostgreSQL snapshot", snapshot))
 	if len(parts) != 3 {
 		return nil, wrong
 	}

@@ -55,7 +55,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	if job.Reserve != nil && !job.Reserve(fmt.Sprint("replication slot ", db.slot, " of ", c.Target.Hosts)) {
 		p := opts.Problem("slot.name", "", "another source of the job has slot %s, too", db.slot)
-		p.Help = "give each source a slot.name of its own, or list all tables in one source"
+		p.Help = "give each source its own slot.name, or list all tables in one source"
 		return nil, p
 	}
 	if err := db.identify(ctx, job); err != nil {
@@ -137,7 +137,7 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.Cap
 	}
 	for _, t := range tables {
 		if t.Path.Database != db.conn.Target.Database {
-			return nil, opts.Problem("table-names", "", "table %s is not in database %s, to which base-url and database-names lead", t.Path, db.conn.Target.Database)
+			return nil, opts.Problem("table-names", "", "table %s is not in database %s, which base-url and database-names select", t.Path, db.conn.Target.Database)
 		}
 	}
 	if opts.Given("table-pattern") && len(schemas) > 0 {

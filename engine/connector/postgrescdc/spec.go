@@ -26,8 +26,8 @@ func spec() *option.Spec {
 	s := &option.Spec{
 		Name:         "Postgres-CDC",
 		ConnectionOf: "Jdbc",
-		Summary:      "Copies tables of PostgreSQL, and follows their changes.",
-		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the log of the server, and each change arrives once.\n\n" +
+		Summary:      "Change data capture for PostgreSQL: takes a snapshot of tables, then streams their changes.",
+		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the server's log, and each change arrives once.\n\n" +
 			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +
 			"Updates have the old row only if the table has `REPLICA IDENTITY FULL`. Targets with a key do not need it.\n\n" +
@@ -47,11 +47,11 @@ func spec() *option.Spec {
 		{Key: "slot.name", Group: option.Reading, Main: true, Default: "seatunnel", Doc: "Replication slot, for which the server keeps the changes that the job has not read. It is created if it does not exist. Each job needs its own."},
 		{Key: "decoding.plugin.name", Group: option.Reading, Default: "pgoutput", Doc: "Output plugin of the server.", NoEffect: "every server has pgoutput, which is always used."},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone of the server.", NoEffect: "times are read as they are, with their time zone."},
-		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Options with the names that they have in Debezium.", Fields: append([]option.Option{
+		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Debezium properties.", Fields: append([]option.Option{
 			{Key: "publication.name", Doc: "Publication with the tables of the job. Default: the name of the slot."},
 			{Key: "publication.autocreate.mode", Type: option.Enum, Choices: []string{"filtered", "all_tables", disabled}, Default: "filtered", Doc: "`disabled`: the publication exists, and the job does not change it. Otherwise, it is created with the tables of the job, never with all tables."},
 			{Key: "slot.drop.on.stop", Type: option.Bool, Default: false, Doc: "Drop the slot when the job stops.", NoEffect: "a job that was stopped could not be restored."},
-			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to write to the log.", NoEffect: "the position moves although no table changes."},
+			{Key: "heartbeat.interval.ms", Type: option.Int, Default: int64(0), Doc: "How often to write to the log.", NoEffect: "the position advances even if no table changes."},
 		}, cdc.DebeziumOptions...)},
 	})
 }

@@ -186,7 +186,7 @@ func (s *stream) receive(from lsn) error {
 		}
 		message, err := in.Receive()
 		if err != nil {
-			return fmt.Errorf("read the log of PostgreSQL: %w", err)
+			return fmt.Errorf("read the PostgreSQL log: %w", err)
 		}
 		switch m := message.(type) {
 		case *pgproto3.CopyData:
@@ -196,7 +196,7 @@ func (s *stream) receive(from lsn) error {
 		case *pgproto3.ErrorResponse:
 			return s.failed(pgconn.ErrorResponseToPgError(m), from)
 		case *pgproto3.CopyDone:
-			return errors.New("the server has ended the replication, because it shuts down")
+			return errors.New("the server ended replication because it is shutting down")
 		case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus:
 		default:
 			return fmt.Errorf("the server has sent an unexpected %T instead of its log", m)

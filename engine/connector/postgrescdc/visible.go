@@ -40,7 +40,7 @@ func (s *session) awaitVisible(ctx context.Context, updates []missing) error {
 					"accepts as a standby; list only the real standbys there", updates[i].xid, standbys)
 			}
 			if slow = true; s.db.log != nil {
-				s.db.log.Warn("the job waits for a transaction that is committed but not yet visible; a synchronous standby may be late", "xid", updates[i].xid)
+				s.db.log.Warn("the job waits for a transaction that is committed but not yet visible; a synchronous standby may be lagging", "xid", updates[i].xid)
 			}
 		}
 		if err := clock.Sleep(ctx, pause); err != nil {

@@ -32,16 +32,16 @@ var settings = objects.Settings{
 var connector = file.Connector{
 	Name:    "S3File",
 	Summary: "files in a bucket of Amazon S3 or a store with the same protocol, such as MinIO, Ceph or R2.",
-	Doc: "Large files are uploaded in parts and appear at once when the job commits them, without a copy. " +
+	Doc: "Large files are uploaded in parts and appear atomically when the job commits them, without a copy. " +
 		"If a job is killed, its parts stay until it runs again; a lifecycle rule of the bucket that aborts incomplete uploads after a week removes those of jobs that never do.",
 	Example:    "  bucket = \"s3a://my-bucket\"\n  fs.s3a.endpoint = \"s3.eu-central-1.amazonaws.com\"\n  access_key = \"${env:S3_ACCESS_KEY}\"\n  secret_key = \"${env:S3_SECRET_KEY}\"\n",
 	Required:   []string{"bucket", "fs.s3a.endpoint"},
 	MultiTable: true,
 	Options: []option.Option{
 		{Key: "bucket", Group: option.Connection, Main: true, Type: option.String, Doc: "The bucket: `s3a://name` or `s3n://name`.", Example: "s3a://my-bucket"},
-		{Key: "fs.s3a.endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the store, such as `s3.eu-central-1.amazonaws.com` or `http://localhost:9000`. Without a scheme, it is reached by https."},
+		{Key: "fs.s3a.endpoint", Group: option.Connection, Main: true, Type: option.String, Doc: "Host or address of the store, such as `s3.eu-central-1.amazonaws.com` or `http://localhost:9000`. Without a scheme, HTTPS is used."},
 		{Key: "region", Group: option.Connection, Type: option.String, Doc: "The region. Default: the one in `fs.s3a.endpoint`, then us-east-1."},
-		{Key: "fs.s3a.aws.credentials.provider", Group: option.Connection, Type: option.String, Doc: "Class name of Hadoop or AWS that says where the credentials come from. " +
+		{Key: "fs.s3a.aws.credentials.provider", Group: option.Connection, Type: option.String, Doc: "Hadoop or AWS class name of the credentials provider. " +
 			"Default: `access_key` and `secret_key` if they are set, else the environment or the role of the machine.", Example: "org.apache.hadoop.fs.s3a.AnonymousAWSCredentialsProvider"},
 		{Key: "access_key", Group: option.Connection, Main: true, Type: option.String, Doc: "The access key ID."},
 		{Key: "secret_key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "The secret of the access key."},

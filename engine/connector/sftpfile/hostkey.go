@@ -60,7 +60,7 @@ func parseKey(text string) (ssh.PublicKey, error) {
 			return ssh.ParsePublicKey(raw)
 		}
 	}
-	return nil, errors.New("this is no public key")
+	return nil, errors.New("this is not a valid public key")
 }
 
 // fingerprinted are the kinds of keys that a fingerprint may stand for.
@@ -108,7 +108,7 @@ func (h *hostKeys) check(address string, remote net.Addr, key ssh.PublicKey) err
 		if h.fingerprint == is || h.key != nil && string(h.key.Marshal()) == string(key.Marshal()) {
 			return nil
 		}
-		return h.opts.Problem(hostKey, "the key of this server", "%s has another key: %s", address, is)
+		return h.opts.Problem(hostKey, "the key of this server", "%s has a different host key: %s", address, is)
 	}
 	if h.known != nil {
 		var other *knownhosts.KeyError
@@ -119,11 +119,11 @@ func (h *hostKeys) check(address string, remote net.Addr, key ssh.PublicKey) err
 		case !errors.As(err, &other):
 			return h.opts.Problem(knownHosts, "", "%s with key %s: %v", address, is, err)
 		case len(other.Want) > 0:
-			return h.opts.Problem(knownHosts, "the key of this server", "%s has another key than in %s:%d: %s", address, other.Want[0].Filename, other.Want[0].Line, is)
+			return h.opts.Problem(knownHosts, "the key of this server", "%s has a different host key than in %s:%d: %s", address, other.Want[0].Filename, other.Want[0].Line, is)
 		}
 	}
 	if h.strict {
-		return h.opts.Problem(strict, fmt.Sprintf("%s = %q accepts it", hostKey, is), "the key of %s is not known: %s", address, is)
+		return h.opts.Problem(strict, fmt.Sprintf("%s = %q accepts it", hostKey, is), "the host key of %s is unknown: %s", address, is)
 	}
 	if _, before := shown.LoadOrStore(address+is, true); !before && h.log != nil {
 		h.log.Info("the key of the SFTP server is not checked; to accept only this server, set "+hostKey, "server", address, hostKey, is)

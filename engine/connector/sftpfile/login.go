@@ -177,7 +177,7 @@ func (l *login) explain(err error) error {
 		if l.opts.String(password) == "" {
 			key, with = keyFile, "key"
 		}
-		return l.opts.Problem(key, "the "+with+" of this user", "%s does not let the user %q in", l.address, l.user)
+		return l.opts.Problem(key, "the "+with+" of this user", "%s rejected the login of user %q", l.address, l.user)
 	case strings.Contains(text, noCommon):
 		return l.opts.Problem(host, "", "%s: %v", l.address, err)
 	}

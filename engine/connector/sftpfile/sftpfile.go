@@ -33,7 +33,7 @@ const (
 var connector = file.Connector{
 	Name:    "SftpFile",
 	Summary: "files on an SFTP server.",
-	Doc: "The user logs in with a password, a key, or both. Relative paths start in the directory where the server puts the user.\n\n" +
+	Doc: "The user logs in with a password, a key, or both. Relative paths start in the user's login directory.\n\n" +
 		"Without `host_key` or `known_hosts_file`, any server is accepted, and its key is logged once.",
 	Example: "  host = \"sftp.example.com\"\n  port = 22\n  user = \"loader\"\n  password = ${SFTP_PASSWORD}\n",
 	Options: []option.Option{
@@ -44,7 +44,7 @@ var connector = file.Connector{
 		{Key: keyFile, Group: option.Connection, Type: option.String, Path: true, Doc: "Private key of the user, in a file on each node: OpenSSH or PEM format.", Example: "/data/keys/loader"},
 		{Key: passphrase, Group: option.Connection, Type: option.String, Sensitive: true, Doc: "Passphrase of `key_file`."},
 		{Key: hostKey, Group: option.Connection, Type: option.String, Doc: "Key of the server, as `ssh-keyscan` prints it (`ssh-ed25519 AAAA…`), or its fingerprint (`SHA256:…`). A server with another key is refused.", Example: "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"},
-		{Key: knownHosts, Group: option.Connection, Type: option.String, Path: true, Doc: "File with the keys of known servers on each node, such as `/etc/ssh/ssh_known_hosts`. A server with another key than there is refused.", Example: "/data/keys/known_hosts"},
+		{Key: knownHosts, Group: option.Connection, Type: option.String, Path: true, Doc: "File with the keys of known servers on each node, such as `/etc/ssh/ssh_known_hosts`. A server with a different key is refused.", Example: "/data/keys/known_hosts"},
 		{Key: strict, Group: option.Connection, Type: option.Bool, Default: false, Doc: "Refuse servers whose key is not known from `host_key` or `known_hosts_file`."},
 	},
 	Required:   []string{host, user},

@@ -322,7 +322,7 @@ func appendAt(in, out *sftp.File, at int64) error {
 		return err
 	}
 	if info.Size() < at {
-		return fmt.Errorf("%s has %d bytes, %d are expected before what is to be appended: was it changed?", out.Name(), info.Size(), at)
+		return fmt.Errorf("%s has %d bytes, expected %d before appending: was it changed?", out.Name(), info.Size(), at)
 	}
 	if _, err := out.Seek(at, io.SeekStart); err != nil {
 		return err

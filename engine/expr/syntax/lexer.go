@@ -220,7 +220,7 @@ func (l *lexer) number() (token, error) {
 		}
 	}
 	if r, _ := utf8.DecodeRuneInString(l.text[l.at:]); l.at < len(l.text) && wordStart(r) {
-		return token{}, ErrorAt(l.text, start, "a number runs into a name; put names that begin with a digit in back-ticks")
+		return token{}, ErrorAt(l.text, start, "a number runs into a name; put names that begin with a digit in backticks")
 	}
 	return token{kind: tokenNumber, text: l.text[start:l.at], at: start}, nil
 }

@@ -55,7 +55,7 @@ func (p *parser) named(t token) (Expr, error) {
 		return nil, p.fail(t, "Unsupported SQL Expression: %s", t.upper)
 	}
 	if isReserved(t.upper) {
-		return nil, p.fail(t, "expected an expression, found %s; put a column of this name in back-ticks", describe(t))
+		return nil, p.fail(t, "expected an expression, found %s; put a column of this name in backticks", describe(t))
 	}
 	if after := p.peek(); after.kind == tokenText && (t.upper == "DATE" || t.upper == "TIME" || t.upper == "TIMESTAMP") {
 		p.next()

@@ -128,7 +128,7 @@ func TestErrorsNameLineAndColumn(t *testing.T) {
 		"/* open":                  "line 1, column 1: the comment is not closed; expected */, at: /* open",
 		"a b":                      `line 1, column 3: unexpected "b" after the expression, at: b`,
 		"case when a then b":       "line 1, column 19: expected END to close CASE, found end of the statement, at the end",
-		"case else 1 end":          `line 1, column 6: expected an expression, found "else"; put a column of this name in back-ticks, at: else 1 end`,
+		"case else 1 end":          `line 1, column 6: expected an expression, found "else"; put a column of this name in backticks, at: else 1 end`,
 		"a is 1":                   `line 1, column 6: expected NULL, TRUE, FALSE or DISTINCT FROM after IS, found "1", at: 1`,
 		"a not b":                  `line 1, column 7: expected IN, LIKE or BETWEEN after NOT, found "b", at: b`,
 		"cast(a int)":              `line 1, column 8: expected AS in CAST, found "int", at: int)`,

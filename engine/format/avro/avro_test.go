@@ -91,9 +91,9 @@ func TestWrongMessagesAreRejectedAlone(t *testing.T) {
 	got := formattest.Decode(t, r, good, good[:5], good+"\x00", "\x02\x02\x02\xfe\xff\xff\xff\x0fa", "\x02\x02\x00\x02\xfe\xff\xff\xff\xff\xff\x7f", "\x04", "", good)
 	want := []string{
 		`{"id":1,"name":"a","tags":["b"]}`,
-		`error: field "tags": the message ends too early, at byte 5 of the message`,
+		`error: field "tags": the message is truncated, at byte 5 of the message`,
 		`error: 1 of 11 bytes are left over`,
-		`error: field "name": a text of 2147483647 bytes is longer than the rest of the message, 1`,
+		`error: field "name": a string of 2147483647 bytes is longer than the rest of the message, 1`,
 		`error: field "tags": 281474976710655 elements do not fit into the rest of the message, 0 bytes`,
 		`error: field "id": type 2 is not one of 2`,
 		``,

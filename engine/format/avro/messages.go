@@ -46,7 +46,7 @@ func schemaOf(opts *option.Values, columns *record.Schema) (*node, error) {
 	if text := opts.String(schemaText); text != "" {
 		n, err := parseSchema(text)
 		if err == nil && n.kind != recordKind {
-			err = errors.New("the Avro schema is no record")
+			err = errors.New("the Avro schema is not a record")
 		}
 		if err != nil {
 			return nil, opts.Problem(schemaText, "expected a record", "%v", err)
@@ -54,7 +54,7 @@ func schemaOf(opts *option.Values, columns *record.Schema) (*node, error) {
 		return n, nil
 	}
 	if columns == nil || len(columns.Columns) == 0 {
-		return nil, errors.New("messages in Avro do not name their columns: set schema, avro_schema or schema_registry_url")
+		return nil, errors.New("Avro messages do not name their columns: set schema, avro_schema or schema_registry_url")
 	}
 	s, err := style{nulls: opts.Bool(nullValues)}.describe(columns.Columns)
 	if err != nil {

@@ -74,7 +74,7 @@ func small[T ~int32](b interface{ Append(T) }) read {
 	return func(m *message) error {
 		v, err := m.long()
 		if err == nil && int64(int32(v)) != v {
-			err = fmt.Errorf("%d is longer than an int", v)
+			err = fmt.Errorf("%d is out of range for an int", v)
 		}
 		b.Append(T(v))
 		return err

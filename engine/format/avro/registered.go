@@ -34,7 +34,7 @@ func (s single) Layout(message []byte) (typed.Layout, []byte, error) { return s.
 
 func parse(s *registry.Schema) (*node, error) {
 	if s.Type != sr.TypeAvro {
-		return nil, errors.New("the schema is one of " + s.Type.String() + ", not of Avro; set format to that")
+		return nil, errors.New("the schema type is " + s.Type.String() + ", not Avro; set format accordingly")
 	}
 	texts := make([]string, len(s.References))
 	for i, r := range s.References {
@@ -42,7 +42,7 @@ func parse(s *registry.Schema) (*node, error) {
 	}
 	n, err := parseSchema(s.Text, texts...)
 	if err == nil && n.kind != recordKind {
-		err = errors.New("the Avro schema is no record, so the messages have no columns")
+		err = errors.New("the Avro schema is not a record, so the messages have no columns")
 	}
 	return n, err
 }

@@ -106,7 +106,7 @@ func TestColumnsComeFromRegistry(t *testing.T) {
 		`{"id":3,"name":"Bo","price":null,"at":null,"color":"red"}`,
 		`{"id":2,"name":null,"price":null,"at":null,"color":null}`,
 		`has no schema 2147483647`,
-		`does not begin with the number of its schema`,
+		`does not begin with a schema ID`,
 		``,
 		`{"id":1,"name":"Ann"`)
 	if _, err := writeTopic(t, options+"schema_registry_register = false", topic, formattest.Batch(t, formattest.Schema(t, "size int"), "1")); err == nil || !strings.Contains(err.Error(), `no field for column "size"`) {

@@ -56,13 +56,13 @@ func parseSchema(text string, references ...string) (*node, error) {
 	for _, r := range references {
 		s, err := all.Parse(r, lax)
 		if err != nil {
-			return nil, fmt.Errorf("the Avro schema is wrong: %w", err)
+			return nil, fmt.Errorf("the Avro schema is invalid: %w", err)
 		}
 		build(s.Root(), named, "")
 	}
 	s, err := all.Parse(text, lax)
 	if err != nil {
-		return nil, fmt.Errorf("the Avro schema is wrong: %w", err)
+		return nil, fmt.Errorf("the Avro schema is invalid: %w", err)
 	}
 	return build(s.Root(), named, ""), nil
 }

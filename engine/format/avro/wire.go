@@ -25,7 +25,7 @@ func (m *message) reset(data []byte) { *m = message{rest: data, size: len(data),
 // at is the number of bytes read.
 func (m *message) at() int { return m.size - len(m.rest) }
 
-var errShort = errors.New("the message ends too early")
+var errShort = errors.New("the message is truncated")
 
 // long reads an int or a long.
 func (m *message) long() (int64, error) {
@@ -61,9 +61,9 @@ func (m *message) bytes() ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case n < 0:
-		return nil, fmt.Errorf("a text has the length %d", n)
+		return nil, fmt.Errorf("a string has the length %d", n)
 	case n > int64(len(m.rest)):
-		return nil, fmt.Errorf("a text of %d bytes is longer than the rest of the message, %d", n, len(m.rest))
+		return nil, fmt.Errorf("a string of %d bytes is longer than the rest of the message, %d", n, len(m.rest))
 	}
 	return m.take(int(n))
 }

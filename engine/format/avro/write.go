@@ -22,7 +22,7 @@ var errNull = errors.New("the value is null, but its type in the Avro schema doe
 func (n *node) writer(outer ...*node) (write, error) {
 	only := n.withoutNull()
 	if slices.Contains(outer, only) {
-		return nil, fmt.Errorf("%s contains itself in the Avro schema, which a table cannot", only.name)
+		return nil, fmt.Errorf("%s is recursive in the Avro schema, which a table cannot represent", only.name)
 	}
 	if only == nil {
 		return nil, errors.New("the Avro schema has a union of several types; only unions of null and one type can be written")

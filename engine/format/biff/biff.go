@@ -17,7 +17,7 @@ import (
 
 // Errors for workbooks that cannot be read.
 var (
-	ErrPassword = errors.New("it has a password")
+	ErrPassword = errors.New("it is password-protected")
 	ErrOld      = errors.New("it is a workbook of Excel 4.0 or older")
 	ErrNone     = errors.New("it is not a workbook")
 )
@@ -183,7 +183,7 @@ func cut(err error) error {
 		return fmt.Errorf("the workbook is damaged: %w", err)
 	}
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return errors.New("the workbook is damaged: it ends inside of a record")
+		return errors.New("the workbook is damaged: it ends inside a record")
 	}
 	return err
 }

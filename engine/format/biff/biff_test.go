@@ -101,10 +101,10 @@ func TestUnreadableWorkbooks(t *testing.T) {
 		{"new password", bifftest.Compound("EncryptedPackage", nil), ErrPassword.Error()},
 		{"other", bifftest.Compound("WordDocument", nil), ErrNone.Error()},
 		{"old", bifftest.Record(0x0409, u16(0), u16(0x10), u16(0)), ErrOld.Error()},
-		{"code page", bifftest.Workbook(0x0500, [][]byte{bifftest.Record(typeCodePage, u16(10029))}, bifftest.Sheet{Name: "\xc4"}), "character set that is not known"},
+		{"code page", bifftest.Workbook(0x0500, [][]byte{bifftest.Record(typeCodePage, u16(10029))}, bifftest.Sheet{Name: "\xc4"}), "unknown character set"},
 		{"cut", good[:len(good)-12], "damaged"},
 		{"cut compound", bifftest.Compound("Workbook", good)[:1000], "damaged"},
-		{"no shared text", bifftest.Workbook(0x0600, nil, bifftest.Sheet{Records: [][]byte{cell(typeLabelSST, 0, 0, u32(5))}}), "no shared text 5"},
+		{"no shared string", bifftest.Workbook(0x0600, nil, bifftest.Sheet{Records: [][]byte{cell(typeLabelSST, 0, 0, u32(5))}}), "no shared string 5"},
 		{"short", bifftest.Workbook(0x0600, nil, bifftest.Sheet{Records: [][]byte{cell(typeNumber, 0, 0)}}), "too short"},
 	} {
 		if got, err := cellsOf(c.data); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -108,7 +108,7 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 		c.value = u64(d[6:])
 	case typeLabelSST:
 		if c.Kind, c.value = Text, uint64(u32(d[6:])); c.value >= uint64(len(b.texts)) {
-			return dst, fmt.Errorf("the workbook is damaged: there is no shared text %d", c.value)
+			return dst, fmt.Errorf("the workbook is damaged: there is no shared string %d", c.value)
 		}
 	case typeLabel, typeRString:
 		return b.label(dst, c, b.textOf(r, 6, true))

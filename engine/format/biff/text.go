@@ -97,7 +97,7 @@ func (t *text) text() (string, error) {
 		t.data = t.data[n:]
 		if t.book.charset == nil {
 			if bytes.IndexFunc(raw, func(r rune) bool { return r >= 0x80 }) >= 0 {
-				return "", errors.New("its texts are in a character set that is not known; open it in Excel and save it as .xlsx")
+				return "", errors.New("it uses an unknown character set; open it in Excel and save it as .xlsx")
 			}
 			return string(raw), t.err
 		}
@@ -167,7 +167,7 @@ func (b *Book) shared(r *records) error {
 			return err
 		}
 		if size += len(s); size > maxTexts {
-			return fmt.Errorf("the workbook's texts have more than %d MiB; divide it", maxTexts>>20)
+			return fmt.Errorf("the workbook's strings exceed %d MiB; split the workbook", maxTexts>>20)
 		}
 		b.texts = append(b.texts, s)
 	}

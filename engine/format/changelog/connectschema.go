@@ -133,7 +133,7 @@ func (t *connectType) columnType() (record.Type, error) {
 	if k, ok := primitives[t.Type]; ok {
 		return record.Of(k), nil
 	}
-	return record.Type{}, fmt.Errorf("field %q has the type %q, which is not one of Kafka Connect", t.Field, t.Type)
+	return record.Type{}, fmt.Errorf("field %q has the type %q, which is not a Kafka Connect type", t.Field, t.Type)
 }
 
 var primitives = map[string]record.Kind{

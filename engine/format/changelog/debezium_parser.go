@@ -86,8 +86,8 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 var (
 	errTruncate = errors.New("the table was truncated at the source, which is not passed on: delete the rows in the target if necessary, " +
 		"and let the messages be skipped")
-	errNoBefore = errors.New("a delete without the row before it, in a message without a key; for PostgreSQL, set REPLICA IDENTITY FULL for the table")
-	errNoAfter  = errors.New("an update without the row after it; for MongoDB, set capture.mode = change_streams_update_full in the Debezium connector")
+	errNoBefore = errors.New("a delete without a before image, in a message without a key; for PostgreSQL, set REPLICA IDENTITY FULL for the table")
+	errNoAfter  = errors.New("an update without an after image; for MongoDB, set capture.mode = change_streams_update_full in the Debezium connector")
 )
 
 func isNull(value []byte) bool { return len(value) == 0 || value[0] == 'n' }

@@ -57,7 +57,7 @@ func TestDebeziumMessagesOfMongoDB(t *testing.T) {
 	check(t, decode(t, decoderOf(t, Debezium{}, "", schema), schema, sample(t, "debezium/mongodb-update"), remove, sample(t, "debezium/mongodb-delete")),
 		`0 +U {"_id":"596e275826f08b2730779e1f","name":"Anne","born":"2024-01-01T10:00:00.123","visits":12}`,
 		`1 -D {"_id":"596e275826f08b2730779e1f","name":null,"born":null,"visits":null}`,
-		`2 error: a delete without the row before it…`)
+		`2 error: a delete without a before image…`)
 }
 
 func TestDebeziumSinkWritesWhatItsSourceReads(t *testing.T) {

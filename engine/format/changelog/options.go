@@ -4,14 +4,14 @@ import "seikan/engine/option"
 
 var (
 	includeSchema = option.Option{Key: "debezium_record_include_schema", Type: option.Bool, Default: true, Group: option.Format,
-		NoEffect: "messages show by themselves whether they have a schema.",
-		Doc:      "Whether the messages have the parts schema and payload."}
+		NoEffect: "schemas in messages are detected automatically.",
+		Doc:      "Whether the messages have a schema and payload envelope."}
 	keySchemaEnabled = option.Option{Key: "key_converter_schema_enabled", Type: option.Bool, Default: true, Group: option.Format,
-		NoEffect: "messages show by themselves whether they have a schema.",
-		Doc:      "Whether the keys have the parts schema and payload."}
+		NoEffect: "schemas in messages are detected automatically.",
+		Doc:      "Whether the keys have a schema and payload envelope."}
 	valueSchemaEnabled = option.Option{Key: "value_converter_schema_enabled", Type: option.Bool, Default: true, Group: option.Format,
-		NoEffect: "messages show by themselves whether they have a schema.",
-		Doc:      "Whether the values have the parts schema and payload."}
+		NoEffect: "schemas in messages are detected automatically.",
+		Doc:      "Whether the values have a schema and payload envelope."}
 	decimalMode = option.Option{Key: "debezium_decimal_handling_mode", Type: option.String, Choices: []string{"precise", "double", "string"}, Group: option.Format, OnlyWith: "format = debezium_json",
 		Doc: "`decimal.handling.mode` of the Debezium connector. Only needed for messages without a schema, in which `\"1234\"` may be a number or the Base64 of one."}
 	tableFilter = option.Option{Key: "debezium_record_table_filter", Type: option.Object, Group: option.Format, OnlyWith: "format = debezium_json",

@@ -51,7 +51,7 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 	switch f.kind {
 	case days:
 		if n < firstDay/day || n > lastDay/day {
-			return dst, fmt.Errorf("%d days since 1970 are outside of the years 1 to 9999", n)
+			return dst, fmt.Errorf("%d days since 1970 are outside the years 1 to 9999", n)
 		}
 		return appendInstant(dst, convert.Instant{Seconds: n * day}, record.Date, t.Kind), nil
 	case clock:
@@ -67,7 +67,7 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 			rest += f.perSecond
 		}
 		if at.Seconds < firstDay || at.Seconds >= lastDay+day {
-			return dst, fmt.Errorf("%d seconds since 1970 are outside of the years 1 to 9999", at.Seconds)
+			return dst, fmt.Errorf("%d seconds since 1970 are outside the years 1 to 9999", at.Seconds)
 		}
 		at.Nanos = int32(rest * (nanos / f.perSecond))
 		return appendInstant(dst, at, record.Timestamp, t.Kind), nil

@@ -24,7 +24,7 @@ var errNoConversion = errors.New("no conversion")
 // unit or encoding. It fails when no value could be converted.
 func To(from arrow.DataType, t record.Type) (Converter, error) {
 	if mapDepth(from) > maxMaps {
-		return nil, fmt.Errorf("the file holds maps nested deeper than %d levels, which cannot be read; leave the column out with read_columns", maxMaps)
+		return nil, fmt.Errorf("the file holds maps nested deeper than %d levels, which cannot be read; exclude the column with read_columns", maxMaps)
 	}
 	c, err := to(from, t)
 	if errors.Is(err, errNoConversion) {

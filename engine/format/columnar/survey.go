@@ -142,7 +142,7 @@ func (s *survey) add(f File, name string) error {
 
 // unrelated returns the error for a file that has none of the columns of the others.
 func unrelated(f File, columns []string) error {
-	return fmt.Errorf("the file has other columns than the files before it: %s, not %s; select files of one table with file_filter_pattern",
+	return fmt.Errorf("the file has different columns from the files before it: %s, not %s; select files of one table with file_filter_pattern",
 		list(namesOf(f.Fields())), list(columns))
 }
 
@@ -153,7 +153,7 @@ func (s *survey) addType(f File, i, at int) error {
 	if s.includes(field.Name) {
 		var err error
 		if t, err = f.Type(i); err != nil {
-			return fmt.Errorf("column %q: %w; leave it out with read_columns", field.Name, err)
+			return fmt.Errorf("column %q: %w; exclude it with read_columns", field.Name, err)
 		}
 	}
 	if at < 0 {
@@ -163,7 +163,7 @@ func (s *survey) addType(f File, i, at int) error {
 	have := &s.columns[at].Type
 	both, ok := merge(*have, t)
 	if !ok {
-		return fmt.Errorf("column %q is %s, but %s in %s; declare the columns in schema, with one type for this one, such as %s = %s, or leave it out with read_columns",
+		return fmt.Errorf("column %q is %s, but %s in %s; declare the columns in schema, with one type for this one, such as %s = %s, or exclude it with read_columns",
 			field.Name, t, *have, s.from[at], field.Name, common(t, *have))
 	}
 	*have = both

@@ -77,7 +77,7 @@ func TestSchemaOfSeveralFiles(t *testing.T) {
 		"date and timestamp":                  {[]string{"a date", "a timestamp"}, Projection{}, "a TIMESTAMP"},
 		"a field added later":                 {[]string{"r {x = int}", "r {x = bigint, y = string}"}, Projection{}, "r ROW<x BIGINT, y STRING>"},
 		"no value in one file":                {[]string{"a null; b null", "a int; b null"}, Projection{}, "a INT, b STRING"},
-		"files of two tables":                 {[]string{"a int; b int", "c int"}, Projection{}, `test file f1: the file has other columns than the files before it: "c", not "a", "b"; select`},
+		"files of two tables":                 {[]string{"a int; b int", "c int"}, Projection{}, `test file f1: the file has different columns from the files before it: "c", not "a", "b"; select`},
 		"types that do not fit":               {[]string{"a int", "a string"}, Projection{}, `column "a" is STRING, but INT in f0; declare the columns in schema, with one type for this one, such as a = string`},
 		"bigint and double":                   {[]string{"a bigint", "a double"}, Projection{}, `column "a" is DOUBLE, but BIGINT in f0; declare the columns in schema, with one type for this one, such as a = bigint`},
 		"types that do not fit, not read":     {[]string{"a int; b int", "a string; b int"}, Projection{Columns: []string{"b"}}, "b INT"},

@@ -44,7 +44,7 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 			return mapped(arr, want, reject, func(i int) (int32, error) {
 				d, ok := scale(get(i), unit, nanosPerDay)
 				if !ok || int64(int32(d)) != d {
-					return 0, fmt.Errorf("%s is out of the range of %s", arr.ValueStr(i), t)
+					return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
 				}
 				return int32(d), nil
 			}), nil
@@ -66,7 +66,7 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 			}
 			out, ok := scale(v, unit, step)
 			if !ok {
-				return 0, fmt.Errorf("%s is out of the range of %s", arr.ValueStr(i), t)
+				return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
 			}
 			return out, nil
 		}), nil

@@ -51,7 +51,7 @@ func (e encoder) Write(b *record.Batch) error {
 func CheckTypes(format string, schema *record.Schema) error {
 	for _, c := range schema.Columns {
 		if c.Type.Kind == record.Null {
-			return fmt.Errorf("column %q has no type, since it is always null, and %s columns need one; give it one in transform Sql, such as CAST(null AS STRING) AS %s",
+			return fmt.Errorf("column %q has no type, since it is always null, and %s columns need one; give it one in a Sql transform, such as CAST(null AS STRING) AS %s",
 				c.Name, format, c.Name)
 		}
 	}

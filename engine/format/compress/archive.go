@@ -24,7 +24,7 @@ const ArchiveOptionKey = "archive_compress_codec"
 func ArchiveOption() option.Option {
 	return option.Option{Key: ArchiveOptionKey, Type: option.Enum, Default: "none",
 		Choices: []string{"none", "zip", "tar", "tar_gz", "gz"},
-		Doc:     "What the files are packed in. Entries of a zip or tar are read when they have a suffix of the format: .csv or .txt for csv, .txt, .json, .xlsx, .xls, .xml."}
+		Doc:     "Archive format of the files. Entries of a zip or tar are read when they have a suffix of the format: .csv or .txt for csv, .txt, .json, .xlsx, .xls, .xml."}
 }
 
 // Entries iterates over the files in an archive, in their order there.

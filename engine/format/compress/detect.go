@@ -31,7 +31,7 @@ var signatures = []struct {
 	{"PAR1", "", "it is a parquet file; set file_format_type = parquet"},
 	{"ORC\x08", "", "it is an orc file; set file_format_type = orc"},
 	{"Obj\x01", "", "it is an avro file, which cannot be read"},
-	{"SQLite format 3\x00", "", "it is an SQLite database; read it with the source Jdbc"},
+	{"SQLite format 3\x00", "", "it is an SQLite database; read it with the Jdbc source"},
 }
 
 // headSize is the number of bytes to look at. The signature of tar starts at byte 257.

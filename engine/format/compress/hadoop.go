@@ -71,7 +71,7 @@ func (r *hadoopReader) length() (int, error) {
 	}
 	n := binary.BigEndian.Uint32(b[:])
 	if n > maxBlock {
-		return 0, fmt.Errorf("a block of %d bytes is announced; at most %d are expected: the file has another format or is damaged", n, maxBlock)
+		return 0, fmt.Errorf("a block header declares %d bytes; at most %d are expected: the file has another format or is damaged", n, maxBlock)
 	}
 	return int(n), nil
 }

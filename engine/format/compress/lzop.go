@@ -147,7 +147,7 @@ func (l *lzopReader) block() error {
 	}
 	stored := h.number(4)
 	if h.err == nil && (plain > maxBlock || stored > plain) {
-		return fmt.Errorf("an lzop block of %d bytes in %d is announced: the file is damaged", plain, stored)
+		return fmt.Errorf("an lzop header declares a block of %d bytes compressed to %d: the file is damaged", plain, stored)
 	}
 	var sums [4]uint32
 	for i, flag := range []uint32{lzopAdlerPlain, lzopCrcPlain, lzopAdlerStored, lzopCrcStored} {

@@ -69,7 +69,7 @@ func TestColumnsAreFoundInEveryFile(t *testing.T) {
 		"old Mac":                   {"skip_header_row_number = 1", "id,name,city\r1,Anna,Rome\r2,Bob,Oslo\r", ""},
 		"Excel, Unicode text":       {"skip_header_row_number = 1", utf16, "field_delimiter=\"\\t\""},
 		"UTF-16 without a mark":     {`field_delimiter = "\t", skip_header_row_number = 1`, utf16[2:], ""},
-		"blanks after commas":       {"", "1, Anna, \"Rome\"\n2, Bob, Oslo\n", "a blank follows every delimiter"},
+		"blanks after commas":       {"", "1, Anna, \"Rome\"\n2, Bob, Oslo\n", "a space follows every delimiter"},
 		"blank lines":               {"", "1,Anna,Rome\n  \n2,Bob,Oslo\n \t\n", ""},
 		"row names of R":            {"", "\"id\",\"name\",\"city\"\n\"a\",1,\"Anna\",\"Rome\"\n\"b\",2,\"Bob\",\"Oslo\"\n", "one field more than the header"},
 		"names other programs made": {"", "id,name,name\n1,Anna,Rome\n2,Bob,Oslo\n", "skip_header_row_number"},
@@ -92,16 +92,16 @@ func TestFilesThatDoNotFitAreErrors(t *testing.T) {
 		options, in string
 		want        []string
 	}{
-		"a column is missing":  {"skip_header_row_number = 1", "id,name,town\n1,Anna,Rome\n", []string{"f.csv: the header has no column city", "id, name, town", "id, name, city", "csv_use_header_line = false"}},
-		"header must have all": {"csv_use_header_line = true", "Nr,name,city\n1,Anna,Rome\n", []string{"no column id"}},
-		"wrong delimiter":      {`field_delimiter = ","`, "1;Anna;Rome\n", []string{`field_delimiter = ";"`}},
-		"comma in a value":     {"skip_header_row_number = 1", "id,name,city\n1,Doe, Jane,Rome\n", []string{"f.csv, line 2: 4 fields, expected 3 as in the header"}},
-		"backslash and quote":  {"", strings.Repeat("1,a,b\n", 300) + `1,"screen 24\", black",Bern`, []string{"line 301", `escape_char = "\\"`}},
-		"text after a quote":   {"", strings.Repeat("1,a,b\n", 300) + `1,"24\" wide",Bern`, []string{"line 301", `escape_char = "\\"`}},
-		"a word for null":      {"", "1,Anna,Rome\nNA,Bob,Oslo\n", []string{`null_format = "NA"`}},
-		"decimal comma":        {"", "\"1.234,5\",Anna,Rome\n", []string{`decimal_separator = "," and thousands_separator = "."`}},
-		"table for reading":    {"", "|id|name|city|\n|------------|\n|1|Anna|Rome|\n|------------|\n", []string{"line 4", "Export it as csv"}},
-		"too few fields":       {"", "1,Anna,Rome\n2,Bob\n", []string{"line 2: 2 fields, expected 3: id, name, city"}},
+		"a column is missing":         {"skip_header_row_number = 1", "id,name,town\n1,Anna,Rome\n", []string{"f.csv: the header has no column city", "id, name, town", "id, name, city", "csv_use_header_line = false"}},
+		"header must have all":        {"csv_use_header_line = true", "Nr,name,city\n1,Anna,Rome\n", []string{"no column id"}},
+		"wrong delimiter":             {`field_delimiter = ","`, "1;Anna;Rome\n", []string{`field_delimiter = ";"`}},
+		"comma in a value":            {"skip_header_row_number = 1", "id,name,city\n1,Doe, Jane,Rome\n", []string{"f.csv, line 2: 4 fields, expected 3 as in the header"}},
+		"backslash and quote":         {"", strings.Repeat("1,a,b\n", 300) + `1,"screen 24\", black",Bern`, []string{"line 301", `escape_char = "\\"`}},
+		"text after a quote":          {"", strings.Repeat("1,a,b\n", 300) + `1,"24\" wide",Bern`, []string{"line 301", `escape_char = "\\"`}},
+		"a word for null":             {"", "1,Anna,Rome\nNA,Bob,Oslo\n", []string{`null_format = "NA"`}},
+		"decimal comma":               {"", "\"1.234,5\",Anna,Rome\n", []string{`decimal_separator = "," and thousands_separator = "."`}},
+		"table formatted for display": {"", "|id|name|city|\n|------------|\n|1|Anna|Rome|\n|------------|\n", []string{"line 4", "Export it as csv"}},
+		"too few fields":              {"", "1,Anna,Rome\n2,Bob\n", []string{"line 2: 2 fields, expected 3: id, name, city"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

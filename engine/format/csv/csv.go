@@ -17,7 +17,7 @@ var escapeChar = option.Option{Key: "escape_char", Type: option.String, Example:
 	Doc: `csv: character that makes a quote after it part of a quoted field, such as the backslash ("\\") in files of Spark and MySQL. By default, only "" is a quote inside a field.`}
 
 var quoteChar = option.Option{Key: "quote_char", Type: option.String, Default: `"`, Example: "'",
-	Doc: `csv: character that encloses values with delimiters or line ends. A quote inside is written twice. With "", no value is enclosed.`}
+	Doc: `csv: character that encloses values with delimiters or line breaks. A quote inside is written twice. With "", no value is enclosed.`}
 
 // Format is the plugin.Format.
 type Format struct{}
@@ -125,7 +125,7 @@ func delimiter(opts *option.Values, quote byte, end []byte) ([]byte, error) {
 		given = literal
 	}
 	if quote != 0 && strings.IndexByte(given, quote) >= 0 || end == nil && strings.ContainsAny(given, "\r\n") || end != nil && strings.Contains(given, string(end)) {
-		return nil, opts.Problem(delimited.FieldDelimiter.Key, "a text without quotes and line ends", "%q cannot separate fields of csv", given)
+		return nil, opts.Problem(delimited.FieldDelimiter.Key, "a string without quotes and line breaks", "%q cannot separate fields of csv", given)
 	}
 	return []byte(given), nil
 }

@@ -276,7 +276,7 @@ func TestOtherCharacterSets(t *testing.T) {
 		"UTF-16LE":   {"1\x00,\x00\x3d\xd8\x00\xde,\x002\x00\n\x00", `{"id":1,"s":"😀","d":2.00}`, ""},
 		"UTF-16":     {"\xfe\xff\x001\x00,\x00a\x00,\x002", `{"id":1,"s":"a","d":2.00}`, ""},
 		"US-ASCII":   {"1,\xe9,1\n", "", "0xe9, is not UTF-8"},
-		"Shift_JIS":  {"1,\x82\n", "", "line 1: bytes that the character set does not know (Shift_JIS)"},
+		"Shift_JIS":  {"1,\x82\n", "", "line 1: bytes that are invalid in the character set (Shift_JIS)"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -299,7 +299,7 @@ func TestInvalidOptions(t *testing.T) {
 		`field_delimiter = ";;", row_delimiter = ";"`: "cannot separate fields",
 		`field_delimiter = "'", quote_char = "'"`:     "cannot separate fields",
 		`quote_char = "''"`:                           "is not one character",
-		`encoding = klingon`:                          `character set "klingon" is not known`,
+		`encoding = klingon`:                          `unknown character set "klingon"`,
 		`date_format = "HH:mm"`:                       "Illegal format [HH:mm]",
 		`datetime_format = "yyyyMMdd"`:                "Illegal format [yyyyMMdd]",
 	} {

@@ -47,7 +47,7 @@ func quotingOf(opts *option.Values, rowDelim string) (*quoting, error) {
 		return nil, err
 	}
 	if rowDelim != "\n" && rowDelim != "\r\n" && (rowDelim == "" || bytes.Contains(delim, []byte(rowDelim)) || strings.ContainsAny(rowDelim, `"`)) {
-		return nil, opts.Problem(delimited.RowDelimiter.Key, `"\n", or another text without quotes that is no part of the field delimiter`, "%q cannot separate rows of csv", rowDelim)
+		return nil, opts.Problem(delimited.RowDelimiter.Key, `"\n", or another string without quotes that is not part of the field delimiter`, "%q cannot separate rows of csv", rowDelim)
 	}
 	q := newQuoting(delim, rowDelim, opts.String(quoteMode.Key))
 	if q.mode == quoteNone && q.all {

@@ -21,7 +21,7 @@ const (
 )
 
 var quoteMode = option.Option{Key: "csv_string_quote_mode", Type: option.Enum, Default: quoteMinimal, Choices: []string{quoteAll, quoteMinimal, quoteNone},
-	Doc: "csv: which texts are written in quotes: all, only those that need them, or none. With NONE, rows with a delimiter or line end in a text are rejected."}
+	Doc: "csv: which strings are quoted: all, only those that need them, or none. With NONE, rows with a delimiter or line break in a text are rejected."}
 
 // unquoted returns a function that prints a column as it is.
 func unquoted(t record.Type, o convert.Options, col arrow.Array) delimited.RowPrinter {
@@ -61,7 +61,7 @@ func (q *quoting) unwritable(b *record.Batch, o convert.Options) map[int]error {
 			if bad == nil {
 				bad = map[int]error{}
 			}
-			bad[row] = fmt.Errorf("column %q: %.60q has a delimiter or line end, which needs quotes; remove %s = %s", c.Name, buf, quoteMode.Key, quoteNone)
+			bad[row] = fmt.Errorf("column %q: %.60q has a delimiter or line break, which needs quotes; remove %s = %s", c.Name, buf, quoteMode.Key, quoteNone)
 		}
 	}
 	return bad

@@ -17,10 +17,10 @@ func (r *reader) wrongWidth(row []byte) error {
 	n := len(r.layout.Scanner.(Splitter).Split(row))
 	hint := r.escapeHint(row)
 	if len(bytes.Trim(row, "-+=| ")) == 0 {
-		hint = "; the file is a table for reading, with lines between the rows. Export it as csv"
+		hint = "; the file is a table formatted for display, with lines between the rows. Export it as csv"
 	}
 	if bytes.HasSuffix(row, []byte(`\`)) {
-		hint = `; if the \ at its end stands for a line end in a text, export the data as csv`
+		hint = `; if the \ at its end stands for a line break in a string, export the data as csv`
 	}
 	if n > r.layout.Width && bytes.Count(row, []byte{'\''}) > 1 {
 		hint = "; if single quotes enclose values, " + r.layout.remedy('\'')

@@ -50,7 +50,7 @@ func FindCharset(name string) (*Charset, error) {
 	if enc, err := htmlindex.Get(plain); err == nil {
 		return &Charset{name, enc}, nil
 	}
-	return nil, fmt.Errorf("character set %q is not known", name)
+	return nil, fmt.Errorf("unknown character set %q", name)
 }
 
 // decode converts r to UTF-8. Invalid bytes become U+FFFD, which readers reject.
@@ -121,7 +121,7 @@ func (a asciiWriter) Write(p []byte) (int, error) {
 	return a.w.Write(p)
 }
 
-var errDamaged = errors.New("bytes that the character set does not know")
+var errDamaged = errors.New("bytes that are invalid in the character set")
 
 // damaged returns the error for a row that could not be decoded.
 func (c *Charset) damaged() error {

@@ -52,7 +52,7 @@ func (s *Source) Cut(ctx context.Context, f plugin.File, target int64) ([]plugin
 		return whole, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("looking for rows to cut %s at: %w", f.Name(), err)
+		return nil, fmt.Errorf("finding row boundaries in %s: %w", f.Name(), err)
 	}
 	out := make([]plugin.Range, 0, len(c.cuts)+1)
 	from := int64(0)

@@ -17,7 +17,7 @@ import (
 // UseHeader is the option that says how the fields of a file are assigned to the columns of the schema.
 var UseHeader = option.Option{Key: "csv_use_header_line", Main: true, Type: option.Bool,
 	Doc: "csv, text and excel: true reads the columns by the names in the header of each file, false by position. " +
-		"When it is not set, they are read by name if the header has them, and else by position."}
+		"If not set, they are read by name if the header has them, and otherwise by position."}
 
 // HeaderMode returns the value of UseHeader.
 func HeaderMode(opts *option.Values) header.Mode {
@@ -157,9 +157,9 @@ func (c *Fields) match(h Head, l *Layout) (delimiterTrial, error) {
 			lines := *expected.(*Lines)
 			lines.Delim = append(bytes.Clone(lines.Delim), ' ')
 			m, err = c.find(h, rows, &lines)
-			l.Note("blanks", "a blank follows every delimiter, so it is not part of the values; set field_delimiter to both", "file", h.File.Name())
+			l.Note("blanks", "a space follows every delimiter, so it is not part of the values; set field_delimiter to both", "file", h.File.Name())
 		} else {
-			l.Note("blanks", "most texts begin with a blank, which is part of them; remove it with TRIM in a Sql transform", "file", h.File.Name())
+			l.Note("blanks", "most strings have a leading space, which is kept; remove it with TRIM in a Sql transform", "file", h.File.Name())
 		}
 	}
 	if err == nil && !m.named() && len(c.Columns) > 1 && c.Mode != header.ByPosition {

@@ -12,11 +12,11 @@ import (
 // Options of several formats.
 var (
 	FieldDelimiter = option.Option{Key: "field_delimiter", Main: true, Type: option.String, Aliases: []string{"delimiter"},
-		Doc: `What separates fields. text: \u0001 when not set; a source reads it as a regular expression where it has the form of one ("\\|" is a bar, "\\s+" any run of blanks), and literally otherwise. csv: a comma when not set, any text. excel: what separates the fields of a ROW in its cell; JSON when not set.`}
+		Doc: `Field delimiter. text: \u0001 when not set; a source reads it as a regular expression where it looks like one ("\\|" is a bar, "\\s+" any run of whitespace), and literally otherwise. csv: a comma when not set, any text. excel: the delimiter between the fields of a ROW in its cell; JSON when not set.`}
 	RowDelimiter = option.Option{Key: "row_delimiter", Type: option.String, Default: "\n",
-		Doc: "What a sink writes between rows. If it is a line end, the last row has one, too."}
+		Doc: "Row delimiter. If it is a line break, the last row has one, too."}
 	SkipHeader = option.Option{Key: "skip_header_row_number", Main: true, Type: option.Long, Default: int64(0), Min: 0, Max: 1 << 40,
-		Doc: "How many rows to leave out at the start of every file."}
+		Doc: "Number of rows to skip at the start of every file."}
 	EnableHeader = option.Option{Key: "enable_header_write", Main: true, Type: option.Bool, Default: false,
 		Doc: "Whether the first row of every file holds the names of the columns written."}
 	NestedFormat = option.Option{Key: "nested_format", Type: option.Enum, Default: "DELIMITED", Choices: []string{"DELIMITED", "JSON"},

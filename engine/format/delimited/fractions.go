@@ -32,7 +32,7 @@ func (c cutFractions) warning(b *record.Batch) string {
 		values := b.Data.Column(i)
 		for row, v := range arrow.GetValues[int64](values.Data(), 1) {
 			if v%second != 0 && values.IsValid(row) {
-				return fmt.Sprintf("fractions of seconds are cut off, as in column %q; to keep them, set %s = %q", column.Name, key, exact)
+				return fmt.Sprintf("fractional seconds are truncated, as in column %q; to keep them, set %s = %q", column.Name, key, exact)
 			}
 		}
 	}

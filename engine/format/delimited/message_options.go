@@ -15,7 +15,7 @@ var (
 	MessageEncoding = option.Option{Key: "encoding", Type: option.String, Default: "UTF-8", Example: "GBK",
 		Doc: "json, text and csv: the messages' character set, by its IANA or Java name: UTF-8, GBK, ISO-8859-1, …"}
 	MessageDelimiter = option.Option{Key: "field_delimiter", Main: true, Type: option.String, Default: ",", Aliases: []string{"delimiter"},
-		Doc: `text and csv: what separates fields. A source with text reads it as a regular expression where it has the form of one ("\\|" is a bar, "\\s+" any run of blanks).`}
+		Doc: `text and csv: field delimiter. A source with text reads it as a regular expression where it looks like one ("\\|" is a bar, "\\s+" any run of whitespace).`}
 )
 
 // MessageReadOptions returns the options of csv and text in sources with messages.
@@ -72,10 +72,10 @@ func (w Width) Check(g *Grid, row int) error {
 	n := len(w.Columns)
 	switch {
 	case g.Cells[n*g.Max+row].N&length > 0:
-		return fmt.Errorf("more than %d fields: %s. If a text has the delimiter %q, write it in quotes and use the format csv, or choose another %s",
+		return fmt.Errorf("more than %d fields: %s. If a string has the delimiter %q, write it in quotes and use the format csv, or choose another %s",
 			n, strings.Join(w.Columns, ", "), w.Delimiter, MessageDelimiter.Key)
 	case n > 1 && g.Cells[g.Max+row] == Cell{}:
-		return fmt.Errorf("the delimiter %q does not occur, expected %d fields: %s. Set %s to what separates them",
+		return fmt.Errorf("the delimiter %q does not occur, expected %d fields: %s. Set %s to the actual delimiter",
 			w.Delimiter, n, strings.Join(w.Columns, ", "), MessageDelimiter.Key)
 	}
 	return nil

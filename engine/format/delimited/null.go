@@ -6,7 +6,7 @@ import (
 
 // NullFormat is the option for the text that stands for null.
 var NullFormat = option.Option{Key: "null_format", Type: option.String, Example: "NULL",
-	Doc: "csv and text: a value without quotes that is null, such as NULL or NA. Empty values are always null. When it is not set, `\\N` is null."}
+	Doc: "csv and text: a value without quotes that is null, such as NULL or NA. Empty values are always null. If not set, `\\N` is null."}
 
 // NullInStrings is the option that says whether NullFormat applies to columns of type string.
 var NullInStrings = option.Option{Key: "null_format_in_strings", Type: option.Bool, Default: true,
@@ -15,7 +15,7 @@ var NullInStrings = option.Option{Key: "null_format_in_strings", Type: option.Bo
 // HiveNull is how Hive, MySQL and PostgreSQL write null.
 const HiveNull = `\N`
 
-const escapesText = `a backslash in a text is read as it is, so \\ and \t, as MySQL and PostgreSQL write them in text files, stay two characters; export the data as csv`
+const escapesText = `a backslash in a string is read as it is, so \\ and \t, as MySQL and PostgreSQL write them in text files, stay two characters; export the data as csv`
 
 const nullText = `values \N are read as null; set null_format = "\\N"`
 

@@ -7,7 +7,7 @@ import (
 )
 
 // errHeader marks a row that is the header of the file once more, as in files that were joined.
-var errHeader = errors.New("the header again")
+var errHeader = errors.New("repeated header")
 
 // findHeaders marks the rows in data that are the header. Most rows are only compared with the length of a name.
 func (r *reader) findHeaders(data []byte) {

@@ -11,7 +11,7 @@ import (
 
 // RowEnd is the option of sources for what separates rows.
 var RowEnd = option.Option{Key: RowDelimiter.Key, Type: option.String, Default: "\n", Example: `\u0002`,
-	Doc: `csv and text: what separates rows. By default, each line is a row, however it ends. With "\r\n", a "\n" alone is part of a value.`}
+	Doc: `csv and text: row delimiter. By default, each line is a row, however it ends. With "\r\n", a "\n" alone is part of a value.`}
 
 // endOption returns the value of RowEnd, or nil if rows are lines.
 func endOption(opts *option.Values) []byte {
@@ -54,5 +54,5 @@ func (h *Head) noticeEnds(end []byte, rows [][]byte, l *Layout) {
 	if end == nil || len(rows) < 2 || slices.ContainsFunc(rows[1:], func(row []byte) bool { return len(row) == 0 || row[0] != '\n' && row[0] != '\r' }) {
 		return
 	}
-	l.Note("row end", "a line end follows every row_delimiter and is read as part of the next value; add it to row_delimiter", "file", h.File.Name())
+	l.Note("row end", "a line break follows every row_delimiter and is read as part of the next value; add it to row_delimiter", "file", h.File.Name())
 }

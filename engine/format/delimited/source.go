@@ -106,7 +106,7 @@ func (r *reader) open(ctx context.Context, from, to int64) error {
 	}
 	r.start = from
 	if err := head.moveTo(ctx, r.file, from, to); err != nil {
-		return errors.Join(fmt.Errorf("%s: going to byte %d: %w", r.file.Name(), from, err), head.close.Close())
+		return errors.Join(fmt.Errorf("%s: seeking to byte %d: %w", r.file.Name(), from, err), head.close.Close())
 	}
 	r.in = head
 	return nil
@@ -168,7 +168,7 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 			if err != nil {
 				return 0, false, err
 			}
-			missing := "a line end"
+			missing := "a line break"
 			if s.End != nil {
 				missing = fmt.Sprintf("the row_delimiter %q", s.End)
 			}
@@ -252,7 +252,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 // end checks all rows of the file, or of its first piece.
 func (r *reader) end() error {
 	if s, ok := r.layout.Scanner.(Splitter); ok && r.source.Fields != nil && r.layout.Width > 1 && len(r.last) > 0 && isTotal(r.last, s) {
-		r.source.warned.Warn(r.task.Log, "total", "the last row seems to have the totals of the others; it is read like them. Remove it with a Sql transform",
+		r.source.warned.Warn(r.task.Log, "total", "the last row seems to contain totals, but is read as data. Remove it with a Sql transform",
 			"file", r.file.Name(), "row", string(r.last))
 	}
 	if r.layout.End == nil || r.start > 0 {
@@ -295,7 +295,7 @@ func (r *reader) convert(ctx context.Context, data []byte) error {
 	}
 	for _, row := range r.add(data) {
 		if r.grid.failed[row].err == errHeader {
-			r.source.warned.Warn(r.task.Log, "again", "the header appears again between the rows, as in files that were joined; it is not read as data", "file", r.file.Name())
+			r.source.warned.Warn(r.task.Log, "again", "the header appears again between the rows, as in concatenated files; it is not read as data", "file", r.file.Name())
 		} else if err := r.reject(ctx, row, data); err != nil {
 			return err
 		}

@@ -115,7 +115,7 @@ func randomAccess(ctx context.Context, f plugin.File) (io.ReaderAt, int64, func(
 	defer in.Close()
 	spool, err := os.CreateTemp("", "seikan-excel-")
 	if err != nil {
-		return nil, 0, nil, fmt.Errorf("making a temporary file: %w", err)
+		return nil, 0, nil, fmt.Errorf("creating a temporary file: %w", err)
 	}
 	closer := func() error { return errors.Join(spool.Close(), os.Remove(spool.Name())) }
 	size, err := io.Copy(spool, in)
@@ -143,7 +143,7 @@ func (b *book) read(at io.ReaderAt, size int64) error {
 		err = plugin.Permanent(foreign(start))
 	}
 	if err == nil && len(b.sheets) == 0 {
-		err = plugin.Permanent(errors.New("the workbook has no sheet of cells"))
+		err = plugin.Permanent(errors.New("the workbook has no worksheet"))
 	}
 	return err
 }

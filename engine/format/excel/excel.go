@@ -25,7 +25,7 @@ const AllSheets = "*"
 
 // SheetName is the option that chooses a sheet.
 var SheetName = option.Option{Key: "sheet_name", Type: option.String,
-	Doc: "excel: name of the sheet. When it is not set, a source reads the first one that is not hidden, or the only one with the columns of the schema; a sink writes Sheet1. With `*`, a source reads each sheet as a table with the sheet's name; without a schema, the columns come from the sheets."}
+	Doc: "excel: name of the sheet. If not set, a source reads the first one that is not hidden, or the only one with the columns of the schema; a sink writes Sheet1. With `*`, a source reads each sheet as a table with the sheet's name; without a schema, the columns come from the sheets."}
 
 // Other options for excel files.
 var (
@@ -132,7 +132,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 		w.sheet = "Sheet1"
 	}
 	if utf8.RuneCountInString(w.sheet) > maxSheetName || strings.ContainsAny(w.sheet, `:\/?*[]`) || strings.Trim(w.sheet, "'") != w.sheet || workbook.CheckText(w.sheet) != nil {
-		return nil, opts.Problem(SheetName.Key, "up to 31 characters without : \\ / ? * [ ], no quote at an end", "%q cannot be the name of a sheet", w.sheet)
+		return nil, opts.Problem(SheetName.Key, "up to 31 characters without : \\ / ? * [ ], no quote at an end", "%q is not a valid sheet name", w.sheet)
 	}
 	if n := len(schema.Columns); n > maxColumns {
 		return nil, plugin.Permanent(fmt.Errorf("%s: a sheet has at most %d columns, the table has %d", opts.Owner(), maxColumns, n))

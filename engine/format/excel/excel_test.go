@@ -279,17 +279,17 @@ func TestDamagedWorkbook(t *testing.T) {
 		data []byte
 		want string
 	}{
-		"cut sheet":    {replaced(t, good, sheet, func(b []byte) []byte { return b[:bytes.Index(b, []byte("<c r=\"B2\""))] }), "damaged"},
-		"no sheet":     {replaced(t, good, sheet, func([]byte) []byte { return nil }), "no part " + sheet},
-		"no book":      {replaced(t, good, "_rels/.rels", func([]byte) []byte { return nil }), "_rels/.rels"},
-		"shared text":  {replaced(t, good, sheet, swap("<v>1</v>", "<v>99</v>")), "no shared text"},
-		"rows":         {replaced(t, good, sheet, swap("row r=\"2\"", "row r=\"1\"")), "row 2 was expected"},
-		"columns":      {replaced(t, good, sheet, swap("\"B2\"", "\"A2\"")), "out of order"},
-		"far column":   {replaced(t, good, sheet, swap("\"B2\"", "\"ZZZZZZZZZZZZZ2\"")), "more than 16384 columns"},
-		"number":       {replaced(t, good, sheet, swap("<v>2</v>", "<v>two</v>")), "not a number"},
-		"half":         {good[:len(good)/2], "not an .xlsx workbook"},
-		"text":         {[]byte("id,name\n1,x\n"), "file_format_type = csv"},
-		"old workbook": {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
+		"cut sheet":     {replaced(t, good, sheet, func(b []byte) []byte { return b[:bytes.Index(b, []byte("<c r=\"B2\""))] }), "damaged"},
+		"no sheet":      {replaced(t, good, sheet, func([]byte) []byte { return nil }), "no part " + sheet},
+		"no book":       {replaced(t, good, "_rels/.rels", func([]byte) []byte { return nil }), "_rels/.rels"},
+		"shared string": {replaced(t, good, sheet, swap("<v>1</v>", "<v>99</v>")), "no shared string"},
+		"rows":          {replaced(t, good, sheet, swap("row r=\"2\"", "row r=\"1\"")), "row 2 was expected"},
+		"columns":       {replaced(t, good, sheet, swap("\"B2\"", "\"A2\"")), "out of order"},
+		"far column":    {replaced(t, good, sheet, swap("\"B2\"", "\"ZZZZZZZZZZZZZ2\"")), "more than 16384 columns"},
+		"number":        {replaced(t, good, sheet, swap("<v>2</v>", "<v>two</v>")), "not a number"},
+		"half":          {good[:len(good)/2], "not an .xlsx workbook"},
+		"text":          {[]byte("id,name\n1,x\n"), "file_format_type = csv"},
+		"old workbook":  {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
 	} {
 		_, bad, err := read(t, formattest.File("in.xls", c.data), "", formattest.Schema(t, "a string", "b int"), nil, 0)
 		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || err != nil && !plugin.IsPermanent(err) {

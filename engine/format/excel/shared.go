@@ -45,7 +45,7 @@ func (s *shared) next() {
 			s.text, err = s.parser.runs(s.text, "si")
 		}
 		if err == nil && len(s.text) > maxTexts {
-			err = plugin.Permanent(fmt.Errorf("the workbook's texts have more than %d MiB; divide it", maxTexts>>20))
+			err = plugin.Permanent(fmt.Errorf("the workbook's strings exceed %d MiB; split the workbook", maxTexts>>20))
 		}
 		if err == nil {
 			s.ends = append(s.ends, len(s.text))

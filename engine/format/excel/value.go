@@ -56,7 +56,7 @@ func (s *scanner) stored(c *cell) ([]byte, error) {
 			return nil, s.book.texts.err
 		}
 		if err != nil || !ok {
-			return nil, fmt.Errorf("the workbook is damaged: no shared text %q", c.text)
+			return nil, fmt.Errorf("the workbook is damaged: no shared string %q", c.text)
 		}
 		return notNil(text), nil
 	case "e":

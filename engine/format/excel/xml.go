@@ -54,7 +54,7 @@ func (p *parser) fill() error {
 	}
 	if len(p.buf) == cap(p.buf) {
 		if len(p.buf) >= delimited.MaxRow {
-			return damaged(fmt.Errorf("a text, a tag or a comment is longer than %d MiB", delimited.MaxRow>>20))
+			return damaged(fmt.Errorf("a string, a tag or a comment is longer than %d MiB", delimited.MaxRow>>20))
 		}
 		p.buf = append(make([]byte, 0, 2*cap(p.buf)), p.buf...)
 	}
@@ -92,7 +92,7 @@ func (p *parser) early(err error) error {
 	if n := len(p.ends); n > 0 {
 		inside = "element " + string(p.last())
 	}
-	return damaged(fmt.Errorf("it ends inside of %s", inside))
+	return damaged(fmt.Errorf("it ends inside %s", inside))
 }
 
 // last returns the name of the innermost open element.
@@ -271,7 +271,7 @@ func (p *parser) attribute(name string) string {
 func (p *parser) pop(name []byte) error {
 	n := len(p.ends)
 	if n == 0 || !bytes.Equal(p.last(), name) {
-		return damaged(fmt.Errorf("element %s is closed where it is not open", name))
+		return damaged(fmt.Errorf("element %s is closed but was not opened", name))
 	}
 	p.open = p.open[:len(p.open)-len(name)]
 	p.ends = p.ends[:n-1]

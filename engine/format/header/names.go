@@ -10,7 +10,7 @@ import (
 const maxNames = 1000
 
 // MissingText is the warning about columns that Missing returns.
-const MissingText = "columns of the schema are in no row of a file; they are null"
+const MissingText = "columns of the schema are missing from every row of a file; they are null"
 
 // Names finds the columns of a file that names the values in every row, such as json and xml. It remembers which
 // columns occurred. It is used by one reader.

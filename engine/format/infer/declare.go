@@ -250,7 +250,7 @@ func (d *declarer) noteDoubt(path string, t Type) {
 	switch note := fmt.Sprintf("Column %s is read as text, because %s.", path, t.Doubt); {
 	case t.Doubt == "":
 	case len(d.Notes) >= most:
-		d.share(path, "For such reasons, there is also text in %s. To convert one, use --type COLUMN=TYPE.")
+		d.share(path, "For similar reasons, text is also used for %s. To convert one, use --type COLUMN=TYPE.")
 	case t.Remedy != "":
 		d.Notes = append(d.Notes, note+" To convert it, "+t.Remedy+".")
 	case t.Likely != record.Null:

@@ -71,7 +71,7 @@ func (h Header) Notes(file string, rows [][]string, given Given) (notes []string
 		above = h.At
 	}
 	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
-		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is left out. If the data starts in another row, set skip_header_row_number.",
+		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is skipped. If the data starts in another row, set skip_header_row_number.",
 			file, strings.TrimSpace(strings.Join(rows[i], " "))))
 	}
 	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {

@@ -138,7 +138,7 @@ func (t *Table) addObject(v *value, raw []byte, depth int) {
 	_, _ = convert.JSONMembers(raw, 0, func(name, raw []byte) error { // the reader reports an invalid name
 		if next >= len(v.members) || v.members[next].name != string(name) {
 			if next = t.member(v, name); depth > 0 && (next >= maxMembers || len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
-				t.keepAsText(v, "the names of its fields are not those of columns")
+				t.keepAsText(v, "its field names are not valid column names")
 				return io.EOF
 			}
 		}

@@ -17,7 +17,7 @@ type objects struct {
 }
 
 // errOpenArray is the error for a file that was cut off.
-var errOpenArray = errors.New("the file ends inside of an array; expected ]")
+var errOpenArray = errors.New("the file ends inside an array; expected ]")
 
 // Scan implements delimited.Scanner. What follows an array is only consumed together, because a scanner may start
 // anywhere behind a row.

@@ -122,6 +122,6 @@ func outerNotes(h delimited.Head, i int, field string) []string {
 	if len(others) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf(`The rows are those in the field %s. The fields beside it are left out: %s. To read the whole object as one row, set %s = "".`,
+	return []string{fmt.Sprintf(`The rows are those in the field %s. The other fields are skipped: %s. To read the whole object as one row, set %s = "".`,
 		field, infer.List(others), rowField.Key)}
 }

@@ -34,7 +34,7 @@ func readFooter(in io.ReaderAt, size int64) (*metadata.FileMetaData, error) {
 	case "PARE":
 		return nil, errors.New("the file is encrypted, and encrypted files cannot be read")
 	default:
-		return nil, errors.New("it is not a parquet file, or it is cut off: the magic word PAR1 is missing at its end")
+		return nil, errors.New("it is not a parquet file, or it is truncated: the magic number PAR1 is missing at its end")
 	}
 	length := int64(binary.LittleEndian.Uint32(tail[end:]))
 	if length > size-8 {

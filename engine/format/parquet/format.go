@@ -43,7 +43,7 @@ func (Format) WriteOptions() []option.Option {
 	return []option.Option{
 		compress.WriteOption(),
 		{Key: timestampAsInt96, Type: option.Bool, Default: false,
-			Doc: "Write TIMESTAMP columns as int96, the old form of Hive and Impala, in place of int64 microseconds."},
+			Doc: "Write TIMESTAMP columns as int96, the legacy format of Hive and Impala, in place of int64 microseconds."},
 		{Key: fixedAsInt96, Type: option.List, Default: []string{},
 			Doc: "BYTES columns, each value 12 bytes long, to write as int96."},
 	}

@@ -136,7 +136,7 @@ func (r *rewriter) next() error {
 func (r *rewriter) decompress(src []byte, size int64) ([]byte, error) {
 	out, err := pqcompress.Decode(r.codec, make([]byte, size), src)
 	if err == nil && int64(len(out)) != size {
-		err = errors.New("the page has another size than its header says")
+		err = errors.New("the page size does not match its header")
 	}
 	return out, err
 }

@@ -81,7 +81,7 @@ func (f *file) openColumn(ctx context.Context, c columnar.Column, group int) (co
 	collectLeaves(field, leaves)
 	for leaf := range leaves {
 		if f.encrypted(group, leaf) {
-			return nil, errors.New("the column is encrypted, and encrypted columns cannot be read; leave it out with read_columns")
+			return nil, errors.New("the column is encrypted, and encrypted columns cannot be read; exclude it with read_columns")
 		}
 	}
 	reader, err := f.rewrite(group, leaves)

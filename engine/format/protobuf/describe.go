@@ -28,7 +28,7 @@ func message(out *strings.Builder, indent, name string, fields []record.Field) e
 	fmt.Fprintf(out, "%smessage %s {\n", indent, name)
 	for i, f := range fields {
 		if !fieldName.MatchString(f.Name) {
-			return fmt.Errorf("column %q: names in Protobuf have only the letters a to z, digits and _; rename it in transform Sql", f.Name)
+			return fmt.Errorf("column %q: names in Protobuf have only the letters a to z, digits and _; rename it in a Sql transform", f.Name)
 		}
 		t := f.Type
 		label := "optional "

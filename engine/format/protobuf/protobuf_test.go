@@ -64,7 +64,7 @@ func TestWrongSchemas(t *testing.T) {
 	t.Parallel()
 	for options, want := range map[string]string{
 		``:                              "set protobuf_schema or schema_registry_url",
-		`protobuf_schema = "message X"`: "the Protobuf schema is wrong: protobuf_schema:1:",
+		`protobuf_schema = "message X"`: "the Protobuf schema is invalid: protobuf_schema:1:",
 		`protobuf_schema = """import "shop/order.proto"; message X {}"""`:                                        `the schema imports "shop/order.proto", but only google/protobuf/… can be imported`,
 		`protobuf_schema = "message X { optional int32 a = 1; } message Y {}", protobuf_message_name = "shop.X"`: `no message "shop.X", only X, Y`,
 	} {

@@ -36,7 +36,7 @@ func (l *layout) Reader(fields []int, into []array.Builder) (typed.Reader, error
 	return func(data []byte) ([]record.RowKind, error) {
 		proto.Reset(m)
 		if err := (proto.UnmarshalOptions{AllowPartial: true, DiscardUnknown: true}).Unmarshal(data, m); err != nil {
-			return nil, fmt.Errorf("the message is no %s: %w", l.message.FullName(), err)
+			return nil, fmt.Errorf("the message is not a valid %s: %w", l.message.FullName(), err)
 		}
 		var failed error
 		for i, read := range reads {

@@ -29,7 +29,7 @@ type family struct {
 
 func parse(s *registry.Schema) (protoreflect.FileDescriptor, error) {
 	if s.Type != sr.TypeProtobuf {
-		return nil, errors.New("the schema is one of " + s.Type.String() + ", not of Protobuf; set format to that")
+		return nil, errors.New("the schema type is " + s.Type.String() + ", not Protobuf; set format accordingly")
 	}
 	others := make(map[string]string, len(s.References))
 	for _, r := range s.References {

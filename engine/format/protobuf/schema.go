@@ -31,7 +31,7 @@ func compile(ctx context.Context, text string, others map[string]string) (protor
 	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(resolver), MaxParallelism: 1}
 	compiled, err := compiler.Compile(ctx, mainFile)
 	if err != nil {
-		return nil, fmt.Errorf("the Protobuf schema is wrong: %w", err)
+		return nil, fmt.Errorf("the Protobuf schema is invalid: %w", err)
 	}
 	return compiled[0], nil
 }

@@ -19,7 +19,7 @@ import (
 // write appends value i of an array, which has the type that columns have for the field. The value is not null.
 type write func(dst []byte, a arrow.Array, i int) ([]byte, error)
 
-var errNull = errors.New("an element is null, which Protobuf cannot have")
+var errNull = errors.New("an element is null, which Protobuf cannot represent")
 
 // fieldWriter returns how to write a field with its number. A null leaves the field unset.
 func fieldWriter(f protoreflect.FieldDescriptor, outer []protoreflect.FullName) write {
@@ -185,7 +185,7 @@ func jsonWriter(m protoreflect.MessageDescriptor) write {
 	return func(dst []byte, a arrow.Array, i int) ([]byte, error) {
 		value := dynamicpb.NewMessage(m)
 		if err := protojson.Unmarshal([]byte(a.(*array.String).Value(i)), value); err != nil {
-			return dst, fmt.Errorf("the value is no %s in JSON: %w", m.FullName(), err)
+			return dst, fmt.Errorf("the value is not a valid %s in JSON: %w", m.FullName(), err)
 		}
 		return prefixed(dst, func(dst []byte) ([]byte, error) {
 			return proto.MarshalOptions{Deterministic: true}.MarshalAppend(dst, value)

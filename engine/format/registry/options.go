@@ -33,11 +33,11 @@ const (
 func Options() []option.Option {
 	return []option.Option{
 		{Key: address, Type: option.String, Group: option.Connection,
-			Doc: "Address of the schema registry, or several, separated by commas. Messages then have the number of their schema in front. `schema.registry.url` in `kafka.config` means the same."},
+			Doc: "Address of the schema registry, or several, separated by commas. Messages then begin with a schema ID. `schema.registry.url` in `kafka.config` means the same."},
 		{Key: user, Type: option.String, Group: option.Connection, Doc: "User name at the schema registry."},
 		{Key: password, Type: option.String, Group: option.Connection, Sensitive: true, Doc: "Password at the schema registry."},
 		{Key: caFile, Type: option.String, Path: true, Group: option.Connection,
-			Doc:     "PEM file with the certificates of the authorities that the schema registry's certificate may come from. Default: those of the system.",
+			Doc:     "PEM file with the CA certificates that verify the schema registry. Default: the system's CA certificates.",
 			Example: "/data/ca.pem"},
 		{Key: subject, Type: option.String, Group: option.Format,
 			Doc: "Name of the schema in the registry. Default: the topic with `-value`, or `-key` for keys."},
@@ -69,7 +69,7 @@ func Open(job plugin.Job, opts *option.Values) (*Registry, error) {
 	}
 	for _, u := range urls {
 		if !strings.HasPrefix(u, "http://") && !strings.HasPrefix(u, "https://") {
-			return nil, opts.Problem(address, "expected http://… or https://…", "%q is no address of a schema registry", u)
+			return nil, opts.Problem(address, "expected http://… or https://…", "%q is not a valid schema registry URL", u)
 		}
 	}
 	r := &Registry{url: strings.Join(urls, ","), subject: opts.String(subject), patient: job.Started}

@@ -15,7 +15,7 @@ func Prefix(id int) []byte { return binary.BigEndian.AppendUint32([]byte{0}, uin
 // Split returns the number of a message's schema, and the rest of the message.
 func Split(message []byte) (id int, rest []byte, err error) {
 	if len(message) < 5 || message[0] != 0 {
-		return 0, nil, errors.New("the message does not begin with the number of its schema; if it was written without a registry, leave out " + address)
+		return 0, nil, errors.New("the message does not begin with a schema ID; if it was written without a registry, remove " + address)
 	}
 	return int(binary.BigEndian.Uint32(message[1:])), message[5:], nil
 }

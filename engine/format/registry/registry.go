@@ -25,7 +25,7 @@ type Schema struct {
 type Reference struct{ Name, Text string }
 
 // ErrUnknown says that the registry does not have a schema or a subject.
-var ErrUnknown = errors.New("the schema registry does not know it")
+var ErrUnknown = errors.New("not found in the schema registry")
 
 // unknown is an ErrUnknown that says what is missing.
 type unknown string
@@ -90,7 +90,7 @@ func (r *Registry) Add(ctx context.Context, subject string, t sr.SchemaType, tex
 	})
 	var answer *sr.ResponseError
 	if errors.As(err, &answer) && answer.StatusCode == http.StatusConflict {
-		return 0, plugin.Permanent(fmt.Errorf("the columns do not fit the earlier versions of the schema %q at %s: %w. Change the columns, or the compatibility of the schema in the registry",
+		return 0, plugin.Permanent(fmt.Errorf("the columns are incompatible with the earlier versions of the schema %q at %s: %w. Change the columns, or the compatibility of the schema in the registry",
 			subject, r.url, err))
 	}
 	return id, err
@@ -164,7 +164,7 @@ func (r *Registry) explain(err error) error {
 	case answer.StatusCode == http.StatusUnauthorized:
 		return plugin.Permanent(fmt.Errorf("the schema registry at %s refuses the login; check %s and %s", r.url, user, password))
 	case answer.StatusCode == http.StatusForbidden:
-		return plugin.Permanent(fmt.Errorf("the user has no right to do this at the schema registry at %s: %w", r.url, err))
+		return plugin.Permanent(fmt.Errorf("the user is not authorized to do this at the schema registry at %s: %w", r.url, err))
 	case answer.StatusCode == http.StatusNotFound && answer.ErrorCode >= 40400:
 		return ErrUnknown
 	case answer.StatusCode == http.StatusNotFound:

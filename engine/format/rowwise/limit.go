@@ -49,7 +49,7 @@ func (l *Limit) ReadByte() (byte, error) {
 
 func (l *Limit) check() error {
 	if l.read > delimited.MaxRow {
-		return fmt.Errorf("%w: a text, a tag or a comment is longer than %d MiB", ErrTooLong, delimited.MaxRow>>20)
+		return fmt.Errorf("%w: a string, a tag or a comment is longer than %d MiB", ErrTooLong, delimited.MaxRow>>20)
 	}
 	return nil
 }

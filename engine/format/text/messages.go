@@ -31,7 +31,7 @@ func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, de
 	delim := opts.String(delimited.MessageDelimiter.Key)
 	literal, re, err := delimited.Pattern(delim)
 	if err != nil {
-		return nil, opts.Problem(delimited.MessageDelimiter.Key, `a text, or a regular expression; write "\\|" for a bar`, "%q is not a regular expression: %v", delim, err)
+		return nil, opts.Problem(delimited.MessageDelimiter.Key, `a string, or a regular expression; write "\\|" for a bar`, "%q is not a regular expression: %v", delim, err)
 	}
 	next := func(s []byte) (from, to int) {
 		from = bytes.Index(s, []byte(literal))

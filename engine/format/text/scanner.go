@@ -21,7 +21,7 @@ func Scanner(delim string, end []byte, whole bool) (delimited.Scanner, error) {
 	case re != nil && !whole:
 		return &patternScanner{re, end, true}, nil
 	case end == nil && strings.ContainsAny(literal, "\r\n"):
-		return nil, fmt.Errorf("%q holds a line end, which separates rows", delim)
+		return nil, fmt.Errorf("%q holds a line break, which separates rows", delim)
 	case end != nil && strings.Contains(literal, string(end)):
 		return nil, fmt.Errorf("%q holds the row_delimiter %q", delim, end)
 	case literal == "":

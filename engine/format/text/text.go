@@ -43,7 +43,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	if s.Scanner, err = Scanner(opts.String(delimited.FieldDelimiter.Key), s.End, declared == nil); err != nil {
-		return nil, opts.Problem(delimited.FieldDelimiter.Key, `a text, or a regular expression; write "\\|" for a bar`, "%v", err)
+		return nil, opts.Problem(delimited.FieldDelimiter.Key, `a string, or a regular expression; write "\\|" for a bar`, "%v", err)
 	}
 	if declared != nil {
 		s.FindFields(opts, func(delim string) delimited.Splitter {
@@ -89,7 +89,7 @@ func separators(b *record.Batch, delims ...string) string {
 		}
 		for _, delim := range delims {
 			if delim != "" && bytes.Contains(texts.ValueBytes(), []byte(delim)) {
-				return fmt.Sprintf("a text in column %q has the delimiter %q, where readers of the file will cut it; text files cannot mark it: use csv, or another delimiter", b.Schema.Columns[i].Name, delim)
+				return fmt.Sprintf("a string in column %q has the delimiter %q, where readers of the file will split it; text files cannot escape it: use csv, or another delimiter", b.Schema.Columns[i].Name, delim)
 			}
 		}
 	}

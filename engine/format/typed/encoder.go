@@ -37,7 +37,7 @@ type Missing string
 
 // Error implements error.
 func (m Missing) Error() string {
-	return fmt.Sprintf("the schema of the messages has no field for column %q; add the field, or leave the column out in transform Sql", string(m))
+	return fmt.Sprintf("the schema of the messages has no field for column %q; add the field, or exclude the column in a Sql transform", string(m))
 }
 
 // NewWriting matches the columns of a table with the fields of a schema, by name.

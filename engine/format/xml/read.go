@@ -134,7 +134,7 @@ func (s *scanner) Next() error {
 		if err == io.EOF {
 			switch {
 			case len(s.path) > 0:
-				return plugin.Permanent(fmt.Errorf("the file ends inside of element %s", s.path[len(s.path)-1]))
+				return plugin.Permanent(fmt.Errorf("the file ends inside element %s", s.path[len(s.path)-1]))
 			case s.found == 0 && s.decoder.InputOffset() > 0 && !s.began():
 				return plugin.Permanent(errors.New("the file is not xml: it has no element"))
 			}
@@ -185,7 +185,7 @@ func (s *scanner) check() error {
 		return fmt.Errorf("%w; check xml_use_attr_format, which says whether fields are attributes", err)
 	}
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
-		s.warn("place", fmt.Sprintf("all fields are in the other place; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
+		s.warn("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
 	if other := strings.Join(s.names.Other(), ", "); other != "" && s.reading.values.Strictness != convert.Lenient {
 		s.warn("other "+other, "fields that the schema lacks are left out", "file", s.file.Name(), "fields", other)
@@ -394,7 +394,7 @@ func (s *scanner) Append(columns []array.Builder) error {
 		}
 		err := s.appends[i](columns[i], text)
 		if err == nil && bytes.ContainsRune(text, '\uFFFD') && s.recodes {
-			err = errors.New("bytes that the character set does not know; name the file's encoding in the option \"encoding\"")
+			err = errors.New("bytes that are invalid in the character set; name the file's encoding in the option \"encoding\"")
 		}
 		if err != nil && wrong == nil {
 			wrong = fmt.Errorf("field %q: %w", s.reading.schema.Columns[i].Name, err)

@@ -258,7 +258,7 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 		}
 	}
 	if others, _ := root.unread(read); len(left)+len(others) > 0 {
-		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside of them, repeats or is nested in them is left out: %s. To read other rows, set %s to their name.",
+		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them, repeats or is nested in them is left out: %s. To read other rows, set %s to their name.",
 			rows[0].name, infer.List(append(left, others...)), readRowTag.Key)}
 	}
 	out.Options = []*conf.Field{conf.Entry(readAttributes.Key, attributesOnly)}

@@ -18,15 +18,15 @@ import (
 // Options for xml files.
 var (
 	readAttributes = option.Option{Key: "xml_use_attr_format", Type: option.Bool,
-		Doc: "xml: where fields are: true for attributes of the row's element, false for its child elements. A field that is not there is taken from the other place. Needed for xml."}
+		Doc: "xml: where fields are: true for attributes of the row's element, false for its child elements. A field that is missing in one form is read from the other. Needed for xml."}
 	readRowTag = option.Option{Key: "xml_row_tag", Type: option.String,
 		Doc: "xml: name of the elements that are rows, at any depth. With a path such as `day/rate`, rows also have the attributes of the outer elements in it. Needed to read; a sink writes RECORD when it is not set."}
 	writeRowTag = option.Option{Key: "xml_row_tag", Type: option.String, Default: "RECORD",
 		Doc: "xml: name of the elements that are rows."}
 	omitNull = option.Option{Key: "xml_omit_null", Type: option.Bool, Default: false,
-		Doc: "xml: whether to leave out a field that is null. Otherwise, it is written like an empty text."}
+		Doc: "xml: whether to leave out a field that is null. Otherwise, it is written like an empty string."}
 	rootTag = option.Option{Key: "xml_root_tag", Type: option.String, Default: "RECORDS",
-		Doc: "xml: name of the element around all rows."}
+		Doc: "xml: name of the root element."}
 	attributes = option.Option{Key: "xml_use_attr_format", Type: option.Bool,
 		Doc: "xml: whether fields are attributes of the row's element, or child elements. Needed for xml."}
 )
@@ -120,7 +120,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	w := &writing{omitsNull: opts.Bool(omitNull.Key), root: opts.String(rootTag.Key), row: opts.String(writeRowTag.Key), attributes: opts.Bool(attributes.Key)}
 	for key, name := range map[string]string{rootTag.Key: w.root, writeRowTag.Key: w.row} {
 		if !isName(name) {
-			return nil, opts.Problem(key, "a letter or _, then letters, digits, - . _", "%q cannot be the name of an element", name)
+			return nil, opts.Problem(key, "a letter or _, then letters, digits, - . _", "%q is not a valid element name", name)
 		}
 	}
 	var err error

@@ -138,7 +138,7 @@ func TestInvalidFieldsAreRejected(t *testing.T) {
 func TestMalformedFile(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"<x><row><id>1</id></row>":                         "ends inside of element x",
+		"<x><row><id>1</id></row>":                         "ends inside element x",
 		"<x><row><id>1</row></id></x>":                     "expected </id>",
 		"</x>":                                             "no element is open",
 		"<x><row><id>&nope;</id></row></x>":                "&nope;",

@@ -158,7 +158,7 @@ func (c *compiler) letter(b byte) (item, error) {
 	it := item{letter: b, count: c.at - start}
 	n, ok := letters[b]
 	if !ok {
-		return it, fmt.Errorf("unknown pattern letter %q at position %d; known are %s; put plain text in single quotes", b, start+1, known())
+		return it, fmt.Errorf("unknown pattern letter %q at position %d; expected one of %s; put plain text in single quotes", b, start+1, known())
 	}
 	c.needs |= n
 	maxCount := 19
@@ -179,7 +179,7 @@ func (c *compiler) letter(b byte) (item, error) {
 		maxCount = 1
 	}
 	if it.count > maxCount || b == 'V' && it.count != 2 || b == 'O' && it.count != 1 && it.count != 4 {
-		return it, fmt.Errorf("pattern letter %q is repeated %d times at position %d, more or less than it may be (at most %d)", b, it.count, start+1, maxCount)
+		return it, fmt.Errorf("pattern letter %q is repeated %d times at position %d, which is not a valid count (at most %d)", b, it.count, start+1, maxCount)
 	}
 	it.min, it.max = it.digits()
 	return it, nil

@@ -28,7 +28,7 @@ func (p *pathParser) filter() (step, error) {
 				}
 			}
 		case '$':
-			return step{}, p.fail("a filter of @ only: the whole document cannot be asked here")
+			return step{}, p.fail("a filter of @ only: the whole document cannot be referenced here")
 		case '[', '(':
 			depth++
 		case ')':

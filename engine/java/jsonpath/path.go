@@ -62,7 +62,7 @@ func Parse(text string) (*Path, error) {
 	out := &Path{text: text, one: true}
 	for p.at < len(p.text) {
 		if out.function != "" {
-			return nil, p.fail("the end behind the function %s()", out.function)
+			return nil, p.fail("the end after the function %s()", out.function)
 		}
 		if err := p.step(out); err != nil {
 			return nil, err
@@ -240,7 +240,7 @@ func (p *pathParser) number() (*int, error) {
 	n, err := strconv.ParseInt(p.text[start:p.at], 10, 32)
 	if err != nil {
 		p.at = start
-		return nil, p.fail("a whole number of 32 bits")
+		return nil, p.fail("a 32-bit integer")
 	}
 	i := int(n)
 	return &i, nil

@@ -9,7 +9,7 @@ import (
 
 var (
 	// ErrMissing means that the document has nothing where the path leads.
-	ErrMissing = errors.New("nothing is there")
+	ErrMissing = errors.New("no value at this path")
 
 	errVisits = fmt.Errorf("the path visits more than %d values of one document", maxVisits)
 )

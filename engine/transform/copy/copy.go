@@ -19,7 +19,7 @@ func init() {
 var spec = &option.Spec{
 	Name:    "Copy",
 	Summary: "Copies columns to new names.",
-	Doc:     "A new name that exists already is overwritten; others are added at the end. The copy keeps type, length, default and comment. No data is moved.",
+	Doc:     "A new name that already exists is overwritten; others are added at the end. The copy keeps type, length, default and comment. No data is moved.",
 	Options: []option.Option{
 		{Key: "fields", Main: true, Type: option.Map, Doc: "New name = existing column."},
 		{Key: "src_field", Type: option.String, Doc: "The column to copy, in the old form with a single column; read only when `fields` is absent."},

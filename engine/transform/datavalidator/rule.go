@@ -149,7 +149,7 @@ func (r *rule) parseLength(v *option.Values, t record.Type) error {
 	case record.Bytes:
 		unit = "bytes"
 	default:
-		return v.Problem("rule_type", "a column with texts or arrays", "column %q of type %s has no length", r.column, t)
+		return v.Problem("rule_type", "a column with strings or arrays", "column %q of type %s has no length", r.column, t)
 	}
 	var says []string
 	bounds := map[string]int{}

@@ -21,9 +21,9 @@ const (
 var spec = &option.Spec{
 	Name:    "DataValidator",
 	Summary: "Checks rows against rules, and rejects, drops or sets aside those that break one.",
-	Doc: "A row must keep all rules. A null breaks only NOT_NULL. With `row_error_handle_way = FAIL`, a row that breaks a rule is rejected: the job fails, unless " +
+	Doc: "A row must satisfy all rules. A null breaks only NOT_NULL. With `row_error_handle_way = FAIL`, a row that breaks a rule is rejected: the job fails, unless " +
 		"`env.dirty` allows some rejected rows.\n\n" +
-		"ROUTE_TO_TABLE writes such rows to a table of their own, which needs a sink for several tables. Its columns are `source_table_id` and `source_table_path`, " +
+		"ROUTE_TO_TABLE writes such rows to their own table, which needs a sink for several tables. Its columns are `source_table_id` and `source_table_path`, " +
 		"the table of the row; `original_data`, the row as JSON; `validation_errors`, a JSON array of `field_name` and `error_message`; and `create_time`.\n\n" +
 		"The rules of a column are written one by one, each with its `field_name`, or together in `rules`.",
 	Options: []option.Option{
@@ -51,18 +51,18 @@ var spec = &option.Spec{
 
 // ruleOptions describe one rule.
 var ruleOptions = []option.Option{
-	{Key: "rule_type", Main: true, Type: option.Enum, Choices: []string{notNull, inRange, length, pattern, function}, Doc: "RANGE limits numbers, dates and times, LENGTH texts and arrays. REGEX is for whole texts. UDF calls `function_name`."},
-	{Key: "min_value", OnlyWith: "rule_type = RANGE", Main: true, Type: option.String, Doc: "Least value, such as `18` or `2024-01-31`.", Example: "2"},
+	{Key: "rule_type", Main: true, Type: option.Enum, Choices: []string{notNull, inRange, length, pattern, function}, Doc: "RANGE limits numbers, dates and times, LENGTH strings and arrays. REGEX is for whole strings. UDF calls `function_name`."},
+	{Key: "min_value", OnlyWith: "rule_type = RANGE", Main: true, Type: option.String, Doc: "Minimum value, such as `18` or `2024-01-31`.", Example: "2"},
 	{Key: "max_value", OnlyWith: "rule_type = RANGE", Main: true, Type: option.String, Doc: "Greatest value.", Example: "1"},
 	{Key: "min_inclusive", OnlyWith: "rule_type = RANGE", Type: option.Bool, Default: true, Doc: "Whether `min_value` itself is allowed."},
 	{Key: "max_inclusive", OnlyWith: "rule_type = RANGE", Type: option.Bool, Default: true, Doc: "Whether `max_value` itself is allowed."},
-	{Key: "min_length", OnlyWith: "rule_type = LENGTH", Main: true, Type: option.Long, Doc: "Least number of characters or elements."},
-	{Key: "max_length", OnlyWith: "rule_type = LENGTH", Main: true, Type: option.Long, Doc: "Greatest number of characters or elements."},
-	{Key: "exact_length", OnlyWith: "rule_type = LENGTH", Type: option.Long, Doc: "The only allowed number of characters or elements."},
+	{Key: "min_length", OnlyWith: "rule_type = LENGTH", Main: true, Type: option.Long, Doc: "Minimum number of characters or elements."},
+	{Key: "max_length", OnlyWith: "rule_type = LENGTH", Main: true, Type: option.Long, Doc: "Maximum number of characters or elements."},
+	{Key: "exact_length", OnlyWith: "rule_type = LENGTH", Type: option.Long, Doc: "Exact number of characters or elements."},
 	{Key: "pattern", OnlyWith: "rule_type = REGEX", Main: true, Type: option.String, Placeholders: []string{option.AnyPlaceholder}, Doc: "Java regular expression that the whole text must match.", Example: `\d{5}`},
-	{Key: "case_sensitive", OnlyWith: "rule_type = REGEX", Type: option.Bool, Default: true, Doc: "Whether `pattern` distinguishes upper and lower case."},
+	{Key: "case_sensitive", OnlyWith: "rule_type = REGEX", Type: option.Bool, Default: true, Doc: "Whether `pattern` is case-sensitive."},
 	{Key: "function_name", OnlyWith: "rule_type = UDF", Type: option.String, Doc: "EMAIL is the only one: the text must be an email address.", Example: email},
-	{Key: "custom_message", Type: option.String, Doc: "What errors say instead of the rule."},
+	{Key: "custom_message", Type: option.String, Doc: "Custom error message."},
 }
 
 var ruleRules = []option.Rule{

@@ -24,7 +24,7 @@ var spec = &option.Spec{
 	Options: []option.Option{
 		{Key: "columns", Main: true, Type: option.Objects, Doc: "The columns and their types.", Fields: []option.Option{
 			{Key: "column", Main: true, Type: option.String, Doc: "Name of the column."},
-			{Key: "type", Main: true, Type: option.String, Doc: "Its type in the words of the target database.", Example: "datetime(6)"},
+			{Key: "type", Main: true, Type: option.String, Doc: "Column type in the SQL dialect of the target database.", Example: "datetime(6)"},
 		}, Rules: []option.Rule{option.Required("column", "type")}},
 	},
 	Rules: []option.Rule{option.Required("columns")},

@@ -16,13 +16,13 @@ func init() {
 	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, New: refuse})
 }
 
-const instead = "use the transform Script: columns = [ { dest_field = x, dest_type = string, script = \"upper(name)\" } ]"
+const instead = "use the Script transform: columns = [ { dest_field = x, dest_type = string, script = \"upper(name)\" } ]"
 
 var spec = &option.Spec{
 	Name:    "DynamicCompile",
 	Summary: "Not supported: Java and Groovy code. Use Script.",
-	Doc: "SeaTunnel compiles Java or Groovy code given in the job file and calls it for each row. Seikan has no Java machine, so a job with this " +
-		"transform is refused when it is planned. The transform Script computes columns and filters rows by expressions, and Sql by SQL.",
+	Doc: "SeaTunnel compiles Java or Groovy code given in the job file and calls it for each row. Seikan has no JVM, so a job with this " +
+		"transform is refused when it is planned. The Script transform computes columns and filters rows by expressions, and Sql by SQL.",
 	Options: []option.Option{
 		{Key: "compile_language", Main: true, Type: option.String, Doc: "GROOVY or JAVA."},
 		{Key: "compile_pattern", Main: true, Type: option.String, Doc: "SOURCE_CODE or ABSOLUTE_PATH."},

@@ -24,7 +24,7 @@ var spec = &option.Spec{
 	Name:    "Embedding",
 	Summary: "Turns texts into vectors with an embedding model.",
 	Doc: "Each output is a FLOAT_VECTOR column; null stays null. A request carries `single_vectorized_input_number` texts: raise it where the " +
-		"service takes several. If the service refuses a request because of a text, it is made again for each half of the texts, down to single ones; the row of one that is still refused is rejected.",
+		"service takes several. If the service refuses a request because of one input, it is retried for each half of the texts, down to single ones; the row of one that is still refused is rejected.",
 	Options: append([]option.Option{
 		{Key: "vectorization_fields", Main: true, Type: option.Map, Doc: "Name of the vector column = column with the text."},
 		{Key: "single_vectorized_input_number", Type: option.Int, Default: int64(1), Min: 1, Max: 2048, Doc: "Texts in one request."},

@@ -32,14 +32,14 @@ var spec = &option.Spec{
 	Doc: "An encrypted column is a STRING in Base64. With AES_GCM it has a random nonce of 12 bytes, the encrypted UTF-8 text and the tag of 16 bytes; with AES_CBC " +
 		"a random initialization vector of 16 bytes and the encrypted text with PKCS #7 padding. Null stays null.\n\n" +
 		"Equal values are encrypted differently, so an encrypted column cannot identify rows: primary keys and other keys with one are dropped from the table. " +
-		"Columns of other types than STRING are encrypted as text, and are STRING after decryption, too; the `Sql` transform converts them back with CAST.\n\n" +
-		"A text that was not encrypted with this key is rejected. AES_CBC does not always notice that, nor that a text was changed; AES_GCM does. Use a new key after " +
+		"Columns of types other than STRING are encrypted as text, and are STRING after decryption, too; the `Sql` transform converts them back with CAST.\n\n" +
+		"A value that was not encrypted with this key is rejected. AES_CBC does not always notice that, nor that a value was changed; AES_GCM does. Use a new key after " +
 		"4 billion values.",
 	Options: []option.Option{
 		{Key: "fields", Main: true, Type: option.List, Doc: "Columns to encrypt or decrypt."},
 		{Key: "key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "Key in Base64, with or without `base64:` before it: 16, 24 or 32 bytes, as `openssl rand -base64 32` prints them.", Example: "AAAAAAAAAAAAAAAAAAAAAA=="},
 		{Key: "algorithm", Main: true, Type: option.Enum, Choices: []string{aesGCM, aesCBC}, Default: aesGCM, Doc: "AES_GCM also detects changed texts."},
-		{Key: "mode", Main: true, Type: option.Enum, Choices: []string{encrypt, decrypt}, Default: encrypt, Doc: "What to do."},
+		{Key: "mode", Main: true, Type: option.Enum, Choices: []string{encrypt, decrypt}, Default: encrypt, Doc: "Whether to encrypt or decrypt."},
 	},
 	Rules: []option.Rule{option.Required("fields", "key")},
 	Example: `FieldEncrypt {

@@ -27,19 +27,19 @@ const (
 
 var spec = &option.Spec{
 	Name:    "JsonPath",
-	Summary: "Takes parts of JSON texts out into columns.",
+	Summary: "Extracts values from JSON into columns.",
 	Doc: "Paths are in Jayway's dialect: `$.a.b[0]`, `['a b']`, negative indexes, slices, `*`, `..`, filters `[?(@.price < 10)]` and the " +
-		"functions length(), size(), keys(), first(), last(), min(), max(), sum(), avg(). A path that may lead to several places gives an array. " +
-		"Filters know ==, !=, <, <=, >, >=, =~, in, nin, empty, &&, || and !, and cannot ask the whole document ($).\n\n" +
-		"Texts may be nearly JSON: names and texts in single quotes or without quotes, a comma too many, `None` and `True` from Python.\n\n" +
-		"Null stays null. `column_error_handle_way` says what happens if a column gets no value, because the place is missing, the text is not JSON or " +
+		"functions length(), size(), keys(), first(), last(), min(), max(), sum(), avg(). A path that can match several values returns an array. " +
+		"Filters support ==, !=, <, <=, >, >=, =~, in, nin, empty, &&, || and !, and cannot reference the whole document ($).\n\n" +
+		"Parsing is lenient and accepts names and strings in single quotes or without quotes, extra commas, `None` and `True` from Python.\n\n" +
+		"Null stays null. `column_error_handle_way` says what happens if a column gets no value, because the path is missing, the text is not JSON or " +
 		"the value does not fit `dest_type`: SKIP gives null, SKIP_ROW drops the row, FAIL is an error. Without it, `row_error_handle_way` decides. " +
 		"A row with an error is rejected, if the job allows rejected rows.",
 	Options: []option.Option{
-		{Key: "columns", Main: true, Type: option.Objects, Doc: "What to take out.", Rules: []option.Rule{option.Required("src_field", "path", "dest_field")},
+		{Key: "columns", Main: true, Type: option.Objects, Doc: "Values to extract.", Rules: []option.Rule{option.Required("src_field", "path", "dest_field")},
 			Fields: []option.Option{
 				{Key: "src_field", Main: true, Type: option.String, Doc: "Column with the JSON: STRING, BYTES in UTF-8, ARRAY, MAP, or ROW, which is read as an array of its values."},
-				{Key: "path", Main: true, Type: option.String, Doc: "Where the value is.", Example: "$.data.items[0].name"},
+				{Key: "path", Main: true, Type: option.String, Doc: "Path of the value.", Example: "$.data.items[0].name"},
 				{Key: "dest_field", Main: true, Type: option.String, Doc: "Name of the column; one that exists is overwritten."},
 				{Key: "dest_type", Main: true, Type: option.String, Default: "string", Doc: "Type of the column, as in a schema."},
 				{Key: "column_error_handle_way", Group: option.Errors, Type: option.Enum, Choices: []string{fail, skip, skipRow}, Doc: "What happens if the column gets no value."},

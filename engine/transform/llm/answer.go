@@ -21,7 +21,7 @@ func elements(text string, n int) ([][]byte, error) {
 	if ends := thoughts.FindAllIndex(answer, -1); len(ends) > 0 {
 		answer = answer[ends[len(ends)-1][1]:]
 	} else if strings.HasPrefix(strings.TrimSpace(text), "<think>") {
-		return nil, fmt.Errorf("the model's answer ends within its thoughts: %s", excerpt(text))
+		return nil, fmt.Errorf("the model's answer ends within its reasoning: %s", excerpt(text))
 	}
 	var found [][]byte
 	arrays := 0

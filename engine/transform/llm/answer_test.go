@@ -24,7 +24,7 @@ func TestAnswersAreFoundInWhatModelsWrite(t *testing.T) {
 		`["a"]`:                        "1 answers for 2 rows",
 		`["a", "b"`:                    "no JSON array",
 		`I [really] cannot [help`:      "no JSON array",
-		`<think>Perhaps ["a", "b"]`:    "ends within its thoughts",
+		`<think>Perhaps ["a", "b"]`:    "ends within its reasoning",
 		strings.Repeat(`[{"a":`, 5000): "no JSON array",
 		``:                             "no JSON array",
 		`[]`:                           "0 answers for 2 rows",

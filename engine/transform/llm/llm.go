@@ -25,10 +25,10 @@ func init() {
 var spec = &option.Spec{
 	Name:    "LLM",
 	Summary: "Asks a language model about each row and adds its answer as a column.",
-	Doc: "Up to `process_batch_size` rows go out in one request: the prompt and the demand for a JSON array of answers as system message, the rows as " +
-		"a JSON array of objects as user message. If the model gives another number of answers, or if the service refuses the request because of a row, it is made again for each half of the rows, down to single ones. " +
+	Doc: "Up to `process_batch_size` rows are sent in one request: the prompt and the instruction to return a JSON array of answers as system message, the rows as " +
+		"a JSON array of objects as user message. If the model gives the wrong number of answers, or if the service refuses the request because of a row, the request is retried for each half of the rows, down to single ones. " +
 		"A row that is still refused, or whose answer is not a value of `output_data_type`, is rejected.\n\n" +
-		"The model's answers are no function of the rows: rows that are read again after a failure may be answered differently.",
+		"The model's answers are not deterministic: rows that are read again after a failure may be answered differently.",
 	Options: append([]option.Option{
 		{Key: "prompt", Main: true, Type: option.String, Placeholders: []string{option.AnyPlaceholder}, Doc: "What to do with a row."},
 		{Key: "inference_columns", Main: true, Type: option.List, Doc: "Columns the model sees; all of them when not given."},

@@ -65,7 +65,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 			return nil, opts.Problem("metadata_fields", label, "there is no property %q", p.Key)
 		}
 		if taken[p.Value] {
-			return nil, opts.Problem("metadata_fields", "choose another name", "table %s has a column %q already", input.Table(), p.Value)
+			return nil, opts.Problem("metadata_fields", "choose another name", "table %s already has a column %q", input.Table(), p.Value)
 		}
 		taken[p.Value] = true
 		t.keys, added = append(t.keys, p.Key), append(added, c)

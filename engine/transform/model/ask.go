@@ -73,7 +73,7 @@ func (c *Client) Answer(ctx context.Context, prompt, input string, several bool)
 	if c.parse != nil {
 		found, err := c.parse.Find(answer)
 		if err != nil {
-			return "", plugin.Permanent(fmt.Errorf("looking for custom_response_parse in the answer of %s: %w: %s", c, err, c.excerpt(answer)))
+			return "", plugin.Permanent(fmt.Errorf("looking for custom_response_parse in the response of %s: %w: %s", c, err, c.excerpt(answer)))
 		}
 		return firstText(found), nil
 	}
@@ -87,11 +87,11 @@ func (c *Client) Answer(ctx context.Context, prompt, input string, several bool)
 		} `json:"choices"`
 	}
 	if err := json.Unmarshal(answer, &found); err != nil || len(found.Choices) == 0 {
-		return "", plugin.Permanent(fmt.Errorf("the answer of %s has no choices[0].message.content: %s", c, c.excerpt(answer)))
+		return "", plugin.Permanent(fmt.Errorf("the response of %s has no choices[0].message.content: %s", c, c.excerpt(answer)))
 	}
 	choice := found.Choices[0]
 	if choice.Message.Content == "" {
-		return "", Refuse(fmt.Errorf("the answer of %s is empty: %s", c, cmp.Or(choice.Message.Refusal, "finish_reason "+choice.Reason)))
+		return "", Refuse(fmt.Errorf("the response of %s is empty: %s", c, cmp.Or(choice.Message.Refusal, "finish_reason "+choice.Reason)))
 	}
 	return string(choice.Message.Content), nil
 }
@@ -162,10 +162,10 @@ func (c *Client) Embed(ctx context.Context, inputs []string) ([][]float32, error
 	}
 	vectors, err := c.vectors(answer, len(inputs))
 	if err != nil && len(inputs) > 1 { // some services take one text at a time
-		return nil, Refuse(fmt.Errorf("the answer of %s: %w: %s", c, err, c.excerpt(answer)))
+		return nil, Refuse(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
 	}
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("the answer of %s: %w: %s", c, err, c.excerpt(answer)))
+		return nil, plugin.Permanent(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
 	}
 	return vectors, nil
 }

@@ -76,7 +76,7 @@ func (c *Client) post(ctx context.Context, body []byte, several bool) ([]byte, e
 		pause := f.pauseAfter(try)
 		switch {
 		case pause > maxLimited:
-			return nil, plugin.Permanent(fmt.Errorf("%w; it takes requests again in %s, and the longest wait is %s", f.error, pause.Round(time.Second), maxLimited))
+			return nil, plugin.Permanent(fmt.Errorf("%w; it accepts requests again in %s, and the longest wait is %s", f.error, pause.Round(time.Second), maxLimited))
 		case f.kind == limited:
 			c.pace.hold(c.log, pause, err)
 		default:
@@ -127,10 +127,10 @@ func (c *Client) do(req *http.Request) ([]byte, error) {
 	defer func() { _ = resp.Body.Close() }() // the body is read to its end, so closing it cannot lose data
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
 	if err != nil {
-		return nil, fmt.Errorf("reading the answer: %w", c.transportError(err))
+		return nil, fmt.Errorf("reading the response: %w", c.transportError(err))
 	}
 	if len(answer) > maxAnswer {
-		return nil, never(fmt.Errorf("the answer is longer than %d MiB", maxAnswer>>20))
+		return nil, never(fmt.Errorf("the response is longer than %d MiB", maxAnswer>>20))
 	}
 	if err := c.responseError(resp, answer); err != nil {
 		return nil, err

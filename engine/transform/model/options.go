@@ -64,20 +64,20 @@ func Options(task Task) []option.Option {
 }
 
 var shared = []option.Option{
-	{Key: "model_provider", Group: option.Connection, Main: true, Type: option.Enum, Choices: []string{openAI, doubao, qianfan, kimi, deepseek, microsoft, custom, local}, Doc: "Who runs the model. OPENAI with `api_path` fits every OpenAI-compatible service; LOCAL is one without a key; CUSTOM is described by `custom_config`."},
+	{Key: "model_provider", Group: option.Connection, Main: true, Type: option.Enum, Choices: []string{openAI, doubao, qianfan, kimi, deepseek, microsoft, custom, local}, Doc: "Model provider. OPENAI with `api_path` works with every OpenAI-compatible service; LOCAL is one without a key; CUSTOM is described by `custom_config`."},
 	{Key: "model", Main: true, Type: option.String, Doc: "Name of the model.", Example: "gpt-4o-mini"},
 	{Key: "api_key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "Key of the service; none is sent when it is absent."},
 	{Key: "secret_key", Group: option.Connection, Type: option.String, Sensitive: true, OnlyWith: "model_provider = QIANFAN", Doc: "Second key."},
 	{Key: "api_path", Group: option.Connection, Main: true, Type: option.String, Aliases: []string{"openai.api_path"}, Placeholders: []string{"model"},
 		Doc: "Full address of the service, in which `${model}` becomes the model's name. There is a default for OPENAI, DOUBAO, KIMIAI and DEEPSEEK (chat) and QIANFAN (embeddings)."},
-	{Key: "oauth_path", Group: option.Connection, Type: option.String, Default: oauthPath, OnlyWith: "model_provider = QIANFAN", Doc: "Where QIANFAN gives access tokens."},
-	{Key: "process_batch_size", Type: option.Int, Default: int64(100), Min: 1, Max: 4096, Aliases: []string{"inference_batch_size"}, Doc: "Most rows that are sent in one request."},
-	{Key: "request_concurrency", Type: option.Int, Default: int64(4), Min: 1, Max: 64, Doc: "Requests under way at a time, per subtask. Seikan's own option."},
-	{Key: "request_timeout_ms", Type: option.Int, Default: int64(120000), Min: 1, Max: 3600000, Doc: "Longest wait for an answer, in milliseconds. After that, a request for several rows is made again for each half of them. Seikan's own option."},
-	{Key: "request_retries", Type: option.Int, Default: int64(5), Min: 0, Max: 100, Doc: "How often a request is tried again after 429, 5xx or a broken connection. The pauses grow: five take 15 seconds. When the service limits requests, all of them pause for as long as it says; if it says nothing, five pauses take 2 minutes. Seikan's own option."},
+	{Key: "oauth_path", Group: option.Connection, Type: option.String, Default: oauthPath, OnlyWith: "model_provider = QIANFAN", Doc: "Token endpoint of QIANFAN."},
+	{Key: "process_batch_size", Type: option.Int, Default: int64(100), Min: 1, Max: 4096, Aliases: []string{"inference_batch_size"}, Doc: "Maximum number of rows per request."},
+	{Key: "request_concurrency", Type: option.Int, Default: int64(4), Min: 1, Max: 64, Doc: "Concurrent requests per subtask. Seikan's own option."},
+	{Key: "request_timeout_ms", Type: option.Int, Default: int64(120000), Min: 1, Max: 3600000, Doc: "Response timeout, in milliseconds. After that, a request for several rows is retried for each half of them. Seikan's own option."},
+	{Key: "request_retries", Type: option.Int, Default: int64(5), Min: 0, Max: 100, Doc: "How many times a request is retried after 429, 5xx or a broken connection. The pauses grow: five take 15 seconds. When the service limits requests, all of them pause for as long as it says; if it says nothing, five pauses take 2 minutes. Seikan's own option."},
 	{Key: "custom_config", Group: option.Connection, Type: option.Object, OnlyWith: "model_provider = CUSTOM", Doc: "Shape of a CUSTOM service.", Rules: []option.Rule{option.Required("custom_response_parse", "custom_request_body")},
 		Fields: []option.Option{
-			{Key: "custom_response_parse", Main: true, Type: option.String, Doc: "JsonPath to the result in the answer.", Example: "$.choices[*].message.content"},
+			{Key: "custom_response_parse", Main: true, Type: option.String, Doc: "JsonPath to the result in the response.", Example: "$.choices[*].message.content"},
 			{Key: "custom_request_headers", Group: option.Connection, Main: true, Type: option.Map, Sensitive: true, Doc: "Headers of the request."},
 			{Key: "custom_request_body", Main: true, Type: option.Any, Placeholders: []string{"model", "prompt", "input"}, Doc: "Body of the request; in its texts ${model}, ${prompt} and ${input} are replaced. A list that holds just \"${input}\" becomes the list of inputs."},
 		}},

@@ -164,7 +164,7 @@ func TestFailuresAreTriedAgain(t *testing.T) {
 	}{
 		{"429 slow down", time.Minute, "X: y", time.Minute, ""}, // 4 + 8 + 16 + 32 s
 		{"429 slow down", 45 * time.Minute, "Retry-After: 2700", 45 * time.Minute, ""},
-		{"429 slow down", 8 * time.Hour, "Retry-After: 28800", 0, "it takes requests again in 8h0m0s"},
+		{"429 slow down", 8 * time.Hour, "Retry-After: 28800", 0, "it accepts requests again in 8h0m0s"},
 		{"429 slow down", time.Hour, "X: y", 0, "429 Too Many Requests: slow down (tried 6 times)"},
 		{"500 oops", 3 * time.Second, "X: y", 3500 * time.Millisecond, ""}, // 0.5 + 1 + 2 s
 		{"500 oops", time.Minute, "X: y", 0, "(tried 6 times)"},

@@ -31,7 +31,7 @@ func (c *Client) access(ctx context.Context) (string, error) {
 		Token string `json:"access_token"`
 	}
 	if err := json.Unmarshal(answer, &found); err != nil || found.Token == "" {
-		return "", never(fmt.Errorf("getting an access token at %s: there is none in the answer: %s", c.oauth, c.excerpt(answer)))
+		return "", never(fmt.Errorf("getting an access token at %s: there is none in the response: %s", c.oauth, c.excerpt(answer)))
 	}
 	c.token.Store(&found.Token)
 	return found.Token, nil
@@ -41,7 +41,7 @@ func (c *Client) requestToken(ctx context.Context, method string) ([]byte, error
 	query := url.Values{"grant_type": {"client_credentials"}, "client_id": {c.apiKey}, "client_secret": {c.secretKey}}
 	req, err := http.NewRequestWithContext(ctx, method, c.oauth+"?"+query.Encode(), nil)
 	if err != nil {
-		return nil, never(errors.New("the address of the tokens cannot be used"))
+		return nil, never(errors.New("the token URL cannot be used"))
 	}
 	return c.do(req)
 }

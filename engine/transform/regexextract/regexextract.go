@@ -22,8 +22,8 @@ func init() {
 
 var spec = &option.Spec{
 	Name:    "RegexExtract",
-	Summary: "Extracts parts of a text into columns with a regular expression.",
-	Doc: "The first match anywhere in the text counts; `^` and `$` tie the pattern to the whole text. Each group in parentheses fills one " +
+	Summary: "Extracts parts of a string into columns with a regular expression.",
+	Doc: "The first match anywhere in the text counts; `^` and `$` anchor the pattern to the whole text. Each group in parentheses fills one " +
 		"column. A column is null, or has its value from `default_values`, if the text is null or does not match, or if the group is not part of the match.",
 	Options: []option.Option{
 		{Key: "source_field", Main: true, Type: option.String, Doc: "Column with the text."},

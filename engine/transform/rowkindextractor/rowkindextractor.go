@@ -45,7 +45,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 		return nil, err
 	}
 	if input.Index(name) >= 0 {
-		return nil, opts.Problem("custom_field_name", "a name that is free", "table %s has a column %q already", input.Table(), name)
+		return nil, opts.Problem("custom_field_name", "an unused name", "table %s already has a column %q", input.Table(), name)
 	}
 	t := &transform{layout: column.Put(input, record.Column{Name: name, Type: record.Of(record.String), NotNull: true})}
 	for k := record.Insert; k <= record.Delete; k++ {

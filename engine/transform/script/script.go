@@ -25,8 +25,8 @@ var spec = &option.Spec{
 	Summary: "Computes columns and filters rows by expressions.",
 	Doc: "Seikan's own transform, for what DynamicCompile does in SeaTunnel with Java or Groovy. Expressions are in the language of " +
 		"expr-lang.org: `price * 1.2`, `upper(name)`, `age >= 18 ? \"adult\" : \"minor\"`, `split(path, \"/\")[1]`, `tags | filter(# != \"\") | map(trim(#))`. " +
-		"They cannot loop for ever, reach files or networks, or use unbounded memory.\n\n" +
-		"The row's columns are variables; a name that is no identifier is written `$env[\"user-name\"]`. Whole numbers are int, FLOAT, DOUBLE and DECIMAL " +
+		"They cannot loop forever, reach files or networks, or use unbounded memory.\n\n" +
+		"The row's columns are variables; a name that is not an identifier is written `$env[\"user-name\"]`. Whole numbers are int, FLOAT, DOUBLE and DECIMAL " +
 		"are float (a DECIMAL of more than 15 digits is rounded), DATE and TIMESTAMP are times in UTC, TIME and BYTES are text and bytes, arrays are lists, rows and maps are " +
 		"maps, null is nil: `name ?? \"none\"`. All expressions see the input row. The result is read as `dest_type` by the rules of JSON; a row is " +
 		"rejected if an expression fails or its result does not fit.",

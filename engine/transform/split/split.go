@@ -21,11 +21,11 @@ func init() {
 
 var spec = &option.Spec{
 	Name:    "Split",
-	Summary: "Cuts a text into several columns.",
+	Summary: "Splits a string into several columns.",
 	Doc:     "The last column takes the rest of the text; columns without a part, and all columns of a null, are null.",
 	Options: []option.Option{
-		{Key: "separator", Main: true, Type: option.String, Doc: "What stands between the parts: text, or a Java regular expression such as `[,;]`. `|`, `.`, `||` and `~|~` are text: as regular expressions they would split at every character or inside the separator."},
-		{Key: "split_field", Main: true, Type: option.String, Doc: "The column to cut."},
+		{Key: "separator", Main: true, Type: option.String, Doc: "The separator: text, or a Java regular expression such as `[,;]`. `|`, `.`, `||` and `~|~` are text: as regular expressions they would split at every character or inside the separator."},
+		{Key: "split_field", Main: true, Type: option.String, Doc: "The column to split."},
 		{Key: "output_fields", Main: true, Type: option.List, Doc: "Names of the parts; a name that exists is overwritten."},
 	},
 	Rules: []option.Rule{option.Required("separator", "split_field", "output_fields")},

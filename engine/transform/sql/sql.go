@@ -21,7 +21,7 @@ var spec = &option.Spec{
 	Name:    "Sql",
 	Summary: "Selects, computes and filters columns with one SELECT statement.",
 	Doc: "The statement has the form SELECT … FROM table [LATERAL VIEW …] [WHERE …]. It sees one row at a time: there are no joins, " +
-		"groups, sub-selects or aggregates. A row that an expression cannot be computed for goes to the job's dirty rows. " +
+		"groups, sub-selects or aggregates. A row that an expression cannot be computed for is rejected. " +
 		"LATERAL VIEW EXPLODE(SPLIT(tags, ',')) AS tag makes a row of each element of an array, here with the element in the column tag, " +
 		"and may be repeated. Rows whose array is null or empty are left out; LATERAL VIEW OUTER keeps them, with null. " +
 		"The new rows have no primary key, because several come from one.",

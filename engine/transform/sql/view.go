@@ -58,7 +58,7 @@ func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 		if p.Type().Kind != record.Array {
 			help := ""
 			if p.Type().Kind == record.String {
-				help = fmt.Sprintf("; SPLIT(%s, ',') makes an array of a text", v.X)
+				help = fmt.Sprintf("; SPLIT(%s, ',') makes an array of a string", v.X)
 			}
 			return nil, &syntax.Error{At: v.X.At(), Message: fmt.Sprintf("EXPLODE takes an ARRAY; %s is %s%s", v.X, p.Type(), help)}
 		}

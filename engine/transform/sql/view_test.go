@@ -149,7 +149,7 @@ func TestRefusedViews(t *testing.T) {
 	t.Parallel()
 	for query, want := range map[string]string{
 		"SELECT id, EXPLODE(list) FROM t":                               "Unsupported function: EXPLODE; write LATERAL VIEW EXPLODE(array) AS name after FROM table",
-		"SELECT id FROM t LATERAL VIEW EXPLODE(tags) AS x":              "line 1, column 39: EXPLODE takes an ARRAY; tags is STRING; SPLIT(tags, ',') makes an array of a text",
+		"SELECT id FROM t LATERAL VIEW EXPLODE(tags) AS x":              "line 1, column 39: EXPLODE takes an ARRAY; tags is STRING; SPLIT(tags, ',') makes an array of a string",
 		"SELECT id FROM t LATERAL VIEW EXPLODE(id) AS x":                "EXPLODE takes an ARRAY; id is BIGINT",
 		"SELECT id FROM t LATERAL VIEW POSEXPLODE(list) AS x":           `LATERAL VIEW takes EXPLODE(array) AS name, found "POSEXPLODE"`,
 		"SELECT id FROM t LATERAL VIEW EXPLODE(list) x":                 "expected AS and a column name after EXPLODE(…), found end of the statement",

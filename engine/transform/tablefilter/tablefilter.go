@@ -18,7 +18,7 @@ func init() {
 var spec = &option.Spec{
 	Name:    "TableFilter",
 	Summary: "Keeps or drops whole tables.",
-	Doc:     "The patterns are regular expressions for the whole name. One that is not set matches every table. The source reads dropped tables all the same.",
+	Doc:     "The patterns are regular expressions for the whole name. One that is not set matches every table. The source still reads dropped tables.",
 	Options: []option.Option{
 		{Key: "table_pattern", Main: true, Type: option.String, Doc: "Names of tables.", Example: `order_\\d+`},
 		{Key: "schema_pattern", Main: true, Type: option.String, Doc: "Names of their schemas."},

@@ -140,8 +140,8 @@ func (ANSI) Extreme(column, from string, greatest bool) string {
 // Ignore marks the options of Java drivers and of other databases.
 func (ANSI) Ignore(opts *option.Values) {
 	for key, reason := range map[string]string{
-		"skip_analyze": "statistics are never refreshed", "fetch_size": "rows are always streamed", "decimal_type_narrowing": "it is for Oracle",
-		"support_upsert_by_query_primary_key_exist": "rows are upserted in any case",
+		"skip_analyze": "statistics are never refreshed", "fetch_size": "rows are always streamed", "decimal_type_narrowing": "it applies only to Oracle",
+		"support_upsert_by_query_primary_key_exist": "rows are always upserted",
 	} {
 		opts.Ignore(key, reason)
 	}

@@ -22,9 +22,9 @@ func WrongCertificate(err error) bool {
 func CertificateHint(err error) string {
 	switch {
 	case errors.As(err, new(x509.HostnameError)):
-		return "name the server in the option url as in its certificate, or set sslMode=verify-ca there to accept any name"
+		return "name the server in the url option as in its certificate, or set sslMode=verify-ca there to accept any name"
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return "name the PEM file with the certificate of its authority as sslrootcert in the option url"
+		return "set the CA certificate file (PEM) as sslrootcert in the url option"
 	}
 	return ""
 }

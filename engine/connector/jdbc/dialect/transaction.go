@@ -7,7 +7,7 @@ import (
 )
 
 // ErrRaced means that another session was faster, and that the transaction will find what it did if it is repeated.
-var ErrRaced = errors.New("another session was faster")
+var ErrRaced = errors.New("conflict with a concurrent session")
 
 // MaxRaces limits the repetitions of a transaction that loses every time.
 const MaxRaces = 10

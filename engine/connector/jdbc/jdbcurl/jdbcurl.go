@@ -200,7 +200,7 @@ func hostOf(text string, port int) (Host, error) {
 	case text == "":
 		return Host{"localhost", port}, nil
 	case strings.ContainsAny(text, "()= "):
-		return Host{}, bad("url", "write host:port, with commas between several", "the address %q is in a form that is not supported", text)
+		return Host{}, bad("url", "write host:port, separated by commas", "the address %q is in a form that is not supported", text)
 	}
 	name, digits := text, ""
 	if closed := strings.IndexByte(text, ']'); text[0] == '[' && closed > 0 { // IPv6
@@ -211,7 +211,7 @@ func hostOf(text string, port int) (Host, error) {
 	if digits != "" {
 		n, err := strconv.Atoi(digits)
 		if err != nil || n < 1 || n > 65535 {
-			return Host{}, bad("url", "ports are numbers from 1 to 65535", "%q is no port", digits)
+			return Host{}, bad("url", "ports are numbers from 1 to 65535", "%q is not a valid port", digits)
 		}
 		port = n
 	}

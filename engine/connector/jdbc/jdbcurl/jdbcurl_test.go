@@ -81,7 +81,7 @@ func TestMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		"jdbc:mysql:db":                                 "names no host",
 		"jdbc:mysql://u:secret/x@h/d":                   "contains / or ?",
-		"jdbc:mysql://u:secret@h:99999/d":               `"99999" is no port`,
+		"jdbc:mysql://u:secret@h:99999/d":               `"99999" is not a valid port`,
 		"jdbc:mysql://u:secret%@h/d":                    "invalid escape",
 		"jdbc:mysql://address=(host=a)(port=1)/d":       "write host:port",
 		"jdbc:mysql://h/d?allowLoadLocalInfile=true":    "can read files or run code",
@@ -90,7 +90,7 @@ func TestMistakes(t *testing.T) {
 		"jdbc:mysql://h/d?trustCertificateKeyStoreUrl=file:/x.jks":                                               "as PEM",
 		"jdbc:mysql://h/d?connectTimeout=soon":                                                                   "milliseconds for MySQL",
 		"jdbc:mysql://h/d?serverTimezone=Mars":                                                                   `"Mars" is not a valid time zone`,
-		"jdbc:postgresql://h/d?targetServerType=best":                                                            "is no type of server",
+		"jdbc:postgresql://h/d?targetServerType=best":                                                            "is not a valid server type",
 		"jdbc:postgresql://h/d?password=secret%zz":                                                               "invalid escape",
 	} {
 		_, ok, err := Parse(text, nil)

@@ -53,7 +53,7 @@ func (t *Target) apply(p *parameters) error {
 		case dangerous[key]:
 			return bad(name, "remove it", "parameter %s is not allowed, because it can read files or run code", name)
 		case keyStores[key]:
-			return bad(name, "export its certificates as PEM and name that file in sslrootcert, sslcert and sslkey", "parameter %s names a key store of Java", name)
+			return bad(name, "export its certificates as PEM and name that file in sslrootcert, sslcert and sslkey", "parameter %s names a Java keystore", name)
 		}
 		known, err := t.common(key, name, value)
 		if err == nil && !known {
@@ -115,7 +115,7 @@ func (t *Target) duration(name, value string) (time.Duration, error) {
 	}
 	n, err := strconv.ParseUint(strings.TrimSpace(value), 10, 31)
 	if err != nil {
-		return 0, bad(name, "a whole number, in milliseconds for MySQL and in seconds for PostgreSQL", "%.40q is no duration", value)
+		return 0, bad(name, "a whole number, in milliseconds for MySQL and in seconds for PostgreSQL", "%.40q is not a valid duration", value)
 	}
 	return time.Duration(n) * unit, nil
 }
@@ -196,7 +196,7 @@ func (t *Target) postgres(key, name, value string) (known bool, err error) {
 		attributes, ok := map[string]string{"any": "any", "primary": "primary", "master": "primary", "secondary": "standby", "slave": "standby",
 			"preferprimary": "any", "prefersecondary": "prefer-standby", "preferslave": "prefer-standby"}[strings.ToLower(value)]
 		if !ok {
-			return true, bad(name, "primary, secondary, preferSecondary or any", "%.40q is no type of server", value)
+			return true, bad(name, "primary, secondary, preferSecondary or any", "%.40q is not a valid server type", value)
 		}
 		t.Attributes = attributes
 	case "allowmultiqueries": // it always does
@@ -221,7 +221,7 @@ func (t *Target) mysql(key, name, value string) (known bool, err error) {
 	case "zerodatetimebehavior":
 		behavior, ok := map[string]ZeroDates{"converttonull": ZeroIsNull, "convert_to_null": ZeroIsNull, "round": ZeroIsFirst, "exception": ZeroIsBad}[strings.ToLower(value)]
 		if !ok {
-			return true, bad(name, "CONVERT_TO_NULL, ROUND or EXCEPTION", "%.40q is not known", value)
+			return true, bad(name, "CONVERT_TO_NULL, ROUND or EXCEPTION", "%.40q is not recognized", value)
 		}
 		t.ZeroDates = behavior
 	case "tinyint1isbit", "transformedbitisboolean":

@@ -99,7 +99,7 @@ func (p Product) Mode(name string) (Product, error) {
 			names = append(names, string(other))
 		}
 	}
-	return p, fmt.Errorf("%.40q is not known for this URL; expected one of %s", name, strings.Join(names, ", "))
+	return p, fmt.Errorf("%.40q is not valid for this URL; expected one of %s", name, strings.Join(names, ", "))
 }
 
 // DriverOf reports whether a Java driver class is one of this database, or of one with the same protocol.

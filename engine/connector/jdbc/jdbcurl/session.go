@@ -28,7 +28,7 @@ var assignment = regexp.MustCompile(`(?is)^\s*(?:@@session\.|@@local\.|@@|sessio
 func (t *Target) sessionVariables(parameter, text string) error {
 	parts, balanced := splitAssignments(text)
 	if !balanced {
-		return bad(parameter, "write name=value, with commas between several", "parameter %s has an invalid value", parameter)
+		return bad(parameter, "write name=value, separated by commas", "parameter %s has an invalid value", parameter)
 	}
 	for _, part := range parts {
 		if strings.TrimSpace(part) == "" {
@@ -36,7 +36,7 @@ func (t *Target) sessionVariables(parameter, text string) error {
 		}
 		m := assignment.FindStringSubmatch(part)
 		if m == nil {
-			return bad(parameter, "write name=value, with commas between several", "parameter %s has an invalid value", parameter)
+			return bad(parameter, "write name=value, separated by commas", "parameter %s has an invalid value", parameter)
 		}
 		v := Variable{strings.ToLower(m[1]), m[2]}
 		switch {

@@ -61,7 +61,7 @@ func (d dorisDialect) Declare(c record.Column) (string, error) {
 	t := c.Type
 	switch t.Kind {
 	case record.Bytes:
-		return "", fmt.Errorf("column %s: %s has no type for %s; leave the column out or turn it into text in a transform", c.Name, d.Name(), t)
+		return "", fmt.Errorf("column %s: %s has no type for %s; exclude the column or convert it to text in a transform", c.Name, d.Name(), t)
 	case record.String, record.Null, record.Array, record.Map, record.Row:
 		return "STRING", nil
 	case record.Time:

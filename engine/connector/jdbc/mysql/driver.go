@@ -153,7 +153,7 @@ func (c *mysqlConnector) Connect(ctx context.Context) (driver.Conn, error) {
 func (c *mysqlConnector) prepare(ctx context.Context, conn driver.Conn) (driver.Conn, error) {
 	session, ok := conn.(mysqlSession)
 	if !ok {
-		return nil, errors.Join(fmt.Errorf("the driver of MySQL has a connection of type %T", conn), conn.Close())
+		return nil, errors.Join(fmt.Errorf("the MySQL driver has a connection of type %T", conn), conn.Close())
 	}
 	for _, statement := range c.settings {
 		if _, err := session.ExecContext(ctx, statement, nil); err != nil {

@@ -80,7 +80,7 @@ func (family) Hint(err error, _ string) string {
 	var e *mysql.MySQLError
 	switch {
 	case errors.Is(err, mysql.ErrNoTLS):
-		return "the server does not encrypt connections; remove sslMode from the option url to connect without"
+		return "the server does not encrypt connections; remove sslMode from the url option to connect without TLS"
 	case errors.Is(err, mysql.ErrPktTooLarge):
 		return "the row is larger than max_allowed_packet of the server"
 	case !errors.As(err, &e):
@@ -90,21 +90,21 @@ func (family) Hint(err error, _ string) string {
 	case 1045:
 		return "check the options user and password"
 	case 1044:
-		return "the user of the job has no privilege in this database; check the option url"
+		return "the job's user has no privilege in this database; check the url option"
 	case 1049:
-		return "the option url names the database"
+		return "the url option names the database"
 	case 1142, 1143:
 		if m := mysqlDenied.FindStringSubmatch(e.Message); m != nil {
-			return fmt.Sprintf("the user of the job needs GRANT %s ON TABLE %s", m[1], m[2])
+			return fmt.Sprintf("the job's user needs GRANT %s ON TABLE %s", m[1], m[2])
 		}
 	case 1227:
-		return "the user of the job needs that privilege"
+		return "the job's user needs that privilege"
 	case 1205, 3572:
 		return "another session holds the lock; SHOW PROCESSLIST and information_schema.INNODB_TRX show which"
 	case 1040, 1203:
 		return "the server allows no more connections; lower the job's parallelism or raise max_connections and max_user_connections"
 	case 1290, 1792, 1836:
-		return "the server is read-only; name the primary server in the option url"
+		return "the server is read-only; name the primary server in the url option"
 	case 1665:
 		return "set binlog_format = ROW or MIXED on the server"
 	}

@@ -180,7 +180,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
 		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
 	}
-	return dst, fmt.Errorf("JSON of MySQL would round the number %.80s; declare the column as longtext", text)
+	return dst, fmt.Errorf("MySQL's JSON type would round the number %.80s; declare the column as longtext", text)
 }
 
 // significantDigits returns the digits of a number before its exponent, without zeros at either end.

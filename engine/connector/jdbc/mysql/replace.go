@@ -92,7 +92,7 @@ func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Repl
 		case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
 			return d.exchange(ctx, conn, r, more, nil, d.Move)
 		case recreate && references:
-			return plugin.Permanent(fmt.Errorf("table %s cannot be created anew, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
+			return plugin.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
 		case !recreate && (triggers || references):
 			return d.exchange(ctx, conn, r, more, nil, d.rowsOf)
 		case !recreate && hidden:

@@ -57,7 +57,7 @@ func (d server) Share(ctx context.Context, conn *sql.Conn, tables []string, task
 	}
 	if len(tables) > 0 {
 		if err := run("LOCK TABLES " + strings.Join(tables, " READ, ") + " READ"); err != nil {
-			return "", fmt.Errorf("consistent_snapshot locks the tables for a moment, which needs GRANT LOCK TABLES: %w", err)
+			return "", fmt.Errorf("consistent_snapshot locks the tables briefly, which needs GRANT LOCK TABLES: %w", err)
 		}
 	}
 	if err := run("DO RELEASE_LOCK('" + gate(task) + "')"); err != nil {

@@ -168,7 +168,7 @@ func (d family) Declare(c record.Column) (string, error) {
 	case record.Array, record.Map, record.Row:
 		return "JSON", nil
 	}
-	return "", fmt.Errorf("column %s: MySQL has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
+	return "", fmt.Errorf("column %s: MySQL has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
 }
 
 // mysqlText chooses by length, because a row has at most 65535 bytes without its TEXT columns.

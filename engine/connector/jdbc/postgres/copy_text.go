@@ -56,7 +56,7 @@ func (t *pgText) Row(dst []byte, row int) (_ []byte, err error) {
 			return dst[:start], fmt.Errorf("column %s: %w", t.names[i], err)
 		}
 		if at := bytes.IndexByte(t.value, 0); at >= 0 {
-			return dst[:start], fmt.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a text", t.names[i], at+1)
+			return dst[:start], fmt.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a string", t.names[i], at+1)
 		}
 		plain := 0
 		for at, c := range t.value {

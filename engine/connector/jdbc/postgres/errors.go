@@ -75,9 +75,9 @@ func (family) Hint(err error, statement string) string {
 	case "28000":
 		return "check the option user, and pg_hba.conf on the server"
 	case "3D000":
-		return "the option url names the database"
+		return "the url option names the database"
 	case "3F000":
-		return "create the schema, or name another one as currentSchema in the option url"
+		return "create the schema, or name another one as currentSchema in the url option"
 	case "53300":
 		return "the server allows no more connections; lower the job's parallelism or raise max_connections"
 	case "55000":
@@ -90,11 +90,11 @@ func (family) Hint(err error, statement string) string {
 		m := pgDenied.FindStringSubmatch(e.Message)
 		if m == nil {
 			if strings.HasPrefix(e.Message, "must be owner") {
-				return "the user of the job must own the table, or be a member of the role that does"
+				return "the job's user must own the table, or be a member of the role that does"
 			}
 			return ""
 		}
-		return fmt.Sprintf("the user of the job needs GRANT %s ON %s %s", pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
+		return fmt.Sprintf("the job's user needs GRANT %s ON %s %s", pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
 	}
 	return ""
 }

@@ -21,7 +21,7 @@ func (d opengaussDialect) Upsert(_, others []string) string {
 // Hint says how to allow the login of PostgreSQL.
 func (d opengaussDialect) Hint(err error, statement string) string {
 	if text := err.Error(); strings.Contains(text, "SASL") || strings.Contains(text, "SCRAM") || strings.Contains(text, "Invalid username/password") {
-		return "openGauss has a login of its own; set password_encryption_type = 1 on the server, set the user's password again, and allow md5 for the user in pg_hba.conf"
+		return "openGauss uses its own authentication method; set password_encryption_type = 1 on the server, set the user's password again, and allow md5 for the user in pg_hba.conf"
 	}
 	return d.variant.Hint(err, statement)
 }

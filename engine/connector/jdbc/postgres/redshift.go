@@ -69,7 +69,7 @@ func (d redshiftDialect) Declare(c record.Column) (string, error) {
 		}
 		return fmt.Sprintf("VARCHAR(%d)", size), nil
 	case record.Bytes:
-		return "", fmt.Errorf("column %s: bytes cannot be written to Redshift; leave the column out or turn it into text in a transform", c.Name)
+		return "", fmt.Errorf("column %s: bytes cannot be written to Redshift; exclude the column or convert it to text in a transform", c.Name)
 	case record.Time, record.Timestamp, record.TimestampTZ: // always with microseconds
 		c.Type.Scale = 0
 	}

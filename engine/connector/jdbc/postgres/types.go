@@ -120,5 +120,5 @@ func (d family) Declare(c record.Column) (string, error) {
 		}
 		return "JSONB", nil
 	}
-	return "", fmt.Errorf("column %s: PostgreSQL has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
+	return "", fmt.Errorf("column %s: PostgreSQL has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
 }

@@ -345,7 +345,7 @@ func (d files) Declare(c record.Column) (string, error) {
 	case record.Array, record.Map, record.Row:
 		return "JSON", nil
 	}
-	return "", fmt.Errorf("column %s: SQLite has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
+	return "", fmt.Errorf("column %s: SQLite has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
 }
 
 func (d files) Referenced(ctx context.Context, conn *sql.Conn, path record.TablePath) (any bool, err error) {

@@ -59,7 +59,7 @@ func (x *inspector) inspect(ctx context.Context, conn *sql.Conn, b *record.Batch
 		if !x.changes(b, i) {
 			return false
 		}
-		text := "values change their form in this column, because it has another type than in the source"
+		text := "values change their form in this column, because its type differs from the source"
 		if slices.Contains(x.s.Keys, i) {
 			text += ", so rows with different keys may replace each other"
 		}

@@ -123,7 +123,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 	case file == "" && !strings.Contains(c.URL, ":memory:"):
 		return nil, plugin.Permanent(fmt.Errorf("%s names no file; write jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file == "" && c.Write:
-		return nil, plugin.Permanent(fmt.Errorf("%s is a database in memory: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
+		return nil, plugin.Permanent(fmt.Errorf("%s is an in-memory database: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file != "":
 		info, err := os.Stat(file)
 		if !c.Write {

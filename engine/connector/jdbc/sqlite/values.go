@@ -26,7 +26,7 @@ func misfit(v driver.Value, t record.Type) error {
 	case string:
 		return convert.Wrong([]byte(x), t, convert.Expected(t))
 	case []byte:
-		return fmt.Errorf("a blob of %d bytes is no %s: expected %s", len(x), t, convert.Expected(t))
+		return fmt.Errorf("a blob of %d bytes is not a valid %s: expected %s", len(x), t, convert.Expected(t))
 	}
 	return convert.Wrong(fmt.Append(nil, v), t, convert.Expected(t))
 }
@@ -103,7 +103,7 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 		return func(v driver.Value) error {
 			if x, ok := v.(string); ok && t.Kind != record.Date && fractionDigits(x) > digits {
 				b.AppendNull()
-				return fmt.Errorf("%.40q has more than %d digits after the seconds; round it in a query, or cast it to text there", x, digits)
+				return fmt.Errorf("%.40q has more than %d fractional digits; round it in a query, or cast it to text there", x, digits)
 			}
 			if x, ok := v.(string); ok && stamps != nil { // the usual case
 				if n, ok := convert.ParseTimestamp(dialect.ViewBytes(x), t); ok {

@@ -94,10 +94,10 @@ func (d *Decoder) Build() (columns []arrow.Array, rows int) {
 }
 
 var (
-	errInfinity = errors.New("infinity has no counterpart; select another value for it in a query")
-	errEndOfDay = errors.New("24:00:00 has no counterpart in TIME; cast the column to text in a query")
+	errInfinity = errors.New("infinity has no equivalent; select another value for it in a query")
+	errEndOfDay = errors.New("24:00:00 has no equivalent in TIME; cast the column to text in a query")
 	errOffset   = errors.New("TIME has no offset from UTC; select the column AT TIME ZONE 'UTC', or cast it to text in a query")
-	errTooLate  = errors.New("a timestamp after the year 294246 has no counterpart; cast the column to text in a query")
+	errTooLate  = errors.New("a timestamp after the year 294246 has no equivalent; cast the column to text in a query")
 )
 
 // checkTimestamp returns why a TIMESTAMP cannot hold the server's value, or nil.
@@ -284,7 +284,7 @@ func arrayValues(v []byte) ([][]byte, error) {
 		return nil, nil
 	}
 	if dimensions > 1 {
-		return nil, fmt.Errorf("an array with %d dimensions; only those with one can be read, others in a query as text", dimensions)
+		return nil, fmt.Errorf("an array with %d dimensions; cast multidimensional arrays to text in a query", dimensions)
 	}
 	if len(v) < 20 {
 		return nil, fmt.Errorf("an array of %d bytes", len(v))
@@ -299,7 +299,7 @@ func arrayValues(v []byte) ([][]byte, error) {
 	out := make([][]byte, n)
 	for i := range out {
 		if len(rest) < 4 {
-			return nil, errors.New("an array that ends within an element")
+			return nil, errors.New("a truncated array")
 		}
 		size := int32(binary.BigEndian.Uint32(rest))
 		rest = rest[4:]
@@ -307,7 +307,7 @@ func arrayValues(v []byte) ([][]byte, error) {
 			continue
 		}
 		if int(size) > len(rest) {
-			return nil, errors.New("an array that ends within an element")
+			return nil, errors.New("a truncated array")
 		}
 		out[i], rest = rest[:size:size], rest[size:]
 	}

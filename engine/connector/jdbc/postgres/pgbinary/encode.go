@@ -288,7 +288,7 @@ func textEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 		return func(dst []byte, row int) ([]byte, error) {
 			v := c.Value(row)
 			if i := strings.IndexByte(v, 0); i >= 0 {
-				return dst, fmt.Errorf("character %d is NUL, which PostgreSQL cannot store in a text", i+1)
+				return dst, fmt.Errorf("character %d is NUL, which PostgreSQL cannot store in a string", i+1)
 			}
 			return append(version(dst, oid), v...), nil
 		}

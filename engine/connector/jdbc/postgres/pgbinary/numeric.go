@@ -25,7 +25,7 @@ const (
 // NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
 var NaN = decimal128.New(math.MaxInt64, math.MaxUint64)
 
-var errNaN = errors.New("NaN has no counterpart in DECIMAL; select another value for it in a query")
+var errNaN = errors.New("NaN has no equivalent in DECIMAL; select another value for it in a query")
 
 var powers = func() (out [20]uint64) {
 	p := uint64(1)
