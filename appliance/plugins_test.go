@@ -92,7 +92,7 @@ func TestExamplesParse(t *testing.T) {
 }
 
 // TestReferencePagesAreUpToDate compares the pages in the manual with what the specs say now;
-// `make generate` writes them anew.
+// `make generate` writes them again.
 func TestReferencePagesAreUpToDate(t *testing.T) {
 	t.Parallel()
 	fresh, kept := t.TempDir(), filepath.Join("..", "web", "docs", "reference")

@@ -85,7 +85,7 @@ var (
 	reads  = validator{check: checkQueryTokens}
 )
 
-// validator caches results, since programs send the same few statements again and again.
+// validator caches results, since programs send the same few statements repeatedly.
 type validator struct {
 	check func([]token) error
 	mu    sync.RWMutex

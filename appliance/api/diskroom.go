@@ -11,7 +11,7 @@ type DiskRoom struct {
 }
 
 // StateReserve is the free space in bytes below which the state takes no writes, so that checkpoints stop, too. New
-// jobs are rejected much earlier, so that running ones can go on.
+// jobs are rejected much earlier, so that running ones can continue.
 func StateReserve(minFree int64) int64 { return max(minFree/4, min(minFree, 1)) }
 
 // RejectsJobs reports whether too little space is free for new jobs.

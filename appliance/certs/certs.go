@@ -47,7 +47,7 @@ func Load(c config.TLS, log *slog.Logger) (own *Reloadable, serve, call *tls.Con
 	return own, serve, call, nil
 }
 
-// ForBrowsers returns the TLS configuration of the HTTP port with a certificate of its own. It never asks for certificates
+// ForBrowsers returns the TLS configuration of the HTTP port with its own certificate. It never asks for certificates
 // of clients.
 func ForBrowsers(own *Reloadable) *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: own.toCaller, NextProtos: protocols}

@@ -23,7 +23,7 @@ type Reloadable struct {
 	pair      *tls.Certificate
 }
 
-// stamp tells whether a file has changed.
+// stamp reports whether a file has changed.
 type stamp struct {
 	at    time.Time
 	bytes int64

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/term"
 )
 
-// readAssignments reads arguments of the form KEY=VALUE. The value - stands for a line of the standard input, which keeps a secret
+// readAssignments reads arguments of the form KEY=VALUE. The value - stands for a line of standard input, which keeps a secret
 // out of the shell's history. An empty value becomes nil.
 func (t *terminal) readAssignments(ctx context.Context, args []string) (map[string]any, error) {
 	out, lines := map[string]any{}, bufio.NewReader(t.in)

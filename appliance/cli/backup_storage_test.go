@@ -37,7 +37,7 @@ func TestBackupURLSelectsTheStorage(t *testing.T) {
 		{"s3a://b/dir", nil, mapStore, open.S3, "s3://b/dir/"}, // with the keys of the map-store
 		{"oss://b/dir/imap", oss, nil, open.OSS, "oss://b/dir/imap/"},
 		{"oss://b", oss, nil, open.OSS, "oss://b/"},
-		{"oss://b/dir", oss, mapStore, open.OSS, "oss://b/dir/"}, // of another kind than the map-store
+		{"oss://b/dir", oss, mapStore, open.OSS, "oss://b/dir/"}, // of a different kind than the map-store
 		{"swift://c/dir/imap", swift, nil, open.Swift, "swift://c/dir/imap/"},
 		{"swift://c.x", swift, mapStore, open.Swift, "swift://c.x/"}, // a name may have dots
 		{"hdfs://namenode:9000/dir/imap", nil, nil, open.HDFS, "hdfs://namenode:9000/dir/imap/"},

@@ -119,7 +119,7 @@ func begun(ctx context.Context, t *terminal, c *api.Client, j state.Job) (state.
 			return j, nil
 		case <-time.After(pause):
 		}
-		if p, err := c.Progress(ctx, j.ID); err == nil { // else the job is recorded all the same
+		if p, err := c.Progress(ctx, j.ID); err == nil { // else the job is recorded anyway
 			j = p.Job
 		}
 	}

@@ -51,7 +51,7 @@ func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int 
 	return code
 }
 
-// report says how to go on, and what stays on the source server.
+// report says how to continue, and what stays on the source server.
 func (f *followRun) report(t *terminal, code int) {
 	switch {
 	case code == exitConfig:

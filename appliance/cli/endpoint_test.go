@@ -2,7 +2,7 @@ package cli_test
 
 import "testing"
 
-// TestErrorsOfTransformsNameThePlace in the source, also behind another transform that has dropped rows.
+// TestErrorsOfTransformsNameThePlace in the source, also after another transform that has dropped rows.
 func TestErrorsOfTransformsNameThePlace(t *testing.T) {
 	b := newBench(t)
 	b.file("in.csv", "id,price\n1,9.50\n\n2,\"7\"\n3,unknown\n4,gratis\n")

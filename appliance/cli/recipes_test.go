@@ -17,7 +17,7 @@ import (
 
 var codeBlock = regexp.MustCompile("(?s)```(sh)?\n(.*?)```")
 
-// TestRecipes runs the commands of the manual's recipes, each section in a folder of its own. In blocks of sh, every
+// TestRecipes runs the commands of the manual's recipes, each section in its own folder. In blocks of sh, every
 // line is run. In the others, a command follows "$ ", and then lines that its output must have in this order. A line
 // "…" stands for any lines, and "…" in a line for any text.
 func TestRecipes(t *testing.T) {

@@ -46,10 +46,10 @@ func afterLast(s state.Status) restoreAction {
 	case s == state.Failed, s == state.SavepointDone:
 		return resume
 	}
-	return startNew // FINISHED, or canceled by somebody who did not want it to go on
+	return startNew // FINISHED, or canceled by somebody who did not want it to continue
 }
 
-// last replaces --restore last by the id of the last run if that did not finish, and else removes it. It returns the job file
+// last replaces --restore last by the id of the last run if that did not finish, and otherwise removes it. It returns the job file
 // with the variables that apply. No other process starts the same job in this way until recorded is called.
 func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file *job.File) (_ *job.File, recorded func(), code int) {
 	fail := func(code int, err error) (*job.File, func(), int) {
@@ -127,7 +127,7 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 	return file, recorded, exitOK
 }
 
-// differs reports whether a variable was given another value than before.
+// differs reports whether a variable was given a different value than before.
 func differs(given, before map[string]string) bool {
 	for name, value := range given {
 		if old, was := before[name]; was && old != value {

@@ -128,7 +128,7 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 	return t.compatCode(runJob(ctx, t, r))
 }
 
-// compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is no failure;
+// compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is not a failure;
 // one whose client was ended by a signal is: schedulers would run the next step without its data.
 func (t *terminal) compatCode(code int) int {
 	switch code {

@@ -102,13 +102,13 @@ func runServer(ctx context.Context, t *terminal, r serverRequest) int {
 	return exitOK
 }
 
-// startFailed leaves the reason in `systemctl status`: systemd starts the unit again and again, so its last lines are of no help.
+// startFailed leaves the reason in `systemctl status`: systemd starts the unit repeatedly, so its last lines are of no help.
 func startFailed(err error) {
 	_ = unit.NewNotifier().Status("failed: " + err.Error()) // the error is in the journal, too
 }
 
 // missingFile returns the hazelcast file that SEATUNNEL_HOME lacks. With the shipped settings instead, the
-// node would form another cluster than its user expects.
+// node would form a different cluster than its user expects.
 func missingFile(cfg *config.Config) (path string, missing bool) {
 	i := slices.IndexFunc(cfg.Files, func(f config.File) bool {
 		return strings.HasPrefix(f.Name, "hazelcast") && f.Name != "hazelcast-client.yaml"
@@ -123,7 +123,7 @@ func missingFile(cfg *config.Config) (path string, missing bool) {
 // beside the logs.
 func showLink(t *terminal) func(url string) {
 	switch {
-	case os.Getenv(devMark) != "": // the command prints a link of its own
+	case os.Getenv(devMark) != "": // the command prints its own link
 		return func(string) {}
 	case os.Getenv(daemonMark) != "":
 		return nil

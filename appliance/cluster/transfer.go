@@ -180,7 +180,7 @@ const (
 	transferWithin = 2 * time.Second
 )
 
-// Yield hands leadership to another node as soon as one can take it, again and again while this node leads.
+// Yield hands leadership to another node as soon as one can take it, repeatedly while this node leads.
 func (q *Quorum) Yield(ctx context.Context) {
 	for clock.Sleep(ctx, yieldEvery) == nil {
 		if _, err := q.HandOver(ctx, api.NodeRequest{}); err != nil {

@@ -20,7 +20,7 @@ type Member struct {
 	Pos  conf.Pos
 }
 
-// String is the member as it stands in a list.
+// String is the member as it appears in a list.
 func (m Member) String() string {
 	if m.Port == 0 {
 		return m.Host

@@ -9,7 +9,7 @@ import (
 
 // SQL configures queries of the job history.
 type SQL struct {
-	PostgresPort int // of the endpoint for clients of PostgreSQL; 0: off
+	PostgresPort int // of the endpoint for PostgreSQL clients; 0: off
 	// The limits of a query.
 	Time          time.Duration
 	Rows          int

@@ -22,7 +22,7 @@ func ms(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// jobKey is what the runs of the same job have in common: their name. Without one, every submit is a job of its own, unless an
+// jobKey is what the runs of the same job have in common: their name. Without one, every submit is its own job, unless an
 // event names its file (state.FileKind).
 func jobKey(id, name string) string {
 	if submit.Unnamed(name) {

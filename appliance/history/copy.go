@@ -101,7 +101,7 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if int(life) != len(c.lives) { // the state came from a backup, and numbers events anew
+	if int(life) != len(c.lives) { // the state came from a backup, and numbers events again
 		c.event = 0
 	}
 	first, err := c.Jobs.FirstEvent(ctx)

@@ -20,7 +20,7 @@ type NodeFacts struct {
 	Tasks    int // that run on it, as last reported
 }
 
-// NodeWatch finds out what happens to nodes, for the history. Only the master uses it.
+// NodeWatch determines what happens to nodes, for the history. Only the master uses it.
 type NodeWatch struct {
 	known  map[string]known // by ID
 	master string

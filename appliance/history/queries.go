@@ -82,7 +82,7 @@ type repeat struct {
 }
 
 type repeats struct {
-	since  time.Time // of the first one, which has an event of its own
+	since  time.Time // of the first one, which has its own event
 	latest query.Record
 	detail state.QueryDetail
 	count  int

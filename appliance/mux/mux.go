@@ -136,7 +136,7 @@ func (p *Mux) identity() Identity {
 	return id
 }
 
-// serve accepts connections until the port is closed. Each is read in a goroutine of its own, so that no
+// serve accepts connections until the port is closed. Each is read in its own goroutine, so that no
 // peer can block the others.
 func (p *Mux) serve() {
 	var pause time.Duration

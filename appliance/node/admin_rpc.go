@@ -85,7 +85,7 @@ func (s *Server) handlers() map[string]adminHandler {
 		"console.config":  to(s.configHere),
 
 		"job.submit":   to(s.jobAPI.Submit),
-		"job.restore":  to(s.jobAPI.Submit), // a method of its own, since nodes of older versions would ignore From in job.submit
+		"job.restore":  to(s.jobAPI.Submit), // its own method, since nodes of older versions would ignore From in job.submit
 		"job":          to(s.jobAPI.job),
 		"jobs":         to(s.jobAPI.jobPage),
 		"job.progress": to(s.jobAPI.Progress),

@@ -81,7 +81,7 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 }
 
 // jobPool presents the master's work in terms of SeaTunnel's thread pool: each job that has not ended is a task
-// with a thread of its own.
+// with its own thread.
 type jobPool struct {
 	mu        sync.Mutex
 	known     bool

@@ -15,7 +15,7 @@ import (
 	"seikan/appliance/config"
 )
 
-// https is how the HTTP port offers HTTPS: with a certificate of its own, or with that of the node port.
+// https is how the HTTP port offers HTTPS: with its own certificate, or with that of the node port.
 type https struct {
 	own    *certs.Reloadable          // nil: the port has no certificate of its own
 	config atomic.Pointer[tls.Config] // nil: HTTPS is off

@@ -10,7 +10,7 @@ import (
 	"seikan/web/postgres"
 )
 
-// servePostgres opens the port for clients of PostgreSQL, if there is one, until ctx ends.
+// servePostgres opens the port for PostgreSQL clients, if there is one, until ctx ends.
 func (s *Server) servePostgres(ctx context.Context) error {
 	port := s.Config.SQL.PostgresPort
 	if port == 0 {

@@ -26,7 +26,7 @@ func (c *testCluster) configOf(i int) *config.Config {
 	return &config.Config{StateDir: filepath.Join(c.dir, "node-"+string(rune('0'+i)))}
 }
 
-// When the majority is lost for good, the surviving disk becomes a cluster of its own. It logs this as an
+// When the majority is lost for good, the surviving disk becomes its own cluster. It logs this as an
 // error, does not reuse numbers, and rejects the lost nodes with their old disks.
 func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	c := startCluster(t, 3)

@@ -82,7 +82,7 @@ func (s State) protect(text string) (string, error) {
 }
 
 // maskedSource masks the file that is kept for display. It returns "" if a password of the job's text is still in it, which
-// earlier releases left outside of its quotes. The stored text is then shown instead.
+// earlier releases left outside its quotes. The stored text is then shown instead.
 func maskedSource(source, text string) string {
 	source = secret.Mask(source)
 	if root, err := conf.ParseJSON("job.json", []byte(text)); err == nil && hasPasswordOf(source, root) {
@@ -159,6 +159,6 @@ func (s State) clusterSchedule(ctx context.Context, old state.SavedJob) error {
 	if err := s.Jobs.ReplaceSchedule(ctx, old, name, string(text)); err != nil {
 		return err
 	}
-	_, err = delivered.MaskName(ctx, s.Jobs, s.Blobs, before.Name) // History does it again if a run is under way
+	_, err = delivered.MaskName(ctx, s.Jobs, s.Blobs, before.Name) // History does it again if a run is in progress
 	return err
 }

@@ -116,7 +116,7 @@ func (s *site) login(url, user string) string {
 	return fmt.Sprintf("%s = %q, %s = %q, password = %q", url, s.url(), user, s.variable("USER"), s.variable("PASSWORD"))
 }
 
-// prefix is what stands before the name of a table in the options of a source.
+// prefix is what appears before the name of a table in the options of a source.
 func (s *site) prefix() string {
 	if s.postgres() {
 		return s.variable("DB") + "." + s.name + "."

@@ -106,7 +106,7 @@ func TestFilesGetTablesThatComeAndGo(t *testing.T) {
 	})
 }
 
-// TestATableThatLosesColumnsWhileItIsCopied drops and renames columns behind the first rows, under a job that runs and one that is stopped.
+// TestATableThatLosesColumnsWhileItIsCopied drops and renames columns after the first rows, under a job that runs and one that is stopped.
 // No row changes until the copy is complete, so the log of PostgreSQL does not tell.
 func TestATableThatLosesColumnsWhileItIsCopied(t *testing.T) {
 	t.Parallel()

@@ -84,7 +84,7 @@ func (w *workload) order(random *rand.Rand, customer, number int) string {
 		1+random.IntN(12), 1+random.IntN(28), random.IntN(24), random.IntN(1e6), w.state(number))
 }
 
-// longText returns a text that PostgreSQL stores outside of the row. Its log leaves it out if an update does not change it.
+// longText returns a text that PostgreSQL stores outside the row. Its log leaves it out if an update does not change it.
 func longText(random *rand.Rand) string {
 	text := make([]byte, 5000)
 	for i := range text {

@@ -146,7 +146,7 @@ func (c *Cluster) useLoopback() {
 	}
 }
 
-// isolate gives each node a host on a network of its own.
+// isolate gives each node a host on its own network.
 func (c *Cluster) isolate() {
 	c.t.Helper()
 	var err error

@@ -113,7 +113,7 @@ func (s *site) through() *proxy {
 	return p
 }
 
-// live runs a test for each round, with a seed of its own. All rounds have other names for what they create.
+// live runs a test for each round, with its own seed. All rounds have other names for what they create.
 func live(t *testing.T, name string, round func(t *testing.T, name string, seed uint64)) {
 	t.Helper()
 	seeds.Each(t, 1, 100, func(t *testing.T, seed uint64) { round(t, uniqueName(name), seed) })

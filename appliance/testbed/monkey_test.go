@@ -272,7 +272,7 @@ func (m *monkey) settle() {
 	}
 }
 
-// healthy returns nil if the cluster is healthy. It fails the test if there are two clusters, or another one than before.
+// healthy returns nil if the cluster is healthy. It fails the test if there are two clusters, or a different one than before.
 func (m *monkey) healthy() error {
 	m.noneFailed()
 	for _, n := range m.Nodes {

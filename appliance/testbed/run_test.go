@@ -94,7 +94,7 @@ func (p place) wait(c *exec.Cmd) ended {
 	return ended{c.ProcessState.ExitCode(), out.String(), peak}
 }
 
-// forgetPeak lets the peak memory of this process start anew. The kernel passes it on to the processes that it starts.
+// forgetPeak lets the peak memory of this process start afresh. The kernel passes it on to the processes that it starts.
 func forgetPeak() {
 	if ownPeak() > 200<<20 {
 		debug.FreeOSMemory()

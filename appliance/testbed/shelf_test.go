@@ -52,7 +52,7 @@ func bouncerShelf(t *testing.T, name string) *shelf {
 // postgresShelfAt returns a schema on the server of e. Jobs reach it by the URL jdbc.
 func postgresShelfAt(t *testing.T, name string, e map[string]string, jdbc string) *shelf {
 	t.Helper()
-	with := func(do func(db *pgx.Conn) error) { // each with a connection of its own, because tests restart servers
+	with := func(do func(db *pgx.Conn) error) { // each with its own connection, because tests restart servers
 		t.Helper()
 		db, err := pgx.Connect(context.Background(), e["POSTGRES_URL"])
 		if err == nil {

@@ -29,7 +29,7 @@ type Timers struct {
 	dir  string // for units
 }
 
-// ErrNoTimers says that no systemd runs timers for this user.
+// ErrNoTimers indicates that no systemd runs timers for this user.
 var ErrNoTimers = errors.New("systemd does not run timers for this user")
 
 // OwnTimers returns the timers of this user.

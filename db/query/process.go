@@ -29,7 +29,7 @@ type process struct {
 	late   atomic.Bool   // it was killed because the query took too long
 }
 
-// startProcess starts a worker: a process of its own, or without a command a part of this one.
+// startProcess starts a worker: its own process, or without a command a part of this one.
 func startProcess(command []string) (*process, error) {
 	if len(command) == 0 {
 		return startWithin(), nil

@@ -25,7 +25,7 @@ type Dialect string
 // SQLite is the default dialect.
 const SQLite Dialect = ""
 
-// Postgres adds what clients of PostgreSQL expect: its catalog and functions. See web/postgres.
+// Postgres adds what PostgreSQL clients expect: its catalog and functions. See web/postgres.
 const Postgres Dialect = "postgres"
 
 // Asker is who asks, for limits per user and for the audit log.

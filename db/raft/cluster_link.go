@@ -69,7 +69,7 @@ func (l *clusterLink) Nodes(ctx context.Context, timeout time.Duration) ([]Peer,
 	return peers, nil
 }
 
-// nodeAt asks the node at addr for its info. It fails if the node has another ID than the given
+// nodeAt asks the node at addr for its info. It fails if the node has a different ID than the given
 // one; "" accepts any.
 func (l *clusterLink) nodeAt(ctx context.Context, addr, id string, timeout time.Duration) (nodeInfo, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)

@@ -26,7 +26,7 @@ func TestOnlyReplicatedStateIsDiscarded(t *testing.T) {
 	}{
 		{nil, keepDamaged},
 		{v("me"), keepDamaged},
-		{v("me", "a"), keepDamaged}, // a alone is no majority
+		{v("me", "a"), keepDamaged}, // a alone is not a majority
 		{v("me", "a", "b"), discardState},
 		{v("me", "a", "b", "c"), discardState},
 		{v("me", "-a", "-b"), keepDamaged},

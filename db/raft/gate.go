@@ -155,7 +155,7 @@ func (g *gate) Dial(address string, timeout time.Duration) (net.Conn, error) {
 	return t, nil
 }
 
-// checkPeer returns an error if a connection leads to another node than the one with this ID,
+// checkPeer returns an error if a connection leads to a different node than the one with this ID,
 // provided that the layer knows it.
 func checkPeer(conn net.Conn, id string) error {
 	if c, ok := conn.(interface{ NodeID() string }); ok && id != "" && c.NodeID() != "" && c.NodeID() != id {

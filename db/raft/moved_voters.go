@@ -20,7 +20,7 @@ import (
 // movedPrefix before an ID in a join request only reports the new address of a voter.
 const movedPrefix = "here:"
 
-// movedVoters are the voters, by ID, that respond at another address than the configuration has.
+// movedVoters are the voters, by ID, that respond at a different address than the configuration has.
 type movedVoters struct {
 	mu sync.Mutex
 	at map[string]endpoint
@@ -54,7 +54,7 @@ func (m *movedVoters) forget(id string) {
 	}
 }
 
-// voterAddresses finds out where the voters respond while no leader can tell.
+// voterAddresses determines where the voters respond while no leader can tell.
 type voterAddresses struct {
 	*clusterLink
 	moved movedVoters

@@ -38,7 +38,7 @@ func ReasonOf(err error) string {
 	return ""
 }
 
-// outage finds out why there is no leader, and adapts this node to slow disks.
+// outage determines why there is no leader, and adapts this node to slow disks.
 type outage struct {
 	*clusterLink
 	lastSeen atomic.Pointer[survey] // the members, when there was no leader

@@ -114,7 +114,7 @@ func (n *Node) start() (err error) {
 	g := newGate(n.cfg.Cluster, n.cfg.Advertise, false, true)
 	n.clusterGate.Store(g)
 	n.capture.during(func() { n.svc = cluster.New(g, &remote{n}, &manager{n}, nil) })
-	n.svc.SetVersion(n.id) // other nodes ask for it to find out which node is at this address
+	n.svc.SetVersion(n.id) // other nodes ask for it to determine which node is at this address
 	n.svc.SetAPIAddr(n.infoText())
 	if err = n.svc.Open(); err != nil {
 		return errors.Join(err, n.st.Close(true))

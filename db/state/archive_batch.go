@@ -40,7 +40,7 @@ func bytesOf(columns ...string) string {
 }
 
 // NextBatch returns the batch in progress, or a new one with at most limit expired rows and 8 MiB
-// of text. A single larger row is a batch of its own. Rows is 0 if there is nothing to archive.
+// of text. A single larger row is its own batch. Rows is 0 if there is nothing to archive.
 func (j *Jobs) NextBatch(ctx context.Context, kind string, d Expired, limit int) (Batch, error) {
 	b, err := j.begun(ctx, kind)
 	if err != nil || b.Rows > 0 {

@@ -32,7 +32,7 @@ type FailureHistory struct {
 //	{"pipeline":1,"attempt":3,"root_cause":"ERROR: deadlock detected (SQLSTATE 40P01)","code":"SQLSTATE 40P01",
 //	 "vertex":3,"plugin":"Jdbc","subtask":0,"node":"10.1.0.7:5801","line":33}
 //
-// "pipeline" 0 is the preparation of the sinks' tables. An event of a job that failed for another reason than one of its pipelines,
+// "pipeline" 0 is the preparation of the sinks' tables. An event of a job that failed for a different reason than one of its pipelines,
 // such as an error in its file, has neither "pipeline" nor "attempt". Event.Message is the whole error.
 type Failure struct {
 	// RootCause is the innermost error, without what was being done when it occurred.

@@ -13,7 +13,7 @@ const CommandKind = "COMMAND"
 const DefaultName = "SeaTunnel_Job"
 
 // Identity returns what the runs of the same job have in common: the name or, without one, the path of the job file. Both are
-// empty for a run that is a job of its own.
+// empty for a run that is its own job.
 func (j *Jobs) Identity(ctx context.Context, job Job) (name, file string, err error) {
 	if job.Name != "" && job.Name != DefaultName {
 		return job.Name, "", nil

@@ -41,7 +41,7 @@ type Table struct {
 	Reason   string     `json:"reason,omitempty"`
 	Prunes   []string   `json:"prunes,omitempty"`    // target tables from which a resync can delete the rows that the source does not have
 	NoResync string     `json:"no_resync,omitempty"` // why it cannot be resynced
-	// ResyncRequested says that State does not reflect a requested resync yet.
+	// ResyncRequested indicates that State does not reflect a requested resync yet.
 	ResyncRequested bool `json:"resync_requested,omitempty"`
 
 	resyncing bool // it waits or is copied, and not for the first time

@@ -89,7 +89,7 @@ func (j *Jobs) AddUser(ctx context.Context, by Actor, u User, first bool) error 
 	})
 }
 
-// refused is one of this package's errors with a text of its own.
+// refused is one of this package's errors with its own text.
 type refused struct {
 	error
 	text string

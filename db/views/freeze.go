@@ -9,7 +9,7 @@ import (
 )
 
 // Freeze makes a copy of a history simpler, which nobody writes to any more: its table day gets the days that are not over. DuckDB
-// reads views with a parser of its own, which does not understand UNION within them, and one such view hides all others.
+// reads views with its own parser, which does not understand UNION within them, and one such view hides all others.
 func Freeze(ctx context.Context, path string) (err error) {
 	address, err := dsn(path, "rw", "journal_mode(MEMORY)", "synchronous(OFF)")
 	if err != nil {

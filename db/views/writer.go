@@ -132,7 +132,7 @@ func open(path, engine string) (*Writer, error) {
 	return w, nil
 }
 
-// migrate brings the tables to this program's version and creates the views anew.
+// migrate brings the tables to this program's version and recreates the views.
 func (w *Writer) migrate(engine string) error {
 	ctx := context.Background()
 	return w.write(ctx, func() error {

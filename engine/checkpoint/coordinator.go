@@ -28,7 +28,7 @@ type Ref struct {
 	Size   int64
 	SHA256 string // of the stored bytes, in hex
 	Inline []byte // the stored bytes as well, if they are few
-	// Settled says that the manifest lists no commits, so none are left to acknowledge.
+	// Settled indicates that the manifest lists no commits, so none are left to acknowledge.
 	Settled bool
 }
 
@@ -51,7 +51,7 @@ type Tasks interface {
 	Enumerate(checkpoint int64) Enumeration
 	Complete(checkpoint int64)
 	Commit(ctx context.Context, commits []Commit) error
-	// Committed says that the sinks have committed everything up to a checkpoint. Calls come in order, and may skip checkpoints.
+	// Committed indicates that the sinks have committed everything up to a checkpoint. Calls come in order, and may skip checkpoints.
 	Committed(checkpoint int64)
 	// Activity describes what a subtask is doing, for warnings that it has not responded.
 	Activity(subtask int) string
@@ -79,7 +79,7 @@ type Coordinator struct {
 	refs     map[int64]Ref
 
 	lastReason  string       // why the previous checkpoint failed; only Run uses it
-	uncommitted *CommitAll   // newest commits to make; nil if none are under way
+	uncommitted *CommitAll   // newest commits to make; nil if none are in progress
 	settled     atomic.Int64 // newest checkpoint recorded without commits
 }
 

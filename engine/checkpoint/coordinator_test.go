@@ -17,7 +17,7 @@ import (
 	"seikan/storage/local"
 )
 
-// hanging is a storage whose writes do not end while it is away.
+// hanging is a storage whose writes do not end while it is unavailable.
 type hanging struct {
 	storage.Store
 	mu   sync.Mutex
@@ -96,7 +96,7 @@ func coordinate(t *testing.T, cfg Config, blobs storage.Store, log io.Writer) *p
 	return p
 }
 
-// piling is a pipeline whose sink is away for a while, so that its commits pile up.
+// piling is a pipeline whose sink is unavailable for a while, so that its commits pile up.
 type piling struct {
 	tasks
 	away    time.Duration
@@ -140,7 +140,7 @@ func (p *piling) Commit(ctx context.Context, commits []Commit) error {
 }
 
 // TestCommitsAreSequential: a committer is not called twice at once, and what waits while a sink
-// is away is one list that grows, in order.
+// is unavailable is one list that grows, in order.
 func TestCommitsAreSequential(t *testing.T) {
 	t.Parallel()
 	blobs := openLocal(t)

@@ -19,7 +19,7 @@ const (
 	OldestManifest  = 1
 )
 
-// ErrVersion says that a manifest is intact but has a version that this program cannot read.
+// ErrVersion indicates that a manifest is intact but has a version that this program cannot read.
 var ErrVersion = errors.New("this version cannot read the manifest")
 
 // Manifest is everything that is needed to restore a pipeline from a checkpoint, apart from its state blobs.
@@ -40,7 +40,7 @@ type Manifest struct {
 	Counters map[string]int64 `json:"counters,omitempty"`
 	Owner    *Owner           `json:"owner,omitempty"`   // nil: see incarnations.foreign
 	Dialect  int              `json:"dialect,omitempty"` // see the constant Dialect
-	// Acknowledged says that all Commits are done. It is in the checkpoint's row.
+	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }
 
@@ -71,7 +71,7 @@ type WriterState struct {
 	Replica int          `json:"replica"`
 	State   plugin.State `json:"state"`
 	Blob    *StateBlob   `json:"piece,omitempty"` // holds the data of State, if not nil
-	// Streamed says that a plugin.StateWriter wrote the state and must restore it.
+	// Streamed indicates that a plugin.StateWriter wrote the state and must restore it.
 	Streamed bool `json:"streamed,omitempty"`
 	// Held is not state: it is how many rows of each open split the writer's target held.
 	Held map[string]int64 `json:"held,omitempty"`
@@ -117,7 +117,7 @@ func (m *Manifest) version() int {
 
 var magic = []byte("SEIKANCP")
 
-// ErrDamaged says that stored bytes are not the manifest that was written.
+// ErrDamaged indicates that stored bytes are not the manifest that was written.
 var ErrDamaged = errors.New("the manifest is damaged")
 
 // Encode returns the stored form: magic, version, length of the body, JSON body, and a SHA-256 over all of it.

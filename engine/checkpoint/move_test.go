@@ -40,7 +40,7 @@ func through(p *Protocol, now time.Duration, e Event) (out []string) {
 	return out
 }
 
-// TestMoveEndsTheAttemptAfterACheckpoint: readers stop behind its barrier, as behind a
+// TestMoveEndsTheAttemptAfterACheckpoint: readers stop after its barrier, as behind a
 // savepoint's, but no savepoint is left behind.
 func TestMoveEndsTheAttemptAfterACheckpoint(t *testing.T) {
 	t.Parallel()

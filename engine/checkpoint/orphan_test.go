@@ -185,7 +185,7 @@ func TestSweepDeletesUnreferencedStateBlobs(t *testing.T) {
 	p.large("1") // 2: the attempt ends before its manifest is written
 	must[state.Pipeline](t)(p.jobs.StartAttempt(ctx, "1", 1))
 	p.job("2")
-	lone := p.large("2") // under way
+	lone := p.large("2") // in progress
 	pieced(t, p.blobs, "9999", 1)
 	p.put("seikan/1/1/000000000002-1.else.state", []byte("x"))
 	sweeper := Sweeper{Jobs: p.jobs, Blobs: p.blobs, Log: p.logger()}

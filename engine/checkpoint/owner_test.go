@@ -29,7 +29,7 @@ func newTenant(t *testing.T, id, name string, blobs storage.Store) tenant {
 	return tenant{p, Owner{id, name}}
 }
 
-// start runs a job whose attempts begin behind one.
+// start runs a job whose attempts begin after one.
 func (c tenant) start(id string, after int64) int64 {
 	c.t.Helper()
 	ctx := c.t.Context()

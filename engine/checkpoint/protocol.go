@@ -25,7 +25,7 @@ type Config struct {
 type Event interface{ event() }
 
 type (
-	// Tick says that time has passed.
+	// Tick indicates that time has passed.
 	Tick struct{}
 	// Allocated: the store has returned the next checkpoint number, whose row is PENDING. Try is copied from
 	// the Allocate that it answers.

@@ -64,7 +64,7 @@ func TestPruneKeepsNewestAndSavepoints(t *testing.T) {
 	p.take(job, record.Savepoint, p.complete)
 	p.take(job, record.Checkpoint, p.abort) // 5: its manifest came to the storage late
 	p.several(job, 3)
-	p.take(job, record.Checkpoint, nil) // 9: under way
+	p.take(job, record.Checkpoint, nil) // 9: in progress
 	p.keeper(2).Prune(t.Context(), "1", 1, 8)
 	p.expect("pruned", "1", 9, 8, 7, 4)
 }

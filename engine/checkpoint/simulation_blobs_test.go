@@ -77,7 +77,7 @@ func (b *simBlobs) put(m *Manifest, attempt int64) error {
 }
 
 // load reads the manifest of a recorded checkpoint, again while the storage fails; whatever it
-// hands out, another manifest than the one that was written must not come of it.
+// hands out, a different manifest than the one that was written must not come of it.
 func (b *simBlobs) load(checkpoint int64) *Manifest {
 	for range 1000 {
 		r, err := b.store.Get(context.Background(), b.names[checkpoint], 0, -1)
@@ -139,7 +139,7 @@ func (w *simWriter) RestoreFrom(_ context.Context, _ int, r io.Reader) error {
 	return nil
 }
 
-// whole panics when something that a restore may go on from lacks a state blob.
+// whole panics when something that a restore may continue from lacks a state blob.
 func (w *world) whole(when string) {
 	if w.blobs.limit == 0 {
 		return

@@ -206,7 +206,7 @@ func (s *sim) obey(d Decision) {
 		}
 		if s.random.IntN(30) > 0 {
 			s.later(begin)
-		} else { // too late: the checkpoint is given up, its number comes all the same
+		} else { // too late: the checkpoint is given up, its number comes anyway
 			s.queue = append(s.queue, simEvent{s.now + time.Duration(400+s.random.IntN(3000))*time.Millisecond, begin})
 		}
 	case Send:
@@ -218,7 +218,7 @@ func (s *sim) obey(d Decision) {
 			}
 			if s.random.IntN(10) > 0 {
 				s.later(deliver)
-			} else { // too late: the checkpoint is given up, the answer comes all the same
+			} else { // too late: the checkpoint is given up, the answer comes anyway
 				s.queue = append(s.queue, simEvent{s.now + 400*time.Millisecond, deliver})
 			}
 		}

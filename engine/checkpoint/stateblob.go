@@ -17,7 +17,7 @@ import (
 	"seikan/storage"
 )
 
-// StateBlob refers to state that is too large for its manifest. It is an object of its own, written before the
+// StateBlob refers to state that is too large for its manifest. It is its own object, written before the
 // manifest and never overwritten. Manifests of later checkpoints refer to it as well while it belongs to
 // uncommitted work.
 type StateBlob struct {
@@ -27,7 +27,7 @@ type StateBlob struct {
 	Items  int    `json:"items,omitempty"` // number of splits in a list
 }
 
-// ErrNotStored says that the storage did not accept a state blob. Only the checkpoint fails.
+// ErrNotStored indicates that the storage did not accept a state blob. Only the checkpoint fails.
 var ErrNotStored = errors.New("state could not be stored")
 
 // StateBlobLimit is the size in bytes above which state is stored as a state blob.

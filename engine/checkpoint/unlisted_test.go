@@ -90,7 +90,7 @@ func TestRecoveryFailsWhileNamesCannotBeTried(t *testing.T) {
 	}
 }
 
-// After a restore the numbers of a pipeline begin at the time: what is looked for is a few all the same.
+// After a restore the numbers of a pipeline begin at the time: what is looked for is still only a few.
 func TestFewNamesAreTried(t *testing.T) {
 	t.Parallel()
 	p := newSweepFixture(t)

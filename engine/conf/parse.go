@@ -323,7 +323,7 @@ type element struct {
 	pos  Pos
 }
 
-// key reads a path: parts in or outside of quotes, joined by "->".
+// key reads a path: parts in or outside quotes, joined by "->".
 func (p *parser) key() ([]element, bool) {
 	var path []element
 	start, end := p.mark(), p.mark()

@@ -232,7 +232,7 @@ func (r *resolver) scopes(n *rawNode) []*rawObject {
 	return []*rawObject{n.scope, r.root}
 }
 
-// target looks up n's path in the configuration and then outside of it. If nothing is found because of a cycle, cycle
+// target looks up n's path in the configuration and then outside it. If nothing is found because of a cycle, cycle
 // is the index in the trail where the cycle starts.
 func (r *resolver) target(n *rawNode) (v *Node, cycle *int) {
 	if len(n.path) == 1 && (n.path[0] == "env" || slices.Contains(sections, n.path[0])) {
@@ -256,7 +256,7 @@ func (r *resolver) target(n *rawNode) (v *Node, cycle *int) {
 	return r.outside(n), cycle
 }
 
-// outside looks up n's path outside of the configuration.
+// outside looks up n's path outside the configuration.
 func (r *resolver) outside(n *rawNode) *Node {
 	if len(n.path) > 1 || r.lookup == nil {
 		return nil

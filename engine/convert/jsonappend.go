@@ -238,7 +238,7 @@ func JSONMembers(data []byte, i int, f func(name, value []byte) error) (int, err
 		if err != nil {
 			return at, err
 		}
-		last := at - 2 // the closing quote, unless there are blanks around the colon
+		last := at - 2 // the closing quote, unless there are spaces around the colon
 		for data[last] != '"' {
 			last--
 		}

@@ -20,7 +20,7 @@ func AppendJSON(dst []byte, t record.Type, col arrow.Array, row int) []byte {
 	return AppendJSONAs(dst, t, col, row, Options{})
 }
 
-// AppendJSONAs is AppendJSON with the formats for DATE, TIME and TIMESTAMP in o, also inside of other values.
+// AppendJSONAs is AppendJSON with the formats for DATE, TIME and TIMESTAMP in o, also inside other values.
 func AppendJSONAs(dst []byte, t record.Type, col arrow.Array, row int, o Options) []byte {
 	if col.IsNull(row) {
 		return append(dst, "null"...)

@@ -60,7 +60,7 @@ func nanoYears(t record.Type) string {
 	return ""
 }
 
-// ParseBool parses true or false, in any case.
+// ParseBool parses true or false, ignoring case.
 func ParseBool(s []byte) (value, ok bool) {
 	switch len(s) {
 	case 4:

@@ -140,7 +140,7 @@ func ParseTime(s []byte) (int64, bool) {
 	return nanos + n*pow10[9-len(f)], true
 }
 
-// ParseDateTime parses a date and time separated by a blank or T, in any format of ParseDate and ParseTime, and also
+// ParseDateTime parses a date and time separated by a space or T, in any format of ParseDate and ParseTime, and also
 // yyyyMMddHHmmss and yyyy年MM月dd日 HH时mm分ss秒.
 func ParseDateTime(s []byte) (Instant, bool) {
 	if len(s) >= 16 && (s[10] == ' ' || s[10] == 'T') {

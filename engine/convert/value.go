@@ -175,7 +175,7 @@ func Wrong(text []byte, t record.Type, expected string) error {
 	return fmt.Errorf("%s is not a valid %s: expected %s", quoted, t, expected)
 }
 
-// Blank reports whether text is empty or consists of blanks, which delimited formats read as null.
+// Blank reports whether text is empty or consists of spaces, which delimited formats read as null.
 func Blank(text []byte) bool {
 	for _, c := range text {
 		if c > ' ' {

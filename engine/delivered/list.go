@@ -285,7 +285,7 @@ func (l *List) claim() string {
 }
 
 // Forget deletes the list of a job, given by its name or the path of its file. It returns false if there is none. No run may
-// be under way.
+// be in progress.
 func Forget(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, file string) (bool, error) {
 	runs, err := jobs.SameJob(ctx, name, file, 100)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// flagsFor has the advice for job files that has a flag of its own.
+// flagsFor has the advice for job files that has its own flag.
 var flagsFor = strings.NewReplacer(
 	"set evolve_schema = true", "use --evolve",
 	"set data_save_mode = DROP_DATA", "use --replace",

@@ -33,7 +33,7 @@ type Copy struct {
 type Job struct {
 	Text  []byte
 	Notes []string
-	// Provisional says that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
+	// Provisional indicates that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
 	Provisional bool
 
 	tables []table

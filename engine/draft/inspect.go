@@ -50,7 +50,7 @@ func (p Endpoint) job() plugin.Job {
 	return out
 }
 
-// Inspect finds out how to read the data at a place for a target, from about size bytes of it.
+// Inspect determines how to read the data at a place for a target, from about size bytes of it.
 func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Target) (*Inspection, error) {
 	s, err := survey(ctx, place, size)
 	if err != nil || s.Block == nil {

@@ -38,7 +38,7 @@ func ParseTypes(pairs []string) (map[string]record.Type, error) {
 }
 
 // ParseSettings reads the values of --set into the Settings of two places, and returns those for env. to is nil if there is no target.
-// A key is for the source if that has such an option, and else for the sink, unless it begins with "source.", "sink." or "env.".
+// A key is for the source if that has such an option, and otherwise for the sink, unless it begins with "source.", "sink." or "env.".
 func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ error) {
 	type owner struct {
 		prefix   string

@@ -89,7 +89,7 @@ func decimalType(t record.Type) record.Type {
 	return t
 }
 
-// resultDigits returns how many digits a result has before and behind the point.
+// resultDigits returns how many digits a result has before and after the point.
 func resultDigits(op byte, l, r record.Type) (whole, scale int) {
 	lw, rw := l.Precision-l.Scale, r.Precision-r.Scale
 	scale = max(l.Scale, r.Scale)
@@ -107,7 +107,7 @@ func resultDigits(op byte, l, r record.Type) (whole, scale int) {
 	return max(lw, rw) + 1, scale
 }
 
-// decimalOf returns the DECIMAL with these digits before and behind the point. Beyond 38, those behind the point give
+// decimalOf returns the DECIMAL with these digits before and after the point. Beyond 38, those after the point give
 // way, but for the first 6.
 func decimalOf(whole, scale int) record.Type {
 	if whole+scale > maxPrecision {

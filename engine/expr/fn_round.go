@@ -75,7 +75,7 @@ func wholeBy(fn func(float64) float64, mode rounding) func(k *call) (*node, erro
 	}
 }
 
-// maxPlaces is more digits than any number has, before or behind the point.
+// maxPlaces is more digits than any number has, before or after the point.
 const maxPlaces = 400
 
 // roundBy makes ROUND and TRUNC.

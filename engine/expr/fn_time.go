@@ -67,7 +67,7 @@ func dateAdd(k *call) (*node, error) {
 	t := k.args[0].typ
 	return k.typed(t, func(r *row) error {
 		v, n := r.a[0].time(r.i), r.int(1)
-		const maxUnits = 400_000_000_000_000 // beyond the range of every unit
+		const maxUnits = 400_000_000_000_000 // out of range for every unit
 		if n > maxUnits || n < -maxUnits {
 			return fmt.Errorf("%s: %d %s are out of range", k.name, n, unit)
 		}

@@ -28,7 +28,7 @@ type Function struct {
 
 // builtin is a built-in function.
 type builtin struct {
-	name     string // name and aliases, separated by blanks
+	name     string // name and aliases, separated by spaces
 	params   string // "s:text n:int pad:text?", see param
 	doc      string
 	form     string // how to call it, if not as NAME(params)

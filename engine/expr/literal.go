@@ -111,7 +111,7 @@ func (c *compiler) read(e syntax.Expr, n *node, t record.Type) (*node, error) {
 	return fail()
 }
 
-// numberIn reads a text as a number, with blanks around it and a sign; nil if it is none.
+// numberIn reads a text as a number, with spaces around it and a sign; nil if it is none.
 func (c *compiler) numberIn(e syntax.Expr, text string) *node {
 	text = strings.TrimSpace(text)
 	if v, err := strconv.ParseInt(text, 10, 64); err == nil {

@@ -10,7 +10,7 @@ import (
 )
 
 // CompileOldTypes works like Compile, but casts the result to the type that release 031d948 gave to the column. Jobs that
-// began there go on writing files and tables with those types.
+// began there continue writing files and tables with those types.
 func CompileOldTypes(e syntax.Expr, schema *record.Schema, mode Mode) (*Program, error) {
 	c := &compiler{schema: schema, mode: mode, columns: map[int]*node{}}
 	n, err := c.expr(e)

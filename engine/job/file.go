@@ -61,14 +61,14 @@ type Options struct {
 	// ReadFile reads included files and the shade key file. nil rejects both.
 	ReadFile func(path string) ([]byte, error)
 	// Specs returns the options of a plugin, or of env, or nil. With it, variables without a value are errors, and so are
-	// values that cannot be meant as they stand, such as a path that begins with a blank. nil checks neither.
+	// values that cannot be meant as they stand, such as a path that begins with a space. nil checks neither.
 	Specs func(kind, name string) *option.Spec
 	// Restore is for a job that has run before: what Specs would make errors are warnings.
 	Restore bool
 	// Only reads a single plugin. Everything else in the file may be missing or wrong, except for the syntax: other plugins lose
 	// their options, and so does this one, if Specs does not describe them.
 	Only *Block
-	// Decoded says that encrypted options are decoded already, whatever shade.identifier says.
+	// Decoded indicates that encrypted options are decoded already, whatever shade.identifier says.
 	Decoded bool
 	// Raw keeps variables and encrypted options as written, to show or rewrite the file.
 	Raw bool

@@ -14,7 +14,7 @@ const Masked = secret.Masked
 
 // Redact returns a copy of v, a configuration or a part of one, in which the values of password, username, auth and
 // token are masked, in any case and at any depth. sensitive reports further options to mask. It gets the plugin whose
-// block contains the option ("" outside of plugins) and the option's key, with the parts of a nested key joined by
+// block contains the option ("" outside plugins) and the option's key, with the parts of a nested key joined by
 // dots. It may be nil. In other values, such as URLs, only the passwords are masked.
 func Redact(v *conf.Node, sensitive func(plugin, key string) bool) *conf.Node {
 	out := v.Clone()

@@ -74,7 +74,7 @@ func (w *filler) isGroup(name string, at valueContext) bool {
 	return groups[name]
 }
 
-// setByFile reports whether the job file itself gives name a value, for ${name} outside of quotes.
+// setByFile reports whether the job file itself gives name a value, for ${name} outside quotes.
 func (w *filler) setByFile(name string) bool {
 	f := w.file.Root.Get(name)
 	return f != nil && f.Value.Scalar()
@@ -196,7 +196,7 @@ func (w *filler) checkKey(e *conf.Field, at valueContext) {
 	}
 }
 
-// beforeComment reports whether a comment follows without a blank, as in '#'.
+// beforeComment reports whether a comment follows without a space, as in '#'.
 func (w *filler) beforeComment(pos conf.Pos) bool {
 	rest := w.from(pos.File, pos.Line, pos.EndCol)
 	return strings.HasPrefix(rest, "#") || strings.HasPrefix(rest, "//")

@@ -95,7 +95,7 @@ func (w *filler) fromFile(path string) (value, problem string) {
 	return value, ""
 }
 
-// checkEnvironment warns of ${env:NAME} without a value outside of secrets, which becomes the text NAME.
+// checkEnvironment warns of ${env:NAME} without a value outside secrets, which becomes the text NAME.
 func (w *filler) checkEnvironment(r reference, v *conf.Node, at valueContext) {
 	if w.opts.Specs == nil || r.name != envReference || !environmentName.MatchString(r.value) {
 		return

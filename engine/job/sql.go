@@ -82,7 +82,7 @@ func (j *sqlJob) unsupported(statement []sqlToken, at sqlToken, label string) {
 	j.fail(at.pos, label, "Unsupported SQL syntax: %s", string(text))
 }
 
-// env reads the config block: env { … }, or what stands in env.
+// env reads the config block: env { … }, or what appears in env.
 func (j *sqlJob) env() *conf.Node {
 	empty := &conf.Node{Kind: conf.Object, Pos: conf.Pos{File: j.file.Name, Line: 1, Col: 1, EndCol: 1}}
 	if j.scanner.configAt.Line == 0 {

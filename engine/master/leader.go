@@ -69,7 +69,7 @@ type leadership struct {
 	jobEnded     chan struct{}     // a job has ended, so its checkpoints can be deleted
 }
 
-// ErrNotMaster says that this node is not, or no longer, the master.
+// ErrNotMaster indicates that this node is not, or no longer, the master.
 var ErrNotMaster = errors.New("this node is not the master")
 
 // Run takes the next epoch and runs the control loop until ctx ends. The caller ends ctx when the node is no

@@ -18,7 +18,7 @@ import (
 	"seikan/storage"
 )
 
-// Local runs jobs inside this process and records them like a cluster does. It has a loop of its own, because
+// Local runs jobs inside this process and records them like a cluster does. It has its own loop, because
 // the master's would retry forever where a command must end with an error. What an attempt starts from
 // (task.Environment) and when it is retried (retry.go) are shared.
 type Local struct {

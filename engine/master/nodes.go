@@ -95,7 +95,7 @@ func (c *Cluster) Disconnected() ([]NodeInstance, error) {
 	return out, nil
 }
 
-// MarkDead says that a node's process has certainly ended, so that its tasks can be moved without waiting for
+// MarkDead indicates that a node's process has certainly ended, so that its tasks can be moved without waiting for
 // its lease to expire.
 func (c *Cluster) MarkDead(instance NodeInstance) {
 	l := c.current()

@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// A plan summary and a placement are stored as JSON with a version of their own, beside that of the schema. The
+// A plan summary and a placement are stored as JSON with their own version, beside that of the schema. The
 // version is raised only for changes that older programs would misunderstand, and such a format is written only
 // once all members can read it (db/DESIGN.md, "Upgrading"). Added fields need no new version. Rows without a
 // version have version 1.
@@ -15,7 +15,7 @@ const (
 	PlacementVersion   = 1 // of each location; node, incarnation and addr mean the same in every version
 )
 
-// ErrNewer says that a row is intact but has a version this program does not know.
+// ErrNewer indicates that a row is intact but has a version this program does not know.
 var ErrNewer = errors.New("written by a newer version")
 
 func newer(what string, version, known int) error {

@@ -148,7 +148,7 @@ func (h *simCoordinator) ask(e checkpoint.Event) {
 	h.tell(e)
 }
 
-// attach connects a subtask and sends it the barrier under way. (see task.PipelineCoordinator.Attach)
+// attach connects a subtask and sends it the barrier in progress. (see task.PipelineCoordinator.Attach)
 func (h *simCoordinator) attach(l *simLink) {
 	h.links[l.chain.spec.Subtask] = l
 	if h.barrier.Checkpoint > 0 && h.t.w.n.w.mutant != mutantLateChain {

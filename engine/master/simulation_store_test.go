@@ -22,7 +22,7 @@ type jobRow struct {
 	spec      *jobSpec
 	pipes     map[int]*pipeRow
 	failing   time.Duration          // since when it fails
-	failed    map[int]map[int64]bool // attempts with a failure of their own, by pipeline
+	failed    map[int]map[int64]bool // attempts with their own failure, by pipeline
 	settled   map[int]bool           // pipelines whose settling has failed
 	saved     bool                   // the save mode's row
 	submitted bool                   // acknowledged to the user

@@ -41,7 +41,7 @@ type Option struct {
 	Choices   []string
 	Aliases   []string // old names, which cause a warning; Key takes precedence
 	AnyName   bool     // the Aliases are as good as Key and cause no warning; only one of the names may be given
-	KeyWins   bool     // with AnyName: an alias beside Key is ignored with a warning, and is no error
+	KeyWins   bool     // with AnyName: an alias beside Key is ignored with a warning, and is not an error
 	Sensitive bool     // sealed when stored, masked when shown
 	Secrets   []string // Map: how the keys end whose values are sensitive, see Secret
 	Excluded  bool     // not subject to ${table_name}-style placeholders
@@ -57,12 +57,12 @@ type Option struct {
 	NoEffect     string // why the option is accepted but has no effect; "" for all other options
 	OnlyWith     string // another option and its value, without which this one has no effect: "have_partition = true"
 	Later        bool   // with NoEffect: newer than SeaTunnel 2.3.9, so setting it causes a warning
-	// PerTable says that each object has the options of the plugin for a single table. If a block has no others, the plugin's rules
+	// PerTable indicates that each object has the options of the plugin for a single table. If a block has no others, the plugin's rules
 	// do not apply to the block itself.
 	PerTable bool
 	// Group is the heading of the option in forms and lists, such as Connection. Options without one come last.
 	Group string
-	// PerJob says that an option of the group Connection belongs to the job, and not to a named connection.
+	// PerJob indicates that an option of the group Connection belongs to the job, and not to a named connection.
 	PerJob bool
 	// JobKeys, for a Map of a named connection, are the beginnings of the keys that a job may add. They must not affect address or login.
 	JobKeys []string
@@ -117,22 +117,22 @@ type Rule struct {
 	equals []string
 }
 
-// Required says that each key must be given.
+// Required indicates that each key must be given.
 func Required(keys ...string) Rule { return Rule{kind: required, keys: keys} }
 
-// OneOf says that exactly one of the keys must be given.
+// OneOf indicates that exactly one of the keys must be given.
 func OneOf(keys ...string) Rule { return Rule{kind: oneOf, keys: keys} }
 
-// AtLeastOne says that one or more of the keys must be given.
+// AtLeastOne indicates that one or more of the keys must be given.
 func AtLeastOne(keys ...string) Rule { return Rule{kind: atLeastOne, keys: keys} }
 
-// AtMostOne says that at most one of the keys may be given.
+// AtMostOne indicates that at most one of the keys may be given.
 func AtMostOne(keys ...string) Rule { return Rule{kind: atMostOne, keys: keys} }
 
-// Together says that either all or none of the keys must be given.
+// Together indicates that either all or none of the keys must be given.
 func Together(keys ...string) Rule { return Rule{kind: together, keys: keys} }
 
-// RequiredIf says that each key must be given if the option when has one of the values.
+// RequiredIf indicates that each key must be given if the option when has one of the values.
 func RequiredIf(when string, equals []string, keys ...string) Rule {
 	return Rule{kind: requiredIf, keys: keys, when: when, equals: equals}
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// SplitCommas splits text at the commas outside of "…" and […]. A quote or bracket that is never closed is an ordinary
+// SplitCommas splits text at the commas outside "…" and […]. A quote or bracket that is never closed is an ordinary
 // character.
 func SplitCommas(text string) []string {
 	var out []string

@@ -13,7 +13,7 @@ import (
 
 // Plan is a job that is ready to run, with one Pipeline for each source.
 type Plan struct {
-	// UsesConnections says that each attempt needs a new plan, because a named connection may have changed.
+	// UsesConnections indicates that each attempt needs a new plan, because a named connection may have changed.
 	UsesConnections bool
 	connections     []func(context.Context) (changed bool)
 
@@ -57,7 +57,7 @@ type SinkNode struct {
 	Inputs     []int // vertices it reads
 	Tables     []SinkTable
 	Guarantee  plugin.Guarantee
-	// Overwrites says that a row that is written again replaces itself by its key.
+	// Overwrites indicates that a row that is written again replaces itself by its key.
 	Overwrites bool
 	Replicas   int // writers per table and subtask
 }

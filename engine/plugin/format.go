@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ErrNotSeekable says that a file's content comes as a stream only: it is compressed or lies
+// ErrNotSeekable indicates that a file's content comes as a stream only: it is compressed or lies
 // in an archive.
 var ErrNotSeekable = errors.New("the content is a stream")
 
@@ -40,9 +40,9 @@ type ReaderAtCloser interface {
 
 // Prefetcher is a ReaderAtCloser that fetches data before it is read.
 type Prefetcher interface {
-	// PrefetchUntil says that the reads from now on will probably end at an offset, so that nothing after it is fetched for them.
+	// PrefetchUntil indicates that the reads from now on will probably end at an offset, so that nothing after it is fetched for them.
 	PrefetchUntil(offset int64)
-	// Prefetch says that these ranges, and no others, are about to be read concurrently, each from its start to its end.
+	// Prefetch indicates that these ranges, and no others, are about to be read concurrently, each from its start to its end.
 	Prefetch(ranges []Range)
 }
 

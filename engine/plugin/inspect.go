@@ -20,7 +20,7 @@ type InspectFunc func(ctx context.Context, job Job, block *conf.Node, size int64
 type Inspection struct {
 	Block *conf.Node // with all options that the source needs, except for those that Values decides
 	Recognized
-	Values  *infer.Table // nil if the data has a schema of its own
+	Values  *infer.Table // nil if the data has its own schema
 	Sampled bool         // Values has not seen all rows
 	Rejects bool         // some of the rows that were seen cannot be read
 	Format  string       // file_format_type
@@ -51,9 +51,9 @@ type Recognized struct {
 	Options  []*conf.Field // to set, besides file_format_type and the schema
 	Columns  []string      // nil if the format needs no schema
 	Optional int           // see infer.Header
-	// Observed says that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
+	// Observed indicates that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
 	Observed bool
-	// Partial says that Probe.Size was too small, and that a reader would not notice if the rest of the file had other columns.
+	// Partial indicates that Probe.Size was too small, and that a reader would not notice if the rest of the file had other columns.
 	Partial   bool
 	Encoding  string   // character set of text files
 	Delimiter string   // between the fields, or ""

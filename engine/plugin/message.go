@@ -19,7 +19,7 @@ type Message struct {
 	Offset     int64
 	Time       time.Time
 
-	// Merged says that the row of the message is in the next one, so that it is not sent. Only encoders set it.
+	// Merged indicates that the row of the message is in the next one, so that it is not sent. Only encoders set it.
 	Merged bool
 }
 

@@ -23,7 +23,7 @@ type Scheme struct {
 	Read func(table string) *conf.Node
 	// Write returns the options of the sink. It is nil for files.
 	Write func(WriteRequest) (*conf.Node, error)
-	// Flat says that the columns of a table hold single values.
+	// Flat indicates that the columns of a table hold single values.
 	Flat bool
 }
 

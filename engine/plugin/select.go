@@ -14,7 +14,7 @@ type SnapshotSource interface {
 	Snapshot(ctx context.Context) (Source, error)
 }
 
-// RestrictedSource is a Source whose server may hide rows from the user of the job.
+// RestrictedSource is a Source whose server may hide rows from the job's user.
 type RestrictedSource interface {
 	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
 	CheckAllRowsVisible(ctx context.Context, table string) error

@@ -7,7 +7,7 @@ import (
 )
 
 // Sensitive reports whether an option of a plugin holds a secret; the parts of key, joined by dots, lead
-// into nested options. Plugin names match in any case, as in job files.
+// into nested options. Plugin names match case-insensitively, as in job files.
 func Sensitive(name, key string) bool {
 	source, isSource := FindSource(name)
 	transform, isTransform := FindTransform(name)

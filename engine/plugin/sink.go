@@ -13,9 +13,9 @@ type SinkFactory struct {
 	Spec *option.Spec // name and options, for job files, checks, reference pages and forms
 	// Guarantee tells from the options what the sink can guarantee. The plan prints it.
 	Guarantee func(opts *option.Values) Guarantee
-	// MultiTable says that SeaTunnel runs the plugin as a MultiTableSink.
+	// MultiTable indicates that SeaTunnel runs the plugin as a MultiTableSink.
 	MultiTable bool
-	// Committer says that the plugin has an aggregated committer, which takes a slot.
+	// Committer indicates that the plugin has an aggregated committer, which takes a slot.
 	Committer bool
 	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See Job.TargetSystem.
 	// The options may have placeholders. It may be nil.

@@ -64,11 +64,11 @@ type SourceTraits struct {
 	Concurrent bool // a reader takes all its splits at once, not one after the other
 	Varies     bool // an Enumerator that starts again may divide the same data into other splits
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.History)
-	// FindsTables says that its tables are those that exist when it is made. So the job is planned again for each attempt.
+	// FindsTables indicates that its tables are those that exist when it is made. So the job is planned again for each attempt.
 	FindsTables bool
-	// Evolves says that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
+	// Evolves indicates that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
 	Evolves bool
-	// Resyncs says that its enumerator is a TableReporter, and that its readers serve Task.Requests.
+	// Resyncs indicates that its enumerator is a TableReporter, and that its readers serve Task.Requests.
 	Resyncs   bool
 	NodeBound NodeAffinity
 }
@@ -100,7 +100,7 @@ type DataReader interface {
 	Reads(ctx context.Context) []Dataset
 }
 
-// NodeAffinity says that data can be reached from one node only. The zero value means that all nodes
+// NodeAffinity indicates that data can be reached from one node only. The zero value means that all nodes
 // reach it.
 type NodeAffinity struct {
 	Reason string
@@ -133,7 +133,7 @@ type Discovery struct {
 	// Again is when to call Discover again, unless Done. 0 means at once if splits were found, and
 	// otherwise in a second.
 	Again time.Duration
-	// Replan says that a source with the trait FindsTables would find other tables now. The pipeline takes a checkpoint, and
+	// Replan indicates that a source with the trait FindsTables would find other tables now. The pipeline takes a checkpoint, and
 	// continues from it with a new plan.
 	Replan bool
 }

@@ -27,23 +27,23 @@ type Job struct {
 	Previous Sink
 	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
 	Source Source
-	// Mirror says that the targets must equal the source, whatever that deletes (env.mirror).
+	// Mirror indicates that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
-	// Captured says that the source of a sink is a ChangeSource.
+	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
-	// AllowsRejected says that env.dirty lets the job continue after a rejected row.
+	// AllowsRejected indicates that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
-	// Replayable says that the source of a sink gives the same rows again from the same position, see SourceTraits.
+	// Replayable indicates that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform in between. A source
 	// of that kind may deliver values that no column type can hold as their text.
 	TargetSystem string
-	// Started says that the job is running or starts again. Its plugins wait for a server that does not answer, because it may be
+	// Started indicates that the job is running or starts again. Its plugins wait for a server that does not answer, because it may be
 	// restarting. The person who submits a job learns of that at once.
 	Started bool
-	// NeedsTargets says that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when it runs.
+	// NeedsTargets indicates that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when it runs.
 	NeedsTargets bool
-	// OldTypes says that the job continues what release 031d948 began to write: computed columns keep their types.
+	// OldTypes indicates that the job continues what release 031d948 began to write: computed columns keep their types.
 	OldTypes bool
 	// Pipeline is the number of a source's pipeline, from 1.
 	Pipeline int
@@ -86,15 +86,15 @@ type Task struct {
 	BatchRows   int   // most rows a reader puts into a batch; 0 means the BatchRows constant
 	ReadAhead   int64 // most bytes a reader may fetch before they are asked for; 0 means the ReadAhead constant
 	First       int   // a preview needs about this many rows, whichever are read fastest; 0 means all
-	// ExactlyOnce says that the targets have no rows beyond the position from which a source continues.
+	// ExactlyOnce indicates that the targets have no rows beyond the position from which a source continues.
 	ExactlyOnce bool
-	// Overwrites says that the targets replace a row that is written again, by its key.
+	// Overwrites indicates that the targets replace a row that is written again, by its key.
 	Overwrites bool
-	// Completes says that a Completer is called whichever node ends the job. Earlier releases do not call it.
+	// Completes indicates that a Completer is called whichever node ends the job. Earlier releases do not call it.
 	Completes bool
-	// FixedColumns says that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.
+	// FixedColumns indicates that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.
 	FixedColumns bool
-	// Transformed says that the rows of a reader pass through transforms, which are made again for each SchemaChange.
+	// Transformed indicates that the rows of a reader pass through transforms, which are made again for each SchemaChange.
 	Transformed bool
 	Log         *slog.Logger
 	Now         func() time.Time

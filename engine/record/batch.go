@@ -26,7 +26,7 @@ func (k RowKind) String() string {
 	return [...]string{"INSERT", "UPDATE_BEFORE", "UPDATE_AFTER", "DELETE"}[k&3]
 }
 
-// ParseRowKind reads the long or the short name, in any case.
+// ParseRowKind reads the long or the short name, ignoring case.
 func ParseRowKind(s string) (RowKind, error) {
 	for k := Insert; k <= Delete; k++ {
 		if strings.EqualFold(s, k.String()) || strings.EqualFold(s, k.Short()) {
@@ -46,7 +46,7 @@ type Position struct {
 	Done bool `json:"done,omitempty"`
 }
 
-// After reports whether p lies behind o.
+// After reports whether p lies after o.
 func (p Position) After(o Position) bool {
 	return p.Rows > o.Rows || p.Rows == o.Rows && p.Done && !o.Done
 }
@@ -81,11 +81,11 @@ type Batch struct {
 	Ordinals []int64
 	// Pass is the resync of the table during which the rows are written, if that ends by deleting all others; else 0. See TableAction.
 	Pass int
-	// FromLog says that the split is the log of a database. One reader reads it, and meanwhile no other split of the source is read.
+	// FromLog indicates that the split is the log of a database. One reader reads it, and meanwhile no other split of the source is read.
 	FromLog bool
-	// Continues says that the next batch has more of the same transaction of the source. A target should not commit in between.
+	// Continues indicates that the next batch has more of the same transaction of the source. A target should not commit in between.
 	Continues bool
-	// Consistent says that all tables, with the rows before this batch, are as they were at one moment in the source. They are not while they
+	// Consistent indicates that all tables, with the rows before this batch, are as they were at one moment in the source. They are not while they
 	// are copied, and until the log has passed their snapshots.
 	Consistent bool
 

@@ -12,7 +12,7 @@ type BarrierKind string
 // The kinds of checkpoints. Periodic ones are of the kind Checkpoint.
 const (
 	Checkpoint     BarrierKind = "checkpoint"
-	Savepoint      BarrierKind = "savepoint"       // readers stop behind it
+	Savepoint      BarrierKind = "savepoint"       // readers stop after it
 	CompletedPoint BarrierKind = "completed-point" // the end of a bounded job
 	SchemaBefore   BarrierKind = "schema-change-before-point"
 	SchemaAfter    BarrierKind = "schema-change-after-point"
@@ -21,12 +21,12 @@ const (
 // Final reports whether no rows follow the barrier.
 func (k BarrierKind) Final() bool { return k == Savepoint || k == CompletedPoint }
 
-// SchemaChange says that rows of a table have another schema from here on.
+// SchemaChange indicates that rows of a table have another schema from here on.
 type SchemaChange struct {
 	Before, After *Schema
 	Changes       []ColumnChange
 	Statement     string // the source's own DDL, when there was one
-	// Disposable says that all rows are copied again and the target mirrors the source, so values that cannot be converted may be dropped.
+	// Disposable indicates that all rows are copied again and the target mirrors the source, so values that cannot be converted may be dropped.
 	Disposable bool
 }
 

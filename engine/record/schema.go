@@ -58,7 +58,7 @@ type Column struct {
 	Zone string `json:"-"`
 	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
 	Numeral *Numeral `json:",omitempty"`
-	// Verbatim says that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
+	// Verbatim indicates that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
 	Verbatim bool   `json:",omitempty"`
 	Native   Native `json:",omitzero"`
 }
@@ -67,7 +67,7 @@ type Column struct {
 type Native struct {
 	Domain    string // the declared type if that is a domain; Source is then its base type
 	Collation string // as in SQL; "" for the default
-	// Typed says that a column of SQLite has only values of its Type: it is the row ID, or an expression whose first rows had that type.
+	// Typed indicates that a column of SQLite has only values of its Type: it is the row ID, or an expression whose first rows had that type.
 	Typed bool `json:",omitempty"`
 }
 
@@ -119,7 +119,7 @@ type Schema struct {
 	Comment       string
 	Options       map[string]string
 	Version       int
-	// OwnRows says that the rows of tables that inherit from this one are left out, because they come as tables of their own.
+	// OwnRows indicates that the rows of tables that inherit from this one are left out, because they come as tables of their own.
 	OwnRows bool `json:",omitempty"`
 
 	arrow *arrow.Schema

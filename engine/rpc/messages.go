@@ -24,7 +24,7 @@ const (
 	Settle      Role = "settle"  // commits uncommitted work of a job that was canceled or failed
 )
 
-// TaskKey identifies a task. Reports with another attempt than the row's are outdated.
+// TaskKey identifies a task. Reports with a different attempt than the row's are outdated.
 type TaskKey struct {
 	JobID    string `json:"job"`
 	Pipeline int    `json:"pipeline"`
@@ -89,7 +89,7 @@ type TaskReport struct {
 	Link      bool               `json:"link,omitempty"`      // Error is a lost connection between subtask and coordinator
 	Kind      record.BarrierKind `json:"kind,omitempty"`      // how a coordinator finished
 	Replan    bool               `json:"replan,omitempty"`    // it has ended because the source has other tables now
-	// TableStopped says that Replan is because of the table in Error, which has failed.
+	// TableStopped indicates that Replan is because of the table in Error, which has failed.
 	TableStopped bool             `json:"table_stopped,omitempty"`
 	Activity     string           `json:"doing,omitempty"`
 	Slots        int              `json:"slots,omitempty"`    // of its TaskSpec

@@ -113,7 +113,7 @@ func (t Times) Count(after, until time.Time, limit int) (n int) {
 }
 
 // again reports whether the clock shows a time for the second time, after it was put back, and the start has happened at the
-// first. Starts that are at most as far apart as the clock was put back go on at their pace.
+// first. Starts that are at most as far apart as the clock was put back continue at their pace.
 func (t Times) again(start time.Time) bool {
 	back := putBack(start)
 	if back == 0 {

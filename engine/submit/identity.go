@@ -10,7 +10,7 @@ import (
 )
 
 // Identity is what the runs of the same job have in common: its name or, without one, the path of its file. One of
-// them is empty. If both are, every run is a job of its own.
+// them is empty. If both are, every run is its own job.
 type Identity struct{ Name, File string }
 
 // Identity returns the identity of a job.

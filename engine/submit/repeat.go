@@ -16,7 +16,7 @@ import (
 type priorProgress struct {
 	rows      bool // rows were written after it
 	committed bool // checkpoints after it were committed, and are gone
-	newRun    bool // the job gets a new run, for which ledgers start anew
+	newRun    bool // the job gets a new run, for which ledgers start afresh
 }
 
 // writtenSince looks at what the earlier runs did after checkpoint k, which is nil if the job starts from the beginning.

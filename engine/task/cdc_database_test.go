@@ -20,7 +20,7 @@ import (
 	"seikan/engine/record"
 )
 
-// simulatedDatabase has tables in memory and a log of their changes. As in real databases, a transaction stands in the log before
+// simulatedDatabase has tables in memory and a log of their changes. As in real databases, a transaction appears in the log before
 // others see it, and keeps its rows locked until then. Without oldValues, the log has only the keys of old rows.
 type simulatedDatabase struct {
 	oldValues bool        // otherwise, columns are also added while tables are copied, after which some changes come twice
@@ -114,7 +114,7 @@ func (d *simulatedDatabase) change() {
 	if d.random.IntN(10) > 0 { // else it is rolled back
 		d.log = append(d.log, t)
 		d.tell()
-		if d.random.IntN(3) == 0 { // others see it later, and perhaps those behind it in the log before it
+		if d.random.IntN(3) == 0 { // others see it later, and perhaps those after it in the log before it
 			d.mu.Unlock()
 			d.takes(30)
 			d.mu.Lock()

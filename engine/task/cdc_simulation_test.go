@@ -169,7 +169,7 @@ func (c *copying) equal() error {
 	return nil
 }
 
-// run copies while the tables change and the job is killed again and again, and returns what is wrong at the end.
+// run copies while the tables change and the job is killed repeatedly, and returns what is wrong at the end.
 func (c *copying) run() []string {
 	working, stop := context.WithCancel(c.t.Context())
 	defer stop()

@@ -145,7 +145,7 @@ func (pc *PipelineCoordinator) Writers(subtask int) []checkpoint.WriterState {
 // Subtasks returns the number of subtasks.
 func (pc *PipelineCoordinator) Subtasks() int { return len(pc.subtasks) }
 
-// Attach connects a subtask and sends it the newest barrier, since a checkpoint may already be under way.
+// Attach connects a subtask and sends it the newest barrier, since a checkpoint may already be in progress.
 func (pc *PipelineCoordinator) Attach(i int, s SubtaskHandle) {
 	pc.mu.Lock()
 	pc.subtasks[i] = s

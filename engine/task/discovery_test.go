@@ -93,7 +93,7 @@ func TestDiscoveryPausesAsLongAsTheSourceSays(t *testing.T) {
 }
 
 // TestFinishedSplitsAreForgotten: a job without checkpoints may have millions. One that was taken
-// behind a barrier belongs into the snapshot of that barrier, however soon it is read.
+// after a barrier belongs into the snapshot of that barrier, however soon it is read.
 func TestFinishedSplitsAreForgotten(t *testing.T) {
 	t.Parallel()
 	e := NewEnumeration(nil, 1, checkpoint.Enumeration{Done: true, Splits: []plugin.Split{{ID: "a"}, {ID: "b"}, {ID: "c"}}})

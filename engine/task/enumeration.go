@@ -234,7 +234,7 @@ func (e *Enumeration) Next(_ context.Context, subtask int, passed int64) (s plug
 	return plugin.Split{}, false, nil
 }
 
-// Finished says that a split was read to its end. (Splits)
+// Finished indicates that a split was read to its end. (Splits)
 func (e *Enumeration) Finished(split string, end record.Position, passed int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -255,14 +255,14 @@ func (e *Enumeration) Finished(split string, end record.Position, passed int64) 
 	}
 }
 
-// Drained says that every split has been read and no more will come.
+// Drained indicates that every split has been read and no more will come.
 func (e *Enumeration) Drained() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.done && len(e.waiting) == 0 && len(e.handover.found) == 0 && e.open == 0
 }
 
-// Outdated says that the source has other tables than the plan.
+// Outdated indicates that the source has other tables than the plan.
 func (e *Enumeration) Outdated() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

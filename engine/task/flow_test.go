@@ -57,7 +57,7 @@ func TestEveryRowReachesEverySinkOnce(t *testing.T) {
 	}
 }
 
-// TestQueuesStayWithinTheByteBudget holds one of two sinks back until the reader cannot go on.
+// TestQueuesStayWithinTheByteBudget holds one of two sinks back until the reader cannot continue.
 func TestQueuesStayWithinTheByteBudget(t *testing.T) {
 	t.Parallel()
 	const cost = rowsPerBatch*8 + 256 // of a batch, see record.Event.Bytes

@@ -8,7 +8,7 @@ import (
 	"seikan/engine/record"
 )
 
-// flushTimer says when a sink writes what it has collected of a source without an end, although no checkpoint asks for it: when nothing
+// flushTimer says when a sink writes what it has collected of an unbounded source, although no checkpoint asks for it: when nothing
 // has come for a moment, or when the first rows have waited for long enough.
 type flushTimer struct {
 	timer  *time.Timer

@@ -31,7 +31,7 @@ func (r listeningReader) CheckpointComplete(_ context.Context, _ int64, splits [
 	return nil
 }
 
-// TestAReaderLearnsWhereItsSplitsHaveEnded: at the end of a batch job, consumer offsets must be those behind the last message.
+// TestAReaderLearnsWhereItsSplitsHaveEnded: at the end of a batch job, consumer offsets must be those after the last message.
 func TestAReaderLearnsWhereItsSplitsHaveEnded(t *testing.T) {
 	t.Parallel()
 	source := &listeningSource{fakeSource: &fakeSource{schema: table("t"), rounds: splits(2, 100), traits: plugin.SourceTraits{Concurrent: true}}}

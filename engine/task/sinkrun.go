@@ -185,7 +185,7 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 		}
 		saved = append(saved, *c)
 	}
-	if err := ctx.Err(); err != nil { // the attempt has ended, so this is no failure of the checkpoint
+	if err := ctx.Err(); err != nil { // the attempt has ended, so this is not a failure of the checkpoint
 		return err
 	}
 	r.passed.Store(b.Checkpoint)

@@ -48,7 +48,7 @@ type Splits interface {
 	Next(ctx context.Context, subtask int, passed int64) (s plugin.Split, ok bool, err error)
 	// Changed is closed when asking again may give another answer.
 	Changed() <-chan struct{}
-	// Finished says that a split has been read to its end; passed is the last barrier that the subtask has passed.
+	// Finished indicates that a split has been read to its end; passed is the last barrier that the subtask has passed.
 	Finished(split string, end record.Position, passed int64)
 }
 
@@ -120,7 +120,7 @@ const starting = "starting"
 // Barrier requests a barrier; it replaces one that the subtask has not seen yet.
 func (c *Subtask) Barrier(b record.Barrier) { replace(c.barriers, b) }
 
-// Complete says that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
+// Complete indicates that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
 func (c *Subtask) Complete(id int64) {
 	c.mu.Lock()
 	c.uncommitted = slices.DeleteFunc(c.uncommitted, func(k checkpoint.Commit) bool { return k.Checkpoint <= id })
@@ -368,7 +368,7 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 	a.open = slices.Clone(c.order)
 	for _, id := range c.order {
 		s := *c.splits[id]
-		s.Held = nil // the writers report it anew
+		s.Held = nil // the writers report it again
 		a.ack.Splits = append(a.ack.Splits, s)
 	}
 	c.positions.save(b.Checkpoint, a.ack.Splits)

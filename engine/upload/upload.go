@@ -27,7 +27,7 @@ const (
 	root      = "seikan-uploads/"
 )
 
-// ErrFull says that there is no space for another upload.
+// ErrFull indicates that there is no space for another upload.
 var ErrFull = fmt.Errorf("uploaded files take %d GiB; they are removed when their jobs expire", maxTotal>>30)
 
 // Store has the uploads of a cluster.

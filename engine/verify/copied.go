@@ -207,7 +207,7 @@ func (p *copied) sourceColumn(t *Table) string {
 	return name
 }
 
-// within returns a function that tells whether a value belongs to a part, or false if that cannot be told for the type.
+// within returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.
 func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
 	if p.Null {
 		return func(col arrow.Array, i int) bool { return col.IsNull(i) }, true
@@ -253,7 +253,7 @@ func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, boo
 	}, true
 }
 
-// folded returns a text as databases compare it that ignore case and blanks at the end.
+// folded returns a text as databases compare it that ignore case and trailing spaces.
 func folded(text string) string { return strings.ToLower(strings.TrimRight(text, " ")) }
 
 // clamp returns a number of 128 bits, or the nearest one of 64.

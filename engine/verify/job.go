@@ -150,7 +150,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 	return nil
 }
 
-// choose finds out whether the target can be repaired.
+// choose determines whether the target can be repaired.
 func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
 	r, ok := sink.(plugin.RepairableSink)
 	switch {

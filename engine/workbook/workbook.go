@@ -74,7 +74,7 @@ func New(out io.Writer, o Options) (*Writer, error) {
 	return w, nil
 }
 
-// layout returns what stands before the rows.
+// layout returns what appears before the rows.
 func (o Options) layout() string {
 	var b strings.Builder
 	if o.Header {

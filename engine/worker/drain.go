@@ -66,7 +66,7 @@ func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
 	}
 }
 
-// ErrResumed says that a draining node accepts tasks again.
+// ErrResumed indicates that a draining node accepts tasks again.
 var ErrResumed = errors.New("the node accepts tasks again")
 
 // Resume accepts tasks again after Drain.

@@ -44,7 +44,7 @@ func (p *planned) failed() bool {
 	}
 }
 
-// outdated says that the plan was made for another attempt than that of a task whose tables or named connections may have changed.
+// outdated says that the plan was made for a different attempt than that of a task whose tables or named connections may have changed.
 func (p *planned) outdated(t rpc.TaskKey) bool {
 	select {
 	case <-p.done:

@@ -48,7 +48,7 @@ func (c *clearer) Recover(_ context.Context, pending []plugin.State) error {
 }
 func (c *clearer) Close() error { return nil }
 
-// TestReturningNodeClearsStagedWorkOfEndedJobs: it was away when they were settled, and
+// TestReturningNodeClearsStagedWorkOfEndedJobs: it was unavailable when they were settled, and
 // nobody else sees its files.
 func TestReturningNodeClearsStagedWorkOfEndedJobs(t *testing.T) {
 	t.Parallel()
@@ -159,7 +159,7 @@ func (l *seer) Recover(ctx context.Context, _ []plugin.State) error {
 func (l *seer) Close() error { return nil }
 
 // TestManifestIsDeletedBeforeItsStagedWork: a state that comes back from a backup which does not know
-// that a checkpoint was given up would go on from it, and its files would be gone.
+// that a checkpoint was given up would continue from it, and its files would be gone.
 func TestManifestIsDeletedBeforeItsStagedWork(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -65,8 +65,8 @@ func TestWorkerNamesRequestedVolumes(t *testing.T) {
 	})
 }
 
-// TestHungMountBlocksNothingElse: nothing is said of it, reports go on, and what is found after it
-// was asked for anew is looked at anew.
+// TestHungMountBlocksNothingElse: nothing is said of it, reports continue, and what is found after it
+// was requested again is rechecked.
 func TestHungMountBlocksNothingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := look()

@@ -11,7 +11,7 @@ import (
 	"seikan/storage/interrupt"
 )
 
-// TestACutConnectionIsReplacedAtOnce cuts the connection again and again. At most the call that notices it fails.
+// TestACutConnectionIsReplacedAtOnce cuts the connection repeatedly. At most the call that notices it fails.
 func TestACutConnectionIsReplacedAtOnce(t *testing.T) { // not parallel, because it replaces the network
 	keys := hadoop(t)
 	c, _ := Parse(keys, "/")

@@ -72,7 +72,7 @@ func (f *Files) MkdirAll(ctx context.Context, dir string) error { return f.store
 // Remove deletes a file or an empty directory.
 func (f *Files) Remove(ctx context.Context, name string) error { return f.store.remove(ctx, name) }
 
-// RemoveAll deletes a tree. A missing one is no error.
+// RemoveAll deletes a tree. A missing one is not an error.
 func (f *Files) RemoveAll(ctx context.Context, name string) error {
 	return f.store.removeAll(ctx, name)
 }

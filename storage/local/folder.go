@@ -77,7 +77,7 @@ func (s *Store) checkPath() error {
 			return err
 		}
 	}
-	if want == nil || deleted { // otherwise recognize finds out whether it is another one
+	if want == nil || deleted { // otherwise recognize determines whether it is another one
 		s.notify(now)
 	}
 	return nil

@@ -67,7 +67,7 @@ func BenchmarkGigabyte(b *testing.B) {
 }
 
 func measure(b *testing.B, do func() error) {
-	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // the peak starts anew
+	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // the peak starts again
 	b.SetBytes(gigabyte)
 	for b.Loop() {
 		if err := do(); err != nil {

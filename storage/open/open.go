@@ -97,7 +97,7 @@ type Settings struct {
 	open func(context.Context) (storage.Store, error)
 }
 
-// Parse reads the keys of a storage. kind is given outside of them: localfile or hdfs, as in
+// Parse reads the keys of a storage. kind is given outside them: localfile or hdfs, as in
 // SeaTunnel's checkpoint.storage.type and a map-store's type (for hdfs, storage.type chooses the
 // kind), or the kind itself. It returns all errors at once, as *storage.KeyError. The settings
 // cannot be opened then.

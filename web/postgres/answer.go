@@ -184,7 +184,7 @@ func (c *session) query(p *prepared, args []any) (*result, error) {
 
 // explain returns an error of a query with its position in the client's text.
 func (r *result) explain(err error) error {
-	if r.ctx.Err() != nil { // the gateway's time limit has a context of its own
+	if r.ctx.Err() != nil { // the gateway's time limit has its own context
 		return &failure{code: "57014", message: "The query was canceled."}
 	}
 	return r.session.at(err, r.of.text, r.of.Position)

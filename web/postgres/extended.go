@@ -209,7 +209,7 @@ func (p *prepared) known(columns []query.Column) []field {
 	return out
 }
 
-// announce finds out the columns of a statement before there are parameters. From then on, they stay.
+// announce determines the columns of a statement before there are parameters. From then on, they stay.
 func (c *session) announce(p *prepared) ([]field, error) {
 	if p.fields != nil || !p.returnsRows() {
 		return p.fields, nil

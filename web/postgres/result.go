@@ -49,7 +49,7 @@ func newResult(c *session, p *prepared) *result {
 	return r
 }
 
-// describe finds out the columns: from the statement, from the gateway, or from the first rows.
+// describe determines the columns: from the statement, from the gateway, or from the first rows.
 func (r *result) describe(p *prepared) error {
 	known := p.fields
 	if len(known) != len(r.rows.Columns) {

@@ -1,4 +1,4 @@
-// Package postgres serves the history to clients of PostgreSQL, such as psql, pgx, psycopg and Grafana. They can only read.
+// Package postgres serves the history to PostgreSQL clients, such as psql, pgx, psycopg and Grafana. They can only read.
 // An API token is the password; any user name will do.
 //
 // This package has the protocol and the types, seikan/db/query/pgsql the SQL, and seikan/db/query runs the queries.

@@ -69,7 +69,7 @@ func withSavepoint(v *conf.Node) bool {
 	return f != nil && f.Value.Scalar() && isTrue(f.Value.Text)
 }
 
-// stop asks the master to stop a job. Canceling a job that is not running is no error; a savepoint of one is.
+// stop asks the master to stop a job. Canceling a job that is not running is not an error; a savepoint of one is.
 func (a *API) stop(c *Call, id string, savepoint bool) error {
 	err := a.b.Stop(c.ctx(), id, savepoint)
 	if !savepoint && (errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrConflict)) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// Files are those of the bundle at path, without the folder that they stand in.
+// Files are those of the bundle at path, without the folder that they appear in.
 func Files(t testing.TB, path string) map[string]string {
 	t.Helper()
 	content, err := os.ReadFile(path)

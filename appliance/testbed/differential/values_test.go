@@ -137,7 +137,7 @@ func (c columnType) beyond(limits ...string) columnType {
 	return c
 }
 
-// keyless returns the type for columns outside of indexes.
+// keyless returns the type for columns outside indexes.
 func (c columnType) keyless() columnType {
 	c.key = false
 	return c

@@ -14,7 +14,7 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// logCounts has a *logCount for each *testbed.Node, so that polling does not read a log again and again.
+// logCounts has a *logCount for each *testbed.Node, so that polling does not read a log repeatedly.
 var logCounts sync.Map
 
 // logCount is the number of rows in a node's log up to an offset.

@@ -209,7 +209,7 @@ func firstAttempt(t *testing.T, id string, asked []*testbed.Node) {
 	}
 }
 
-// waitMoved waits until one of the asked nodes reports that a later attempt of a job runs on another node than from.
+// waitMoved waits until one of the asked nodes reports that a later attempt of a job runs on a different node than from.
 func waitMoved(t *testing.T, c *testbed.Cluster, id string, from *testbed.Node, asked []*testbed.Node) {
 	t.Helper()
 	wait.NoError(t, "the tasks run elsewhere", func() error {

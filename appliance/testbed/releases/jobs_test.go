@@ -78,5 +78,5 @@ func (s *site) waitForJob(id, what string, condition func(job) bool) (j job) {
 func (s *site) waitForCheckpoint(id string) {
 	s.t.Helper()
 	before := s.waitForJob(id, "runs", func(j job) bool { return j.Status == "RUNNING" }).checkpoint()
-	s.waitForJob(id, "has a new checkpoint", func(j job) bool { return j.checkpoint() > before+1 }) // one may be under way
+	s.waitForJob(id, "has a new checkpoint", func(j job) bool { return j.checkpoint() > before+1 }) // one may be in progress
 }

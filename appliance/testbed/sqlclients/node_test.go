@@ -26,7 +26,7 @@ import (
 type node struct {
 	*testbed.Node
 	url      string // of the HTTP port
-	postgres int    // port for clients of PostgreSQL
+	postgres int    // port for PostgreSQL clients
 	token    string // API token of an analyst
 	known    *viewstest.History
 	history  *sql.DB // the node's own file, read directly

@@ -50,7 +50,7 @@ func each(ask func(t testing.TB, n *node, query string) answer) func(testing.TB,
 	}
 }
 
-// changing are the questions whose answers the running node changes: it adds itself and its hour, and runs go on waiting.
+// changing are the questions whose answers the running node changes: it adds itself and its hour, and runs continue waiting.
 var changing = []string{"idle_slots", "rows_per_node", "rows_per_hour", "longest_waits"}
 
 // TestHistoryHasTheKnownAnswers reads the node's file without a gateway.

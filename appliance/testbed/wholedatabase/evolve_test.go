@@ -43,7 +43,7 @@ func TestAnExistingTableDecidesTheTypesUnlessItEvolves(t *testing.T) {
 			contains(t, copyRows(0, "id,zip,price,code,plan\n5000000000,1,0.004,long code,pro\n", "--evolve"), "already has rows", "column=plan")
 			d.expect("SELECT price, code, plan FROM t WHERE id = 5000000000", "0.004 long code pro")
 			d.expect("SELECT code FROM t WHERE price = 1.25", "1.50")
-			if kind != "postgres" { // whose sequence has a type of its own
+			if kind != "postgres" { // whose sequence has its own type
 				d.expect("INSERT INTO t (code) VALUES ('z'); SELECT id, zip FROM t WHERE code = 'z'", "5000000001 5")
 			}
 			if _, err := d.try("INSERT INTO t (id, code) VALUES (9, '1.50')"); err == nil {

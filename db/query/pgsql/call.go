@@ -9,7 +9,7 @@ var argTypes = map[string][]Type{
 	"to_regtype": {"text"}, "to_regclass": {"text"}, "generate_series": {"int8", "int8", "int8"}, "set_config": {"text", "text", "bool"}, "current_setting": {"text", "bool"},
 }
 
-// function is a function or constant that is written or typed in another way than SQLite does.
+// function is a function or constant that is written or typed in a different way than SQLite does.
 type function struct {
 	typ Type // "=": that of its first argument
 	// sql has {1}, {2} and so on for the arguments, {*} for all of them; "" leaves the call as it is.

@@ -15,7 +15,7 @@ func init() {
 var comparisonSigns = []string{"<", "<=", ">", ">=", "=", "==", "<>", "!="}
 
 // normalizeTimes rewrites the constant times that a statement for SQLite compares with a time column into the stored layout, and
-// likewise args. SQLite compares text, so that other layouts would select other rows than they do for clients of PostgreSQL.
+// likewise args. SQLite compares text, so that other layouts would select other rows than they do for PostgreSQL clients.
 func normalizeTimes(text string, args []any, now time.Time) string {
 	all, err := lex(text)
 	if err != nil {

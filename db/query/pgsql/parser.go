@@ -34,7 +34,7 @@ func (p *parser) is(words ...string) bool {
 	return true
 }
 
-// take moves behind these words or marks if they come next.
+// take skips these words or marks if they come next.
 func (p *parser) take(words ...string) bool {
 	if p.is(words...) {
 		p.at += len(words)

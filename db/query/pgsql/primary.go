@@ -186,7 +186,7 @@ func (p *parser) name(n *node) *node {
 	return p.done(n)
 }
 
-// between the arguments of functions with a syntax of their own, such as substring(x FROM 1 FOR 2)
+// between the arguments of functions with their own syntax, such as substring(x FROM 1 FOR 2)
 var separators = words("from for in placing similar escape using")
 
 func (p *parser) call(n *node) *node {

@@ -8,7 +8,7 @@ import (
 )
 
 // TestSQLiteKeepsItsMeaning: a query that works in the other ways to ask also works here, with the same result. What differs:
-// a sum of integers is divided as a fraction, and casts round and reject text that is no number, as PostgreSQL does.
+// a sum of integers is divided as a fraction, and casts round and reject text that is not a number, as PostgreSQL does.
 func TestSQLiteKeepsItsMeaning(t *testing.T) {
 	t.Parallel()
 	g := history(t)

@@ -1,4 +1,4 @@
-// Package pgsql translates PostgreSQL's SQL to that of the history database, for clients of PostgreSQL.
+// Package pgsql translates PostgreSQL's SQL to that of the history database, for PostgreSQL clients.
 //
 // Parse reads a statement into a tree that knows as much of SQL as is needed (parser, expression), finds what the names in
 // it mean and which types it has (resolve, typing), and writes it again (write): what SQLite understands as it stands is

@@ -2,7 +2,7 @@ package pgsql
 
 import "strconv"
 
-// part writes a SELECT or VALUES. more writes columns behind the others.
+// part writes a SELECT or VALUES. more writes columns after the others.
 func (w *writer) part(s *selectTree, more func()) {
 	if s.node.kind == row { // (SELECT ...) UNION, or TABLE x: SQLite has neither
 		w.copyTo(s.node.from)

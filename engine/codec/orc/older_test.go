@@ -27,7 +27,7 @@ func TestHive011WroteTheMagicWordAtTheStartOnly(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	const field = 3 + 1 + len(magic) // tag, length and magic word, the last field of the postscript
+	const field = 3 + 1 + len(magic) // tag, length and magic number, the last field of the postscript
 	file := out.Bytes()
 	size := file[len(file)-1]
 	file = append(file[:len(file)-1-field], size-byte(field))

@@ -146,7 +146,7 @@ func (w *intWriter) write(v int64) {
 	}
 }
 
-// worthRun is the number of equal values that are worth a run of their own.
+// worthRun is the number of equal values that are worth their own run.
 const worthRun = 8
 
 func (w *intWriter) flush() {

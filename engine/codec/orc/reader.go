@@ -44,7 +44,7 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 	}
 	ps, err := parsePostscript(tail[len(tail)-1-n : len(tail)-1])
 	if ps.magic != magic {
-		// Hive 0.11 only wrote the magic word at the start.
+		// Hive 0.11 only wrote the magic number at the start.
 		head := make([]byte, len(magic))
 		if err := readAt(file, head, 0); err != nil {
 			return nil, err

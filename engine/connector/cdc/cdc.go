@@ -1,4 +1,4 @@
-// Package cdc copies tables and then follows their changes in the log of the database. Connectors such as MySQL-CDC add what is
+// Package cdc copies tables and then follows their changes in the database's log. Connectors such as MySQL-CDC add what is
 // particular about their database: a Database and its Log.
 //
 // Tables are read while they change, in parts with a snapshot each, and the log is read from before the first snapshot. Each
@@ -51,7 +51,7 @@ type Log interface {
 	Next(ctx context.Context, wait time.Duration) (*Event, error)
 	// Decoder returns a new decoder for the rows of a table.
 	Decoder(table int) (Decoder, error)
-	// Confirm says that the job does not need what is before an offset. It does not wait for the database.
+	// Confirm indicates that the job does not need what is before an offset. It does not wait for the database.
 	Confirm(at Offset)
 	Close() error
 }

@@ -39,7 +39,7 @@ type collector struct {
 	changed    []*rows // the tables that have rows in the window, in the order of their first ones
 	most       int     // rows of one of them
 	continues  bool    // the last window has ended within a transaction
-	consistent bool    // the window begins behind the snapshots
+	consistent bool    // the window begins after the snapshots
 }
 
 // rows are those of one table in the current window.

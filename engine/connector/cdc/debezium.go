@@ -54,7 +54,7 @@ var unsupportedOptions = []unsupported{
 	{key: regexp.MustCompile(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
 }
 
-// checkUnsupported refuses the options that would change rows if they were understood. A job that is running already only gets a warning.
+// checkUnsupported refuses the options that would change rows if they were understood. A job that is already running only gets a warning.
 func checkUnsupported(job plugin.Job, opts *option.Values) error {
 	var problems conf.Diagnostics
 	refuse := func(at conf.Pos, key, instead string) {

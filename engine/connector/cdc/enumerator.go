@@ -26,7 +26,7 @@ type progress struct {
 	Read    []plugin.Split            `json:"read,omitempty"`    // the others, with their ends
 	Section int                       `json:"section,omitempty"` // number of the newest section of the log
 	Next    *section                  `json:"next,omitempty"`    // follows it
-	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section behind which columns change, see Pause
+	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
 	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
 	Stopped bool                      `json:"stopped,omitempty"`

@@ -33,7 +33,7 @@ type follower struct {
 	current Transaction
 	due     bool // the section ends at the next end of a transaction
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
-	// writer has rows from behind it.
+	// writer has rows from after it.
 	regroup atomic.Pointer[Offset]
 	revival Offset // where a failed table returns to the log, see noteRequests; "" if none waits
 	finish  Offset // where the source ends, see source.Finish; "" for nowhere

@@ -36,7 +36,7 @@ type copier struct {
 	missing bool // the same for a table that did not exist
 }
 
-// reportAfter is how long a section goes on with other tables after one has been copied.
+// reportAfter is how long a section continues with other tables after one has been copied.
 const reportAfter = 5 * time.Second
 
 func newCopier(f *follower) *copier {
@@ -118,7 +118,7 @@ func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 	return end
 }
 
-// sendPage passes on the rows of a page, and then the position behind it.
+// sendPage passes on the rows of a page, and then the position after it.
 func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *jdbc.Page) error {
 	t := f.sec.Tables[table]
 	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)

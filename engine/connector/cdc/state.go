@@ -59,9 +59,9 @@ type section struct {
 	States  tableStates          `json:"states,omitempty"`
 	Handled int64                `json:"handled,omitempty"` // the number of the newest request that States reflects
 	Actions []record.TableAction `json:"actions,omitempty"`
-	// Brief says that it has no rows, only Changed and Actions. So these can be repeated after a restart, and no writer is ahead of another.
+	// Brief indicates that it has no rows, only Changed and Actions. So these can be repeated after a restart, and no writer is ahead of another.
 	Brief bool `json:"brief,omitempty"`
-	// Unread says that the tables are read after this section, which is the first one.
+	// Unread indicates that the tables are read after this section, which is the first one.
 	Unread bool `json:"unread,omitempty"`
 }
 

@@ -17,7 +17,7 @@ type tableState struct {
 	Target    *record.Schema `json:"target,omitempty"`
 	Abandoned int            `json:"abandoned,omitempty"` // the pass that the target of a failed table still records
 
-	Pass  int    `json:"pass,omitempty"`  // identifies the copy of the table that is under way
+	Pass  int    `json:"pass,omitempty"`  // identifies the copy of the table that is in progress
 	Cause string `json:"cause,omitempty"` // of the pass
 	Prune bool   `json:"prune,omitempty"` // the pass ends by deleting the rows that it has not written
 }

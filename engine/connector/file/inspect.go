@@ -25,7 +25,7 @@ import (
 	"seikan/engine/record"
 )
 
-// look returns the function that finds out how to read the files at the path of a block.
+// look returns the function that determines how to read the files at the path of a block.
 func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
 		l := &inspector{connector: c, spec: spec, job: job, size: size}
@@ -180,7 +180,7 @@ func (l *inspector) complete(s *plugin.Inspection, extension string) {
 // formatsByName are the formats that a file must have if its name says so. As text, they would be read without an error.
 var formatsByName = map[string]string{".json": "json", ".jsonl": "json", ".ndjson": "json", ".geojson": "json", ".xml": "xml"}
 
-// recognize finds out the format of a file.
+// recognize determines the format of a file.
 func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.Recognized, error) {
 	r, err := f.Open(ctx)
 	if err != nil {

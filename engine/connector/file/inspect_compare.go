@@ -85,7 +85,7 @@ func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
 	return notes
 }
 
-// missing returns those of the wanted names that are not among names, in any case.
+// missing returns those of the wanted names that are not among names, ignoring case.
 func missing(names, wanted []string) []string {
 	has := map[string]bool{}
 	for _, name := range names {

@@ -58,7 +58,7 @@ func (w *writer) create(ctx context.Context, file written) (*part, error) {
 	return p, nil
 }
 
-// stage creates a file of a transaction. If it may have to get another name than planned, it is an ordinary file.
+// stage creates a file of a transaction. If it may have to get a different name than planned, it is an ordinary file.
 func (s *sink) stage(ctx context.Context, t *transaction, file written) (Handle, error) {
 	if x, ok := s.sys.(Stager); ok && s.naming.unique() {
 		return x.Stage(ctx, t.from(file), t.to(file))

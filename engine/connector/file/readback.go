@@ -12,7 +12,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// ownFormats are formats whose files have a schema of their own.
+// ownFormats are formats whose files have their own schema.
 var ownFormats = []string{"parquet", "orc"}
 
 // ReadBack implements plugin.ReadableSink.

@@ -19,7 +19,7 @@ import (
 // the new files in. Each writer lists in its commits the directories it writes for the first time (Replace), so the
 // checkpoint says what must be emptied. A marker beside path says which job has emptied a directory (marker.go).
 // It is written before any new file is moved in. So whoever repeats a commit finds the marker and only adds, and a run
-// whose marker was replaced by that of another run stops. With partition_by, each partition is a directory of its own.
+// whose marker was replaced by that of another run stops. With partition_by, each partition is its own directory.
 
 // replacing is what a sink replaces.
 type replacing uint8

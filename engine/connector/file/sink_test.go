@@ -298,7 +298,7 @@ func TestSaveModes(t *testing.T) {
 		put(t, dir, map[string]string{"outside": "x", "target/keep": "x"})
 		if c.before != nil {
 			put(t, filepath.Join(dir, "out"), c.before)
-			if _, ok := c.before["a"]; ok { // the target of a link is outside of the directory
+			if _, ok := c.before["a"]; ok { // the target of a link is outside the directory
 				os.Symlink(filepath.Join(dir, "target"), filepath.Join(dir, "out", "link"))
 			}
 		}

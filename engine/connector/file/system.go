@@ -94,7 +94,7 @@ type Connector struct {
 	Options  []option.Option
 	Required []string
 	Rules    []option.Rule
-	// MultiTable says that SeaTunnel runs the sink as a MultiTableSink.
+	// MultiTable indicates that SeaTunnel runs the sink as a MultiTableSink.
 	MultiTable bool
 	// NodeBound is why only one node can access the files, or "" if all nodes can.
 	NodeBound string

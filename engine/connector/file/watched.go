@@ -14,7 +14,7 @@ import (
 type watched struct {
 	plugin.SplitReader
 	file     *input
-	complete bool // rows are complete if the bytes read end with a line end
+	complete bool // rows are complete if the bytes read end with a line break
 	warn     func(text string)
 }
 

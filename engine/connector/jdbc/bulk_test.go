@@ -45,7 +45,7 @@ func TestBadRowsOfACopyAreSetAside(t *testing.T) {
 			wantBad := 6
 			if name == "Merged" {
 				exec(t, db, "INSERT INTO t VALUES (7, 'old')")
-				wantBad = 5 // the key that occurs twice is no mistake
+				wantBad = 5 // the key that occurs twice is not a mistake
 			}
 			if err := write(t, mustSink(t, db, in, generated+c.text), task, batch(t, in, lines[:50]...), batch(t, in, lines[50:]...)); err != nil {
 				t.Fatal(err)

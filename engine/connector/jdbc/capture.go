@@ -32,7 +32,7 @@ type CaptureOptions struct {
 	Timeout             time.Duration // to wait for a connection
 	Tables              []CapturedTable
 	RangeRows           int64 // number of rows in a split; 0 for the default of the database
-	// Unlogged says that the log has no columns that the database computes, so they are left out.
+	// Unlogged indicates that the log has no columns that the database computes, so they are left out.
 	Unlogged bool
 	// Excluded reports whether a column is not read; it may be nil. Capture.Tables has such columns, because the log does.
 	Excluded func(table *record.Schema, column string) bool
@@ -48,7 +48,7 @@ type CaptureOptions struct {
 type CapturedTable struct {
 	Path record.TablePath
 	Key  []string // replaces the primary key; may be empty
-	// Whole says that the table is read as one split.
+	// Whole indicates that the table is read as one split.
 	Whole bool
 }
 
@@ -316,7 +316,7 @@ func (c *Capture) Pieces(split plugin.Split) ([]Piece, error) {
 	return out, nil
 }
 
-// snapshotSpan is the snapshot from which the rows behind a position were read.
+// snapshotSpan is the snapshot from which the rows after a position were read.
 type snapshotSpan struct {
 	After    []stored `json:"after,omitempty"` // order columns of the row before; empty at the start of the split
 	Snapshot string   `json:"snapshot"`

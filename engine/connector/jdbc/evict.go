@@ -13,7 +13,7 @@ import (
 const claimed = "seikan "
 
 // evictOlder ends the sessions of older attempts and gives this one a name. Whatever the older ones did since their last commit is rolled
-// back, and their ledger rows are taken next, so that they cannot go on. The database may forbid all of that: then this attempt waits.
+// back, and their ledger rows are taken next, so that they cannot continue. The database may forbid all of that: then this attempt waits.
 func (s *session) evictOlder(ctx context.Context, l *ledger) (err error) {
 	e, ok := s.d.(dialect.Evictor)
 	if !ok {

@@ -152,7 +152,7 @@ func TestKeysThatTheTargetTakesForEqual(t *testing.T) {
 			{"+U|A|1,+U|a|2,+U|A|3,-D|b|1", []string{"3"}},
 			{"+I|a|1,-D|a|1,+I|A|2", []string{"2"}},
 		} {
-			for _, more := range []int{0, 30} { // few rows are written in another way than many
+			for _, more := range []int{0, 30} { // few rows are written in a different way than many
 				table := fmt.Sprintf("t%d_%d", i, more)
 				exec(t, db, "CREATE TABLE "+table+" (id "+column+" PRIMARY KEY, n int)")
 				var others []string

@@ -84,7 +84,7 @@ func (s *sink) withKeyTypes(defined *definitions) *sink {
 	return &out
 }
 
-// createObjects creates or sets objects that do not exist, outside of a transaction, and returns those that the database refuses.
+// createObjects creates or sets objects that do not exist, outside a transaction, and returns those that the database refuses.
 func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objects []dialect.Object, table string) (leftOut []string, err error) {
 	for _, o := range objects {
 		var exists bool
@@ -327,7 +327,7 @@ func unlistIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect, si
 		if err != nil || len(rest) > 0 {
 			return err
 		}
-		_, err = refusal(ctx, conn, d, "DROP TABLE "+list) // in MySQL, that takes a privilege of its own
+		_, err = refusal(ctx, conn, d, "DROP TABLE "+list) // in MySQL, that takes a separate privilege
 		return err
 	})
 }

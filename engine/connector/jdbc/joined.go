@@ -43,7 +43,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	return s.alone().PrepareTables(ctx, task, []int{0}, func() error { return nil })
 }
 
-// Writer returns a writer of this table alone, with a connection of its own.
+// Writer returns a writer of this table alone, with its own connection.
 func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
 	w, err := s.alone().newWriter(ctx, task, [][]plugin.State{states})
 	switch {

@@ -131,7 +131,7 @@ func TestTablesOfOneSplitResumeExactly(t *testing.T) {
 	})
 }
 
-// A first attempt does not look up most of its splits, and must be fenced all the same.
+// A first attempt does not look up most of its splits, and must be fenced anyway.
 func TestASplitThatWasNotLookedUpIsFenced(t *testing.T) {
 	t.Parallel()
 	m := prepareMany(t, plain(t), 2, "")

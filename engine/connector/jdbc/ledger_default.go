@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// By default, a sink keeps a ledger if its source can continue from a position and if the user of the job may create and
+// By default, a sink keeps a ledger if its source can continue from a position and if the job's user may create and
 // change the table. A job file with is_exactly_once = true requires it, and one with false turns it off.
 
 // repeatsWithoutLedger is the warning of a job that could be exactly-once if its user had more privileges.
@@ -85,7 +85,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	return denied, nil
 }
 
-// deniesLedger returns why the user of the job may not keep a ledger, or nil. It changes nothing.
+// deniesLedger returns why the job's user may not keep a ledger, or nil. It changes nothing.
 func (s *sink) deniesLedger(ctx context.Context, conn *sql.Conn) (denied, err error) {
 	info, err := s.Dialect.Describe(ctx, conn, record.TablePath{Table: s.ledger})
 	if err == nil && info != nil {
@@ -101,7 +101,7 @@ func (s *sink) deniesLedger(ctx context.Context, conn *sql.Conn) (denied, err er
 	return nil, err
 }
 
-// keepLedger returns the ledger of a task. Without one, denied is the reason if the user of the job may not keep it.
+// keepLedger returns the ledger of a task. Without one, denied is the reason if the job's user may not keep it.
 func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task) (kept *ledger, denied, err error) {
 	if s.ledger == "" {
 		return nil, nil, nil

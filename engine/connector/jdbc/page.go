@@ -37,7 +37,7 @@ func (p *Page) Release() {
 	}
 }
 
-// ChangedError says that a table has other columns than a page was asked for.
+// ChangedError indicates that a table has other columns than a page was asked for.
 type ChangedError struct {
 	Now *record.Schema // nil if the table does not exist
 }

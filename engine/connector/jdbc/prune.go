@@ -188,7 +188,7 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 	declared.Input, declared.runLog = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}, nil
 	for _, name := range keys.Columns {
 		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
-		if i < 0 { // the table is about to be created anew, or the first row will fail
+		if i < 0 { // the table is about to be recreated, or the first row will fail
 			return nil
 		}
 		c := infos[0].Schema.Columns[i]

@@ -66,7 +66,7 @@ func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
 	return alike
 }
 
-// looksEqual compares like a database that ignores case or trailing blanks.
+// looksEqual compares like a database that ignores case or trailing spaces.
 func looksEqual(a, b driver.Value) bool {
 	x, ok := a.(string)
 	y, too := b.(string)

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// How old rows are replaced (Invariant 11): until the first commit of the run, its rows go to a table of their own, the staging table.
+// How old rows are replaced (Invariant 11): until the first commit of the run, its rows go to their own table, the staging table.
 // The commit replaces the old rows by them and drops the staging table, in one transaction, so a repeated commit finds
 // nothing to do. If the run is not over, a row in the table seikan_replaced says which job has replaced a table. From then
 // on its writers write to the table itself, and they stop if another job replaces it.

@@ -94,7 +94,7 @@ func (s *sink) keepsType(i int, declared string) bool {
 }
 
 // usualRounding reports whether the digits that a column drops are likely to come from the input's type rather than from its data: those of
-// floating-point numbers in a DECIMAL and, unless a database has stored them, those of a DOUBLE in a FLOAT and fractions of seconds.
+// floating-point numbers in a DECIMAL and, unless a database has stored them, those of a DOUBLE in a FLOAT and fractional seconds.
 func usualRounding(t record.Type, p dialect.Precision, stored bool) bool {
 	switch t.Kind {
 	case record.Float, record.Double:

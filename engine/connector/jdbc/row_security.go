@@ -39,7 +39,7 @@ func (t *table) storedPath() record.TablePath {
 	return t.path
 }
 
-// warnOfHiddenRows names the tables of which the user may not see all rows. That is no error, because a policy may be meant to select them.
+// warnOfHiddenRows names the tables of which the user may not see all rows. That is not an error, because a policy may be meant to select them.
 func (s *source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog.Logger) {
 	d, ok := s.d.(dialect.RowSecurity)
 	if !ok || log == nil {

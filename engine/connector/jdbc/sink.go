@@ -65,7 +65,7 @@ type sink struct {
 
 	tables []string     // of the whole input
 	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
-	runLog *slog.Logger // for warnings outside of a task; may be nil
+	runLog *slog.Logger // for warnings outside a task; may be nil
 
 	schemaMode, dataMode, customSQL string
 	evolves                         bool // see evolveTable

@@ -85,7 +85,7 @@ func (w *tableWriter) choose(ctx context.Context) error {
 	return w.writeTo(g.staging)
 }
 
-// openStaging creates the staging table if rows still go there, in a transaction of its own.
+// openStaging creates the staging table if rows still go there, in its own transaction.
 func (w *tableWriter) openStaging(ctx context.Context) error {
 	err := w.transaction(ctx, w.choose)
 	w.stager.created = err == nil && w.s == w.stager.staging

@@ -15,7 +15,7 @@ type userStatement struct {
 	columns []int    // input column of each parameter
 }
 
-// parseUserStatement finds the parameters, ? or :column, outside of strings, quoted names and comments.
+// parseUserStatement finds the parameters, ? or :column, outside strings, quoted names and comments.
 func parseUserStatement(d dialect.Dialect, query string, input *record.Schema) (*userStatement, error) {
 	_, backslashes := d.(dialect.BackslashEscaper)
 	numbered := d.Parameter(1) != "?"

@@ -40,7 +40,7 @@ type tableWriter struct {
 	displaced  bool
 
 	held, decided bool         // s is the table of held rows; it is known whether rows are held, see heldrows.go
-	holder        *tableWriter // writes the held rows of change data capture, see held_changes.go; or nil
+	holder        *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
 }
 
 func (w *tableWriter) stages() bool { return w.stager != nil }
@@ -68,7 +68,7 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 	return w.writeTo(after)
 }
 
-// adapt applies the definition of the table. info is nil if the table does not exist, or if the sink creates it anew.
+// adapt applies the definition of the table. info is nil if the table does not exist, or if the sink recreates it.
 func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	if err := w.target().checkZone(w.conn, info); err != nil {
 		return err

@@ -45,7 +45,7 @@ type writer struct {
 	nests     bool            // each unit of the transaction has a savepoint; changes do without until one has failed
 
 	postponed bool   // see postponeLinked
-	log       string // the split for which the holders are known, see held_changes.go
+	log       string // the split for which the holders are known, see heldrows_changes.go
 	holds     bool   // a table has one
 
 	actions []action // see prune.go
@@ -114,7 +114,7 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 
 // Write implements plugin.MultiTableWriter.
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
-	if err := w.act(ctx); err != nil { // a restart does not repeat actions once the ledger has a position behind them
+	if err := w.act(ctx); err != nil { // a restart does not repeat actions once the ledger has a position after them
 		return err
 	}
 	if b.FromLog && w.task.Replica == 0 {

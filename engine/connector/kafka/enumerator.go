@@ -31,7 +31,7 @@ type enumeratorState map[string]map[string]foundTopic
 
 type foundTopic struct {
 	ID         string `json:"id,omitempty"`
-	First      string `json:"first,omitempty"` // ID of the first topic with this name, if it has been created anew since
+	First      string `json:"first,omitempty"` // ID of the first topic with this name, if it has been recreated since
 	Partitions int32  `json:"partitions"`
 	// Ends are the offsets at which a batch job ends, by partition.
 	Ends map[int32]int64 `json:"ends,omitempty"`
@@ -151,7 +151,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 	return out, nil
 }
 
-// search finds what is new since the last call: topics that were created anew or added to the job file and, if the job wants them,
+// search finds what is new since the last call: topics that were recreated or added to the job file and, if the job wants them,
 // partitions and topics. They are read from their first message.
 func (e *enumerator) search(ctx context.Context, t *table) ([]partition, error) {
 	topics, err := t.find(ctx, e.admin, true)
@@ -192,7 +192,7 @@ func idOf(t kadm.TopicDetail) string {
 	return t.ID.String()
 }
 
-// split returns the split of a partition. A topic that was created anew has other splits than the one before.
+// split returns the split of a partition. A topic that was recreated has other splits than the one before.
 func (e *enumerator) split(t *table, p partition) (plugin.Split, error) {
 	data, err := json.Marshal(p)
 	name := p.Topic + "-" + strconv.Itoa(int(p.Partition))

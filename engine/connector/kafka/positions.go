@@ -19,7 +19,7 @@ import (
 )
 
 // positions stores how far each split has been written, as committed offsets of consumer groups that nobody joins. Each split has
-// a group of its own: Kafka accepts offsets only for partitions that exist, and there may be more splits than partitions.
+// its own group: Kafka accepts offsets only for partitions that exist, and there may be more splits than partitions.
 //
 // One more group has the number of the newest attempt.
 type positions struct {

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/record"
 )
 
-// decode converts some records of a partition to a batch, and moves the position behind them.
+// decode converts some records of a partition to a batch, and moves the position after them.
 func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record) (*record.Batch, error) {
 	from := a.at
 	if err := r.take(ctx, a, records); err != nil {

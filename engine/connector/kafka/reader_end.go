@@ -20,7 +20,7 @@ const (
 	quietStream = 30 * time.Second
 )
 
-// look finds out why no messages come: the topic may be gone, or have been created anew, or a batch job has read all there is.
+// look determines why no messages come: the topic may be gone, or have been recreated, or a batch job has read all there is.
 func (r *reader) look(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience*3)
 	defer cancel()
@@ -133,7 +133,7 @@ func (r *reader) peek(ctx context.Context, topic kadm.TopicDetail, n int32, at i
 	return out, kerr.ErrorForCode(out.ErrorCode)
 }
 
-// behindEmpty returns the offset behind the batches at the beginning of data that have no messages: compacted ones, and the ends of
+// behindEmpty returns the offset after the batches at the beginning of data that have no messages: compacted ones, and the ends of
 // transactions.
 func behindEmpty(data []byte, at int64) int64 {
 	// Bytes of a batch in Kafka's format 2: first offset 0, length 8, format 16, attributes 21, last offset 23, number of messages 57.

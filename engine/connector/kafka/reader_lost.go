@@ -29,7 +29,7 @@ func (r *reader) failed(ctx context.Context, topic string, n int32, err error) e
 	return fmt.Errorf("partition %d: %w", n, r.s.connection.failed(readTopic(topic), err))
 }
 
-// changed looks whether a topic has been created anew.
+// changed looks whether a topic has been recreated.
 func (r *reader) changed(ctx context.Context, topic string) error {
 	found, err := r.admin.ListTopics(ctx, topic)
 	if err != nil {

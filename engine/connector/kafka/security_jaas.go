@@ -41,7 +41,7 @@ func loginModuleOf(text string) (loginModule, error) {
 
 const jaasSpace = " \t\r\n\\" // a \ ends a line in properties files
 
-// jaasWords splits a text at spaces outside of quotes, up to the semicolon, and removes the quotes.
+// jaasWords splits a text at spaces outside quotes, up to the semicolon, and removes the quotes.
 func jaasWords(text string) (words []string, err error) {
 	var word strings.Builder
 	var quote byte

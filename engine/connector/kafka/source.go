@@ -97,7 +97,7 @@ type partition struct {
 	Partition int32  `json:"partition"`
 	ID        string `json:"id,omitempty"` // of the topic; "" if the broker has no IDs
 	From      int64  `json:"from"`         // offset of the first message to read
-	To        int64  `json:"to"`           // offset behind the last message to read; -1 if there is none
+	To        int64  `json:"to"`           // offset after the last message to read; -1 if there is none
 	Earliest  bool   `json:"earliest"`     // From is the first message there was, so the next one will do if it has expired
 }
 

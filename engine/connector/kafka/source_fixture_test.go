@@ -28,7 +28,7 @@ type broker struct {
 	admin   *kadm.Client
 }
 
-// topic creates a topic with a name of its own, and deletes it after the test.
+// topic creates a topic with its own name, and deletes it after the test.
 func (b *broker) topic(partitions int32) string {
 	b.t.Helper()
 	name := strings.ToLower(strings.NewReplacer("/", "-", "#", "-").Replace(b.t.Name())) + fmt.Sprintf("-%x", time.Now().UnixNano())

@@ -91,7 +91,7 @@ func (t *table) reads(topic string) bool {
 	return slices.Contains(t.topics, topic) || t.pattern != nil && t.pattern.MatchString(topic)
 }
 
-// find returns the topics of the table. A job that runs leaves out those that are missing: they may be created anew.
+// find returns the topics of the table. A job that runs leaves out those that are missing: they may be recreated.
 func (t *table) find(ctx context.Context, admin *kadm.Client, running bool) (kadm.TopicDetails, error) {
 	all, err := admin.ListTopics(ctx, t.topics...)
 	if err != nil {

@@ -152,7 +152,7 @@ func (s start) stored(ctx context.Context, admin *kadm.Client, topics []string, 
 	return nil
 }
 
-// last returns the offset behind the last message that a batch job reads of each partition.
+// last returns the offset after the last message that a batch job reads of each partition.
 func (s start) last(ctx context.Context, admin *kadm.Client, uncommitted bool, topics []string) (offsets, error) {
 	list := admin.ListCommittedOffsets
 	if uncommitted {

@@ -38,7 +38,7 @@ type transactions struct {
 }
 
 // newTransactions returns a client that keeps to the protocol before Kafka 4, in which the end of a transaction does not change
-// the epoch and offsets are added in a request of their own. All brokers know it, whatever the producer speaks.
+// the epoch and offsets are added in their own request. All brokers know it, whatever the producer speaks.
 func newTransactions(ctx context.Context, c *connection) (transactions, error) {
 	versions := kversion.Stable()
 	versions.SetMaxKeyVersion(int16(kmsg.TxnOffsetCommit), 4)

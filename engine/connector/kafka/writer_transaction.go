@@ -62,7 +62,7 @@ func (s *sink) transactionWriter(ctx context.Context, task plugin.Task) (plugin.
 	return w, nil
 }
 
-// producer returns the current transaction of the client. If the client has begun anew, it makes sure that there is no newer
+// producer returns the current transaction of the client. If the client has begun again, it makes sure that there is no newer
 // attempt, see fence.
 func (w *transactionWriter) producer(ctx context.Context) (transaction, error) {
 	var id int64

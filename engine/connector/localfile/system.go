@@ -261,7 +261,7 @@ func (s System) CanRename(ctx context.Context, from, to string) (bool, error) {
 	return true, os.Remove(moved)
 }
 
-// AppendAt writes one file behind the first at bytes of another.
+// AppendAt writes one file after the first at bytes of another.
 func (s System) AppendAt(_ context.Context, from, to string, at int64) error {
 	in, err := s.open(from)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 var storingEngines = []string{"innodb", "myisam", "aria", "memory", "rocksdb", "tokudb", "ndbcluster"}
 
 // apply changes a definition as the server does. A job that begins at an earlier place than its definitions reads statements that these
-// already contain, so a column that is added twice, or dropped twice, is no error.
+// already contain, so a column that is added twice, or dropped twice, is not an error.
 func (a *alteration) apply(d *definition) error {
 	if a.err != nil {
 		return a.err

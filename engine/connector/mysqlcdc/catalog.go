@@ -102,7 +102,7 @@ func (db *database) describe(ctx context.Context, path record.TablePath) (*recor
 	return s, db.addFacts(ctx, []*record.Schema{s})
 }
 
-// rows runs a query in a session of its own.
+// rows runs a query in its own session.
 func (db *database) rows(ctx context.Context, ask string, args ...any) (rows [][]string, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		rows, err = query(ctx, conn, ask, args...)

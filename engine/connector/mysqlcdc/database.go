@@ -97,7 +97,7 @@ func (db *database) server() string {
 	return cmp.Or(db.variables["server_uuid"], db.variables["server_uid"], db.variables["hostname"]+":"+db.variables["port"])
 }
 
-// kept returns for how long the server keeps its log, or 0 for ever.
+// kept returns for how long the server keeps its log, or 0 forever.
 func (db *database) kept() time.Duration {
 	seconds, _ := strconv.ParseFloat(db.variables["binlog_expire_logs_seconds"], 64)
 	days, _ := strconv.ParseFloat(db.variables["expire_logs_days"], 64)

@@ -88,7 +88,7 @@ func (e *event) compound() bool {
 type events struct {
 	dump     *dump
 	buf      []byte
-	checksum int    // bytes behind each event
+	checksum int    // bytes after each event
 	server   uint32 // that wrote the newest event
 	inner    io.Reader
 	zstd     *zstd.Decoder

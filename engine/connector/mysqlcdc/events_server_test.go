@@ -51,7 +51,7 @@ func (r *recording) step(statements string) {
 	r.ends = append(r.ends, r.end())
 }
 
-// read returns the events of each step as text, and the definitions behind it. Like a job, it opens the log again after each Columns event.
+// read returns the events of each step as text, and the definitions after it. Like a job, it opens the log again after each Columns event.
 func (r *recording) read() (events []string, tables [][]*record.Schema, err error) {
 	ctx, at, now := r.s.t.Context(), r.from, append([]*record.Schema{}, r.tables...)
 	var l cdc.Log

@@ -17,7 +17,7 @@ func enumerated(c record.Column) bool {
 	return name == "enum" || name == "set"
 }
 
-// sameMembers compares a column in the catalog, which has a question mark for each character outside of utf8mb3, with one from the log.
+// sameMembers compares a column in the catalog, which has a question mark for each character outside utf8mb3, with one from the log.
 func sameMembers(catalog, logged record.Column) bool {
 	a, b := typeOf(catalog), typeOf(logged)
 	return a.name == b.name && slices.EqualFunc(a.members, b.members, func(catalog, logged string) bool {

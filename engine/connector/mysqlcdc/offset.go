@@ -65,7 +65,7 @@ func parseGTIDs(text string, mariadb bool) gtidSet {
 	return set
 }
 
-// resumePoint returns the GTIDs behind which a server continues its log. MariaDB wants only the last one of each domain, while a job that
+// resumePoint returns the GTIDs after which a server continues its log. MariaDB wants only the last one of each domain, while a job that
 // has read past a failover knows one of each server.
 func resumePoint(text string, mariadb bool) gtidSet {
 	set := parseGTIDs(text, mariadb)

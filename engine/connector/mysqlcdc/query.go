@@ -46,7 +46,7 @@ type loggedQuery struct {
 	databases []string // all that it has used, also in triggers and functions; nil if the log does not say
 	utf8mb4   string   // the default collation of this character set; "" for that of the server
 
-	failed            bool // it has had some effect all the same
+	failed            bool // it has had some effect anyway
 	unfinished        bool // it has had no effect
 	atomic            bool // the server has committed it as DDL
 	implicitTimestamp bool // explicit_defaults_for_timestamp is off

@@ -56,7 +56,7 @@ func (db *database) settle(ctx context.Context, conn *sql.Conn) (from offset, er
 // resolve returns the transactions that the snapshot of conn contains. It contains those in before, and none that is not in within.
 func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, before, within string) (_ string, err error) {
 	defer func() {
-		if plugin.IsPermanent(err) { // a table has other columns than in the plan, and can be read all the same
+		if plugin.IsPermanent(err) { // a table has other columns than in the plan, and can be read anyway
 			err = fmt.Errorf("%w: %w", errUnresolved, err)
 		}
 	}()

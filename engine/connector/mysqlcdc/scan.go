@@ -104,7 +104,7 @@ func wordByte(c byte) bool {
 	return c == '_' || c == '$' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z' || c >= utf8.RuneSelf
 }
 
-// after returns the place behind the next occurrence of what, or the end.
+// after returns the place after the next occurrence of what, or the end.
 func after(s string, from int, what string) int {
 	if at := strings.Index(s[from:], what); at >= 0 {
 		return from + at + len(what)
@@ -112,7 +112,7 @@ func after(s string, from int, what string) int {
 	return len(s)
 }
 
-// scanQuoted reads a name or a text. A quote in it is doubled or, in a text, behind a backslash.
+// scanQuoted reads a name or a text. A quote in it is doubled or, in a text, after a backslash.
 func scanQuoted(s string, from int, sqlMode uint64) (token, int) {
 	quote := s[from]
 	t := token{kind: text}

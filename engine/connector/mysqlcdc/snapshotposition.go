@@ -15,7 +15,7 @@ import (
 	"seikan/engine/record"
 )
 
-// A transaction stands in the log before others see its changes. So the end of the log does not say what a snapshot contains:
+// A transaction appears in the log before others see its changes. So the end of the log does not say what a snapshot contains:
 //   - MariaDB and Percona Server tell the place of a snapshot in the log.
 //   - MySQL tells which GTIDs are complete. A snapshot that is taken later contains these, and perhaps others that have just ended.
 //     It is taken again until there are none or, on a busy server, the rows of these transactions are compared (resolve.go).

@@ -48,7 +48,7 @@ var (
 		"SEQUENCE", "SERVER", "TABLESPACE", "UNDO", "LOGFILE", "INSTANCE", "RESOURCE", "REFERENCE", "JSON", "TEMPORARY"}
 )
 
-// parse finds out what a statement does, and to which tables.
+// parse determines what a statement does, and to which tables.
 func (db *database) parse(q loggedQuery) *statement {
 	t := scan(q.text, syntax{q.sqlMode, db.mariadb})
 	for t.phrase("SET", "STATEMENT") {

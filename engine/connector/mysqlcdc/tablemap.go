@@ -54,7 +54,7 @@ const (
 	metaMembersColumnCharset  = 11
 )
 
-// format is how a column stands in the row events of a table.
+// format is how a column appears in the row events of a table.
 type format struct {
 	kind      byte
 	a, b      int // as kind needs them, such as precision and scale

@@ -114,7 +114,7 @@ func decimalSize(precision, scale int) int {
 	return whole/9*4 + digitBytes[whole%9] + scale/9*4 + digitBytes[scale%9]
 }
 
-// appendDecimal writes a decimal number as text. Nine digits stand in four bytes. Of negative numbers, all bits are inverted.
+// appendDecimal writes a decimal number as text. Nine digits appear in four bytes. Of negative numbers, all bits are inverted.
 func appendDecimal(dst, raw []byte, precision, scale int) []byte {
 	var buf [40]byte
 	b := append(buf[:0], raw...)

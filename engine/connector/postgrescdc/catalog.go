@@ -74,7 +74,7 @@ type part struct {
 	storage
 	Changed uint32            // the last transaction that altered or truncated it
 	Logged  bool              // it is neither unlogged nor foreign
-	Born    bool              // as a partition, so it never had rows outside of the table
+	Born    bool              // as a partition, so it never had rows outside the table
 	Missing map[string]string // by column: the value of the rows that are older than the column
 }
 
@@ -158,7 +158,7 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	return out, snapshot, nil
 }
 
-// entries is that of a session of its own.
+// entries is that of its own session.
 func (db *database) entries(ctx context.Context, tables []*record.Schema) ([]*entry, error) {
 	s, err := db.session(ctx)
 	if err != nil {

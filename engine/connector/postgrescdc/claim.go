@@ -37,7 +37,7 @@ func parseClaim(line string) (c claim) {
 	return c
 }
 
-// identify finds out which earlier jobs are the same as this one, and whether it continues from a checkpoint.
+// identify determines which earlier jobs are the same as this one, and whether it continues from a checkpoint.
 func (db *database) identify(ctx context.Context, job plugin.Job) error {
 	if job.Saved != nil {
 		state, err := job.Saved(ctx, job.Pipeline)
@@ -121,7 +121,7 @@ func (db *database) refusal(s slotState) (why, help string) {
 	return "", ""
 }
 
-// continues reports whether the job reads a slot from where it is, rather than creating it anew. A job that cannot write its claim does not
+// continues reports whether the job reads a slot from where it is, rather than creating it again. A job that cannot write its claim does not
 // know its own slot from that of an earlier job.
 func (db *database) continues(s slotState) bool {
 	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keep || !db.publication.own || !s.markable && !s.lost)

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// foreign is a value that the log has in another format than a query, and that only the server can convert.
+// foreign is a value that the log has in a different format than a query, and that only the server can convert.
 type foreign struct {
 	value *[]byte
 	oid   uint32

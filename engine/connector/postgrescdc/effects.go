@@ -142,7 +142,7 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	} else if c.effect != 0 && e != nil && e.Kind != "p" && !d.keyAltered(e) { // a copy that starts here covers each rewrite up to e
 		c.Parts = []storage{e.Parts[0].storage}
 	}
-	// A copy keeps the rows that the log gives it, so it must start again behind a statement that may have changed their keys.
+	// A copy keeps the rows that the log gives it, so it must start again after a statement that may have changed their keys.
 	if c.effect != 0 && e != nil && numbered.rewritten(e) && (!same || d.keyAltered(e)) {
 		c.Doubt = "the table was rewritten, perhaps with other keys"
 	}

@@ -31,7 +31,7 @@ type facts struct {
 	Revision string `json:"revision,omitempty"`
 	Settings string `json:"settings,omitempty"` // of the publication, as far as they do not decide which changes it has
 
-	// Assumed says that the facts are newer than the columns, because an earlier release stored none.
+	// Assumed indicates that the facts are newer than the columns, because an earlier release stored none.
 	Assumed bool `json:"assumed,omitempty"`
 	// Doubt says why rows that the log has given may be wrong by the time it reaches the catalog, which will not show that.
 	Doubt string `json:"doubt,omitempty"`

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/connector/cdc/cdctest"
 )
 
-// large is a value that the server stores outside of its row, and leaves out of the log if it has not changed.
+// large is a value that the server stores outside its row, and leaves out of the log if it has not changed.
 func large(s *server, seed string) string {
 	return s.rows(fmt.Sprintf("SELECT string_agg(md5(i::text || '%s'), '') FROM generate_series(1, 500) i", seed))[0]
 }

@@ -20,7 +20,7 @@ func TestOptions(t *testing.T) {
 		"INSERT INTO t VALUES (1, 'a')", "INSERT INTO u VALUES (2)", "INSERT INTO other.t VALUES (3)")
 	plain := s.block("")
 	slots := 0
-	// first returns the first rows of a block in which some texts are replaced. Each has a slot of its own.
+	// first returns the first rows of a block in which some texts are replaced. Each has its own slot.
 	first := func(t *testing.T, n int, options string, replace ...string) []string {
 		t.Helper()
 		slots++

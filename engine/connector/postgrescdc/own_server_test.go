@@ -13,7 +13,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// TestAServerChanges needs a server of its own: it is killed, and its settings change.
+// TestAServerChanges needs its own server: it is killed, and its settings change.
 func TestAServerChanges(t *testing.T) {
 	t.Parallel()
 	own := parts.Own(t, "postgres17")

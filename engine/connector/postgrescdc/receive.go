@@ -94,7 +94,7 @@ func (r *receiver) change(in input) error {
 	return in.err()
 }
 
-// passChange moves the position behind a message with changes.
+// passChange moves the position after a message with changes.
 func (r *receiver) passChange() { r.position.Changes, r.described = r.position.Changes+1, 0 }
 
 // known returns the relation of a change.

@@ -109,7 +109,7 @@ func (s *server) exec(statements ...string) {
 
 func (s *server) rows(query string) []string { s.t.Helper(); return run(s.t, s.conn, query) }
 
-// block returns the options of a source. Each database has a slot of its own.
+// block returns the options of a source. Each database has its own slot.
 func (s *server) block(options string) string {
 	return fmt.Sprintf("base-url = \"jdbc:postgresql://%s/%s\", username = %s, password = %q, slot.name = %s\n%s", s.address, s.name, s.user, s.password, s.name, options)
 }

@@ -20,7 +20,7 @@ import (
 // patience is how long a job waits for a slot that is in use.
 const patience = 30 * time.Second
 
-// replicate opens the slot on a connection of its own.
+// replicate opens the slot on its own connection.
 func (db *database) replicate(ctx context.Context, catalog *session, from lsn, text bool) (*pgconn.PgConn, error) {
 	if err := db.check(ctx, catalog, from); err != nil {
 		return nil, err

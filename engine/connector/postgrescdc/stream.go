@@ -46,7 +46,7 @@ const (
 	silence  = 2 * time.Minute // after which a connection is lost
 )
 
-// start begins to receive the changes behind from.
+// start begins to receive the changes after from.
 func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema) (*stream, error) {
 	catalog, err := db.session(ctx)
 	if err != nil {

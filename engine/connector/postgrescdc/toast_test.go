@@ -44,7 +44,7 @@ func (w signalWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestTOASTOfACommitThatIsNotYetVisible needs a server of its own, whose synchronous standby never answers: the commit is in the log, and
+// TestTOASTOfACommitThatIsNotYetVisible needs its own server, whose synchronous standby never answers: the commit is in the log, and
 // other sessions see it only when the wait is canceled.
 func TestTOASTOfACommitThatIsNotYetVisible(t *testing.T) {
 	t.Parallel()

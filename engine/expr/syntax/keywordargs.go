@@ -6,7 +6,7 @@ package syntax
 //	POSITION(search IN s)
 //	SUBSTRING(s FROM start [FOR length])
 
-// worded reads the arguments of these functions behind the opening parenthesis, written with words or with commas.
+// worded reads the arguments of these functions after the opening parenthesis, written with words or with commas.
 func (p *parser) worded(at Pos, name token) (Expr, error) {
 	call := &Call{Pos: at, Name: name.text}
 	if p.symbol(")") {
@@ -68,7 +68,7 @@ func (p *parser) trimSide(call *Call) bool {
 	return true
 }
 
-// trimmed reads the text behind FROM, after the characters if they are not read yet.
+// trimmed reads the text after FROM, after the characters if they are not read yet.
 func (p *parser) trimmed(call *Call, characters Expr) (Expr, error) {
 	if characters == nil && !p.isWord("FROM") {
 		var err error

@@ -71,7 +71,7 @@ func describe(t token) string {
 	return `"` + t.text + `"`
 }
 
-// word consumes the keyword w, in any case, if it is next.
+// word consumes the keyword w, ignoring case, if it is next.
 func (p *parser) word(w string) bool {
 	if t := p.peek(); t.kind == tokenWord && t.upper == w {
 		p.at++

@@ -1,4 +1,4 @@
-// Package avro is the format avro of message queues: Avro's binary form, either alone or, with a schema registry, behind the number of its
+// Package avro is the format avro of message queues: Avro's binary form, either alone or, with a schema registry, after the number of its
 // schema.
 package avro
 

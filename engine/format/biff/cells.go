@@ -84,7 +84,7 @@ var shortest = map[uint16]int{typeMulRK: 6, typeRK: 10, typeNumber: 14, typeLabe
 // cells appends the cells of a record.
 func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	d := r.data
-	if r.kind == 0x0206 || r.kind == 0x0406 { // types of older versions, which some programs go on writing
+	if r.kind == 0x0206 || r.kind == 0x0406 { // types of older versions, which some programs continue writing
 		r.kind = typeFormula
 	}
 	if need, ok := shortest[r.kind]; !ok {
@@ -135,7 +135,7 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	return append(dst, c), nil
 }
 
-// label appends a cell with a text of its own.
+// label appends a cell with its own text.
 func (b *Book) label(dst []Cell, c Cell, t *text) ([]Cell, error) {
 	s, err := t.text()
 	if err != nil {

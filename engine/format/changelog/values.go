@@ -72,7 +72,7 @@ func (v *values) has(name string) bool {
 	return slices.ContainsFunc(v.columns, func(c record.Column) bool { return header.Same(name, c.Name) })
 }
 
-// variableScale starts a decimal with a scale of its own: {"scale":2,"value":"AQ=="}.
+// variableScale starts a decimal with its own scale: {"scale":2,"value":"AQ=="}.
 var variableScale = []byte(`{"scale":`)
 
 // append appends a row, which is a JSON object.

@@ -62,7 +62,7 @@ func to(from arrow.DataType, t record.Type) (Converter, error) {
 			return checkText, nil
 		case arrow.TIMESTAMP: // the arrays may have a time zone, see the parquet package
 			return retyped(want), nil
-		case arrow.TIME64: // some are outside of the day
+		case arrow.TIME64: // some are outside the day
 		default:
 			return keep, nil
 		}

@@ -26,7 +26,7 @@ func folder(t *testing.T, p Projection, columns ...string) (*Reading, []plugin.F
 		var content fileOf
 		for _, c := range strings.Split(text, "; ") {
 			field, typ, _ := strings.Cut(c, " ")
-			if typ == "duration" { // has no counterpart
+			if typ == "duration" { // has no equivalent
 				content = append(content, arrow.Field{Name: field, Type: arrow.FixedWidthTypes.Duration_s})
 				continue
 			}

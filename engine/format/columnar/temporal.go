@@ -54,7 +54,7 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 	if t.Nanos() {
 		step = 1
 	}
-	ofDay := t.Kind == record.Time // times of other time zones can be outside of the day, too
+	ofDay := t.Kind == record.Time // times of other time zones can be outside the day, too
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 		get := ticks(arr)
 		return mapped(arr, want, reject, func(i int) (int64, error) {

@@ -36,7 +36,7 @@ type Entries interface {
 }
 
 // Open opens the archive f. kind is a value of archive_compress_codec other than none. Only entries whose names end
-// with one of the suffixes, in any case, are returned. Hidden files are skipped.
+// with one of the suffixes, ignoring case, are returned. Hidden files are skipped.
 func Open(ctx context.Context, f plugin.File, kind string, suffixes []string) (Entries, error) {
 	var entries Entries
 	var err error

@@ -101,7 +101,7 @@ func TestOnlyChosenColumnsAreConverted(t *testing.T) {
 	}
 }
 
-// tricky has quoted line ends, quotes inside of fields, and fields that look like rows.
+// tricky has quoted line ends, quotes inside fields, and fields that look like rows.
 const tricky = "h1,h2,h3\n" +
 	"1,\"a\nb\",x\n\"2\",\"\"\"\n\"\"\",\"1,y,z\n1,y,z\"\r\n3,5\" pipe,\"\"\n\n4,\"\n\n\",\"\"\"\"\r\n5,é,😀\n" +
 	"\"6\n7,8,9\n\",,\n7,\"x\",\"\n\"\n8,,"

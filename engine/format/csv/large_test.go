@@ -15,7 +15,7 @@ import (
 )
 
 // large returns a file that is larger than the read buffer, written by encoding/csv. Some rows are longer than the
-// buffer, and quotes and line ends occur in all positions.
+// buffer, and quotes and line breaks occur in all positions.
 func large(t *testing.T) (text []byte, rows [][]any) {
 	r := rand.New(rand.NewPCG(1, 2))
 	parts := []string{`"`, "\n", "\r\n", ",", "x", "some words ", `""`, "é"}

@@ -17,8 +17,8 @@ import (
 // plainText has the bytes that occur in numbers, dates, true and false.
 const plainText = "0123456789+-.:/ ETZNaInfinitytruefalse"
 
-// quoting determines which texts need quotes: those that contain a quote, a line end or a byte of a delimiter, those
-// that start or end with a blank, and the empty text, because without quotes it stands for null, like \N.
+// quoting determines which texts need quotes: those that contain a quote, a line break or a byte of a delimiter, those
+// that start or end with a space, and the empty text, because without quotes it stands for null, like \N.
 type quoting struct {
 	mode    string // of quoteMode
 	delim   []byte

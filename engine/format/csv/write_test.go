@@ -205,7 +205,7 @@ func compare(t *testing.T, in []byte, got [][]any) {
 	c.FieldsPerRecord = -1
 	all, err := c.ReadAll()
 	if err != nil {
-		return // encoding/csv rejects quotes inside of fields, which we read as text
+		return // encoding/csv rejects quotes inside fields, which we read as text
 	}
 	all = slices.DeleteFunc(all, func(row []string) bool { return len(row) == 1 && strings.TrimSpace(row[0]) == "" })
 	if len(all) != len(got) {

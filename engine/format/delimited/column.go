@@ -68,7 +68,7 @@ func (c *base) data(buffers ...*memory.Buffer) arrow.Array {
 	return array.MakeFromData(d)
 }
 
-// text returns the text of a cell that is not plain, because it is empty, starts with a blank, or was quoted or
+// text returns the text of a cell that is not plain, because it is empty, starts with a space, or was quoted or
 // escaped. ok is false if the cell is null or was rejected.
 func (c *base) text(b *block, row int, cell Cell) (s []byte, ok bool) {
 	s = b.data[cell.From : cell.From+cell.N&length]

@@ -110,7 +110,7 @@ func (c *cutter) byLines(ctx context.Context) error {
 	buf := make([]byte, 64<<10)
 	width := int64(max(1, len(c.end)))
 	for {
-		at := max(0, c.wanted()-width) // a cut exactly there comes after a line end in the previous byte
+		at := max(0, c.wanted()-width) // a cut exactly there comes after a line break in the previous byte
 		for found := false; !found; {
 			if err := ctx.Err(); err != nil || at >= c.size-width {
 				return err
@@ -170,7 +170,7 @@ func (c *cutter) betweenQuotes(ctx context.Context) error {
 // It does not read further than MaxRow, and then returns no quote, because all lines in a text of this length, or up to the end of
 // the file, are rows: a quote that is open before the text would not be closed within MaxRow, so that the scanner rejects its line alone.
 func (c *cutter) plainText(ctx context.Context) (row, quote int64, err error) {
-	from := max(0, c.wanted()-1) // a cut exactly there comes after a line end in the previous byte
+	from := max(0, c.wanted()-1) // a cut exactly there comes after a line break in the previous byte
 	at, certain := from, false
 	if c.plain > 0 && from < c.plain+c.maxRow { // reading on is less than reading MaxRow
 		at, certain = min(from, c.plain), true
@@ -249,7 +249,7 @@ func (c *cutter) byNextQuote(ctx context.Context, row, quote int64) error {
 
 // certainRow returns the index of the first row in data that certainly starts there, or -1. Data may start in a quoted field.
 //
-// If a line end was part of a quoted field, the next quote would close the field, and a delimiter or a line end would follow. If there
+// If a line break was part of a quoted field, the next quote would close the field, and a delimiter or a line break would follow. If there
 // is other text, the line end ends a row: even if a quote was open, the scanner would reject only the line with that quote.
 func (c *cutter) certainRow(data []byte) int {
 	for at := 0; ; {
@@ -281,7 +281,7 @@ func (c *cutter) certainRow(data []byte) int {
 }
 
 // byQuotes finds at least the next cut, if there is one, from quote to quote. Outside of a quoted field, every line end ends a row, and a quote starts a
-// field only if it follows a delimiter, a line end or nothing. If a quote is not closed, or too far away for a row, it returns
+// field only if it follows a delimiter, a line break or nothing. If a quote is not closed, or too far away for a row, it returns
 // errOpenQuote, because then only reading the rows tells where the next one starts.
 func (c *cutter) byQuotes(ctx context.Context) error {
 	from, known := int64(0), len(c.cuts)
@@ -297,7 +297,7 @@ func (c *cutter) byQuotes(ctx context.Context) error {
 		return err
 	}
 	start, row := in.offset, in.offset      // of the text, and of the row with the quoted field
-	inside, lines := false, false           // in a quoted field, which has a line end
+	inside, lines := false, false           // in a quoted field, which has a line break
 	keep := max(len(c.delim), escapeWindow) // bytes before the current one to keep
 	i := 0                                  // index of the current byte in in.data()
 	for {
@@ -364,7 +364,7 @@ func (c *cutter) byQuotes(ctx context.Context) error {
 	}
 }
 
-// outside finds cuts in data[from:], which is outside of quoted fields.
+// outside finds cuts in data[from:], which is outside quoted fields.
 func (c *cutter) outside(data []byte, from int, offset int64) {
 	for {
 		at := max(c.wanted()-1-offset, int64(from))

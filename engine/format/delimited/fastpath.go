@@ -38,7 +38,7 @@ func eightDigits(w uint64) uint64 {
 	return w * (10000<<32 + 1) >> 32
 }
 
-// digitsAt returns 1 to 8 bytes for allDigits and eightDigits, behind leading zeros. data must have 8 bytes there.
+// digitsAt returns 1 to 8 bytes for allDigits and eightDigits, after leading zeros. data must have 8 bytes there.
 func digitsAt(data []byte, at, n uint32) uint64 {
 	return (binary.LittleEndian.Uint64(data[at:at+8]) ^ zeros) << (-n * 8 & 63)
 }

@@ -225,7 +225,7 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (delimiterTrial, error)
 	return f, err
 }
 
-// otherDelimiter checks whether the file has another delimiter than the expected one: whether only that one finds a
+// otherDelimiter checks whether the file has a different delimiter than the expected one: whether only that one finds a
 // header with all columns, or as many fields as there are columns.
 func (c *Fields) otherDelimiter(h Head, separator bool, m *delimiterTrial, l *Layout) error {
 	var named, fit []Alternative

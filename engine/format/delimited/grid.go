@@ -139,7 +139,7 @@ type Rules struct {
 	Unescape func(dst, raw []byte) ([]byte, error)
 	// QuotedBlankIsNull reads a quoted blank as null, except for STRING and BYTES.
 	QuotedBlankIsNull bool
-	// JSON says that cells are JSON values: strings are Quoted cells, null is the zero Cell, and other values are as
+	// JSON indicates that cells are JSON values: strings are Quoted cells, null is the zero Cell, and other values are as
 	// written.
 	JSON bool
 }

@@ -13,8 +13,8 @@ import (
 // ErrNotUTF8 is the error of ReadHead for a file whose character set must be guessed.
 var ErrNotUTF8 = errors.New("the text is not in UTF-8; set encoding")
 
-// GuessCharset reads a file up to its first letters outside of ASCII, and returns the name of the character set that they look like. It
-// returns "" if any character set will do: for ASCII, for a file with a byte order mark, and for one that is no text.
+// GuessCharset reads a file up to its first letters outside ASCII, and returns the name of the character set that they look like. It
+// returns "" if any character set will do: for ASCII, for a file with a byte order mark, and for one that is not text.
 func GuessCharset(ctx context.Context, f plugin.File) (string, error) {
 	in, err := openInput(ctx, f, nil, -1, headSize)
 	if err != nil {

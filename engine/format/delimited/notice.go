@@ -10,7 +10,7 @@ import (
 )
 
 // foreign reports whether a header is in another character set than UTF-8, which matters for columns with letters
-// outside of ASCII.
+// outside ASCII.
 func (h *Head) foreign(columns []string) bool {
 	lines := h.Text[:bytes.LastIndexByte(h.Text, '\n')+1] // the end may be in the middle of a letter
 	return !utf8.Valid(lines) && slices.ContainsFunc(columns, func(name string) bool {

@@ -16,7 +16,7 @@ import (
 )
 
 // ReadHead returns the start of a file in UTF-8, as long as necessary to be enough, and its character set: that of the options or of a
-// byte order mark. Text is nil if the file is no text.
+// byte order mark. Text is nil if the file is not text.
 func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough func(Head) bool) (Head, *Charset, error) {
 	c, err := CharsetOption(opts)
 	if err != nil {
@@ -45,7 +45,7 @@ func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough fu
 	}
 }
 
-// Recognize finds out how to read a file with one row per line. It returns nil if the file is no text. Without a
+// Recognize determines how to read a file with one row per line. It returns nil if the file is not text. Without a
 // delimiter, the file has one column. given has the delimiter, if the user has set one, and the quotes.
 func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Lines) (*plugin.Recognized, error) {
 	wanted := GivenHeader(opts)
@@ -111,7 +111,7 @@ func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ e
 	delim = string(given.Delim)
 	best, width := 0.5, 1
 	for _, d := range usual {
-		if d == " " || given.Delim != nil { // texts have blanks, too
+		if d == " " || given.Delim != nil { // texts have spaces, too
 			continue
 		}
 		lines, these := split(d)

@@ -97,7 +97,7 @@ func TestFormatsRoundTrip(t *testing.T) {
 			t.Fatal(err)
 		}
 		in := b
-		if !c.lineEndsInText { // text cannot represent a line end in a value, so skip that row
+		if !c.lineEndsInText { // text cannot represent a line break in a value, so skip that row
 			in = b.Slice(4, 7)
 		}
 		out, err := formattest.Write(w, in)

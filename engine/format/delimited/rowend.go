@@ -32,7 +32,7 @@ func control(text string) string {
 	return literal
 }
 
-// checkEnd returns an error if the start of a file shows that its rows end in another way than the job says. Else the file
+// checkEnd returns an error if the start of a file shows that its rows end in a different way than the job says. Else the file
 // would be a single row, and perhaps taken for a header.
 func (s *Source) checkEnd(text []byte) error {
 	splitter, ok := s.Scanner.(Splitter)

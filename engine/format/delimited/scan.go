@@ -12,7 +12,7 @@ type Lines struct {
 	// End separates the rows in place of line ends. It is nil for lines.
 	End []byte
 	// Quote encloses fields (RFC 4180): a field that starts with it ends at the next one, with two of them for one
-	// inside, and may contain delimiters and line ends. Quotes in other places are text. 0 means that there are none.
+	// inside, and may contain delimiters and line breaks. Quotes in other places are text. 0 means that there are none.
 	Quote byte
 	// Whole makes the whole line, including quotes, a single cell.
 	Whole bool
@@ -160,7 +160,7 @@ quoted:
 	}
 }
 
-// lineEnd reports whether there is a line end at data[i].
+// lineEnd reports whether there is a line break at data[i].
 func lineEnd(data []byte, i int) bool {
 	return data[i] == '\n' || data[i] == '\r' && (i+1 == len(data) || data[i+1] == '\n')
 }

@@ -11,7 +11,7 @@ func FindEnd(data, end []byte) (at, n int) {
 	return bytes.Index(data, end), len(end)
 }
 
-// TrimEnd corrects the end of a file whose rows end in a certain text. Editors may have added a line end behind it, or
+// TrimEnd corrects the end of a file whose rows end in a certain text. Editors may have added a line break after it, or
 // removed the one with which it ends.
 func TrimEnd(data, end []byte) []byte {
 	rest, core := bytes.TrimRight(data, "\r\n"), bytes.TrimRight(end, "\r\n")

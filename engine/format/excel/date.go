@@ -22,7 +22,7 @@ func (b *book) epoch() int64 {
 }
 
 // instant converts a serial number to an instant, with milliseconds, which is the precision of Excel. It returns
-// false outside of the years 1900 to 9999.
+// false outside the years 1900 to 9999.
 func (b *book) instant(serial float64) (convert.Instant, bool) {
 	if !(serial >= 0 && serial < 2958466) {
 		return convert.Instant{}, false

@@ -137,7 +137,7 @@ func TestReadCellsByColumnType(t *testing.T) {
 	schema := formattest.Schema(t, "a date", "b timestamp", "c string", "d int", "e boolean", "f string", "g decimal(10,2)", "h bigint")
 	rows, bad, err := read(t, formattest.File("in.xlsx", data), "", schema, nil, 0)
 	if err != nil || len(bad) > 0 {
-		// D3 has blanks around its number, so it is not a valid INT
+		// D3 has spaces around its number, so it is not a valid INT
 		if err != nil || len(bad) != 1 || !strings.Contains(bad[0], `sheet Sheet1, row 3: column "d"`) {
 			t.Fatal(err, bad)
 		}

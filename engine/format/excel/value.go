@@ -155,7 +155,7 @@ func (s *scanner) zeroPadded(c *cell, f float64) bool {
 	return len(text) > 1 && text[0] == '0' && text[1]-'0' <= 9
 }
 
-// number parses a number. Some programs write blanks around it.
+// number parses a number. Some programs write spaces around it.
 func number(text []byte) (float64, error) {
 	f, ok := convert.ParseDouble(text)
 	if !ok || math.IsNaN(f) || math.IsInf(f, 0) {

@@ -70,7 +70,7 @@ func (p *parser) fill() error {
 	}
 }
 
-// find returns the position of text behind the first from bytes of the token, counted from its start.
+// find returns the position of text after the first from bytes of the token, counted from its start.
 func (p *parser) find(text string, from int) (int, error) {
 	for {
 		if i := bytes.Index(p.buf[min(p.at+from, len(p.buf)):], []byte(text)); i >= 0 {
@@ -83,7 +83,7 @@ func (p *parser) find(text string, from int) (int, error) {
 	}
 }
 
-// early says that the text ends inside of a token or an element.
+// early says that the text ends inside a token or an element.
 func (p *parser) early(err error) error {
 	if err != io.EOF {
 		return err

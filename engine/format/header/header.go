@@ -1,4 +1,4 @@
-// Package header finds out which field of a file belongs to which column of a job's schema, by comparing the first
+// Package header determines which field of a file belongs to which column of a job's schema, by comparing the first
 // rows of the file with the names of the columns.
 package header
 
@@ -172,7 +172,7 @@ func filled(row []string) int {
 // DoubtText is the warning about Match.Doubt.
 const DoubtText = "the first row has the name of a column, but is read as data. If it is a header, set skip_header_row_number and name the columns of the schema like those of the file"
 
-// Same reports whether a field of a header is the name of a column. Case, surrounding blanks and single quotes do not
+// Same reports whether a field of a header is the name of a column. Case, surrounding spaces and single quotes do not
 // matter.
 func Same(field, column string) bool { return Fold(field) == Fold(column) }
 

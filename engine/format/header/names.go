@@ -17,9 +17,9 @@ const MissingText = "columns of the schema are missing from every row of a file;
 type Names struct {
 	Columns []string
 	Rows    int // number of rows, counted by the reader
-	// Mixed says that the rows come from several programs, which may write the names in different case.
+	// Mixed indicates that the rows come from several programs, which may write the names in different case.
 	Mixed bool
-	// Exact says that names in another case are other names.
+	// Exact indicates that names in another case are other names.
 	Exact bool
 
 	index map[string]int // by name in the file; -1 for names that are no column

@@ -1,4 +1,4 @@
-// Package infer finds out the columns of data that comes without a schema: where the header is, and which type the
+// Package infer determines the columns of data that comes without a schema: where the header is, and which type the
 // values of a column have. A column gets a type only if all values that it is shown can be written back without loss.
 package infer
 
@@ -160,7 +160,7 @@ type Type struct {
 	Marker  string // the text that stands for null, or ""
 	// Decimal and Group are the separators in its numbers, or "" if they are written as usual.
 	Decimal, Group string
-	// Irregular says that the values are not all spelled like those of the type, see convert.Literal.
+	// Irregular indicates that the values are not all spelled like those of the type, see convert.Literal.
 	Irregular bool
 
 	Doubt  string      // why the column is text although it looks like something else, or ""

@@ -20,9 +20,9 @@ type Target struct {
 	Types map[string]record.Type
 	// Existing are the columns of the table that gets the rows, or nil.
 	Existing []record.Column
-	// Evolves says that these columns are widened if they cannot hold the values.
+	// Evolves indicates that these columns are widened if they cannot hold the values.
 	Evolves bool
-	// Flat says that columns hold single values, so that lists are read as JSON text.
+	// Flat indicates that columns hold single values, so that lists are read as JSON text.
 	Flat bool
 	// Verbatim says which values the target writes as text anyway, so that they can keep their spelling.
 	Verbatim Verbatim
@@ -47,9 +47,9 @@ type Declaration struct {
 	Columns []record.Column
 	Formats []*conf.Node // the entries of convert.ColumnFormatsOption
 	Notes   []string     // in whole sentences
-	// Undecided says that more values might give a type to a column that is text.
+	// Undecided indicates that more values might give a type to a column that is text.
 	Undecided bool
-	// Unproven says that some values may not fit a type that the target has decided.
+	// Unproven indicates that some values may not fit a type that the target has decided.
 	Unproven bool
 }
 

@@ -96,7 +96,7 @@ func usualWidth(rows [][]string) int {
 }
 
 // isHeader reports whether a row has the names of the columns below it: texts that are neither numbers nor dates. They must stand above
-// a column that is no text, or mostly not appear as values.
+// a column that is not text, or mostly not appear as values.
 func isHeader(row []string, below [][]string) bool {
 	below = slices.DeleteFunc(slices.Clone(below), func(r []string) bool { return slices.Equal(r, row) })
 	years, repeated, typed := 0, 0, false

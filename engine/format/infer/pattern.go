@@ -60,7 +60,7 @@ func (p *pattern) matches(text string) bool {
 // timeStyle is what the dates and times of a column have in common.
 type timeStyle struct {
 	nanos   bool // some have digits below the microsecond
-	remote  bool // some are outside of the years that a timestamp with nanoseconds holds
+	remote  bool // some are outside the years that a timestamp with nanoseconds holds
 	offsets bool // some have an offset from UTC
 }
 

@@ -169,7 +169,7 @@ func TestRowsAreWrittenWithADelimiterBetween(t *testing.T) {
 	}
 }
 
-// TestFormatsOfDatesAndTimes: they apply inside of other values too, and without them dates and times are written as in
+// TestFormatsOfDatesAndTimes: they apply inside other values too, and without them dates and times are written as in
 // ISO 8601.
 func TestFormatsOfDatesAndTimes(t *testing.T) {
 	t.Parallel()

@@ -20,7 +20,7 @@ type objects struct {
 var errOpenArray = errors.New("the file ends inside an array; expected ]")
 
 // Scan implements delimited.Scanner. What follows an array is only consumed together, because a scanner may start
-// anywhere behind a row.
+// anywhere after a row.
 func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 	at := 0
 	for g.Rows < g.Max {

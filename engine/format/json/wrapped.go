@@ -9,7 +9,7 @@ import (
 
 // wrapped finds the rows in answers of web services, such as {"total":2,"data":[{"id":1},{"id":2}]}: if the object at
 // text[i] has no column itself, in the array whose first object has most. It returns the name of its field and the
-// offset behind [. only says that the text is the whole file.
+// offset after [. only says that the text is the whole file.
 func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at int) {
 	best, empty, outside := 0, 0, false
 	_ = members(text, i, func(name string, value int) { // an error is found again when the rows are read
@@ -86,7 +86,7 @@ func members(text []byte, i int, f func(name string, value int)) error {
 	}
 }
 
-// enter returns the offset behind [ of the array in a field of the object at text[i].
+// enter returns the offset after [ of the array in a field of the object at text[i].
 func enter(text []byte, i int, field string) (int, error) {
 	at := -1
 	err := members(text, i, func(name string, value int) {

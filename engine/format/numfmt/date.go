@@ -60,7 +60,7 @@ func (s *section) moment() {
 	s.tokens = kept
 }
 
-// followed reports whether the next part behind token i is seconds.
+// followed reports whether the next part after token i is seconds.
 func (s *section) followed(i int) bool {
 	for _, t := range s.tokens[i+1:] {
 		switch t.kind {

@@ -10,7 +10,7 @@ import (
 type ratio struct {
 	whole, wholeEnd int // digits of the whole part; none if both are the same
 	above, slash    int // digits of the numerator
-	end             int // behind the denominator
+	end             int // after the denominator
 	limit           int // the highest denominator
 	fixed           bool
 }

@@ -151,7 +151,7 @@ func floorTo(n, unit int) int {
 }
 
 // AppendGeneral appends a number with all its digits: plain, or with an exponent if it would have more than 21 digits
-// before or 10 zeros behind the decimal point.
+// before or 10 zeros after the decimal point.
 func AppendGeneral(dst []byte, v float64) []byte {
 	if v < 0 {
 		dst = append(dst, '-')

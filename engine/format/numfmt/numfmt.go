@@ -20,7 +20,7 @@ type section struct {
 	kind      kind
 	shows     Shows
 	whole     int // digits before the decimal point, or of the numerator in a fraction
-	decimals  int // digits behind it
+	decimals  int // digits after it
 	shift     int // powers of ten by which the number is multiplied
 	grouped   bool
 	half      bool // hours count to 12
@@ -61,7 +61,7 @@ func (f *Format) Plain() bool {
 }
 
 // Append appends number v as the format shows it. Day 0 is December 31, 1899, or January 1, 1904. It returns false
-// where a spreadsheet only shows ####, because v is no date.
+// where a spreadsheet only shows ####, because v is not a date.
 func (f *Format) Append(dst []byte, v float64, since1904 bool) ([]byte, bool) {
 	s, signed := f.choose(v)
 	if v < 0 && signed && s.kind != literal && s.kind != date {

@@ -119,7 +119,7 @@ func next(code string, s *section) (token, string) {
 	return token{kind: 'L', text: code[:size]}, code[size:]
 }
 
-// bracket interprets what stands in brackets: a condition, a currency, elapsed time, a color or a locale.
+// bracket interprets what appears in brackets: a condition, a currency, elapsed time, a color or a locale.
 func bracket(inner string, s *section) token {
 	if n := len(inner) - len(strings.TrimLeft(inner, "<>=")); n > 0 {
 		if v, err := strconv.ParseFloat(strings.TrimSpace(inner[n:]), 64); err == nil {
@@ -143,7 +143,7 @@ func bracket(inner string, s *section) token {
 	return token{}
 }
 
-// classify finds out what the section shows and prepares its tokens.
+// classify determines what the section shows and prepares its tokens.
 func (s *section) classify() {
 	has := func(kinds string) int {
 		return slices.IndexFunc(s.tokens, func(t token) bool { return strings.IndexByte(kinds, t.kind) >= 0 })

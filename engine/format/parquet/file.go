@@ -74,7 +74,7 @@ func setPageLimits(props *pq.ReaderProperties, footer *metadata.FileMetaData, si
 	}
 }
 
-// readBlocks reads the list of row groups. It rejects column chunks outside of the file, which arrow-go does not
+// readBlocks reads the list of row groups. It rejects column chunks outside the file, which arrow-go does not
 // check.
 func (f *file) readBlocks(size int64) error {
 	leaves := f.reader.MetaData().Schema.NumColumns()

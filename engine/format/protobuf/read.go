@@ -182,7 +182,7 @@ func jsonReader(b *array.StringBuilder) value {
 		text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(v.Message().Interface())
 		var out bytes.Buffer
 		if err == nil {
-			err = json.Compact(&out, text) // protojson adds blanks at random
+			err = json.Compact(&out, text) // protojson adds spaces at random
 		}
 		b.Append(out.String())
 		return err

@@ -18,13 +18,13 @@ type Schema struct {
 	ID         int
 	Type       sr.SchemaType
 	Text       string
-	References []Reference // each behind those that it refers to itself
+	References []Reference // each after those that it refers to itself
 }
 
 // Reference is a schema that another one refers to.
 type Reference struct{ Name, Text string }
 
-// ErrUnknown says that the registry does not have a schema or a subject.
+// ErrUnknown indicates that the registry does not have a schema or a subject.
 var ErrUnknown = errors.New("not found in the schema registry")
 
 // unknown is an ErrUnknown that says what is missing.
@@ -138,7 +138,7 @@ func (r *Registry) complete(ctx context.Context, id int, s sr.Schema) (*Schema, 
 // maxWait is how long a running job waits for a registry, which may be restarting, before the task fails and is tried again.
 const maxWait = 20 * time.Second
 
-// ask sends a request, again and again if the registry does not answer.
+// ask sends a request, repeatedly if the registry does not answer.
 func (r *Registry) ask(ctx context.Context, request func() error) error {
 	for began, pause := time.Now(), 100*time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
 		err := r.explain(request())

@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Messages is the format text of message queues. Each message is a row, and line ends in it are part of the text.
+// Messages is the format text of message queues. Each message is a row, and line breaks in it are part of the text.
 type Messages struct{}
 
 // Name implements plugin.MessageFormat.

@@ -80,7 +80,7 @@ func Printer(b *record.Batch, delim string, o convert.Options) delimited.RowPrin
 	return delimited.Join(cells, delim)
 }
 
-// separators returns a warning if a text has a delimiter or a line end, where readers will cut it.
+// separators returns a warning if a text has a delimiter or a line break, where readers will cut it.
 func separators(b *record.Batch, delims ...string) string {
 	for i, c := range b.Data.Columns() {
 		texts, ok := c.(*array.String)

@@ -40,7 +40,7 @@ func (d *Decoder) Add(i int, l Layout, message []byte) {
 	}
 }
 
-// Reject says that message i cannot be converted. Its rows are dropped.
+// Reject indicates that message i cannot be converted. Its rows are dropped.
 func (d *Decoder) Reject(i int, err error) {
 	if d.rejected == nil {
 		d.rejected = map[int]error{}

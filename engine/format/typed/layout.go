@@ -33,7 +33,7 @@ type Field struct {
 	Default []byte // text of the value for messages without the field; nil for null
 }
 
-// Reader appends the rows of a message to builders and returns their kinds. If there is an error, the rows are complete all the same, but
+// Reader appends the rows of a message to builders and returns their kinds. If there is an error, the rows are complete anyway, but
 // will be dropped.
 type Reader func(message []byte) ([]record.RowKind, error)
 

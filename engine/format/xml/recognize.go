@@ -24,7 +24,7 @@ type element struct {
 	name       string // as xml_row_tag takes it
 	parent     *element
 	parents    int  // number of parents that have one
-	text       bool // some have a text of their own
+	text       bool // some have their own text
 	count      int
 	children   []*element // in the order in which they appear first
 	attributes []string

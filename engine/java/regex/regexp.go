@@ -1,6 +1,6 @@
 // Package regex runs regular expressions written for java.util.regex. Each pattern is translated once: to Go's
 // regexp, which takes linear time, if that gives the same results, and otherwise to a backtracking engine with a time
-// limit (for lookaround, back references, possessive quantifiers, $ before a line end).
+// limit (for lookaround, back references, possessive quantifiers, $ before a line break).
 package regex
 
 import (

@@ -44,7 +44,7 @@ func All() []Entry {
 	return out
 }
 
-// Missing returns the entry of a plugin that SeaTunnel has and Seikan does not support, by name in any case.
+// Missing returns the entry of a plugin that SeaTunnel has and Seikan does not support, by name, ignoring case.
 func Missing(kind, name string) (Entry, bool) {
 	if _, known := find(kind, name); known == "" {
 		return Entry{}, false

@@ -47,7 +47,7 @@ func (p Paths) with(paths []string, allowed bool) Paths {
 	return p
 }
 
-// File refuses an open file that is protected or lies in a protected directory, whatever links led to it.
+// File refuses an open file that is protected or is in a protected directory, whatever links led to it.
 func (p Paths) File(f *os.File) error {
 	if len(p) == 0 {
 		return nil
@@ -59,7 +59,7 @@ func (p Paths) File(f *os.File) error {
 	return p.refuse("open", path, false)
 }
 
-// Path refuses a path that is protected or lies in a protected directory.
+// Path refuses a path that is protected or is in a protected directory.
 func (p Paths) Path(op, path string) error { return p.path(op, path, false) }
 
 // Tree refuses what Path does, and directories that contain a protected path.

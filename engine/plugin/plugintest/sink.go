@@ -19,7 +19,7 @@ type SinkCase struct {
 	Guarantee plugin.Guarantee
 }
 
-// Sink runs the suite for sinks. Each part has a target of its own, by t's name.
+// Sink runs the suite for sinks. Each part has its own target, by t's name.
 func Sink(t *testing.T, c func(t *testing.T) SinkCase) {
 	t.Run("RowsArriveOnceAfterTheFinalBarrier", func(t *testing.T) { arrive(t, c(t)) })
 	t.Run("ABarrierWithoutRowsIsFine", func(t *testing.T) { empty(t, c(t)) })

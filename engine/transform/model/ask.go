@@ -50,7 +50,7 @@ func (c *Client) Each(ctx context.Context, n, size int, ask func(ctx context.Con
 	return group.Wait()
 }
 
-// BatchRows returns how many rows are best requested with one Each: several requests for each that may be under way, so
+// BatchRows returns how many rows are best requested with one Each: several requests for each that may be in progress, so
 // that a slow one does not hold up the others, and few, because a restart repeats them. Vectors cost little.
 func (c *Client) BatchRows(size int) int {
 	if c.task == Embeddings {

@@ -160,7 +160,7 @@ func (d *document) nullable(t reflect.Type) {
 	}
 }
 
-// orNull returns the schema of a value of type t, which allows null for pointers, also inside of lists and maps.
+// orNull returns the schema of a value of type t, which allows null for pointers, also inside lists and maps.
 func orNull(t reflect.Type, schema object) object {
 	switch t.Kind() {
 	case reflect.Pointer:

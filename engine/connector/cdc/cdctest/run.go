@@ -18,9 +18,9 @@ type Run struct {
 	Source plugin.Source
 	// Changes are those of columns so far.
 	Changes []*record.SchemaChange
-	// Done says that the source has nothing more to read.
+	// Done indicates that the source has nothing more to read.
 	Done bool
-	// Outdated says that the source wants a new plan.
+	// Outdated indicates that the source wants a new plan.
 	Outdated bool
 
 	t          testing.TB
@@ -65,7 +65,7 @@ func Start(t testing.TB, name, block string, from *Saved) *Run {
 	return StartJob(t, Job, name, block, from)
 }
 
-// StartJob is Start for another job than Job.
+// StartJob is Start for a different job than Job.
 func StartJob(t testing.TB, job plugin.Job, name, block string, from *Saved) *Run {
 	t.Helper()
 	source, err := New(t, job, name, block)

@@ -38,7 +38,7 @@ func Cables(t *testing.T) (cut func()) {
 	}
 }
 
-// Outage tests that a file can be read on after the server was away, and that everything else works again.
+// Outage tests that a file can be read on after the server was unavailable, and that everything else works again.
 func Outage(t *testing.T, sys file.System, dir string, harm func()) {
 	p := testDir{T: t, sys: sys, dir: dir}
 	content := strings.Repeat("0123456789abcdef", 1<<19)

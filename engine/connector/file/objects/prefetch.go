@@ -29,7 +29,7 @@ func (r *ranges) Prefetch(places []plugin.Range) {
 	}
 }
 
-// announce shares the memory among places by their lengths, because they are read side by side. Neighbors that fit into one request
+// announce shares the memory among places by their lengths, because they are read concurrently. Neighbors that fit into one request
 // become one place.
 func announce(places []plugin.Range) (out []prefetchRange) {
 	places = slices.DeleteFunc(slices.Clone(places), func(p plugin.Range) bool { return p.From < 0 || p.To <= p.From })

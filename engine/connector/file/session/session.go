@@ -133,7 +133,7 @@ func (c *Conn[C]) drop() {
 	go func() { _ = c.Client.Close() }() // it may wait for the server
 }
 
-// Do calls f with a connection. If the connection is lost, it calls f again with another one: f must bear that and gets the number
+// Do calls f with a connection. If the connection is lost, it calls f again with another one: f must be safe to retry, and gets the number
 // of earlier calls. If ctx ends, Do returns early and late is called with the result.
 func Do[C io.Closer, T any](ctx context.Context, p *Pool[C], f func(c *Conn[C], calls int) (T, error), late func(T)) (T, error) {
 	start := time.Now()

@@ -14,7 +14,7 @@ type BulkWriter interface {
 	Bulk(ctx context.Context, conn *sql.Conn, s *Target) (BulkTable, error)
 }
 
-// BulkTable writes many rows to a table, inside of a transaction.
+// BulkTable writes many rows to a table, inside a transaction.
 type BulkTable interface {
 	// Put inserts the rows, or upserts them if the sink has a key. It leaves out rows that it cannot send, and
 	// calls refuse for them. If the database refuses a row, put returns its number among all rows, or -1 if that is not known.

@@ -38,7 +38,7 @@ type Publisher interface {
 	// Publish moves the staged rows to the target; the first time in a run, they replace the old rows. more says that the job will
 	// write further rows.
 	Publish(ctx context.Context, conn *sql.Conn, r Replacement, more bool) error
-	// Tidy drops the table of markers if it is empty, outside of a transaction.
+	// Tidy drops the table of markers if it is empty, outside a transaction.
 	Tidy(ctx context.Context, conn *sql.Conn) error
 }
 
@@ -77,7 +77,7 @@ type TableStager interface {
 	// Move returns the statements that move all rows to a table with the same columns and drop the first one.
 	Move(ctx context.Context, conn *sql.Conn, from, to record.TablePath) ([]string, error)
 	// Replace returns the statements that replace the rows of a table by those of another one and drop that. create
-	// creates the table anew with its indexes; nil keeps its definition.
+	// creates the table again with its indexes; nil keeps its definition.
 	Replace(ctx context.Context, conn *sql.Conn, from, to record.TablePath, create []string) ([]string, error)
 }
 

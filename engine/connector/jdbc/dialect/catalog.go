@@ -43,7 +43,7 @@ func (x *Indexes) Skip(name string) {
 	x.partly[name] = true
 }
 
-// Prefixed says that an index covers only the start of a column.
+// Prefixed indicates that an index covers only the start of a column.
 func (x *Indexes) Prefixed(name string) { x.prefixed = append(x.prefixed, name) }
 
 // Describe adds the indexes to a schema. primary is the name of the one that is the primary key, or "".

@@ -165,9 +165,9 @@ type TableInfo struct {
 	Identity []string
 	// Deferrable has the columns of the deferrable keys by their names, unless foreign keys refer to the table.
 	Deferrable map[string][]string
-	// Defaults says that a column has a default or generates keys.
+	// Defaults indicates that a column has a default or generates keys.
 	Defaults bool
-	// Parent says that other tables inherit from this one. Partitions do not count.
+	// Parent indicates that other tables inherit from this one. Partitions do not count.
 	Parent bool
 }
 

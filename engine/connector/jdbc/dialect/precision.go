@@ -19,17 +19,17 @@ type Rounder interface {
 type Precision struct {
 	// Kind is Decimal for all numbers, String, or a temporal kind.
 	Kind record.Kind
-	// Fixed says that a number is rounded to Scale.
+	// Fixed indicates that a number is rounded to Scale.
 	Fixed bool
 	// Scale is the number of digits after the point of a number or of seconds. For a String, it is the length beyond which spaces are cut.
 	Scale int
 	// Bits is the size of a binary floating-point number, or 0.
 	Bits int
-	// Integers says that integers of 64 bits are exact, whatever Bits is.
+	// Integers indicates that integers of 64 bits are exact, whatever Bits is.
 	Integers bool
 	// Zone is the time zone in which an instant becomes a date; nil for UTC.
 	Zone *time.Location
-	// Array says that the other fields describe the elements of an array.
+	// Array indicates that the other fields describe the elements of an array.
 	Array bool
 }
 

@@ -21,7 +21,7 @@ type Replacement struct {
 	Table, Staging record.TablePath
 	Key            string       // identifies target in the markers and in locks
 	Job            string       // ID of the job
-	Recreate       bool         // the table is created anew
+	Recreate       bool         // the table is recreated
 	Log            *slog.Logger // for warnings; may be nil
 }
 

@@ -39,7 +39,7 @@ type Target struct {
 	User, Password string
 	TLS            TLS
 	Connect        time.Duration // longest wait for a connection; 0 for the default
-	Socket         time.Duration // longest wait for an answer; 0 for ever
+	Socket         time.Duration // longest wait for an answer; 0 forever
 
 	// Zone is the time zone in which local times and instants are converted; nil if the URL names none, which means UTC.
 	Zone *time.Location

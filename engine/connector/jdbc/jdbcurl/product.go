@@ -72,7 +72,7 @@ func schemeOf(url string) (scheme, bool) {
 // Products has all databases.
 var Products = []Product{PostgreSQL, Greenplum, Redshift, CockroachDB, OpenGauss, Kingbase, MySQL, MariaDB, TiDB, OceanBase, Doris, StarRocks}
 
-// Named returns the database that speaks like this one and has the given name, in any case.
+// Named returns the database that speaks like this one and has the given name, ignoring case.
 func (p Product) Named(name string) (Product, bool) {
 	for _, other := range Products {
 		if strings.EqualFold(name, string(other)) && other.MySQLProtocol() == p.MySQLProtocol() {
@@ -82,7 +82,7 @@ func (p Product) Named(name string) (Product, bool) {
 	return p, strings.EqualFold(name, "postgres") && !p.MySQLProtocol()
 }
 
-// Mode returns the database that the option compatible_mode means, in any case, for a URL of this one.
+// Mode returns the database that the option compatible_mode means, ignoring case, for a URL of this one.
 func (p Product) Mode(name string) (Product, error) {
 	switch {
 	case p == OceanBase && strings.EqualFold(name, "mysql"), !p.MySQLProtocol() && strings.EqualFold(name, "postgresLow"):

@@ -80,7 +80,7 @@ func splitAssignments(text string) (parts []string, balanced bool) {
 	return append(parts, text[from:]), quote == 0 && depth == 0
 }
 
-// optionSetting matches a setting among the options of PostgreSQL: -c name=value or --name=value. A backslash escapes a blank.
+// optionSetting matches a setting among the options of PostgreSQL: -c name=value or --name=value. A backslash escapes a space.
 var optionSetting = regexp.MustCompile(`(?:^|\s)(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)`)
 
 // Option returns the value that Options gives a setting of PostgreSQL, whose name is in lower case.
@@ -93,7 +93,7 @@ func (t *Target) Option(name string) (value string, given bool) {
 	return value, given
 }
 
-// options reads the parameter of that name. A plus beside -c is an encoded blank.
+// options reads the parameter of that name. A plus beside -c is an encoded space.
 func (t *Target) options(parameter, text string) (err error) {
 	t.Options = strings.NewReplacer("+-c+", " -c ", "-c+", "-c ", "+--", " --").Replace(text)
 	if value, given := t.Option("timezone"); given {

@@ -25,7 +25,7 @@ const (
 // storage is the space that a column needs.
 type storage struct {
 	bytes  int  // at most; 0 for a large object
-	unit   int  // bytes of a character; 0 if the column is no string
+	unit   int  // bytes of a character; 0 if the column is not a string
 	binary bool // it is a string of bytes
 }
 

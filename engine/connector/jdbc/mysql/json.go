@@ -126,7 +126,7 @@ func hasTrailingZero(number []byte) bool {
 	return bytes.HasSuffix(number, []byte("0")) && !bytes.HasSuffix(number, []byte(".0"))
 }
 
-// jsonSyntax has the SQL for the bytes of JSON outside of strings and numbers. The remaining letters of the keywords have none.
+// jsonSyntax has the SQL for the bytes of JSON outside strings and numbers. The remaining letters of the keywords have none.
 var jsonSyntax = [256]string{'[': "JSON_ARRAY(", '{': "JSON_OBJECT(", ']': ")", '}': ")", ',': ",", ':': ",", 't': "TRUE", 'f': "FALSE", 'n': "NULL"}
 
 // appendJSONExpression appends the expression that builds a valid document.

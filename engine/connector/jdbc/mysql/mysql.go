@@ -116,7 +116,7 @@ func enumerated(c record.Column) bool {
 	return strings.HasPrefix(c.Source, "enum") || strings.HasPrefix(c.Source, "set")
 }
 
-// paddedInIndex reports whether an index has the values of a column in another order than comparisons, so that a range of it would
+// paddedInIndex reports whether an index has the values of a column in a different order than comparisons, so that a range of it would
 // miss rows. MariaDB pads a CHAR with spaces in an index even if its collation does not, which puts "a" after "a\t".
 func paddedInIndex(c record.Column) bool {
 	return strings.HasPrefix(c.Source, "char(") && strings.Contains(c.Collation, "_nopad_")

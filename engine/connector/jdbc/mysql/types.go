@@ -88,7 +88,7 @@ var mysqlStamp = regexp.MustCompile(`^timestamp(\([0-6]\))?$`)
 // mysqlFull splits a type of information_schema, such as decimal(10,2) unsigned.
 var mysqlFull = regexp.MustCompile(`^([a-z0-9]+)(?:\((\d+)(?:,(\d+))?\))?( unsigned)?( zerofill)?$`)
 
-// parseType splits the name of a type. If it has another form than mysqlFull, kind is the whole name.
+// parseType splits the name of a type. If it has a different form than mysqlFull, kind is the whole name.
 func parseType(full string) mysqlColumn {
 	typ := mysqlColumn{kind: full, full: full}
 	if m := mysqlFull.FindStringSubmatch(full); m != nil {

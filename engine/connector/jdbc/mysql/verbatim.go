@@ -76,7 +76,7 @@ func textFormReader(b *array.StringBuilder, other func(driver.Value) error) func
 	}
 }
 
-// zeroTimestamp stands for the TIMESTAMP 0000-00-00 00:00:00 on its way from a verbatim source to the sink. It is outside of the range
+// zeroTimestamp stands for the TIMESTAMP 0000-00-00 00:00:00 on its way from a verbatim source to the sink. It is outside the range
 // of every type of MySQL.
 var zeroTimestamp = arrow.Timestamp(time.Date(0, 0, 0, 0, 0, 0, 1000, time.UTC).UnixMicro())
 

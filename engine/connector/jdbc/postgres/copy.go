@@ -23,7 +23,7 @@ import (
 )
 
 // pgTable writes to a table by COPY. Rows that may replace others go through a temporary table, from the first time that a key
-// exists already: a first load does not pay for it.
+// already exists: a first load does not pay for it.
 type pgTable struct {
 	*pgCopy
 	keys *pgCopy // for deletes; nil if a key cannot go through COPY

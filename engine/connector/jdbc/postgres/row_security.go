@@ -12,7 +12,7 @@ import (
 	"seikan/engine/record"
 )
 
-// RowsHiddenQuery is a query that tells whether row-level security may hide rows of the table named $1 from the user. A policy
+// RowsHiddenQuery is a query that reports whether row-level security may hide rows of the table named $1 from the user. A policy
 // USING (true) hides none, unless a restrictive one applies as well. The query returns no row if $1 is not a table.
 const RowsHiddenQuery = `SELECT row_security_active(r.oid) AND NOT (
   SELECT coalesce(bool_or(polpermissive AND pg_get_expr(polqual, polrelid) = 'true') AND bool_and(polpermissive), false) FROM pg_policy

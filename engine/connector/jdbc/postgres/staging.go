@@ -15,7 +15,7 @@ func (d family) Like(_ context.Context, _ *sql.Conn, from, to record.TablePath) 
 	return []string{fmt.Sprintf("CREATE TABLE %s (LIKE %s INCLUDING ALL)", d.Table(to), d.Table(from))}, nil
 }
 
-// Replace keeps the table with its grants, triggers, views and foreign keys, unless the job creates it anew.
+// Replace keeps the table with its grants, triggers, views and foreign keys, unless the job recreates it.
 func (d family) Replace(ctx context.Context, conn *sql.Conn, from, to record.TablePath, create []string) ([]string, error) {
 	if create != nil {
 		return d.rename(ctx, conn, from, to, create)

@@ -9,7 +9,7 @@ import (
 	"seikan/engine/record"
 )
 
-// pgAlone tells whether dropping a table would lose nothing but its rows and what LIKE copies: no grant, trigger, view, foreign key,
+// pgAlone reports whether dropping a table would lose nothing but its rows and what LIKE copies: no grant, trigger, view, foreign key,
 // sequence, publication, policy or storage option. $1 is the table, $2 the one that would replace it.
 const pgAlone = `SELECT coalesce(obj_description(c.oid, 'pg_class'), '') FROM pg_class c, pg_class n
 WHERE c.oid = to_regclass($1) AND n.oid = to_regclass($2) AND c.relkind = 'r' AND c.relpersistence = n.relpersistence AND c.relowner = n.relowner

@@ -246,7 +246,7 @@ func (variant) Referenced(context.Context, *sql.Conn, record.TablePath) (bool, e
 	return true, nil
 }
 
-// Replace copies the new rows, unless the job creates the table anew.
+// Replace copies the new rows, unless the job creates the table again.
 func (d variant) Replace(ctx context.Context, conn *sql.Conn, from, to record.TablePath, create []string) ([]string, error) {
 	if create == nil {
 		move, err := dialect.MoveStored(ctx, conn, d, from, to)

@@ -29,7 +29,7 @@ func (d files) DeclareNative(_ context.Context, _ *sql.Conn, columns []record.Co
 			if out[i], err = d.Declare(c); err != nil {
 				return nil, err
 			}
-		case c.Source == "" || strings.EqualFold(c.Source, "ANY"): // outside of a STRICT table, ANY would turn texts into numbers
+		case c.Source == "" || strings.EqualFold(c.Source, "ANY"): // outside a STRICT table, ANY would turn texts into numbers
 			out[i] = "/* any type */"
 		case plainType.MatchString(c.Source):
 			out[i] = c.Source

@@ -78,7 +78,7 @@ func (d files) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Ce
 }
 
 // converts reports whether values are normalized for an existing column, as they are in a job with a transform. Its type asks for
-// another form than the source's, and its old rows have that form.
+// a different form than the source's, and its old rows have that form.
 func converts(from, to record.Column) bool {
 	if !hasLiterals(from) || strings.EqualFold(from.Source, to.Source) || affinityOf(to.Source) == noAffinity {
 		return false

@@ -110,7 +110,7 @@ func (ts Tokens) Next(i int) int {
 	return i
 }
 
-// Find returns the index of the first of some words outside of parentheses, or the length of ts.
+// Find returns the index of the first of some words outside parentheses, or the length of ts.
 func (ts Tokens) Find(words ...string) (i int) {
 	for i < len(ts) && !ts[i].Is(words...) {
 		i = ts.Next(i)
@@ -128,7 +128,7 @@ func (ts Tokens) Group() (inside, rest Tokens) {
 	return ts[open+1 : end-1], ts[end:]
 }
 
-// Split divides the tokens at the commas outside of parentheses.
+// Split divides the tokens at the commas outside parentheses.
 func (ts Tokens) Split() (out []Tokens) {
 	for len(ts) > 0 {
 		comma := ts.Find(",")

@@ -24,7 +24,7 @@ type Suite struct {
 	Codecs map[string]string
 	// Schema has a column for every type that the format preserves.
 	Schema *record.Schema
-	// Declared says that Schema must be declared for reading, because files do not preserve all of its types.
+	// Declared indicates that Schema must be declared for reading, because files do not preserve all of its types.
 	Declared bool
 	// WriteBlocks writes a file with a new block every few thousand rows.
 	WriteBlocks func(t testing.TB, b *record.Batch) []byte

@@ -20,7 +20,7 @@ type Column struct {
 	Name string
 	OID  uint32
 	Type record.Type
-	// Verbatim says that only an Encoder or a Printer gets the values. A STRING is then the server's text form. Dates and timestamps are
+	// Verbatim indicates that only an Encoder or a Printer gets the values. A STRING is then the server's text form. Dates and timestamps are
 	// the server's numbers plus the epoch, wrapping around, so that infinity survives. A TIME may be 24:00, and a DECIMAL may be NaN.
 	Verbatim bool
 }
@@ -269,7 +269,7 @@ func arrayDecoder(elem uint32, t record.Type, list *array.ListBuilder) (func(v [
 	}, nil
 }
 
-// listError is an error after which the value has been appended all the same.
+// listError is an error after which the value has been appended anyway.
 type listError struct{ error }
 
 func (e listError) Unwrap() error { return e.error }

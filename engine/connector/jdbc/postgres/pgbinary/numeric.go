@@ -194,7 +194,7 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 	}
 	// Digits in base 10000, the last one first. The first of them has 1 to 4 digits after the point, or none.
 	var digits [12]uint16
-	count, after := 0, scale/4 // after: how many are behind the point
+	count, after := 0, scale/4 // after: how many are after the point
 	if part := scale % 4; part > 0 {
 		rest := uint64(0)
 		v, rest = v.by(powers[part])
