@@ -9,8 +9,8 @@ func TestLookAtXML(t *testing.T) {
 	b.run("look", file).check(t, 0, []string{`xml, 116 bytes, rows are the elements "order", 2 rows`, "2   Nara", "left out: line."}, nil)
 	b.run("copy", file, "-").check(t, 0, []string{"no,city\n1,Osaka\n2,Nara\n"}, nil)
 	b.file("b.xml", "<all><sale><no>3</no><city>Kobe</city></sale><sale><no>4</no><city>Otsu</city></sale></all>")
-	b.run("look", b.dir).check(t, 0, []string{"b.xml has another xml_row_tag than"}, nil)
+	b.run("look", b.dir).check(t, 0, []string{"b.xml has a different xml_row_tag than"}, nil)
 	made := b.run("init", "LocalFile", "Console", "--from", b.dir)
-	made.check(t, 0, []string{`xml_row_tag = "order"`}, []string{"b.xml has another xml_row_tag than"})
+	made.check(t, 0, []string{`xml_row_tag = "order"`}, []string{"b.xml has a different xml_row_tag than"})
 	b.run("check", b.file("made.conf", made.out)).check(t, 0, []string{"is valid."}, nil)
 }

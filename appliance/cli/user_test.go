@@ -29,7 +29,7 @@ func TestUsersAreManagedOnANode(t *testing.T) {
 		{"battery staple\n", "password ana", "user ana has a new password"},
 		{"", "remove eve", "user eve: not found"},
 		{"", "", "ana"},
-		{"", "remove ana", "user ana is removed"},
+		{"", "remove ana", "user ana removed"},
 	} {
 		if got := say(step.input, strings.Fields(step.args)...); !strings.Contains(got, step.want) {
 			t.Errorf("seikan user %s: %s, want %s", step.args, got, step.want)

@@ -119,7 +119,7 @@ func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 	if slices.Sort(want); !slices.Equal(done.Applied, want) {
 		t.Errorf("applied %q", done.Applied)
 	}
-	if len(done.Restart) != 2 || !strings.HasPrefix(done.Restart[0], "bind-address: this node listens on 127.0.0.1 alone") || done.Restart[1] != "seatunnel.engine.backup-count" {
+	if len(done.Restart) != 2 || !strings.HasPrefix(done.Restart[0], "bind-address: this node listens on 127.0.0.1 only") || done.Restart[1] != "seatunnel.engine.backup-count" {
 		t.Errorf("for a restart: %q", done.Restart)
 	}
 	if s.status("/x/overview") != http.StatusOK || s.status("/overview") != http.StatusNotFound {

@@ -22,7 +22,7 @@ const (
 	eventsAtOnce = 2000
 )
 
-// Alert indicates that the condition of a rule holds, or held, for a job or a node.
+// Alert says that the condition of a rule holds, or held, for a job or a node.
 type Alert struct {
 	ID         string `json:"id"`
 	Rule       string `json:"rule"`

@@ -122,7 +122,7 @@ var syntaxRows = []struct{ name, text, want string }{
 	{"open object", "a {\n b = 1\n", `!"{" is never closed`},
 	{"open list", "a = [1\n", `!"[" is never closed`},
 	{"open text", "a = \"x\nb = 1", `!does not end on its line`},
-	{"open triple quotes", `a = """x`, `!never ends`},
+	{"open triple quotes", `a = """x`, `!is never closed`},
 	{"open substitution", "a = ${x\nb = 1", `!"${" is not closed`},
 	{"empty substitution", "a = ${}", `!names no key`},
 	{"stray brace", "a = 1 }", `!unexpected "}"`},

@@ -69,9 +69,9 @@ func (c *compiler) castTemporal(x syntax.Expr, n *node, t record.Type) (*node, e
 		return set(func(r *row) (time.Time, error) { return packedTime(r.int(0)) }), nil
 	}
 	accepted := map[record.Kind]string{
-		record.Timestamp: "texts, TIMESTAMP, DATE, TIME and BIGINT (milliseconds since 1970)",
-		record.Date:      "texts, TIMESTAMP, DATE and INT (yyyyMMdd)",
-		record.Time:      "texts, TIMESTAMP, DATE, TIME and INT (HHmmss)",
+		record.Timestamp: "strings, TIMESTAMP, DATE, TIME and BIGINT (milliseconds since 1970)",
+		record.Date:      "strings, TIMESTAMP, DATE and INT (yyyyMMdd)",
+		record.Time:      "strings, TIMESTAMP, DATE, TIME and INT (HHmmss)",
 	}[t.Kind]
 	return nil, at(x, "%s: %s cannot be cast to %s; CAST accepts %s", x, typeName(n.typ), t, accepted)
 }

@@ -60,7 +60,7 @@ func TestAppendAtMayBeRepeated(t *testing.T) {
 		expect(t, dir+"/to", "0123456")
 	}
 	write(t, dir+"/to", "012")
-	if err := (System{}).AppendAt(t.Context(), dir+"/from", dir+"/to", 4); err == nil || !strings.Contains(err.Error(), "has 3 bytes, 4 are expected") {
+	if err := (System{}).AppendAt(t.Context(), dir+"/from", dir+"/to", 4); err == nil || !strings.Contains(err.Error(), "has 3 bytes, expected 4") {
 		t.Errorf("a hole was left: %v", err)
 	}
 }

@@ -21,7 +21,7 @@ func TestGapsAreRejectedWithMirror(t *testing.T) {
 	reader := s.reader("t")
 	for _, c := range []struct{ name, create, publish, want, help string }{
 		{"filtered", plain, "t WHERE (id > 1)", "row filter", "ADD TABLE ONLY"},
-		{"listed", plain, "t (id, a)", "leaves out (b)", "ADD TABLE ONLY"},
+		{"listed", plain, "t (id, a)", "omits (b)", "ADD TABLE ONLY"},
 		{"inserts", plain, "t WITH (publish = 'insert')", "some kinds of changes", "SET (publish = "},
 		{"leaves", partitioned, "t", "names of its partitions", "publish_via_partition_root = true"},
 		{"fast", partitioned + "; ALTER TABLE p0 SET UNLOGGED", "t WITH (publish_via_partition_root)", "unlogged", "SET LOGGED"},

@@ -244,7 +244,7 @@ func TestTheHeaderOfJoinedFilesIsNoData(t *testing.T) {
 	for _, id := range []record.Type{num, str} {
 		s := schema(col("id", id), col("name", str))
 		rows, warnings := folder(t, "skip_header_row_number = 1", s, "f.csv", "id,name,\"x\"\n1,Anna,\nid,name,\"x\"\n")
-		if strings.Contains(rows, `"name":"name"`) || !strings.Contains(rows, "Anna") || !strings.Contains(warnings, "joined") {
+		if strings.Contains(rows, `"name":"name"`) || !strings.Contains(rows, "Anna") || !strings.Contains(warnings, "concatenated") {
 			t.Errorf("%s: %s %s", id, rows, warnings)
 		}
 	}

@@ -44,8 +44,8 @@ func TestBadFieldsAreRefused(t *testing.T) {
 	t.Parallel()
 	for options, want := range map[string]string{
 		"metadata_fields { table = x }":               `did you mean "Table"?`,
-		"metadata_fields { Table = id }":              `table t has a column "id" already`,
-		"metadata_fields { Table = x, Database = x }": `a column "x" already`,
+		"metadata_fields { Table = id }":              `table t already has a column "id"`,
+		"metadata_fields { Table = x, Database = x }": `already has a column "x"`,
 	} {
 		if _, err := transformtest.Open(t, "Metadata", transformtest.Schema(t, "id bigint"), options); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", options, err)

@@ -33,7 +33,7 @@ func TestKindBecomesAColumn(t *testing.T) {
 	if _, err := transformtest.Open(t, "RowKindExtractor", input, `custom_field_name = ""`); err == nil || !strings.Contains(err.Error(), "the name of a column is empty") {
 		t.Error(err)
 	}
-	if _, err := transformtest.Open(t, "RowKindExtractor", input, "custom_field_name = id"); err == nil || !strings.Contains(err.Error(), `has a column "id" already`) {
+	if _, err := transformtest.Open(t, "RowKindExtractor", input, "custom_field_name = id"); err == nil || !strings.Contains(err.Error(), `already has a column "id"`) {
 		t.Error(err)
 	}
 }

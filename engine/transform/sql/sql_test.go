@@ -277,7 +277,7 @@ func TestRefusals(t *testing.T) {
 		"SELECT id FROM users WHERE id IN (SELECT id FROM b)": "Unsupported SQL Expression: a sub-select",
 		"SELECT SUM(age) FROM users":                          "Unsupported function: SUM; a transform sees one row at a time and cannot aggregate",
 		"SELECT CAST(age AS POINT) FROM users":                "Unsupported CAST AS type: POINT",
-		"SELECT id FROM users WHERE age > 'x'":                "age > 'x' compares age, which is INT, with 'x', which is no INT",
+		"SELECT id FROM users WHERE age > 'x'":                "age > 'x' compares age, which is INT, with 'x', which is not a valid INT",
 		"SELECT id FROM users WHERE name > age":               "name > age compares two types, STRING and INT; CAST one side, as in CAST(name AS INT)",
 	} {
 		_, err := build(t, "query", query)
