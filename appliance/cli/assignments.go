@@ -10,7 +10,7 @@ import (
 	"golang.org/x/term"
 )
 
-// readAssignments reads arguments of the form KEY=VALUE. The value - stands for a line of the standard input, which keeps a secret
+// readAssignments reads arguments of the form KEY=VALUE. The value - stands for a line of standard input, which keeps a secret
 // out of the shell's history. An empty value becomes nil.
 func (t *terminal) readAssignments(ctx context.Context, args []string) (map[string]any, error) {
 	out, lines := map[string]any{}, bufio.NewReader(t.in)
@@ -28,7 +28,7 @@ func (t *terminal) readAssignments(ctx context.Context, args []string) (map[stri
 				value, _ = lines.ReadString('\n')
 			}
 			if value = strings.TrimRight(value, "\r\n"); value == "" {
-				return nil, coded{exitUsage, fmt.Errorf("no value for %s on the standard input", key)}
+				return nil, coded{exitUsage, fmt.Errorf("no value for %s on standard input", key)}
 			}
 		}
 		if out[key] = value; value == "" {

@@ -20,8 +20,8 @@ func checkpointCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "checkpoint",
 		Short: "List, show, verify and delete checkpoints",
-		Long: "A checkpoint is named JOB/PIPELINE/NUMBER, as list prints it. The commands are about jobs that ran here without a\n" +
-			"cluster; with -m cluster, --cluster or --at they are about the jobs of a cluster.",
+		Long: "A checkpoint is named JOB/PIPELINE/NUMBER, as list prints it. The commands apply to jobs that ran here without a\n" +
+			"cluster; with -m cluster, --cluster or --at they apply to the jobs of a cluster.",
 		Example: "  seikan checkpoint list                      # of all jobs that ran here, newest first\n" +
 			"  seikan checkpoint list -m cluster           # of all jobs of the cluster\n" +
 			"  seikan checkpoint show 871234567890123456/1/5\n" +
@@ -29,13 +29,13 @@ func checkpointCommand(t *terminal) *cobra.Command {
 		Args: knownCommand,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	where := &choice{value: "local", choices: []string{"local", "cluster"}}
 	c.PersistentFlags().VarP(where, "master", "m", "checkpoints of local jobs or of a cluster: local or cluster")
 	add := func(use, short string, args cobra.PositionalArgs, f func(ctx context.Context, b checkpointStore, args []string) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Args: args, RunE: func(c *cobra.Command, args []string) error {
 			do := func(b checkpointStore) error { return f(c.Context(), b, args) }
-			if where.value == "local" && *p == (place{}) {
+			if where.value == "local" && *p == (clusterTarget{}) {
 				return withCheckpoints(c.Context(), t, do)
 			}
 			return withCluster(c.Context(), t, *p, func(b jobStore) error { return do(b.(clusterJobs)) })

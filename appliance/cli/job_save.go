@@ -25,7 +25,7 @@ func afterFailureFlag(c *cobra.Command) *string {
 	return &setting.value
 }
 
-func saveCommand(t *terminal, p *place, output *string) *cobra.Command {
+func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r saved.Request
 	var variables []string
 	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
@@ -112,13 +112,13 @@ func printChanges(t *terminal, results []saved.Result, output string) error {
 	})
 	for _, r := range results {
 		if r.Starts && r.Problem != "" {
-			err = errors.Join(err, fmt.Errorf("job %s is not started: %s", r.Name, r.Problem))
+			err = errors.Join(err, fmt.Errorf("job %s was not started: %s", r.Name, r.Problem))
 		}
 	}
 	return err
 }
 
-func versionsCommand(t *terminal, p *place, output *string) *cobra.Command {
+func versionsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var show, diff int64
 	c := namedCommand("versions", "List, print or compare the versions of a saved job", func(ctx context.Context, name string) error {
 		var d, old saved.Details

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func submitCommand(t *terminal, p *place, output *string) *cobra.Command {
+func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r clusterRun
 	var wait bool
 	c := &cobra.Command{Use: "submit FILE", Short: "Submit a job file, with the variables, includes and environment of this machine", Args: exactlyOne("a job file"),
@@ -19,6 +19,6 @@ func submitCommand(t *terminal, p *place, output *string) *cobra.Command {
 	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringVar(&r.id, "job-id", "", "`ID` for the job, a number")
-	f.BoolVarP(&wait, "wait", "w", false, "wait for the end; Ctrl-C cancels the job")
+	f.BoolVarP(&wait, "wait", "w", false, "wait for the job to end; Ctrl-C cancels the job")
 	return c
 }

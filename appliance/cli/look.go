@@ -21,7 +21,7 @@ func lookCommand(t *terminal) *cobra.Command {
 		Use:   "look PLACE",
 		Short: "Show what is in a file, a folder or a table",
 		Long: "Look shows the format of the data, its columns with their types, nulls, smallest and largest values, and the first rows.\n" +
-			"PLACE is a path or a URL, as for seikan copy, or - for standard input. Of several files, it also says how they differ. Of more than 16 MB,\n" +
+			"PLACE is a path or a URL, as for seikan copy, or - for standard input. For several files, it also shows how they differ. Above 16 MB,\n" +
 			"it reads a sample from all parts.",
 		Example: "  seikan look customers.csv\n" +
 			"  seikan look exports/\n" +
@@ -56,23 +56,23 @@ func lookCommand(t *terminal) *cobra.Command {
 	return c
 }
 
-// looked is what look has found.
-type looked struct {
-	sight  *draft.Sight
+// lookResult is what look has found.
+type lookResult struct {
+	sight  *draft.Inspection
 	tables []*profile.Table
 	notes  []string
 }
 
 // look looks at a place, and at a sample of its rows as a job would read them.
-func look(ctx context.Context, t *terminal, place draft.Place, types map[string]record.Type) (*looked, error) {
+func look(ctx context.Context, t *terminal, place draft.Endpoint, types map[string]record.Type) (*lookResult, error) {
 	remove, err := fetch(ctx, t, &place)
 	defer remove()
 	if err != nil {
 		return nil, err
 	}
-	sight, err := draft.Look(ctx, place, lookSize, infer.Target{Types: types})
+	sight, err := draft.Inspect(ctx, place, lookSize, infer.Target{Types: types})
 	if err != nil || sight.Source == nil {
-		return &looked{sight: sight}, err
+		return &lookResult{sight: sight}, err
 	}
 	warnings := &warningList{}
 	tables, err := profile.Of(ctx, sight.Source, lookSize, slog.New(warnings))
@@ -80,5 +80,5 @@ func look(ctx context.Context, t *terminal, place draft.Place, types map[string]
 	for i, note := range notes {
 		notes[i] = t.advice(note)
 	}
-	return &looked{sight, tables, notes}, err
+	return &lookResult{sight, tables, notes}, err
 }

@@ -83,7 +83,9 @@ func compatUsageExit(t *terminal, err error) int {
 }
 
 // place returns the cluster that the flags choose.
-func (a compatArgs) place() place { return place{cluster: a.last("cluster"), jvm: a.jvm, compat: true} }
+func (a compatArgs) place() clusterTarget {
+	return clusterTarget{cluster: a.last("cluster"), jvm: a.jvm, compat: true}
+}
 
 // compatQuery returns the query or change of jobs that the flags ask for, or nil.
 func compatQuery(ctx context.Context, t *terminal, a compatArgs) func(jobStore) error {
@@ -126,7 +128,7 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 	return t.compatCode(runJob(ctx, t, r))
 }
 
-// compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is no failure;
+// compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is not a failure;
 // one whose client was ended by a signal is: schedulers would run the next step without its data.
 func (t *terminal) compatCode(code int) int {
 	switch code {

@@ -35,7 +35,7 @@ func (g gatherer) secrets() (out []string) {
 	nodes := slices.Clone(g.nodes)
 	if packages.Owns(g.cfg.Dir) {
 		for _, role := range unit.Roles {
-			u, _ := packages.Place(packages.Config, role)
+			u, _ := packages.Directories(packages.Config, role)
 			nodes = append(nodes, hostNode{options: config.Options{Home: g.nodes[0].options.Home, Executable: g.t.executable(), Role: role, Env: u.Env()}})
 		}
 		for _, name := range packages.Instances() {
@@ -206,7 +206,7 @@ func (g gatherer) logs(dirs []logDir, since time.Time) {
 		}
 		text, err := tail(f.path, maxText)
 		left -= len(text)
-		g.b.Add(f.name, "a log; of a large one, the end", text, err)
+		g.b.Add(f.name, "a log file, or its tail if it is large", text, err)
 	}
 }
 

@@ -21,7 +21,7 @@ func userCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{Use: "user", Short: "List and change who can sign in to the web console", Args: knownCommand,
 		Long:    "List and change who can sign in to the web console.\n\nWhile there is no admin, it prints a link that creates one. It requires the cluster key: run it on the host of a node as root or as the node's user.",
 		Example: "  seikan user\n  seikan user add ana --role operator\n  seikan user password ana"}
-	p, output := placeFlags(c), outputFlag(c)
+	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var u api.Users
 		if err := ask(c.Context(), t, *p, "user.list", api.Empty{}, &u); err != nil {
@@ -58,13 +58,13 @@ func printUsers(t *terminal, u api.Users) {
 	}
 }
 
-func userAddCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userAddCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	role := &choice{value: string(auth.Viewer)}
 	for _, r := range auth.Roles {
 		role.choices = append(role.choices, string(r))
 	}
 	c := &cobra.Command{Use: "add NAME", Short: "Add a user", Args: exactlyOne("a user name"),
-		Long: "Add a user. It asks for the password, or reads it from the first line of the standard input. If you enter none, it prints a link with which the user sets one.",
+		Long: "Add a user. It asks for the password, or reads it from the first line of standard input. If you enter none, it prints a link with which the user sets one.",
 		RunE: func(c *cobra.Command, args []string) error {
 			password, err := newPassword(c.Context(), t, "Password, or Enter for a link that lets "+args[0]+" set one: ")
 			if err != nil {
@@ -83,7 +83,7 @@ func userAddCommand(t *terminal, p *place, output *string) *cobra.Command {
 }
 
 // inviteUser adds a user who sets the password with a link.
-func inviteUser(ctx context.Context, t *terminal, p *place, output string, q api.UserRequest) error {
+func inviteUser(ctx context.Context, t *terminal, p *clusterTarget, output string, q api.UserRequest) error {
 	var link api.InviteLink
 	if err := ask(ctx, t, *p, "user.invite", q, &link); err != nil {
 		return err
@@ -95,7 +95,7 @@ func inviteUser(ctx context.Context, t *terminal, p *place, output string, q api
 	return nil
 }
 
-func userRoleCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userRoleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "role NAME ROLE", Short: "Change the role of a user to viewer, analyst, operator or admin", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := ask(c.Context(), t, *p, "user.role", api.UserRequest{Name: args[0], Role: args[1]}, nil); err != nil {
@@ -105,9 +105,9 @@ func userRoleCommand(t *terminal, p *place, output *string) *cobra.Command {
 		}}
 }
 
-func userPasswordCommand(t *terminal, p *place, output *string) *cobra.Command {
-	return &cobra.Command{Use: "password NAME", Short: "Reset the password of a user, whose sessions end", Args: exactlyOne("a user name"),
-		Long: "Reset the password of a user, whose sessions end. It asks for the new password, or reads it from the first line of the standard input.",
+func userPasswordCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
+	return &cobra.Command{Use: "password NAME", Short: "Reset a user's password and end their sessions", Args: exactlyOne("a user name"),
+		Long: "Reset a user's password and end their sessions. The command asks for the new password, or reads it from the first line of standard input.",
 		RunE: func(c *cobra.Command, args []string) error {
 			password, err := newPassword(c.Context(), t, "")
 			if err != nil {
@@ -120,13 +120,13 @@ func userPasswordCommand(t *terminal, p *place, output *string) *cobra.Command {
 		}}
 }
 
-func userRemoveCommand(t *terminal, p *place, output *string) *cobra.Command {
+func userRemoveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "remove NAME", Short: "Remove a user with all API tokens", Args: exactlyOne("a user name"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := ask(c.Context(), t, *p, "user.remove", api.UserRequest{Name: args[0]}, nil); err != nil {
 				return err
 			}
-			return printResult(t, *output, fmt.Sprintf("user %s is removed", args[0]))
+			return printResult(t, *output, fmt.Sprintf("user %s removed", args[0]))
 		}}
 }
 
@@ -138,7 +138,7 @@ func newPassword(ctx context.Context, t *terminal, orNone string) (string, error
 		line, err := bufio.NewReader(t.in).ReadString('\n')
 		line = strings.TrimRight(line, "\r\n")
 		if line == "" {
-			return "", errors.Join(errors.New("no password on the standard input"), err)
+			return "", errors.Join(errors.New("no password on standard input"), err)
 		}
 		return line, auth.CheckPassword(line)
 	}

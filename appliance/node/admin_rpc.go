@@ -78,14 +78,14 @@ func (s *Server) handlers() map[string]adminHandler {
 		"history.since": to(func(_ context.Context, q history.JournalRequest) (history.JournalPage, error) {
 			return s.record.journal.Since(q), nil
 		}),
-		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Holding, error) { return s.record.holding(ctx) }),
+		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Coverage, error) { return s.record.holding(ctx) }),
 		"history.part":    to(s.record.makePart),
 		"history.piece":   to(s.record.piece),
 		"console.logs":    to(s.logAPI.entriesHere),
 		"console.config":  to(s.configHere),
 
 		"job.submit":   to(s.jobAPI.Submit),
-		"job.restore":  to(s.jobAPI.Submit), // a method of its own, since nodes of older versions would ignore From in job.submit
+		"job.restore":  to(s.jobAPI.Submit), // its own method, since nodes of older versions would ignore From in job.submit
 		"job":          to(s.jobAPI.job),
 		"jobs":         to(s.jobAPI.jobPage),
 		"job.progress": to(s.jobAPI.Progress),
@@ -132,7 +132,7 @@ func (s *Server) handlers() map[string]adminHandler {
 func (s *Server) answer(ctx context.Context, method string, body json.RawMessage) (any, error) {
 	q := s.admin[method]
 	if q == nil {
-		return nil, fmt.Errorf("%w: this node, in version %s, does not know %q", api.ErrRequest, s.Version, method)
+		return nil, fmt.Errorf("%w: this node, version %s, does not support %q", api.ErrRequest, s.Version, method)
 	}
 	return q(ctx, body)
 }

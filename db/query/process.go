@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"seikan/engine/platform"
 )
 
 // process is a worker as the gateway sees it.
@@ -27,7 +29,7 @@ type process struct {
 	late   atomic.Bool   // it was killed because the query took too long
 }
 
-// startProcess starts a worker: a process of its own, or without a command a part of this one.
+// startProcess starts a worker: its own process, or without a command a part of this one.
 func startProcess(command []string) (*process, error) {
 	if len(command) == 0 {
 		return startWithin(), nil
@@ -40,15 +42,15 @@ func startProcess(command []string) (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start a process for the query: %w", errors.Join(err, inR.Close(), inW.Close()))
 	}
-	stderr := &said{}
+	stderr := &stderrHead{}
 	c := exec.Command(command[0], command[1:]...)
-	if command[0] == "/proc/self/exe" {
+	if command[0] == platform.Executable() {
 		c.Args[0] = "seikan" // for lists of processes
 	}
 	c.Env = append(os.Environ(), "GOMAXPROCS=1", "GOTRACEBACK=none")
 	c.Stdin, c.Stdout, c.Stderr = inR, outW, stderr
 	// It does not get the Ctrl-C that the node's terminal sends, and it never outlives the node.
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	c.SysProcAttr = platform.ChildAttributes()
 	started := make(chan error)
 	starter() <- func() { started <- c.Start() }
 	err = errors.Join(<-started, inR.Close(), outW.Close())
@@ -104,20 +106,20 @@ func exitReason(err error, said string) error {
 	return fmt.Errorf("the process that ran the query has ended (%v): %s", err, strings.TrimSpace(said))
 }
 
-// said keeps the beginning of what a worker writes to standard error, which is nothing unless it fails.
-type said struct {
+// stderrHead keeps the beginning of what a worker writes to standard error, which is nothing unless it fails.
+type stderrHead struct {
 	mu   sync.Mutex
 	text []byte
 }
 
-func (t *said) Write(p []byte) (int, error) {
+func (t *stderrHead) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.text = append(t.text, p[:min(len(p), 2000-len(t.text))]...)
 	return len(p), nil
 }
 
-func (t *said) String() string {
+func (t *stderrHead) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return string(t.text)

@@ -13,13 +13,13 @@ import (
 
 // tenant is a cluster that may share its checkpoint storage with others.
 type tenant struct {
-	*place
+	*sweepFixture
 	owner Owner
 }
 
 func newTenant(t *testing.T, id, name string, blobs storage.Store) tenant {
 	t.Helper()
-	p := newPlace(t)
+	p := newSweepFixture(t)
 	if blobs != nil {
 		p.blobs = blobs
 	}
@@ -29,7 +29,7 @@ func newTenant(t *testing.T, id, name string, blobs storage.Store) tenant {
 	return tenant{p, Owner{id, name}}
 }
 
-// start runs a job whose attempts begin behind one.
+// start runs a job whose attempts begin after one.
 func (c tenant) start(id string, after int64) int64 {
 	c.t.Helper()
 	ctx := c.t.Context()
@@ -59,7 +59,7 @@ func (c tenant) complete(m *Manifest) {
 	encoded := must[[]byte](c.t)(m.Encode())
 	c.put(ManifestName(m), encoded)
 	rows := NewRows(c.jobs, m.JobID, 1, m.Attempt)
-	if err := c.place.complete(rows, m.Checkpoint, Ref{Name: ManifestName(m), Size: int64(len(encoded)), SHA256: sumOf(encoded)}); err != nil {
+	if err := c.sweepFixture.complete(rows, m.Checkpoint, Ref{Name: ManifestName(m), Size: int64(len(encoded)), SHA256: sumOf(encoded)}); err != nil {
 		c.t.Fatal(err)
 	}
 }

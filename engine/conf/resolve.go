@@ -67,7 +67,7 @@ func (r *resolver) exhausted(pos Pos) bool {
 		if len(r.trail) > 0 {
 			pos = r.trail[0].pos
 		}
-		r.fail(Diagnostic{Code: codeLimit, Pos: pos, Message: "substitutions expand to too much",
+		r.fail(Diagnostic{Code: codeLimit, Pos: pos, Message: "substitutions exceed the size limit",
 			Help: fmt.Sprintf("at most %d values, %d MiB of text and %d levels", maxSubstSteps, maxSubstText>>20, maxSubstDepth)})
 		r.log.stopped = true
 	}
@@ -232,7 +232,7 @@ func (r *resolver) scopes(n *rawNode) []*rawObject {
 	return []*rawObject{n.scope, r.root}
 }
 
-// target looks up n's path in the configuration and then outside of it. If nothing is found because of a cycle, cycle
+// target looks up n's path in the configuration and then outside it. If nothing is found because of a cycle, cycle
 // is the index in the trail where the cycle starts.
 func (r *resolver) target(n *rawNode) (v *Node, cycle *int) {
 	if len(n.path) == 1 && (n.path[0] == "env" || slices.Contains(sections, n.path[0])) {
@@ -256,7 +256,7 @@ func (r *resolver) target(n *rawNode) (v *Node, cycle *int) {
 	return r.outside(n), cycle
 }
 
-// outside looks up n's path outside of the configuration.
+// outside looks up n's path outside the configuration.
 func (r *resolver) outside(n *rawNode) *Node {
 	if len(n.path) > 1 || r.lookup == nil {
 		return nil
@@ -341,8 +341,8 @@ func (r *resolver) blame(n *rawNode, ring []*rawNode) {
 	if known {
 		return
 	}
-	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Message: "substitutions need each other: " + strings.Join(append(names, names[0]), " → "),
-		Label: "ends where it began", Help: "give one of these keys a value of its own"})
+	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Message: "substitutions depend on each other: " + strings.Join(append(names, names[0]), " → "),
+		Label: "ends where it began", Help: "give one of these keys its own value"})
 }
 
 // concat joins the parts of a value.
@@ -426,7 +426,7 @@ func (r *resolver) section(v *Node) *Node {
 func (r *resolver) plugin(name string, keyPos Pos, v *Node) *Node {
 	if v.Kind != Object {
 		r.fail(Diagnostic{Code: codeSection, Pos: keyPos, Message: fmt.Sprintf("%q is not a plugin", name), Label: "expected a block { … } after a plugin's name",
-			Help: "source, transform and sink hold plugins only; their options stand inside the plugin's block"})
+			Help: "source, transform and sink hold plugins only; their options belong inside the plugin's block"})
 		return v
 	}
 	if v.Get(pluginName) == nil {

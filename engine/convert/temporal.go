@@ -24,7 +24,7 @@ func (i Instant) UnixNanos() (int64, bool) {
 
 // Descriptions of valid dates and times, for messages.
 const (
-	expectedDate     = "a day such as 2024-12-31, 2024/12/31, 2024.12.31, 20241231 or 2024年12月31日"
+	expectedDate     = "a date such as 2024-12-31, 2024/12/31, 2024.12.31, 20241231 or 2024年12月31日"
 	expectedTime     = "a time such as 23:59:58 or 23:59:58.123"
 	expectedDateTime = "a date and time such as 2024-12-31 23:59:58.123, 2024/12/31T23:59:58 or 20241231235958, without time zone"
 	expectedInstant  = "an instant such as 2024-12-31T23:59:58Z or 2024-12-31 23:59:58+02:00"
@@ -140,7 +140,7 @@ func ParseTime(s []byte) (int64, bool) {
 	return nanos + n*pow10[9-len(f)], true
 }
 
-// ParseDateTime parses a date and time separated by a blank or T, in any format of ParseDate and ParseTime, and also
+// ParseDateTime parses a date and time separated by a space or T, in any format of ParseDate and ParseTime, and also
 // yyyyMMddHHmmss and yyyy年MM月dd日 HH时mm分ss秒.
 func ParseDateTime(s []byte) (Instant, bool) {
 	if len(s) >= 16 && (s[10] == ' ' || s[10] == 'T') {

@@ -37,9 +37,9 @@ type Options struct {
 	Nested   Nesting
 	Base64   bool // BYTES as Base64 (RFC 4648, with padding), as always inside JSON
 
-	patterns *patterns // take precedence over Date, DateTime and Time
-	numbers  *notation // only for parsing; nil means the usual one
-	truths   *truths   // only for parsing; nil means true and false
+	patterns *patterns        // take precedence over Date, DateTime and Time
+	numbers  *notation        // only for parsing; nil means the usual one
+	truths   *booleanLiterals // only for parsing; nil means true and false
 
 	Strictness      Strictness          // only for parsing
 	SeparatorsGiven bool                // the job says how numbers are written, even if that is the usual way
@@ -175,7 +175,7 @@ func Wrong(text []byte, t record.Type, expected string) error {
 	return fmt.Errorf("%s is not a valid %s: expected %s", quoted, t, expected)
 }
 
-// Blank reports whether text is empty or consists of blanks, which delimited formats read as null.
+// Blank reports whether text is empty or consists of spaces, which delimited formats read as null.
 func Blank(text []byte) bool {
 	for _, c := range text {
 		if c > ' ' {

@@ -24,7 +24,7 @@ func TestJobFile(t *testing.T) {
 		{"a.parquet", nil, []string{`n="array<bigint>"`, `path="."`, `file_format_type="parquet"`}},
 		{"out/", nil, []string{`path="out/"file_format_type="csv"`, `enable_header_write=true}`}},
 	} {
-		to, err := draft.ParsePlace(c.to)
+		to, err := draft.ParseEndpoint(c.to)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,7 +39,7 @@ func TestJobFile(t *testing.T) {
 			}
 		}
 	}
-	for to, want := range map[string]string{"a.parquet.gz": "compressed inside", "a.doc": "does not tell the format"} {
+	for to, want := range map[string]string{"a.parquet.gz": "compressed internally", "a.doc": "cannot infer the format"} {
 		if _, err := (draft.Copy{From: from, To: draft.Local(to)}).Print(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", to, err)
 		}

@@ -23,7 +23,7 @@ func section(name, plugin string, block *conf.Node) *conf.Field {
 }
 
 // sinkBlock returns the options of the sink that writes to the place.
-func (p Place) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
+func (p Endpoint) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
 	write := p.Scheme.Write
 	if p.hasFiles() {
 		write = p.fileOptions
@@ -35,7 +35,7 @@ func (p Place) sinkBlock(r plugin.WriteRequest) (*conf.Node, error) {
 	return p.block(options), nil
 }
 
-func (p Place) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
+func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	kind, err := kindOf(p.Path, r.Format)
 	switch {
 	case p.Download != "":
@@ -85,25 +85,25 @@ func (p Place) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 }
 
 // inspect returns what a table of the place holds now. It is empty for sinks whose target has no columns of its own.
-func (p Place) inspect(ctx context.Context, table string) (plugin.Stored, error) {
+func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo, error) {
 	if !p.Scheme.Flat {
-		return plugin.Stored{}, nil
+		return plugin.TargetInfo{}, nil
 	}
 	block, err := p.sinkBlock(plugin.WriteRequest{Table: table})
 	if err != nil {
-		return plugin.Stored{}, err
+		return plugin.TargetInfo{}, err
 	}
 	block.Remove("primary_keys") // the columns are not known yet
 	factory, _ := plugin.FindSink(p.Scheme.Plugin)
 	opts, problems := factory.Spec.Parse(block)
 	if err := problems.Err(); err != nil {
-		return plugin.Stored{}, err
+		return plugin.TargetInfo{}, err
 	}
 	sink, err := factory.New(ctx, unlogged, (&record.Schema{Path: record.TablePath{Table: table}}).Freeze(), opts)
-	if inspector, ok := sink.(plugin.Inspector); ok && err == nil {
+	if inspector, ok := sink.(plugin.TargetInspector); ok && err == nil {
 		return inspector.Inspect(ctx)
 	}
-	return plugin.Stored{}, err
+	return plugin.TargetInfo{}, err
 }
 
 // kind is a kind of file to write.
@@ -141,19 +141,19 @@ func kindOf(path, format string) (kind, error) {
 		k = kinds[i]
 		k.extension = path[len(name)-len(k.extension):]
 		if k.codec = codec; codec != "" && !slices.Contains([]string{"csv", "json", "xml", "text"}, k.format) {
-			return k, fmt.Errorf("%s files are compressed inside: leave %s out of the name %s", k.format, packed, path)
+			return k, fmt.Errorf("%s files are compressed internally: remove %s from the name %s", k.format, packed, path)
 		}
 	}
 	if format == "" && k.format == "" {
 		if filepath.Ext(name) != "" && !strings.HasSuffix(name, "/") {
-			return k, fmt.Errorf("the name %s does not tell the format; use one that ends in .csv, .jsonl, .parquet, .orc, .xlsx, .xml or .txt, or end it in / for a folder", path)
+			return k, fmt.Errorf("cannot infer the format from the name %s; use a name that ends in .csv, .jsonl, .parquet, .orc, .xlsx, .xml or .txt, or end it in / for a folder", path)
 		}
 		format = "csv"
 	}
 	if format != "" && format != k.format {
 		i := slices.IndexFunc(kinds, func(k kind) bool { return k.format == format })
 		if i < 0 {
-			return k, fmt.Errorf("the format %q is not known; expected csv, json, parquet, orc, excel, xml or text", format)
+			return k, fmt.Errorf("unknown format %q; expected csv, json, parquet, orc, excel, xml or text", format)
 		}
 		extension := k.extension
 		k = kinds[i]
@@ -163,7 +163,7 @@ func kindOf(path, format string) (kind, error) {
 }
 
 // IsFile reports whether the place is a single file to write.
-func (p Place) IsFile() bool {
+func (p Endpoint) IsFile() bool {
 	k, err := kindOf(p.Path, "")
 	return err == nil && k.extension != "" && !columnInName.MatchString(p.Path)
 }

@@ -24,8 +24,8 @@ func introduce(plan *Plan) {
 	}
 	byKey := map[string][]plugin.Sink{}
 	for _, s := range all {
-		if c, ok := s.(plugin.Companion); ok {
-			key := c.CompanionKey()
+		if c, ok := s.(plugin.SharedTargetSink); ok {
+			key := c.TargetKey()
 			byKey[key] = append(byKey[key], s)
 		}
 	}
@@ -34,7 +34,7 @@ func introduce(plan *Plan) {
 		for _, s := range sinks {
 			if !seen[s] {
 				seen[s] = true
-				s.(plugin.Companion).Companions(sinks)
+				s.(plugin.SharedTargetSink).ShareTarget(sinks)
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func introduce(plan *Plan) {
 func (b *builder) replacesInput(plan *Plan) {
 	type read struct {
 		action string
-		data   plugin.Data
+		data   plugin.Dataset
 	}
 	// The first thing that a source reads within each place. Sources are only asked if a sink replaces something.
 	reads := sync.OnceValue(func() map[string]read {
@@ -79,7 +79,7 @@ func (b *builder) replacesInput(plan *Plan) {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(),
 						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, found.action, found.data.Name),
 						Label:   "its save mode deletes the old data",
-						Help:    "write to another place and swap the two after the job, or set data_save_mode = APPEND_DATA"})
+						Help:    "write to another location and swap the two after the job, or set data_save_mode = APPEND_DATA"})
 				}
 			}
 		}
@@ -96,9 +96,9 @@ func (b *builder) replacesEarlier(plan *Plan) {
 			for _, t := range s.Tables {
 				if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(b.ctx)) > 0 {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-072", Pos: t.Options.Pos(),
-						Message: fmt.Sprintf("%s would replace everything by the new data, because %s reads only what is new", s.Action, p.Source.Action),
+						Message: fmt.Sprintf("%s would replace everything with the new data, because %s reads only what is new", s.Action, p.Source.Action),
 						Label:   "its save mode deletes the data of earlier runs",
-						Help:    "set data_save_mode = APPEND_DATA to keep that, or remove discovery_mode or incremental_column to deliver everything again"})
+						Help:    "set data_save_mode = APPEND_DATA to keep the data, or remove discovery_mode or incremental_column to deliver everything again"})
 				}
 			}
 		}

@@ -117,7 +117,7 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 	}
 }
 
-func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Part) error {
+func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	t.table.beginPart()
 	if err := c.readPart(ctx, t, part); err != nil {
 		return err
@@ -135,7 +135,7 @@ func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Par
 }
 
 // readPart gives a part of both sides to the table of t.
-func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.Part) error {
+func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	p := t.parts
 	source, ok := p.source.Select(p.from, part)
 	theirs, inside := part, func(arrow.Array, int) bool { return true }
@@ -207,8 +207,8 @@ func (p *copied) sourceColumn(t *Table) string {
 	return name
 }
 
-// within returns a function that tells whether a value belongs to a part, or false if that cannot be told for the type.
-func within(p plugin.Part, t record.Type) (func(arrow.Array, int) bool, bool) {
+// within returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.
+func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
 	if p.Null {
 		return func(col arrow.Array, i int) bool { return col.IsNull(i) }, true
 	}
@@ -253,7 +253,7 @@ func within(p plugin.Part, t record.Type) (func(arrow.Array, int) bool, bool) {
 	}, true
 }
 
-// folded returns a text as databases compare it that ignore case and blanks at the end.
+// folded returns a text as databases compare it that ignore case and trailing spaces.
 func folded(text string) string { return strings.ToLower(strings.TrimRight(text, " ")) }
 
 // clamp returns a number of 128 bits, or the nearest one of 64.

@@ -23,8 +23,8 @@ const (
 	truncatedHeader = "Seikan-Truncated"
 )
 
-// written is a result that is ready to be sent.
-type written struct {
+// encodedResult is a result that is ready to be sent.
+type encodedResult struct {
 	spool       spool.Spool
 	contentType string
 	extension   string // of a file; "": the answer is not for saving
@@ -34,7 +34,7 @@ type written struct {
 
 // writeSQL writes the whole result before any of it is sent. So the status and the headers are right, an incomplete result is
 // never taken for a complete one, and a slow client does not keep the query open.
-func (a *API) writeSQL(to *written, rows *query.Rows, name string, in *SQLQuery, began time.Time) error {
+func (a *API) writeSQL(to *encodedResult, rows *query.Rows, name string, in *SQLQuery, began time.Time) error {
 	to.asOf = rows.AsOf
 	if name == "json" {
 		to.contentType = "application/json"
@@ -61,7 +61,7 @@ func (a *API) writeSQL(to *written, rows *query.Rows, name string, in *SQLQuery,
 	case f.Marks:
 		_, err = fmt.Fprintf(&to.spool, "\nThese are the first %d rows. There are more.\n", n)
 	case n != in.MaxRows:
-		detail := "The result is larger than this node allows, and " + name + " has no place to say that rows are missing. Select less"
+		detail := "The result is larger than this node allows, and " + name + " cannot indicate that rows are missing. Select less"
 		if n > 0 {
 			detail += fmt.Sprintf(", or set max_rows=%d to get only the first rows", n)
 		}
@@ -105,7 +105,7 @@ func (a *API) writeResult(to io.Writer, rows *query.Rows, began time.Time) error
 }
 
 // send sends a result.
-func (w *written) send(c *Call) error {
+func (w *encodedResult) send(c *Call) error {
 	data, err := w.spool.Reader()
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ type collector struct {
 	changed    []*rows // the tables that have rows in the window, in the order of their first ones
 	most       int     // rows of one of them
 	continues  bool    // the last window has ended within a transaction
-	consistent bool    // the window begins behind the snapshots
+	consistent bool    // the window begins after the snapshots
 }
 
 // rows are those of one table in the current window.
@@ -95,7 +95,7 @@ func (c *collector) passed() bool {
 }
 
 // position returns where the log has been read to.
-func (c *collector) position(end *turn) (record.Position, error) {
+func (c *collector) position(end *endReason) (record.Position, error) {
 	at := c.f.at
 	at.Next = end
 	token, err := json.Marshal(at)
@@ -237,7 +237,7 @@ func (r *rows) text(row [][]byte) []byte {
 }
 
 // flush passes on the window. end is why the section ends, or nil.
-func (c *collector) flush(ctx context.Context, end *turn) error {
+func (c *collector) flush(ctx context.Context, end *endReason) error {
 	to, err := c.position(end)
 	if err != nil {
 		return err

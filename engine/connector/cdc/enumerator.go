@@ -16,7 +16,7 @@ import (
 // progress is the enumerator's state. First, tables are read: their splits are found and read. Then the log is read in sections. New
 // tables are read between two sections.
 type progress struct {
-	From    place                     `json:"from"`              // where the log continues after the tables
+	From    positionToken             `json:"from"`              // where the log continues after the tables
 	Tables  []*record.Schema          `json:"tables"`            // with their columns there
 	Kept    map[string]*record.Schema `json:"kept,omitempty"`    // see section
 	Reading []string                  `json:"reading,omitempty"` // tables whose snapshots are read now; none while the log is read
@@ -26,7 +26,7 @@ type progress struct {
 	Read    []plugin.Split            `json:"read,omitempty"`    // the others, with their ends
 	Section int                       `json:"section,omitempty"` // number of the newest section of the log
 	Next    *section                  `json:"next,omitempty"`    // follows it
-	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section behind which columns change, see Pause
+	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
 	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
 	Stopped bool                      `json:"stopped,omitempty"`
@@ -75,7 +75,7 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 	e.Tables = e.s.capture.Tables()
 	if e.task.First == 0 { // a preview reads only the tables
 		if e.From.Offset, err = e.s.db.Prepare(ctx, e.Tables); err != nil {
-			return fmt.Errorf("prepare the log of the database: %w", err)
+			return fmt.Errorf("prepare the database's log: %w", err)
 		}
 	}
 	if e.s.start != nil {

@@ -34,7 +34,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 		}
 	}
 	if len(differing) > 0 {
-		return plugin.Permanent(fmt.Errorf("it cannot finish until these tables are resynced or left out:%s", strings.Join(differing, "")))
+		return plugin.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
 	}
 	if c := f.r.s.Captured(); c != nil && !f.r.cascadesCopied {
 		tables, err := c.Cascading(ctx)
@@ -42,7 +42,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 			return err
 		}
 		for _, name := range tables {
-			f.note(incident{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
+			f.note(tableEvent{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
 		}
 		if f.due = len(tables) > 0; f.due {
 			return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"path/filepath"
 	"strings"
 
 	"seikan/engine/conf"
@@ -33,7 +34,7 @@ func (c Connector) connectSource(ctx context.Context, job plugin.Job, opts *opti
 			return plugin.Connection{}, err
 		}
 		for _, i := range inside {
-			if plugin.Wanted(path.Base(i.Path), search) {
+			if plugin.MatchesSearch(path.Base(i.Path), search) {
 				names = append(names, i.Path)
 			}
 		}
@@ -113,7 +114,7 @@ func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option
 	}
 	var names []string
 	for _, i := range inside {
-		if base := path.Base(i.Path); i.Dir && !hidden(base) && plugin.Wanted(base, search) {
+		if base := path.Base(i.Path); i.Dir && !hidden(base) && plugin.MatchesSearch(base, search) {
 			names = append(names, i.Path)
 		}
 	}
@@ -132,6 +133,9 @@ func (c Connector) unusable(opts *option.Values, name string, err error) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return opts.Problem("path", "", "%v", err)
 	case c.NodeBound != "":
+		if abs, err := filepath.Abs(name); err == nil {
+			name = abs
+		}
 		return opts.Problem("path", "a path that exists there", "%s does not exist on this node", name)
 	}
 	return opts.Problem("path", "a path that exists", "%s does not exist", name)

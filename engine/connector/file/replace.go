@@ -19,7 +19,7 @@ import (
 // the new files in. Each writer lists in its commits the directories it writes for the first time (Replace), so the
 // checkpoint says what must be emptied. A marker beside path says which job has emptied a directory (marker.go).
 // It is written before any new file is moved in. So whoever repeats a commit finds the marker and only adds, and a run
-// whose marker was replaced by that of another run stops. With partition_by, each partition is a directory of its own.
+// whose marker was replaced by that of another run stops. With partition_by, each partition is its own directory.
 
 // replacing is what a sink replaces.
 type replacing uint8
@@ -45,12 +45,12 @@ func (s *sink) replacedByOptions() replacing {
 	return replacesAll
 }
 
-// CompanionKey implements plugin.Companion. The directories of any two sinks of a connector may contain each other.
-func (s *sink) CompanionKey() string { return s.connector.Name }
+// TargetKey implements plugin.SharedTargetSink. The directories of any two sinks of a connector may contain each other.
+func (s *sink) TargetKey() string { return s.connector.Name }
 
-// Companions implements plugin.Companion. Sinks that share a directory replace it once, together. Directories of other
+// ShareTarget implements plugin.SharedTargetSink. Sinks that share a directory replace it once, together. Directories of other
 // sinks below it are left to them. The first call sets this up for all sinks.
-func (s *sink) Companions(sinks []plugin.Sink) {
+func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	if s.sharing > 0 {
 		return
 	}

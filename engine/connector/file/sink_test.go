@@ -263,7 +263,7 @@ func TestInvalidSinkOptions(t *testing.T) {
 		csvOut + "have_partition = true\npartition_by = [id, city, n]":                                                         {"no column is left"},
 		csvOut + "have_partition = true\npartition_by = [id, id]":                                                              {"twice"},
 		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"${v1}\"":                            {"partition_dir_expression", "${v1}"},
-		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"../${v0}\"":                         {"partition_dir_expression", "out of path"},
+		csvOut + "have_partition = true\npartition_by = [id]\npartition_dir_expression = \"../${v0}\"":                         {"partition_dir_expression", "outside path"},
 		csvOut + "sink_columns = [nothing]":                                                                                    {"sink_columns", "id, city, n"},
 		csvOut + "compress_codec = bzip2":                                                                                      {"compress_codec"},
 		csvOut + "batch_size = 0":                                                                                              {"batch_size"},
@@ -298,7 +298,7 @@ func TestSaveModes(t *testing.T) {
 		put(t, dir, map[string]string{"outside": "x", "target/keep": "x"})
 		if c.before != nil {
 			put(t, filepath.Join(dir, "out"), c.before)
-			if _, ok := c.before["a"]; ok { // the target of a link is outside of the directory
+			if _, ok := c.before["a"]; ok { // the target of a link is outside the directory
 				os.Symlink(filepath.Join(dir, "target"), filepath.Join(dir, "out", "link"))
 			}
 		}

@@ -20,7 +20,7 @@ func tableOptions(c *Connector) []option.Option {
 	}, filterOptions(), newOptions(), {
 		compress.ReadOption(),
 		compress.ArchiveOption(),
-		{Key: "enable_file_split", Group: option.Reading, Type: option.Bool, Default: true, NoEffect: "large files are always divided among the readers.", Doc: "Whether to divide them."},
+		{Key: "enable_file_split", Group: option.Reading, Type: option.Bool, Default: true, NoEffect: "large files are always divided among the readers.", Doc: "Whether to split large files."},
 		{Key: "file_split_size", Group: option.Reading, Type: option.Long, NoEffect: "the parts depend on the size of all files and the number of readers.", Doc: "Bytes in a part of a file."},
 	}}
 	for _, f := range formats {
@@ -46,5 +46,5 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 		Rules:   append([]option.Rule{option.OneOf("path", "tables_configs"), option.Together(must...)}, c.Rules...),
 		Example: c.Name + " {\n" + c.Example + "  path = \"/data/orders\"\n  file_format_type = \"csv\"\n  schema { fields { id = bigint, name = string } }\n}",
 	}
-	return &plugin.SourceFactory{Spec: &spec, New: c.newSource(&spec), Connect: c.connectSource, Look: c.look(&spec)}
+	return &plugin.SourceFactory{Spec: &spec, New: c.newSource(&spec), Connect: c.connectSource, Inspect: c.look(&spec)}
 }

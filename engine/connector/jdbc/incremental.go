@@ -32,7 +32,7 @@ type window struct {
 func (t *table) incrementalOn(block *option.Values, name string) error {
 	for _, other := range []string{"partition_column", "partition_lower_bound", "partition_upper_bound"} {
 		if block.Given(other) {
-			return block.Problem(other, "remove it", "incremental_column decides already which rows are read")
+			return block.Problem(other, "remove it", "incremental_column already determines which rows are read")
 		}
 	}
 	i := t.schema.Index(name)
@@ -41,10 +41,10 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	}
 	c := t.schema.Columns[i]
 	if !splittable(c.Type) && c.Type.Kind != record.Timestamp && c.Type.Kind != record.TimestampTZ {
-		return block.Problem("incremental_column", "a time, a date or a number that only grows", "column %q is a %s", name, c.Type)
+		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
 	}
 	if t.overlap = block.Int("incremental_overlap"); t.overlap > 0 && c.Type.Kind == record.String {
-		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a text", name)
+		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
 	}
 	t.column, t.nullable, t.onlyNew = &orderColumn{name: name, typ: c.Type, index: i}, !c.NotNull, true
 	return nil
@@ -57,7 +57,7 @@ func (t *table) mayRepeat() bool {
 		!slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return slices.Equal(key, only) })
 }
 
-// AppendWarning implements plugin.Incremental.
+// AppendWarning implements plugin.IncrementalSource.
 func (s *source) AppendWarning() string {
 	var names []string
 	for _, t := range s.tables {
@@ -74,10 +74,10 @@ func (s *source) AppendWarning() string {
 
 // findNew determines what the run reads of each incremental table. resumed says that it has begun before.
 func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
-	if e.task.Earlier == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
+	if e.task.History == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
 		return nil
 	}
-	known, err := e.task.Earlier.Known(ctx)
+	known, err := e.task.History.Known(ctx)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 	e.windows = e.s.windows(known)
 	var mine map[string]string
 	if resumed {
-		if mine, err = e.task.Earlier.Claimed(ctx); err == nil {
+		if mine, err = e.task.History.Claimed(ctx); err == nil {
 			e.followClaim(mine, log)
 		}
 	} else {
@@ -186,7 +186,7 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 	if len(fresh) == 0 {
 		return nil, nil
 	}
-	return e.task.Earlier.Claim(ctx, fresh)
+	return e.task.History.Claim(ctx, fresh)
 }
 
 // newItem returns the item that stands for the new rows of a table. key is "" if there are none.
@@ -273,7 +273,7 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 	switch x := v.(type) {
 	case int64:
 		if x < x-by {
-			return nil, errors.New("the column has the smallest number there is")
+			return nil, errors.New("integer underflow")
 		}
 		return x - by, nil
 	case float64:

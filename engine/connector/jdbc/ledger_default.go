@@ -13,12 +13,12 @@ import (
 	"seikan/engine/record"
 )
 
-// By default, a sink keeps a ledger if its source can continue from a position and if the user of the job may create and
+// By default, a sink keeps a ledger if its source can continue from a position and if the job's user may create and
 // change the table. A job file with is_exactly_once = true requires it, and one with false turns it off.
 
 // repeatsWithoutLedger is the warning of a job that could be exactly-once if its user had more privileges.
 const repeatsWithoutLedger = "rows since the last checkpoint are written again after a failure, because the job cannot keep a ledger in the target. " +
-	"Grant the privilege, or set is_exactly_once = false to accept that"
+	"Grant the privilege, or set is_exactly_once = false to accept duplicates"
 
 // chooseLedger decides by the job file and the source.
 func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
@@ -34,7 +34,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 	return nil
 }
 
-// Overwrites implements plugin.Guaranteed. Rows with a null key would be added again.
+// Overwrites implements plugin.GuaranteeReporter. Rows with a null key would be added again.
 func (s *sink) Overwrites() bool {
 	return s.own == nil && s.notNull && len(s.Keys) > 0 && s.Upsert && !s.InsertOnly
 }
@@ -42,7 +42,7 @@ func (s *sink) Overwrites() bool {
 // askWithin limits the time for which a plan waits for the target.
 const askWithin = 5 * time.Second
 
-// Guarantee implements plugin.Guaranteed.
+// Guarantee implements plugin.GuaranteeReporter.
 func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
 	if s.ledger != "" && !s.required && s.Dialect.File(s.c.Endpoint) == "" {
 		ctx, cancel := context.WithTimeout(ctx, askWithin)
@@ -76,7 +76,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	}
 	if err != nil {
 		if s.log != nil {
-			s.log.Warn("the target does not answer; the job will try again", "error", err)
+			s.log.Warn("the target is not responding; the job will retry", "error", err)
 		}
 		return nil, nil
 	}
@@ -85,7 +85,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	return denied, nil
 }
 
-// deniesLedger returns why the user of the job may not keep a ledger, or nil. It changes nothing.
+// deniesLedger returns why the job's user may not keep a ledger, or nil. It changes nothing.
 func (s *sink) deniesLedger(ctx context.Context, conn *sql.Conn) (denied, err error) {
 	info, err := s.Dialect.Describe(ctx, conn, record.TablePath{Table: s.ledger})
 	if err == nil && info != nil {
@@ -101,7 +101,7 @@ func (s *sink) deniesLedger(ctx context.Context, conn *sql.Conn) (denied, err er
 	return nil, err
 }
 
-// keepLedger returns the ledger of a task. Without one, denied is the reason if the user of the job may not keep it.
+// keepLedger returns the ledger of a task. Without one, denied is the reason if the job's user may not keep it.
 func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task) (kept *ledger, denied, err error) {
 	if s.ledger == "" {
 		return nil, nil, nil

@@ -191,8 +191,8 @@ func (w resumer) Resume(ctx context.Context, table int, split string) (record.Po
 	return at, at.Rows > 0 || at.Done, nil
 }
 
-// Held implements plugin.MultiTableResumer.
-func (w resumer) Held(split string) map[int]int64 {
+// StoredRows implements plugin.MultiTableResumer.
+func (w resumer) StoredRows(split string) map[int]int64 {
 	held := map[int]int64{}
 	if s := w.positions.splits[split]; s != nil {
 		for table, row := range s.tables {
@@ -202,8 +202,8 @@ func (w resumer) Held(split string) map[int]int64 {
 	return held
 }
 
-// Taken implements plugin.MultiTableResumer.
-func (w resumer) Taken() int64 { return w.positions.taken }
+// NewRows implements plugin.MultiTableResumer.
+func (w resumer) NewRows() int64 { return w.positions.taken }
 
 // resumed returns the positions of a split, from the ledger if the writer does not have them.
 func (w *writer) resumed(ctx context.Context, table int, split string) (s *splitPositions, err error) {
@@ -262,9 +262,9 @@ func (w *writer) writeUnknown(ctx context.Context, table int, b *record.Batch) e
 	case w.bytes <= partsBytes:
 		return nil
 	case w.first.required:
-		return plugin.Permanent(fmt.Errorf("the transforms make more than %d MiB of row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
+		return plugin.Permanent(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
 			partsBytes>>20, b.From.Rows+1))
 	}
-	w.task.Log.Warn("the output of the transforms for a few rows exceeds the size of a transaction; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
+	w.task.Log.Warn("transform output exceeds the transaction limit; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
 	return w.flush(ctx)
 }

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// How old rows are replaced (Invariant 11): until the first commit of the run, its rows go to a table of their own, the staging table.
+// How old rows are replaced (Invariant 11): until the first commit of the run, its rows go to their own table, the staging table.
 // The commit replaces the old rows by them and drops the staging table, in one transaction, so a repeated commit finds
 // nothing to do. If the run is not over, a row in the table seikan_replaced says which job has replaced a table. From then
 // on its writers write to the table itself, and they stop if another job replaces it.
@@ -26,13 +26,13 @@ func (s *sink) stages() bool {
 
 func (s *sink) replaces() bool { return s.schemaMode == recreateSchema || s.dataMode == dropData }
 
-// CompanionKey implements plugin.Companion.
-func (s *sink) CompanionKey() string {
-	return fmt.Sprintf("Jdbc %q %s", s.Dialect.Place(s.c.Endpoint), s.key())
+// TargetKey implements plugin.SharedTargetSink.
+func (s *sink) TargetKey() string {
+	return fmt.Sprintf("Jdbc %q %s", s.Dialect.Location(s.c.Endpoint), s.key())
 }
 
-// Companions implements plugin.Companion. Sinks that write to one table replace it once, together.
-func (s *sink) Companions(sinks []plugin.Sink) {
+// ShareTarget implements plugin.SharedTargetSink. Sinks that write to one table replace it once, together.
+func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	s.warnOfSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {

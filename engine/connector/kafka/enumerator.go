@@ -22,16 +22,16 @@ type enumerator struct {
 	task   plugin.Task
 	client *kgo.Client
 	admin  *kadm.Client
-	known  known
+	known  enumeratorState
 	began  bool // the partitions that the job starts with are found
 }
 
-// known is the state of the enumerator: the topics of each table whose partitions have been found.
-type known map[string]map[string]foundTopic
+// enumeratorState is the state of the enumerator: the topics of each table whose partitions have been found.
+type enumeratorState map[string]map[string]foundTopic
 
 type foundTopic struct {
 	ID         string `json:"id,omitempty"`
-	First      string `json:"first,omitempty"` // ID of the first topic with this name, if it has been created anew since
+	First      string `json:"first,omitempty"` // ID of the first topic with this name, if it has been recreated since
 	Partitions int32  `json:"partitions"`
 	// Ends are the offsets at which a batch job ends, by partition.
 	Ends map[int32]int64 `json:"ends,omitempty"`
@@ -40,7 +40,7 @@ type foundTopic struct {
 const stateVersion = 1
 
 // knownOf decodes the state of an enumerator. It returns nil if the job had not found its partitions yet.
-func knownOf(state *plugin.State) (k known, err error) {
+func knownOf(state *plugin.State) (k enumeratorState, err error) {
 	if state == nil || len(state.Data) == 0 {
 		return nil, nil
 	}
@@ -59,7 +59,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if err != nil {
 		return nil, err
 	}
-	e := &enumerator{s: s, task: task, known: known{}, began: saved != nil}
+	e := &enumerator{s: s, task: task, known: enumeratorState{}, began: saved != nil}
 	maps.Copy(e.known, saved)
 	if e.client, err = s.connection.open(ctx); err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 	return out, nil
 }
 
-// search finds what is new since the last call: topics that were created anew or added to the job file and, if the job wants them,
+// search finds what is new since the last call: topics that were recreated or added to the job file and, if the job wants them,
 // partitions and topics. They are read from their first message.
 func (e *enumerator) search(ctx context.Context, t *table) ([]partition, error) {
 	topics, err := t.find(ctx, e.admin, true)
@@ -192,7 +192,7 @@ func idOf(t kadm.TopicDetail) string {
 	return t.ID.String()
 }
 
-// split returns the split of a partition. A topic that was created anew has other splits than the one before.
+// split returns the split of a partition. A topic that was recreated has other splits than the one before.
 func (e *enumerator) split(t *table, p partition) (plugin.Split, error) {
 	data, err := json.Marshal(p)
 	name := p.Topic + "-" + strconv.Itoa(int(p.Partition))

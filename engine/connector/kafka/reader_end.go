@@ -20,7 +20,7 @@ const (
 	quietStream = 30 * time.Second
 )
 
-// look finds out why no messages come: the topic may be gone, or have been created anew, or a batch job has read all there is.
+// look determines why no messages come: the topic may be gone, or have been recreated, or a batch job has read all there is.
 func (r *reader) look(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience*3)
 	defer cancel()
@@ -35,7 +35,7 @@ func (r *reader) look(ctx context.Context) error {
 	}
 	found, err := r.admin.ListTopics(ctx, names...)
 	if err != nil {
-		r.warned.Warn(r.task.Log, "away", "the brokers do not answer; the job waits for them", "error", err)
+		r.warned.Warn(r.task.Log, "away", "the brokers are not responding; the job waits for them", "error", err)
 		return nil
 	}
 	for name, topic := range found {
@@ -127,13 +127,13 @@ func (r *reader) peek(ctx context.Context, topic kadm.TopicDetail, n int32, at i
 		return nil, err
 	}
 	if len(a.Topics) != 1 || len(a.Topics[0].Partitions) != 1 {
-		return nil, errors.New("the broker's answer has no partition")
+		return nil, errors.New("the broker's response has no partition")
 	}
 	out := &a.Topics[0].Partitions[0]
 	return out, kerr.ErrorForCode(out.ErrorCode)
 }
 
-// behindEmpty returns the offset behind the batches at the beginning of data that have no messages: compacted ones, and the ends of
+// behindEmpty returns the offset after the batches at the beginning of data that have no messages: compacted ones, and the ends of
 // transactions.
 func behindEmpty(data []byte, at int64) int64 {
 	// Bytes of a batch in Kafka's format 2: first offset 0, length 8, format 16, attributes 21, last offset 23, number of messages 57.

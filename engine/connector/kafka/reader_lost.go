@@ -29,7 +29,7 @@ func (r *reader) failed(ctx context.Context, topic string, n int32, err error) e
 	return fmt.Errorf("partition %d: %w", n, r.s.connection.failed(readTopic(topic), err))
 }
 
-// changed looks whether a topic has been created anew.
+// changed looks whether a topic has been recreated.
 func (r *reader) changed(ctx context.Context, topic string) error {
 	found, err := r.admin.ListTopics(ctx, topic)
 	if err != nil {
@@ -49,9 +49,9 @@ func (r *reader) sameTopic(topic, id string) error {
 				continue
 			}
 			if !r.s.streaming {
-				return plugin.Permanent(fmt.Errorf("topic %s was deleted and created again since the job started; start a new job to read the new topic", topic))
+				return plugin.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
 			}
-			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and created again; the job continues with the first message of the new one", "topic", topic)
+			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and recreated; the job continues with the first message of the new one", "topic", topic)
 			r.end(a)
 		}
 	}

@@ -31,7 +31,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 			case 1:
 				t.schema = t.schema.Named(record.TablePath{Table: names[0]})
 			default:
-				return blocks[i].Problem("topic", "a block of its own for each of them", "the checkpoint has these topics in several tables: %q", names)
+				return blocks[i].Problem("topic", "a separate block for each topic", "the checkpoint has these topics in several tables: %q", names)
 			}
 		}
 		topics := saved[t.schema.Table()]
@@ -49,7 +49,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 }
 
 // formerNames returns the saved tables that have topics of t and are no longer in the job.
-func (s *source) formerNames(t *table, saved known) (names []string) {
+func (s *source) formerNames(t *table, saved enumeratorState) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(saved)) {
 		if s.find(name) == nil && slices.ContainsFunc(slices.Collect(maps.Keys(saved[name])), t.reads) {
 			names = append(names, name)

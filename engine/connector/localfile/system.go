@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/file"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
 	"seikan/engine/plugin/pathguard"
 )
 
@@ -41,7 +42,7 @@ func (s System) Stat(_ context.Context, path string) (file.Info, error) {
 	}
 	info, err := os.Stat(native(path))
 	if err != nil {
-		return file.Info{}, err
+		return file.Info{}, location.ExplainRelative(err)
 	}
 	if !info.IsDir() && !info.Mode().IsRegular() {
 		return file.Info{}, notRegular(path)
@@ -260,7 +261,7 @@ func (s System) CanRename(ctx context.Context, from, to string) (bool, error) {
 	return true, os.Remove(moved)
 }
 
-// AppendAt writes one file behind the first at bytes of another.
+// AppendAt writes one file after the first at bytes of another.
 func (s System) AppendAt(_ context.Context, from, to string, at int64) error {
 	in, err := s.open(from)
 	if err != nil {
@@ -284,7 +285,7 @@ func appendAt(in, out *os.File, at int64) error {
 		return err
 	}
 	if info.Size() < at {
-		return fmt.Errorf("%s has %d bytes, %d are expected before what is to be appended: was it changed?", out.Name(), info.Size(), at)
+		return fmt.Errorf("%s has %d bytes, expected %d before appending: was it changed?", out.Name(), info.Size(), at)
 	}
 	if _, err := out.Seek(at, io.SeekStart); err != nil {
 		return err

@@ -88,7 +88,7 @@ func (e *event) compound() bool {
 type events struct {
 	dump     *dump
 	buf      []byte
-	checksum int    // bytes behind each event
+	checksum int    // bytes after each event
 	server   uint32 // that wrote the newest event
 	inner    io.Reader
 	zstd     *zstd.Decoder
@@ -206,7 +206,7 @@ func (r *events) open() error {
 		r.inner = r.zstd
 		return r.zstd.Reset(packed)
 	}
-	return fmt.Errorf("compression %d is not known", how)
+	return fmt.Errorf("unknown compression type %d", how)
 }
 
 // lengthFrom reads a number in the protocol's form of variable length.

@@ -17,7 +17,7 @@ func enumerated(c record.Column) bool {
 	return name == "enum" || name == "set"
 }
 
-// sameMembers compares a column in the catalog, which has a question mark for each character outside of utf8mb3, with one from the log.
+// sameMembers compares a column in the catalog, which has a question mark for each character outside utf8mb3, with one from the log.
 func sameMembers(catalog, logged record.Column) bool {
 	a, b := typeOf(catalog), typeOf(logged)
 	return a.name == b.name && slices.EqualFunc(a.members, b.members, func(catalog, logged string) bool {
@@ -93,5 +93,5 @@ func (db *database) redefines(st *statement, table record.TablePath, column stri
 
 func unknownMember(number uint64, known []string) error {
 	return fmt.Errorf("the log has member number %d of the ENUM or SET, and the job knows %d members for the time of this change; "+
-		"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting, and submit the job again to copy the table anew", number, len(known))
+		"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting, and submit the job again to copy the table again", number, len(known))
 }

@@ -34,7 +34,7 @@ func parseOffset(text cdc.Offset) (o offset, err error) {
 	o.server, o.gtids, _ = strings.Cut(rest, " ")
 	at := strings.LastIndexByte(place, ':')
 	if at < 0 {
-		return o, fmt.Errorf("%q is no place in the binary log", text)
+		return o, fmt.Errorf("%q is not a valid binary log position", text)
 	}
 	o.file = place[:at]
 	o.pos, err = strconv.ParseUint(place[at+1:], 10, 64)
@@ -65,7 +65,7 @@ func parseGTIDs(text string, mariadb bool) gtidSet {
 	return set
 }
 
-// resumePoint returns the GTIDs behind which a server continues its log. MariaDB wants only the last one of each domain, while a job that
+// resumePoint returns the GTIDs after which a server continues its log. MariaDB wants only the last one of each domain, while a job that
 // has read past a failover knows one of each server.
 func resumePoint(text string, mariadb bool) gtidSet {
 	set := parseGTIDs(text, mariadb)

@@ -74,7 +74,7 @@ type part struct {
 	storage
 	Changed uint32            // the last transaction that altered or truncated it
 	Logged  bool              // it is neither unlogged nor foreign
-	Born    bool              // as a partition, so it never had rows outside of the table
+	Born    bool              // as a partition, so it never had rows outside the table
 	Missing map[string]string // by column: the value of the rows that are older than the column
 }
 
@@ -119,7 +119,7 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	members, version := members15, s.conn.ParameterStatus("server_version")
 	var major int
 	if _, _ = fmt.Sscanf(version, "%d", &major); major < 14 {
-		return nil, "", plugin.Permanent(fmt.Errorf("the server is PostgreSQL %s; following its changes needs 14 or newer", version))
+		return nil, "", plugin.Permanent(fmt.Errorf("the server is PostgreSQL %s; change data capture requires 14 or newer", version))
 	} else if major == 14 {
 		members = members14
 	}
@@ -158,7 +158,7 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	return out, snapshot, nil
 }
 
-// entries is that of a session of its own.
+// entries is that of its own session.
 func (db *database) entries(ctx context.Context, tables []*record.Schema) ([]*entry, error) {
 	s, err := db.session(ctx)
 	if err != nil {

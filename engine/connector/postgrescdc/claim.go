@@ -37,7 +37,7 @@ func parseClaim(line string) (c claim) {
 	return c
 }
 
-// identify finds out which earlier jobs are the same as this one, and whether it continues from a checkpoint.
+// identify determines which earlier jobs are the same as this one, and whether it continues from a checkpoint.
 func (db *database) identify(ctx context.Context, job plugin.Job) error {
 	if job.Saved != nil {
 		state, err := job.Saved(ctx, job.Pipeline)
@@ -112,16 +112,16 @@ func (db *database) refusal(s slotState) (why, help string) {
 	switch owner := s.owner; {
 	case !s.exists:
 	case !s.usable:
-		return fmt.Sprintf("slot %s is of another database or for another output plugin than pgoutput", db.slot), "set another slot.name, or " + drop
+		return fmt.Sprintf("slot %s belongs to another database or uses an output plugin other than pgoutput", db.slot), "set another slot.name, or " + drop
 	case s.lost || s.confirmed == "" || db.resumes || owner.job == db.job || owner.identity == "" || db.identity == "":
 	case owner.identity != db.identity || owner.identity == anonymous:
 		return fmt.Sprintf("slot %s belongs to job %s, which has another name or file and can still be restored", db.slot, owner.job),
-			"set another slot.name; or, to give up that job, " + drop
+			"set another slot.name; or, to abandon that job, " + drop
 	}
 	return "", ""
 }
 
-// continues reports whether the job reads a slot from where it is, rather than creating it anew. A job that cannot write its claim does not
+// continues reports whether the job reads a slot from where it is, rather than creating it again. A job that cannot write its claim does not
 // know its own slot from that of an earlier job.
 func (db *database) continues(s slotState) bool {
 	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keep || !db.publication.own || !s.markable && !s.lost)

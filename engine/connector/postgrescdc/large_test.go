@@ -11,7 +11,7 @@ import (
 	"seikan/engine/connector/cdc/cdctest"
 )
 
-// large is a value that the server stores outside of its row, and leaves out of the log if it has not changed.
+// large is a value that the server stores outside its row, and leaves out of the log if it has not changed.
 func large(s *server, seed string) string {
 	return s.rows(fmt.Sprintf("SELECT string_agg(md5(i::text || '%s'), '') FROM generate_series(1, 500) i", seed))[0]
 }
@@ -60,7 +60,7 @@ func TestACheckMentionsLargeValues(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, body text)")
 	s.exec("INSERT INTO t VALUES (1, '" + large(s, "one") + "')")
-	cdctest.WantError(t, s.warnings(one), "leaves out large values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
+	cdctest.WantError(t, s.warnings(one), "omits unchanged TOAST values", `ALTER TABLE "public"."t" REPLICA IDENTITY FULL`, "max_slot_wal_keep_size")
 }
 
 func TestOnlyTheWholeTableHasFullRows(t *testing.T) {

@@ -46,7 +46,7 @@ const (
 	silence  = 2 * time.Minute // after which a connection is lost
 )
 
-// start begins to receive the changes behind from.
+// start begins to receive the changes after from.
 func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema) (*stream, error) {
 	catalog, err := db.session(ctx)
 	if err != nil {
@@ -165,7 +165,7 @@ func (s *stream) report() {
 
 // receive passes on the changes in chunks.
 func (s *stream) receive(from lsn) error {
-	r := &receiver{s: s, relations: map[uint32]*known{}, at: from, chunk: &chunk{}}
+	r := &receiver{s: s, relations: map[uint32]*knownRelation{}, at: from, chunk: &chunk{}}
 	if err := r.track(s.tables); err != nil {
 		return err
 	}
@@ -186,7 +186,7 @@ func (s *stream) receive(from lsn) error {
 		}
 		message, err := in.Receive()
 		if err != nil {
-			return fmt.Errorf("read the log of PostgreSQL: %w", err)
+			return fmt.Errorf("read the PostgreSQL log: %w", err)
 		}
 		switch m := message.(type) {
 		case *pgproto3.CopyData:
@@ -196,7 +196,7 @@ func (s *stream) receive(from lsn) error {
 		case *pgproto3.ErrorResponse:
 			return s.failed(pgconn.ErrorResponseToPgError(m), from)
 		case *pgproto3.CopyDone:
-			return errors.New("the server has ended the replication, because it shuts down")
+			return errors.New("the server ended replication because it is shutting down")
 		case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus:
 		default:
 			return fmt.Errorf("the server has sent an unexpected %T instead of its log", m)

@@ -84,7 +84,7 @@ var shortest = map[uint16]int{typeMulRK: 6, typeRK: 10, typeNumber: 14, typeLabe
 // cells appends the cells of a record.
 func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	d := r.data
-	if r.kind == 0x0206 || r.kind == 0x0406 { // types of older versions, which some programs go on writing
+	if r.kind == 0x0206 || r.kind == 0x0406 { // types of older versions, which some programs continue writing
 		r.kind = typeFormula
 	}
 	if need, ok := shortest[r.kind]; !ok {
@@ -108,7 +108,7 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 		c.value = u64(d[6:])
 	case typeLabelSST:
 		if c.Kind, c.value = Text, uint64(u32(d[6:])); c.value >= uint64(len(b.texts)) {
-			return dst, fmt.Errorf("the workbook is damaged: there is no shared text %d", c.value)
+			return dst, fmt.Errorf("the workbook is damaged: there is no shared string %d", c.value)
 		}
 	case typeLabel, typeRString:
 		return b.label(dst, c, b.textOf(r, 6, true))
@@ -135,7 +135,7 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	return append(dst, c), nil
 }
 
-// label appends a cell with a text of its own.
+// label appends a cell with its own text.
 func (b *Book) label(dst []Cell, c Cell, t *text) ([]Cell, error) {
 	s, err := t.text()
 	if err != nil {

@@ -101,7 +101,7 @@ func TestOnlyChosenColumnsAreConverted(t *testing.T) {
 	}
 }
 
-// tricky has quoted line ends, quotes inside of fields, and fields that look like rows.
+// tricky has quoted line ends, quotes inside fields, and fields that look like rows.
 const tricky = "h1,h2,h3\n" +
 	"1,\"a\nb\",x\n\"2\",\"\"\"\n\"\"\",\"1,y,z\n1,y,z\"\r\n3,5\" pipe,\"\"\n\n4,\"\n\n\",\"\"\"\"\r\n5,é,😀\n" +
 	"\"6\n7,8,9\n\",,\n7,\"x\",\"\n\"\n8,,"
@@ -276,7 +276,7 @@ func TestOtherCharacterSets(t *testing.T) {
 		"UTF-16LE":   {"1\x00,\x00\x3d\xd8\x00\xde,\x002\x00\n\x00", `{"id":1,"s":"😀","d":2.00}`, ""},
 		"UTF-16":     {"\xfe\xff\x001\x00,\x00a\x00,\x002", `{"id":1,"s":"a","d":2.00}`, ""},
 		"US-ASCII":   {"1,\xe9,1\n", "", "0xe9, is not UTF-8"},
-		"Shift_JIS":  {"1,\x82\n", "", "line 1: bytes that the character set does not know (Shift_JIS)"},
+		"Shift_JIS":  {"1,\x82\n", "", "line 1: bytes that are invalid in the character set (Shift_JIS)"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -299,7 +299,7 @@ func TestInvalidOptions(t *testing.T) {
 		`field_delimiter = ";;", row_delimiter = ";"`: "cannot separate fields",
 		`field_delimiter = "'", quote_char = "'"`:     "cannot separate fields",
 		`quote_char = "''"`:                           "is not one character",
-		`encoding = klingon`:                          `character set "klingon" is not known`,
+		`encoding = klingon`:                          `unknown character set "klingon"`,
 		`date_format = "HH:mm"`:                       "Illegal format [HH:mm]",
 		`datetime_format = "yyyyMMdd"`:                "Illegal format [yyyyMMdd]",
 	} {

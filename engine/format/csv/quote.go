@@ -17,8 +17,8 @@ import (
 // plainText has the bytes that occur in numbers, dates, true and false.
 const plainText = "0123456789+-.:/ ETZNaInfinitytruefalse"
 
-// quoting determines which texts need quotes: those that contain a quote, a line end or a byte of a delimiter, those
-// that start or end with a blank, and the empty text, because without quotes it stands for null, like \N.
+// quoting determines which texts need quotes: those that contain a quote, a line break or a byte of a delimiter, those
+// that start or end with a space, and the empty text, because without quotes it stands for null, like \N.
 type quoting struct {
 	mode    string // of quoteMode
 	delim   []byte
@@ -47,7 +47,7 @@ func quotingOf(opts *option.Values, rowDelim string) (*quoting, error) {
 		return nil, err
 	}
 	if rowDelim != "\n" && rowDelim != "\r\n" && (rowDelim == "" || bytes.Contains(delim, []byte(rowDelim)) || strings.ContainsAny(rowDelim, `"`)) {
-		return nil, opts.Problem(delimited.RowDelimiter.Key, `"\n", or another text without quotes that is no part of the field delimiter`, "%q cannot separate rows of csv", rowDelim)
+		return nil, opts.Problem(delimited.RowDelimiter.Key, `"\n", or another string without quotes that is not part of the field delimiter`, "%q cannot separate rows of csv", rowDelim)
 	}
 	q := newQuoting(delim, rowDelim, opts.String(quoteMode.Key))
 	if q.mode == quoteNone && q.all {

@@ -137,7 +137,7 @@ func TestReadCellsByColumnType(t *testing.T) {
 	schema := formattest.Schema(t, "a date", "b timestamp", "c string", "d int", "e boolean", "f string", "g decimal(10,2)", "h bigint")
 	rows, bad, err := read(t, formattest.File("in.xlsx", data), "", schema, nil, 0)
 	if err != nil || len(bad) > 0 {
-		// D3 has blanks around its number, so it is not a valid INT
+		// D3 has spaces around its number, so it is not a valid INT
 		if err != nil || len(bad) != 1 || !strings.Contains(bad[0], `sheet Sheet1, row 3: column "d"`) {
 			t.Fatal(err, bad)
 		}
@@ -279,17 +279,17 @@ func TestDamagedWorkbook(t *testing.T) {
 		data []byte
 		want string
 	}{
-		"cut sheet":    {replaced(t, good, sheet, func(b []byte) []byte { return b[:bytes.Index(b, []byte("<c r=\"B2\""))] }), "damaged"},
-		"no sheet":     {replaced(t, good, sheet, func([]byte) []byte { return nil }), "no part " + sheet},
-		"no book":      {replaced(t, good, "_rels/.rels", func([]byte) []byte { return nil }), "_rels/.rels"},
-		"shared text":  {replaced(t, good, sheet, swap("<v>1</v>", "<v>99</v>")), "no shared text"},
-		"rows":         {replaced(t, good, sheet, swap("row r=\"2\"", "row r=\"1\"")), "row 2 was expected"},
-		"columns":      {replaced(t, good, sheet, swap("\"B2\"", "\"A2\"")), "out of order"},
-		"far column":   {replaced(t, good, sheet, swap("\"B2\"", "\"ZZZZZZZZZZZZZ2\"")), "more than 16384 columns"},
-		"number":       {replaced(t, good, sheet, swap("<v>2</v>", "<v>two</v>")), "not a number"},
-		"half":         {good[:len(good)/2], "not an .xlsx workbook"},
-		"text":         {[]byte("id,name\n1,x\n"), "file_format_type = csv"},
-		"old workbook": {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
+		"cut sheet":     {replaced(t, good, sheet, func(b []byte) []byte { return b[:bytes.Index(b, []byte("<c r=\"B2\""))] }), "damaged"},
+		"no sheet":      {replaced(t, good, sheet, func([]byte) []byte { return nil }), "no part " + sheet},
+		"no book":       {replaced(t, good, "_rels/.rels", func([]byte) []byte { return nil }), "_rels/.rels"},
+		"shared string": {replaced(t, good, sheet, swap("<v>1</v>", "<v>99</v>")), "no shared string"},
+		"rows":          {replaced(t, good, sheet, swap("row r=\"2\"", "row r=\"1\"")), "row 2 was expected"},
+		"columns":       {replaced(t, good, sheet, swap("\"B2\"", "\"A2\"")), "out of order"},
+		"far column":    {replaced(t, good, sheet, swap("\"B2\"", "\"ZZZZZZZZZZZZZ2\"")), "more than 16384 columns"},
+		"number":        {replaced(t, good, sheet, swap("<v>2</v>", "<v>two</v>")), "not a number"},
+		"half":          {good[:len(good)/2], "not an .xlsx workbook"},
+		"text":          {[]byte("id,name\n1,x\n"), "file_format_type = csv"},
+		"old workbook":  {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
 	} {
 		_, bad, err := read(t, formattest.File("in.xls", c.data), "", formattest.Schema(t, "a string", "b int"), nil, 0)
 		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || err != nil && !plugin.IsPermanent(err) {

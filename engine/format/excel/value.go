@@ -56,7 +56,7 @@ func (s *scanner) stored(c *cell) ([]byte, error) {
 			return nil, s.book.texts.err
 		}
 		if err != nil || !ok {
-			return nil, fmt.Errorf("the workbook is damaged: no shared text %q", c.text)
+			return nil, fmt.Errorf("the workbook is damaged: no shared string %q", c.text)
 		}
 		return notNil(text), nil
 	case "e":
@@ -155,7 +155,7 @@ func (s *scanner) zeroPadded(c *cell, f float64) bool {
 	return len(text) > 1 && text[0] == '0' && text[1]-'0' <= 9
 }
 
-// number parses a number. Some programs write blanks around it.
+// number parses a number. Some programs write spaces around it.
 func number(text []byte) (float64, error) {
 	f, ok := convert.ParseDouble(text)
 	if !ok || math.IsNaN(f) || math.IsInf(f, 0) {

@@ -54,7 +54,7 @@ func (p *parser) fill() error {
 	}
 	if len(p.buf) == cap(p.buf) {
 		if len(p.buf) >= delimited.MaxRow {
-			return damaged(fmt.Errorf("a text, a tag or a comment is longer than %d MiB", delimited.MaxRow>>20))
+			return damaged(fmt.Errorf("a string, a tag or a comment is longer than %d MiB", delimited.MaxRow>>20))
 		}
 		p.buf = append(make([]byte, 0, 2*cap(p.buf)), p.buf...)
 	}
@@ -70,7 +70,7 @@ func (p *parser) fill() error {
 	}
 }
 
-// find returns the position of text behind the first from bytes of the token, counted from its start.
+// find returns the position of text after the first from bytes of the token, counted from its start.
 func (p *parser) find(text string, from int) (int, error) {
 	for {
 		if i := bytes.Index(p.buf[min(p.at+from, len(p.buf)):], []byte(text)); i >= 0 {
@@ -83,7 +83,7 @@ func (p *parser) find(text string, from int) (int, error) {
 	}
 }
 
-// early says that the text ends inside of a token or an element.
+// early says that the text ends inside a token or an element.
 func (p *parser) early(err error) error {
 	if err != io.EOF {
 		return err
@@ -92,7 +92,7 @@ func (p *parser) early(err error) error {
 	if n := len(p.ends); n > 0 {
 		inside = "element " + string(p.last())
 	}
-	return damaged(fmt.Errorf("it ends inside of %s", inside))
+	return damaged(fmt.Errorf("it ends inside %s", inside))
 }
 
 // last returns the name of the innermost open element.
@@ -271,7 +271,7 @@ func (p *parser) attribute(name string) string {
 func (p *parser) pop(name []byte) error {
 	n := len(p.ends)
 	if n == 0 || !bytes.Equal(p.last(), name) {
-		return damaged(fmt.Errorf("element %s is closed where it is not open", name))
+		return damaged(fmt.Errorf("element %s is closed but was not opened", name))
 	}
 	p.open = p.open[:len(p.open)-len(name)]
 	p.ends = p.ends[:n-1]

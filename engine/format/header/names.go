@@ -10,16 +10,16 @@ import (
 const maxNames = 1000
 
 // MissingText is the warning about columns that Missing returns.
-const MissingText = "columns of the schema are in no row of a file; they are null"
+const MissingText = "columns of the schema are missing from every row of a file; they are null"
 
 // Names finds the columns of a file that names the values in every row, such as json and xml. It remembers which
 // columns occurred. It is used by one reader.
 type Names struct {
 	Columns []string
 	Rows    int // number of rows, counted by the reader
-	// Mixed says that the rows come from several programs, which may write the names in different case.
+	// Mixed indicates that the rows come from several programs, which may write the names in different case.
 	Mixed bool
-	// Exact says that names in another case are other names.
+	// Exact indicates that names in another case are other names.
 	Exact bool
 
 	index map[string]int // by name in the file; -1 for names that are no column

@@ -71,7 +71,7 @@ func (h Header) Notes(file string, rows [][]string, given Given) (notes []string
 		above = h.At
 	}
 	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
-		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is left out. If the data starts in another row, set skip_header_row_number.",
+		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is skipped. If the data starts in another row, set skip_header_row_number.",
 			file, strings.TrimSpace(strings.Join(rows[i], " "))))
 	}
 	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {
@@ -96,7 +96,7 @@ func usualWidth(rows [][]string) int {
 }
 
 // isHeader reports whether a row has the names of the columns below it: texts that are neither numbers nor dates. They must stand above
-// a column that is no text, or mostly not appear as values.
+// a column that is not text, or mostly not appear as values.
 func isHeader(row []string, below [][]string) bool {
 	below = slices.DeleteFunc(slices.Clone(below), func(r []string) bool { return slices.Equal(r, row) })
 	years, repeated, typed := 0, 0, false

@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Messages is the format text of message queues. Each message is a row, and line ends in it are part of the text.
+// Messages is the format text of message queues. Each message is a row, and line breaks in it are part of the text.
 type Messages struct{}
 
 // Name implements plugin.MessageFormat.
@@ -31,7 +31,7 @@ func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, de
 	delim := opts.String(delimited.MessageDelimiter.Key)
 	literal, re, err := delimited.Pattern(delim)
 	if err != nil {
-		return nil, opts.Problem(delimited.MessageDelimiter.Key, `a text, or a regular expression; write "\\|" for a bar`, "%q is not a regular expression: %v", delim, err)
+		return nil, opts.Problem(delimited.MessageDelimiter.Key, `a string, or a regular expression; write "\\|" for a bar`, "%q is not a regular expression: %v", delim, err)
 	}
 	next := func(s []byte) (from, to int) {
 		from = bytes.Index(s, []byte(literal))

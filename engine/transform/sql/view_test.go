@@ -124,7 +124,7 @@ func TestLargeExpansionsComeInParts(t *testing.T) {
 	schema := transformtest.Schema(t, "wide string", "list string")
 	text := strings.Repeat("w", 1000)
 	in := transformtest.Batch(t, schema, `[{"wide":"`+text+`","list":"`+strings.Repeat("e,", 29999)+`e"},{"wide":"-","list":"last"}]`)
-	tr := transformtest.MustOpen(t, "Sql", schema, `query = "SELECT wide, x FROM t LATERAL VIEW EXPLODE(SPLIT(list, ',')) AS x"`).(plugin.Multiplier)
+	tr := transformtest.MustOpen(t, "Sql", schema, `query = "SELECT wide, x FROM t LATERAL VIEW EXPLODE(SPLIT(list, ',')) AS x"`).(plugin.RowMultiplier)
 	rows, parts := 0, 0
 	err := tr.Multiply(t.Context(), plugintest.Task(t, 1), in, func(b *record.Batch) error {
 		defer b.Release()
@@ -149,7 +149,7 @@ func TestRefusedViews(t *testing.T) {
 	t.Parallel()
 	for query, want := range map[string]string{
 		"SELECT id, EXPLODE(list) FROM t":                               "Unsupported function: EXPLODE; write LATERAL VIEW EXPLODE(array) AS name after FROM table",
-		"SELECT id FROM t LATERAL VIEW EXPLODE(tags) AS x":              "line 1, column 39: EXPLODE takes an ARRAY; tags is STRING; SPLIT(tags, ',') makes an array of a text",
+		"SELECT id FROM t LATERAL VIEW EXPLODE(tags) AS x":              "line 1, column 39: EXPLODE takes an ARRAY; tags is STRING; SPLIT(tags, ',') makes an array of a string",
 		"SELECT id FROM t LATERAL VIEW EXPLODE(id) AS x":                "EXPLODE takes an ARRAY; id is BIGINT",
 		"SELECT id FROM t LATERAL VIEW POSEXPLODE(list) AS x":           `LATERAL VIEW takes EXPLODE(array) AS name, found "POSEXPLODE"`,
 		"SELECT id FROM t LATERAL VIEW EXPLODE(list) x":                 "expected AS and a column name after EXPLODE(…), found end of the statement",

@@ -39,7 +39,7 @@ type Target struct {
 	User, Password string
 	TLS            TLS
 	Connect        time.Duration // longest wait for a connection; 0 for the default
-	Socket         time.Duration // longest wait for an answer; 0 for ever
+	Socket         time.Duration // longest wait for an answer; 0 forever
 
 	// Zone is the time zone in which local times and instants are converted; nil if the URL names none, which means UTC.
 	Zone *time.Location
@@ -200,7 +200,7 @@ func hostOf(text string, port int) (Host, error) {
 	case text == "":
 		return Host{"localhost", port}, nil
 	case strings.ContainsAny(text, "()= "):
-		return Host{}, bad("url", "write host:port, with commas between several", "the address %q is in a form that is not supported", text)
+		return Host{}, bad("url", "write host:port, separated by commas", "the address %q is in a form that is not supported", text)
 	}
 	name, digits := text, ""
 	if closed := strings.IndexByte(text, ']'); text[0] == '[' && closed > 0 { // IPv6
@@ -211,7 +211,7 @@ func hostOf(text string, port int) (Host, error) {
 	if digits != "" {
 		n, err := strconv.Atoi(digits)
 		if err != nil || n < 1 || n > 65535 {
-			return Host{}, bad("url", "ports are numbers from 1 to 65535", "%q is no port", digits)
+			return Host{}, bad("url", "ports are numbers from 1 to 65535", "%q is not a valid port", digits)
 		}
 		port = n
 	}

@@ -88,7 +88,7 @@ var mysqlStamp = regexp.MustCompile(`^timestamp(\([0-6]\))?$`)
 // mysqlFull splits a type of information_schema, such as decimal(10,2) unsigned.
 var mysqlFull = regexp.MustCompile(`^([a-z0-9]+)(?:\((\d+)(?:,(\d+))?\))?( unsigned)?( zerofill)?$`)
 
-// parseType splits the name of a type. If it has another form than mysqlFull, kind is the whole name.
+// parseType splits the name of a type. If it has a different form than mysqlFull, kind is the whole name.
 func parseType(full string) mysqlColumn {
 	typ := mysqlColumn{kind: full, full: full}
 	if m := mysqlFull.FindStringSubmatch(full); m != nil {
@@ -168,7 +168,7 @@ func (d family) Declare(c record.Column) (string, error) {
 	case record.Array, record.Map, record.Row:
 		return "JSON", nil
 	}
-	return "", fmt.Errorf("column %s: MySQL has no type for %s; leave the column out or turn it into text in a transform", c.Name, t)
+	return "", fmt.Errorf("column %s: MySQL has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
 }
 
 // mysqlText chooses by length, because a row has at most 65535 bytes without its TEXT columns.

@@ -21,6 +21,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
 	"seikan/engine/record"
 )
 
@@ -72,6 +73,9 @@ func (files) Unreachable(c dialect.Endpoint) string {
 	}
 	if dir := filepath.Dir(file); file != "" {
 		if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
+			if abs, err := filepath.Abs(dir); err == nil {
+				dir = abs
+			}
 			return "directory " + dir + " not found; create it"
 		}
 	}
@@ -119,12 +123,12 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 	case file == "" && !strings.Contains(c.URL, ":memory:"):
 		return nil, plugin.Permanent(fmt.Errorf("%s names no file; write jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file == "" && c.Write:
-		return nil, plugin.Permanent(fmt.Errorf("%s is a database in memory: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
+		return nil, plugin.Permanent(fmt.Errorf("%s is an in-memory database: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file != "":
 		info, err := os.Stat(file)
 		if !c.Write {
 			if err != nil {
-				return nil, plugin.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), err))
+				return nil, plugin.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), location.ExplainRelative(err)))
 			}
 			pragmas["query_only"] = "1"
 		} else if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {

@@ -25,7 +25,7 @@ const (
 // NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
 var NaN = decimal128.New(math.MaxInt64, math.MaxUint64)
 
-var errNaN = errors.New("NaN has no counterpart in DECIMAL; select another value for it in a query")
+var errNaN = errors.New("NaN has no equivalent in DECIMAL; select another value for it in a query")
 
 var powers = func() (out [20]uint64) {
 	p := uint64(1)
@@ -194,7 +194,7 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 	}
 	// Digits in base 10000, the last one first. The first of them has 1 to 4 digits after the point, or none.
 	var digits [12]uint16
-	count, after := 0, scale/4 // after: how many are behind the point
+	count, after := 0, scale/4 // after: how many are after the point
 	if part := scale % 4; part > 0 {
 		rest := uint64(0)
 		v, rest = v.by(powers[part])
