@@ -98,6 +98,7 @@ func TestReferencePagesAreUpToDate(t *testing.T) {
 	fresh, kept := t.TempDir(), filepath.Join("..", "web", "docs", "reference")
 	seikan(t, "docs", fresh)
 	want, got := pages(t, fresh), pages(t, kept)
+	delete(got, "sql-samples.md") // generated and checked by the tests in web/docs
 	for name, text := range want {
 		if got[name] != text {
 			t.Errorf("web/docs/reference/%s is out of date: make generate", name)
@@ -186,6 +187,7 @@ func TestDeliveryOfSinks(t *testing.T) {
 	for name, want := range map[string]catalog.Delivery{
 		"Jdbc":      {Usual: plugin.Ledger, Best: plugin.Ledger},
 		"LocalFile": {Usual: plugin.TwoPhaseCommit, Best: plugin.TwoPhaseCommit},
+		"Kafka":     {Best: plugin.Ledger, Key: "semantics", Value: "EXACTLY_ONCE"},
 		"Console":   {},
 	} {
 		f, _ := plugin.FindSink(name)

@@ -42,7 +42,7 @@ func docsCommand(t *terminal) *cobra.Command {
 func writeReference(dir string) (int, error) {
 	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec), "configuration.md": configurationPage(),
 		"sql-functions.md": functionsPage(), "rest-api.md": restPage(), "error-codes.md": codesPage(),
-		"sql-views.md": viewsPage()}
+		"sql-views.md": viewsPage(), "commands.md": commandsPage(), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage()}
 	for _, s := range plugin.Specs("") {
 		pages[pageName(s)] = specPage(s)
 	}
@@ -86,10 +86,14 @@ These pages are generated from the code that runs, so they describe this version
 
 | Page | What it lists |
 |---|---|
+| [Commands](commands.md) | Every command and flag |
+| [Connector matrix](connectors.md) | Every source and sink, with its delivery guarantee |
 | [env](env.md) | The options of the ` + "`env`" + ` block, which apply to the whole job |
 | [SQL functions](sql-functions.md) | Every function of the Sql transform |
 | [REST API](rest-api.md) | Every call, with parameters, answers and status codes |
 | [Views of the job history](sql-views.md) | Every view and column that [SQL](../sql.md) can query |
+| [Sample queries](sql-samples.md) | Common questions about the job history, in SQL |
+| [Storage keys](storage-keys.md) | Every key of the checkpoint and backup storage |
 | [Error codes](error-codes.md) | Cause and fix of each code, such as CFG-081 |
 | [Configuration](configuration.md) | Every key of ` + "`seatunnel.yaml`, `hazelcast.yaml`" + ` and the other files that a node reads |
 

@@ -15,55 +15,90 @@ import (
 	"seikan/appliance/testbed"
 )
 
-var codeBlock = regexp.MustCompile("(?s)```(sh)?\n(.*?)```")
+// codeBlock matches a code block: the file name that it is to be saved as, if any, its language and its text.
+var codeBlock = regexp.MustCompile("(?s)(?:as `([^`]+)`:\n\n)?```(\\w*)\n(.*?)```")
 
-// TestRecipes runs the commands of the manual's recipes, each section in its own folder. In blocks of sh, every
-// line is run. In the others, a command follows "$ ", and then lines that its output must have in this order. A line
-// "…" stands for any lines, and "…" in a line for any text.
+// TestRecipes runs each recipe of the manual in its own directory.
 func TestRecipes(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../web/docs/recipes.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	bin := t.TempDir()
-	if err := os.Symlink(testbed.Seikan(t), filepath.Join(bin, "seikan")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(bin, "systemctl"), []byte(noSystemd), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	for _, section := range strings.Split(string(page), "\n## ")[1:] {
+	for _, section := range strings.Split(manualPage(t, "recipes.md"), "\n## ")[1:] {
 		title, text, _ := strings.Cut(section, "\n")
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			shell := func(command string) string {
-				c := exec.Command("bash", "-euo", "pipefail", "-c", command)
-				c.Dir = dir
-				c.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "SEIKAN_STATE_DIR="+filepath.Join(dir, ".state"), "UNITS="+filepath.Join(dir, ".units"))
-				out, err := c.CombinedOutput()
-				if err != nil {
-					t.Fatalf("%s\n%v\n%s", command, err, out)
-				}
-				return string(out)
-			}
-			if strings.Contains(text, "branches.xlsx") {
-				writeBranches(t, filepath.Join(dir, "branches.xlsx"))
-			}
-			for _, block := range codeBlock.FindAllStringSubmatch(text, -1) {
-				if block[1] == "sh" {
-					shell(block[2])
-					continue
-				}
-				for _, step := range strings.Split("\n"+block[2], "\n$ ")[1:] {
-					command, want, _ := strings.Cut(step, "\n")
-					if out := shell(command); !shows(out, want) {
-						t.Errorf("%s prints\n%s\nnot\n%s", command, out, want)
-					}
-				}
-			}
+			runExample(t, text)
 		})
+	}
+}
+
+// TestManualExamples runs the examples on other pages that need no server.
+func TestManualExamples(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ page, from, to, setup string }{
+		{"quick-start-terminal.md", "## Write a job", "## Run it on a cluster", ""},
+		{"job-files.md", "# Job files", "## Secrets", ""},
+		{"copy.md", "## Example", "## Limits", ""},
+		{"command-line.md", "## schedule", "## verify", "seikan init FakeSource Console >sales.conf"},
+		{"sql.md", "## Your first query", "## Views", "echo id,1 | seikan copy - out.csv"},
+	} {
+		t.Run(c.page, func(t *testing.T) {
+			t.Parallel()
+			_, text, _ := strings.Cut(manualPage(t, c.page), c.from+"\n")
+			text, _, found := strings.Cut(text, c.to+"\n")
+			if !found || !codeBlock.MatchString(text) {
+				t.Fatalf("no example between %q and %q", c.from, c.to)
+			}
+			runExample(t, "```sh\n"+c.setup+"\n```\n"+text)
+		})
+	}
+}
+
+func manualPage(t *testing.T, name string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join("../../web/docs", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(page)
+}
+
+// runExample runs the code blocks of text in a new directory. An sh block is a script. In a block without a language, each
+// command follows "$ " and precedes its expected output, where "…" matches any lines or any text within a line.
+func runExample(t *testing.T, text string) {
+	t.Helper()
+	bin, dir := t.TempDir(), t.TempDir()
+	if err := errors.Join(os.Symlink(testbed.Seikan(t), filepath.Join(bin, "seikan")),
+		os.WriteFile(filepath.Join(bin, "systemctl"), []byte(noSystemd), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	shell := func(command string) string {
+		c := exec.Command("bash", "-euo", "pipefail", "-c", command)
+		c.Dir = dir
+		c.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "SEIKAN_STATE_DIR="+filepath.Join(dir, ".state"), "UNITS="+filepath.Join(dir, ".units"))
+		out, err := c.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s\n%v\n%s", command, err, out)
+		}
+		return string(out)
+	}
+	if strings.Contains(text, "branches.xlsx") {
+		writeBranches(t, filepath.Join(dir, "branches.xlsx"))
+	}
+	for _, block := range codeBlock.FindAllStringSubmatch(text, -1) {
+		switch file, language, code := block[1], block[2], block[3]; {
+		case file != "":
+			if err := os.WriteFile(filepath.Join(dir, file), []byte(code), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		case language == "sh":
+			shell(code)
+		case language == "":
+			for _, step := range strings.Split("\n"+code, "\n$ ")[1:] {
+				command, want, _ := strings.Cut(step, "\n")
+				if out := shell(command); !shows(out, want) {
+					t.Errorf("%s prints\n%s\nnot\n%s", command, out, want)
+				}
+			}
+		}
 	}
 }
 

@@ -3,10 +3,7 @@ package open
 import (
 	"context"
 	"errors"
-	"flag"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -148,32 +145,6 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 	}
 	if Keys("none") != nil {
 		t.Error("a kind that is none has keys")
-	}
-}
-
-var update = flag.Bool("update", false, "write the tables of keys into the manual")
-
-func TestTheManualHasEveryKey(t *testing.T) {
-	t.Parallel()
-	const begin, end = "<!-- keys: go test ./storage/open -run Manual -update -->\n", "<!-- end of keys -->"
-	for _, kind := range Kinds {
-		file := filepath.Join("..", "..", "web", "docs", "storage", kind+".md")
-		page, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		before, rest, ok := strings.Cut(string(page), begin)
-		table, after, ok2 := strings.Cut(rest, end)
-		switch {
-		case !ok || !ok2:
-			t.Errorf("%s has no place for the table of keys", file)
-		case *update:
-			if err := os.WriteFile(file, []byte(before+begin+Table(kind)+end+after), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		case table != Table(kind):
-			t.Errorf("%s has another table of keys; run go test ./storage/open -run Manual -update", file)
-		}
 	}
 }
 

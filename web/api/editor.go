@@ -126,7 +126,8 @@ type Plugin struct {
 type Delivery struct {
 	Usual string `json:"usual"` // with the options of the example
 	Best  string `json:"best"`
-	Key   string `json:"key,omitempty"` // the option that is set to true for the best guarantee, if it needs one
+	Key   string `json:"key,omitempty"`   // the option that enables the best guarantee, if it needs one
+	Value string `json:"value,omitempty"` // the value to give that option
 }
 
 // PluginOption is an option of a plugin.

@@ -22,7 +22,7 @@ func (a *API) plugins(c *Call) error {
 		p.Category, p.Supported, p.Instead = string(e.Category), e.Supported, e.Instead
 		if f, ok := plugin.FindSink(e.Name); ok && e.Kind == "sink" {
 			d := catalog.DeliveryOf(f)
-			p.Delivery = &Delivery{Usual: guaranteeName(d.Usual), Best: guaranteeName(d.Best), Key: d.Key}
+			p.Delivery = &Delivery{Usual: guaranteeName(d.Usual), Best: guaranteeName(d.Best), Key: d.Key, Value: d.Value}
 		}
 		out = append(out, p)
 	}

@@ -22,7 +22,7 @@ var repository = os.DirFS("../..")
 func TestEveryLinkLeadsSomewhere(t *testing.T) {
 	t.Parallel()
 	links := 0
-	for _, page := range append(pages(t), "README.md") {
+	for _, page := range append(pages(t), "README.md", ".github/CONTRIBUTING.md", "appliance/testbed/README.md", "web/docs/llms.txt") {
 		for _, l := range linksOf(t, page) {
 			links++
 			text, err := fs.ReadFile(repository, l.target)

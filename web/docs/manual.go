@@ -13,7 +13,7 @@ import (
 	"sync"
 )
 
-// The pages of connectors are not here: the console makes them from the same descriptions.
+// The reference pages of plugins are not here: the console makes them from the same descriptions.
 //
 //go:embed *.md */*.*
 var files embed.FS
@@ -22,7 +22,7 @@ var files embed.FS
 const PicturePrefix = "/api/v1/manual/pictures/"
 
 // forContributors are pages about the code.
-var forContributors = []string{"architecture.md", "contributing.md"}
+var forContributors = []string{"architecture.md"}
 
 // Page is a page of the manual.
 type Page struct {

@@ -19,7 +19,7 @@ func TestManualHasEveryPageForUsers(t *testing.T) {
 	}
 	for _, page := range pages(t) {
 		file := strings.TrimPrefix(page, "web/docs/")
-		if want := read(file) != "" && file != "README.md" && file != "architecture.md" && file != "contributing.md"; names[nameOf(file)] != want {
+		if want := read(file) != "" && file != "README.md" && file != "architecture.md"; names[nameOf(file)] != want {
 			t.Errorf("%s is in the manual: %t, want %t. web/docs/README.md lists the pages", page, !want, want)
 		}
 	}
@@ -68,7 +68,7 @@ func TestQuestionsLeadToTheirSection(t *testing.T) {
 		"CFG-081":                   "error-codes#error-codes",
 		"variables":                 "job-files#variables",
 		"rejected rows":             "job-files#rejected-rows",
-		"restorable-days":           "monitoring#how-long-history-stays",
+		"restorable-days":           "monitoring#history-retention",
 		"exit codes":                "command-line#exit-codes",
 		"API tokens":                "access#api-tokens",
 		"怎么安装":                      "install#installation",

@@ -10,22 +10,22 @@ import (
 	"testing"
 )
 
-// TestReliabilityNamesExistingTests fails for a test that reliability.md names and the repository does not have, as
+// TestReliabilityNamesExistingTests fails for a test that the testbed's README names and the repository does not have, as
 // after a rename.
 func TestReliabilityNamesExistingTests(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("reliability.md")
+	page, err := os.ReadFile("../../appliance/testbed/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	tests := testNames(t, filepath.Join("..", ".."))
 	named := regexp.MustCompile("`(Test[A-Z]\\w+)`").FindAllStringSubmatch(string(page), -1)
 	if len(named) < 20 {
-		t.Errorf("reliability.md names only %d tests", len(named))
+		t.Errorf("appliance/testbed/README.md names only %d tests", len(named))
 	}
 	for _, m := range named {
 		if !slices.Contains(tests, m[1]) {
-			t.Errorf("reliability.md names %s, which does not exist: was it renamed?", m[1])
+			t.Errorf("appliance/testbed/README.md names %s, which does not exist: was it renamed?", m[1])
 		}
 	}
 }

@@ -1,9 +1,7 @@
 package docs
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,41 +13,11 @@ import (
 	"seikan/db/views/viewstest"
 )
 
-var update = flag.Bool("update", false, "rewrite the sample queries and their results in sql.md")
+const samplesIntro = "<!-- Written by `make generate` from the code. Do not edit. -->\n\n# Sample queries\n\n" +
+	"These queries answer common questions about the [job history](../sql.md). The results come from a small example history.\n"
 
-// The part of sql.md with the sample queries.
-const (
-	questionsBegin = "<!-- Written by `go test ./web/docs -update`. Do not edit until the end of the sample queries. -->\n"
-	questionsEnd   = "<!-- End of the sample queries. -->\n"
-)
-
-// TestManualHasTheSampleQueriesWithTheirResults runs them on the history of a made-up company.
-func TestManualHasTheSampleQueriesWithTheirResults(t *testing.T) {
-	t.Parallel()
-	page, err := os.ReadFile("sql.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok := strings.Cut(string(page), questionsBegin)
-	got, after, ok2 := strings.Cut(rest, questionsEnd)
-	if !ok || !ok2 {
-		t.Fatalf("sql.md lacks the lines\n%s%s", questionsBegin, questionsEnd)
-	}
-	want := sampleQueries(t)
-	switch {
-	case got == want:
-	case *update:
-		if err := os.WriteFile("sql.md", []byte(before+questionsBegin+want+questionsEnd+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		old, now := strings.Split(got, "\n"), strings.Split(want, "\n")
-		i := 0
-		for i < min(len(old), len(now))-1 && old[i] == now[i] {
-			i++
-		}
-		t.Errorf("the sample queries in sql.md or their results have changed: go test ./web/docs -update rewrites them\n- %s\n+ %s", old[i], now[i])
-	}
+func TestSampleQueriesAreUpToDate(t *testing.T) {
+	checkGenerated(t, "reference/sql-samples.md", samplesIntro+sampleQueries(t))
 }
 
 func sampleQueries(t *testing.T) string {
@@ -65,7 +33,7 @@ func sampleQueries(t *testing.T) string {
 	defer func() { _ = g.Close() }() // it only reads
 	var out strings.Builder
 	for i, q := range views.Questions() {
-		fmt.Fprintf(&out, "\n### %d. %s\n\n```sql\n%s\n```\n\n```text\n", i+1, q.Title, q.SQL)
+		fmt.Fprintf(&out, "\n## %d. %s\n\n```sql\n%s\n```\n\n```text\n", i+1, q.Title, q.SQL)
 		rows, err := g.Query(t.Context(), query.Query{SQL: strings.ReplaceAll(q.SQL, "'now'", now.Format("'2006-01-02 15:04:05'"))})
 		if err != nil {
 			t.Fatalf("%s: %v", q.ID, err)
@@ -76,7 +44,6 @@ func sampleQueries(t *testing.T) string {
 		}
 		out.WriteString("```\n")
 	}
-	out.WriteString("\n")
 	return out.String()
 }
 

@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// TestTheManualOfMySQL runs the statements of cdc-mysql.md, and the commands of cdc.md and cdc-sync.md that follow the first copy. The job's
+// TestTheManualOfMySQL runs the statements of connectors/mysql-cdc.md, and the commands of cdc.md and cdc-sync.md that follow the first copy. The job's
 // users have only the privileges that these pages grant.
 func TestTheManualOfMySQL(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../web/docs/cdc-mysql.md")
+	page, err := os.ReadFile("../../../web/docs/connectors/mysql-cdc.md")
 	if err != nil {
 		t.Fatal(err)
 	}

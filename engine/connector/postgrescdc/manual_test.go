@@ -13,10 +13,10 @@ import (
 	"seikan/engine/connector/cdc/cdctest"
 )
 
-// TestTheManual runs the statements of cdc-postgres.md as an administrator, and its job as the user that they create.
+// TestTheManual runs the statements of connectors/postgres-cdc.md as an administrator, and its job as the user that they create.
 func TestTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../web/docs/cdc-postgres.md")
+	page, err := os.ReadFile("../../../web/docs/connectors/postgres-cdc.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,8 @@ import (
 type Delivery struct {
 	Usual plugin.Guarantee // with the options of its example
 	Best  plugin.Guarantee
-	Key   string // the option that is set to true for Best; "" if Best needs none
+	Key   string // the option that enables Best; "" if Best needs none
+	Value string // the value of Key that enables Best
 }
 
 // String says it in a few words, with options in backquotes.
@@ -21,12 +22,12 @@ func (d Delivery) String() string {
 	case d.Key == "":
 		return "exactly once"
 	}
-	return "exactly once with `" + d.Key + " = true`, otherwise at least once"
+	return "exactly once with `" + d.Key + " = " + d.Value + "`, otherwise at least once"
 }
 
-// DeliveryOf asks a sink for its guarantee: with its example, and with each option that can be turned on.
+// DeliveryOf asks a sink for its guarantee: with its example, and with each value of its Boolean and enum options.
 func DeliveryOf(f *plugin.SinkFactory) Delivery {
-	guarantee := func(key string) plugin.Guarantee {
+	guarantee := func(key, value string) plugin.Guarantee {
 		if f.Guarantee == nil {
 			return plugin.AtLeastOnce
 		}
@@ -35,19 +36,22 @@ func DeliveryOf(f *plugin.SinkFactory) Delivery {
 			block.Fields = v.Fields[0].Value.Fields
 		}
 		if key != "" {
-			block.Fields = append([]*conf.Field{{Key: key, Value: &conf.Node{Kind: conf.Bool, Text: "true"}}}, block.Fields...)
+			block.Fields = append([]*conf.Field{{Key: key, Value: &conf.Node{Kind: conf.String, Text: value}}}, block.Fields...)
 		}
 		values, _ := f.Spec.Parse(block)
 		return f.Guarantee(values)
 	}
-	d := Delivery{Usual: guarantee("")}
+	d := Delivery{Usual: guarantee("", "")}
 	d.Best = d.Usual
 	for _, o := range f.Spec.Options {
-		if o.Type != option.Bool || o.Default == true {
-			continue
+		values := o.Choices
+		if o.Type == option.Bool && o.Default != true {
+			values = []string{"true"}
 		}
-		if g := guarantee(o.Key); g > d.Best {
-			d.Best, d.Key = g, o.Key
+		for _, value := range values {
+			if g := guarantee(o.Key, value); g > d.Best {
+				d.Best, d.Key, d.Value = g, o.Key, value
+			}
 		}
 	}
 	return d

@@ -5,7 +5,7 @@ export default {
   loadFailed: "Couldn't load the alerts",
   recent: 'Recent alerts',
   none: 'No alerts',
-  nobody: 'Nobody is told when a job fails. The first channel turns on rules for all jobs.',
+  nobody: 'Nobody is notified when a job fails. The first channel turns on rules for all jobs.',
   status: 'Status',
   firing: 'Firing',
   resolved: 'Resolved',

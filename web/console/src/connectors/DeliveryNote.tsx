@@ -5,7 +5,7 @@ import { useLanguage } from '../i18n/language'
 import { useText } from './text'
 
 /** What a sink guarantees, and which option it takes. */
-export function DeliveryNote({ delivery: { best, usual, key } }: { delivery: NonNullable<Plugin['delivery']> }) {
+export function DeliveryNote({ delivery: { best, usual, key, value = 'true' } }: { delivery: NonNullable<Plugin['delivery']> }) {
   const t = useText()
   const gap = useLanguage() === 'zh' ? '' : ' ' // between sentences
   const once = best === 'exactly_once'
@@ -16,7 +16,7 @@ export function DeliveryNote({ delivery: { best, usual, key } }: { delivery: Non
       <div>
         <h3>{once ? t('exactlyOnce') : t('atLeastOnce')}</h3>
         <p>
-          {once && key && <>{t.rich('onceWith', { option: <code translate="no">{`${key} = true`}</code> })}{gap}</>}
+          {once && key && <>{t.rich('onceWith', { option: <code translate="no">{`${key} = ${value}`}</code> })}{gap}</>}
           {once && !key ? t('onceAlways') : once ? (usual === 'idempotent' ? t('withoutKeyed') : t('without')) : usual === 'idempotent' ? t('idempotent') : t('repeated')}
         </p>
       </div>

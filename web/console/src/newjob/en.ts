@@ -53,7 +53,7 @@ export default {
   deletes: 'Existing data is deleted from: {{targets}}',
   noRejects: 'No row may be rejected: one that the target refuses fails the run.',
   retains: 'The source retains its log for the job, also while the job is paused.',
-  noAlerts: 'Nobody is told if the job fails, because there is no alert channel.',
+  noAlerts: 'Nobody is notified if the job fails, because there is no alert channel.',
   file: 'Job file',
   saveOnly: 'Save without starting',
   start: 'Save and start',
