@@ -128,6 +128,9 @@ func read(file string) string {
 
 // nameOf returns the name of the page in a file.
 func nameOf(file string) string {
+	if file == "reference/connectors.md" { // "connectors" is the index of the connector guides
+		return "connector-matrix"
+	}
 	name := strings.TrimSuffix(strings.TrimSuffix(file, ".md"), "/README")
 	return strings.ReplaceAll(strings.TrimPrefix(name, "reference/"), "/", "-")
 }
