@@ -196,3 +196,12 @@ func TestDeliveryOfSinks(t *testing.T) {
 		}
 	}
 }
+
+func TestReadmeNamesEveryConnector(t *testing.T) {
+	readme, err := os.ReadFile("../README.md")
+	for _, s := range append(plugin.Specs("source"), plugin.Specs("sink")...) {
+		if !bytes.Contains(readme, []byte(strings.TrimSuffix(s.Name, "Sink"))) {
+			t.Errorf("README.md does not name %s (%v)", s.Name, err)
+		}
+	}
+}
