@@ -28,7 +28,7 @@ func TestChineseTexts(t *testing.T) {
 		for _, text := range texts {
 			for _, line := range strings.Split(text, "\n") {
 				if strings.ContainsFunc(line, unicode.IsLetter) && chinese.Text(line) == line {
-					t.Errorf("%s: add a Chinese text to web/api/chinese/texts for\n%s", where, line)
+					t.Errorf("%s: add a Chinese text to its zh.txt, or to web/api/chinese/texts, for\n%s", where, line)
 				}
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"seikan/engine/clock"
+	"seikan/engine/plugin"
 )
 
 // HookMessage says how a job has ended. As JSON, it is what a URL receives. Chat programs show its text.
@@ -60,8 +60,7 @@ func SendHook(ctx context.Context, to string, m HookMessage) error {
 	}
 	for try := 1; ; try++ {
 		_, err := post(ctx, http.DefaultClient, to, body, nil)
-		answer, refused := errors.AsType[statusError](err)
-		if err == nil || refused && answer.status < 500 && answer.status != http.StatusTooManyRequests || try == tries {
+		if err == nil || plugin.IsPermanent(err) || try == tries {
 			return err
 		}
 		if clock.Sleep(ctx, time.Duration(try)*time.Second) != nil {

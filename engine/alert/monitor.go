@@ -16,6 +16,7 @@ import (
 	"seikan/engine/fault"
 	"seikan/engine/master"
 	"seikan/engine/outage"
+	"seikan/engine/retry"
 )
 
 // Monitor applies the rules and delivers messages on the master. Everything that it must not forget is in the state.
@@ -119,8 +120,7 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 			for m.Jobs.NoteDelivery(ctx, queued, problem, done) != nil && clock.Sleep(ctx, time.Second) == nil {
 			}
 		}
-		answer, _ := errors.AsType[statusError](err)
-		if clock.Sleep(ctx, max(transports[c.Kind].every, backoff, answer.retryAfter)) != nil {
+		if clock.Sleep(ctx, max(transports[c.Kind].every, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
 			return
 		}
 	}

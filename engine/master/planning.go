@@ -113,7 +113,7 @@ func replaces(p *plan.Plan) bool {
 func deliveryOf(p *plan.Plan) string {
 	out := "exactly-once"
 	for _, pl := range p.Pipelines {
-		if t := pl.Source.Source.Traits(); !t.Stored && !t.Replayable {
+		if t := pl.Source.Source.Traits(); !t.Stored && !t.Replayable && !t.Rereads {
 			return "best-effort"
 		}
 		for _, s := range pl.Sinks {

@@ -146,6 +146,8 @@ type Spec struct {
 	Options []Option
 	Rules   []Rule
 	Example string // a complete block
+	// Category is a catalog.Category. "" means that of SeaTunnel's plugin with the same name.
+	Category string
 	// ConnectionOf is the plugin whose named connections this one uses; "" for its own.
 	ConnectionOf string
 }

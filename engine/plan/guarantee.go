@@ -35,6 +35,8 @@ func (p *Pipeline) Deliver(s *SinkNode) Delivery {
 	t := p.Source.Source.Traits()
 	t.Replayable = p.replayable(s.Replicas)
 	switch {
+	case t.Rereads:
+		return Delivery{Reason: "the source reads some rows again after a failure"}
 	case !t.Stored && !t.Replayable:
 		return Delivery{Reason: "the source keeps no position: a restart reads again from its beginning or loses in-flight rows"}
 	case s.Guarantee == plugin.TwoPhaseCommit:

@@ -12,7 +12,7 @@ import (
 // Scheme is a kind of URL that leads to the data of a connector, for commands that take no job file.
 type Scheme struct {
 	Plugin string   // name of the source and the sink
-	Names  []string // the part before the colon, in lower case
+	Names  []string // the part before the colon, in lower case; none if only named connections lead to the data
 	Form   string   // for messages: "s3://BUCKET/PATH"
 	// Parse reads a URL. It may look at the environment and the files of the user, so a node must not call it for someone else.
 	Parse func(url string) (Location, error)
@@ -67,7 +67,9 @@ func SchemeOf(plugin string) *Scheme {
 // SchemeForms returns the Form of all schemes, sorted.
 func SchemeForms() (forms []string) {
 	for _, s := range schemes {
-		forms = append(forms, s.Form)
+		if s.Form != "" {
+			forms = append(forms, s.Form)
+		}
 	}
 	slices.Sort(forms)
 	return forms

@@ -61,6 +61,7 @@ type SourceTraits struct {
 	Replayable bool // the same position always gives the same rows, so a ledger can resume a split
 	Live       bool // tables change while they are read: after a restart, other rows may follow a position than before
 	Stored     bool // reading can resume at a saved position (false: rows are lost or repeated after a restart)
+	Rereads    bool // without Stored: a restart repeats rows of unfinished splits, but loses none
 	Concurrent bool // a reader takes all its splits at once, not one after the other
 	Varies     bool // an Enumerator that starts again may divide the same data into other splits
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.History)

@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 // The save modes of a directory.
 const (
-	recreate        = "RECREATE_SCHEMA"
-	createIfMissing = "CREATE_SCHEMA_WHEN_NOT_EXIST"
-	errorIfMissing  = "ERROR_WHEN_SCHEMA_NOT_EXIST"
-	ignore          = "IGNORE"
+	recreate        = savemode.Recreate
+	createIfMissing = savemode.CreateIfMissing
+	errorIfMissing  = savemode.ErrorIfMissing
+	ignore          = savemode.Ignore
 
-	dropData    = "DROP_DATA"
-	appendData  = "APPEND_DATA"
-	errorIfData = "ERROR_WHEN_DATA_EXISTS"
+	dropData    = savemode.DropData
+	appendData  = savemode.AppendData
+	errorIfData = savemode.ErrorIfData
 )
 
 // PrepareTable checks the save modes and creates the directory path, which is the table. Old files are replaced by the

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/retry"
 )
 
 // await is connect for a running job: within the same timeout, it waits for a server that is being restarted or has no free
@@ -32,24 +33,19 @@ func (b *database) absent(err error) bool {
 }
 
 // session makes a connection. If patient, it tries again until ctx ends, unless that cannot help.
-func (b *database) session(ctx context.Context, patient bool) (*sql.Conn, error) {
-	var failed error
-	for pause := maxPause / 16; ; pause = min(2*pause, maxPause) {
-		conn, err := b.Conn(ctx)
-		if err == nil {
-			answered.Store(b.c.Shown(), true)
-			return conn, nil
-		}
-		if failed == nil || ctx.Err() == nil { // at the timeout, the error before it says more
+func (b *database) session(ctx context.Context, patient bool) (conn *sql.Conn, failed error) {
+	policy := retry.Policy{First: maxPause / 16, Max: maxPause, Retryable: func(err error) bool {
+		return patient && b.d.Classify(err) == dialect.Transient && !b.absent(err)
+	}}
+	err := policy.Do(ctx, func() (err error) {
+		if conn, err = b.Conn(ctx); failed == nil || ctx.Err() == nil { // at the timeout, the previous error says more
 			failed = err
 		}
-		if !patient || b.d.Classify(err) != dialect.Transient || b.absent(err) {
-			return nil, failed
-		}
-		select {
-		case <-ctx.Done():
-			return nil, failed
-		case <-time.After(pause):
-		}
+		return err
+	})
+	if err != nil {
+		return nil, failed
 	}
+	answered.Store(b.c.Shown(), true)
+	return conn, nil
 }

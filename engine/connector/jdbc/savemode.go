@@ -10,20 +10,21 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
 // The save modes.
 const (
-	recreateSchema     = "RECREATE_SCHEMA"
-	createWhenNotExist = "CREATE_SCHEMA_WHEN_NOT_EXIST"
-	errorWhenNotExist  = "ERROR_WHEN_SCHEMA_NOT_EXIST"
-	ignoreSchema       = "IGNORE"
+	recreateSchema     = savemode.Recreate
+	createWhenNotExist = savemode.CreateIfMissing
+	errorWhenNotExist  = savemode.ErrorIfMissing
+	ignoreSchema       = savemode.Ignore
 
-	dropData            = "DROP_DATA"
-	appendData          = "APPEND_DATA"
+	dropData            = savemode.DropData
+	appendData          = savemode.AppendData
 	customProcessing    = "CUSTOM_PROCESSING"
-	errorWhenDataExists = "ERROR_WHEN_DATA_EXISTS"
+	errorWhenDataExists = savemode.ErrorIfData
 
 	upsertData = "UPSERT_DATA" // Seikan's own
 )

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // How long to wait until a broker answers. Brokers that restart take up to a minute.
@@ -41,26 +43,19 @@ func (c *connection) open(ctx context.Context, more ...kgo.Opt) (*kgo.Client, er
 	}
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for pause := maxPause / 16; ; pause = min(2*pause, maxPause) {
-		if err = tried.reach(limited, client); err == nil {
-			c.answered.Store(true)
-			return client, nil
+	policy := retry.Policy{First: maxPause / 16, Max: maxPause, Retryable: func(err error) bool { return c.patient() && !plugin.IsPermanent(err) }}
+	err = policy.Do(limited, func() error {
+		if err := tried.reach(limited, client); err != nil {
+			return c.failed(connecting, err)
 		}
-		if ctx.Err() != nil {
-			err = ctx.Err()
-			break
-		}
-		err = c.failed(connecting, err)
-		if !c.patient() || plugin.IsPermanent(err) || limited.Err() != nil {
-			break
-		}
-		select {
-		case <-limited.Done():
-		case <-time.After(pause):
-		}
+		return nil
+	})
+	if err != nil {
+		client.Close()
+		return nil, cmp.Or(ctx.Err(), err)
 	}
-	client.Close()
-	return nil, err
+	c.answered.Store(true)
+	return client, nil
 }
 
 // attempts remembers why addresses could not be reached.

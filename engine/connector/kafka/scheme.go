@@ -1,20 +1,15 @@
 package kafka
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"strings"
-	"time"
-
-	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/conf"
 	"seikan/engine/convert"
-	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
+	"seikan/engine/plugin/scan"
 )
 
 func init() {
@@ -64,30 +59,13 @@ func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*p
 	if opts.String("format") != "json" || opts.Given("schema") {
 		return s, nil
 	}
-	given, err := convert.FromSourceOptions(opts)
-	if err != nil {
-		return nil, err
-	}
 	source, err := newSource(ctx, job, opts)
 	if err != nil {
 		return nil, err
 	}
-	values, objects := infer.NewTable(given), true
-	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: job.Log, Now: time.Now,
-		Dirty: func(context.Context, plugin.DirtyRow) error { s.Rejects = true; return nil }}
-	all, err := plugin.ReadSample(ctx, task, source, size, func(b *record.Batch) {
-		texts := b.Data.Column(0).(*array.String)
-		for row := 0; row < texts.Len() && objects; row++ {
-			if text := bytes.TrimSpace([]byte(texts.Value(row))); len(text) > 0 {
-				end, err := convert.ScanJSON(text, 0)
-				objects = err == nil && end == len(text) && text[0] == '{' && values.AddJSON(text) == nil
-			}
-		}
-	})
+	objects, err := scan.InspectJSON(ctx, job.Log, source, opts, size, s)
 	if !objects {
 		s.Notes = append(s.Notes, "Some messages are not JSON objects, so each message is read as one text. For another format, set format.")
-	} else if len(values.Names()) > 0 {
-		s.Values, s.Sampled, s.Partial = values, !all, !all
 	}
-	return s, cmp.Or(values.Err(), err)
+	return s, err
 }

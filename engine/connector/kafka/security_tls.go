@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/java/keystore"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
 )
 
 // tls returns what the properties ssl.* say.
@@ -41,15 +42,7 @@ func (c *connection) tls(job plugin.Job) (*tls.Config, error) {
 		if algorithm.Value != "" {
 			return nil, c.config.problem(names, "", "it must be https, or empty to accept a certificate for another name")
 		}
-		out.InsecureSkipVerify = true // VerifyConnection verifies everything but the name
-		out.VerifyConnection = func(state tls.ConnectionState) error {
-			others := x509.NewCertPool()
-			for _, certificate := range state.PeerCertificates[1:] {
-				others.AddCert(certificate)
-			}
-			_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: out.RootCAs, Intermediates: others})
-			return err
-		}
+		endpoint.IgnoreHostname(out)
 	}
 	return out, nil
 }

@@ -68,6 +68,11 @@ func reading(rows *record.Schema, values convert.Options) *delimited.Messages {
 	return &delimited.Messages{Rows: rows, Scanner: scanner, Rules: rules, Values: values}
 }
 
+// Documents returns the reading of UTF-8 JSON texts, for connectors that have no format options.
+func Documents(rows *record.Schema, values convert.Options) (plugin.MessageReading, error) {
+	return reading(rows, values), delimited.Supported(rows, values)
+}
+
 // NewTexts returns a decoder for JSON that is only a part of messages.
 func NewTexts(rows *record.Schema, values convert.Options) (*delimited.MessageDecoder, error) {
 	if err := delimited.Supported(rows, values); err != nil {

@@ -5,18 +5,15 @@ package registry
 import (
 	"cmp"
 	"crypto/tls"
-	"crypto/x509"
-	"errors"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"seikan/engine/java/keystore"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
 )
 
 // Options of the formats that can use a registry.
@@ -88,7 +85,7 @@ func Open(job plugin.Job, opts *option.Values) (*Registry, error) {
 		options = append(options, sr.BearerToken(token))
 	}
 	if file := cmp.Or(opts.String(caFile), java["schema.registry.ssl.truststore.location"]); file != "" {
-		roots, err := authorities(job, file, java["schema.registry.ssl.truststore.password"])
+		roots, err := endpoint.ReadTruststore(job, file, java["schema.registry.ssl.truststore.password"])
 		if err != nil {
 			return nil, opts.Problem(caFile, "expected a file with certificates", "%v", err)
 		}
@@ -97,26 +94,6 @@ func Open(job plugin.Job, opts *option.Values) (*Registry, error) {
 	var err error
 	r.client, err = sr.NewClient(options...)
 	return r, err
-}
-
-// authorities reads a truststore in any form that Java programs have.
-func authorities(job plugin.Job, file, password string) (*x509.CertPool, error) {
-	if err := job.Guard.Path("open", file); err != nil {
-		return nil, err
-	}
-	store, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	certificates, err := keystore.Certificates(store, password)
-	if err == nil && len(certificates) == 0 {
-		err = errors.New("the file has no certificates")
-	}
-	roots := x509.NewCertPool()
-	for _, c := range certificates {
-		roots.AddCert(c)
-	}
-	return roots, err
 }
 
 // properties returns the properties of Java clients in kafka.config, if the block has them.

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Schema is a schema with all that it refers to.
@@ -140,17 +141,9 @@ const maxWait = 20 * time.Second
 
 // ask sends a request, repeatedly if the registry does not answer.
 func (r *Registry) ask(ctx context.Context, request func() error) error {
-	for began, pause := time.Now(), 100*time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
-		err := r.explain(request())
-		if err == nil || !r.patient || errors.Is(err, ErrUnknown) || plugin.IsPermanent(err) || time.Since(began) > maxWait {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(pause):
-		}
-	}
+	policy := retry.Outage(nil)
+	policy.Within, policy.Retryable = maxWait, func(err error) bool { return r.patient && !errors.Is(err, ErrUnknown) && !plugin.IsPermanent(err) }
+	return policy.Do(ctx, func() error { return r.explain(request()) })
 }
 
 // explain returns what an error means, marked as permanent if a retry cannot help.

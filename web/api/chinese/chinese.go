@@ -1,7 +1,7 @@
 // Package chinese has the Chinese texts of what the console shows but Go writes in English: plugins with their options,
 // problems in job files, and reasons. Each is found by its English sentence, so that the program has one text only.
 //
-// A file in texts has two lines for each text, first English, then Chinese. Between them stand empty lines and comments that
+// A file in texts, like the zh.txt of a connector, has two lines for each text, first English, then Chinese. Between them stand empty lines and comments that
 // begin with #. A name in braces, such as {key}, stands for any text; its value is translated too, if that is possible. A text
 // that is missing stays English. TestChineseTexts in the folder appliance names the missing ones, and those that are no longer
 // used.
@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"seikan/engine/plugin"
 )
 
 //go:embed texts/*.txt
@@ -52,19 +54,23 @@ func entries() (out []entry) {
 	if err != nil {
 		panic(err)
 	}
+	all := plugin.ChineseTexts()
 	for _, f := range names {
 		text, err := files.ReadFile("texts/" + f.Name())
 		if err != nil {
 			panic(err)
 		}
+		all = append(all, string(text))
+	}
+	for _, text := range all {
 		english := ""
-		for i, line := range strings.Split(string(text), "\n") {
+		for i, line := range strings.Split(text, "\n") {
 			switch {
 			case english != "" && line != "":
 				out = append(out, newEntry(english, line))
 				english = ""
 			case english != "":
-				panic(fmt.Sprintf("%s:%d: %q has no Chinese text", f.Name(), i+1, english))
+				panic(fmt.Sprintf("line %d: %q has no Chinese text", i+1, english))
 			case !strings.HasPrefix(line, "#"):
 				english = line
 			}

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"seikan/engine/retry"
 	"seikan/storage/interrupt"
 )
 
@@ -137,8 +138,13 @@ func (c *Conn[C]) drop() {
 // of earlier calls. If ctx ends, Do returns early and late is called with the result.
 func Do[C io.Closer, T any](ctx context.Context, p *Pool[C], f func(c *Conn[C], calls int) (T, error), late func(T)) (T, error) {
 	start := time.Now()
-	for calls, pause := 0, maxPause/32; ; calls, pause = calls+1, min(2*pause, maxPause) {
-		value, err := interrupt.Call(ctx, func() (value T, err error) {
+	policy := retry.Policy{First: maxPause / 32, Max: maxPause, Retryable: func(err error) bool { return p.lost(err) && time.Since(start) <= p.patience(err) }}
+	var value T
+	attempts := 0
+	err := policy.Do(ctx, func() (err error) {
+		calls := attempts
+		attempts++
+		value, err = interrupt.Call(ctx, func() (value T, err error) {
 			c, err := p.Take(ctx)
 			if err != nil {
 				return value, err
@@ -146,15 +152,9 @@ func Do[C io.Closer, T any](ctx context.Context, p *Pool[C], f func(c *Conn[C], 
 			defer func() { c.Release(err) }()
 			return f(c, calls)
 		}, late)
-		if err == nil || ctx.Err() != nil || !p.lost(err) || time.Since(start) > p.patience(err) {
-			return value, err
-		}
-		select {
-		case <-ctx.Done():
-			return value, err
-		case <-time.After(pause):
-		}
-	}
+		return err
+	})
+	return value, err
 }
 
 // patience returns how long to try again after an error.

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
 )
 
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
@@ -83,15 +84,8 @@ func TLS(t jdbcurl.TLS, host string) (*tls.Config, error) {
 		}
 		out.Certificates = []tls.Certificate{pair}
 	}
-	if t.Mode == "verify-ca" { // everything but the name of the host
-		out.VerifyConnection = func(s tls.ConnectionState) error {
-			others := x509.NewCertPool()
-			for _, c := range s.PeerCertificates[1:] {
-				others.AddCert(c)
-			}
-			_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: out.RootCAs, Intermediates: others})
-			return err
-		}
+	if t.Mode == "verify-ca" {
+		endpoint.IgnoreHostname(out)
 	}
 	return out, nil
 }

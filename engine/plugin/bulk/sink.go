@@ -1,0 +1,137 @@
+// Package bulk turns an encoder and a sender into a sink. It batches the rows of all tables, keeps the last change per key, retries,
+// and reports rejected rows. Every row is sent before a checkpoint completes, so delivery is at-least-once.
+package bulk
+
+import (
+	"context"
+	"errors"
+
+	"seikan/engine/convert"
+	"seikan/engine/format/json"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+// Change is an encoded row.
+type Change struct {
+	// Key identifies what the change overwrites or deletes, among all tables. It is "" for a row that is appended.
+	Key  string
+	Data []byte
+	// Shard and Replies are for senders that route changes, or get several replies to one.
+	Shard, Replies int
+	// Err is set by a Sender if this change alone has failed. A permanent error rejects the row; after any other, it is sent again.
+	Err error
+
+	batch      *record.Batch
+	table, row int
+}
+
+// Encoder encodes a row of the batch that it was made for, or with remove its deletion. Change.Data is appended to dst, which is empty.
+// An error rejects the row.
+type Encoder func(dst []byte, row int, remove bool) (Change, error)
+
+// Sender is a connection to the target. Calls do not overlap.
+type Sender interface {
+	// Send returns when the target has acknowledged the changes, none of which share a Key. After an error that is not permanent,
+	// the sender is closed and a new one gets the same changes.
+	Send(ctx context.Context, changes []Change) error
+	Close() error
+}
+
+// SendFunc is a Sender that holds no connection.
+type SendFunc func(ctx context.Context, changes []Change) error
+
+// Send calls f.
+func (f SendFunc) Send(ctx context.Context, changes []Change) error { return f(ctx, changes) }
+
+// Close does nothing.
+func (SendFunc) Close() error { return nil }
+
+// Open returns f, for Sink.Open.
+func (f SendFunc) Open(context.Context) (Sender, error) { return f, nil }
+
+// Sink is the plugin.Sink of one table. A connector may embed it to add optional interfaces.
+type Sink struct {
+	// Server and Name say where the rows go, without secrets.
+	Server, Name string
+	// Encode binds an Encoder to a batch. Columns can change between batches.
+	Encode func(b *record.Batch) (Encoder, error)
+	// Open connects. ctx ends when the writer is closed.
+	Open func(ctx context.Context) (Sender, error)
+	// SenderKey is equal for the tables of a Server that can share a Sender.
+	SenderKey string
+	// AppendOnly indicates that the target has no deletes. Rows of all kinds are then encoded as inserts, with a warning.
+	AppendOnly bool
+	KeyColumns []int // the columns that a delete needs
+	MaxRows    int   // per Send; 0 means plugin.BatchRows
+	// Lazy keeps rows until a checkpoint or a size limit, even if the source is idle.
+	Lazy  bool
+	Retry *retry.Policy // nil means retry.Outage
+}
+
+// ReplicaOption is accepted by all sinks that SeaTunnel runs for several tables.
+var ReplicaOption = option.Option{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."}
+
+// JSON is a Sink.Encode that writes each row as an object.
+func JSON(b *record.Batch) (Encoder, error) {
+	printRow := json.Printer(b, convert.Options{})
+	return func(dst []byte, row int, _ bool) (Change, error) { return Change{Data: printRow(dst, row)}, nil }, nil
+}
+
+// Texts returns a function that prints the values of a row of b. Nested values are JSON, and bytes are Base64.
+func Texts(b *record.Batch, null string) func(row int) []string {
+	var printers []convert.Print
+	for _, c := range b.Schema.Columns {
+		printers = append(printers, convert.Printer(c.Type, convert.Options{Base64: true}))
+	}
+	return func(row int) []string {
+		texts := make([]string, len(printers))
+		for i, column := range b.Data.Columns() {
+			if texts[i] = null; column.IsValid(row) {
+				texts[i] = string(printers[i](nil, column, row))
+			}
+		}
+		return texts
+	}
+}
+
+// Writer fails: the engine writes through Join.
+func (*Sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// Committer returns nil, because sent rows are final.
+func (*Sink) Committer(context.Context, plugin.Task) (plugin.Committer, error) { return nil, nil }
+
+// Key implements plugin.KeyedSink.
+func (s *Sink) Key() []int { return s.KeyColumns }
+
+// KeepsUnchanged returns false: an update needs all values of its row.
+func (*Sink) KeepsUnchanged() bool { return false }
+
+// NameOf implements plugin.TableNamer.
+func (s *Sink) NameOf(string) (system, name string) { return s.Server, s.Name }
+
+// JoinKey implements plugin.JoinableSink.
+func (s *Sink) JoinKey() string { return s.Server + " " + s.SenderKey }
+
+// Join implements plugin.JoinableSink.
+func (*Sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+	all := &joined{}
+	for _, t := range tables {
+		all.tables = append(all.tables, t.(interface{ embedded() *Sink }).embedded())
+	}
+	return all
+}
+
+func (s *Sink) embedded() *Sink { return s }
+
+type joined struct{ tables []*Sink }
+
+func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+	w := &writer{tables: j.tables, task: task, byKey: map[string]int{}, buffered: make([]int64, len(j.tables))}
+	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	return w, nil
+}

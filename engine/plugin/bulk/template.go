@@ -1,0 +1,67 @@
+package bulk
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"seikan/engine/convert"
+	"seikan/engine/record"
+)
+
+// Template builds a key or a name from a row. Its even elements are literal text, and its odd elements are names of columns.
+type Template []string
+
+// ParseTemplate splits a text at the matches of a pattern, whose first group is the name of a column.
+func ParseTemplate(text string, column *regexp.Regexp) (t Template) {
+	at := 0
+	for _, m := range column.FindAllStringSubmatchIndex(text, -1) {
+		t, at = append(t, text[at:m[0]], text[m[2]:m[3]]), m[1]
+	}
+	return append(t, text[at:])
+}
+
+// JoinColumns returns the template that puts a separator between the values of columns.
+func JoinColumns(names []string, separator string) (t Template) {
+	for _, name := range names {
+		t = append(t, separator, name)
+	}
+	if t != nil {
+		t[0] = ""
+	}
+	return t
+}
+
+// Columns returns the positions of the template's columns in a table.
+func (t Template) Columns(table *record.Schema) (columns []int, err error) {
+	for i := 1; i < len(t); i += 2 {
+		if columns = append(columns, table.Index(t[i])); columns[i/2] < 0 {
+			return nil, fmt.Errorf("there is no column %q; the columns are %s", t[i], strings.Join(table.Names(), ", "))
+		}
+	}
+	return columns, nil
+}
+
+// Bind returns a function that fills in the template for a row of b. Its result is valid until the next call. A null value is an error.
+func (t Template) Bind(b *record.Batch) (func(row int) ([]byte, error), error) {
+	columns, err := t.Columns(b.Schema)
+	var printers []func([]byte, int) []byte
+	for _, c := range columns {
+		printers = append(printers, convert.Bind(b.Schema.Columns[c].Type, convert.Options{}, b.Data.Column(c)))
+	}
+	var text []byte
+	return func(row int) ([]byte, error) {
+		text = text[:0]
+		for i, part := range t {
+			switch {
+			case i%2 == 0:
+				text = append(text, part...)
+			case b.Data.Column(columns[i/2]).IsNull(row):
+				return nil, fmt.Errorf("column %q must not be null", part)
+			default:
+				text = printers[i/2](text, row)
+			}
+		}
+		return text, nil
+	}, err
+}

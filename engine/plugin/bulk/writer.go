@@ -1,0 +1,252 @@
+package bulk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+// maxBytes is the size at which a request is sent, whatever its number of rows.
+const maxBytes = 8 << 20
+
+// request holds the changes of one Send, and the batches that they refer to.
+type request struct {
+	changes []Change
+	data    []byte // backs Change.Data
+	batches []*record.Batch
+}
+
+func (r *request) reset() {
+	for _, b := range r.batches {
+		b.Release()
+	}
+	clear(r.changes)
+	*r = request{changes: r.changes[:0], data: r.data[:0]}
+}
+
+// writer fills one request while it sends another. Only one is in flight, so changes keep their order.
+type writer struct {
+	tables   []*Sink
+	task     plugin.Task
+	ctx      context.Context
+	cancel   context.CancelFunc
+	warnings plugin.WarnOnce
+
+	filling  request
+	byKey    map[string]int // index in filling.changes
+	scratch  []byte
+	buffered []int64 // changes of each table that the target has not acknowledged
+
+	// While sent is not nil, another goroutine owns the fields below it.
+	sent     chan error
+	sending  request
+	sender   Sender
+	rejected []Change
+}
+
+func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
+	if b.Rows() == 0 {
+		return nil
+	}
+	s := w.tables[table]
+	encode, err := s.Encode(b)
+	if err != nil {
+		return plugin.Permanent(fmt.Errorf("%s: %w", s.Name, err))
+	}
+	for row := range b.Rows() {
+		kind := b.Kind(row)
+		if s.AppendOnly && kind != record.Insert {
+			w.warnings.Warn(w.task.Log, "kinds", "the target is append-only, so updates and deletes are sent like inserts; the transform RowKindExtractor adds a column that tells them apart")
+			kind = record.Insert
+		}
+		c, err := encode(w.scratch[:0], row, kind == record.Delete || kind == record.UpdateBefore)
+		c.batch, c.table, c.row, w.scratch = b, table, row, c.Data
+		switch {
+		case kind == record.UpdateBefore && keepsOldRow(c, encode):
+			continue
+		case err != nil:
+			c.Err = err
+			err = w.reject(ctx, c)
+		default:
+			err = w.add(ctx, c)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepsOldRow reports whether the old row of an update needs no delete: its new row has the same key, was filtered out, or is rejected.
+func keepsOldRow(old Change, encode Encoder) bool {
+	if !old.batch.BeginsUpdate(old.row) {
+		return old.batch.Note(old.row).Unpaired
+	}
+	updated, err := encode(nil, old.row+1, false)
+	return err != nil || old.Key != "" && old.Key == updated.Key
+}
+
+// add replaces a pending change of the same key, or appends c.
+func (w *writer) add(ctx context.Context, c Change) error {
+	r := &w.filling
+	earlier, replaces := w.byKey[c.Key]
+	if replaces && r.changes[earlier].table != c.table { // tables may fill different fields of one row
+		if err := w.send(ctx); err != nil {
+			return err
+		}
+		replaces = false
+	}
+	if len(r.batches) == 0 || r.batches[len(r.batches)-1] != c.batch {
+		c.batch.Retain()
+		r.batches = append(r.batches, c.batch)
+	}
+	r.data = append(r.data, c.Data...)
+	c.Data = slices.Clip(r.data[len(r.data)-len(c.Data):])
+	if replaces {
+		r.changes[earlier] = c
+	} else {
+		if c.Key != "" {
+			w.byKey[c.Key] = len(r.changes)
+		}
+		r.changes = append(r.changes, c)
+		w.buffered[c.table]++
+	}
+	if len(r.changes) >= cmp.Or(w.tables[0].MaxRows, plugin.BatchRows) || len(r.data) >= maxBytes || len(r.batches) >= plugin.BatchRows {
+		return w.send(ctx)
+	}
+	return nil
+}
+
+// send starts sending the filled request, after the previous one has succeeded.
+func (w *writer) send(ctx context.Context) error {
+	if err := w.await(ctx); err != nil || len(w.filling.changes) == 0 {
+		return err
+	}
+	w.filling, w.sending = w.sending, w.filling
+	clear(w.byKey)
+	sent := make(chan error, 1)
+	w.sent = sent
+	go func() { sent <- w.deliver(w.sending.changes) }()
+	return nil
+}
+
+func (w *writer) deliver(pending []Change) error {
+	s := w.tables[0]
+	policy := *cmp.Or(s.Retry, new(retry.Outage(nil)))
+	policy.Log = w.task.Log
+	return policy.Do(w.ctx, func() error {
+		if w.sender == nil {
+			sender, err := s.Open(w.ctx)
+			if err != nil {
+				return err
+			}
+			w.sender = sender
+		}
+		for i := range pending {
+			pending[i].Err = nil
+		}
+		err := w.sender.Send(w.ctx, pending)
+		if err == nil {
+			pending, err = w.failures(pending)
+		}
+		if err != nil {
+			_ = w.sender.Close() // the connection may be broken
+			w.sender = nil
+		}
+		return err
+	})
+}
+
+// failures records the rejected changes, and returns those to send again with one of their errors.
+func (w *writer) failures(changes []Change) (again []Change, err error) {
+	for i := range changes {
+		switch c := &changes[i]; {
+		case c.Err == nil:
+		case plugin.IsPermanent(c.Err):
+			w.rejected = append(w.rejected, *c)
+		default:
+			again, err = append(again, *c), c.Err
+		}
+	}
+	return again, err
+}
+
+// await waits for the request in flight, and reports its rejected rows.
+func (w *writer) await(ctx context.Context) (err error) {
+	if w.sent == nil {
+		return nil
+	}
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case err = <-w.sent:
+		w.sent = nil
+	}
+	if err != nil {
+		return fmt.Errorf("write to %s: %w", w.tables[w.sending.changes[0].table].Name, err)
+	}
+	for i := range w.sending.changes {
+		w.buffered[w.sending.changes[i].table]--
+	}
+	for _, c := range w.rejected {
+		if err := w.reject(ctx, c); err != nil {
+			return err
+		}
+	}
+	w.rejected = nil
+	w.sending.reset()
+	return nil
+}
+
+func (w *writer) reject(ctx context.Context, c Change) error {
+	b := c.batch
+	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(c.row), Err: plugin.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
+		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(c.row)}})
+}
+
+func (w *writer) drain(ctx context.Context) error {
+	if err := w.send(ctx); err != nil {
+		return err
+	}
+	return w.await(ctx)
+}
+
+func (w *writer) Flush(ctx context.Context) error {
+	if w.tables[0].Lazy {
+		return nil
+	}
+	return w.drain(ctx)
+}
+
+func (w *writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
+	return make([]plugin.Prepared, len(w.tables)), w.drain(ctx)
+}
+
+func (w *writer) Buffered(table int) int64 { return w.buffered[table] }
+
+func (w *writer) ChangeSchema(_ context.Context, table int, change *record.SchemaChange) error {
+	s := w.tables[table]
+	if len(s.KeyColumns) > 0 && slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool { return c.Kind == record.ChangeKey }) {
+		return plugin.Permanent(fmt.Errorf("%s: the primary key of %s has changed; copy the table again with the new key", s.Name, change.After.Table()))
+	}
+	w.task.Log.Warn("the columns of a table have changed; rows that are already in the target keep their old fields", "table", change.After.Table(), "target", s.Name)
+	return nil
+}
+
+func (w *writer) Close() error {
+	if w.cancel(); w.sent != nil {
+		<-w.sent
+	}
+	w.sent = nil
+	w.filling.reset()
+	w.sending.reset()
+	if w.sender == nil {
+		return nil
+	}
+	return w.sender.Close()
+}

@@ -1,0 +1,162 @@
+package endpoint
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"seikan/engine/plugin"
+	"seikan/engine/retry"
+	"seikan/engine/secret"
+)
+
+// MaxResponse is the size limit of a response body, in bytes.
+const MaxResponse = 256 << 20
+
+// NewClient returns a client that honors the proxy variables. It follows a redirect to another origin only for GET, and then
+// without the request's headers. It follows no redirect that would drop a request's body.
+func NewClient(config *tls.Config, connect, request time.Duration) *http.Client {
+	return &http.Client{Timeout: request, CheckRedirect: checkRedirect, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config,
+		DialContext: (&net.Dialer{Timeout: connect}).DialContext, TLSHandshakeTimeout: connect, IdleConnTimeout: 30 * time.Second, MaxIdleConnsPerHost: 16}}
+}
+
+func checkRedirect(next *http.Request, via []*http.Request) error {
+	first := via[0]
+	foreign := !SameOrigin(first.URL, next.URL)
+	if len(via) == 10 || next.Method != first.Method || foreign && first.Method != http.MethodGet {
+		return http.ErrUseLastResponse
+	}
+	if foreign {
+		clear(next.Header)
+	}
+	return nil
+}
+
+// SameOrigin reports whether two URLs have the same scheme, host and port.
+func SameOrigin(a, b *url.URL) bool {
+	port := func(u *url.URL) string {
+		return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+	}
+	return a.Scheme == b.Scheme && strings.EqualFold(a.Hostname(), b.Hostname()) && port(a) == port(b)
+}
+
+// ParseURL parses an HTTP or HTTPS URL. The error does not quote the URL, which may be a secret.
+func ParseURL(text string) (*url.URL, error) {
+	u, err := url.Parse(strings.ReplaceAll(text, " ", "%20"))
+	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, plugin.Permanent(errors.New("invalid URL: expected http://HOST/PATH or https://HOST/PATH"))
+	}
+	return u, nil
+}
+
+// BasicAuth returns the value of an Authorization header.
+func BasicAuth(user, password string) string {
+	return "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password))
+}
+
+// Request is an HTTP request that can be sent repeatedly. A body is JSON unless Header says otherwise.
+type Request struct {
+	Method, URL string
+	Header      http.Header
+	Body        []byte
+	// Secrets are masked if an error response repeats them, as are the values of Header and of the URL's parameters.
+	Secrets []string
+}
+
+// Response is a complete response with a 2xx status.
+type Response struct {
+	URL    *url.URL // after redirects
+	Header http.Header
+	Body   []byte
+}
+
+type statusError struct {
+	error
+	status int
+}
+
+// Status returns the HTTP status that caused an error of Send, or 0.
+func Status(err error) int {
+	e, _ := errors.AsType[statusError](err)
+	return e.status
+}
+
+// Send sends the request once. Errors name only the host. They are permanent unless a retry may help, and carry the retry.Delay
+// that the server has asked for.
+func (r Request) Send(ctx context.Context, client *http.Client) (Response, error) {
+	u, err := ParseURL(r.URL)
+	if err != nil {
+		return Response{}, err
+	}
+	request, err := http.NewRequestWithContext(ctx, r.Method, u.String(), bytes.NewReader(r.Body))
+	if err != nil {
+		return Response{}, plugin.Permanent(err)
+	}
+	if r.Body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	maps.Copy(request.Header, r.Header)
+	request.Host = cmp.Or(r.Header.Get("Host"), request.Host)
+	request.Header.Del("Accept-Encoding") // the transport decompresses only if it sets this header
+	var body []byte
+	response, err := client.Do(request)
+	if err == nil {
+		defer response.Body.Close()
+		body, err = io.ReadAll(io.LimitReader(response.Body, MaxResponse+1))
+	}
+	if detail, ok := errors.AsType[*url.Error](err); ok {
+		err = detail.Err
+	}
+	switch {
+	case err != nil:
+		return Response{}, Classify(fmt.Errorf("%s: %w", u.Host, err))
+	case len(body) > MaxResponse:
+		return Response{}, plugin.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", u.Host, MaxResponse>>20))
+	case response.StatusCode/100 == 2:
+		return Response{response.Request.URL, response.Header, body}, nil
+	}
+	status, pause := response.StatusCode, retryAfter(response.Header, time.Now())
+	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}
+	if status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status == http.StatusForbidden && pause > 0 {
+		return Response{}, retry.After(err, pause)
+	}
+	return Response{}, plugin.Permanent(err)
+}
+
+func (r Request) mask(u *url.URL, body []byte) string {
+	const shortestSecret = 6
+	text := string(body[:min(len(body), 16<<10)])
+	password, _ := u.User.Password()
+	values := slices.Concat(slices.Collect(maps.Values(r.Header)), slices.Collect(maps.Values(u.Query())), [][]string{r.Secrets, {password, BasicAuth(u.User.Username(), password)}})
+	for word := range strings.FieldsSeq(strings.Join(slices.Concat(values...), " ")) {
+		if len(word) >= shortestSecret {
+			text = strings.NewReplacer(word, secret.Masked, url.QueryEscape(word), secret.Masked).Replace(text)
+		}
+	}
+	return strings.Join(strings.Fields(text), " ")
+}
+
+// retryAfter returns the pause that a response asks for, at most an hour.
+func retryAfter(header http.Header, now time.Time) (pause time.Duration) {
+	if seconds, err := strconv.ParseInt(header.Get("Retry-After"), 10, 32); err == nil {
+		pause = time.Duration(seconds) * time.Second
+	} else if at, err := http.ParseTime(header.Get("Retry-After")); err == nil {
+		pause = at.Sub(now)
+	} else if at, err := strconv.ParseInt(header.Get("X-Ratelimit-Reset"), 10, 64); err == nil && header.Get("X-Ratelimit-Remaining") == "0" {
+		pause = time.Unix(at+1, 0).Sub(now)
+	}
+	return min(max(pause, 0), time.Hour)
+}

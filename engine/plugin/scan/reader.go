@@ -1,0 +1,135 @@
+package scan
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"seikan/engine/clock"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Item is the text of one row, or of several if its format allows that.
+type Item struct {
+	Text  []byte
+	Where string // for errors: "key user:1"
+	Err   error  // rejects the item
+}
+
+type page struct {
+	items []Item
+	token []byte
+}
+
+// Output takes the rows of a split.
+type Output struct {
+	Task  plugin.Task
+	ctx   context.Context
+	pages chan<- page
+}
+
+// Emit takes ownership of items, and blocks while the job is busy. token says where to resume after them; with nil, a restored job
+// resumes from the previous token, or from the start of the split.
+func (o *Output) Emit(items []Item, token []byte) error {
+	select {
+	case o.pages <- page{items, token}:
+		return nil
+	case <-o.ctx.Done():
+		return o.ctx.Err()
+	}
+}
+
+// pollTimeout is how long a barrier may have to wait for an idle reader.
+const pollTimeout = 100 * time.Millisecond
+
+type splitReader struct {
+	task    plugin.Task
+	split   plugin.Split
+	table   *record.Schema
+	decoder plugin.MessageDecoder
+	cancel  context.CancelFunc
+	pages   chan page
+	err     error // of Source.Read, once pages is closed
+	rest    page
+}
+
+func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
+	if len(r.rest.items) == 0 {
+		if arrived, err := r.await(ctx); !arrived {
+			return nil, err
+		}
+	}
+	n := 0
+	for size := 0; n < min(len(r.rest.items), r.task.MaxRows()) && size < plugin.BatchBytes; n++ {
+		size += len(r.rest.items[n].Text)
+	}
+	items := r.rest.items[:n]
+	if r.rest.items = r.rest.items[n:]; len(r.rest.items) == 0 && r.rest.token != nil {
+		r.split.At.Token = r.rest.token
+	}
+	return r.decode(ctx, items)
+}
+
+func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
+	defer clock.Idle(ctx)()
+	select {
+	case r.rest, arrived = <-r.pages:
+		if !arrived && r.err != nil {
+			return false, fmt.Errorf("read %s: %w", r.table.Table(), r.err)
+		}
+		if !arrived {
+			return false, plugin.ErrEnd
+		}
+	case <-time.After(pollTimeout):
+	case <-ctx.Done():
+	}
+	return arrived, ctx.Err()
+}
+
+func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, error) {
+	messages, valid := make([]plugin.Message, 0, len(items)), make([]*Item, 0, len(items))
+	_, whole := r.decoder.(text)
+	for i := range items {
+		if item := &items[i]; item.Err == nil && !whole && len(bytes.TrimSpace(item.Text)) == 0 {
+			item.Err = errors.New("the value is empty")
+		} else if item.Err == nil {
+			messages, valid = append(messages, plugin.Message{Value: item.Text}), append(valid, item)
+		}
+	}
+	decoded, err := r.decoder.Decode(ctx, messages)
+	if err != nil {
+		return nil, err
+	}
+	for _, rejected := range decoded.Rejected {
+		valid[rejected.Index].Err = rejected.Err
+	}
+	b := &record.Batch{}
+	if decoded.Data != nil {
+		b = record.NewBatch(r.table, decoded.Data)
+		b.Kinds = decoded.Kinds
+	}
+	r.split.At.Rows += int64(b.Rows())
+	for _, item := range items {
+		if item.Err == nil {
+			continue
+		}
+		r.split.At.Rows++
+		row := plugin.DirtyRow{Raw: item.Text, Err: plugin.Permanent(fmt.Errorf("%s: %w", item.Where, item.Err)), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}
+		if err := r.task.Dirty(ctx, row); err != nil {
+			b.Release()
+			return nil, err
+		}
+	}
+	b.To = r.split.At
+	return b, nil
+}
+
+func (r *splitReader) Close() error {
+	r.cancel()
+	for range r.pages {
+	}
+	return nil
+}
