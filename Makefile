@@ -14,7 +14,7 @@ export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 # appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
 STAGE := go run ./appliance/testbed/stage
 # What make test leaves out: make NAME-test runs one, .ci/run all.
-STAGES := race databases cdc kafka files models releases sqlclients processes faults browser packages
+STAGES := race databases cdc kafka files connectors models releases sqlclients processes faults browser packages
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
@@ -48,6 +48,7 @@ databases-test: ## Jdbc, copy and verify on PostgreSQL, MySQL and MariaDB
 cdc-test: ## change data capture from them
 kafka-test: ## Kafka and a schema registry
 files-test: ## files, checkpoints and backups on S3, OSS, HDFS, Swift, FTP and SFTP
+connectors-test: ## the connector contract; Http, Elasticsearch, Redis and the other connectors of the kit
 models-test: ## the LLM and Embedding transforms on llama.cpp
 releases-test: ## what the releases stored and offered still works
 sqlclients-test: ## rqlite's clients, psql, DuckDB and others query a node's history

@@ -34,7 +34,8 @@ var stages = map[string]stage{
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
-	"models": {servers: []string{"models"}},
+	"connectors": {servers: []string{"rediscluster"}},
+	"models":     {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},

@@ -1,0 +1,116 @@
+// Package contract checks what every connector must do. It runs the program against a real server, through a proxy that injects
+// faults, and reads the results with a client that shares no code with the connector.
+package contract
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// Case describes a connector and its server.
+type Case struct {
+	// Sink and Source are blocks without their closing brace. The suite replaces @ADDR@, @HOST@, @PORT@ and @PASSWORD@, @TABLE@ by the
+	// name of a new table, and @SCHEMA@ by its schema option. The key of every table is the column id.
+	Sink, Source   string
+	Addr, Password string // "" if there is no server, or no login
+	// Rows returns the rows of a table as JSON objects, and none if it does not exist.
+	Rows func(table string) (string, error)
+	// Refuse prepares a table with the columns id and name so that it refuses the row (2, "bad"), but takes (1, "1") and (3, "3").
+	// It is nil if the server refuses no rows.
+	Refuse    func(table string) error
+	Restart   func() // kills the server and starts it again with its data
+	Keyed     bool   // the sink applies updates and deletes
+	SaveModes bool
+	Without   []string // columns of the type check that the connector refuses
+	Program   string   // "" for the usual one with failpoints
+}
+
+// checks are the parts of the contract. Each also fails if the program prints the password.
+var checks = map[string]func(*trial) error{
+	"types": (*trial).types, "changes": (*trial).changes, "many tables": (*trial).manyTables, "rejected row": (*trial).rejectedRow, "save modes": (*trial).saveModes,
+	"wrong password": (*trial).wrongPassword, "cut connection": (*trial).cutConnection, "hung call": (*trial).hungCall, "kill": (*trial).kill, "restart": (*trial).restart,
+}
+
+var errInapplicable = errors.New("the check does not apply to this connector")
+
+// Run runs the named checks, or all of them.
+func Run(t *testing.T, c Case, names ...string) {
+	if names == nil {
+		names = slices.Sorted(maps.Keys(checks))
+	}
+	run := func(name string) {
+		t.Run(name, func(t *testing.T) {
+			if err := Check(t, c, name); err == errInapplicable {
+				t.Log(err)
+			} else if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	var running sync.WaitGroup
+	for _, name := range names {
+		if name != "restart" {
+			running.Go(func() { run(name) })
+		}
+	}
+	if running.Wait(); slices.Contains(names, "restart") {
+		run("restart")
+	}
+}
+
+// Check runs one check, and returns the violation that it finds.
+func Check(t *testing.T, c Case, name string) error {
+	r := &trial{Case: c, Shell: NewShell(t), table: "t" + strings.ToLower(rand.Text()[:10]), proxy: newProxy(t, c.Addr)}
+	r.program = cmp.Or(c.Program, r.program)
+	err := checks[name](r)
+	output := r.Output()
+	if r.Password != "" && strings.Contains(output, r.Password) {
+		err = errors.Join(err, errors.New("the output has the password"))
+	}
+	if err != nil && err != errInapplicable {
+		return fmt.Errorf("%w\n%s", err, output[max(len(output)-2500, 0):])
+	}
+	return err
+}
+
+// trial is one check of a case.
+type trial struct {
+	Case
+	*Shell
+	table string
+	proxy *proxy
+}
+
+const simpleSchema = "schema { fields { id = bigint, name = string } }"
+
+func (r *trial) block(template, schema, more string) string {
+	host, port, _ := net.SplitHostPort(r.proxy.addr)
+	return strings.NewReplacer("@ADDR@", r.proxy.addr, "@HOST@", host, "@PORT@", port, "@PASSWORD@", r.Password, "@TABLE@", r.table, "@SCHEMA@", schema).Replace(template) + "\n" + more + "}"
+}
+
+// writeJob returns a job that writes JSON lines to the table.
+func (r *trial) writeJob(env, schema, rows, options string) string {
+	return r.Job(env, r.Input(schema, rows), r.block(r.Sink, "", options))
+}
+
+// holds compares the table with JSON lines. With repeats, a row may be there more than once.
+func (r *trial) holds(want string, repeats bool) error {
+	got, err := r.Rows(r.table)
+	return cmp.Or(err, compare(got, want, repeats))
+}
+
+func numbered(from, to int) string {
+	var rows strings.Builder
+	for i := from; i <= to; i++ {
+		fmt.Fprintf(&rows, `{"id":%d,"name":"%[1]d"}`+"\n", i)
+	}
+	return rows.String()
+}

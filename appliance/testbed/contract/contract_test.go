@@ -1,0 +1,86 @@
+//go:build connectors
+
+package contract
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/parts"
+)
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+func restarting(s *parts.Server) func() {
+	return func() {
+		s.Kill()
+		s.Start()
+	}
+}
+
+func TestJdbcKeepsTheContract(t *testing.T) {
+	server := parts.Own(t, "postgres")
+	e := server.Env
+	psql := func(sql string) (string, error) { return Client("psql", e["POSTGRES_URL"], "-Atc", sql) }
+	block := fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://@ADDR@/%s", user = %s, password = "@PASSWORD@", `, e["POSTGRES_DB"], e["POSTGRES_USER"])
+	c := Case{Addr: e["POSTGRES_ADDR"], Password: e["POSTGRES_PASSWORD"], Keyed: true, SaveModes: true, Restart: restarting(server),
+		Sink: block + `table = "public.@TABLE@", generate_sink_sql = true, primary_keys = [id]`, Source: block + `table_path = "public.@TABLE@"`,
+		Without: []string{"c_map", "c_row", "c_vector"}, // they come back as text
+		Rows:    func(table string) (string, error) { return psql("SELECT to_json(t) FROM " + table + " t") },
+		Refuse: func(table string) error {
+			_, err := psql("CREATE TABLE " + table + " (id bigint PRIMARY KEY, name text CHECK (name <> 'bad'))")
+			return err
+		}}
+	Run(t, c)
+	c.Sink, c.Keyed = strings.TrimSuffix(c.Sink, ", primary_keys = [id]"), false // only the ledger prevents duplicates
+	Run(t, c, "kill", "cut connection")
+}
+
+// fileCase is a file connector whose directory dir is at onDisk on this machine.
+func fileCase(block, dir, onDisk string) Case {
+	block += fmt.Sprintf("\nfile_format_type = json, path = %q, ", dir+"/@TABLE@")
+	return Case{Sink: block + fmt.Sprintf("tmp_path = %q", dir+"/tmp"), Source: block + "@SCHEMA@", SaveModes: true,
+		Rows: func(table string) (string, error) { return Files(filepath.Join(onDisk, table)) }}
+}
+
+func TestFilesKeepTheContract(t *testing.T) {
+	t.Run("LocalFile", func(t *testing.T) {
+		dir := t.TempDir()
+		Run(t, fileCase("LocalFile {", dir, dir))
+	})
+	for name, part := range map[string]string{"SftpFile": "SFTP", "FtpFile": "FTP"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := parts.Own(t, strings.ToLower(part))
+			e := server.Env
+			c := fileCase(name+` { host = "@HOST@", port = @PORT@, password = "@PASSWORD@", user = `+e[part+"_USER"], e["SFTP_DIR"], e["SFTP_FILES"]+e["FTP_ROOT"])
+			c.Addr, c.Password, c.Restart = e[part+"_ADDR"], e[part+"_PASSWORD"], restarting(server)
+			Run(t, c)
+		})
+	}
+	t.Run("S3File", func(t *testing.T) {
+		t.Parallel()
+		server := parts.Own(t, "s3")
+		e := server.Env
+		c := fileCase(fmt.Sprintf(`S3File { bucket = "s3a://%s", fs.s3a.endpoint = "http://@ADDR@", access_key = %q, secret_key = "@PASSWORD@"`, e["S3_BUCKET"], e["S3_ACCESS_KEY"]), "", "")
+		c.Addr, c.Password, c.Restart = e["S3_ADDR"], e["S3_SECRET_KEY"], restarting(server)
+		get := func(path string) (string, error) {
+			return Client("curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"], e["S3_ENDPOINT"]+"/"+e["S3_BUCKET"]+path)
+		}
+		c.Rows = func(table string) (rows string, _ error) {
+			listing, err := get("?prefix=" + table + "%2F")
+			for _, key := range regexp.MustCompile(`<Key>([^<]*/[^._/<][^/<]*\.json)<`).FindAllStringSubmatch(listing, -1) {
+				text, unread := get("/" + key[1])
+				rows, err = rows+text, cmp.Or(err, unread)
+			}
+			return rows, err
+		}
+		Run(t, c)
+	})
+}

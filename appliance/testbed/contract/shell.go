@@ -1,0 +1,136 @@
+package contract
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+)
+
+// Shell runs the program in a directory of its own. The test package's TestMain must call testbed.Main.
+type Shell struct {
+	Dir     string
+	t       testing.TB
+	program string
+	files   int
+}
+
+// NewShell returns a shell that lasts until the test ends.
+func NewShell(t testing.TB) *Shell {
+	return &Shell{Dir: t.TempDir(), t: t, program: testbed.Failpoints(t)}
+}
+
+// File writes a new file, and returns its name.
+func (s *Shell) File(extension, text string) string {
+	s.files++
+	name := fmt.Sprint("f", s.files, extension)
+	if err := os.WriteFile(filepath.Join(s.Dir, name), []byte(text), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	return name
+}
+
+// Job writes the file of a job named "test".
+func (s *Shell) Job(env, source, sink string) string {
+	return s.File(".conf", fmt.Sprintf("env {\njob.name = test, job.retry.interval.seconds = 1\n%s\n}\nsource {\n%s\n}\nsink {\n%s\n}", env, source, sink))
+}
+
+// Input returns a source that reads JSON lines.
+func (s *Shell) Input(schema, rows string) string {
+	return fmt.Sprintf("LocalFile { path = %q, file_format_type = json, %s }", s.File(".json", rows), schema)
+}
+
+// start runs a command in the background. It is killed when the test ends, or after wait.Timeout.
+func (s *Shell) start(args ...string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
+	c := exec.CommandContext(ctx, s.program, args...)
+	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	c.Dir, c.Stdout, c.Stderr, c.Env = s.Dir, log, log, append(os.Environ(), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
+	s.t.Cleanup(func() {
+		cancel()
+		_ = c.Wait()
+	})
+	if err := errors.Join(err, c.Start(), log.Close()); err != nil {
+		s.t.Fatal(err)
+	}
+	return c
+}
+
+// Run runs a command to its end.
+func (s *Shell) Run(args ...string) error { return s.start(args...).Wait() }
+
+// Output returns what all commands have printed.
+func (s *Shell) Output() string {
+	text, _ := os.ReadFile(filepath.Join(s.Dir, "output")) // there may be none
+	return string(text)
+}
+
+// Must ends the test after an error, and shows the output.
+func (s *Shell) Must(err error) {
+	if s.t.Helper(); err != nil {
+		s.t.Fatalf("%v\n%s", err, s.Output())
+	}
+}
+
+// Says ends the test unless the output matches a pattern.
+func (s *Shell) Says(pattern string) {
+	if s.t.Helper(); !regexp.MustCompile(pattern).MatchString(s.Output()) {
+		s.Must(fmt.Errorf("the output does not match %s", pattern))
+	}
+}
+
+// Fails ends the test unless a command has failed with an output that matches a pattern.
+func (s *Shell) Fails(pattern string, err error) {
+	if s.t.Helper(); !errors.As(err, new(*exec.ExitError)) {
+		s.Must(errors.Join(errors.New("the command has succeeded"), err))
+	}
+	s.Says(pattern)
+}
+
+// Reads runs a source, and compares its rows with JSON lines.
+func (s *Shell) Reads(env, source, want string) error {
+	out := s.t.TempDir()
+	if err := s.Run("run", s.Job(env, source, fmt.Sprintf("LocalFile { path = %q, tmp_path = tmp, file_format_type = json }", out))); err != nil {
+		return err
+	}
+	got, err := Files(out)
+	return cmp.Or(err, Equal(got, want))
+}
+
+// Files returns the content of the JSON files in a directory.
+func Files(dir string) (string, error) {
+	names, err := filepath.Glob(dir + "/[^._]*.json")
+	var all []byte
+	for _, name := range names {
+		text, unread := os.ReadFile(name)
+		all, err = append(all, text...), cmp.Or(err, unread)
+	}
+	return string(all), err
+}
+
+// Client runs another program, and returns its standard output.
+func Client(name string, args ...string) (string, error) {
+	out, err := exec.Command(name, args...).Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("%s: %w: %s%s", name, err, out, exit.Stderr)
+	}
+	return string(out), err
+}
+
+// Example returns the nth HOCON block, from 0, of a page in web/docs/connectors, with pairs of texts replaced. It is for tests in a connector's folder.
+func Example(t testing.TB, page string, n int, replace ...string) string {
+	text, err := os.ReadFile("../../../web/docs/connectors/" + page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.NewReplacer(replace...).Replace(regexp.MustCompile("(?s)```hocon\n(?:source|sink) \\{(.*?)\n\\}\n```").FindAllStringSubmatch(string(text), -1)[n][1])
+}

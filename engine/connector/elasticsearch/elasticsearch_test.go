@@ -1,0 +1,174 @@
+//go:build connectors
+
+package elasticsearch_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
+)
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+// server is the address of a node.
+type server string
+
+func (s server) call(method, path, body string) (string, error) {
+	r, _ := http.NewRequest(method, "http://"+string(s)+path, strings.NewReader(body))
+	r.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if response.StatusCode > 299 {
+		err = errors.New(string(text))
+	}
+	return string(text), err
+}
+
+func (s server) put(path, body string) error {
+	_, err := s.call("PUT", path, body)
+	return err
+}
+
+func (s server) rows(index string) (rows string, err error) {
+	var result struct {
+		Hits struct {
+			Hits []struct {
+				Source json.RawMessage `json:"_source"`
+			}
+		}
+	}
+	_, stale := s.call("POST", "/"+index+"/_refresh", "")
+	text, err := s.call("GET", "/"+index+"/_search?size=10000", "")
+	err = cmp.Or(stale, err, json.Unmarshal([]byte(text), &result))
+	for _, h := range result.Hits.Hits {
+		rows += string(h.Source)
+	}
+	return rows, err
+}
+
+// behind returns the address of a reverse proxy that forwards the requests which answer leaves alone.
+func (s server) behind(t *testing.T, answer func(http.ResponseWriter, *http.Request) bool) string {
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: string(s)})
+	forward.ErrorLog = log.New(io.Discard, "", 0)
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !answer(w, r) {
+			forward.ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(front.Close)
+	return front.Listener.Addr().String()
+}
+
+// withLogin adds the authentication that these builds of the servers lack.
+func (s server) withLogin(t *testing.T) string {
+	return s.behind(t, func(w http.ResponseWriter, r *http.Request) bool {
+		_, password, _ := r.BasicAuth()
+		refused := password != "her-secret" && r.Header.Get("Authorization") != "ApiKey aWQ6a2V5"
+		if refused {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		return refused
+	})
+}
+
+func TestElasticsearch(t *testing.T) {
+	for _, part := range []string{"elasticsearch8", "elasticsearch", "opensearch"} {
+		t.Run(part, func(t *testing.T) {
+			own := parts.Own(t, part)
+			s := server(own.Env[strings.ToUpper(part)+"_ADDR"])
+			t.Run("foreign documents", s.foreignDocuments)
+			t.Run("options", s.options)
+			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
+			checks := []string{"types", "changes", "rejected row", "save modes"}
+			if part == "elasticsearch8" || seeds.Soak() {
+				checks = nil
+			}
+			contract.Run(t, contract.Case{Sink: block + ", primary_keys = [id]", Source: block + ", parallelism = 2", Addr: s.withLogin(t), Password: "her-secret", Keyed: true, SaveModes: true,
+				Rows: s.rows, Restart: func() { own.Kill(); own.Start() },
+				Refuse: func(index string) error {
+					return s.put("/"+index, `{"mappings":{"properties":{"name":{"type":"long"}}}}`)
+				}}, checks...)
+		})
+	}
+}
+
+func (s server) block(options string) string {
+	return fmt.Sprintf("Elasticsearch { hosts = [%q], %s }", s, options)
+}
+
+func (s server) holds(index, want string) error {
+	got, err := s.rows(index)
+	return cmp.Or(err, contract.Equal(got, want))
+}
+
+func (s server) foreignDocuments(t *testing.T) {
+	sh := contract.NewShell(t)
+	sh.Must(cmp.Or(s.put("/shop", `{"mappings":{"dynamic":false,"properties":{"at":{"type":"date"},"seen":{"type":"date","format":"epoch_second"},"place":{"type":"geo_point"},
+	"tags":{"type":"keyword"},"price":{"type":"float"},"who":{"properties":{"name":{"type":"text"}}},"items":{"type":"nested","properties":{"n":{"type":"long"}}}}}}`),
+		s.put("/shop/_doc/a", `{"at":"2024-01-02T09:00:00+09:00","seen":86400,"place":{"lat":1.5,"lon":2},"tags":["x","y"],"price":0.123456789012,"who":{"name":"Jörg"},"items":[{"n":1},{"n":[2,3]}]}`),
+		s.put("/shop/_doc/b", `{"at":86400000,"place":"1,2","tags":"z","who.name":"Ann","items":{"n":4}}`)))
+	from := "elasticsearch://" + string(s)
+	for range 2 { // the IDs are kept
+		sh.Must(sh.Run("copy", from+"/shop", from+"/copied"))
+	}
+	sh.Must(s.holds("copied", `{"at":"2024-01-02T00:00:00","seen":"1970-01-02T00:00:00","place":{"lat":1.5,"lon":2},"tags":["x","y"],"price":0.123456789012,"who":{"name":"Jörg"},"items":[{"n":[1]},{"n":[2,3]}]}
+	{"at":"1970-01-02T00:00:00","place":"1,2","tags":["z"],"who":{"name":"Ann"},"items":[{"n":[4]}]}`))
+	if mapping, _ := s.call("GET", "/copied/_mapping", ""); !strings.Contains(mapping, `"nested"`) || !strings.Contains(mapping, "geo_point") {
+		t.Error(mapping)
+	}
+	sh.Fails("index shop", sh.Run("copy", from+"/shop", from+"/shop", "--replace"))
+	sh.Must(sh.Reads("", s.block(`index_list = [{ index = "sho*", source = [_id, "who.name", tags], array_column { tags = "array<string>" }, scroll_size = 1, scroll_time = 1m }]`),
+		`{"_id":"a","who.name":"Jörg","tags":["x","y"]} {"_id":"b","who.name":"Ann","tags":["z"]}`))
+	sh.Fails("items.n holds an array", sh.Reads("", s.block("index = shop"), ""))
+	sh.Must(s.put("/shop/_doc/c", `{"unmapped":1}`))
+	const onlyC = "index = shop, query { ids { values = [c] } }, "
+	sh.Fails("unmapped is not in the mapping", sh.Reads("", s.block(onlyC), ""))
+	sh.Must(sh.Reads("", s.block(onlyC+"schema { fields { unmapped = int } }"), `{"unmapped":1}`))
+}
+
+func (s server) options(t *testing.T) {
+	sh := contract.NewShell(t)
+	write := func(to server, options string) error {
+		return sh.Run("run", sh.Job("", contract.Changes("+I 1 A"), to.block(options)))
+	}
+	const keyed, row = `index = "by-${name}", primary_keys = [id, name], key_delimiter = "-", `, `{"id":1,"name":"A"}`
+	front := server(s.withLogin(t))
+	sh.Must(cmp.Or(s.put("/by-a/_doc/1-A", `{"other":1}`), write(front, keyed+"auth.api_key_id = id, auth.api_key = key"), s.holds("by-a", `{"id":1,"name":"A","other":1}`),
+		write(front, keyed+"write_mode = replace, auth.api_key_encoded = aWQ6a2V5"), s.holds("by-a", row)))
+	sh.Fails("need primary_keys", sh.Run("run", sh.Job("", contract.Changes("-D 1 A"), s.block("index = by-a"))))
+
+	var bulks atomic.Int64
+	busy := s.behind(t, func(w http.ResponseWriter, r *http.Request) bool {
+		overloaded := r.URL.Path == "/_bulk" && bulks.Add(1) < 3
+		if overloaded {
+			fmt.Fprint(w, `{"items":[{"create":{"status":429,"error":{"type":"es_rejected_execution_exception"}}}]}`)
+		}
+		return overloaded
+	})
+	sh.Must(cmp.Or(write(server(busy), "index = busy, max_batch_size = 1, max_retry_count = 2"), s.holds("busy", row)))
+
+	example := func(n int) string { return contract.Example(t, "elasticsearch.md", n, "localhost:9200", string(s)) }
+	job := sh.Job("", sh.Input("schema { fields { id = bigint, name = string } }", row+"\n"+`{"id":100}`), example(0))
+	sh.Must(cmp.Or(sh.Run("run", job), sh.Reads("", example(1), `{"id":100}`), sh.Run("verify", job), s.put("/customers/_doc/1", `{"id":1,"name":"tampered"}`)))
+	sh.Fails("tampered", sh.Run("verify", job))
+}

@@ -1,0 +1,146 @@
+package elasticsearch
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/engine/record"
+)
+
+// field is the part of a field's mapping that decides how it is read and written.
+type field struct {
+	Type        string           `json:"type,omitempty"`
+	Format      string           `json:"format,omitempty"`
+	Properties  map[string]field `json:"properties,omitempty"`
+	Fields      map[string]field `json:"fields,omitempty"`
+	IgnoreAbove int              `json:"ignore_above,omitempty"`
+	Enabled     *bool            `json:"enabled,omitempty"`
+	Dims        int              `json:"dims,omitempty"`
+	Dimension   int              `json:"dimension,omitempty"`
+	Scaling     float64          `json:"scaling_factor,omitempty"`
+}
+
+// mapping is the mapping of an index.
+type mapping struct {
+	Properties    map[string]field                      `json:"properties"`
+	DateDetection bool                                  `json:"date_detection"`
+	Source        struct{ Excludes, Includes []string } `json:"_source,omitzero"`
+	Meta          struct {
+		// Columns has the names and types of the table that the sink created the index for, which a mapping cannot express.
+		Columns [][2]string `json:"seikan_columns"`
+	} `json:"_meta"`
+}
+
+// scalars maps field types to columns. _source has all digits of a float, so floats are read as DOUBLE.
+var scalars = map[string]record.Type{
+	"boolean": {Kind: record.Boolean}, "byte": {Kind: record.TinyInt}, "short": {Kind: record.SmallInt}, "integer": {Kind: record.Int}, "long": {Kind: record.BigInt},
+	"unsigned_long": record.DecimalOf(20, 0), "half_float": {Kind: record.Double}, "float": {Kind: record.Double}, "double": {Kind: record.Double},
+	"scaled_float": {Kind: record.Double}, "rank_feature": {Kind: record.Double}, "date": {Kind: record.Timestamp}, "date_nanos": {Kind: record.Timestamp, Scale: 9},
+	"text": {Kind: record.String}, "keyword": {Kind: record.String}, "wildcard": {Kind: record.String}, "match_only_text": {Kind: record.String},
+	"constant_keyword": {Kind: record.String}, "search_as_you_type": {Kind: record.String}, "ip": {Kind: record.String}, "binary": {Kind: record.String}, "version": {Kind: record.String},
+	"dense_vector": {Kind: record.FloatVector}, "knn_vector": {Kind: record.FloatVector},
+}
+
+// names returns the fields of an object that _source can contain, sorted.
+func (f field) names() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.Properties)), func(name string) bool { return f.Properties[name].Type == "alias" })
+}
+
+// opaque reports whether the values have no fixed shape, as those of geo_point, and are therefore read as JSON text.
+func (f field) opaque() bool {
+	if len(f.Properties) == 0 {
+		return scalars[f.Type].Kind == record.Null
+	}
+	return slices.ContainsFunc(f.names(), func(name string) bool { return f.Properties[name].opaque() })
+}
+
+// columnType returns the type of the field at a path. given has the types that replace those of the mapping, by path.
+func (f field) columnType(path string, given map[string]record.Type) record.Type {
+	switch t, overridden := given[path]; {
+	case overridden:
+		return t
+	case f.opaque():
+		return record.Of(record.String)
+	case len(f.Properties) == 0:
+		return scalars[f.Type]
+	}
+	row := record.RowOf()
+	for _, name := range f.names() {
+		row.Fields = append(row.Fields, record.Field{Name: name, Type: f.Properties[name].columnType(path+"."+name, given)})
+	}
+	if f.Type == "nested" {
+		return record.ArrayOf(row)
+	}
+	return row
+}
+
+// find returns the field at a dotted path.
+func (f field) find(path string) (field, bool) {
+	if child, ok := f.Properties[path]; ok {
+		return child, true
+	}
+	if head, rest, nested := strings.Cut(path, "."); nested {
+		return f.Properties[head].find(rest)
+	}
+	return field{}, false
+}
+
+// merge combines the mappings of two indexes. A field on which they disagree becomes opaque.
+func (f field) merge(other field) field {
+	if f.Format != other.Format || !scalars[f.Type].Equal(scalars[other.Type]) {
+		return field{Enabled: new(false)}
+	}
+	properties := map[string]field{}
+	maps.Copy(properties, other.Properties)
+	for name, own := range f.Properties {
+		if theirs, both := properties[name]; both {
+			own = own.merge(theirs)
+		}
+		properties[name] = own
+	}
+	f.Properties = properties
+	return f
+}
+
+// withISODates returns a mapping that also accepts dates as the sink writes them.
+func (f field) withISODates() field {
+	if f.Format != "" {
+		f.Format += "||strict_date_optional_time"
+	}
+	f.Properties = maps.Clone(f.Properties)
+	for name, child := range f.Properties {
+		if f.Properties[name] = child.withISODates(); child.Type == "alias" {
+			delete(f.Properties, name)
+		}
+	}
+	return f
+}
+
+var fieldTypes = map[record.Kind]string{record.Boolean: "boolean", record.TinyInt: "byte", record.SmallInt: "short", record.Int: "integer", record.BigInt: "long",
+	record.Float: "float", record.Double: "double", record.Decimal: "double", record.Date: "date", record.Timestamp: "date", record.TimestampTZ: "date",
+	record.Time: "keyword", record.Null: "keyword"}
+
+// fieldFor returns the mapping of a new field. vector is the server's type for vectors.
+func fieldFor(t record.Type, vector string) field {
+	switch t.Kind {
+	case record.String: // as with dynamic mapping
+		return field{Type: "text", Fields: map[string]field{"keyword": {Type: "keyword", IgnoreAbove: 256}}}
+	case record.FloatVector:
+		return field{Type: vector}
+	case record.Array:
+		return fieldFor(*t.Elem, "float")
+	case record.Map:
+		return field{Type: "object"}
+	case record.SparseFloatVector:
+		return field{Enabled: new(false)}
+	case record.Row:
+		row := field{Properties: map[string]field{}}
+		for _, f := range t.Fields {
+			row.Properties[f.Name] = fieldFor(f.Type, vector)
+		}
+		return row
+	}
+	return field{Type: cmp.Or(fieldTypes[t.Kind], "binary")}
+}

@@ -1,0 +1,187 @@
+package elasticsearch
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"seikan/engine/conf"
+	"seikan/engine/convert"
+	"seikan/engine/job"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+type sink struct {
+	bulk.Sink
+	savemode.Modes
+	target    *target
+	index, id bulk.Template
+	keys      []string
+	delimiter string
+	merge     bool
+	warnings  plugin.WarnOnce
+	log       *slog.Logger
+}
+
+var indexColumn = regexp.MustCompile(`\$\{([^}]+)\}`)
+
+func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+	c, err := newClient(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	if previous, ok := job.Previous.(*sink); ok {
+		c.http = previous.target.http
+	}
+	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge", log: job.Log}
+	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
+	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
+		s.target.original = from.tables[table.Table()].mapping
+	}
+	if slices.Equal(s.keys, []string{tableKey}) {
+		s.keys = nil
+	}
+	if len(s.keys) == 0 && table.Index(idField) >= 0 {
+		s.keys = []string{idField}
+	}
+	s.id, s.Modes = bulk.JoinColumns(s.keys, s.delimiter), savemode.New(opts, s.target)
+	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
+	if opts.Given("max_retry_count") {
+		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
+	}
+	return s, s.check(job, table, opts)
+}
+
+// check validates the options against the table, and sets KeyColumns.
+func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) (err error) {
+	if s.KeyColumns, err = s.id.Columns(table); err != nil {
+		return opts.Problem("primary_keys", "", "%v", err)
+	}
+	switch columns, err := s.index.Columns(table); {
+	case err != nil:
+		return opts.Problem("index", "", "%v", err)
+	case s.Name == "" || strings.ContainsAny(s.Name, "*,?/") || strings.HasPrefix(s.Name, "_"):
+		return opts.Problem("index", "", "expected the name of one index")
+	case s.target.perRow && (s.Deletes() || opts.String("data_save_mode") == savemode.ErrorIfData):
+		return opts.Problem("index", "", "this save mode needs an index whose name does not depend on the rows")
+	case s.id == nil && job.Captured:
+		opts.Warn(opts.Problem("index", "", "without primary_keys, the first update or delete is rejected"))
+	case s.id != nil:
+		s.KeyColumns = append(s.KeyColumns, columns...)
+	}
+	for _, c := range table.Columns {
+		if t := c.Type.Text(); s.merge && s.id != nil && c.Type.Kind >= record.Array && (strings.Contains(t, "map<") || strings.Contains(t, "decimal(")) {
+			opts.Warn(opts.Problem("primary_keys", "set write_mode = replace", "column %s: merging keeps removed map entries, and rounds nested decimals to 15 digits", c.Name))
+		}
+	}
+	return nil
+}
+
+// Guarantee implements plugin.GuaranteeReporter.
+func (s *sink) Guarantee(context.Context) (plugin.Guarantee, error) {
+	if s.Overwrites() {
+		return plugin.Idempotent, nil
+	}
+	return plugin.AtLeastOnce, nil
+}
+
+// Overwrites implements plugin.GuaranteeReporter.
+func (s *sink) Overwrites() bool { return s.id != nil }
+
+// ReadBack implements plugin.ReadableSink.
+func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
+	block := (&option.Spec{Options: connectionOptions}).Pick(opts.Raw())
+	block.Put("index", indexColumn.ReplaceAllString(s.Name, "*"))
+	block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.target.table.Columns)))
+	return plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys, Updates: s.Overwrites()}, nil
+}
+
+// maxID is the length limit of an ID, in bytes. A longer one would fail the whole request.
+const maxID = 512
+
+func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
+	indexOf, invalid := s.index.Bind(b)
+	idOf, err := s.id.Bind(b)
+	document := s.documents(b)
+	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
+		index, invalid := indexOf(row)
+		id, err := idOf(row)
+		action := "index"
+		switch err = cmp.Or(invalid, err); {
+		case err != nil:
+			return c, err
+		case s.id == nil && b.Kind(row) != record.Insert:
+			return c, errors.New("updates and deletes need primary_keys")
+		case s.id == nil:
+			action = "create" // data streams accept nothing else
+		case len(id) == 0 || len(id) > maxID || !utf8.Valid(id):
+			return c, fmt.Errorf("the ID of a document must be text of 1 to %d bytes", maxID)
+		case remove:
+			action = "delete"
+		case s.merge:
+			action = "update"
+		}
+		if len(s.keys) > 1 && bytes.Count(id, []byte(s.delimiter)) >= len(s.keys) {
+			s.warnings.Warn(s.log, "", "a key contains key_delimiter, so different rows may get the same ID and overwrite each other; choose another delimiter", "index", s.Name)
+		}
+		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
+		start := len(dst)
+		if dst = convert.AppendJSONString(dst, strings.ToLower(string(index))); s.id != nil {
+			dst = convert.AppendJSONString(append(dst, `,"_id":`...), string(id))
+			c.Key = string(dst[start:])
+		}
+		switch c.Data = append(dst, "}}\n"...); action {
+		case "update":
+			c.Data = append(document(append(c.Data, `{"doc_as_upsert":true,"doc":`...), row), "}\n"...)
+		case "index", "create":
+			c.Data = append(document(c.Data, row), '\n')
+		}
+		return c, nil
+	}, cmp.Or(invalid, err)
+}
+
+// documents returns a function that appends a row of b as a JSON object.
+func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
+	names, opaque := make([][]byte, len(b.Schema.Columns)), make([]bool, len(b.Schema.Columns))
+	for i, c := range b.Schema.Columns {
+		f, copied := s.target.original.find(c.Name)
+		if opaque[i] = copied && f.opaque() && c.Type.Kind == record.String; c.Name != idField {
+			names[i] = append(convert.AppendJSONString(nil, c.Name), ':')
+		}
+	}
+	return func(dst []byte, row int) []byte {
+		dst = append(dst, '{')
+		for i, column := range b.Data.Columns() {
+			if names[i] == nil {
+				continue
+			}
+			dst = append(dst, names[i]...)
+			t, start := b.Schema.Columns[i].Type, len(dst)
+			switch dst = convert.AppendJSON(dst, t, column, row); {
+			case column.IsNull(row):
+			case opaque[i]:
+				if text := []byte(column.ValueStr(row)); bytes.IndexAny(text, "{[") == 0 && json.Valid(text) && !bytes.ContainsAny(text, "\r\n") {
+					dst = append(dst[:start], text...)
+				}
+			case t.Kind == record.Decimal && !convert.FitsFloat(dst[start:], 64): // an update of the document would round a number
+				dst = append(slices.Insert(dst, start, '"'), '"')
+			}
+			dst = append(dst, ',')
+		}
+		return append(bytes.TrimSuffix(dst, []byte(",")), '}')
+	}
+}

@@ -1,0 +1,244 @@
+package elasticsearch
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/convert"
+	"seikan/engine/format/infer"
+	jsonformat "seikan/engine/format/json"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/scan"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+type source struct {
+	scan.Source
+	*client
+	tables   map[string]*table
+	slices   int
+	warnings plugin.WarnOnce
+}
+
+// table is an index, alias or pattern.
+type table struct {
+	index, keep string
+	search      object
+	mapping     field
+	types       map[string]record.Type // see field.columnType
+	names       []string               // of the columns
+	complete    bool                   // all fields are read
+}
+
+func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	c, err := newClient(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	s := &source{client: c, tables: map[string]*table{}, slices: max(job.Parallelism, 1)}
+	s.Source = scan.Source{SourceTraits: plugin.SourceTraits{Rereads: true}, Splits: s.splits, Read: s.read}
+	blocks := opts.Objects("index_list")
+	if len(blocks) == 0 {
+		blocks = []*option.Values{opts}
+	}
+	for _, block := range blocks {
+		if err := s.addTable(ctx, job, block); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Values) error {
+	t := &table{index: opts.String("index"), keep: opts.String("scroll_time"), search: object{"size": opts.Int("scroll_size")}, types: map[string]record.Type{}}
+	if t.index == "" || s.tables[t.index] != nil {
+		return opts.Problem("index", "", "the name is empty or listed twice")
+	}
+	if query := opts.Tree("query"); query != nil {
+		t.search["query"] = json.RawMessage(conf.JSON(query))
+	}
+	var indexes map[string]struct{ Mappings mapping }
+	if err := retry.Planning(job).Do(ctx, func() error {
+		return s.call(ctx, "GET", indexPath(t.index)+"/_mapping?allow_no_indices=false", nil, &indexes)
+	}); err != nil {
+		return fmt.Errorf("index %s: %w", t.index, err)
+	}
+	for name, index := range indexes {
+		t.mapping = t.mapping.merge(field{Properties: index.Mappings.Properties})
+		if stored := index.Mappings.Source; stored.Excludes != nil || stored.Includes != nil {
+			opts.Warn(opts.Problem("index", "", "%s omits fields from _source; they are read as null", name))
+		}
+	}
+	if first := slices.Sorted(maps.Keys(indexes)); len(first) > 0 {
+		t.adopt(indexes[first[0]].Mappings.Meta.Columns)
+	}
+	if err := t.choose(opts); err != nil {
+		return err
+	}
+	schema, values := &record.Schema{Path: record.TablePath{Table: t.index}}, convert.Options{}
+	for _, c := range t.columns() {
+		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type})
+	}
+	if !opts.Given("schema") {
+		values.Strictness = convert.Exact
+	}
+	reading, err := jsonformat.Documents(schema.Freeze(), values)
+	s.tables[schema.Table()], s.Readings = t, append(s.Readings, reading)
+	return err
+}
+
+// adopt lists all fields: first the columns that the sink has recorded, then the rest of the mapping.
+func (t *table) adopt(recorded [][2]string) {
+	for _, c := range recorded {
+		if typ, err := record.ParseType(c[1]); err == nil {
+			t.names, t.types[c[0]] = append(t.names, c[0]), typ
+		}
+	}
+	for _, name := range t.mapping.names() {
+		if !slices.ContainsFunc(t.names, func(known string) bool { return strings.HasPrefix(known+".", name+".") }) {
+			t.names = append(t.names, name)
+		}
+	}
+}
+
+// choose applies the options schema, array_column and source.
+func (t *table) choose(opts *option.Values) error {
+	declared, err := scan.Declared(opts)
+	if err != nil {
+		return err
+	}
+	if declared != nil {
+		t.names = declared.Names()
+		for _, c := range declared.Columns {
+			t.types[c.Name] = c.Type
+		}
+		return nil
+	}
+	for _, p := range opts.Properties("array_column") {
+		if t.types[p.Key], err = record.ParseType(p.Value); err != nil {
+			return opts.Problem("array_column", "", "%s: %v", p.Key, err)
+		}
+	}
+	chosen := slices.Clone(opts.List("source"))
+	if len(chosen) == 0 {
+		chosen = []string{"*"}
+	}
+	for _, name := range chosen {
+		if f, mapped := t.mapping.find(name); (!mapped || f.Type == "alias") && name != "*" && name != idField && t.types[name].Kind == record.Null {
+			return opts.Problem("source", "", "index %s has no field %q; its fields are %s", t.index, name, infer.List(t.names))
+		}
+	}
+	if i := slices.Index(chosen, "*"); i >= 0 {
+		rest := slices.DeleteFunc(t.names, func(name string) bool { return slices.Contains(chosen, name) })
+		chosen, t.complete = slices.Replace(chosen, i, i+1, rest...), true
+	}
+	if t.names = chosen; len(chosen) == 0 {
+		return opts.Problem("index", "", "index %s has no mapped fields; set schema", t.index)
+	}
+	return nil
+}
+
+func (t *table) columns() (columns []record.Field) {
+	for _, name := range t.names {
+		f, _ := t.mapping.find(name)
+		columns = append(columns, record.Field{Name: name, Type: f.columnType(name, t.types)})
+	}
+	return columns
+}
+
+// NameOf implements plugin.TableNamer.
+func (s *source) NameOf(table string) (system, name string) { return s.hosts[0].Host, table }
+
+// Reads implements plugin.DataReader.
+func (s *source) Reads(ctx context.Context) (all []plugin.Dataset) {
+	for _, t := range s.tables {
+		all = append(all, s.datasets(ctx, t.index)...)
+	}
+	return all
+}
+
+func (s *source) splits(ctx context.Context) (splits []plugin.Split, _ error) {
+	for _, schema := range s.Tables() {
+		s.refresh(ctx, s.tables[schema.Table()].index)
+		for i := range s.slices {
+			split := plugin.Split{ID: fmt.Sprintf("%s#%d", schema.Table(), i), Table: schema.Table()}
+			if s.slices > 1 {
+				split.Data = fmt.Appendf(nil, `{"id":%d,"max":%d}`, i, s.slices)
+			}
+			splits = append(splits, split)
+		}
+	}
+	return splits, nil
+}
+
+func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
+	t := s.tables[split.Table]
+	search := maps.Clone(t.search)
+	if split.Data != nil {
+		search["slice"] = json.RawMessage(split.Data)
+	}
+	warn := func(path string) {
+		s.warnings.Warn(out.Task.Log, path, "a field holds arrays, which a STRING column gets as JSON text; declare its type in array_column", "index", t.index, "field", path)
+	}
+	return s.scroll(ctx, retry.Outage(out.Task.Log), t.index, t.keep, search, func(hits []hit) error {
+		if slices.ContainsFunc(hits, func(h hit) bool { return h.Routing != "" }) {
+			s.warnings.Warn(out.Task.Log, "", "the custom routing of documents is not read", "index", t.index)
+		}
+		return out.Emit(t.items(hits, warn), nil)
+	})
+}
+
+func (t *table) items(hits []hit, array func(path string)) []scan.Item {
+	items, columns := make([]scan.Item, len(hits)), t.columns()
+	for i, h := range hits {
+		item := &items[i]
+		if *item = (scan.Item{Text: h.Source, Where: fmt.Sprintf("index %s, document %q", h.Index, h.ID)}); h.Source == nil {
+			item.Err = errors.New("the index does not store _source")
+			continue
+		}
+		text, err := normalizer{t.complete, array}.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: convert.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
+		if item.Err = err; err == nil {
+			item.Text = text
+		}
+	}
+	return items
+}
+
+// inspect fills in array_column from the first documents, because a mapping does not say which fields hold arrays.
+func inspect(ctx context.Context, job plugin.Job, block *conf.Node, _ int64) (*plugin.Inspection, error) {
+	opts, problems := plugin.FindSpec("source", "Elasticsearch").Parse(block)
+	if err := problems.Err(); err != nil || opts.Given("schema") || opts.Given("index_list") {
+		return &plugin.Inspection{Block: block}, err
+	}
+	opened, err := newSource(ctx, job, opts)
+	if err != nil {
+		return nil, err
+	}
+	s, sample := opened.(*source), searchResult{}
+	t := s.tables[s.Tables()[0].Table()]
+	s.refresh(ctx, t.index)
+	err = s.call(ctx, "POST", indexPath(t.index)+"/_search", t.search, &sample)
+	arrays := map[string]bool{}
+	for known := -1; known < len(arrays); { // an array of objects hides the arrays inside it
+		known = len(arrays)
+		t.items(sample.Hits.Hits, func(path string) { arrays[path] = true })
+		declared := cmp.Or(opts.Tree("array_column"), conf.ObjectOf())
+		for _, path := range slices.Backward(slices.Sorted(maps.Keys(arrays))) {
+			f, _ := t.mapping.find(path)
+			delete(t.types, path)
+			t.types[path] = record.ArrayOf(f.columnType(path, t.types))
+			declared.Put(path, t.types[path].Text())
+			block.Put("array_column", declared)
+		}
+	}
+	return &plugin.Inspection{Block: block}, err
+}

@@ -1,0 +1,106 @@
+package httpapi
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"seikan/engine/convert"
+	"seikan/engine/java/jsonpath"
+	"seikan/engine/option"
+	"seikan/engine/plugin/endpoint"
+)
+
+// The values of page_type.
+const (
+	byNumber = "PageNumber"
+	byOffset = "Offset"
+	byCursor = "Cursor"
+	byLink   = "Link"
+)
+
+// paging decides which page follows a response. A page is a number, an offset, a cursor or a URL. The zero value has one page.
+type paging struct {
+	kind, field, first string
+	last               int64
+	size               int
+	path               *jsonpath.Path
+}
+
+func newPaging(opts *option.Values) (p paging, err error) {
+	if opts == nil {
+		return p, nil
+	}
+	switch p.kind = opts.String("page_type"); p.kind {
+	case byCursor:
+		p.field = opts.String("cursor_field")
+		fallthrough
+	case byLink:
+		p.path, err = parsePath(opts, "cursor_response_field", opts.String("cursor_response_field"))
+		return p, err
+	case byNumber:
+		p.field, p.first, p.last = "page", "1", opts.Int("total_page_size")
+	case byOffset:
+		p.field, p.first = "offset", "0"
+	}
+	if p.field, p.size = cmp.Or(opts.String("page_field"), p.field), int(opts.Int("batch_size")); opts.Given("start_page_number") {
+		p.first = fmt.Sprint(opts.Int("start_page_number"))
+	}
+	return p, nil
+}
+
+// next returns "" after the last page.
+func (p paging) next(page string, response endpoint.Response, rows int) (next string, err error) {
+	number, _ := strconv.ParseInt(page, 10, 64) // only for numbers and offsets
+	switch {
+	case p.path != nil && len(response.Body) > 0:
+		next, err = findText(p.path, response.Body)
+	case p.kind == byLink:
+		next = nextLink(response.Header)
+	case p.last > 0 && number >= p.last, p.last == 0 && rows < max(p.size, 1):
+	case p.kind == byNumber:
+		next = fmt.Sprint(number + 1)
+	case p.kind == byOffset:
+		next = fmt.Sprint(number + int64(rows))
+	}
+	if p.kind == byLink && next != "" {
+		u, err := response.URL.Parse(next)
+		if err != nil {
+			return "", errors.New("the link to the next page is invalid")
+		}
+		u.User = nil
+		next = u.String()
+	}
+	if next == page && rows == 0 { // a feed that has caught up returns its cursor again
+		return "", nil
+	}
+	return next, err
+}
+
+var nextRelation = regexp.MustCompile(`(?i)<([^>]*)>[^<]*;\s*rel\s*=\s*(?:"(?:[^"]* )?next[ "]|next\s*(?:[;,]|$))`)
+
+func nextLink(header http.Header) string {
+	if m := nextRelation.FindStringSubmatch(strings.Join(header.Values("Link"), ",")); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// greater compares the values of an incremental field as numbers, else as instants, else as text.
+func greater(a, b string) bool {
+	if x, ok := convert.ParseDecimal([]byte(a), 38, 9); ok {
+		if y, ok := convert.ParseDecimal([]byte(b), 38, 9); ok {
+			return x.Greater(y)
+		}
+	}
+	if x, ok := convert.ParseInstant([]byte(a)); ok {
+		if y, ok := convert.ParseInstant([]byte(b)); ok {
+			return x.Micros() > y.Micros()
+		}
+	}
+	return a > b
+}

@@ -1,0 +1,150 @@
+package httpapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/url"
+	"time"
+
+	"seikan/engine/java/jsonpath"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/scan"
+)
+
+// position is the token of the split.
+type position struct {
+	Page     string `json:"page,omitempty"`     // to request next; "" is the first
+	Since    string `json:"since,omitempty"`    // the incremental value of this poll
+	Greatest string `json:"greatest,omitempty"` // among its rows so far
+}
+
+func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
+	at := position{Since: s.initial}
+	if len(split.At.Token) > 0 {
+		if err := json.Unmarshal(split.At.Token, &at); err != nil {
+			return plugin.Permanent(err)
+		}
+	}
+	for log := out.Task.Log; ; log = slog.New(slog.DiscardHandler) { // later polls would repeat the warnings
+		if err := s.poll(ctx, &at, out, log); err != nil || !s.Unbounded {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(s.interval):
+		}
+	}
+}
+
+// poll reads all pages from a position, and advances it.
+func (s *source) poll(ctx context.Context, at *position, out *scan.Output, log *slog.Logger) error {
+	seen := map[[sha256.Size]byte]int{}
+	for n := 1; ; n++ {
+		page := cmp.Or(at.Page, s.paging.first)
+		var response endpoint.Response
+		if err := s.policy.Do(ctx, func() (err error) {
+			response, err = s.send(ctx, s.request(page, at.Since))
+			return err
+		}); err != nil {
+			return fmt.Errorf("page %d: %w", n, err)
+		}
+		rows, err := s.parse(response, page, at)
+		if err != nil {
+			return plugin.Permanent(fmt.Errorf("page %d: %w", n, err))
+		}
+		digest := sha256.Sum256(bytes.Join(rows, nil))
+		if len(rows) == 0 {
+			digest = sha256.Sum256([]byte(page))
+		}
+		if seen[digest] > 0 {
+			return plugin.Permanent(fmt.Errorf("page %d repeats page %d; check the field names in pageing, or mark the last page with its batch_size or total_page_size", n, seen[digest]))
+		}
+		if seen[digest] = n; at.Page == "" {
+			if hint := s.doubt(response, page, len(rows)); hint != "" {
+				log.Warn("the API may have more rows than were read: " + hint)
+			}
+			*at = position{Since: cmp.Or(at.Greatest, at.Since)}
+		}
+		token := marshal(at)
+		if s.paging.kind == byLink && at.Page != "" { // a link may contain a secret, which must not be stored
+			token = nil
+		}
+		if err := out.Emit(s.items(rows, n), token); err != nil || at.Page == "" {
+			return err
+		}
+	}
+}
+
+func (s *source) request(page, since string) endpoint.Request {
+	r := s.template.with(s.parameter, since, false).with(s.paging.field, page, s.paging.first != "").request()
+	if link, err := url.Parse(page); s.paging.kind == byLink && page != "" && err == nil {
+		missing := s.template.secretParams()
+		maps.DeleteFunc(missing, func(name string, _ []string) bool {
+			return s.template.form || link.Query().Has(name) || !endpoint.SameOrigin(link, s.origin)
+		})
+		r.URL = withParams(page, missing)
+	}
+	return r
+}
+
+// parse returns the rows of a response, and records in at what follows them.
+func (s *source) parse(response endpoint.Response, page string, at *position) (rows [][]byte, err error) {
+	if response.Body, err = utf8Body(response, s.encoding); err != nil {
+		return nil, err
+	}
+	if rows, err = s.extractor.rows(response.Body); err != nil {
+		return nil, err
+	}
+	counted := rows
+	if !s.extractor.json && (s.paging.kind != "" || s.growing != nil) {
+		if elements, err := (extractor{json: true, lines: s.extractor.lines}).rows(response.Body); err == nil {
+			counted = elements
+		}
+	}
+	for i := 0; s.growing != nil && i < len(counted); i++ {
+		value, err := findText(s.growing, counted[i])
+		if err != nil || value == "" {
+			return nil, fmt.Errorf("row %d has no value for the incremental field %s", i+1, s.growing)
+		}
+		if greater(value, cmp.Or(at.Greatest, at.Since)) {
+			at.Greatest = value
+		}
+	}
+	at.Page, err = s.paging.next(page, response, len(counted))
+	return rows, err
+}
+
+// doubt returns why the last page may not be the last one, or "".
+func (s *source) doubt(response endpoint.Response, page string, rows int) string {
+	switch p := s.paging; {
+	case nextLink(response.Header) != "":
+		return "the last response links to another page; set pageing.page_type = Link"
+	case page != p.first || rows == 0:
+	case p.size > 0 && p.last == 0:
+		return "the first page is smaller than pageing.batch_size; remove that option to read until a page is empty"
+	case p.path != nil:
+		if _, err := p.path.Find(response.Body); errors.Is(err, jsonpath.ErrMissing) {
+			return "the first response has no " + p.path.String()
+		}
+	}
+	return ""
+}
+
+func (s *source) items(rows [][]byte, page int) []scan.Item {
+	items := make([]scan.Item, len(rows))
+	for i, row := range rows {
+		if items[i] = (scan.Item{Text: row, Where: fmt.Sprintf("page %d, row %d", page, i+1)}); s.extractor.json && !s.sampling {
+			items[i].Err = scan.CheckFields(row, s.Readings[0].Schema())
+		}
+	}
+	return items
+}

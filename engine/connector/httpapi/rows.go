@@ -1,0 +1,182 @@
+package httpapi
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"mime"
+	"regexp"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"seikan/engine/convert"
+	"seikan/engine/java/jsonpath"
+	"seikan/engine/option"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record"
+)
+
+type object = map[string]any
+
+func marshal(v any) []byte {
+	text, _ := json.Marshal(v) // callers pass only strings, numbers and valid JSON
+	return text
+}
+
+// extractor finds the rows in a response.
+type extractor struct {
+	json, lines bool
+	content     *jsonpath.Path
+	fields      []fieldPath
+}
+
+// fieldPath is an entry of json_field, split after its last wildcard. Looking up the rest in each element keeps the columns aligned
+// if some elements lack a field.
+type fieldPath struct {
+	column         string
+	elements, rest *jsonpath.Path
+}
+
+var lastWildcard = regexp.MustCompile(`^(.*(?:\[\*\]|\.\*|\)\]))((?:\.[^.\[]+|\[[^\]:,]+\])+)$`)
+
+func parsePath(opts *option.Values, key, text string) (*jsonpath.Path, error) {
+	if text == "" {
+		return nil, nil
+	}
+	path, err := jsonpath.Parse(text)
+	if err != nil {
+		return nil, opts.Problem(key, "", "%v", err)
+	}
+	return path, nil
+}
+
+func newExtractor(opts *option.Values, isJSON bool) (e extractor, err error) {
+	if e.json, e.lines = isJSON, opts.Bool("enable_multi_lines"); !isJSON {
+		return e, nil
+	}
+	if e.content, err = parsePath(opts, "content_field", opts.String("content_field")); e.content != nil || err != nil {
+		return e, err
+	}
+	for _, p := range opts.Map("json_field") {
+		parts := lastWildcard.FindStringSubmatch(p.Value)
+		if parts == nil {
+			parts = []string{"", cmp.Or(p.Value, "$"), ""}
+		}
+		elements, invalid := parsePath(opts, "json_field", parts[1])
+		rest, err := parsePath(opts, "json_field", "$"+parts[2])
+		if err = cmp.Or(invalid, err); err != nil {
+			return e, err
+		}
+		e.fields = append(e.fields, fieldPath{p.Key, elements, rest})
+	}
+	return e, nil
+}
+
+func (e extractor) rows(body []byte) (rows [][]byte, err error) {
+	documents := [][]byte{body}
+	if e.lines {
+		documents = bytes.FieldsFunc(body, func(r rune) bool { return r == '\n' || r == '\r' })
+	}
+	for _, document := range documents {
+		found := [][]byte{document}
+		if document = bytes.TrimSpace(document); len(document) == 0 {
+			continue
+		}
+		if e.json {
+			if found, err = e.jsonRows(document); err != nil {
+				return nil, err
+			}
+		}
+		rows = append(rows, found...)
+	}
+	return rows, nil
+}
+
+func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
+	if end, err := convert.ScanJSON(document, 0); err != nil {
+		return nil, fmt.Errorf("the response is not valid JSON at byte %d: %w", end, err)
+	} else if end < len(document) {
+		return nil, errors.New("the response continues after its first JSON value; for JSON Lines, set enable_multi_lines = true")
+	}
+	if e.fields == nil {
+		return findAll(e.content, document)
+	}
+	for n, f := range e.fields {
+		elements, err := findAll(f.elements, document)
+		if err != nil {
+			return nil, err
+		}
+		if n == 0 {
+			rows = make([][]byte, len(elements))
+		} else if len(elements) != len(rows) {
+			return nil, fmt.Errorf("json_field: %s has %d values, but %s has %d", e.fields[0].column, len(rows), f.column, len(elements))
+		}
+		for i, element := range elements {
+			value, err := f.rest.FindIn(element)
+			if errors.Is(err, jsonpath.ErrMissing) {
+				value = []byte("null")
+			} else if err != nil {
+				return nil, fmt.Errorf("json_field %s: %w", f.column, err)
+			}
+			rows[i] = fmt.Appendf(rows[i], ",%s:%s", marshal(f.column), value)
+		}
+	}
+	for i := range rows {
+		rows[i][0] = '{'
+		rows[i] = append(rows[i], '}')
+	}
+	return rows, nil
+}
+
+// findAll returns the elements of the array at a path, or the single value there. A nil path is the document itself.
+func findAll(path *jsonpath.Path, value []byte) (values [][]byte, err error) {
+	if path != nil {
+		if value, err = path.FindIn(value); err != nil {
+			return nil, fmt.Errorf("%s in the response: %w", path, err)
+		}
+	}
+	if value[0] != '[' {
+		return [][]byte{value}, nil
+	}
+	err = convert.JSONElements(value, func(element []byte) error {
+		values = append(values, element)
+		return nil
+	})
+	return values, err
+}
+
+// findText returns the string or number at a path, or "" if there is none.
+func findText(path *jsonpath.Path, document []byte) (string, error) {
+	value, err := path.Find(document)
+	if errors.Is(err, jsonpath.ErrMissing) || string(value) == "null" || string(value) == "false" {
+		return "", nil
+	}
+	if err == nil {
+		value, err = convert.JSONScalar(nil, value, record.Of(record.String))
+	}
+	return string(value), err
+}
+
+// utf8Body decodes a response. A byte order mark takes precedence over the encoding, and that over Content-Type.
+func utf8Body(response endpoint.Response, encoding string) ([]byte, error) {
+	_, params, _ := mime.ParseMediaType(response.Header.Get("Content-Type"))
+	name := cmp.Or(encoding, params["charset"], "utf-8")
+	charset, err := htmlindex.Get(name)
+	if err != nil {
+		return nil, fmt.Errorf("unknown character set %q; set encoding", name)
+	}
+	var decoder transform.Transformer = transform.Nop // invalid UTF-8 is rejected later, not replaced
+	if charset != unicode.UTF8 {
+		decoder = charset.NewDecoder()
+	}
+	body, _, err := transform.Bytes(unicode.BOMOverride(decoder), response.Body)
+	if charset != unicode.UTF8 && bytes.ContainsRune(body, utf8.RuneError) {
+		return nil, fmt.Errorf("the response is not valid %s; set encoding", name)
+	}
+	return body, err
+}

@@ -1,0 +1,157 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"strings"
+	"time"
+
+	"seikan/engine/conf"
+	"seikan/engine/convert"
+	"seikan/engine/format/infer"
+	jsonformat "seikan/engine/format/json"
+	"seikan/engine/java/jsonpath"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/scan"
+	"seikan/engine/record"
+)
+
+type source struct {
+	scan.Source
+	*client
+	template  template
+	extractor extractor
+	paging    paging
+	encoding  string
+	interval  time.Duration
+	sampling  bool // the columns are not known yet
+
+	growing            *jsonpath.Path // the incremental field, or nil
+	parameter, initial string
+}
+
+// register adds a source. Its scheme has no names, because an HTTP URL on the command line is a file.
+func (a authenticator) register(spec *option.Spec) {
+	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec, New: a.newSource, Connect: a.connect,
+		Inspect: func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
+			opts, problems := spec.Parse(block)
+			if err := problems.Err(); err != nil {
+				return nil, err
+			}
+			return a.sample(ctx, job, opts, min(size, sampleSize))
+		}})
+	plugin.RegisterScheme(&plugin.Scheme{Plugin: spec.Name,
+		Read: func(resource string) *conf.Node {
+			return conf.ObjectOf("resource", resource, "pageing", conf.ObjectOf("page_type", byLink))
+		},
+		Write: func(r plugin.WriteRequest) (*conf.Node, error) {
+			if plugin.FindSpec("sink", spec.Name) == nil {
+				return nil, fmt.Errorf("%s can only be a source", spec.Name)
+			}
+			if r.Replace || r.Evolve || len(r.Keys) > 0 || cmp.Or(r.Format, "json") != "json" {
+				return nil, errors.New("an HTTP target is append-only and takes JSON")
+			}
+			return conf.ObjectOf("resource", r.Table), nil
+		}})
+}
+
+// textSource returns a source whose rows are not decoded yet.
+func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bool) (s *source, err error) {
+	s = &source{interval: millis(opts, "poll_interval_millis")}
+	if s.client, err = a.client(job, opts); err != nil {
+		return nil, err
+	}
+	s.template = template{method: opts.String("method"), url: s.url, header: s.header, params: s.params, alwaysParam: opts.Bool("keep_page_param_as_http_param")}
+	if s.template.method == http.MethodPost {
+		s.template.body, s.template.form = opts.String("body"), opts.String("body") == "" && opts.Bool("keep_params_as_form")
+	}
+	if opts.Given("encoding") {
+		s.encoding = opts.String("encoding")
+	}
+	if s.extractor, err = newExtractor(opts, isJSON); err != nil {
+		return nil, err
+	}
+	if s.paging, err = newPaging(opts.Object("pageing")); err != nil {
+		return nil, err
+	}
+	if o := opts.Object("incremental"); o != nil {
+		s.parameter, s.initial = o.String("parameter"), o.String("initial")
+		s.growing, err = parsePath(o, "field", "$."+strings.TrimPrefix(o.String("field"), "$."))
+	}
+	s.Source = scan.Source{Readings: []plugin.MessageReading{scan.Text("content")}, Read: s.read, HistoryKey: s.identity(),
+		SourceTraits: plugin.SourceTraits{Unbounded: job.Streaming, Rereads: true, OnlyNew: s.growing != nil && !job.Streaming}}
+	return s, cmp.Or(err, s.template.with(s.paging.field, "", false).with(s.parameter, "", false).checkFilled(opts))
+}
+
+// identity changes with what the source requests, but not with its credentials.
+func (s *source) identity() string {
+	query := s.origin.Query()
+	maps.Copy(query, s.params)
+	for name := range s.template.secretParams() {
+		query.Del(name)
+	}
+	return fmt.Sprintf("%s%s %.8x", s.origin.Host, s.origin.Path, sha256.Sum256(fmt.Append(nil, query, s.template.body, s.parameter, s.growing)))
+}
+
+func (a authenticator) newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	table, err := scan.Declared(opts)
+	if err != nil {
+		return nil, err
+	}
+	isJSON := table != nil || opts.Bool("infer_schema")
+	if opts.String("format") == "json" && !isJSON {
+		opts.Ignore("format", "there is neither a schema nor infer_schema = true")
+	}
+	s, err := a.textSource(job, opts, isJSON)
+	if err != nil || !isJSON {
+		return s, err
+	}
+	values, err := convert.FromSourceOptions(opts)
+	if err == nil && table == nil {
+		if table, err = a.infer(ctx, job, opts); !opts.Given(convert.StrictnessOption.Key) {
+			values.Strictness = convert.Exact
+		}
+	}
+	if err == nil {
+		s.Readings[0], err = jsonformat.Documents(table, values)
+	}
+	return s, err
+}
+
+// sampleSize is small because APIs limit requests.
+const sampleSize = 256 << 10
+
+func (a authenticator) sample(ctx context.Context, job plugin.Job, opts *option.Values, size int64) (*plugin.Inspection, error) {
+	job.Streaming = false
+	s, err := a.textSource(job, opts, true)
+	if err != nil {
+		return nil, err
+	}
+	if s.sampling = true; !job.Started {
+		s.policy.Retryable = func(err error) bool { return endpoint.Status(err) == http.StatusTooManyRequests }
+	}
+	found := &plugin.Inspection{Block: opts.Raw()}
+	_, err = scan.InspectJSON(ctx, slog.New(slog.DiscardHandler), s, opts, size, found)
+	found.Partial = false // the source rejects rows with other fields
+	return found, err
+}
+
+func (a authenticator) infer(ctx context.Context, job plugin.Job, opts *option.Values) (*record.Schema, error) {
+	found, err := a.sample(ctx, job, opts, sampleSize)
+	if err != nil {
+		return nil, err
+	}
+	if found.Values == nil {
+		return nil, opts.Problem("infer_schema", "", "the response has no rows, or they are not JSON objects; set content_field or schema")
+	}
+	declared, err := found.Values.Declare(infer.Target{Verbatim: infer.VerbatimStrings, Strictness: convert.Exact})
+	return scan.Table(declared.Columns...), err
+}

@@ -1,0 +1,83 @@
+//go:build connectors
+
+package httpapi
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed/contract"
+)
+
+const (
+	ids            = "schema { fields { id = int, name = string } }\n"
+	one, two, both = `[{"id":1}]`, `[{"id":2}]`, `{"id":1} {"id":2}`
+)
+
+func TestHttpSource(t *testing.T) {
+	const anonymous = ` map\[Accept-Encoding:\[gzip\] User-Agent:[^ ]*$`
+	other := scripted(t, `GET /x `+anonymous, "200|Link: </y>; rel=next|"+one, `GET /y `+anonymous, two)
+	for _, c := range []struct {
+		name, options, want string // rows, or else the error
+		script              []string
+	}{
+		{"text", "", `{"content":"a\nb"}`, []string{"GET / ", "a\nb"}},
+		{"lines", ids + "format = json, enable_multi_lines = true", both, []string{"GET", "{\"id\":1}\r\n{\"id\":2}\n"}},
+		{"numbers", ids + "pageing {}", both, []string{`page=1`, one, `page=2`, two, `page=3`, "[]"}},
+		{"form", ids + "method = post, params { a = b }, pageing { page_field = p, start_page_number = 4, total_page_size = 5 }", both, []string{`POST / a=b&p=4`, one, `p=5`, two}},
+		{"query", ids + "method = post, params { a = b }, keep_params_as_form = false", `{"id":1}`, []string{`POST /\?a=b `, one}},
+		{"placeholder", ids + `method = POST, body = """{"p":${page}}""", keep_page_param_as_http_param = true, pageing { batch_size = 2 }`, `{"id":1}`, []string{`page=1 {"p":1}`, one}},
+		{"cursor", ids + `method = POST, body = """{"c":null}""", content_field = "$.data.*", pageing { page_type = Cursor, cursor_field = c, cursor_response_field = "$.next" }`, both,
+			[]string{`{"c":null}`, `{"data":` + one + `,"next":"7"}`, `{"c":"7"}`, `{"data":[],"next":"8"}`, `"8"`, `{"data":` + two + `,"next":null}`}},
+		{"other host", ids + "headers { X-Key = k }, params { token = t }, pageing { page_type = Link }", both, []string{`token=t.*X-Key`, "302|Location: " + other + "/x|"}},
+		{"repeat", ids + "pageing {}", "page 2 repeats page 1", []string{`page=1`, one, `page=2`, one}},
+		{"missing fields", ids + `json_field { id = "$.d[*].id", name = "$.d[*].u.n" }`, `{"id":1} {"name":"b"}`, []string{"GET", `{"d":[{"id":1},{"u":{"n":"b"}}]}`}},
+		{"wrong path", ids + `content_field = "$.data[*]"`, "no value at this path", []string{"GET", `{"error":"quota"}`}},
+		{"error object", ids, "none of the schema's columns", []string{"GET", `{"error":"quota"}`}},
+		{"truncated", ids, "not valid JSON", []string{"GET", `[{"id":1},`}},
+		{"charset", ids, `{"name":"Jörg"}`, []string{"GET", "200|Content-Type: application/json; charset=iso-8859-1|{\"name\":\"J\xf6rg\"}"}},
+		{"retries", ids + "retry = 2, retry_backoff_multiplier_ms = 1, retry_backoff_max_ms = 1, connect_timeout_ms = 60000, socket_timeout_ms = 60000", "502", []string{"GET", "429|Retry-After: 1|", "GET", "502||"}},
+		{"inference", "infer_schema = true", `{"zip":"01","o":{"n":1.5}}`, []string{"GET", `{"zip":"01","o":{"n":1.5}}`, "GET", `{"zip":"01","o":{"n":1.5}}`}},
+		{"oauth", ids + `oauth2_token_url = "URL/t", oauth2_client_id = i, oauth2_client_secret = s, oauth2_scope = r`, `{"id":1}`, []string{`POST /t grant_type=client_credentials&scope=r .*Basic aTpz`, `{"access_token":"a"}`,
+			"Bearer a", "401||", "Basic", "400||", "client_secret=s", `{"access_token":"b"}`, "Bearer b", one}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			sh, api := contract.NewShell(t), scripted(t, c.script...)
+			if err := sh.Reads("job.retry.times = 0", strings.ReplaceAll(`Http { url = "URL", `+c.options+" }", "URL", api), c.want); c.want[0] == '{' {
+				sh.Must(err)
+			} else {
+				sh.Fails(c.want, err)
+			}
+		})
+	}
+}
+
+func TestHttpIncrementalExample(t *testing.T) {
+	const first, second = `{"id":1,"updated_at":"2024-01-02T00:00:00Z"}`, `{"id":2,"updated_at":"2024-01-02T08:00:00+09:00"}`
+	sh, api := contract.NewShell(t), scripted(t, `/orders `, `200|Link: </a>; rel="prev", </b>; rel="next"|{"data":[`+first+`]}`, `/b `, `{"data":[`+second+`]}`,
+		`since=2024-01-02T00`, `200|Link: </b>; rel="next"|{"data":[{"id":3,"updated_at":"2025-01-01T00:00:00Z"}]}`, `/b `, "404||", // a failed run does not advance
+		`since=2024-01-02T00`, `{"data":[]}`, `since=2024-01-02T00`, `{"data":[]}`)
+	source := contract.Example(t, "http.md", 0, "https://api.example.com", api)
+	sh.Must(sh.Reads("", source, first+second))
+	sh.Fails("404", sh.Reads("", source, ""))
+	sh.Must(cmp.Or(sh.Reads("", source, ""), sh.Reads("", source, "")))
+}
+
+func TestHttpPolls(t *testing.T) {
+	sh, api := contract.NewShell(t), scripted(t, `after=0`, `[{"id":10},{"id":9}]`, `after=10`, "[]", `after=10`, "404||")
+	sh.Fails("404", sh.Reads("job.mode = STREAMING", fmt.Sprintf("Http { url = %q, %s poll_interval_millis = 1, incremental { field = id, parameter = after, initial = 0 } }", api, ids), ""))
+}
+
+func TestHttpPresets(t *testing.T) {
+	for block, script := range map[string][]string{
+		"Github { access_token = k": {`Bearer k`}, "Gitlab { access_token = k": {`Private-Token:\[k`}, "Jira { email = e, api_token = k": {`Basic ZTpr`},
+		"Klaviyo { private_key = k, revision = r": {`Klaviyo-API-Key k.*Revision:\[r`}, "Lemlist { password = k": {`Basic Oms=`}, "OneSignal { password = k": {`Basic k`},
+		"Notion { password = k, version = v": {`Bearer k.*Notion-Version:\[v`}, "Persistiq { password = k": {`X-Api-Key:\[k`},
+		"MyHours { email = e, password = k": {`/api/tokens/login .*"email":"e".*"password":"k"`, `{"accessToken":"t"}`, `Bearer t`},
+	} {
+		sh := contract.NewShell(t)
+		sh.Must(sh.Reads("", fmt.Sprintf("%s, url = %q, %s }", block, scripted(t, append(script, one)...), ids), `{"id":1}`))
+	}
+}

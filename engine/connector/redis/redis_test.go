@@ -1,0 +1,169 @@
+//go:build connectors
+
+package redis_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"seikan/appliance/certs"
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
+)
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+type server struct {
+	addrs    []string
+	password string
+}
+
+func (s server) cli(addr string, args ...string) (string, error) {
+	host, port, _ := strings.Cut(addr, ":")
+	return contract.Client("redis-cli", append([]string{"-c", "-e", "--raw", "-h", host, "-p", port, "-a", s.password}, args...)...)
+}
+
+// dump returns the values of the lists, and of the hashes with the field row, that match a pattern.
+const dump = `local out = {}
+for _, key in ipairs(redis.call('KEYS', ARGV[1])) do
+  local kind = redis.call('TYPE', key).ok
+  out[#out+1] = kind == 'list' and redis.call('LRANGE', key, 0, -1) or kind == 'hash' and redis.call('HGET', key, 'row') or ''
+end
+return out`
+
+func (s server) contractCase() contract.Case {
+	const block = `Redis { host = "@HOST@", port = @PORT@, auth = "@PASSWORD@", data_type = hash, `
+	return contract.Case{Addr: s.addrs[0], Password: s.password, Keyed: true,
+		Sink: block + `key = "@TABLE@:{id}", support_custom_key = true, hash_key_field = row`, Source: block + `keys = "@TABLE@:*", hash_key_parse_mode = kv, @SCHEMA@`,
+		Rows: func(table string) (rows string, err error) {
+			for _, addr := range s.addrs {
+				found, failed := s.cli(addr, "EVAL", dump, "0", table+":*")
+				rows, err = rows+found, cmp.Or(err, failed)
+			}
+			return rows, err
+		},
+		Refuse: func(table string) error {
+			_, err := s.cli(s.addrs[0], "SET", table+":2", "another type")
+			return err
+		}}
+}
+
+func single(t *testing.T) (server, *parts.Server) {
+	own := parts.Own(t, "redis")
+	return server{[]string{own.Env["REDIS_ADDR"]}, own.Env["REDIS_PASSWORD"]}, own
+}
+
+func TestRedisKeepsTheContract(t *testing.T) {
+	s, own := single(t)
+	c := s.contractCase()
+	c.Restart = func() { own.Kill(); own.Start() }
+	contract.Run(t, c)
+}
+
+func TestRedisCluster(t *testing.T) {
+	e := parts.Env(t, "rediscluster", "REDISCLUSTER_ADDRS", "REDISCLUSTER_PASSWORD")
+	s := server{strings.Split(e["REDISCLUSTER_ADDRS"], ","), e["REDISCLUSTER_PASSWORD"]}
+	c := s.contractCase()
+	c.Sink = strings.Replace(c.Sink, `host = "@HOST@", port = @PORT@`, `mode = cluster, nodes = ["@ADDR@"]`, 1)
+	c.Restart = func() { // slots move instead
+		from, _ := s.cli(s.addrs[0], "CLUSTER", "MYID")
+		to, _ := s.cli(s.addrs[1], "CLUSTER", "MYID")
+		if _, err := s.cli(s.addrs[0], "--cluster", "reshard", s.addrs[0], "--cluster-from", strings.TrimSpace(from), "--cluster-to", strings.TrimSpace(to), "--cluster-slots", "200", "--cluster-yes"); err != nil {
+			t.Error(err)
+		}
+	}
+	contract.Run(t, c, "types", "changes", "many tables", "rejected row", "wrong password", "kill", "restart") // the nodes are not behind the proxy
+}
+
+func TestTheContractCatchesBrokenSinks(t *testing.T) {
+	s, _ := single(t)
+	program := filepath.Join(t.TempDir(), "seikan")
+	if _, err := contract.Client("go", "build", "-trimpath", "-ldflags=-s -w", "-tags", testbed.Tags+",failpoints", "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
+		t.Fatal(err)
+	}
+	for _, broken := range []struct{ fault, check, violation string }{
+		{"rounds", "types", "rows differ"}, {"drops deletes", "changes", "rows differ"}, {"keeps old keys", "changes", "rows differ"},
+		{"swallows errors", "rejected row", "does not fail"}, {"swallows errors", "cut connection", "rows differ"}, {"leaks", "wrong password", "has the password"},
+		{"connects per table", "many tables", "connections for"}, {"ignores save modes", "save modes", "does not fail"}, {"claims exactly-once", "cut connection", "rows differ"},
+	} {
+		c := s.contractCase()
+		c.Program, c.SaveModes, c.Sink = program, true, fmt.Sprintf("Broken%s, batch_size = 100, fault = %q", strings.TrimPrefix(c.Sink, "Redis"), broken.fault)
+		if broken.fault == "claims exactly-once" {
+			c.Keyed, c.Sink = false, strings.Replace(c.Sink, "= hash", "= list", 1)
+		}
+		if err := contract.Check(t, c, broken.check); err == nil || !strings.Contains(err.Error(), broken.violation) {
+			t.Errorf("%v: %v", broken, err)
+		}
+	}
+}
+
+func TestRedisDataTypes(t *testing.T) {
+	s, _ := single(t)
+	sh := contract.NewShell(t)
+	redis := func(command string) string {
+		out, err := s.cli(s.addrs[0], strings.Fields(command)...)
+		sh.Must(err)
+		return strings.Join(strings.Fields(out), " ")
+	}
+	redis("ACL SETUSER ann on >her-secret ~* +@all -keys")
+	block := fmt.Sprintf(`Redis { nodes = [%q], user = ann, auth = her-secret, db_num = 2, batch_size = 1, `, s.addrs[0])
+	changes := contract.Changes("+I 1 a", "+I 2 b", "+I 3 c", "-U 1 a", "+U 1 z", "-D 2 b")
+	const rows, names, schema = `{"id":1,"name":"z"} {"id":3,"name":"c"}`, `{"content":"z"} {"content":"c"}`, "schema { fields { id = int, name = string } }"
+	for _, c := range []struct{ kind, sink, command, stored, source, read string }{
+		{"key", "key = id", "MGET 1 2", `{"id":1,"name":"z"}`, schema, rows},
+		{"string", `key = id, format = text, field_delimiter = "|"`, "GET 1", "1|z", `format = text, field_delimiter = "|", ` + schema, rows},
+		{"string", "key = id, value_field = name, expire = 999", "PERSIST 1", "1", "read_key_enabled = true, key_field_name = id, single_field_name = name, " + schema, rows},
+		{"hash", "key = id", "HGETALL 1", "id 1 name z", schema, rows},
+		{"hash", "key = k, hash_key_field = id, hash_value_field = name", "HGETALL k", "1 z 3 c", `schema { fields { hash_key = string, "3" = string } }`, `{"hash_key":"k","3":"c"}`},
+		{"list", "key = k, value_field = name", "LRANGE k 0 -1", "z c", "", names},
+		{"set", "key = k", "SCARD k", "2", schema, rows},
+		{"zset", "key = k, value_field = name", "ZRANGE k 0 -1 WITHSCORES", "c 1 z 1", "", names},
+	} {
+		redis("FLUSHALL")
+		sh.Must(sh.Run("run", sh.Job("", changes, block+"data_type = "+c.kind+", "+c.sink+" }")))
+		if got := redis("-n 2 " + c.command); got != c.stored {
+			t.Errorf("%s, %s: got %s", c.kind, c.sink, got)
+		}
+		sh.Must(sh.Reads("", block+`keys = "*", data_type = `+c.kind+", "+c.source+" }", c.read))
+	}
+	sh.Must(sh.Reads("", block+`keys = "*", data_type = list }`, ""))
+	sh.Says("another type")
+
+	example := func(n int) string {
+		return contract.Example(t, "redis.md", n, `host = "localhost"`, fmt.Sprintf("nodes = [%q], auth = %q", s.addrs[0], s.password))
+	}
+	sh.Must(cmp.Or(sh.Run("run", sh.Job("", changes, example(0))), sh.Reads("", example(1), rows)))
+
+	url := "redis://:" + s.password + "@" + s.addrs[0] + "/0/city"
+	sh.Must(cmp.Or(sh.Run("copy", sh.File(".csv", "zip,n\n01067,1\n"), url, "--key", "zip"), sh.Run("copy", url+":*", "out/a.json")))
+	got, err := contract.Files(sh.Dir + "/out")
+	sh.Must(cmp.Or(err, contract.Equal(got, `{"_key":"city:01067","zip":"01067","n":1}`)))
+}
+
+func TestRedisOverTLS(t *testing.T) {
+	s, _ := single(t)
+	sh := contract.NewShell(t)
+	free, err := ports.Free(1)
+	pem, failed := os.CreateTemp("", "redis-*.pem") // the server runs as another user
+	sh.Must(cmp.Or(err, failed))
+	defer os.Remove(pem.Name())
+	cert, key, err := certs.SelfSigned([]string{"another.example"}, time.Now())
+	_, failed = pem.Write(append(cert, key...))
+	sh.Must(cmp.Or(err, failed, pem.Chmod(0o644), pem.Close()))
+	_, err = s.cli(s.addrs[0], "CONFIG", "SET", "tls-cert-file", pem.Name(), "tls-key-file", pem.Name(), "tls-auth-clients", "no", "tls-port", fmt.Sprint(free[0]))
+	sh.Must(err)
+	read := func(options string) error {
+		return sh.Reads("", fmt.Sprintf(`Redis { host = "127.0.0.1", port = %d, auth = %q, keys = k, data_type = key, tls = true, %s }`, free[0], s.password, options), "")
+	}
+	trusted := fmt.Sprintf("tls_truststore_path = %q, ", pem.Name())
+	sh.Fails("unknown authority", read("tls_verify_hostname = false"))
+	sh.Fails("IP SANs", read(trusted))
+	sh.Must(cmp.Or(read(trusted+"tls_verify_hostname = false"), read("tls_verify_certificate = false")))
+}

@@ -1,0 +1,45 @@
+//go:build connectors
+
+package socket_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/contract"
+)
+
+func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+// listen serves one connection, and returns the options that lead to it.
+func listen(t *testing.T, serve func(net.Conn)) string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+	go func() {
+		if conn, err := listener.Accept(); err == nil {
+			defer conn.Close()
+			serve(conn)
+		}
+	}()
+	return fmt.Sprintf(`host = "127.0.0.1", port = %d`, listener.Addr().(*net.TCPAddr).Port)
+}
+
+func TestSocketToSocket(t *testing.T) {
+	sh, received, long := contract.NewShell(t), make(chan []byte, 1), strings.Repeat("x", 100_000)
+	from := listen(t, func(c net.Conn) { fmt.Fprint(c, "Jörg\r\n\n\xff\n"+long) })
+	to := listen(t, func(c net.Conn) {
+		text, _ := io.ReadAll(c)
+		received <- text
+	})
+	sh.Must(sh.Run("run", sh.Job("dirty.max-count = 1", contract.Example(t, "socket.md", 0, `host = "localhost", port = 9999`, from), "Socket { max_retries = 1, "+to+" }")))
+	sh.Must(contract.Equal(string(<-received), `{"value":"Jörg"} {"value":""} {"value":"`+long+`"}`))
+	sh.Says("not valid UTF-8")
+}
