@@ -300,7 +300,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	kind := record.BarrierKind("")
 	if err == nil {
 		*row = saved
-		kind, err = a.Run(ctx)
+		kind, err = abandonIfStuck(ctx, stopTimeout, a.Run)
 	}
 	r.mu.Lock()
 	delete(r.attempts, p.ID)

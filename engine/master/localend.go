@@ -16,6 +16,31 @@ import (
 // endTimeout limits how long the end of a job waits for its sinks, and then for the state.
 const endTimeout = 30 * time.Second
 
+// stopTimeout is how long a canceled attempt may take to stop. Its plugins are interrupted before that.
+const stopTimeout = 15 * time.Second
+
+// abandonIfStuck waits for work, but at most for grace after ctx has ended. As on a cluster, the next attempt fences abandoned work.
+func abandonIfStuck[T any](ctx context.Context, grace time.Duration, work func(context.Context) (T, error)) (none T, _ error) {
+	var result T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = work(ctx)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return result, err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-done:
+		return result, err
+	case <-time.After(grace):
+		return none, fmt.Errorf("a server does not respond, so staged data may remain until the job is restored: %w", ctx.Err())
+	}
+}
+
 // end commits uncommitted work of recorded checkpoints, then records how the job ended.
 func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (Outcome, error) {
 	ctx = context.WithoutCancel(ctx) // the row must be written even when the user cancels
@@ -98,7 +123,8 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 			return err
 		}
 		h := task.NewPipelineCoordinator(cfg)
-		if err := errors.Join(h.Settle(ctx), h.Close()); err != nil {
+		settle := func(ctx context.Context) (any, error) { return nil, errors.Join(h.Settle(ctx), h.Close()) }
+		if _, err := abandonIfStuck(ctx, time.Second, settle); err != nil {
 			return err
 		}
 		if status == state.Canceled {

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -129,7 +130,8 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 
 // Close removes directories that are now empty.
 func (c *committer) Close() error {
-	ctx := context.Background()
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
 	for _, dir := range c.sink.temporaries() {
 		home := c.sink.home(dir, c.task)
 		for _, d := range []string{home, path.Dir(home), path.Dir(path.Dir(home))} {
