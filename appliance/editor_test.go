@@ -149,8 +149,10 @@ func TestAPreviewWritesToNoSink(t *testing.T) {
 	node := api.New(editor{jobs: jobs}, api.Config{Log: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))})
 	for _, sink := range plugin.Specs("sink") {
 		options, listed := sinks[sink.Name]
-		if !listed {
-			t.Errorf("no preview of %s", sink.Name)
+		if !listed { // its example, at a port that refuses connections
+			options = strings.TrimSuffix(strings.TrimPrefix(sink.Example, sink.Name+" {"), "}")
+			options = regexp.MustCompile(`([a-z]+\.)?example\.com|localhost(:\d+)?`).ReplaceAllString(options, "127.0.0.1:1")
+			sinks[sink.Name] = options
 		}
 		text := fmt.Sprintf("env { job.mode = BATCH }\nsource { FakeSource { row.num = 500, string.template = [%q], schema { fields { id = bigint, word = string } } } }\nsink { %s { %s } }", secret, sink.Name, options)
 		body, _ := json.Marshal(api.JobFile{Text: text, Format: "hocon"})

@@ -35,12 +35,9 @@ func TestEveryOptionCounts(t *testing.T) {
 		if spec == plan.EnvSpec {
 			name = "env"
 		}
-		if triedOnServers[name] {
-			continue
-		}
 		all := trials[name]
 		if len(all) == 0 {
-			t.Errorf("%s has no jobs in trials_test.go: add one in which all of its options matter", name)
+			checkTriedInFolder(t, spec)
 		}
 		if testing.Short() && len(all) > 1 {
 			all = all[1:2] // of the file formats, csv

@@ -83,9 +83,6 @@ const rulesOfPeople = `
     table_identifier_rule { table = "shop.people" }
   }`
 
-// triedOnServers are plugins whose options need a real server. The tests in their packages try each with cdctest.Options.
-var triedOnServers = map[string]bool{"source MySQL-CDC": true, "source Postgres-CDC": true}
-
 // trials has the jobs for each plugin.
 var trials = map[string][]trial{
 	"env": {{before: []string{writeDatabase(orders, "generate_sink_sql = true")}, jobs: []string{

@@ -5,17 +5,15 @@ package contract
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/parts"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { Main(m) }
 
 func restarting(s *parts.Server) func() {
 	return func() {
@@ -25,6 +23,7 @@ func restarting(s *parts.Server) func() {
 }
 
 func TestJdbcKeepsTheContract(t *testing.T) {
+	t.Parallel()
 	server := parts.Own(t, "postgres")
 	e := server.Env
 	psql := func(sql string) (string, error) { return Client("psql", e["POSTGRES_URL"], "-Atc", sql) }
@@ -50,6 +49,7 @@ func fileCase(block, dir, onDisk string) Case {
 }
 
 func TestFilesKeepTheContract(t *testing.T) {
+	t.Parallel()
 	t.Run("LocalFile", func(t *testing.T) {
 		dir := t.TempDir()
 		Run(t, fileCase("LocalFile {", dir, dir))

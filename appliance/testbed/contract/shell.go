@@ -11,17 +11,30 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"seikan/appliance/certs"
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/wait"
 )
 
-// Shell runs the program in a directory of its own. The test package's TestMain must call testbed.Main.
+// Shell runs the program in a directory of its own. The test package's TestMain must call Main.
 type Shell struct {
 	Dir     string
 	t       testing.TB
 	program string
 	files   int
+}
+
+// Tags are the build tags of the program under test.
+const Tags = testbed.Tags + ",failpoints"
+
+// Main runs the tests of a package, and removes the program that was built for them.
+func Main(m *testing.M) { os.Exit(testbed.Main(m)) }
+
+// Certificate returns a self-signed certificate for a name, and its key, as PEM.
+func Certificate(name string) (cert, key []byte, err error) {
+	return certs.SelfSigned([]string{name}, time.Now())
 }
 
 // NewShell returns a shell that lasts until the test ends.

@@ -13,18 +13,16 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { contract.Main(m) }
 
 // server is the address of a node.
 type server string

@@ -8,19 +8,15 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"testing"
-	"time"
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
-	"seikan/appliance/certs"
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { contract.Main(m) }
 
 // mailbox is an SMTP session that passes on each message.
 type mailbox chan []byte
@@ -48,7 +44,7 @@ func (m mailbox) Data(r io.Reader) error {
 
 func TestEmailSink(t *testing.T) {
 	sh, box := contract.NewShell(t), make(mailbox, 9)
-	cert, key, err := certs.SelfSigned([]string{"127.0.0.1"}, time.Now())
+	cert, key, err := contract.Certificate("127.0.0.1")
 	pair, invalid := tls.X509KeyPair(cert, key)
 	listener, refused := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAnyClientCert})
 	sh.Must(cmp.Or(err, invalid, refused))

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -17,11 +16,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { contract.Main(m) }
 
 func serve(t *testing.T, handle http.HandlerFunc) string {
 	server := httptest.NewServer(handle)

@@ -9,16 +9,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"seikan/appliance/certs"
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/ports"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { contract.Main(m) }
 
 type server struct {
 	addrs    []string
@@ -85,7 +82,7 @@ func TestRedisCluster(t *testing.T) {
 func TestTheContractCatchesBrokenSinks(t *testing.T) {
 	s, _ := single(t)
 	program := filepath.Join(t.TempDir(), "seikan")
-	if _, err := contract.Client("go", "build", "-trimpath", "-ldflags=-s -w", "-tags", testbed.Tags+",failpoints", "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
+	if _, err := contract.Client("go", "build", "-trimpath", "-ldflags=-s -w", "-tags", contract.Tags, "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
 		t.Fatal(err)
 	}
 	for _, broken := range []struct{ fault, check, violation string }{
@@ -154,7 +151,7 @@ func TestRedisOverTLS(t *testing.T) {
 	pem, failed := os.CreateTemp("", "redis-*.pem") // the server runs as another user
 	sh.Must(cmp.Or(err, failed))
 	defer os.Remove(pem.Name())
-	cert, key, err := certs.SelfSigned([]string{"another.example"}, time.Now())
+	cert, key, err := contract.Certificate("another.example")
 	_, failed = pem.Write(append(cert, key...))
 	sh.Must(cmp.Or(err, failed, pem.Chmod(0o644), pem.Close()))
 	_, err = s.cli(s.addrs[0], "CONFIG", "SET", "tls-cert-file", pem.Name(), "tls-key-file", pem.Name(), "tls-auth-clients", "no", "tls-port", fmt.Sprint(free[0]))

@@ -6,15 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"strings"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 )
 
-func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
+func TestMain(m *testing.M) { contract.Main(m) }
 
 // listen serves one connection, and returns the options that lead to it.
 func listen(t *testing.T, serve func(net.Conn)) string {

@@ -23,7 +23,7 @@ test('a connector and an option are found by keyboard alone', async () => {
   await page.locator('tr.target', { hasText: 'ledger_table' }).waitFor()
   expect(await page.getByRole('button', { name: 'Sink' }).getAttribute('aria-pressed')).toBe('true')
 
-  await page.getByRole('searchbox').fill('elasticsearch')
+  await page.getByRole('searchbox').fill('easysearch')
   await page.keyboard.press('ArrowDown')
   await page.keyboard.press('Enter')
   await page.getByText('A job file that uses it is rejected').waitFor()

@@ -31,7 +31,7 @@ export default {
   connection: 'Connection',
   choose: 'Choose…',
   schema: 'Schema',
-  topic: 'Topic',
+  topic: 'Topic, index, key or resource',
   folder: 'Folder',
   asSource: 'Same as in the source',
   format: 'Format',

@@ -34,7 +34,7 @@ export default {
   connection: '连接',
   choose: '请选择…',
   schema: 'Schema',
-  topic: 'Topic',
+  topic: 'Topic、索引、键或资源',
   folder: '目录',
   asSource: '与源端相同',
   format: '格式',

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"seikan/engine/format/messages"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/savemode"
+)
+
+// checkTriedInFolder is for connectors whose options need a server: the tests in the connector's folder must use each option.
+// Those of the kit and the formats are tried elsewhere, and cdctest.Options makes this check for CDC sources.
+func checkTriedInFolder(t *testing.T, spec *option.Spec) {
+	var constructor any
+	if f, ok := plugin.FindSource(spec.Name); ok {
+		constructor = f.New
+	} else if f, ok := plugin.FindSink(spec.Name); ok {
+		constructor = f.New
+	} else {
+		t.Fatalf("%s has no jobs in trials_test.go: add one in which all of its options matter", spec.Name)
+	}
+	if strings.HasSuffix(spec.Name, "-CDC") {
+		return
+	}
+	folder, _, _ := strings.Cut(strings.TrimPrefix(runtime.FuncForPC(reflect.ValueOf(constructor).Pointer()).Name(), "seikan/"), ".")
+	tests := ""
+	for name, text := range pages(t, "../"+folder) {
+		if strings.HasSuffix(name, "_test.go") {
+			tests += text
+		}
+	}
+	shared := option.Spec{Options: slices.Concat(endpoint.TLSOptions(), savemode.Options(), []option.Option{bulk.ReplicaOption},
+		messages.Options(plugin.MessageFormat.ReadOptions, messages.All()...), messages.Options(plugin.MessageFormat.WriteOptions, messages.All()...))}
+	for _, o := range spec.Options {
+		for _, field := range append([]option.Option{o}, o.Fields...) {
+			if field.NoEffect == "" && shared.Find(o.Key) == nil && !strings.Contains(tests, field.Key) {
+				t.Errorf("%s %s: no test in %s uses %s", spec.Kind, spec.Name, folder, field.Key)
+			}
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/appliance/testbed/parts"
+)
+
+// pythonBulk loads JSON lines with the official client.
+const pythonBulk = `import json, sys, elasticsearch.helpers
+client = elasticsearch.Elasticsearch(sys.argv[1])
+elasticsearch.helpers.bulk(client, ({"_index": "bench", "_id": row["id"], "_source": row} for row in map(json.loads, open(sys.argv[2]))))`
+
+// stores loads a JSON Lines file into Redis, and a fifth of it into Elasticsearch, and compares the speed with the vendors' tools.
+// redis-cli gets commands that are already encoded.
+func (b *bench) stores(rows int64) error {
+	servers, err := parts.NewSupervisor([]string{"redis", "elasticsearch8"}, "PARTS_DISPOSABLE=")
+	if err != nil {
+		return err
+	}
+	defer servers.Close()
+	all, fifth, commands := filepath.Join(b.dir, "all.json"), filepath.Join(b.dir, "fifth.json"), filepath.Join(b.dir, "all.resp")
+	if err := errors.Join(servers.Start(), b.installDuckDB(), writeOrders(fifth, os.DevNull, rows/5), writeOrders(all, commands, rows)); err != nil {
+		return err
+	}
+	e := servers.Env
+	cli, index := "redis-cli -e -a "+e["REDIS_PASSWORD"]+" -h "+strings.Replace(e["REDIS_ADDR"], ":", " -p ", 1), e["ELASTICSEARCH8_URL"]+"/bench"
+	emptyIndex := fmt.Sprintf("curl %[1]s/_refresh; curl %[1]s/_count | grep -E ':%[2]d,|not_found' && curl -XDELETE %[1]s && curl -fXPUT %[1]s", index, rows/5)
+	python, search := []string{b.duck, "-c", pythonBulk, e["ELASTICSEARCH8_URL"], fifth}, fmt.Sprintf("Elasticsearch { hosts = [%q], index = bench, primary_keys = [id]", e["ELASTICSEARCH8_ADDR"])
+	fmt.Printf("\nmedians of %d rounds\n\n| Target | wall s | CPU s | peak MiB | speed against the tool |\n|---|---|---|---|---|\n", rounds)
+	for _, c := range []struct {
+		name, input, sink string
+		empty             string // checks the number of rows, and deletes them
+		tool              []string
+	}{
+		{"Redis", all, fmt.Sprintf("Redis { nodes = [%q], auth = %q, data_type = string, key = id }", e["REDIS_ADDR"], e["REDIS_PASSWORD"]),
+			fmt.Sprintf("%[1]s DBSIZE | grep -xE '0|%[2]d' && %[1]s FLUSHALL", cli, rows), []string{"sh", "-c", cli + " --pipe <" + commands}},
+		{"Elasticsearch, replace", fifth, search + ", write_mode = replace }", emptyIndex, python},
+		{"Elasticsearch, merge", fifth, search + " }", emptyIndex, python},
+	} {
+		job, err := b.job("store", fmt.Sprintf(`env {}
+source { LocalFile { path = %q, file_format_type = json, schema { fields { id = bigint, customer = string, city = string, amount = "decimal(12,2)", at = timestamp } } } }
+sink { %s }`, c.input, c.sink))
+		empty := func() error { return bash(c.empty) }
+		var own racer
+		var speeds []float64
+		for i := 0; i < rounds && err == nil; i++ {
+			tool, toolErr := b.once(empty, c.tool[0], c.tool[1:]...)
+			run, runErr := b.once(empty, b.bin, "run", "-q", job)
+			own.runs, speeds, err = append(own.runs, run), append(speeds, tool.wall/run.wall), errors.Join(toolErr, runErr)
+		}
+		if err = cmp.Or(err, empty()); err != nil {
+			return err
+		}
+		fmt.Printf("| %s | %.2f | %.2f | %.0f | %.2f × (%.2f to %.2f) |\n", c.name, own.median(wall), own.median(cpu), own.median(rss), middle(speeds), slices.Min(speeds), slices.Max(speeds))
+	}
+	return nil
+}
+
+// writeOrders writes rows as JSON lines, and as SET commands.
+func writeOrders(jsonFile, commandFile string, rows int64) error {
+	var lines, commands []byte
+	for i := range rows {
+		id := 1_000_000_000 + i
+		row := fmt.Sprintf(`{"id":%d,"customer":"customer-%07d","city":"%s","amount":%d.%02d,"at":"%s"}`, id, i*7919%10_000_000,
+			[]string{"Amsterdam", "Hangzhou", "São Paulo", "Reykjavík"}[i%4], 100+i%900, i%100, time.Unix(id, 0).UTC().Format("2006-01-02T15:04:05"))
+		lines, commands = fmt.Appendln(lines, row), fmt.Appendf(commands, "*3\r\n$3\r\nSET\r\n$10\r\n%d\r\n$%d\r\n%s\r\n", id, len(row), row)
+	}
+	return errors.Join(os.WriteFile(jsonFile, lines, 0o644), os.WriteFile(commandFile, commands, 0o644))
+}

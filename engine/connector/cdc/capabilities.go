@@ -1,0 +1,14 @@
+package cdc
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.SplitListener      = (*enumerator)(nil)
+	_ plugin.TableReporter      = (*enumerator)(nil)
+	_ plugin.CheckpointListener = (*reader)(nil)
+	_ plugin.ChangeSource       = (*source)(nil)
+	_ plugin.LogRetainer        = (*source)(nil)
+	_ plugin.Releaser           = (*source)(nil)
+	_ plugin.SnapshotSource     = (*source)(nil)
+	_ plugin.TableNamer         = (*source)(nil)
+)

@@ -1,0 +1,7 @@
+package console
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.SchemaChanger = (*writer)(nil)
+)

@@ -1,0 +1,21 @@
+package file
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.RowLocator              = (*archiveReader)(nil)
+	_ plugin.MultiTableSchemaChanger = (*joinedWriter)(nil)
+	_ plugin.SchemaChanger           = (*singleWriter)(nil)
+	_ plugin.DataReplacer            = (*sink)(nil)
+	_ plugin.ImpactReporter          = (*sink)(nil)
+	_ plugin.JoinableSink            = (*sink)(nil)
+	_ plugin.NodeBound               = (*sink)(nil)
+	_ plugin.ReadableSink            = (*sink)(nil)
+	_ plugin.SharedTargetSink        = (*sink)(nil)
+	_ plugin.TableNamer              = (*sink)(nil)
+	_ plugin.TablePreparer           = (*sink)(nil)
+	_ plugin.DataReader              = (*source)(nil)
+	_ plugin.Locator                 = (*source)(nil)
+	_ plugin.Sampler                 = (*source)(nil)
+	_ plugin.TableNamer              = (*source)(nil)
+)

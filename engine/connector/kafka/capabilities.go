@@ -1,0 +1,19 @@
+package kafka
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.CheckpointListener = (*reader)(nil)
+	_ plugin.Finisher           = (*sink)(nil)
+	_ plugin.TableNamer         = (*sink)(nil)
+	_ plugin.TablePreparer      = (*sink)(nil)
+	_ plugin.EndAcknowledger    = (*source)(nil)
+	_ plugin.Locator            = (*source)(nil)
+	_ plugin.TableNamer         = (*source)(nil)
+	_ plugin.BufferedWriter     = (*transactionWriter)(nil)
+	_ plugin.Interrupter        = (*transactionWriter)(nil)
+	_ plugin.Resumer            = (*transactionWriter)(nil)
+	_ plugin.SchemaChanger      = (*transactionWriter)(nil)
+	_ plugin.BufferedWriter     = (*writer)(nil)
+	_ plugin.SchemaChanger      = (*writer)(nil)
+)

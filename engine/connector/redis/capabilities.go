@@ -1,0 +1,7 @@
+package redis
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.TableNamer = (*source)(nil)
+)

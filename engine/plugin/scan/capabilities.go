@@ -1,0 +1,7 @@
+package scan
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.SplitListener = (*incremental)(nil)
+)
