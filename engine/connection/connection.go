@@ -59,7 +59,11 @@ func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
 			return nil, fmt.Errorf("read connection %s: %w", c.Name, err)
 		}
 		if spec, err := typeOf(c.Plugin); err == nil {
-			v.Address, _ = v.Options[spec.Options[0].Key].(string)
+			first := v.Options[spec.Options[0].Key]
+			if hosts, _ := first.([]any); len(hosts) > 0 {
+				first = hosts[0]
+			}
+			v.Address, _ = first.(string)
 		}
 		out[i] = v
 	}

@@ -202,6 +202,11 @@ func (c Copy) write(j *Job, printed bool) error {
 	if j.Notes = append(j.Notes, notes...); printed {
 		j.Notes = append(j.Notes, c.To.HidePassword("TARGET_PASSWORD")...)
 	}
+	if key := first.Source.Tables()[0].PrimaryKey; c.Query == "" && key != nil {
+		c.SourceKey = key.Columns
+	} else if c.Query == "" && first.Key != "" && len(c.Keys) == 0 && c.To.Scheme.Flat {
+		c.Keys = []string{first.Key}
+	}
 	sink, err := c.To.sinkBlock(c.WriteRequest)
 	if err != nil {
 		return err

@@ -1,13 +1,16 @@
 package draft
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
 
@@ -49,6 +52,8 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 		return "", errors.New("existing: expected keep, replace or stop")
 	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
 		return "", errors.New("name a folder in the target")
+	case g.Existing == "stop" && cmp.Or(plugin.FindSpec("sink", to.Scheme.Plugin), &option.Spec{}).Find("data_save_mode") == nil:
+		return "", fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
 	case g.Existing == "stop":
 		to.Settings = []*conf.Field{conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS")}
 	}

@@ -24,6 +24,7 @@ type Inspection struct {
 	Sampled bool         // Values has not seen all rows
 	Rejects bool         // some of the rows that were seen cannot be read
 	Format  string       // file_format_type
+	Key     string       // column that identifies a row although the schema does not say so, or ""
 	Files   int
 	Bytes   int64
 	// Parts describes each of the files that were looked at if they are not one table. Then nothing else is known.

@@ -36,11 +36,12 @@ type Location struct {
 
 // WriteRequest says how to write a table.
 type WriteRequest struct {
-	Table   string
-	Keys    []string // columns that identify a row
-	Replace bool     // delete the rows that it has
-	Evolve  bool     // add and widen columns
-	Format  string   // of messages, or ""
+	Table     string
+	Keys      []string // columns that identify a row
+	SourceKey []string // the primary key of the rows, if it is known
+	Replace   bool     // delete the rows that it has
+	Evolve    bool     // add and widen columns
+	Format    string   // of messages, or ""
 }
 
 var schemes []*Scheme

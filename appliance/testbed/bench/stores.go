@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ func (b *bench) stores(rows int64) error {
 	}
 	e := servers.Env
 	cli, index := "redis-cli -e -a "+e["REDIS_PASSWORD"]+" -h "+strings.Replace(e["REDIS_ADDR"], ":", " -p ", 1), e["ELASTICSEARCH8_URL"]+"/bench"
-	emptyIndex := fmt.Sprintf("curl %[1]s/_refresh; curl %[1]s/_count | grep -E ':%[2]d,|not_found' && curl -XDELETE %[1]s && curl -fXPUT %[1]s", index, rows/5)
+	emptyIndex := fmt.Sprintf("curl %[1]s/_refresh; curl %[1]s/_count | grep -E 'count.:(0|%[2]d),|not_found' && curl -XDELETE %[1]s && curl -fXPUT %[1]s", index, rows/5)
 	python, search := []string{b.duck, "-c", pythonBulk, e["ELASTICSEARCH8_URL"], fifth}, fmt.Sprintf("Elasticsearch { hosts = [%q], index = bench, primary_keys = [id]", e["ELASTICSEARCH8_ADDR"])
 	fmt.Printf("\nmedians of %d rounds\n\n| Target | wall s | CPU s | peak MiB | speed against the tool |\n|---|---|---|---|---|\n", rounds)
 	for _, c := range []struct {
@@ -66,12 +67,18 @@ sink { %s }`, c.input, c.sink))
 
 // writeOrders writes rows as JSON lines, and as SET commands.
 func writeOrders(jsonFile, commandFile string, rows int64) error {
-	var lines, commands []byte
+	lines, err := os.Create(jsonFile)
+	commands, failed := os.Create(commandFile)
+	if err = cmp.Or(err, failed); err != nil {
+		return err
+	}
+	toLines, toCommands := bufio.NewWriter(lines), bufio.NewWriter(commands)
 	for i := range rows {
 		id := 1_000_000_000 + i
 		row := fmt.Sprintf(`{"id":%d,"customer":"customer-%07d","city":"%s","amount":%d.%02d,"at":"%s"}`, id, i*7919%10_000_000,
 			[]string{"Amsterdam", "Hangzhou", "São Paulo", "Reykjavík"}[i%4], 100+i%900, i%100, time.Unix(id, 0).UTC().Format("2006-01-02T15:04:05"))
-		lines, commands = fmt.Appendln(lines, row), fmt.Appendf(commands, "*3\r\n$3\r\nSET\r\n$10\r\n%d\r\n$%d\r\n%s\r\n", id, len(row), row)
+		fmt.Fprintln(toLines, row)
+		fmt.Fprintf(toCommands, "*3\r\n$3\r\nSET\r\n$10\r\n%d\r\n$%d\r\n%s\r\n", id, len(row), row)
 	}
-	return errors.Join(os.WriteFile(jsonFile, lines, 0o644), os.WriteFile(commandFile, commands, 0o644))
+	return errors.Join(toLines.Flush(), toCommands.Flush(), lines.Close(), commands.Close())
 }

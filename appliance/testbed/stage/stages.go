@@ -27,7 +27,7 @@ var stages = map[string]stage{
 	// With several processors, the race runtime of Go 1.26 can crash in a synctest bubble. One is enough to find races, because
 	// the detector orders accesses by synchronization and not by time.
 	"race": {raced: []string{"seikan/"}, flags: []string{"-short", "-cpu=1"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
-		"./engine/plugin/connpool", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
+		"./engine/plugin/connpool", "./engine/plugin/bulk", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "sqlite", "pgbouncer", "toxiproxy"}, raced: connectors},
 	"cdc":       {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors},

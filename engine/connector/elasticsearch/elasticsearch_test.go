@@ -128,12 +128,15 @@ func (s server) foreignDocuments(t *testing.T) {
 	from := "elasticsearch://" + string(s)
 	for range 2 { // the IDs are kept
 		sh.Must(sh.Run("copy", from+"/shop", from+"/copied"))
+		sh.Must(sh.Run("copy", from+"/shop", "sqlite:a.db/t", "--set", "source=[_id]"))
 	}
 	sh.Must(s.holds("copied", `{"at":"2024-01-02T00:00:00","seen":"1970-01-02T00:00:00","place":{"lat":1.5,"lon":2},"tags":["x","y"],"price":0.123456789012,"who":{"name":"Jörg"},"items":[{"n":[1]},{"n":[2,3]}]}
 	{"at":"1970-01-02T00:00:00","place":"1,2","tags":["z"],"who":{"name":"Ann"},"items":[{"n":[4]}]}`))
 	if mapping, _ := s.call("GET", "/copied/_mapping", ""); !strings.Contains(mapping, `"nested"`) || !strings.Contains(mapping, "geo_point") {
 		t.Error(mapping)
 	}
+	sh.Must(cmp.Or(sh.Reads("", `Jdbc { url = "jdbc:sqlite:a.db", table_path = t }`, `{"_id":"a"} {"_id":"b"}`), sh.Run("copy", from+"/shop,copied", from+"/both", "--set", "source=[_id]")))
+	sh.Says("_id is unique only within")
 	sh.Fails("index shop", sh.Run("copy", from+"/shop", from+"/shop", "--replace"))
 	sh.Must(sh.Reads("", s.block(`index_list = [{ index = "sho*", source = [_id, "who.name", tags], array_column { tags = "array<string>" }, scroll_size = 1, scroll_time = 1m }]`),
 		`{"_id":"a","who.name":"Jörg","tags":["x","y"]} {"_id":"b","who.name":"Ann","tags":["z"]}`))

@@ -39,7 +39,7 @@ var indexOptions = []option.Option{
 }
 
 var writeOptions = append([]option.Option{
-	{Key: "index", Group: option.Table, Main: true, Placeholders: []string{option.AnyPlaceholder}, Doc: "Index to write to, in lower case. `${name}` is the value of a column."},
+	{Key: "index", Group: option.Table, Main: true, Placeholders: []string{option.AnyColumn}, Doc: "Index to write to, in lower case. `${name}` is the value of a column."},
 	{Key: "index_type", Group: option.Table, NoEffect: "version 7 removed mapping types."},
 	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List, Doc: "Columns that make up the document's ID. Default: the column `_id`, or else a generated ID."},
 	{Key: "key_delimiter", Group: option.Table, Default: "_", Doc: "Separator between the parts of an ID."},

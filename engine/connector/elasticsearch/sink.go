@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,8 +32,7 @@ type sink struct {
 	keys      []string
 	delimiter string
 	merge     bool
-	warnings  plugin.WarnOnce
-	log       *slog.Logger
+	ambiguous func()
 }
 
 var indexColumn = regexp.MustCompile(`\$\{([^}]+)\}`)
@@ -47,7 +45,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if previous, ok := job.Previous.(*sink); ok {
 		c.http = previous.target.http
 	}
-	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge", log: job.Log}
+	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge",
+		ambiguous: bulk.WarnOfCollisions(job.Log, opts.String("index"))}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping
@@ -74,8 +73,8 @@ func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) 
 	switch columns, err := s.index.Columns(table); {
 	case err != nil:
 		return opts.Problem("index", "", "%v", err)
-	case s.Name == "" || strings.ContainsAny(s.Name, "*,?/") || strings.HasPrefix(s.Name, "_"):
-		return opts.Problem("index", "", "expected the name of one index")
+	case s.Name == "" || strings.ContainsAny(indexColumn.ReplaceAllString(s.Name, ""), ` "*,?/\|#:`) || strings.HasPrefix(s.Name, "_"):
+		return opts.Problem("index", "", "%q is not a valid name of one index", s.Name)
 	case s.target.perRow && (s.Deletes() || opts.String("data_save_mode") == savemode.ErrorIfData):
 		return opts.Problem("index", "", "this save mode needs an index whose name does not depend on the rows")
 	case s.id == nil && job.Captured:
@@ -114,8 +113,8 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 const maxID = 512
 
 func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
-	indexOf, invalid := s.index.Bind(b)
-	idOf, err := s.id.Bind(b)
+	indexOf, invalid := s.index.Bind(b, nil)
+	idOf, err := s.id.Bind(b, s.ambiguous)
 	document := s.documents(b)
 	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
 		index, invalid := indexOf(row)
@@ -135,9 +134,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		case s.merge:
 			action = "update"
 		}
-		if len(s.keys) > 1 && bytes.Count(id, []byte(s.delimiter)) >= len(s.keys) {
-			s.warnings.Warn(s.log, "", "a key contains key_delimiter, so different rows may get the same ID and overwrite each other; choose another delimiter", "index", s.Name)
-		}
+
 		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
 		start := len(dst)
 		if dst = convert.AppendJSONString(dst, strings.ToLower(string(index))); s.id != nil {

@@ -37,6 +37,7 @@ type table struct {
 	types       map[string]record.Type // see field.columnType
 	names       []string               // of the columns
 	complete    bool                   // all fields are read
+	key         string                 // idField, if it is read and unique
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
@@ -83,6 +84,11 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	}
 	if err := t.choose(opts); err != nil {
 		return err
+	}
+	if hasID := slices.Contains(t.names, idField); hasID && len(indexes) > 1 {
+		opts.Warn(opts.Problem("index", "", "_id is unique only within each of the %d indexes; in a target keyed by _id, documents with the same ID overwrite each other", len(indexes)))
+	} else if hasID {
+		t.key = idField
 	}
 	schema, values := &record.Schema{Path: record.TablePath{Table: t.index}}, convert.Options{}
 	for _, c := range t.columns() {
@@ -240,5 +246,5 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, _ int64) (*p
 			block.Put("array_column", declared)
 		}
 	}
-	return &plugin.Inspection{Block: block}, err
+	return &plugin.Inspection{Block: block, Key: t.key}, err
 }

@@ -14,15 +14,15 @@ import (
 )
 
 var (
-	secretNames = []string{"authorization", "auth", "cookie", "key", "password", "secret", "signature", "token"}
-	templated   = []string{option.AnyPlaceholder}
+	secretNames = []string{"appid", "auth", "key", "password", "secret", "signature", "token"}
+	templated   = []string{"page", "offset", "cursor", "since", option.AnyPlaceholder}
 )
 
 // transportOptions are those of every plugin in this package.
 var transportOptions = append([]option.Option{
-	{Key: "headers", Group: option.Connection, Main: true, Type: option.Map, Secrets: secretNames, Placeholders: templated,
-		Doc: "Request headers. Values are secret if their name ends in authorization, auth, cookie, key, password, secret, signature or token."},
-	{Key: "params", Group: option.Connection, PerJob: true, Type: option.Map, Secrets: secretNames, Placeholders: templated, Doc: "Query parameters."},
+	{Key: "headers", Group: option.Connection, Main: true, Type: option.Map, Secrets: []string{""}, Placeholders: templated,
+		Doc: "Request headers. All values are treated as secrets."},
+	{Key: "params", Group: option.Connection, PerJob: true, Type: option.Map, Secrets: secretNames, Placeholders: templated, Doc: "Query parameters. Values are secret if their name ends in appid, auth, key, password, secret, signature or token."},
 	{Key: "connect_timeout_ms", Group: option.Connection, PerJob: true, Type: option.Int, Default: int64(12000), Min: 0, Max: math.MaxInt32, Doc: "Time limit for connecting, in milliseconds."},
 	{Key: "socket_timeout_ms", Group: option.Connection, PerJob: true, Type: option.Int, Default: int64(60000), Min: 0, Max: math.MaxInt32, Doc: "Time limit for a whole request, in milliseconds."},
 	{Key: "request_interval_ms", Group: option.Connection, PerJob: true, Main: true, Type: option.Int, Min: 0, Max: math.MaxInt32, Doc: "Rate limit: the minimum time between requests of a node, in milliseconds."},

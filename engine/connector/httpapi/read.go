@@ -104,6 +104,9 @@ func (s *source) parse(response endpoint.Response, page string, at *position) (r
 	if rows, err = s.extractor.rows(response.Body); err != nil {
 		return nil, err
 	}
+	if err := s.extractor.checkEnvelope(response, len(rows)); err != nil {
+		return nil, err
+	}
 	counted := rows
 	if !s.extractor.json && (s.paging.kind != "" || s.growing != nil) {
 		if elements, err := (extractor{json: true, lines: s.extractor.lines}).rows(response.Body); err == nil {
@@ -128,7 +131,11 @@ func (s *source) doubt(response endpoint.Response, page string, rows int) string
 	switch p := s.paging; {
 	case nextLink(response.Header) != "":
 		return "the last response links to another page; set pageing.page_type = Link"
+	case rows == 0 && s.extractor.nullMember(response.Body):
+		return "the last response has null in place of its rows"
 	case page != p.first || rows == 0:
+	case p.last == 0 && continuationField(response.Body, rows, 1) != "":
+		return "the response has the field " + continuationField(response.Body, rows, 1) + "; set pageing"
 	case p.size > 0 && p.last == 0:
 		return "the first page is smaller than pageing.batch_size; remove that option to read until a page is empty"
 	case p.path != nil:

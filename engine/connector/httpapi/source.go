@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,11 +43,7 @@ type source struct {
 func (a authenticator) register(spec *option.Spec) {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec, New: a.newSource, Connect: a.connect,
 		Inspect: func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
-			opts, problems := spec.Parse(block)
-			if err := problems.Err(); err != nil {
-				return nil, err
-			}
-			return a.sample(ctx, job, opts, min(size, sampleSize))
+			return a.inspect(ctx, job, spec, block, min(size, sampleSize))
 		}})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: spec.Name,
 		Read: func(resource string) *conf.Node {
@@ -128,6 +125,31 @@ func (a authenticator) newSource(ctx context.Context, job plugin.Job, opts *opti
 
 // sampleSize is small because APIs limit requests.
 const sampleSize = 256 << 10
+
+// inspect also finds content_field, if the rows are wrapped in an object.
+func (a authenticator) inspect(ctx context.Context, job plugin.Job, spec *option.Spec, block *conf.Node, size int64) (*plugin.Inspection, error) {
+	opts, problems := spec.Parse(block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	s, err := a.textSource(job, opts, true)
+	if err != nil {
+		return nil, err
+	}
+	path := ""
+	if !slices.ContainsFunc([]string{"content_field", "json_field", "schema", "enable_multi_lines"}, opts.Given) {
+		first, _ := s.send(ctx, s.request(s.paging.first, s.initial)) // the sample retries, and reports errors
+		if path = rowsPath(first.Body); path != "" {
+			block.Put("content_field", path)
+			opts, _ = spec.Parse(block)
+		}
+	}
+	found, err := a.sample(ctx, job, opts, size)
+	if err == nil && path != "" {
+		found.Notes = []string{"The rows are taken from " + path + `, and the other fields are skipped. To keep them, set content_field = "$".`}
+	}
+	return found, err
+}
 
 func (a authenticator) sample(ctx context.Context, job plugin.Job, opts *option.Values, size int64) (*plugin.Inspection, error) {
 	job.Streaming = false

@@ -5,6 +5,7 @@ package httpapi
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -36,6 +37,8 @@ func TestHttpSource(t *testing.T) {
 		{"missing fields", ids + `json_field { id = "$.d[*].id", name = "$.d[*].u.n" }`, `{"id":1} {"name":"b"}`, []string{"GET", `{"d":[{"id":1},{"u":{"n":"b"}}]}`}},
 		{"wrong path", ids + `content_field = "$.data[*]"`, "no value at this path", []string{"GET", `{"error":"quota"}`}},
 		{"error object", ids, "none of the schema's columns", []string{"GET", `{"error":"quota"}`}},
+		{"error envelope", ids + `content_field = "$.data.*"`, "reports an error", []string{"GET", `{"data":null,"errors":[{"message":"timeout"}]}`}},
+		{"empty page", ids + "pageing {}", "page 2: the response is empty", []string{"GET", one, "GET", ""}},
 		{"truncated", ids, "not valid JSON", []string{"GET", `[{"id":1},`}},
 		{"charset", ids, `{"name":"Jörg"}`, []string{"GET", "200|Content-Type: application/json; charset=iso-8859-1|{\"name\":\"J\xf6rg\"}"}},
 		{"retries", ids + "retry = 2, retry_backoff_multiplier_ms = 1, retry_backoff_max_ms = 1, connect_timeout_ms = 60000, socket_timeout_ms = 60000", "502", []string{"GET", "429|Retry-After: 1|", "GET", "502||"}},
@@ -79,5 +82,19 @@ func TestHttpPresets(t *testing.T) {
 	} {
 		sh := contract.NewShell(t)
 		sh.Must(sh.Reads("", fmt.Sprintf("%s, url = %q, %s }", block, scripted(t, append(script, one)...), ids), `{"id":1}`))
+	}
+}
+
+func TestCopyFromAnHttpConnection(t *testing.T) {
+	sh, api := contract.NewShell(t), serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authentication") == "her-secret" {
+			fmt.Fprint(w, `{"data":`+one+`,"meta":{"has_more":true}}`)
+		}
+	})
+	sh.Must(cmp.Or(sh.Run("connection", "set", "api", "--type", "Http", "url="+api, "headers={Authentication=her-secret}"), sh.Run("connection", "list", "-o", "json"), sh.Run("copy", "@api/x", "out/a.json")))
+	got, err := contract.Files(sh.Dir + "/out")
+	sh.Must(cmp.Or(err, contract.Equal(got, `{"id":1}`)))
+	if sh.Says("more rows.*has_more"); strings.Contains(sh.Output(), "her-secret") {
+		t.Error(sh.Output())
 	}
 }

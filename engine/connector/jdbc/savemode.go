@@ -120,7 +120,9 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
 	}
 	s.block.warnedOfRows.Do(func() {
-		if s.runLog != nil {
+		if s.runLog != nil && s.block.mirror && s.block.captured {
+			s.runLog.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
+		} else if s.runLog != nil {
 			s.runLog.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
 				"or data_save_mode = "+dropData, "first", s.table())
 		}

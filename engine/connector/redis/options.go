@@ -45,7 +45,7 @@ var readOptions = []option.Option{
 }
 
 var writeOptions = []option.Option{
-	{Key: "key", Group: option.Table, Main: true, Placeholders: []string{option.AnyPlaceholder}, Doc: "Name of the column that has the key, or else a fixed key."},
+	{Key: "key", Group: option.Table, Main: true, Placeholders: []string{option.AnyColumn}, Doc: "Name of the column that has the key, or else a fixed key."},
 	{Key: "support_custom_key", Group: option.Table, Main: true, Type: option.Bool, Default: false, Doc: "Replace column names in braces in `key` by their values."},
 	{Key: "value_field", Group: option.Data, Doc: "Column to write instead of the whole row."},
 	{Key: "hash_key_field", Group: option.Data, Doc: "Column that names a field of the hash. Default: each column is a field."},
@@ -94,7 +94,10 @@ func parseURL(text string) (plugin.Location, error) {
 // copyOptions writes one string per row if the rows have a key, and otherwise one list.
 func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace || r.Evolve {
-		return nil, errors.New("--replace and --evolve do not apply to Redis")
+		return nil, errors.New("a Redis target cannot be emptied, and has no columns to add")
+	}
+	if len(r.Keys) == 0 && !keyColumn.MatchString(r.Table) {
+		r.Keys = r.SourceKey
 	}
 	key, kind := r.Table, "list"
 	for _, column := range r.Keys {

@@ -1,6 +1,8 @@
 package redis
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -24,6 +26,7 @@ var keyColumn = regexp.MustCompile(`\$?\{([^{}]+)\}`)
 
 // layout says which commands write a row.
 type layout struct {
+	ambiguous         func()
 	kind              string
 	key, field, value bulk.Template // without field, each column is a field of a hash; without value, the value is the whole row
 	expire            []byte        // seconds, or nil
@@ -47,8 +50,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		}
 		return nil
 	}
-	l := layout{kind: dataType(opts), key: column("key")}
-	if opts.Bool("support_custom_key") {
+	l := layout{kind: dataType(opts), key: column("key"), ambiguous: bulk.WarnOfCollisions(job.Log, opts.String("key"))}
+	if opts.Bool("support_custom_key") || strings.Contains(opts.String("key"), "${") {
 		l.key = bulk.ParseTemplate(opts.String("key"), keyColumn)
 	}
 	if l.kind != "hash" {
@@ -99,9 +102,9 @@ func command(c *bulk.Change, name string, args ...[]byte) {
 }
 
 func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
-	keyOf, err1 := l.key.Bind(b)
-	fieldOf, err2 := l.field.Bind(b)
-	valueOf, err := l.value.Bind(b)
+	keyOf, err1 := l.key.Bind(b, l.ambiguous)
+	fieldOf, err2 := l.field.Bind(b, nil)
+	valueOf, err := l.value.Bind(b, nil)
 	columnsAreFields, texts := l.kind == "hash" && l.field == nil, bulk.Texts(b, "")
 	if l.value == nil && !columnsAreFields {
 		rows, rejected, failed := l.rows(b)
@@ -186,6 +189,7 @@ type master struct {
 	conn
 	addr     string
 	commands []byte
+	replies  *bufio.Reader // each is one line; the library would reset a deadline for each
 }
 
 func (s *server) open(ctx context.Context) (bulk.Sender, error) {
@@ -200,7 +204,7 @@ func (s *server) open(ctx context.Context) (bulk.Sender, error) {
 			if err != nil {
 				return nil, errors.Join(err, out.Close())
 			}
-			out.masters[addr] = &master{conn: c, addr: addr}
+			out.masters[addr] = &master{conn: c, addr: addr, replies: bufio.NewReaderSize(c.socket, 64<<10)}
 		}
 		out.bySlot = append(out.bySlot, out.masters[addr])
 	}
@@ -213,7 +217,7 @@ func (s *sender) Send(_ context.Context, changes []bulk.Change) error {
 		m.commands = append(m.commands, changes[i].Data...)
 	}
 	for _, m := range s.masters {
-		_ = m.socket.SetWriteDeadline(time.Now().Add(endpoint.RequestTimeout)) // if it fails, so does Write
+		_ = m.socket.SetDeadline(time.Now().Add(endpoint.RequestTimeout)) // if it fails, so does Write
 		if _, err := m.socket.Write(m.commands); err != nil {
 			return err
 		}
@@ -222,12 +226,15 @@ func (s *sender) Send(_ context.Context, changes []bulk.Change) error {
 	for i := range changes {
 		c, m := &changes[i], s.bySlot[changes[i].Shard]
 		for range c.Replies {
-			_, err := m.Receive()
-			if err == nil {
+			line, err := m.replies.ReadSlice('\n')
+			if err != nil {
+				return classify(m.addr, err)
+			}
+			if line[0] == '+' || line[0] == ':' {
 				continue
 			}
-			reply, _ := err.(redis.Error)
-			if c.Err = classify(m.addr, err); !transient.MatchString(string(reply)) && !strings.HasPrefix(string(reply), "WRONGTYPE") {
+			reply := redis.Error(bytes.TrimSpace(line[1:]))
+			if c.Err = classify(m.addr, reply); !transient.MatchString(string(reply)) && !strings.HasPrefix(string(reply), "WRONGTYPE") {
 				return c.Err
 			}
 		}

@@ -227,7 +227,9 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, size int64) 
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	if dataType(opts) == "zset" {
+	if kind := dataType(opts); (kind == "string" || kind == "hash") && opts.Bool("read_key_enabled") {
+		found.Key = opts.String("key_field_name")
+	} else if kind == "zset" {
 		found.Notes = []string{"The scores of sorted sets are not read."}
 	}
 	s, err := newSource(ctx, job, opts)

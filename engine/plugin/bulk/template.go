@@ -1,9 +1,12 @@
 package bulk
 
 import (
+	"bytes"
 	"fmt"
+	"log/slog"
 	"regexp"
 	"strings"
+	"sync"
 
 	"seikan/engine/convert"
 	"seikan/engine/record"
@@ -43,7 +46,8 @@ func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 }
 
 // Bind returns a function that fills in the template for a row of b. Its result is valid until the next call. A null value is an error.
-func (t Template) Bind(b *record.Batch) (func(row int) ([]byte, error), error) {
+// ambiguous, unless nil, is called if a value contains the text that separates it from the next one.
+func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte, error), error) {
 	columns, err := t.Columns(b.Schema)
 	var printers []func([]byte, int) []byte
 	for _, c := range columns {
@@ -59,9 +63,19 @@ func (t Template) Bind(b *record.Batch) (func(row int) ([]byte, error), error) {
 			case b.Data.Column(columns[i/2]).IsNull(row):
 				return nil, fmt.Errorf("column %q must not be null", part)
 			default:
-				text = printers[i/2](text, row)
+				start := len(text)
+				if text = printers[i/2](text, row); ambiguous != nil && i+2 < len(t) && bytes.Contains(text[start:], []byte(t[i+1])) {
+					ambiguous()
+				}
 			}
 		}
 		return text, nil
 	}, err
+}
+
+// WarnOfCollisions returns the argument ambiguous of Bind for a key. It logs once.
+func WarnOfCollisions(log *slog.Logger, target string) func() {
+	return sync.OnceFunc(func() {
+		log.Warn("a part of a key contains the separator, so different rows may get the same key and overwrite each other; choose another separator", "target", target)
+	})
 }

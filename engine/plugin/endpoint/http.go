@@ -78,6 +78,7 @@ type Request struct {
 
 // Response is a complete response with a 2xx status.
 type Response struct {
+	Status int
 	URL    *url.URL // after redirects
 	Header http.Header
 	Body   []byte
@@ -126,7 +127,7 @@ func (r Request) Send(ctx context.Context, client *http.Client) (Response, error
 	case len(body) > MaxResponse:
 		return Response{}, plugin.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", u.Host, MaxResponse>>20))
 	case response.StatusCode/100 == 2:
-		return Response{response.Request.URL, response.Header, body}, nil
+		return Response{response.StatusCode, response.Request.URL, response.Header, body}, nil
 	}
 	status, pause := response.StatusCode, retryAfter(response.Header, time.Now())
 	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}

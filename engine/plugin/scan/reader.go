@@ -78,7 +78,7 @@ func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
 	select {
 	case r.rest, arrived = <-r.pages:
 		if !arrived && r.err != nil {
-			return false, fmt.Errorf("read %s: %w", r.table.Table(), r.err)
+			return false, fmt.Errorf("read: %w", r.err)
 		}
 		if !arrived {
 			return false, plugin.ErrEnd

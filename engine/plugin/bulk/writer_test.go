@@ -1,0 +1,58 @@
+package bulk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/record"
+)
+
+// TestChangesSurviveFailures applies random changes to a target that fails single changes and whole requests.
+func TestChangesSurviveFailures(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		changes, failures := rand.New(rand.NewPCG(1, 1)), rand.New(rand.NewPCG(2, 2))
+		got, want := map[string]string{}, map[string]string{}
+		keyOf := func(ordinal int64) string { return fmt.Sprint(ordinal * ordinal % 61) }
+		sink := &Sink{MaxRows: 16, Encode: func(b *record.Batch) (Encoder, error) {
+			return func(dst []byte, row int, remove bool) (Change, error) {
+				return Change{Key: keyOf(b.Ordinal(row)), Data: fmt.Append(dst, b.Ordinal(row), remove)}, nil
+			}, nil
+		}}
+		sink.Open = SendFunc(func(_ context.Context, sent []Change) error {
+			for i, c := range sent {
+				switch n := failures.IntN(40); {
+				case n == 0:
+					return io.ErrUnexpectedEOF
+				case n < 8:
+					sent[i].Err = errors.New("busy")
+				default:
+					got[c.Key] = string(c.Data)
+				}
+			}
+			return nil
+		}).Open
+		w, _ := sink.Join([]plugin.Sink{sink}).Writer(t.Context(), plugin.Task{}, nil)
+		defer w.Close()
+		for from := int64(0); from < 5000; from += 50 {
+			b := plugintest.Batch(plugintest.Schema(), "s", from, from+50)
+			for row := range b.Rows() {
+				b.Kinds = append(b.Kinds, []record.RowKind{record.Insert, record.Delete}[changes.IntN(2)])
+				want[keyOf(b.Ordinal(row))] = fmt.Sprint(b.Ordinal(row), b.Kinds[row] == record.Delete)
+			}
+			written := w.Write(t.Context(), 0, b)
+			b.Release()
+			if _, err := w.Prepare(t.Context(), record.Barrier{}); cmp.Or(written, err) != nil || !maps.Equal(got, want) || w.(*writer).Buffered(0) != 0 {
+				t.Fatalf("after row %d: %v, %v\n got %v\nwant %v", from+50, written, err, got, want)
+			}
+		}
+	})
+}
