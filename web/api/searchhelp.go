@@ -54,6 +54,9 @@ func searchPlugins(q string) []Found {
 					r = own
 				}
 			}
+			if r == 0 && path != o.Key && !strings.Contains(key, ".") { // top-level options come first
+				r = 1
+			}
 			if r >= 0 {
 				options[r] = append(options[r], Found{Kind: "option", ID: id + "#option-" + path, Title: path, In: name, Text: o.Description()})
 			}

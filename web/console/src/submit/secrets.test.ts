@@ -61,3 +61,8 @@ test('variables that stand for a secret or contain one are not public', () => {
   const variables = { a: '1', b: '2', c: '3', host: 'db', url: 'jdbc:mysql://db/shop?password=4', DB_PASSWORD: '5' }
   expect(publicVariables(text, variables)).toEqual({ host: 'db' })
 })
+
+test('headers and the URL of a chat robot are secrets, other URLs are not', () => {
+  const text = (secret: string) => `Feishu { headers { X-Any = "${secret}" }, url = "${secret}" }\nHttp { url = "https://a/b" }`
+  expect(withoutSecrets(text('hunter2'))).toBe(text(omitted))
+})

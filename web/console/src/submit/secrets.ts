@@ -15,9 +15,11 @@ interface Secret extends Range {
 // Secrets are found by their names, not by the descriptions of plugins: drafts are also cleaned before anybody is signed in,
 // and they need not be valid. The server's counterpart is engine/secret.
 // A browser test compares the names with the options that plugins call sensitive.
-const names = String.raw`pass(?:word|wd|phrase)\d?|pwd|(?<![\w.-])(?:pass|sig)|signature|secret|token|credentials?|auth|authorization|user\.info|(?:secret|access|account|api|private|session|keystore)[._-]?key`
+const names = String.raw`pass(?:word|wd|phrase)\d?|pwd|(?<![\w.-])(?:pass|sig)|signature|secret|token|credentials?|auth|authorization(?:_code)?|appid|key_encoded|user\.info|(?:secret|access|account|api|private|session|keystore)[._-]?key`
 /** Options all of whose entries are secrets. */
-const maps = 'custom_request_headers|hadoop_s3_properties'
+const maps = String.raw`custom_request_headers|hadoop_s3_properties|(?<![\w.-])headers(?=["']?\s*[:=]?\s*\{|\.)`
+/** The URL of a chat robot is a secret. */
+const webhook = String.raw`webhooks_url|url(?<=(?:DingTalk|Feishu|Slack(?:Sink)?|WeChat)["']?\s*[{,\n](?:[^{}]|\{[^{}]*\}){0,2000}?)`
 
 const reference = String.raw`\$\{[^{}\n]*\}`
 const long = String.raw`"""[\s\S]*?(?:"{3,}|$)`
@@ -50,7 +52,7 @@ const passwordsInURLs = [
 /** The values of options, parameters and properties that are named like secrets, and the passwords in URLs. */
 function places(text: string): Secret[] {
   const texts = [...text.matchAll(new RegExp(String.raw`${long}|${quoted}|'(?:''|[^'\n])*'|#.*`, 'g'))].filter(([piece]) => !piece.startsWith('#'))
-  const named = new RegExp(String.raw`(?:${names}|(?:${maps})\.[\w."-]+?|${maps}${/FieldEncrypt/i.test(text) ? String.raw`|(?<![\w.-])key` : ''})(?:\\?["'])?[ \t]*(?:[:=](?:\s*(?=["'{])|[ \t]*)|(?=\{))`, 'gi')
+  const named = new RegExp(String.raw`(?:${names}|${webhook}|(?:${maps})\.[\w."-]+?|${maps}${/FieldEncrypt/i.test(text) ? String.raw`|(?<![\w.-])key` : ''})(?:\\?["'])?[ \t]*(?:[:=](?:\s*(?=["'{])|[ \t]*)|(?=\{))`, 'gi')
   const found: Secret[] = []
   for (const { 0: key, index } of text.matchAll(named)) {
     const at = index + key.length
@@ -83,7 +85,7 @@ function valueAt(text: string, at: number, key: string, inside: boolean): Secret
     // In a statement such as "where token = other", it is a column.
     return (tight || /[{,]\s*[\w.-]*$/.test(before.slice(-100))) && !/[?:]/.test(text[at] ?? '') ? read(values.word)! : []
   }
-  if (text[at] === '{') return new RegExp(maps).test(key) ? scalarsOf(treeOf(text.slice(at))).map(({ from, to }) => unquoted(text, { from: at + from, to: at + to })) : []
+  if (text[at] === '{') return new RegExp(maps).test(`${key}{`) ? scalarsOf(treeOf(text.slice(at))).map(({ from, to }) => unquoted(text, { from: at + from, to: at + to })) : []
   if (text[start - 1] === '{' && text[start - 2] === '$') return [] // ${password:default}, which the option around it decides about
   return read(values.option)!.map(range => unquoted(text, range))
 }
