@@ -40,8 +40,8 @@ part_start() {
 listen_addresses = '127.0.0.1'
 unix_socket_directories = '$DATA/pg'
 wal_level = logical
-max_wal_senders = 20
-max_replication_slots = 20
+max_wal_senders = 60
+max_replication_slots = 60
 shared_buffers = 128MB
 max_connections = 200
 C
