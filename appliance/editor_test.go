@@ -151,7 +151,7 @@ func TestAPreviewWritesToNoSink(t *testing.T) {
 		options, listed := sinks[sink.Name]
 		if !listed { // its example, at a port that refuses connections
 			options = strings.TrimSuffix(strings.TrimPrefix(sink.Example, sink.Name+" {"), "}")
-			options = regexp.MustCompile(`([a-z]+\.)?example\.com|localhost(:\d+)?`).ReplaceAllString(options, "127.0.0.1:1")
+			options = regexp.MustCompile(`(["/])(([a-z]+\.)?example\.com|localhost(:\d+)?)`).ReplaceAllString(options, "${1}127.0.0.1:1")
 			sinks[sink.Name] = options
 		}
 		text := fmt.Sprintf("env { job.mode = BATCH }\nsource { FakeSource { row.num = 500, string.template = [%q], schema { fields { id = bigint, word = string } } } }\nsink { %s { %s } }", secret, sink.Name, options)

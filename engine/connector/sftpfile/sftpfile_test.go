@@ -88,7 +88,7 @@ func TestConnection(t *testing.T) {
 		"guarded":         {map[string]string{keyFile: secret}, "jobs must not reach"},
 		"guardedHosts":    {map[string]string{knownHosts: secret}, "jobs must not reach"},
 		"neither":         {map[string]string{password: ""}, `"password"`},
-		"wrongPassword":   {map[string]string{password: "guess"}, `option "password" of source SftpFile: ` + e["SFTP_ADDR"] + ` rejected the login of user "` + e["SFTP_USER"] + `" in`},
+		"wrongPassword":   {map[string]string{password: "guess"}, `option "password" of source SftpFile: ` + e["SFTP_ADDR"] + ` rejected the login of user "` + e["SFTP_USER"] + `"`},
 		"wrongPort":       {map[string]string{port: "1"}, `option "host" of source SftpFile: cannot connect to 127.0.0.1:1: connection refused`},
 		"hostKey":         {map[string]string{hostKey: e["SFTP_HOST_KEY"], strict: "true"}, ""},
 		"scanned":         {map[string]string{hostKey: at + " " + e["SFTP_HOST_KEY"]}, ""},

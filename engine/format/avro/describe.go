@@ -75,7 +75,7 @@ func (s style) typeOf(name string, t record.Type) (avro.SchemaNode, error) {
 		return avro.SchemaNode{Type: "array", Items: &items}, err
 	case record.Map:
 		if t.Key.Kind != record.String {
-			return avro.SchemaNode{}, fmt.Errorf("Avro map keys must be strings, not %s; convert them in a Sql transform", t.Key)
+			return avro.SchemaNode{}, fmt.Errorf("the keys of an Avro map must be strings, not %s; convert them in a Sql transform", t.Key)
 		}
 		values, err := s.typeOf(name, *t.Elem)
 		if s.elements {

@@ -54,7 +54,7 @@ func schemaOf(opts *option.Values, columns *record.Schema) (*node, error) {
 		return n, nil
 	}
 	if columns == nil || len(columns.Columns) == 0 {
-		return nil, errors.New("Avro messages do not name their columns: set schema, avro_schema or schema_registry_url")
+		return nil, errors.New("plain Avro messages do not name their columns: set schema, avro_schema or schema_registry_url")
 	}
 	s, err := style{nulls: opts.Bool(nullValues)}.describe(columns.Columns)
 	if err != nil {

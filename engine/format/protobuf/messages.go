@@ -47,7 +47,7 @@ func (Messages) WriteOptions() []option.Option { return append(options(), regist
 func messageOf(ctx context.Context, opts *option.Values) (protoreflect.MessageDescriptor, error) {
 	text := opts.String(schemaText)
 	if text == "" {
-		return nil, errors.New("Protobuf messages need a schema: set " + schemaText + " or schema_registry_url")
+		return nil, errors.New("format protobuf needs a schema: set " + schemaText + " or schema_registry_url")
 	}
 	file, err := compile(ctx, text, nil)
 	if err != nil {
