@@ -8,6 +8,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"seikan/appliance/config"
@@ -23,8 +24,10 @@ func NodeUser(c *config.Config) Account {
 }
 
 // CheckDirectories reports local checkpoint and backup directories that the node's user cannot write to or create. It writes nothing.
-func CheckDirectories(c *config.Config) error {
-	err := checkWritable(localFolder(c.Checkpoint.Storage), NodeUser(c))
+func CheckDirectories(c *config.Config) (err error) {
+	if dir := localFolder(c.Checkpoint.Storage); !strings.HasPrefix(dir, c.StateDir+"/") { // there, a unit may mount another directory
+		err = checkWritable(dir, NodeUser(c))
+	}
 	if c.MapStore.Enabled && c.Role != config.Worker {
 		err = errors.Join(err, checkWritable(localFolder(c.MapStore.Storage), NodeUser(c)))
 	}
