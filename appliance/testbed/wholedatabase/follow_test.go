@@ -109,3 +109,17 @@ func TestAFailedTableDelaysTheCutover(t *testing.T) {
 	seikan(t, state, 0, args...)
 	target.expect("SELECT id FROM own.orders ORDER BY id", "1, 9")
 }
+
+// PostgreSQL does not log a new column until a row of its table changes.
+func TestACutoverAppliesALastSchemaChange(t *testing.T) {
+	t.Parallel()
+	source, target, state := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)"), newDatabase(t, "postgres", ""), t.TempDir()
+	args := []string{"copy", source.url, target.url, "--follow"}
+	follow(t, state, args, syscall.SIGINT, func() {
+		source.run("INSERT INTO t VALUES (2)")
+		target.arrives("SELECT count(*) FROM t", "2")
+	})
+	source.run("ALTER TABLE t ADD v int DEFAULT 3")
+	seikan(t, state, 0, append(args, "--cutover")...)
+	target.expect("SELECT sum(v) FROM t", "6")
+}

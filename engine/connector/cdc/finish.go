@@ -51,3 +51,16 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 	f.finish, err = f.r.s.db.End(ctx)
 	return err
 }
+
+// postponeFinish moves the end of the source past the schema changes that a log finds in the catalog at its first transaction boundary.
+// PostgreSQL's log reports them after the marker that its own call of End commits, so the end must lie a whole marker later.
+func (f *follower) postponeFinish(ctx context.Context) error {
+	for range 2 {
+		end, err := f.r.s.db.End(ctx)
+		if err != nil {
+			return err
+		}
+		f.finish = end
+	}
+	return nil
+}

@@ -244,7 +244,7 @@ func (f *follower) session(ctx context.Context) (err error) {
 	}
 	defer c.release()
 	f.skip, f.seen = f.at.Skip, 0
-	moved, asked := time.Now(), time.Now()
+	moved, asked, opening := time.Now(), time.Now(), f.finish != ""
 	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
 	for {
 		wait := maxWait
@@ -252,6 +252,9 @@ func (f *follower) session(ctx context.Context) (err error) {
 			wait = plugin.Linger
 		}
 		e, err := log.Next(ctx, wait)
+		if opening && err == nil && e != nil && (e.Kind == Begin || e.Kind == Commit || e.Kind == Idle) {
+			opening, err = e.Kind == Begin, f.postponeFinish(ctx)
+		}
 		if err != nil {
 			return errors.Join(err, c.flush(ctx, nil))
 		}
