@@ -90,7 +90,7 @@ func TestNamesResolveToSeveralAddresses(t *testing.T) {
 	}
 }
 
-// A node that is told of no member is its own cluster.
+// A node with an empty member list is its own cluster.
 func TestWithoutMembersTheNodeListsItself(t *testing.T) {
 	t.Parallel()
 	for _, network := range []string{"{}", "{join: {tcp-ip: {enabled: true, member-list: []}}}", "{join: {tcp-ip: {enabled: false, member-list: [other]}}}"} {

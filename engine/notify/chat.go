@@ -44,7 +44,7 @@ func SignDingTalk(webhook, secret string, now time.Time) string {
 	return u.String()
 }
 
-// rateLimited are the codes with which DingTalk, Feishu and WeCom refuse a message for now.
+// rateLimited are the codes with which DingTalk, Feishu and WeCom throttle a sender.
 var rateLimited = []int{130101, 410100, 11232, 45009}
 
 // RobotError returns the error that a robot reports in the body of a 200 response, or nil.

@@ -20,7 +20,7 @@ const idField = "_id"
 // dotted names in place of objects, and dates in many forms.
 type normalizer struct {
 	complete bool // a field without a column is an error
-	// array is told of an array in a field whose column is not one.
+	// array is called for a field that holds an array although its column is not an ARRAY.
 	array func(path string)
 }
 

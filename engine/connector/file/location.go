@@ -46,7 +46,7 @@ func (s *source) Reads(ctx context.Context) []plugin.Dataset {
 	return out
 }
 
-// Impact implements plugin.ImpactReporter. Nothing is known of directories that depend on the rows.
+// Impact implements plugin.ImpactReporter. Directories that depend on the rows are not reported.
 func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 	if strings.Contains(s.dir, "${") {
 		return plugin.TargetImpact{}
