@@ -98,6 +98,8 @@ type Error struct {
 	Path string // full location, without secrets
 	Hint string // what to do; may be empty
 	Err  error
+	// Denied is set by object stores if the account lacks a permission.
+	Denied bool
 }
 
 // Error is the text for users, with the hint.

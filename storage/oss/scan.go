@@ -43,8 +43,11 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		if more, err := do(page); !more || err != nil {
 			return err
 		}
-		if request.ContinuationToken = out.NextContinuationToken; !out.IsTruncated || request.ContinuationToken == nil {
+		if request.ContinuationToken = out.NextContinuationToken; !out.IsTruncated {
 			return nil
+		}
+		if sdk.ToString(request.ContinuationToken) == "" {
+			return s.fail(ctx, "list", in.Prefix, transfer.ErrTruncated)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 		if err != nil {
 			return storage.Page{}, s.fail(ctx, "list", prefix, err)
 		}
-		out, err := s.client.ListObjectsV2(rctx, &awss3.ListObjectsV2Input{Bucket: &s.c.Bucket, Prefix: aws.String(s.bucket.Root + asked), MaxKeys: &keys, StartAfter: from})
+		out, err := s.listPage(rctx, awss3.ListObjectsV2Input{Bucket: &s.c.Bucket, Prefix: aws.String(s.bucket.Root + asked), MaxKeys: &keys, StartAfter: from})
 		if err != nil {
 			return storage.Page{}, s.fail(ctx, "list", prefix, err)
 		}

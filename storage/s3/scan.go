@@ -2,9 +2,12 @@ package s3
 
 import (
 	"context"
+	"net/url"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
+
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 
 	"seikan/storage"
 	"seikan/storage/transfer"
@@ -29,7 +32,7 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 	}
 	for {
 		rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
-		out, err := s.client.ListObjectsV2(rctx, request)
+		out, err := s.listPage(rctx, *request)
 		cancel()
 		if err != nil {
 			return s.fail(ctx, "list", in.Prefix, err)
@@ -44,10 +47,40 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		if more, err := do(page); !more || err != nil {
 			return err
 		}
-		if request.ContinuationToken = out.NextContinuationToken; !aws.ToBool(out.IsTruncated) || request.ContinuationToken == nil {
+		if request.ContinuationToken = out.NextContinuationToken; !aws.ToBool(out.IsTruncated) {
 			return nil
 		}
+		if aws.ToString(request.ContinuationToken) == "" {
+			return s.fail(ctx, "list", in.Prefix, transfer.ErrTruncated)
+		}
 	}
+}
+
+// listPage returns the next page that has entries or is the last one. Keys travel URL-encoded, because XML cannot hold all of them.
+func (s *Store) listPage(ctx context.Context, request awss3.ListObjectsV2Input) (*awss3.ListObjectsV2Output, error) {
+	request.EncodingType = types.EncodingTypeUrl
+	out, err := s.client.ListObjectsV2(ctx, &request)
+	for err == nil && len(out.Contents)+len(out.CommonPrefixes) == 0 && aws.ToBool(out.IsTruncated) {
+		if request.ContinuationToken = out.NextContinuationToken; aws.ToString(request.ContinuationToken) == "" {
+			return nil, transfer.ErrTruncated
+		}
+		out, err = s.client.ListObjectsV2(ctx, &request)
+	}
+	if err != nil || out.EncodingType != types.EncodingTypeUrl {
+		return out, err
+	}
+	decode := func(key *string) {
+		if key != nil && err == nil {
+			*key, err = url.QueryUnescape(*key)
+		}
+	}
+	for _, o := range out.Contents {
+		decode(o.Key)
+	}
+	for _, p := range out.CommonPrefixes {
+		decode(p.Prefix)
+	}
+	return out, err
 }
 
 // DeleteKeys implements transfer.Scanner.

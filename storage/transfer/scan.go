@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"context"
+	"errors"
 
 	"seikan/storage"
 )
@@ -18,6 +19,9 @@ type Scanner interface {
 	// DeleteKeys is Delete for any keys.
 	DeleteKeys(ctx context.Context, names []string) error
 }
+
+// ErrTruncated reports a listing that cannot be continued.
+var ErrTruncated = errors.New("the listing is incomplete: the store truncated it without a continuation token, so it does not support ListObjectsV2")
 
 // Scan says what to list.
 type Scan struct {

@@ -89,8 +89,6 @@ type trial struct {
 	proxy *proxy
 }
 
-const simpleSchema = "schema { fields { id = bigint, name = string } }"
-
 func (r *trial) block(template, schema, more string) string {
 	host, port, _ := net.SplitHostPort(r.proxy.addr)
 	return strings.NewReplacer("@ADDR@", r.proxy.addr, "@HOST@", host, "@PORT@", port, "@PASSWORD@", r.Password, "@TABLE@", r.table, "@SCHEMA@", schema).Replace(template) + "\n" + more + "}"
@@ -107,7 +105,8 @@ func (r *trial) holds(want string, repeats bool) error {
 	return cmp.Or(err, compare(got, want, repeats))
 }
 
-func numbered(from, to int) string {
+// Numbered returns JSON lines with a range of IDs.
+func Numbered(from, to int) string {
 	var rows strings.Builder
 	for i := from; i <= to; i++ {
 		fmt.Fprintf(&rows, `{"id":%d,"name":"%[1]d"}`+"\n", i)

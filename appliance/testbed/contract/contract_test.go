@@ -4,11 +4,16 @@ package contract
 
 import (
 	"cmp"
+	"crypto/hmac"
+	"crypto/sha1"
+	"encoding/base64"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed/parts"
 )
@@ -73,14 +78,57 @@ func TestFilesKeepTheContract(t *testing.T) {
 		get := func(path string) (string, error) {
 			return Client("curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"], e["S3_ENDPOINT"]+"/"+e["S3_BUCKET"]+path)
 		}
-		c.Rows = func(table string) (rows string, _ error) {
-			listing, err := get("?prefix=" + table + "%2F")
-			for _, key := range regexp.MustCompile(`<Key>([^<]*/[^._/<][^/<]*\.json)<`).FindAllStringSubmatch(listing, -1) {
-				text, unread := get("/" + key[1])
+		c.Rows = objectRows(get)
+		Run(t, c)
+		for _, block := range []string{`CosFile { region = us-east-1, bucket = "cosn://%s", secret_id = %q, secret_key`, `ObsFile { bucket = "obs://%s", access_key = %q, access_secret`} {
+			other := fileCase(fmt.Sprintf(block+` = "@PASSWORD@", endpoint = "http://@ADDR@"`, e["S3_BUCKET"], e["S3_ACCESS_KEY"]), "", "")
+			c.Sink, c.Source = other.Sink, other.Source
+			Run(t, c, "types", "wrong password") // all but their options is the code of S3File
+		}
+	})
+	t.Run("OssFile", func(t *testing.T) {
+		t.Parallel()
+		server := parts.Own(t, "oss")
+		e := server.Env
+		c := fileCase(fmt.Sprintf(`OssFile { bucket = "oss://%s", endpoint = "http://@ADDR@", region = %s, access_key = %q, access_secret = "@PASSWORD@"`, e["OSS_BUCKET"], e["OSS_REGION"], e["OSS_ACCESS_KEY_ID"]), "", "")
+		c.Addr, c.Password, c.Restart = e["OSS_ADDR"], e["OSS_ACCESS_KEY_SECRET"], restarting(server)
+		c.Rows = objectRows(func(path string) (string, error) {
+			now, mac := time.Now().UTC().Format(http.TimeFormat), hmac.New(sha1.New, []byte(c.Password))
+			path = "/" + e["OSS_BUCKET"] + "/" + strings.TrimPrefix(path, "/")
+			resource, _, _ := strings.Cut(path, "?")
+			fmt.Fprintf(mac, "GET\n\n\n%s\n%s", now, resource)
+			return Client("curl", "-fsS", "-H", "Date: "+now, "-H", "Authorization: OSS "+e["OSS_ACCESS_KEY_ID"]+":"+base64.StdEncoding.EncodeToString(mac.Sum(nil)), e["OSS_ENDPOINT"]+path)
+		})
+		Run(t, c)
+	})
+	t.Run("HdfsFile", func(t *testing.T) {
+		t.Parallel()
+		e := parts.Own(t, "hdfs").Env // storage/hdfs tests restarts
+		home := "/user/" + e["HDFS_USER"]
+		c := fileCase(`HdfsFile { fs.defaultFS = "hdfs://@ADDR@", remote_user = `+e["HDFS_USER"], "hdfs://@ADDR@"+home, "")
+		get := func(path, op string) (string, error) {
+			return Client("curl", "-sSL", e["WEBHDFS_URL"]+home+"/"+path+"?user.name=root&op="+op)
+		}
+		c.Addr, c.Rows = e["HDFS_ADDR"], func(table string) (rows string, _ error) {
+			listing, err := get(table, "LISTSTATUS")
+			for _, name := range regexp.MustCompile(`T_\w+\.json`).FindAllString(listing, -1) {
+				text, unread := get(table+"/"+name, "OPEN")
 				rows, err = rows+text, cmp.Or(err, unread)
 			}
 			return rows, err
 		}
 		Run(t, c)
 	})
+}
+
+// objectRows returns the Rows of a bucket that get sends requests to.
+func objectRows(get func(path string) (string, error)) func(string) (string, error) {
+	return func(table string) (rows string, _ error) {
+		listing, err := get("?prefix=" + table + "%2F")
+		for _, key := range regexp.MustCompile(`<Key>([^<]*/[^._/<][^/<]*\.json)<`).FindAllStringSubmatch(listing, -1) {
+			text, unread := get("/" + key[1])
+			rows, err = rows+text, cmp.Or(err, unread)
+		}
+		return rows, err
+	}
 }

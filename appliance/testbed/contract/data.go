@@ -50,7 +50,7 @@ func Changes(changes ...string) string {
 		parts := strings.Fields(change)
 		rows += fmt.Sprintf("{ kind = %s, fields = [%s, %s] }\n", kinds[parts[0]], parts[1], parts[2])
 	}
-	return "FakeSource { " + simpleSchema + ", rows = [" + rows + "] }"
+	return "FakeSource { " + SimpleSchema + ", rows = [" + rows + "] }"
 }
 
 // changes updates, deletes and rekeys stored rows, and rows of the same batch.
@@ -59,7 +59,7 @@ func (r *trial) changes() error {
 		return errInapplicable
 	}
 	source := Changes("-U 1 1", "+U 1 new", "-D 2 2", "-U 3 3", "+U 30 moved", "-U 4 4", "+U 4 null", "-D 5 5", "+I 5 back", "+I 6 a", "-D 6 a", "-D 7 absent")
-	return cmp.Or(r.Run("run", r.writeJob("", simpleSchema, numbered(1, 5), "")), r.Run("run", r.Job("", source, r.block(r.Sink, "", ""))),
+	return cmp.Or(r.Run("run", r.writeJob("", SimpleSchema, Numbered(1, 5), "")), r.Run("run", r.Job("", source, r.block(r.Sink, "", ""))),
 		r.holds(`{"id":1,"name":"new"} {"id":30,"name":"moved"} {"id":4} {"id":5,"name":"back"}`, false))
 }
 
@@ -94,10 +94,10 @@ func (r *trial) rejectedRow() error {
 	if r.Refuse == nil {
 		return errInapplicable
 	}
-	rows := numbered(1, 1) + `{"id":2,"name":"bad"}` + "\n" + numbered(3, 3)
-	err := cmp.Or(r.Refuse(r.table), mustFail("a refused row", r.Run("run", r.writeJob("", simpleSchema, rows, ""))))
+	rows := Numbered(1, 1) + `{"id":2,"name":"bad"}` + "\n" + Numbered(3, 3)
+	err := cmp.Or(r.Refuse(r.table), mustFail("a refused row", r.Run("run", r.writeJob("", SimpleSchema, rows, ""))))
 	r.table += "b"
-	err = cmp.Or(err, r.Refuse(r.table), r.Run("run", r.writeJob("dirty.max-count = 1", simpleSchema, rows, "")), r.holds(numbered(1, 1)+numbered(3, 3), false))
+	err = cmp.Or(err, r.Refuse(r.table), r.Run("run", r.writeJob("dirty.max-count = 1", SimpleSchema, rows, "")), r.holds(Numbered(1, 1)+Numbered(3, 3), false))
 	if before := len(r.Output()); err == nil && (r.Run("job", "rejected", "-m", "local", "test") != nil || !strings.Contains(r.Output()[before:], "bad")) {
 		return errors.New("the rejected row is not kept")
 	}
@@ -109,11 +109,11 @@ func (r *trial) saveModes() error {
 		return errInapplicable
 	}
 	write := func(id int, mode string) error {
-		return r.Run("run", r.writeJob("", simpleSchema, numbered(id, id), mode))
+		return r.Run("run", r.writeJob("", SimpleSchema, Numbered(id, id), mode))
 	}
 	return cmp.Or(mustFail("a missing target", write(1, "schema_save_mode = ERROR_WHEN_SCHEMA_NOT_EXIST")),
 		write(2, "data_save_mode = ERROR_WHEN_DATA_EXISTS"), write(3, ""),
-		mustFail("existing data", write(4, "data_save_mode = ERROR_WHEN_DATA_EXISTS")), r.holds(numbered(2, 3), false),
-		write(5, "data_save_mode = DROP_DATA"), r.holds(numbered(5, 5), false),
-		write(6, "schema_save_mode = RECREATE_SCHEMA"), r.holds(numbered(6, 6), false))
+		mustFail("existing data", write(4, "data_save_mode = ERROR_WHEN_DATA_EXISTS")), r.holds(Numbered(2, 3), false),
+		write(5, "data_save_mode = DROP_DATA"), r.holds(Numbered(5, 5), false),
+		write(6, "schema_save_mode = RECREATE_SCHEMA"), r.holds(Numbered(6, 6), false))
 }

@@ -22,15 +22,15 @@ func (r *trial) wrongPassword() error {
 		return errInapplicable
 	}
 	r.Password = "Wr0ng-passw0rd"
-	return cmp.Or(mustFail("the sink's wrong password", r.Run("run", r.writeJob("", simpleSchema, numbered(1, 1), ""))),
-		mustFail("the source's wrong password", r.Reads("", r.block(r.Source, simpleSchema, ""), "")))
+	return cmp.Or(mustFail("the sink's wrong password", r.Run("run", r.writeJob("", SimpleSchema, Numbered(1, 1), ""))),
+		mustFail("the source's wrong password", r.Reads("", r.block(r.Source, SimpleSchema, ""), "")))
 }
 
 // underway starts a job, and returns when some of its rows are in the target.
 func (r *trial) underway() (job string, running *exec.Cmd, gate testbed.Gate, err error) {
 	gate = testbed.NewGate(r.t, r.Dir, "test")
 	gate.HoldAt(heldAt)
-	job = r.writeJob("checkpoint.interval = 300, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000, job.retry.times = 20", simpleSchema, numbered(1, faultRows), "")
+	job = r.writeJob("checkpoint.interval = 300, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000, job.retry.times = 20", SimpleSchema, Numbered(1, faultRows), "")
 	running = r.start("run", job)
 	return job, running, gate, wait.Poll(func() error {
 		if rows, err := r.Rows(r.table); strings.TrimSpace(rows) == "" {
@@ -43,7 +43,7 @@ func (r *trial) underway() (job string, running *exec.Cmd, gate testbed.Gate, er
 // complete checks the table against the guarantee that the plan of a job states.
 func (r *trial) complete(job string) error {
 	err := r.Run("check", job)
-	return cmp.Or(err, r.holds(numbered(1, faultRows), !r.Keyed && strings.Contains(r.Output(), "at-least-once")))
+	return cmp.Or(err, r.holds(Numbered(1, faultRows), !r.Keyed && strings.Contains(r.Output(), "at-least-once")))
 }
 
 // survives injects a fault into a running job, which must then finish.
@@ -74,7 +74,7 @@ func (r *trial) cutConnection() error {
 	}
 	stored, err := r.Rows(r.table)
 	r.proxy.cutAfter.Store(40_000)
-	return cmp.Or(err, r.Reads("", r.block(r.Source, simpleSchema, ""), stored))
+	return cmp.Or(err, r.Reads("", r.block(r.Source, SimpleSchema, ""), stored))
 }
 
 func (r *trial) kill() error {

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -146,4 +147,29 @@ func Example(t testing.TB, page string, n int, replace ...string) string {
 		t.Fatal(err)
 	}
 	return strings.NewReplacer(replace...).Replace(regexp.MustCompile("(?s)```hocon\n(?:source|sink) \\{(.*?)\n\\}\n```").FindAllStringSubmatch(string(text), -1)[n][1])
+}
+
+// SimpleSchema is the schema option for the rows of Numbered.
+const SimpleSchema = "schema { fields { id = bigint, name = string } }"
+
+// Put writes a file that all users may read, with its directories.
+func (s *Shell) Put(path, text string) {
+	s.t.Helper()
+	s.Must(cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)))
+}
+
+// Writes runs a job without retries that gives rows with SimpleSchema to a sink.
+func (s *Shell) Writes(rows, sink string) error {
+	return s.Run("run", s.Job("job.retry.times = 0", s.Input(SimpleSchema, rows), sink))
+}
+
+// Holds ends the test unless the directories that match a pattern have JSON files with these rows, and nothing else.
+func (s *Shell) Holds(pattern, rows string) {
+	s.t.Helper()
+	all, _ := filepath.Glob(pattern + "/*") // Files reports an invalid pattern
+	if others := slices.DeleteFunc(all, func(name string) bool { return strings.HasSuffix(name, ".json") }); len(others) > 0 {
+		s.Must(fmt.Errorf("unexpected files: %q", others))
+	}
+	got, err := Files(pattern)
+	s.Must(cmp.Or(err, Equal(got, rows)))
 }

@@ -76,7 +76,7 @@ func (c *committer) commit(ctx context.Context, t *transaction) error {
 	if err := c.sink.sync(ctx, dirs); err != nil {
 		return err
 	}
-	if err := c.sink.sys.RemoveAll(ctx, t.Dir); err != nil {
+	if err := c.sink.removeStaged(ctx, c.task, t.Dir); err != nil {
 		return fmt.Errorf("remove the directory of a committed transaction: %w", err)
 	}
 	return nil
@@ -91,7 +91,7 @@ func (c *committer) move(ctx context.Context, t *transaction, f written) error {
 		err = c.sink.sys.(Appender).AppendAt(ctx, from, to, f.At) // the writer checked that
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return writeError("commit "+from+" to", to, err)
+		return writeError("commit "+from+" to", to, c.sink.suggestDirect(err))
 	}
 	if _, statErr := c.sink.sys.Stat(ctx, to); statErr == nil {
 		return nil // moved by an earlier attempt
@@ -104,13 +104,13 @@ func (c *committer) move(ctx context.Context, t *transaction, f written) error {
 // Recover commits what is pending and deletes all other transactions of earlier attempts of this run,
 // so that their late renames fail. It keeps those of later attempts, since this one may be late.
 func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
-	if err := c.Commit(ctx, pending); err != nil {
+	if err := c.Commit(ctx, pending); err != nil || c.sink.direct {
 		return err
 	}
 	for _, dir := range c.sink.temporaries() {
 		home := c.sink.home(dir, c.task)
 		transactions, err := c.sink.sys.ReadDir(ctx, home)
-		if errors.Is(err, fs.ErrNotExist) {
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
 			continue
 		}
 		if err != nil {
@@ -120,7 +120,7 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 			if attemptOf(path.Base(t.Path)) >= c.task.Attempt {
 				continue
 			}
-			if err := c.sink.sys.RemoveAll(ctx, t.Path); err != nil {
+			if err := c.sink.removeStaged(ctx, c.task, t.Path); err != nil {
 				return fmt.Errorf("remove files of earlier attempts: %w", err)
 			}
 		}
@@ -130,6 +130,9 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 
 // Close removes directories that are now empty.
 func (c *committer) Close() error {
+	if c.sink.direct {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	for _, dir := range c.sink.temporaries() {

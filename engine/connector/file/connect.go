@@ -45,7 +45,10 @@ func (c Connector) connectSource(ctx context.Context, job plugin.Job, opts *opti
 
 // readable returns the file at path, or the files and directories in it. It omits those that a source skips.
 func (c Connector) readable(ctx context.Context, job plugin.Job, opts *option.Values) ([]Info, error) {
-	root := opts.String("path")
+	root, err := c.sourcePath(opts)
+	if err != nil {
+		return nil, err
+	}
 	if root == "" {
 		return nil, opts.Problem("path", "a file or directory", "no path is given")
 	}
@@ -77,8 +80,11 @@ func (c Connector) readable(ctx context.Context, job plugin.Job, opts *option.Va
 // connectSink checks that files may be created in path or, if it does not exist, in the directory that will contain it.
 func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
 	found := plugin.Connection{Option: "path"}
-	dir := opts.String("path")
-	if strings.Trim(dir, "/. ") == "" {
+	dir, err := c.pathOf(opts, "path")
+	if err != nil {
+		return found, err
+	}
+	if dir == "" || c.NodeBound != "" && strings.Trim(dir, "/. ") == "" {
 		return found, opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", dir)
 	}
 	job.ReadUpload = nil // read-only
@@ -94,6 +100,9 @@ func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option
 	for errors.Is(err, fs.ErrNotExist) && there != path.Dir(there) {
 		there = path.Dir(there)
 		info, err = sys.Stat(ctx, there)
+	}
+	if there != dir && c.NodeBound == "" && errors.Is(err, fs.ErrPermission) { // the account is limited to dir
+		info.Dir, err = true, nil
 	}
 	if err == nil && !info.Dir {
 		err = fmt.Errorf("%s is a file, not a directory", there)

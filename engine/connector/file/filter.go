@@ -1,7 +1,10 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
+	"io/fs"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -21,6 +24,7 @@ func filterOptions() []option.Option {
 		{Key: "filename_extension", Group: option.Reading, Type: option.String, Doc: "Read only files whose names end in this extension, ignoring case.", Example: ".csv"},
 		{Key: "file_filter_modified_start", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified at this time or later: `yyyy-MM-dd HH:mm:ss` in the time zone of the node, or with an offset such as `+01:00` after it.", Example: "2024-05-01 00:00:00"},
 		{Key: "file_filter_modified_end", Group: option.Reading, Type: option.String, Doc: "Read only files that were modified before this time.", Example: "2024-06-01 00:00:00"},
+		{Key: "min_file_age_seconds", Group: option.Reading, Type: option.Int, Default: int64(0), Max: math.MaxInt32, Doc: "Skip files that were modified more recently, with a warning, because their upload may be in progress."},
 	}
 }
 
@@ -32,12 +36,16 @@ type filter struct {
 	paths      bool            // name may match the whole path instead
 	extension  string          // with the dot and in lower case, or ""
 	start, end time.Time       // when the file was modified: from start to before end. Zero times are no limits
+	settled    time.Time       // files that were modified later may be incomplete; zero if age does not matter
 }
 
 func newFilter(opts *option.Values) (filter, error) {
 	f := filter{shallow: !opts.Bool("recursive_file_scan"), partitions: opts.List("read_partitions")}
 	if e := strings.ToLower(strings.TrimPrefix(opts.String("filename_extension"), ".")); e != "" {
 		f.extension = "." + e
+	}
+	if age := opts.Int("min_file_age_seconds"); age > 0 {
+		f.settled = time.Now().Add(-time.Duration(age) * time.Second)
 	}
 	var err error
 	if f.start, err = moment(opts, "file_filter_modified_start"); err != nil {
@@ -84,6 +92,10 @@ func (f filter) take(e Info, out *listResult) error {
 		return err
 	case !selected:
 		out.filtered++
+	case e.Unreadable != nil:
+		return e.Unreadable
+	case !f.settled.IsZero() && e.ModTime.After(f.settled):
+		out.recent = append(out.recent, e.Path)
 	case e.Size == 0:
 		out.empty++
 	default:
@@ -92,7 +104,15 @@ func (f filter) take(e Info, out *listResult) error {
 	return nil
 }
 
+// asksFor reports whether the options explicitly select files with an extension.
+func (f filter) asksFor(extension string) bool {
+	return strings.HasSuffix(f.extension, strings.ToLower(extension)) || f.name != nil && strings.Contains(f.name.String(), extension)
+}
+
 func (f filter) selects(e Info) (bool, error) {
+	if e.ModTime.IsZero() && !cmp.Or(f.start, f.end, f.settled).IsZero() {
+		return false, fmt.Errorf("the server reports no modification time for %s, so files cannot be selected by time: %w", e.Path, fs.ErrInvalid)
+	}
 	if len(f.partitions) > 0 && !slices.ContainsFunc(f.partitions, func(p string) bool { return strings.Contains(e.Path, p) }) ||
 		!strings.HasSuffix(strings.ToLower(e.Path), f.extension) ||
 		!f.start.IsZero() && e.ModTime.Before(f.start) || !f.end.IsZero() && !e.ModTime.Before(f.end) {

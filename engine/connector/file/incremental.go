@@ -40,9 +40,9 @@ func (t *table) key() func(Info) string {
 	}
 	return func(f Info) string {
 		if below, ok := strings.CutPrefix(f.Path, t.root); ok {
-			return prefix + root + "/" + strings.TrimPrefix(below, "/")
+			return prefix + root + "/" + printable(strings.TrimPrefix(below, "/"))
 		}
-		return prefix + f.Path
+		return prefix + printable(f.Path)
 	}
 }
 

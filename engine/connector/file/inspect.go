@@ -57,7 +57,9 @@ func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 
 // find lists the files of a block that is not a table yet.
 func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values) (sys System, root string, all listResult, err error) {
-	root = opts.String("path")
+	if root, err = c.sourcePath(opts); err != nil {
+		return nil, root, all, err
+	}
 	files, err := newFilter(opts)
 	if err != nil {
 		return nil, root, all, err

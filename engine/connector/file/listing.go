@@ -19,6 +19,7 @@ type listResult struct {
 	files                   files
 	empty, hidden, filtered int      // number of skipped files
 	unfinished              []string // skipped files that are still being written
+	recent                  []string // skipped files that are younger than min_file_age_seconds
 	underscored             []string // skipped files that may be data in spite of the underscore
 }
 
@@ -26,6 +27,9 @@ func (f listResult) bytes() int64 { return f.files.size }
 
 // leftOut returns why existing files were skipped.
 func (f listResult) leftOut() string {
+	if n := len(f.unfinished) + len(f.recent); n > 0 {
+		return fmt.Sprintf("left out: %d unfinished or too recent, %d others", n, f.empty+f.hidden+f.filtered)
+	}
 	if f.empty+f.hidden+f.filtered == 0 {
 		return "none found"
 	}
@@ -60,8 +64,11 @@ func hidden(base string) bool {
 
 // unfinished reports whether a name is one that programs give to files while they upload, copy or download them.
 func unfinished(base string) bool {
-	return slices.ContainsFunc([]string{"._COPYING_", ".filepart", ".crdownload", ".partial"}, func(suffix string) bool { return strings.HasSuffix(base, suffix) })
+	return slices.Contains([]string{"._copying_", ".filepart", ".crdownload", ".partial", ".part", ".tmp"}, strings.ToLower(path.Ext(base)))
 }
+
+// firstNames lists paths in a warning.
+func firstNames(paths []string) string { return strings.Join(paths[:min(len(paths), 10)], ", ") }
 
 func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out *listResult) error {
 	if depth > maxDepth {
@@ -92,7 +99,7 @@ func (f filter) file(e Info, out *listResult) error {
 		if base[0] == '_' && path.Ext(base) != "" {
 			out.underscored = append(out.underscored, e.Path)
 		}
-	case unfinished(base):
+	case unfinished(base) && !f.asksFor(path.Ext(base)):
 		out.unfinished = append(out.unfinished, e.Path)
 	default:
 		return f.take(e, out)
@@ -102,7 +109,7 @@ func (f filter) file(e Info, out *listResult) error {
 
 // below is file for one at any depth below root. Files in hidden directories do not count.
 func (f filter) below(root string, e Info, out *listResult) error {
-	for dir := path.Dir(relative(root, e.Path)); dir != "."; dir = path.Dir(dir) {
+	for dir := path.Dir(relative(root, e.Path)); dir != "." && dir != "/"; dir = path.Dir(dir) {
 		if hidden(path.Base(dir)) {
 			return nil
 		}

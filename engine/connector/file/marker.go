@@ -131,7 +131,7 @@ func (c *committer) complete(ctx context.Context) error {
 		if err != nil || o.Job != c.task.JobID {
 			return err
 		}
-		if err = c.sink.sys.Remove(ctx, marker); errors.Is(err, fs.ErrNotExist) {
+		if err = c.sink.sys.Remove(ctx, marker); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
 			err = nil
 		}
 		return writeError("remove", marker, err)

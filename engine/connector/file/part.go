@@ -38,7 +38,10 @@ type part struct {
 func (w *writer) create(ctx context.Context, file written) (*part, error) {
 	s, t := w.sink, &w.transaction
 	path := t.from(file)
-	handle, err := s.stage(ctx, t, file)
+	if s.direct {
+		path = t.to(file)
+	}
+	handle, err := w.stage(ctx, file)
 	if err != nil {
 		return nil, writeError("create", path, err)
 	}
@@ -59,7 +62,11 @@ func (w *writer) create(ctx context.Context, file written) (*part, error) {
 }
 
 // stage creates a file of a transaction. If it may have to get a different name than planned, it is an ordinary file.
-func (s *sink) stage(ctx context.Context, t *transaction, file written) (Handle, error) {
+func (w *writer) stage(ctx context.Context, file written) (Handle, error) {
+	s, t := w.sink, &w.transaction
+	if s.direct {
+		return w.createDirect(ctx, file)
+	}
 	if x, ok := s.sys.(Stager); ok && s.naming.unique() {
 		return x.Stage(ctx, t.from(file), t.to(file))
 	}

@@ -100,6 +100,7 @@ func (w *writer) endAll(ctx context.Context, barrier record.Barrier) error {
 
 // syncDirectories makes the names of the transaction's files durable, in the background.
 func (w *writer) syncDirectories(ctx context.Context) {
+	w.releaseNames()
 	dirs := map[string]bool{}
 	for _, f := range w.transaction.Files {
 		dirs[path.Dir(w.transaction.from(f))] = true
@@ -136,12 +137,12 @@ func state(v any) (plugin.State, error) {
 
 // discard deletes the files of an unprepared transaction, which are closed.
 func (w *writer) discard(ctx context.Context) error {
-	if len(w.transaction.Files) == 0 {
+	if w.releaseNames(); len(w.transaction.Files) == 0 {
 		return nil
 	}
 	files := w.transaction
 	w.begin(w.checkpoint)
-	if err := w.sink.sys.RemoveAll(ctx, files.Dir); err != nil {
+	if err := w.sink.removeStaged(ctx, w.task, files.Dir); err != nil {
 		return fmt.Errorf("remove the files that were not committed: %w", err)
 	}
 	return nil

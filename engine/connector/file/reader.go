@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path"
+	"unicode/utf8"
 
 	"seikan/engine/format/compress"
 	"seikan/engine/plugin"
@@ -27,10 +29,13 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if split.At.Done {
 		return exhaustedReader{}, nil
 	}
-	t := s.tables[p.Table]
-	info, err := t.sys.Stat(ctx, p.Path)
+	t, name := s.tables[p.Table], string(p.Path)
+	if len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name)) || t.format.Name() == binaryFormat && !utf8.ValidString(name) {
+		return nil, plugin.Permanent(fmt.Errorf("the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, set control_encoding", name))
+	}
+	info, err := t.sys.Stat(ctx, name)
 	if err != nil {
-		return nil, openError(p.Path, err)
+		return nil, openError(name, err)
 	}
 	if err := p.unchanged(info, split.At.Rows > 0); err != nil {
 		return nil, plugin.Permanent(err)
@@ -47,11 +52,11 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	}
 	if p.To < 0 {
 		r = &watched{SplitReader: r, file: f, complete: t.complete(), warn: func(text string) {
-			s.warned.Warn(task.Log, "changed", text, "file", p.Path)
+			s.warned.Warn(task.Log, "changed", text, "file", name)
 		}}
 	}
 	if len(t.partitions) > 0 {
-		r = &withPartitions{SplitReader: r, schema: t.schema, file: p.Path, names: t.partitions}
+		r = &withPartitions{SplitReader: r, schema: t.schema, file: name, names: t.partitions}
 	}
 	return r, nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"path"
@@ -34,13 +35,18 @@ func Chain(server, name string) []string {
 	return out
 }
 
+var errNoRename = errors.New("the server refuses to rename files")
+
 // ProbeRename implements Volumes for systems that do not say what lies on which volume: it moves a small file from one directory
-// to the other.
+// to the other. The file never stays in the target, even if the account may not delete.
 func ProbeRename(ctx context.Context, sys System, from, to string) (bool, error) {
 	for _, dir := range []string{from, to} {
 		if err := sys.MkdirAll(ctx, dir); err != nil {
 			return false, err
 		}
+	}
+	if path.Base(from) == hiddenTemp && path.Dir(from) == path.Clean(to) {
+		return true, nil
 	}
 	name := ".seikan-probe-" + rand.Text()
 	probe, moved := path.Join(from, name), path.Join(to, name)
@@ -51,14 +57,21 @@ func ProbeRename(ctx context.Context, sys System, from, to string) (bool, error)
 	if err := f.Close(); err != nil {
 		return false, err
 	}
-	if err := sys.Rename(ctx, probe, moved); err != nil {
-		err = errors.Join(err, sys.Remove(ctx, probe))
-		if errors.Is(err, fs.ErrPermission) || ctx.Err() != nil {
-			return false, err
+	if err = sys.Rename(ctx, probe, moved); err == nil {
+		if err = sys.Remove(ctx, moved); errors.Is(err, fs.ErrPermission) {
+			err = sys.Rename(ctx, moved, probe)
 		}
-		return false, nil
+		return true, err
 	}
-	return true, sys.Remove(ctx, moved)
+	if inPlace := sys.Rename(ctx, probe, probe+"-moved"); inPlace == nil {
+		probe += "-moved"
+	} else if errors.Is(inPlace, fs.ErrPermission) {
+		err = fmt.Errorf("%w: %w", errNoRename, inPlace)
+	}
+	if err = errors.Join(err, sys.Remove(ctx, probe)); errors.Is(err, fs.ErrPermission) || ctx.Err() != nil {
+		return false, err
+	}
+	return false, nil
 }
 
 // UploadBody is the content of an upload. An upload can only be repeated as long as nothing of it was read.

@@ -83,7 +83,11 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 			}
 		}
 		for _, other := range d.sinks {
-			other.sharing, other.replaces = len(d.sinks), replaces
+			if other.sharing = len(d.sinks); !other.direct {
+				other.replaces = replaces
+			} else {
+				other.replacedByOthers = replaces != replacesNothing
+			}
 		}
 	}
 	for _, d := range dirs {

@@ -25,6 +25,9 @@ const (
 // PrepareTable checks the save modes and creates the directory path, which is the table. Old files are replaced by the
 // first commit (replace.go).
 func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
+	if s.replacedByOthers {
+		return s.opts.Problem(publishMode.Key, "", "direct uploads cannot replace existing files; remove DROP_DATA or RECREATE_SCHEMA")
+	}
 	info, err := s.sys.Stat(ctx, s.dir)
 	exists := err == nil
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -47,7 +50,7 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 		if err != nil {
 			return err
 		}
-		if n := f.files.len() + f.empty; n > 0 {
+		if n := f.files.len() + f.empty + len(f.unfinished); n > 0 {
 			return s.opts.Problem("path", "an empty directory", "The target data source already has data: %d files in %s", n, s.dir)
 		}
 	}

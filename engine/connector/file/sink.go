@@ -2,6 +2,7 @@ package file
 
 import (
 	"context"
+	"path"
 	"slices"
 	"strings"
 
@@ -15,35 +16,37 @@ import (
 
 // sink writes one table.
 type sink struct {
-	connector   Connector
-	opts        *option.Values
-	sys         System
-	systems     map[string]sharedSystem // of the block, see openSystem
-	dir         string                  // path
-	temp        string                  // tmp_path
-	format      plugin.Format
-	writing     plugin.FileWriting
-	codec       compress.Codec // compresses whole files
-	naming      naming
-	layout      *layout        // nil if there are no partitions
-	columns     []int          // of the table, in file order
-	schema      *record.Schema // of the file
-	warned      *plugin.WarnOnce
-	batchSize   int64 // rows per part
-	single      bool  // single_file_mode
-	createEmpty bool  // create_empty_file_when_no_data
-	replaces    replacing
-	sharing     int      // number of sinks of the job that write to dir, including this one; 0 if not known
-	others      []string // directories of other sinks below dir
+	connector        Connector
+	opts             *option.Values
+	sys              System
+	systems          map[string]sharedSystem // of the block, see openSystem
+	dir              string                  // path
+	temp             string                  // tmp_path
+	format           plugin.Format
+	writing          plugin.FileWriting
+	codec            compress.Codec // compresses whole files
+	naming           naming
+	layout           *layout        // nil if there are no partitions
+	columns          []int          // of the table, in file order
+	schema           *record.Schema // of the file
+	warned           *plugin.WarnOnce
+	batchSize        int64 // rows per part
+	single           bool  // single_file_mode
+	createEmpty      bool  // create_empty_file_when_no_data
+	direct           bool  // publish_mode
+	replacedByOthers bool  // another sink of the job would delete the files of this direct one
+	replaces         replacing
+	sharing          int      // number of sinks of the job that write to dir, including this one; 0 if not known
+	others           []string // directories of other sinks below dir
 }
 
 func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
 	s := &sink{warned: new(plugin.WarnOnce), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
-		dir: opts.String("path"), temp: opts.String("tmp_path"), batchSize: opts.Int("batch_size"),
+		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
 	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
-	if strings.Trim(s.dir, "/. ") == "" && (s.dir == "" || !s.single || s.replacedByOptions() != replacesNothing) {
-		return nil, opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", s.dir)
+	if err := s.chooseDirectories(); err != nil {
+		return nil, err
 	}
 	own := s.format.WriteOptions()
 	if err := checkChoices(opts, s.format.Name(), own); err != nil {
@@ -70,6 +73,29 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 	}
 	s.replaces = s.replacedByOptions()
 	return s, nil
+}
+
+// chooseDirectories reads path and tmp_path.
+func (s *sink) chooseDirectories() (err error) {
+	c, replaces := s.connector, s.replacedByOptions() != replacesNothing
+	if s.dir, err = c.pathOf(s.opts, "path"); err != nil {
+		return err
+	}
+	if s.temp, err = c.pathOf(s.opts, "tmp_path"); err != nil {
+		return err
+	}
+	top := strings.Trim(s.dir, "/. ") == ""
+	switch {
+	case top && (s.dir == "" || c.NodeBound != "" && (!s.single || replaces)):
+		return s.opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", s.dir)
+	case top && replaces:
+		return s.opts.Problem("path", "a directory for these files", "the save mode would delete everything in %q", s.dir)
+	case s.direct && replaces:
+		return s.opts.Problem(publishMode.Key, "", "direct uploads cannot replace existing files; remove DROP_DATA or RECREATE_SCHEMA")
+	case top && c.NodeBound == "" && !s.opts.Given("tmp_path"): // readers of path would see the default directory
+		s.temp = path.Join(s.dir, hiddenTemp)
+	}
+	return nil
 }
 
 // sharedSystem is the System of all tables of a sink block that have the same connection options.

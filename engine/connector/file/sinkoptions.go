@@ -44,6 +44,9 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		{Key: "schema_save_mode", Group: option.Writing, Type: option.Enum, Default: createIfMissing, Choices: []string{recreate, createIfMissing, errorIfMissing, ignore}, Doc: "What to do with the directory `path`. RECREATE_SCHEMA replaces all files in it when the job publishes its first ones; the other modes apply before the job starts."},
 		{Key: "data_save_mode", Group: option.Writing, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, errorIfData}, Doc: "What to do with existing files in `path`. DROP_DATA replaces them when the job publishes its first files, with `partition_by` only in the partitions that the job writes. ERROR_WHEN_DATA_EXISTS stops the job before it starts."},
 	}}
+	if c.NodeBound == "" {
+		lists = append(lists, []option.Option{publishMode})
+	}
 	if c.MultiTable {
 		lists = append(lists, []option.Option{{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."}})
 	}
@@ -60,8 +63,13 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		Example: c.Name + " {\n" + c.Example + "  path = \"/data/out\"\n  file_format_type = \"csv\"\n  enable_header_write = true\n}",
 	}
 	return &plugin.SinkFactory{
-		Spec:       &spec,
-		Guarantee:  func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit },
+		Spec: &spec,
+		Guarantee: func(opts *option.Values) plugin.Guarantee {
+			if c.publishesDirectly(opts) {
+				return plugin.AtLeastOnce
+			}
+			return plugin.TwoPhaseCommit
+		},
 		MultiTable: c.MultiTable,
 		Committer:  true,
 		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

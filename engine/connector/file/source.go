@@ -89,8 +89,8 @@ func pieceSize(total int64, parallelism int) int64 {
 // discoveryCursor is the progress of discovery: all files of earlier tables, and those of this table up to a path, are
 // assigned.
 type discoveryCursor struct {
-	Table int    `json:"table"`
-	After string `json:"after,omitempty"`
+	Table int     `json:"table"`
+	After rawPath `json:"after,omitempty"`
 }
 
 const stateVersion = 1
@@ -115,7 +115,10 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 			task.Log.Warn("files whose names start with _ are not read; rename them if they have data", slog.Int("files", n), slog.String("first", t.found.underscored[0]))
 		}
 		if n := len(t.found.unfinished); n > 0 {
-			task.Log.Warn("files that are still being written are not read", slog.Int("files", n), slog.String("first", t.found.unfinished[0]))
+			task.Log.Warn("files that are still being written are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.unfinished)))
+		}
+		if n := len(t.found.recent); n > 0 {
+			task.Log.Warn("files younger than min_file_age_seconds are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.recent)))
 		}
 		if t.found.files.len() == 0 {
 			task.Log.Warn("no file to read; the table stays empty",
@@ -143,7 +146,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	all := &e.found[e.at.Table].files
 	next := 0
 	if e.at.After != "" {
-		next = sort.Search(all.len(), func(i int) bool { return all.at(i).Path > e.at.After })
+		next = sort.Search(all.len(), func(i int) bool { return all.at(i).Path > string(e.at.After) })
 	}
 	var files []Info
 	for ; next < all.len() && len(files) < filesAtOnce; next++ {
@@ -157,7 +160,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if last {
 		e.at = discoveryCursor{Table: e.at.Table + 1}
 	} else {
-		e.at.After = files[len(files)-1].Path
+		e.at.After = rawPath(files[len(files)-1].Path)
 	}
 	return plugin.Discovery{Splits: splits, Done: e.at.Table >= len(e.source.tables)}, nil
 }
@@ -196,23 +199,23 @@ func (e *enumerator) cut(ctx context.Context, t *table, files []Info) ([]plugin.
 
 // piece is the Data of a split.
 type piece struct {
-	Table    int    `json:"table"`
-	Path     string `json:"path"`
-	Size     int64  `json:"size"`
-	Modified int64  `json:"modified"` // nanoseconds since 1970, 0 if unknown
-	Whole    bool   `json:"whole"`    // the piece is the whole file
+	Table    int     `json:"table"`
+	Path     rawPath `json:"path"`
+	Size     int64   `json:"size"`
+	Modified int64   `json:"modified"` // nanoseconds since 1970, 0 if unknown
+	Whole    bool    `json:"whole"`    // the piece is the whole file
 	plugin.Range
 }
 
 func (e *enumerator) split(t *table, f Info, r plugin.Range, of int) plugin.Split {
-	id := fmt.Sprintf("%s@%d-", relative(t.root, f.Path), r.From)
+	id := fmt.Sprintf("%s@%d-", printable(relative(t.root, f.Path)), r.From)
 	if r.To >= 0 {
 		id += fmt.Sprint(r.To)
 	}
 	if len(e.source.tables) > 1 {
 		id = fmt.Sprintf("%d:%s", e.at.Table, id)
 	}
-	p := piece{Table: e.at.Table, Path: f.Path, Size: f.Size, Whole: of == 1, Range: r}
+	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Whole: of == 1, Range: r}
 	if !f.ModTime.IsZero() {
 		p.Modified = f.ModTime.UnixNano()
 	}

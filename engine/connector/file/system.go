@@ -21,6 +21,8 @@ type Info struct {
 	ModTime time.Time
 	Dir     bool
 	Link    bool // ReadDir found a symbolic link; the other fields describe its target
+	// Unreadable is set by a Lister for a file that Path cannot address.
+	Unreadable error
 }
 
 // System is the file system of a connector. Paths are slash-separated and written as in the job file. If a file does

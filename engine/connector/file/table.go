@@ -39,7 +39,7 @@ type table struct {
 }
 
 func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Values) (*table, error) {
-	t := &table{root: opts.String("path"), format: findFormat(opts.String("file_format_type")),
+	t := &table{format: findFormat(opts.String("file_format_type")),
 		onlyNew: opts.String("discovery_mode") == discoverNew, onChange: opts.String("on_changed_file")}
 	own := t.format.ReadOptions()
 	if err := checkChoices(opts, t.format.Name(), own); err != nil {
@@ -50,6 +50,9 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 		opts.Ignore("on_changed_file", "it applies only to discovery_mode = new")
 	}
 	var err error
+	if t.root, err = c.sourcePath(opts); err != nil {
+		return nil, err
+	}
 	if t.codec, err = codecOf(opts, t.format, nil, compress.ReadOption()); err != nil {
 		return nil, err
 	}
@@ -74,6 +77,8 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 			label := "an existing file or directory is needed"
 			if errors.Is(err, fs.ErrPermission) {
 				label = "a path that the job may read is needed"
+			} else if strings.Contains(t.root, "*") {
+				label = "path has no wildcards; name the directory and set file_filter_pattern"
 			}
 			problem := opts.Problem("path", label, "%v", err)
 			problem.Cause = err

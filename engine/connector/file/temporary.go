@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ const noPartition = "NON_PARTITION"
 // path, so the alternatives to tmp_path are a hidden directory next to path, which readers of path do not see, and
 // one inside path, in case path is a mount point.
 func (s *sink) temporaries() []string {
-	return []string{s.temp, path.Join(path.Dir(strings.TrimSuffix(s.dir, "/")), hiddenTemp), path.Join(s.dir, hiddenTemp)}
+	return []string{s.temp, path.Join(path.Dir(cmp.Or(strings.TrimSuffix(s.dir, "/"), "/")), hiddenTemp), path.Join(s.dir, hiddenTemp)}
 }
 
 // chooseTemporary returns the first of temporaries from which files can be renamed to path.
@@ -31,11 +32,10 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 	var last error
 	for i, dir := range s.temporaries() {
 		ok, err := RetryCreate(func() (bool, error) { return volumes.CanRename(ctx, dir, s.dir) })
-		if err != nil {
-			last = err
-			continue
+		if last = cmp.Or(err, last); errors.Is(err, errNoRename) {
+			break
 		}
-		if !ok {
+		if !ok || err != nil {
 			continue
 		}
 		if i > 0 && task.Subtask == 0 && task.Replica == 0 {
@@ -47,7 +47,24 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 	if last == nil {
 		last = fmt.Errorf("no directory is on the file system of path %s; set tmp_path to one that is", s.dir)
 	}
-	return "", writeError("prepare to write to", s.dir, last)
+	return "", writeError("prepare to write to", s.dir, s.suggestDirect(last))
+}
+
+func (s *sink) suggestDirect(err error) error {
+	if s.connector.NodeBound != "" || !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, directHint)
+}
+
+// removeStaged deletes the directory of a transaction. An account that may not delete leaves it behind, where nothing publishes it.
+func (s *sink) removeStaged(ctx context.Context, task plugin.Task, dir string) error {
+	err := s.sys.RemoveAll(ctx, dir)
+	if errors.Is(err, fs.ErrPermission) && s.connector.NodeBound == "" {
+		s.warned.Warn(task.Log, "delete", "the account may not delete its staging directories; have them removed after the job, or set publish_mode = direct", "directory", dir)
+		return nil
+	}
+	return err
 }
 
 // RetryCreate repeats a function that makes directories and something in them, as long as one of them disappears in between. Jobs

@@ -39,6 +39,7 @@ type writer struct {
 	renamed     map[string]string // names of binary files in path, with custom_filename
 	wrote       bool              // whether there were rows in any transaction
 	warned      bool
+	reserved    []string        // see unusedName
 	replaces    replacing       // not what the sink says if an earlier version of the program began the run
 	replaced    map[string]bool // directories in Replace of all transactions so far
 }
@@ -101,7 +102,7 @@ func (w *writer) begin(checkpoint int64) {
 
 // findHome chooses the directory for the transactions. It must be called before transaction.Dir is used.
 func (w *writer) findHome(ctx context.Context) error {
-	if w.home != "" {
+	if w.home != "" || w.sink.direct {
 		return nil
 	}
 	temporary, err := w.sink.chooseTemporary(ctx, w.task)

@@ -2,140 +2,138 @@ package ftpfile
 
 import (
 	"bufio"
-	"context"
+	"crypto/tls"
+	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"net"
+	"net/textproto"
+	"path"
+	"slices"
 	"strings"
-	"sync"
-	"time"
 
-	"seikan/storage/interrupt"
+	"seikan/engine/connector/file/session"
 )
 
-// control is the connection for commands. In active mode it translates for the library, which knows only passive mode: PASV becomes
-// PORT or EPRT, and the address in the answer stands for the connection that the server will open.
-type control struct {
-	*interrupt.Conn
-	active   bool
-	reader   *bufio.Reader
-	answer   strings.Reader // to be read before what the server sends
-	listener net.Listener   // for the next data connection
-	refused  bool           // the last command
+// Reply codes of RFC 959.
+const (
+	codeNeedPassword     = 331
+	codeUnavailable      = 421
+	codeNoDataConnection = 425
+	codeTransferAborted  = 426
+	codeFileBusy         = 450
+	codeActionAborted    = 451
+	codeFileUnavailable  = 550
+	codeBadFileName      = 553
+)
+
+// Classes of replies: the first digit of the code.
+const (
+	started   = 1
+	completed = 2
+	continued = 3
+)
+
+// client is a control connection. It has one user at a time.
+type client struct {
+	login   *login
+	conn    net.Conn
+	replies *textproto.Reader
+	tls     *tls.Config // nil without TLS. It has the session that data connections must resume
+	home    string      // where relative paths start
+	mlst    bool        // the server has MLST and MLSD
+	noEPSV  bool
 }
 
-func (c *control) Read(p []byte) (int, error) {
-	if c.answer.Len() > 0 {
-		return c.answer.Read(p)
-	}
-	n, err := c.reader.Read(p)
-	c.refused = n > 0 && (p[0] == '4' || p[0] == '5')
-	return n, err
+// Close ends the connection.
+func (c *client) Close() error {
+	_, _ = io.WriteString(c.conn, "QUIT\r\n") // a courtesy
+	return c.conn.Close()
 }
 
-func (c *control) Write(p []byte) (int, error) {
-	if !c.active || string(p) != "PASV\r\n" {
-		return c.Conn.Write(p)
-	}
-	answer, err := c.offer()
-	if err != nil {
-		return 0, err
-	}
-	c.answer.Reset(answer)
-	return len(p), nil
+func (c *client) use(conn net.Conn) {
+	c.conn, c.replies = conn, textproto.NewReader(bufio.NewReader(conn))
 }
 
-// offer tells the server where to connect to, and returns the answer to PASV.
-func (c *control) offer() (string, error) {
-	own, ok := c.LocalAddr().(*net.TCPAddr)
-	if !ok {
-		own = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
+// query sends a command and returns the text of its reply. A reply of another class is a *textproto.Error.
+func (c *client) query(class int, verb, argument string) (string, error) {
+	encoded, err := c.login.charset.NewEncoder().String(argument)
+	if err != nil || strings.ContainsAny(argument, "\r\n\x00") {
+		return "", fmt.Errorf("the argument of %s has a line break, or a character that %s lacks: %w", verb, controlEncoding, fs.ErrInvalid)
 	}
-	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: own.IP, Zone: own.Zone})
-	if err != nil {
+	if encoded != "" {
+		verb += " " + encoded
+	}
+	if _, err := io.WriteString(c.conn, verb+"\r\n"); err != nil {
 		return "", err
 	}
-	number := l.Addr().(*net.TCPAddr).Port
-	command := fmt.Sprintf("EPRT |2|%s|%d|\r\n", own.IP, number)
-	if v4 := own.IP.To4(); v4 != nil {
-		command = fmt.Sprintf("PORT %d,%d,%d,%d,%d,%d\r\n", v4[0], v4[1], v4[2], v4[3], number>>8, number&255)
-	}
-	if _, err := c.Conn.Write([]byte(command)); err != nil {
-		l.Close()
-		return "", err
-	}
-	answer, err := c.reader.ReadString('\n')
-	if err != nil || !strings.HasPrefix(answer, "200") {
-		l.Close()
-		return answer, err
-	}
-	c.listener = l
-	return fmt.Sprintf("227 here (0,0,0,0,%d,%d)\r\n", number>>8, number&255), nil
+	return c.reply(class)
 }
 
-// data returns the next data connection.
-func (c *control) data(ctx context.Context, address string) (net.Conn, error) {
-	if !c.active {
-		return interrupt.Dial(ctx, address, ioTimeout)
+// command sends a command that must complete.
+func (c *client) command(verb, argument string) error {
+	_, err := c.query(completed, verb, argument)
+	return err
+}
+
+func (c *client) reply(class int) (string, error) {
+	_, text, err := c.replies.ReadResponse(class)
+	if err == io.EOF {
+		err = io.ErrUnexpectedEOF
 	}
-	return &accepted{control: c, listener: c.listener, from: c.RemoteAddr()}, nil
+	return text, err
 }
 
-// accepted is a data connection that the server opens after the next command.
-type accepted struct {
-	control  *control
-	listener net.Listener
-	from     net.Addr
-	once     sync.Once
-	conn     net.Conn
-	err      error
-}
-
-func (a *accepted) wait() error {
-	a.once.Do(func() {
-		defer a.listener.Close()
-		_ = a.listener.(*net.TCPListener).SetDeadline(time.Now().Add(loginTimeout)) // fails only if it is closed
-		for a.conn == nil && a.err == nil {
-			conn, err := a.listener.Accept()
-			switch {
-			case err != nil:
-				a.err = fmt.Errorf("the server did not open a data connection to this node; try %s = %s: %w", mode, passive, err)
-			case !conn.RemoteAddr().(*net.TCPAddr).IP.Equal(a.from.(*net.TCPAddr).IP):
-				conn.Close() // somebody else
-			default:
-				a.conn = &interrupt.Conn{Conn: conn, Timeout: ioTimeout}
-			}
-		}
-	})
-	return a.err
-}
-
-func (a *accepted) Read(p []byte) (int, error) {
-	if err := a.wait(); err != nil {
-		return 0, err
+// decode converts text of the server to UTF-8.
+func (c *client) decode(text string) (string, error) {
+	decoded, err := c.login.charset.NewDecoder().String(text)
+	if back, _ := c.login.charset.NewEncoder().String(decoded); err != nil || back != text {
+		return "", c.login.opts.Problem(controlEncoding, "", "the server sent %q, which is invalid in this encoding", text)
 	}
-	return a.conn.Read(p)
+	return decoded, nil
 }
 
-func (a *accepted) Write(p []byte) (int, error) {
-	if err := a.wait(); err != nil {
-		return 0, err
+// at returns an absolute path, because listings change the current directory.
+func (c *client) at(name string) string {
+	if path.IsAbs(name) {
+		return path.Clean(name)
 	}
-	return a.conn.Write(p)
+	return path.Join(c.home, name)
 }
 
-// Close implements net.Conn. An empty file is a connection without data.
-func (a *accepted) Close() error {
-	if a.conn == nil && a.control.refused {
-		return a.listener.Close()
+// codeOf returns the code of an unexpected reply, and 0 for other errors.
+func codeOf(err error) int {
+	if reply, ok := errors.AsType[*textproto.Error](err); ok {
+		return reply.Code
 	}
-	if err := a.wait(); err != nil {
-		return err
-	}
-	return a.conn.Close()
+	return 0
 }
 
-func (a *accepted) LocalAddr() net.Addr              { return a.listener.Addr() }
-func (a *accepted) RemoteAddr() net.Addr             { return a.from }
-func (a *accepted) SetDeadline(time.Time) error      { return nil }
-func (a *accepted) SetReadDeadline(time.Time) error  { return nil }
-func (a *accepted) SetWriteDeadline(time.Time) error { return nil }
+// refuses reports whether the server has permanently rejected a command.
+func refuses(err error) bool { return codeOf(err) >= 500 && !lost(err) }
+
+// lost reports whether a connection is gone, or could not be made now.
+func lost(err error) bool {
+	if reply, ok := errors.AsType[*textproto.Error](err); ok {
+		return slices.Contains([]int{codeUnavailable, codeTransferAborted, codeNoDataConnection}, reply.Code) ||
+			strings.HasPrefix(reply.Msg, "OOPS") // vsftpd has crashed
+	}
+	return session.Lost(err) || errors.Is(err, io.EOF) || errors.As(err, new(tls.RecordHeaderError))
+}
+
+// denial turns the refusal of a command, whose file or directory exists, into an error of the file system.
+func denial(err error) error {
+	if code := codeOf(err); code == codeFileUnavailable || code == codeBadFileName {
+		return denied{err}
+	}
+	return err
+}
+
+// denied is a refusal that a retry cannot change.
+type denied struct{ error }
+
+func (d denied) Unwrap() error { return d.error }
+
+// Is makes the refusal a missing permission, which is the usual cause.
+func (denied) Is(target error) bool { return target == fs.ErrPermission }

@@ -1,226 +1,233 @@
 package ftpfile
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
+	"fmt"
+	"io"
 	"io/fs"
 	"net/textproto"
 	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
-	"github.com/jlaffaye/ftp"
-
 	"seikan/engine/connector/file"
+	"seikan/engine/plugin"
 )
 
-// missing reports whether a server refused a command because there is nothing with this name. Its answer does not tell.
-func (c *client) missing(name string, err error) bool {
-	var refused *textproto.Error
-	if !errors.As(err, &refused) || refused.Code < 500 || lost(err) {
-		return false
-	}
-	_, serr := c.stat(name)
-	return errors.Is(serr, fs.ErrNotExist)
-}
+// maxLinks limits a chain of symbolic links.
+const maxLinks = 8
 
-// refusal turns the answer of a server into an error of the file system.
+// refusal turns a reply into an error of the file system. The reply does not tell whether the file is missing.
 func (c *client) refusal(name string, err error) error {
-	if c.missing(name, err) {
-		return fs.ErrNotExist
+	if refuses(err) {
+		if _, missing := c.stat(name); errors.Is(missing, fs.ErrNotExist) {
+			return fs.ErrNotExist
+		}
 	}
 	return denial(err)
 }
 
-// denial turns the refusal of a command, whose file or directory is there, into an error of the file system.
-func denial(err error) error {
-	if refused := asRefusal(err); refused != nil && (refused.Code == ftp.StatusFileUnavailable || refused.Code == ftp.StatusBadFileName) {
-		return &denied{refused}
-	}
-	return err
-}
-
-// denied is a refusal that a retry cannot change.
-type denied struct{ cause *textproto.Error }
-
-func (d *denied) Error() string { return d.cause.Error() }
-
-func (d *denied) Unwrap() error { return d.cause }
-
-// Is makes it a missing permission, which it mostly is.
-func (*denied) Is(target error) bool { return target == fs.ErrPermission }
-
+// stat follows links. Its time is the most exact one that the server offers.
 func (c *client) stat(name string) (file.Info, error) {
 	at := c.at(name)
-	if c.IsTimePreciseInList() { // MLST
-		e, err := c.GetEntry(at)
-		if err == nil {
-			return file.Info{Path: name, Size: int64(e.Size), ModTime: e.Time, Dir: e.Type == ftp.EntryTypeFolder}, nil
+	for range maxLinks {
+		e, err := c.lookup(at)
+		if e.Path = name; err != nil || !e.Link && e.Size != unknownSize {
+			return e.Info, err
 		}
-		if refuses(err) {
-			err = fs.ErrNotExist
+		if e.target == "" {
+			break
 		}
-		return file.Info{}, err
+		if !path.IsAbs(e.target) {
+			e.target = path.Join(path.Dir(at), e.target)
+		}
+		at = e.target
 	}
-	size, err := c.FileSize(at)
+	return file.Info{}, plugin.Permanent(fmt.Errorf("the server does not report the size of %s; allow SIZE, or remove the file if it is a broken link", name))
+}
+
+// lookup tries MLST, SIZE, CWD and a listing, because servers may lack the first two.
+func (c *client) lookup(at string) (e entry, err error) {
+	if c.mlst {
+		text, err := c.query(completed, "MLST", at)
+		if lines := strings.Split(text, "\n"); err == nil && len(lines) > 2 {
+			if e, err = parseEntry(strings.TrimLeft(lines[1], " "), time.Now()); err == nil && e.Path != "" && e.Size != unknownSize {
+				return e, nil
+			}
+		} else if err != nil && !refuses(err) {
+			return e, err
+		}
+	}
+	size, err := c.query(completed, "SIZE", at)
 	if err == nil {
-		modified, err := c.GetTime(at)
-		if refuses(err) {
-			err = nil // the time is not known
+		c.login.sizeWorks.Store(true)
+		e = entry{}
+		if e.Size, err = strconv.ParseInt(strings.TrimSpace(size), 10, 64); err != nil {
+			return e, fmt.Errorf("invalid reply to SIZE: %q", size)
 		}
-		return file.Info{Path: name, Size: size, ModTime: listed(modified, time.Now())}, err
 	}
-	if !refuses(err) {
-		return file.Info{}, err
-	}
-	if err := c.ChangeDir(at); err != nil {
-		if refuses(err) {
-			err = fs.ErrNotExist
+	if refuses(err) {
+		if err = c.command("CWD", at); !refuses(err) {
+			return entry{Info: file.Info{Dir: true}}, err
 		}
-		return file.Info{}, err
+		if c.login.sizeWorks.Load() {
+			return e, fs.ErrNotExist
+		}
+		e, err = c.findInParent(at)
 	}
-	return file.Info{Path: name, Dir: true}, nil
+	if err != nil {
+		return e, err
+	}
+	text, err := c.query(completed, "MDTM", at)
+	if refuses(err) {
+		return e, nil
+	}
+	e.ModTime = parseExactTime(text)
+	return e, err
 }
 
-// refuses reports whether a server answered that it does not do what was asked.
-func refuses(err error) bool {
-	var refused *textproto.Error
-	return errors.As(err, &refused) && refused.Code >= 500
-}
-
-// listed is a time as LIST shows it: without seconds, and without the time of day after half a year. A file must have the same
-// time whether it is listed or looked at.
-func listed(t, now time.Time) time.Time {
-	if now.Sub(t) > 182*24*time.Hour {
-		return t.Truncate(24 * time.Hour)
+func (c *client) findInParent(at string) (entry, error) {
+	name := path.Base(at)
+	var entries []entry
+	err := c.command("CWD", path.Dir(at))
+	switch {
+	case err != nil:
+	case strings.ContainsAny(name, `*?[{\ `) || strings.ContainsAny(name[:1], "-."): // LIST would take it for a pattern or an option, or hide it
+		entries, err = c.listCurrent()
+	default:
+		entries, err = c.entries("LIST", name)
 	}
-	return t.Truncate(time.Minute)
+	if i := slices.IndexFunc(entries, func(e entry) bool { return e.Path == name }); i >= 0 {
+		return entries[i], nil
+	}
+	if err == nil || refuses(err) || codeOf(err) == codeFileBusy {
+		err = fs.ErrNotExist
+	}
+	return entry{}, err
 }
 
 // list lists a directory with hidden files. It enters the directory, because servers take paths in LIST for patterns or options.
-func (c *client) list(dir string) ([]*ftp.Entry, error) {
-	if err := c.ChangeDir(c.at(dir)); err != nil {
+func (c *client) list(dir string) ([]entry, error) {
+	if err := c.command("CWD", c.at(dir)); err != nil {
 		return nil, c.refusal(dir, err)
 	}
-	all := ""
-	if !c.IsTimePreciseInList() {
-		all = "-a"
+	entries, err := c.listCurrent()
+	return slices.DeleteFunc(entries, func(e entry) bool { return e.Path == "." || e.Path == ".." }), denial(err)
+}
+
+func (c *client) listCurrent() ([]entry, error) {
+	if c.mlst {
+		return c.entries("MLSD", "")
 	}
-	entries, err := c.List(all)
-	if err != nil && refuses(err) && all != "" {
-		entries, err = c.List("")
+	entries, err := c.entries("LIST", "-a")
+	if refuses(err) || err == nil && len(entries) == 0 { // the server may have looked for a file named -a
+		return c.entries("LIST", "")
 	}
-	var out []*ftp.Entry
-	for _, e := range entries {
-		if e.Name != "." && e.Name != ".." && path.Base(e.Name) == e.Name {
+	return entries, err
+}
+
+// entries runs a listing command. A line that it cannot parse is an error.
+func (c *client) entries(verb, argument string) ([]entry, error) {
+	data, err := c.start(verb, argument, 0)
+	if err != nil {
+		return nil, err
+	}
+	text, err := io.ReadAll(data)
+	if errors.Is(err, io.ErrUnexpectedEOF) && bytes.HasSuffix(text, []byte("\n")) { // some servers do not shut TLS down; the reply has the outcome
+		err = nil
+	}
+	outcome, failed := data.finish()
+	if err = cmp.Or(failed, err); err != nil {
+		return nil, err
+	}
+	if strings.Contains(outcome, "failed to open directory") { // vsftpd reports this as a success
+		return nil, &textproto.Error{Code: codeFileUnavailable, Msg: outcome}
+	}
+	if truncated.MatchString(outcome) {
+		return nil, plugin.Permanent(fmt.Errorf("the server has truncated the listing (%q); raise its limit, or use smaller directories", outcome))
+	}
+	var out []entry
+	for line := range strings.Lines(string(text)) {
+		line, err := c.decode(strings.TrimRight(line, "\r\n"))
+		if err != nil {
+			return nil, err
+		}
+		switch e, err := parseEntry(line, time.Now()); {
+		case err != nil:
+			return nil, err
+		case strings.Contains(e.Path, "/"):
+			return nil, plugin.Permanent(fmt.Errorf("the server's listing has a path instead of a name: %q", line))
+		case e.Path != "":
 			out = append(out, e)
 		}
+	}
+	return out, nil
+}
+
+// truncated matches the reply of Pure-FTPd after a listing that exceeds its limit.
+var truncated = regexp.MustCompile(`(?i)output truncated`)
+
+// describe is stat with the precision of time that listings have, unless exact is set.
+func (c *client) describe(name string, exact bool) (file.Info, error) {
+	info, err := c.stat(name)
+	if !exact && !c.mlst {
+		info.ModTime = listed(info.ModTime, time.Now())
+	}
+	return info, err
+}
+
+// readDir lists a directory, and asks separately for what its lines lack.
+func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
+	entries, err := c.list(dir)
+	if err != nil {
+		return nil, err
+	}
+	prefix := strings.TrimSuffix(dir, "/") + "/"
+	trusted := c.mlst || !exact && c.listsUTC(prefix, entries)
+	var out []file.Info
+	gone := map[string]bool{}
+	for _, e := range entries {
+		info := e.Info
+		info.Path = prefix + e.Path
+		if e.Link || !e.Dir && (!trusted || e.ModTime.IsZero() || e.Size == unknownSize) {
+			if info, err = c.describe(info.Path, exact); errors.Is(err, fs.ErrNotExist) {
+				gone[e.Path] = !e.Link // a link may dangle
+				continue
+			} else if err != nil {
+				return nil, err
+			}
+			if info.Link = e.Link; info.ModTime.IsZero() {
+				info.ModTime = e.ModTime
+			}
+		}
+		out = append(out, info)
+	}
+	if len(gone) == 0 {
+		return out, nil
+	}
+	entries, err = c.list(dir)
+	if i := slices.IndexFunc(entries, func(e entry) bool { return gone[e.Path] }); i >= 0 {
+		err = fmt.Errorf("the server lists %q but cannot access it; check its name, its permissions and %s: %w", entries[i].Path, controlEncoding, fs.ErrInvalid)
 	}
 	return out, err
 }
 
-func (c *client) makeDir(name string) error {
-	at := c.at(name)
-	if c.ChangeDir(at) == nil {
-		return nil
-	}
-	if at != "/" {
-		if err := c.makeDir(path.Dir(at)); err != nil {
-			return err
+// listsUTC reports whether the listed time of the newest file agrees with MDTM. Many servers list their local time.
+func (c *client) listsUTC(prefix string, entries []entry) bool {
+	var newest entry
+	for _, e := range entries {
+		if !e.Dir && !e.Link && e.ModTime.After(newest.ModTime) {
+			newest = e
 		}
 	}
-	err := c.MakeDir(at)
-	if err != nil && c.ChangeDir(at) == nil { // somebody else made it
-		return nil
+	if newest.Path == "" {
+		return false
 	}
-	return err
-}
-
-// remove deletes a file or an empty directory. A refusal does not tell whether the name is gone, or what it is.
-func (c *client) remove(name string) error {
-	at := c.at(name)
-	err := c.Delete(at)
-	if !refuses(err) {
-		return err
-	}
-	if err = c.RemoveDir(at); !refuses(err) {
-		return err
-	}
-	info, serr := c.stat(name)
-	if serr != nil {
-		return serr
-	}
-	if !info.Dir {
-		err = c.Delete(at) // it may be new
-	}
-	return denial(err)
-}
-
-// removeAll deletes a tree. Others may remove files from it or add some meanwhile, as uploads of a stopped task do.
-func (c *client) removeAll(name string) error {
-	var err error
-	for rounds, empty := 0, 0; rounds < 100 && empty < 2; rounds++ {
-		if err = c.remove(name); err == nil || errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		if !refuses(err) {
-			return err
-		}
-		entries, lerr := c.list(name)
-		if lerr != nil && !refuses(lerr) && !errors.Is(lerr, fs.ErrNotExist) {
-			return lerr
-		}
-		if len(entries) == 0 {
-			empty++
-		}
-		for _, e := range entries {
-			remove := c.removeAll
-			if e.Type == ftp.EntryTypeLink {
-				remove = c.remove // not what it leads to
-			}
-			if err := remove(c.at(name) + "/" + e.Name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return err
-			}
-		}
-	}
-	return err
-}
-
-// rename moves a file and replaces another. Some servers refuse that, so the other is deleted first.
-func (c *client) rename(from, to string, again bool) error {
-	err := c.Rename(c.at(from), c.at(to))
-	if err == nil || !refuses(err) {
-		return err
-	}
-	if _, serr := c.stat(from); serr != nil {
-		if again && errors.Is(serr, fs.ErrNotExist) { // the answer to an earlier call was lost
-			_, serr = c.stat(to)
-		}
-		return serr
-	}
-	info, serr := c.stat(to)
-	switch {
-	case serr == nil && info.Dir:
-		return c.refusal(to, err)
-	case serr == nil:
-		if serr = c.remove(to); errors.Is(serr, fs.ErrNotExist) {
-			serr = nil
-		}
-	case errors.Is(serr, fs.ErrNotExist):
-		serr = c.makeDir(path.Dir(c.at(to)))
-	}
-	if serr != nil {
-		return serr
-	}
-	return c.refusal(from, c.Rename(c.at(from), c.at(to)))
-}
-
-func asRefusal(err error) *textproto.Error {
-	var refused *textproto.Error
-	errors.As(err, &refused)
-	return refused
-}
-
-// aborted reports whether a server says that a transfer is not complete.
-func aborted(err error) bool {
-	refused := asRefusal(err)
-	return refused != nil && (refused.Code == ftp.StatusTransfertAborted || refused.Code == ftp.StatusActionAborted)
+	info, err := c.describe(prefix+newest.Path, false)
+	return err == nil && (info.ModTime.IsZero() || info.ModTime.Equal(newest.ModTime))
 }

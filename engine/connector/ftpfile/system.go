@@ -6,9 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"strings"
-
-	"github.com/jlaffaye/ftp"
+	"sync/atomic"
 
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/session"
@@ -21,28 +19,70 @@ type System struct {
 	pool   *session.Pool[*client]
 	server string // for identities
 	exact  bool   // times must not depend on when a file is listed
+
+	slots     chan struct{} // limits the operations, and so the connections, at a time
+	forfeited atomic.Int32  // slots that were given up because the server allows fewer connections
+	running   atomic.Int32  // operations that have a connection
 }
+
+// connections is the most that a System uses, apart from one per download.
+const connections = 4
+
+// errBusy reports a login that was refused while other connections work.
+var errBusy = errors.New("the server allows no further connection")
 
 var (
 	_ file.Appender = (*System)(nil)
+	_ file.Uploader = (*System)(nil)
 	_ file.Locator  = (*System)(nil)
 	_ file.Volumes  = (*System)(nil)
 )
 
-func newSystem(opts *option.Values) *System {
-	l := newLogin(opts)
-	s := &System{pool: session.NewPool("ftp://"+l.address, 0, l.connect, lost), server: "ftp://" + l.address}
-	for _, key := range []string{"discovery_mode", "file_filter_modified_start", "file_filter_modified_end"} {
+func newSystem(job plugin.Job, opts *option.Values) (file.System, error) {
+	l, err := newLogin(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	s := &System{server: "ftp://" + l.address, slots: make(chan struct{}, connections)}
+	s.pool = session.NewPool(s.server, 0, func(ctx context.Context) (*client, error) {
+		others := s.running.Load()
+		c, err := l.connect(ctx)
+		if err != nil && others > 0 && (codeOf(err) == codeUnavailable || !lost(err)) && s.forfeited.Add(1) < connections {
+			return nil, errBusy
+		}
+		return c, err
+	}, lost)
+	for _, key := range []string{"discovery_mode", "file_filter_modified_start", "file_filter_modified_end", "min_file_age_seconds"} {
 		s.exact = s.exact || opts.Given(key)
 	}
-	return s
+	return s, nil
 }
 
 type conn = session.Conn[*client]
 
+// withConn is session.Do within the limit of connections.
+func withConn[T any](ctx context.Context, s *System, f func(c *conn, calls int) (T, error), late func(T)) (value T, err error) {
+	for {
+		select {
+		case s.slots <- struct{}{}:
+		case <-ctx.Done():
+			return value, ctx.Err()
+		}
+		value, err = session.Do(ctx, s.pool, func(c *conn, calls int) (T, error) {
+			s.running.Add(1)
+			defer s.running.Add(-1)
+			return f(c, calls)
+		}, late)
+		if !errors.Is(err, errBusy) { // else the slot stays taken
+			<-s.slots
+			return value, err
+		}
+	}
+}
+
 // do calls f, again if the connection is lost.
 func do[T any](ctx context.Context, s *System, op, name string, f func(c *client, again bool) (T, error)) (T, error) {
-	value, err := session.Do(ctx, s.pool, func(c *conn, calls int) (T, error) { return f(c.Client, calls > 0) }, nil)
+	value, err := withConn(ctx, s, func(c *conn, calls int) (T, error) { return f(c.Client, calls > 0) }, nil)
 	return value, fail(op, name, err)
 }
 
@@ -61,51 +101,15 @@ func fail(op, name string, err error) error {
 // Stat describes a file or directory.
 func (s *System) Stat(ctx context.Context, name string) (file.Info, error) {
 	return do(ctx, s, "stat", name, func(c *client, _ bool) (file.Info, error) {
-		info, err := c.stat(name)
-		if err == nil && !info.Dir && s.exact && !c.IsTimePreciseInList() {
-			info.ModTime, err = c.GetTime(c.at(name))
-			err = c.refusal(name, err)
-		}
-		return info, err
+		return c.describe(name, s.exact)
 	})
 }
 
 // ReadDir lists a directory.
 func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 	return do(ctx, s, "list", dir, func(c *client, _ bool) ([]file.Info, error) {
-		entries, err := c.list(dir)
-		if err != nil {
-			return nil, err
-		}
-		out := make([]file.Info, 0, len(entries))
-		for _, e := range entries {
-			info, err := s.describe(c, dir, e)
-			if errors.Is(err, fs.ErrNotExist) {
-				continue // a link to nothing, or a file that is gone since the server listed it
-			}
-			if err != nil {
-				return nil, err
-			}
-			out = append(out, info)
-		}
-		return out, nil
+		return c.readDir(dir, s.exact)
 	})
-}
-
-// describe completes an entry of a listing: it follows a link, and asks for the exact time if that is needed.
-func (s *System) describe(c *client, dir string, e *ftp.Entry) (info file.Info, err error) {
-	info = file.Info{Path: strings.TrimSuffix(dir, "/") + "/" + e.Name, Size: int64(e.Size), ModTime: e.Time, Dir: e.Type == ftp.EntryTypeFolder}
-	if e.Type == ftp.EntryTypeLink {
-		if info, err = c.stat(info.Path); err != nil {
-			return info, err
-		}
-		info.Link = true
-	}
-	if s.exact && !info.Dir && !c.IsTimePreciseInList() && c.IsGetTimeSupported() {
-		info.ModTime, err = c.GetTime(c.at(info.Path))
-		err = c.refusal(info.Path, err)
-	}
-	return info, err
 }
 
 // Rename moves a file and replaces another.
@@ -118,7 +122,7 @@ func (s *System) MkdirAll(ctx context.Context, dir string) error {
 	return run(ctx, s, "create the directory", dir, func(c *client, _ bool) error {
 		err := c.makeDir(dir)
 		if refuses(err) {
-			err = &denied{asRefusal(err)}
+			err = denied{err}
 		}
 		return err
 	})
@@ -153,42 +157,6 @@ func (s *System) Within(_ context.Context, name string) []string {
 	return file.Chain(s.server, path.Clean("/"+name))
 }
 
-// Create makes or empties a file.
-func (s *System) Create(ctx context.Context, name string) (file.Handle, error) {
-	return file.Upload(func(content *file.UploadBody) error {
-		return run(context.WithoutCancel(ctx), s, "write", name, func(c *client, _ bool) error { return c.upload(name, content) })
-	}), nil
-}
-
-// upload makes a missing directory. Others may make or remove it at the same time, so the server is asked again even if it is there.
-func (c *client) upload(name string, content *file.UploadBody) error {
-	var err error
-	for range 3 {
-		if err = content.Again(); err != nil {
-			return err
-		}
-		if err = c.Stor(c.at(name), content); !refuses(err) || lost(err) || content.Again() != nil {
-			break
-		}
-		if derr := c.makeDir(path.Dir(c.at(name))); derr != nil {
-			err = derr
-		}
-	}
-	return denial(err)
-}
-
-// AppendAt implements file.Appender.
-func (s *System) AppendAt(ctx context.Context, from, to string, at int64) error {
-	return run(ctx, s, "append to", to, func(c *client, _ bool) error {
-		in, err := s.Open(ctx, from)
-		if err != nil {
-			return err
-		}
-		defer in.Close()
-		return c.StorFrom(c.at(to), in, uint64(at))
-	})
-}
-
 // Open reads from the start.
 func (s *System) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	r, err := s.OpenAt(ctx, name)
@@ -209,8 +177,8 @@ func (s *System) OpenAt(ctx context.Context, name string) (plugin.ReaderAtCloser
 	}
 	ctx = context.WithoutCancel(ctx) // the file may be read longer
 	return file.RandomAccess(name, info.Size, func(offset int64) (io.ReadCloser, error) {
-		r, err := session.Do(ctx, s.pool, func(c *conn, _ int) (*download, error) {
-			r, err := c.Client.RetrFrom(c.Client.at(name), uint64(offset))
+		r, err := withConn(ctx, s, func(c *conn, _ int) (*download, error) {
+			r, err := c.Client.start("RETR", c.Client.at(name), offset)
 			if err != nil {
 				return nil, c.Client.refusal(name, err)
 			}
@@ -223,14 +191,14 @@ func (s *System) OpenAt(ctx context.Context, name string) (plugin.ReaderAtCloser
 
 // download is a file that the server sends.
 type download struct {
-	*ftp.Response
+	*dataConn
 	conn *conn
 }
 
 // Close ends the transfer. The server complains if it is not complete, which does not matter.
 func (d *download) Close() error {
-	err := d.Response.Close()
-	if refuses(err) || aborted(err) {
+	_, err := d.finish()
+	if refuses(err) || codeOf(err) == codeTransferAborted || codeOf(err) == codeActionAborted {
 		err = nil
 	}
 	d.conn.Release(err)

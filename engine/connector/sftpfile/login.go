@@ -34,6 +34,7 @@ type login struct {
 	user    string
 	auth    []ssh.AuthMethod
 	keys    *hostKeys
+	config  ssh.Config
 }
 
 func newLogin(job plugin.Job, opts *option.Values) (*login, error) {
@@ -59,6 +60,9 @@ func newLogin(job plugin.Job, opts *option.Values) (*login, error) {
 		return nil, opts.Problem(password, "set it or "+keyFile, "the user needs a password or a key")
 	}
 	var err error
+	if l.config, err = negotiable(opts); err != nil {
+		return nil, err
+	}
 	l.keys, err = newHostKeys(job, opts)
 	return l, err
 }
@@ -130,7 +134,7 @@ func (l *login) open(ctx context.Context, algorithms []string) (*client, error) 
 	}
 	defer context.AfterFunc(ctx, func() { raw.Close() })()
 	conn, channels, requests, err := ssh.NewClientConn(raw, l.address, &ssh.ClientConfig{
-		User: l.user, Auth: l.auth, HostKeyCallback: l.keys.check, HostKeyAlgorithms: algorithms})
+		Config: l.config, User: l.user, Auth: l.auth, HostKeyCallback: l.keys.check, HostKeyAlgorithms: algorithms})
 	if err != nil {
 		raw.Close()
 		return nil, err
@@ -178,6 +182,8 @@ func (l *login) explain(err error) error {
 			key, with = keyFile, "key"
 		}
 		return l.opts.Problem(key, "the "+with+" of this user", "%s rejected the login of user %q", l.address, l.user)
+	case strings.Contains(text, noCommon) && !strings.Contains(text, "for host key"):
+		return l.opts.Problem(legacy, weakAlgorithms(), "%s: %v", l.address, err)
 	case strings.Contains(text, noCommon):
 		return l.opts.Problem(host, "", "%s: %v", l.address, err)
 	}

@@ -28,6 +28,7 @@ const (
 	hostKey    = "host_key"
 	knownHosts = "known_hosts_file"
 	strict     = "strict_host_key_checking"
+	legacy     = "legacy_algorithms"
 )
 
 var connector = file.Connector{
@@ -41,11 +42,12 @@ var connector = file.Connector{
 		{Key: port, Group: option.Connection, Type: option.Int, Min: 1, Max: 65535, Default: int64(22), Doc: "Port of the server."},
 		{Key: user, Group: option.Connection, Main: true, Type: option.String, Doc: "User name."},
 		{Key: password, Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "Password. Not needed with `key_file`, unless the server asks for both."},
-		{Key: keyFile, Group: option.Connection, Type: option.String, Path: true, Doc: "Private key of the user, in a file on each node: OpenSSH or PEM format.", Example: "/data/keys/loader"},
+		{Key: keyFile, Aliases: []string{"keyfile"}, AnyName: true, Group: option.Connection, Type: option.String, Path: true, Doc: "Private key of the user, in a file on each node: OpenSSH or PEM format.", Example: "/data/keys/loader"},
 		{Key: passphrase, Group: option.Connection, Type: option.String, Sensitive: true, Doc: "Passphrase of `key_file`."},
 		{Key: hostKey, Group: option.Connection, Type: option.String, Doc: "Key of the server, as `ssh-keyscan` prints it (`ssh-ed25519 AAAA…`), or its fingerprint (`SHA256:…`). A server with another key is refused.", Example: "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"},
 		{Key: knownHosts, Group: option.Connection, Type: option.String, Path: true, Doc: "File with the keys of known servers on each node, such as `/etc/ssh/ssh_known_hosts`. A server with a different key is refused.", Example: "/data/keys/known_hosts"},
 		{Key: strict, Group: option.Connection, Type: option.Bool, Default: false, Doc: "Refuse servers whose key is not known from `host_key` or `known_hosts_file`."},
+		{Key: legacy, Group: option.Connection, Type: option.List, Doc: "Weak ciphers, key exchanges or MACs to allow in addition, for old servers.", Example: `["aes128-cbc"]`},
 	},
 	Required:   []string{host, user},
 	MultiTable: true,

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/storage"
 	"seikan/storage/open"
+	"seikan/storage/transfer"
 )
 
 // wrap makes an error of the bucket one of a file system. Its hint names the options of the connector.
@@ -23,12 +24,22 @@ func (s *System) wrap(err error) error {
 		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrNotExist}
 	case errors.Is(err, storage.ErrExist):
 		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrExist}
+	case errors.Is(err, transfer.ErrTruncated):
+		return plugin.Permanent(fmt.Errorf("%s: %w", where, failed.Err))
 	case failed.Hint == "":
 		return fmt.Errorf("%s: %w", where, failed.Err)
 	}
 	err = fmt.Errorf("%s: %w (%s)", where, failed.Err, s.names.Replace(failed.Hint))
+	if failed.Denied {
+		return plugin.Permanent(denied{fmt.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)", where, failed.Err)})
+	}
 	if open.IsTransient(failed.Err) || errors.Is(err, context.Canceled) {
 		return err
 	}
 	return plugin.Permanent(err)
 }
+
+// denied is a missing permission.
+type denied struct{ error }
+
+func (d denied) Unwrap() []error { return []error{d.error, fs.ErrPermission} }

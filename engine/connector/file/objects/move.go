@@ -20,7 +20,7 @@ func (s *System) Rename(ctx context.Context, from, to string) error {
 	if err := s.overwrite(ctx, from, to); err != nil {
 		return err
 	}
-	return s.wrap(s.bucket.Delete(ctx, key(from)))
+	return s.release(ctx, key(from))
 }
 
 // overwrite copies a file, inside the store if it is small and the store can do that.
@@ -59,7 +59,7 @@ func (s *System) RenameNew(ctx context.Context, from, to string) error {
 	}
 	if _, err := s.bucket.Stat(ctx, key(to)); err == nil { // stores that ignore conditions replace it
 		return taken(to)
-	} else if !errors.Is(err, storage.ErrNotExist) {
+	} else if !s.absent(ctx, key(to), err) {
 		return s.wrap(err)
 	}
 	now := pending{Key: key(to), Writer: rand.Text()}
@@ -76,10 +76,10 @@ func taken(path string) error { return &fs.PathError{Op: "rename to", Path: path
 
 // forget deletes a file that was moved, and then what remembers that.
 func (s *System) forget(ctx context.Context, from, moved string) error {
-	if err := s.bucket.Delete(ctx, key(from)); err != nil {
-		return s.wrap(err)
+	if err := s.release(ctx, key(from)); err != nil {
+		return err
 	}
-	return s.wrap(s.bucket.Delete(ctx, moved))
+	return s.release(ctx, moved)
 }
 
 func (s *System) copy(ctx context.Context, from string, to transfer.Target) error {

@@ -14,7 +14,6 @@ import (
 
 	"seikan/engine/connector/file"
 	"seikan/engine/plugin"
-	"seikan/storage"
 	"seikan/storage/transfer"
 )
 
@@ -55,7 +54,7 @@ func (s *System) remember(ctx context.Context, name string, p pending) error {
 // recall reads it. ok is false if there is none.
 func (s *System) recall(ctx context.Context, name string) (p pending, ok bool, err error) {
 	r, err := s.bucket.Get(ctx, name, 0, -1)
-	if errors.Is(err, storage.ErrNotExist) {
+	if s.absent(ctx, name, err) {
 		return p, false, nil
 	}
 	if err != nil {
@@ -88,7 +87,7 @@ func (s *System) publish(ctx context.Context, from, to string) (found bool, err 
 	if err != nil {
 		return true, s.wrap(s.bucket.Fail(ctx, "put", p.Key, err))
 	}
-	return true, s.wrap(s.bucket.Delete(ctx, key(from)+stagedSuffix))
+	return true, s.release(ctx, key(from)+stagedSuffix)
 }
 
 func (s *System) abort(ctx context.Context, p pending) error {

@@ -5,10 +5,12 @@ package objects
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"path"
 	"strings"
+	"sync"
 	"time"
 
 	"seikan/engine/connector/file"
@@ -23,6 +25,7 @@ type System struct {
 	identity string
 	names    *strings.Replacer
 	sending  chan struct{} // limits the parts that are sent at the same time
+	writable sync.Map      // by prefix, see CanRename
 }
 
 // sendingAtOnce is the number of parts that a System sends at the same time, over all files.
@@ -34,6 +37,7 @@ var (
 	_ file.Lister    = (*System)(nil)
 	_ file.Locator   = (*System)(nil)
 	_ file.Remover   = (*System)(nil)
+	_ file.Volumes   = (*System)(nil)
 	_ file.Stager    = (*System)(nil)
 )
 
@@ -56,10 +60,15 @@ func (s *System) Stat(ctx context.Context, p string) (file.Info, error) {
 	name, missing := key(p), error(&fs.PathError{Op: "stat", Path: p, Err: fs.ErrNotExist})
 	if name != "" && !strings.HasSuffix(p, "/") {
 		i, err := s.bucket.Stat(ctx, name)
+		if err == nil && i.Size == 0 { // some programs mark a folder without the slash
+			if found, err := s.hasFolder(ctx, name); found || err != nil && !errors.Is(err, fs.ErrPermission) {
+				return file.Info{Path: p, Dir: true}, err
+			}
+		}
 		if err == nil {
 			return info(p, i), nil
 		}
-		if !errors.Is(err, storage.ErrNotExist) {
+		if !s.absent(ctx, name, err) {
 			if _, clearer := s.hasFolder(ctx, name); clearer != nil { // the response to a HEAD does not say what is wrong
 				return file.Info{}, clearer
 			}
@@ -74,7 +83,7 @@ func (s *System) Stat(ctx context.Context, p string) (file.Info, error) {
 		return file.Info{Path: p, Dir: true}, nil
 	}
 	i, err := s.bucket.Stat(ctx, name+stagedSuffix)
-	if errors.Is(err, storage.ErrNotExist) {
+	if errors.Is(err, storage.ErrNotExist) || errors.Is(s.wrap(err), fs.ErrPermission) {
 		return file.Info{}, missing
 	}
 	return info(p, i), s.wrap(err)
@@ -84,7 +93,7 @@ func (s *System) Stat(ctx context.Context, p string) (file.Info, error) {
 func (s *System) hasFolder(ctx context.Context, name string) (found bool, err error) {
 	err = s.bucket.Scan(ctx, transfer.Scan{Prefix: transfer.RootOf(name), Probe: true}, func(page []transfer.Entry) (bool, error) {
 		found = len(page) > 0
-		return false, nil
+		return !found, nil
 	})
 	return found, s.wrap(err)
 }
@@ -100,6 +109,8 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 				i := info(base+below, e.Info)
 				i.Dir = e.Folder
 				out = append(out, i)
+			} else if e.Folder && e.Name != prefix || e.Size > 0 {
+				return false, invalidKey(e.Name)
 			}
 		}
 		return true, nil
@@ -115,15 +126,25 @@ func (s *System) Files(ctx context.Context, dir string, do func(file.Info) error
 	prefix, base := transfer.RootOf(key(dir)), strings.TrimSuffix(dir, "/")+"/"
 	err := s.bucket.Scan(ctx, transfer.Scan{Prefix: prefix}, func(page []transfer.Entry) (bool, error) {
 		for _, e := range page {
-			if below := e.Name[len(prefix):]; storage.CheckName(below) == nil {
-				if err := do(info(base+below, e.Info)); err != nil {
-					return false, err
+			below := e.Name[len(prefix):]
+			i := info(base+below, e.Info)
+			if storage.CheckName(below) != nil {
+				if e.Size == 0 { // a folder marker
+					continue
 				}
+				i.Unreadable = invalidKey(e.Name)
+			}
+			if err := do(i); err != nil {
+				return false, err
 			}
 		}
 		return true, nil
 	})
 	return s.wrap(err)
+}
+
+func invalidKey(name string) error {
+	return fmt.Errorf(`the key %q has an empty, "." or ".." segment, so no path can address it; rename the object: %w`, name, fs.ErrInvalid)
 }
 
 // Open implements file.System.
