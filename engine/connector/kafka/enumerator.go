@@ -126,7 +126,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		e.task.Log.Warn("no topic to read; the table stays empty", "table", t.schema.Table())
 		return nil, nil
 	}
-	from, err := t.start.first(ctx, e.admin, names)
+	from, err := t.start.first(ctx, e.task.Log, e.admin, names)
 	if err != nil {
 		return nil, err
 	}

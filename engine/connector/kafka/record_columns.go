@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"unicode/utf8"
 
@@ -26,11 +27,7 @@ type messagePart struct {
 
 var messageParts = []messagePart{
 	{"key", record.Of(record.String), func(b array.Builder, m *plugin.Message) {
-		if m.Key == nil {
-			b.AppendNull()
-			return
-		}
-		b.(*array.StringBuilder).BinaryBuilder.Append(m.Key)
+		appendText(b, m.Key)
 	}},
 	{"headers", headersType, appendHeaders},
 	{"timestamp", record.Of(record.TimestampTZ), appendTime},
@@ -54,6 +51,10 @@ func appendTime(b array.Builder, m *plugin.Message) {
 
 func appendPartition(b array.Builder, m *plugin.Message) { b.(*array.Int32Builder).Append(m.Partition) }
 
+func appendText(b array.Builder, value []byte) {
+	appendBytes(b.(*array.StringBuilder).BinaryBuilder, value)
+}
+
 func appendBytes(b array.Builder, value []byte) {
 	if value == nil {
 		b.AppendNull()
@@ -62,49 +63,71 @@ func appendBytes(b array.Builder, value []byte) {
 	b.(*array.BinaryBuilder).Append(value)
 }
 
-// recordColumns are the columns that message_columns adds to those of the format.
-type recordColumns []messagePart
+// recordColumns are the columns that message_columns and kafka_headers_fields add to those of the format.
+type recordColumns struct {
+	parts   []messagePart
+	headers []string // those with a column of their own
+}
+
+// headerOf returns the value of the last header with a name, or nil.
+func headerOf(m *plugin.Message, name string) []byte {
+	for _, h := range slices.Backward(m.Headers) {
+		if h.Name == name {
+			return h.Value
+		}
+	}
+	return nil
+}
 
 // recordColumnsOf returns the columns, and schema with them.
 func recordColumnsOf(opts *option.Values, schema *record.Schema) (recordColumns, *record.Schema, error) {
-	names := opts.Object("message_columns")
-	if names == nil {
-		return nil, schema, nil
-	}
-	var out recordColumns
-	columns := slices.Clone(schema.Columns)
-	for _, part := range messageParts {
-		name := names.String(part.name)
-		if name == "" {
-			continue
+	out := recordColumns{headers: opts.List("kafka_headers_fields")}
+	add := func(name string, part messagePart) bool {
+		if slices.Contains(schema.Names(), name) {
+			return false
 		}
-		if slices.ContainsFunc(columns, func(c record.Column) bool { return c.Name == name }) {
-			return nil, nil, names.Problem(part.name, "another name", "the table already has a column %q", name)
-		}
-		columns = append(columns, record.Column{Name: name, Type: part.typ})
-		out = append(out, part)
+		schema = schema.WithColumns(append(slices.Clone(schema.Columns), record.Column{Name: name, Type: part.typ}))
+		out.parts = append(out.parts, part)
+		return true
 	}
-	return out, schema.WithColumns(columns), nil
+	if names := opts.Object("message_columns"); names != nil {
+		for _, part := range messageParts {
+			if name := names.String(part.name); name != "" && !add(name, part) {
+				return out, nil, names.Problem(part.name, "another name", "the table already has a column %q", name)
+			}
+		}
+	}
+	for _, name := range out.headers {
+		if !add(name, messagePart{"header", record.Of(record.String), func(b array.Builder, m *plugin.Message) { appendText(b, headerOf(m, name)) }}) {
+			return out, nil, opts.Problem("kafka_headers_fields", "", "the table already has a column %q", name)
+		}
+	}
+	return out, schema, nil
 }
 
 var errKeyIsNoText = errors.New("the key is not UTF-8 text; `format = native` reads any key")
 
 // check reports whether the columns can hold the parts of a message.
 func (c recordColumns) check(m *plugin.Message) error {
-	if len(c) > 0 && c[0].name == "key" && !utf8.Valid(m.Key) {
+	if len(c.parts) > 0 && c.parts[0].name == "key" && !utf8.Valid(m.Key) {
 		return errKeyIsNoText
+	}
+	for _, name := range c.headers {
+		if !utf8.Valid(headerOf(m, name)) {
+			return fmt.Errorf("header %q is not UTF-8 text; message_columns.headers reads any header", name)
+		}
 	}
 	return nil
 }
 
 // add appends the columns to the rows of messages. It takes over the reference to rows.Data.
 func (c recordColumns) add(schema *record.Schema, rows plugin.Decoded, messages []plugin.Message) arrow.RecordBatch {
-	if len(c) == 0 {
+	if len(c.parts) == 0 {
 		return rows.Data
 	}
 	n := int(rows.Data.NumRows())
 	all := slices.Clone(rows.Data.Columns())
-	for _, part := range c {
+	for _, part := range c.parts {
 		b := array.NewBuilder(memory.DefaultAllocator, part.typ.Arrow())
 		b.Reserve(n)
 		for i := range n {

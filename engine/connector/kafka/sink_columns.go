@@ -14,6 +14,7 @@ import (
 // columns says what the columns of a table are in a message.
 type columns struct {
 	keys                                      []int // of partition_key_fields
+	headerFields                              []int // of kafka_headers_fields
 	key, headers, timestamp, topic, partition int   // -1 if no column has them
 	value                                     []int // nil: all
 
@@ -34,21 +35,44 @@ var messageColumns = []struct {
 
 func columnsOf(table *record.Schema, opts *option.Values) (c columns, err error) {
 	c = columns{key: -1, headers: -1, timestamp: -1, topic: -1, partition: -1, valueSchema: table}
-	for _, name := range opts.List("partition_key_fields") {
-		i := table.Index(name)
-		if i < 0 {
-			return c, opts.Problem("partition_key_fields", "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
-		}
-		c.keys = append(c.keys, i)
+	if c.keys, err = listedColumns(table, opts, "partition_key_fields"); err != nil {
+		return c, err
+	}
+	if c.headerFields, err = listedColumns(table, opts, "kafka_headers_fields"); err != nil {
+		return c, err
+	}
+	if c.value, err = listedColumns(table, opts, "kafka_message_value_fields"); err != nil {
+		return c, err
 	}
 	if len(c.keys) > 0 {
 		c.keySchema = selected(table, c.keys)
 	}
-	parts := opts.Object("message_columns")
-	if parts == nil {
-		return c, nil
+	used, last := c.headerFields, "kafka_headers_fields"
+	if parts := opts.Object("message_columns"); parts != nil {
+		named, err := c.setParts(table, parts)
+		if err != nil {
+			return c, err
+		}
+		used, last = append(named, used...), "message_columns"
 	}
-	var used []int
+	if c.value == nil && len(used) > 0 {
+		for i := range table.Columns {
+			if !slices.Contains(used, i) {
+				c.value = append(c.value, i)
+			}
+		}
+		if c.value == nil {
+			return c, opts.Problem(last, "", "no column is left for the value of the message")
+		}
+	}
+	if c.value != nil {
+		c.valueSchema = selected(table, c.value)
+	}
+	return c, nil
+}
+
+// setParts applies message_columns, and returns the columns that it names.
+func (c *columns) setParts(table *record.Schema, parts *option.Values) (used []int, err error) {
 	for at, of := range []*int{&c.key, &c.headers, &c.timestamp, &c.topic, &c.partition} {
 		m := messageColumns[at]
 		name := parts.String(m.part)
@@ -56,27 +80,30 @@ func columnsOf(table *record.Schema, opts *option.Values) (c columns, err error)
 			continue
 		}
 		if *of = table.Index(name); *of < 0 {
-			return c, parts.Problem(m.part, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
+			return nil, parts.Problem(m.part, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
 		}
 		t := table.Columns[*of].Type
 		if !slices.Contains(m.kinds, t.Kind) || t.Kind == record.Map && (t.Key.Kind != record.String || t.Elem.Kind != record.String && t.Elem.Kind != record.Bytes) {
-			return c, parts.Problem(m.part, "", "column %q is a %s, which cannot be the %s of a message", name, t, m.part)
+			return nil, parts.Problem(m.part, "", "column %q is a %s, which cannot be the %s of a message", name, t, m.part)
 		}
 		used = append(used, *of)
 	}
 	if c.key >= 0 && len(c.keys) > 0 {
-		return c, parts.Problem("key", "", "excludes partition_key_fields")
+		return nil, parts.Problem("key", "", "excludes partition_key_fields")
 	}
-	for i := range table.Columns {
-		if !slices.Contains(used, i) {
-			c.value = append(c.value, i)
+	return used, nil
+}
+
+// listedColumns returns the indexes of the columns that an option lists.
+func listedColumns(table *record.Schema, opts *option.Values, key string) (index []int, err error) {
+	for _, name := range opts.List(key) {
+		i := table.Index(name)
+		if i < 0 {
+			return nil, opts.Problem(key, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
 		}
+		index = append(index, i)
 	}
-	if len(c.value) == 0 {
-		return c, parts.Problem("key", "", "no column is left for the value of the message")
-	}
-	c.valueSchema = selected(table, c.value)
-	return c, nil
+	return index, nil
 }
 
 func selected(table *record.Schema, index []int) *record.Schema {

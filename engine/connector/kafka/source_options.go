@@ -3,6 +3,7 @@ package kafka
 import (
 	"slices"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
@@ -43,6 +44,8 @@ func tableOptions() []option.Option {
 			{Key: "partition", Doc: "Name of an INT column with the partition."},
 			{Key: "offset", Doc: "Name of a BIGINT column with the offset."},
 		}},
+		{Key: "kafka_headers_fields", Group: option.Format, Type: option.List, Doc: "Headers to read into STRING columns with the same names, after all other columns. A missing header is null."},
+		changelog.OnTombstone,
 		{Key: "format_error_handle_way", Group: option.Errors, Type: option.Enum, Choices: []string{failOnError, skipErrors}, Default: failOnError, Doc: "What to do with a message that cannot be converted: `fail` rejects it, subject to `env.dirty`, which by default fails the job; `skip` drops it and counts it in the log."},
 	}
 	for _, f := range formats {
@@ -71,10 +74,11 @@ func init() {
 		Doc: "Each partition is read by one reader, in order. In BATCH mode, the job reads what the partitions have when it starts; in STREAMING mode, it waits for more. " +
 			"Positions are saved in the job's checkpoints, so that no message is lost or read twice after a restart.",
 		Options: append(append(slices.Clone(connectionOptions), []option.Option{
-			{Key: "table_list", Group: option.Table, Type: option.Objects, Fields: tables, Rules: []option.Rule{option.Required("topic")}, Doc: "Several tables in one source: a list of blocks, each with the options for one table."},
+			{Key: "table_list", Aliases: []string{"tables_configs"}, AnyName: true, Group: option.Table, Type: option.Objects, Fields: tables, Rules: []option.Rule{option.Required("topic")}, Doc: "Several tables in one source: a list of blocks, each with the options for one table."},
 			{Key: "commit_on_checkpoint", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Whether to commit the offsets of each completed checkpoint to `consumer.group`, so that other programs see the job's progress. The job itself continues from its checkpoints."},
 			{Key: "partition-discovery.interval-millis", Group: option.Reading, Type: option.Long, Default: int64(60000), Min: -1, Max: 1 << 40, Doc: "In STREAMING mode: how often to look for new partitions and, with `pattern = true`, for new topics, in milliseconds. They are read from their first message. -1 disables discovery."},
 			{Key: "on_expired_messages", Group: option.Errors, Type: option.Enum, Choices: []string{failOnError, skipErrors}, Default: failOnError, Doc: "What to do if Kafka has deleted messages that the job has yet to read, because their retention time has passed: `fail` ends the job with a message that names them, `skip` continues with the oldest message that is left."},
+			{Key: "ignore_no_leader_partition", Group: option.Errors, Type: option.Bool, Default: false, Later: true, NoEffect: "a partition without a leader is never left out, because its messages would be missing."},
 			{Key: "poll.timeout", Group: option.Reading, Type: option.Long, NoEffect: "messages are processed as soon as they arrive.", Doc: "Milliseconds to wait for messages."},
 			{Key: "reader_cache_queue_size", Group: option.Reading, Type: option.Int, Later: true, NoEffect: "`memory.bytes` of `env` limits what is read ahead."},
 		}...), tables...),

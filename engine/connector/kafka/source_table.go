@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"regexp"
+
+	"seikan/engine/format/changelog"
+	"seikan/engine/java/regex"
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -22,7 +25,7 @@ import (
 // table is one table of a source: some topics and how to read them.
 type table struct {
 	topics  []string
-	pattern *regexp.Regexp // selects the topics, if not nil
+	pattern func(topic string) (bool, error) // selects the topics, if not nil
 	start   start
 	reading plugin.MessageReading
 	columns recordColumns
@@ -37,7 +40,7 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	topic := opts.String("topic")
 	if opts.Bool("pattern") {
 		var err error
-		if t.pattern, err = regexp.Compile("^(?:" + topic + ")$"); err != nil {
+		if t.pattern, err = topicPattern(topic); err != nil {
 			return nil, opts.Problem("topic", "a regular expression", "%v", err)
 		}
 	} else {
@@ -77,6 +80,9 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	if t.reading, err = format.Reading(ctx, run, opts, declared, first); err != nil {
 		return nil, err
 	}
+	if t.reading, err = changelog.WithTombstones(run, opts, format, t.reading); err != nil {
+		return nil, err
+	}
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
 		return nil, err
 	}
@@ -86,9 +92,25 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	return t, nil
 }
 
+// topicPattern compiles a pattern for whole names. Go's syntax comes first, because existing jobs use it; Java's adds lookaround and more.
+func topicPattern(text string) (func(topic string) (bool, error), error) {
+	if re, err := regexp.Compile("^(?:" + text + ")$"); err == nil && !strings.Contains(text, "&&") { // Go has no intersection of classes
+		return func(topic string) (bool, error) { return re.MatchString(topic), nil }, nil
+	}
+	re, err := regex.Full(text, 0)
+	if err != nil {
+		return nil, err
+	}
+	return re.Match, nil
+}
+
 // reads reports whether a topic belongs to the table.
 func (t *table) reads(topic string) bool {
-	return slices.Contains(t.topics, topic) || t.pattern != nil && t.pattern.MatchString(topic)
+	if t.pattern == nil {
+		return slices.Contains(t.topics, topic)
+	}
+	matches, _ := t.pattern(topic) // find reports errors
+	return matches
 }
 
 // find returns the topics of the table. A job that runs leaves out those that are missing: they may be recreated.
@@ -98,8 +120,14 @@ func (t *table) find(ctx context.Context, admin *kadm.Client, running bool) (kad
 		return nil, t.start.c.failed(connecting, err)
 	}
 	for name, topic := range all {
+		matches := true
+		if t.pattern != nil {
+			if matches, err = t.pattern(name); err != nil {
+				return nil, fmt.Errorf("match topic %s: %w", name, err)
+			}
+		}
 		switch {
-		case t.pattern != nil && !t.pattern.MatchString(name):
+		case !matches:
 			delete(all, name)
 		case running && topic.Err != nil:
 			delete(all, name)

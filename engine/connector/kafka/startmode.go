@@ -3,6 +3,8 @@ package kafka
 import (
 	"context"
 	"fmt"
+	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -85,7 +87,7 @@ func (c *connection) listed(l kadm.ListedOffsets, err error) (offsets, error) {
 }
 
 // first returns the offset at which each partition of some topics begins to be read.
-func (s start) first(ctx context.Context, admin *kadm.Client, topics []string) (offsets, error) {
+func (s start) first(ctx context.Context, log *slog.Logger, admin *kadm.Client, topics []string) (offsets, error) {
 	switch s.mode {
 	case latest:
 		return s.c.listed(admin.ListEndOffsets(ctx, topics...))
@@ -98,20 +100,27 @@ func (s start) first(ctx context.Context, admin *kadm.Client, topics []string) (
 	}
 	switch s.mode {
 	case specificOffsets:
-		return out, s.specific(out)
+		return out, s.specific(ctx, admin, topics, out)
 	case groupOffsets:
-		return out, s.stored(ctx, admin, topics, out)
+		return out, s.stored(ctx, log, admin, topics, out)
 	}
 	return out, nil
 }
 
 // specific replaces the offsets that the job file names.
-func (s start) specific(of offsets) error {
+func (s start) specific(ctx context.Context, admin *kadm.Client, topics []string, of offsets) error {
+	end, err := s.c.listed(admin.ListEndOffsets(ctx, topics...))
+	if err != nil {
+		return err
+	}
 	for name, offset := range s.offsets {
 		topic, number, _ := cutLast(name, "-")
 		n, _ := strconv.Atoi(number) // startOf has checked it
 		if _, ok := of.of(topic, int32(n)); !ok {
 			return plugin.Permanent(fmt.Errorf("start_mode.offsets names %s, but topic %s has no partition %d", name, topic, n))
+		}
+		if last := end[topic][int32(n)]; offset > last {
+			return plugin.Permanent(fmt.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d", name, offset, last))
 		}
 		of[topic][int32(n)] = offset
 	}
@@ -119,7 +128,7 @@ func (s start) specific(of offsets) error {
 }
 
 // stored replaces the offsets that the consumer group has committed.
-func (s start) stored(ctx context.Context, admin *kadm.Client, topics []string, of offsets) error {
+func (s start) stored(ctx context.Context, log *slog.Logger, admin *kadm.Client, topics []string, of offsets) error {
 	var committed kadm.OffsetResponses
 	err := repeated(ctx, func() (err error) { // a broker that has just started has no coordinator yet
 		committed, err = admin.FetchOffsetsForTopics(ctx, s.group, topics...)
@@ -128,28 +137,49 @@ func (s start) stored(ctx context.Context, admin *kadm.Client, topics []string, 
 	if err != nil {
 		return s.c.failed(useGroup(s.group), err)
 	}
-	end := offsets{}
-	if s.c.offsetReset == latest {
-		if end, err = s.c.listed(admin.ListEndOffsets(ctx, topics...)); err != nil {
-			return err
-		}
+	end, err := s.c.listed(admin.ListEndOffsets(ctx, topics...)) // after the group's offsets, which another consumer may be moving
+	if err != nil {
+		return err
 	}
+	var unread []string // partitions with messages, but without an offset
 	for topic, partitions := range of {
 		for n := range partitions {
 			at, ok := committed.Lookup(topic, n)
-			switch last, fromEnd := end.of(topic, n); {
+			last := end[topic][n]
+			if (!ok || at.At < 0) && last > partitions[n] {
+				unread = append(unread, fmt.Sprintf("%s-%d", topic, n))
+			}
+			switch {
 			case ok && at.Err != nil:
 				return s.c.failed(useGroup(s.group), at.Err)
+			case ok && at.At > last:
+				return plugin.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
+					"Reset the group's offsets, or use another consumer.group", topic, n, s.group, at.At, last))
 			case ok && at.At >= 0:
 				partitions[n] = at.At
-			case fromEnd:
+			case s.c.offsetReset == latest:
 				partitions[n] = last
 			case s.c.offsetReset == "none":
 				return plugin.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
 			}
 		}
 	}
+	if len(unread) > 0 {
+		s.reportUnread(log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
+	}
 	return nil
+}
+
+// reportUnread says where partitions without an offset start. The default gets a warning, because Java's consumer has the opposite one.
+func (s start) reportUnread(log *slog.Logger) {
+	switch s.c.offsetReset {
+	case latest:
+		log.Info("the consumer group has no offsets, so the job starts after the last message")
+	case earliest:
+		log.Info("the consumer group has no offsets, so the job starts at the first message")
+	default:
+		log.Warn("the consumer group has no offsets, so the job starts at the first message; auto.offset.reset = latest in kafka.config starts at the end")
+	}
 }
 
 // last returns the offset after the last message that a batch job reads of each partition.

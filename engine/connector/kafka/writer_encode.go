@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -26,6 +27,8 @@ type encoding struct {
 	to             string // the topic of the last message
 	toTopic        topic
 	warned         bool
+	folded         bool                               // a message was moved to another partition
+	headers        []func(dst []byte, row int) []byte // print the headerFields of the current batch
 }
 
 func (s *sink) encoding(task plugin.Task) (e encoding, err error) {
@@ -56,6 +59,10 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 		}
 	}
 	e.warnOfKinds(b)
+	e.headers = e.headers[:0]
+	for _, column := range c.headerFields {
+		e.headers = append(e.headers, convert.Bind(b.Schema.Columns[column].Type, convert.Options{}, b.Data.Column(column)))
+	}
 	records := make([]kgo.Record, len(e.messages))
 	n, now := 0, time.Now()
 	for i := range e.messages {
@@ -120,6 +127,13 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 	if c.headers >= 0 {
 		r.Headers = append(r.Headers, headersOf(b.Data.Column(c.headers).(*array.Map), i)...)
 	}
+	for at, column := range c.headerFields {
+		h := kgo.RecordHeader{Key: b.Schema.Columns[column].Name}
+		if b.Data.Column(column).IsValid(i) {
+			h.Value = e.headers[at]([]byte{}, i)
+		}
+		r.Headers = append(r.Headers, h)
+	}
 	if c.timestamp >= 0 {
 		r.Timestamp = timeOf(b.Data.Column(c.timestamp), i)
 	}
@@ -159,7 +173,7 @@ func (e *encoding) fits(ctx context.Context, r *kgo.Record) error {
 		}
 		e.to, e.toTopic = r.Topic, found
 	}
-	if int(r.Partition) >= e.toTopic.partitions {
+	if int(r.Partition) >= e.toTopic.partitions && !e.fold(r) {
 		return fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", r.Topic, e.toTopic.partitions, r.Partition)
 	}
 	size := messageOverhead + len(r.Key) + len(r.Value)
@@ -170,6 +184,21 @@ func (e *encoding) fits(ctx context.Context, r *kgo.Record) error {
 		return fmt.Errorf("its message has %d bytes, and topic %s takes at most %d (max.message.bytes)", size, r.Topic, e.toTopic.maxBytes)
 	}
 	return nil
+}
+
+// fold moves a copied message to a partition that the topic has, unless the job has chosen its partition. The messages of a source
+// partition stay together, and so in order.
+func (e *encoding) fold(r *kgo.Record) bool {
+	if e.s.partitioner.fixed >= 0 || e.s.columns.partition >= 0 || e.toTopic.partitions == 0 {
+		return false
+	}
+	if !e.folded {
+		e.folded = true
+		e.task.Log.Warn("the topic has fewer partitions than the source, so each message goes to its partition modulo their number; other producers may put the same key elsewhere",
+			"topic", r.Topic, "partitions", e.toTopic.partitions)
+	}
+	r.Partition %= int32(e.toTopic.partitions)
+	return true
 }
 
 func (e *encoding) keyOf(b *record.Batch, i int) []byte {

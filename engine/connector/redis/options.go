@@ -18,7 +18,7 @@ import (
 	"seikan/engine/plugin/endpoint"
 )
 
-var formats = []plugin.MessageFormat{json.Messages{}, text.Messages{}}
+var formats = []plugin.MessageFormat{json.Messages{Sparse: true}, text.Messages{}}
 
 var sharedOptions = append([]option.Option{
 	{Key: "host", Group: option.Connection, Main: true, Doc: "Host of the Redis server."},

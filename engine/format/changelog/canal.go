@@ -16,7 +16,7 @@ type Canal struct{}
 func (Canal) Name() string { return "canal_json" }
 
 // ReadOptions implements plugin.MessageFormat.
-func (Canal) ReadOptions() []option.Option { return convert.SourceFormatOptions() }
+func (Canal) ReadOptions() []option.Option { return append(convert.SourceFormatOptions(), tableFilter) }
 
 // WriteOptions implements plugin.MessageFormat.
 func (Canal) WriteOptions() []option.Option {
@@ -24,13 +24,21 @@ func (Canal) WriteOptions() []option.Option {
 }
 
 // Reading implements plugin.MessageFormat.
-func (Canal) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
-	return newReading(opts, declared, func() parser { return &dataParser{} })
+func (Canal) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
+	return newTableReading(job, opts, declared, func(tables *tableSelector) parser { return &dataParser{tables: tables} })
 }
 
 // Writing implements plugin.MessageFormat.
 func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
-	return newWriting(opts, schema, part, dataEnvelope(schema, "es", convert.AppendInt))
+	e := dataEnvelope(schema, "es", convert.AppendInt)
+	if opts.Bool(mergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
+		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:]} {
+			for i := 1; i < len(parts); i++ {
+				parts[i-1], parts[i] = parts[i-1]+"[", "]"+parts[i]
+			}
+		}
+	}
+	return newWriting(opts, schema, part, e)
 }
 
 // dataEnvelope returns the envelope that dataParser reads. The member called time has the time of the change.

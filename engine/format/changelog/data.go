@@ -14,6 +14,7 @@ import (
 // dataParser finds the rows in messages of Canal and Maxwell: {"type":"UPDATE","data":{…},"old":{…}}. Either may be one row or a list.
 // old only has the values that have changed.
 type dataParser struct {
+	tables  *tableSelector
 	types   []byte // mysqlType of the last message
 	form    rowForm
 	data    [][]byte
@@ -21,7 +22,10 @@ type dataParser struct {
 	message dataMessage
 }
 
-type dataMessage struct{ kind, data, old, types, keys []byte }
+type dataMessage struct {
+	kind, data, old, types, keys []byte
+	name                         tableName
+}
 
 // parse implements parser.
 func (p *dataParser) parse(m *plugin.Message, out *changes) error {
@@ -35,6 +39,10 @@ func (p *dataParser) parse(m *plugin.Message, out *changes) error {
 			e.data = value
 		case "old":
 			e.old = value
+		case "database":
+			e.name.database = value
+		case "table":
+			e.name.table = value
 		case "mysqlType":
 			e.types = value
 		case "pkNames", "primary_key_columns":
@@ -44,7 +52,19 @@ func (p *dataParser) parse(m *plugin.Message, out *changes) error {
 	}); err != nil {
 		return err
 	}
-	var err error
+	kind := strings.ToLower(unquote(e.kind))
+	switch kind {
+	case "query", "create", "cindex", "dindex", "init_ddl", "gtid", "xacommit", "mheartbeat", "tidb_watermark",
+		"bootstrap-start", "bootstrap-complete", "table-create", "database-create", "database-alter": // neither rows nor columns change
+		return nil
+	case "alter", "erase", "rename", "ddl", "table-alter", "table-drop", "database-drop":
+		p.tables.skippedDDL(m, kind, e.name)
+		return nil
+	}
+	wanted, err := p.tables.wanted(m.Topic, e.name)
+	if !wanted {
+		return err
+	}
 	if p.data, err = rows(p.data, e.data); err == nil {
 		p.old, err = rows(p.old, e.old)
 	}
@@ -55,17 +75,13 @@ func (p *dataParser) parse(m *plugin.Message, out *changes) error {
 		p.types = bytes.Clone(e.types)
 		p.form = out.values.mysql(e.types)
 	}
-	kind := strings.ToLower(unquote(e.kind))
 	switch kind {
-	case "insert", "bootstrap-insert", "delete", "update":
+	case "insert", "bootstrap-insert", "init", "delete", "update":
 		if len(p.data) == 0 {
 			return fmt.Errorf("data is missing in a message with type = %q", kind)
 		}
 	case "truncate":
 		return errTruncate
-	case "query", "create", "alter", "erase", "rename", "cindex", "dindex", "tidb_watermark", "bootstrap-start", "bootstrap-complete",
-		"table-create", "table-alter", "table-drop", "database-create", "database-alter", "database-drop":
-		return nil
 	case "":
 		return errors.New("type is missing; expected INSERT, UPDATE or DELETE")
 	default:

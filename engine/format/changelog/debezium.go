@@ -21,28 +21,24 @@ func (Debezium) ReadOptions() []option.Option {
 }
 
 // Reading implements plugin.MessageFormat.
-func (Debezium) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
-	p := newDebeziumParser(opts)
-	return newReading(opts, declared, func() parser { return &debeziumParser{decimals: p.decimals, only: p.only} })
-}
-
-func newDebeziumParser(opts *option.Values) *debeziumParser {
-	p := &debeziumParser{decimals: opts.String(decimalMode.Key)}
-	if f := opts.Object(tableFilter.Key); f != nil {
-		p.only = record.TablePath{Database: f.String("database_name"), Schema: f.String("schema_name"), Table: f.String("table_name")}
-	}
-	return p
+func (Debezium) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
+	decimals := opts.String(decimalMode.Key)
+	return newTableReading(job, opts, declared, func(tables *tableSelector) parser { return &debeziumParser{decimals: decimals, tables: tables} })
 }
 
 // Infer implements plugin.MessageInferrer.
 func (f Debezium) Infer(_ context.Context, _ plugin.Job, opts *option.Values, topic string, first []plugin.Message) (*record.Schema, error) {
-	p := newDebeziumParser(opts)
+	tables, err := newTableSelection(plugin.Job{}, opts)
+	if err != nil {
+		return nil, err
+	}
+	var p debeziumParser
 	for i := range first {
 		payload, schema, err := p.messages.open(first[i].Value)
 		if err != nil || schema == nil || isNull(payload) || p.event.read(payload) != nil || p.event.control {
 			continue // the reader reports errors
 		}
-		if wanted, err := p.wanted(&p.event); err != nil || !wanted {
+		if _, wanted, err := tables.match(p.event.name); err != nil || !wanted {
 			continue
 		}
 		if row := rowType(schema); row != nil {

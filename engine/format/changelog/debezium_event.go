@@ -4,15 +4,16 @@ import (
 	"fmt"
 
 	"seikan/engine/convert"
-	"seikan/engine/record"
 )
 
 // debeziumEvent has the parts of an event as JSON. They are nil if missing.
 type debeziumEvent struct {
 	before, after, source, op []byte
 	control                   bool // the message is not about rows
+	ddl                       bool // it is about a schema change
+	name                      tableName
 	// Columns that ExtractNewRecordState adds to rows.
-	deleted, flatOp, database, schema, table []byte
+	deleted, flatOp []byte
 }
 
 // envelope reports whether the message is an event, not just a row.
@@ -24,7 +25,7 @@ func (e *debeziumEvent) envelope() bool {
 func (e *debeziumEvent) read(payload []byte) error {
 	*e = debeziumEvent{}
 	members := 0
-	var status, transaction, ddl, tables, time bool
+	var status, transaction, ddl, tables, database, time bool
 	end, err := convert.JSONMembers(payload, convert.SkipSpace(payload, 0), func(name, value []byte) error {
 		members++
 		switch string(name) {
@@ -41,11 +42,11 @@ func (e *debeziumEvent) read(payload []byte) error {
 		case "__op":
 			e.flatOp = value
 		case "__db":
-			e.database = value
+			e.name.database = value
 		case "__schema":
-			e.schema = value
+			e.name.schema = value
 		case "__table", "__collection":
-			e.table = value
+			e.name.table = value
 		case "ts_ms":
 			time = true
 		case "status":
@@ -54,6 +55,8 @@ func (e *debeziumEvent) read(payload []byte) error {
 			transaction = true
 		case "ddl":
 			ddl = true
+		case "databaseName":
+			database = true
 		case "tableChanges":
 			tables = true
 		}
@@ -66,43 +69,30 @@ func (e *debeziumEvent) read(payload []byte) error {
 		return fmt.Errorf("JSON has %.20q after its end", payload[end:])
 	}
 	heartbeat := time && members == 1
-	e.control = e.op == nil && (heartbeat || status && transaction || ddl && tables)
+	hasSource := len(e.source) > 0 && e.source[0] == '{'
+	e.ddl = e.op == nil && ddl && (tables || database && hasSource) // early versions have no tableChanges
+	e.control = e.ddl || e.op == nil && (heartbeat || status && transaction) || e.envelope() && string(e.op) == `"m"`
+	if hasSource && (e.ddl || e.envelope()) {
+		return e.readSource()
+	}
 	return nil
 }
 
-// wanted reports whether the change is in the table to read.
-func (p *debeziumParser) wanted(e *debeziumEvent) (bool, error) {
-	if p.only == (record.TablePath{}) {
-		return true, nil
-	}
-	database, schema, table := e.database, e.schema, e.table
-	if e.envelope() && !isNull(e.source) {
-		_, err := convert.JSONMembers(e.source, 0, func(name, value []byte) error {
-			switch string(name) {
-			case "db":
-				database = value
-			case "schema":
-				schema = value
-			case "table", "collection":
-				table = value
-			}
-			return nil
-		})
-		if err != nil {
-			return false, fmt.Errorf("source: %w", err)
+// readSource finds the name of the table in source.
+func (e *debeziumEvent) readSource() error {
+	_, err := convert.JSONMembers(e.source, 0, func(name, value []byte) error {
+		switch string(name) {
+		case "db":
+			e.name.database = value
+		case "schema":
+			e.name.schema = value
+		case "table", "collection":
+			e.name.table = value
 		}
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("source: %w", err)
 	}
-	for _, part := range []struct {
-		name, only string
-		is         []byte
-	}{{"database", p.only.Database, database}, {"schema", p.only.Schema, schema}, {"table", p.only.Table, table}} {
-		switch {
-		case part.only == "":
-		case part.is == nil:
-			return false, fmt.Errorf("the message does not name its %s, which %s needs", part.name, tableFilter.Key)
-		case unquote(part.is) != part.only:
-			return false, nil
-		}
-	}
-	return true, nil
+	return nil
 }

@@ -13,7 +13,7 @@ import (
 // debeziumParser finds the rows in messages of Debezium: change events, and the rows that its ExtractNewRecordState makes of them.
 type debeziumParser struct {
 	decimals string // decimal.handling.mode, or "" if unknown
-	only     record.TablePath
+	tables   *tableSelector
 
 	messages connectMessages
 	keys     connectMessages
@@ -36,10 +36,13 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 	if err := e.read(payload); err != nil {
 		return err
 	}
+	if e.ddl {
+		p.tables.skippedDDL(m, "ddl", e.name)
+	}
 	if e.control {
 		return nil
 	}
-	if wanted, err := p.wanted(e); !wanted {
+	if wanted, err := p.tables.wanted(m.Topic, e.name); !wanted {
 		return err
 	}
 	if !e.envelope() {
@@ -75,8 +78,6 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 			return p.deleteKey(m.Key, out)
 		}
 		return out.add(record.Delete, e.before, &p.form)
-	case "m":
-		return nil
 	case "t":
 		return errTruncate
 	}

@@ -47,10 +47,7 @@ func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin
 	if err != nil {
 		return out, err
 	}
-	if len(rejected) > 0 {
-		out.Rejected = append(out.Rejected, rejected...)
-		slices.SortFunc(out.Rejected, func(a, b plugin.RejectedMessage) int { return cmp.Compare(a.Index, b.Index) })
-	}
+	addRejected(&out, rejected)
 	out.Kinds = c.kindsOf(out)
 	if d.extra && out.Data != nil {
 		all := out.Data
@@ -58,6 +55,12 @@ func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin
 		all.Release()
 	}
 	return out, nil
+}
+
+// addRejected adds messages to those that out rejects, keeping their order.
+func addRejected(out *plugin.Decoded, rejected []plugin.RejectedMessage) {
+	out.Rejected = append(out.Rejected, rejected...)
+	slices.SortFunc(out.Rejected, func(a, b plugin.RejectedMessage) int { return cmp.Compare(a.Index, b.Index) })
 }
 
 // changes are the rows of some messages. Those of one message are a JSON object, or an array of objects.

@@ -16,7 +16,9 @@ type Maxwell struct{}
 func (Maxwell) Name() string { return "maxwell_json" }
 
 // ReadOptions implements plugin.MessageFormat.
-func (Maxwell) ReadOptions() []option.Option { return convert.SourceFormatOptions() }
+func (Maxwell) ReadOptions() []option.Option {
+	return append(convert.SourceFormatOptions(), tableFilter)
+}
 
 // WriteOptions implements plugin.MessageFormat.
 func (Maxwell) WriteOptions() []option.Option {
@@ -24,8 +26,8 @@ func (Maxwell) WriteOptions() []option.Option {
 }
 
 // Reading implements plugin.MessageFormat.
-func (Maxwell) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
-	return newReading(opts, declared, func() parser { return &dataParser{} })
+func (Maxwell) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
+	return newTableReading(job, opts, declared, func(tables *tableSelector) parser { return &dataParser{tables: tables} })
 }
 
 // Writing implements plugin.MessageFormat.

@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 
@@ -17,14 +18,16 @@ type OGG struct{}
 func (OGG) Name() string { return "ogg_json" }
 
 // ReadOptions implements plugin.MessageFormat.
-func (OGG) ReadOptions() []option.Option { return convert.SourceFormatOptions() }
+func (OGG) ReadOptions() []option.Option { return append(convert.SourceFormatOptions(), tableFilter) }
 
 // WriteOptions implements plugin.MessageFormat.
 func (OGG) WriteOptions() []option.Option { return append(convert.FormatOptions(), mergeUpdate) }
 
 // Reading implements plugin.MessageFormat.
-func (OGG) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
-	return newReading(opts, declared, func() parser { return &oggParser{} })
+func (OGG) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
+	return newTableReading(job, opts, declared, func(tables *tableSelector) parser {
+		return &oggParser{tables: tables, written: dataParser{tables: tables}}
+	})
 }
 
 // Writing implements plugin.MessageFormat. SeaTunnel writes the envelope of Canal.
@@ -35,12 +38,15 @@ func (OGG) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema 
 // oggParser finds the rows in messages of GoldenGate's JSON formatters: {"op_type":"U","before":{…},"after":{…}}, or the members of the
 // row beside op_type.
 type oggParser struct {
-	written dataParser // for messages of a sink
+	tables    *tableSelector
+	qualified []byte     // table of the last message
+	name      tableName  // its parts
+	written   dataParser // for messages of a sink
 }
 
 // parse implements parser.
 func (p *oggParser) parse(m *plugin.Message, out *changes) error {
-	var op, before, after, keys []byte
+	var op, before, after, keys, table []byte
 	if err := members(m.Value, func(name, value []byte) error {
 		switch string(name) {
 		case "op_type":
@@ -49,6 +55,8 @@ func (p *oggParser) parse(m *plugin.Message, out *changes) error {
 			before = value
 		case "after":
 			after = value
+		case "table":
+			table = value
 		case "primary_keys":
 			keys = value
 		}
@@ -58,6 +66,12 @@ func (p *oggParser) parse(m *plugin.Message, out *changes) error {
 	}
 	if op == nil {
 		return p.written.parse(m, out)
+	}
+	if !bytes.Equal(table, p.qualified) {
+		p.qualified, p.name = bytes.Clone(table), splitName(table)
+	}
+	if wanted, err := p.tables.wanted(m.Topic, p.name); !wanted {
+		return err
 	}
 	kind, form := unquote(op), &out.values.text
 	if row := textOf(m.Value); before == nil && after == nil && kind == "D" {

@@ -14,12 +14,13 @@ var (
 		Doc:      "Whether the values have a schema and payload envelope."}
 	decimalMode = option.Option{Key: "debezium_decimal_handling_mode", Type: option.String, Choices: []string{"precise", "double", "string"}, Group: option.Format, OnlyWith: "format = debezium_json",
 		Doc: "`decimal.handling.mode` of the Debezium connector. Only needed for messages without a schema, in which `\"1234\"` may be a number or the Base64 of one."}
-	tableFilter = option.Option{Key: "debezium_record_table_filter", Type: option.Object, Group: option.Format, OnlyWith: "format = debezium_json",
+	tableFilter = option.Option{Key: "table_filter", Aliases: []string{"debezium_record_table_filter"}, AnyName: true, Type: option.Object, Group: option.Format,
 		Doc: "Read only the changes of one table, for topics with several tables.",
 		Fields: []option.Option{
 			{Key: "database_name", Type: option.String, Doc: "Database of the table."},
 			{Key: "schema_name", Type: option.String, Doc: "Schema of the table."},
 			{Key: "table_name", Type: option.String, Doc: "Name of the table."},
+			{Key: "pattern", Type: option.String, Doc: "Regular expression for the whole qualified name, such as `shop.orders_[0-9]+`, to read several shards as one table."},
 		}}
 	mergeUpdate = option.Option{Key: "merge_update_event", Type: option.Bool, Default: false, Group: option.Format,
 		Doc: "Write an update as one message with the old and the new row, instead of a delete and an insert."}

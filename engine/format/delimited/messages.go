@@ -17,9 +17,13 @@ import (
 // MessageScanner finds the rows of a message.
 type MessageScanner interface {
 	// ScanMessage finds the rows of the message data[from:] and adds them to g until g is full. It returns the start of the next row,
-	// with which it is called again, or len(data). An error rejects the whole message.
+	// with which it is called again, or len(data). An error rejects the whole message. data has the capacity for MessagePadding more
+	// bytes, of which the first is a line feed.
 	ScanMessage(data []byte, from int, g *Grid) (next int, err error)
 }
+
+// MessagePadding is how far a MessageScanner may read past a message, so that it can compare whole words.
+const MessagePadding = 32
 
 // Messages is a plugin.MessageReading.
 type Messages struct {
@@ -136,8 +140,11 @@ func (d *MessageDecoder) add(i int, message []byte) {
 	if bytes.HasPrefix(d.text[start:], mark) {
 		start += len(mark)
 	}
-	for start < len(d.text) {
-		next, err := d.scanner.ScanMessage(d.text[d.from:], start-d.from, d.grid)
+	end := len(d.text)
+	// Without the line feed, half a character at the end would swallow the start of the next message.
+	d.text = append(slices.Grow(d.text, MessagePadding), '\n')
+	for start < end {
+		next, err := d.scanner.ScanMessage(d.text[d.from:end], start-d.from, d.grid)
 		for len(d.of) < d.rows+d.grid.Rows {
 			d.of = append(d.of, int32(i))
 		}
@@ -145,12 +152,11 @@ func (d *MessageDecoder) add(i int, message []byte) {
 			d.reject(i, -1, err)
 			break
 		}
-		if start = d.from + next; start < len(d.text) { // the grid is full
+		if start = d.from + next; start < end { // the grid is full
 			d.convert(start)
 			d.from = start
 		}
 	}
-	d.text = append(d.text, '\n') // otherwise, half a character at the end would swallow the start of the next message
 }
 
 // convert adds the rows of the grid to the columns. They are in the text before to.

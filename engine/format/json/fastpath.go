@@ -75,6 +75,9 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 		}
 		cell += g.Max
 	}
+	for i < end && data[i] == ' ' {
+		i++
+	}
 	if data[i] != '}' {
 		return 0
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
@@ -14,7 +15,10 @@ import (
 
 // Messages is the format json of message queues. A message is an object, an array with the values of a row, or an array of objects
 // with one row each. It may have several lines.
-type Messages struct{}
+type Messages struct {
+	// Sparse makes an object whose fields are all unknown a row of nulls. Otherwise, it is rejected.
+	Sparse bool
+}
 
 // Name implements plugin.MessageFormat.
 func (Messages) Name() string { return "json" }
@@ -30,7 +34,7 @@ func (Messages) WriteOptions() []option.Option {
 }
 
 // Reading implements plugin.MessageFormat.
-func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
+func (f Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
 	charset, err := delimited.CharsetOption(opts)
 	if err != nil {
 		return nil, err
@@ -44,7 +48,7 @@ func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, de
 	if err != nil {
 		return nil, err
 	}
-	m := reading(declared, values)
+	m := f.reading(declared, values)
 	m.Charset, m.Text = charset, withoutSchemaID
 	return m, cmp.Or(delimited.Supported(declared, values), convert.CheckColumnFormats(opts, declared))
 }
@@ -58,19 +62,19 @@ func withoutSchemaID(message []byte) []byte {
 	return message
 }
 
-func reading(rows *record.Schema, values convert.Options) *delimited.Messages {
+func (f Messages) reading(rows *record.Schema, values convert.Options) *delimited.Messages {
 	scanner := func() delimited.MessageScanner {
 		s := newRowScanner(rows)
 		s.names.Mixed, s.names.Exact = true, values.Strictness != convert.Lenient
 		s.nested = s.nested && !s.strict()
-		return &message{rowScanner: s}
+		return &message{rowScanner: s, sparse: f.Sparse}
 	}
 	return &delimited.Messages{Rows: rows, Scanner: scanner, Rules: rules, Values: values}
 }
 
 // Documents returns the reading of UTF-8 JSON texts, for connectors that have no format options.
 func Documents(rows *record.Schema, values convert.Options) (plugin.MessageReading, error) {
-	return reading(rows, values), delimited.Supported(rows, values)
+	return Messages{Sparse: true}.reading(rows, values), delimited.Supported(rows, values)
 }
 
 // NewTexts returns a decoder for JSON that is only a part of messages.
@@ -78,13 +82,51 @@ func NewTexts(rows *record.Schema, values convert.Options) (*delimited.MessageDe
 	if err := delimited.Supported(rows, values); err != nil {
 		return nil, err
 	}
-	return reading(rows, values).Texts()
+	return Messages{}.reading(rows, values).Texts()
 }
 
 // message is the scanner for messages.
 type message struct {
 	*rowScanner
+	sparse bool // see Messages.Sparse
 	inside bool // in an array of objects
+}
+
+// row is rowScanner.row, but rejects an object of which nothing would be read.
+func (m *message) row(data []byte, i int, g *delimited.Grid) (int, error) {
+	m.matched = false
+	behind, err := m.rowScanner.row(data, i, g)
+	if err != nil || m.matched || m.sparse || m.strict() || data[i] != '{' || len(m.keys) == 0 {
+		return behind, err
+	}
+	const shown = 10
+	var fields []string
+	_, err = convert.JSONMembers(data, i, func(name, _ []byte) error {
+		if len(fields) < shown {
+			fields = append(fields, string(name))
+		}
+		return nil
+	})
+	if err != nil || len(fields) == 0 { // {} is a row of nulls from a producer that omits them
+		return behind, err
+	}
+	return behind, fmt.Errorf("the message has none of the schema's columns, only %.40q; %s", fields, formatAdvice(fields))
+}
+
+// formatAdvice names the format whose envelope has the fields.
+func formatAdvice(fields []string) string {
+	has := func(name string) bool { return slices.Contains(fields, name) }
+	switch {
+	case has("payload"):
+		return "for Kafka Connect, set format = compatible_kafka_connect_json or debezium_json"
+	case has("op_type"):
+		return "for GoldenGate, set format = ogg_json"
+	case has("after"):
+		return "for Debezium, set format = debezium_json"
+	case has("data") && has("database"):
+		return "for Canal or Maxwell, set format = canal_json or maxwell_json"
+	}
+	return "check schema and format"
 }
 
 // ScanMessage implements delimited.MessageScanner.
@@ -92,6 +134,13 @@ func (m *message) ScanMessage(data []byte, from int, g *delimited.Grid) (int, er
 	i := convert.SkipSpace(data, from)
 	if i == len(data) && !m.inside {
 		return i, nil
+	}
+	if !m.inside && len(m.keys) > 0 {
+		end, padded := len(data), data[:len(data)+delimited.MessagePadding]
+		if usualRow(m.usual[1], padded, i, end, g) == end || usualRow(m.usual[0], padded, i, end, g) == end {
+			count(g, i, end)
+			return end, nil
+		}
 	}
 	if !m.inside && data[i] == '[' && !m.nested {
 		if j := convert.SkipSpace(data, i+1); j < len(data) && (data[j] == '{' || data[j] == ']') {

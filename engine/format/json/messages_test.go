@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/convert"
 	"seikan/engine/format/formattest"
 	"seikan/engine/record"
 )
@@ -103,4 +104,41 @@ func FuzzMessages(f *testing.F) {
 		formattest.Together(t, formattest.MessageReading(t, Messages{}, "", abc), one, two)
 		formattest.Together(t, formattest.MessageReading(t, Messages{}, "", nil), one, two)
 	})
+}
+
+func TestMessagesWithNoneOfTheColumnsAreRejected(t *testing.T) {
+	t.Parallel()
+	r := formattest.MessageReading(t, Messages{}, "", abc)
+	for message, advice := range map[string]string{
+		`{"schema":{},"payload":{"a":1}}`: "compatible_kafka_connect_json",
+		`{"op":"c","after":{"a":1}}`:      "debezium_json",
+		`[{"a":1},{"x":1}]`:               `only ["x"]`,
+	} {
+		if got := formattest.Decode(t, r, message)[0]; !strings.HasPrefix(got, "error: the message has none") || !strings.Contains(got, advice) {
+			t.Errorf("%s: got %q, want %q", message, got, advice)
+		}
+	}
+	sparse := formattest.MessageReading(t, Messages{Sparse: true}, "", abc)
+	for _, got := range append(formattest.Decode(t, r, `{}`, `{"a":null,"x":1}`), formattest.Decode(t, sparse, `{"x":1}`)...) {
+		if got != `{"a":null,"b":null,"c":null}`+"\n" {
+			t.Errorf("got %q", got)
+		}
+	}
+}
+
+// The fast path reads past a message, where the buffer still has an earlier one.
+func TestACutMessageIsNotCompletedByAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	const whole = `{"a":123,"b":"some long text","c":1.5  }`
+	d, err := NewTexts(abc, convert.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := 1; n < len(whole); n++ {
+		for rejected, text := range []string{whole, whole[:n]} {
+			if got, err := d.DecodeTexts(t.Context(), [][]byte{[]byte(text)}); err != nil || len(got.Rejected) != rejected {
+				t.Errorf("%s: rejected %v, error %v", text, got.Rejected, err)
+			}
+		}
+	}
 }

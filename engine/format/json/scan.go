@@ -22,6 +22,7 @@ type rowScanner struct {
 	scalar   []bool        // whether a column has a type without parts
 	nested   bool          // the value of the first column may be an object
 	loose    bool          // the last name is not exactly that of its column
+	matched  bool          // an object had a column
 	object   int           // number of objects so far
 	exact    []int         // the last object that has the exact name of each column
 	fixed    bool          // reject arrays with another number of values than there are columns
@@ -170,7 +171,7 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 			if !s.loose || s.exact[column] != s.object {
 				g.Cells[column*g.Max+g.Rows] = cell
 			}
-			next = column + 1
+			next, s.matched = column+1, true
 		}
 		if behind = convert.SkipSpace(data, behind); behind == len(data) {
 			return behind, convert.ErrJSONEnd

@@ -22,6 +22,7 @@ type Messages struct{}
 const (
 	schemaText  = "protobuf_schema"
 	messageName = "protobuf_message_name"
+	stripHeader = "strip_schema_registry_header"
 )
 
 // Name implements plugin.MessageFormat.
@@ -38,7 +39,11 @@ func options() []option.Option {
 }
 
 // ReadOptions implements plugin.MessageFormat.
-func (Messages) ReadOptions() []option.Option { return append(options(), registry.Options()...) }
+func (Messages) ReadOptions() []option.Option {
+	strip := option.Option{Key: stripHeader, Type: option.Bool, Default: false, Group: option.Format, OnlyWith: "format = protobuf",
+		Doc: "Whether to skip the header that a schema registry's serializer writes, and read the messages with `protobuf_schema`."}
+	return append(append(options(), strip), registry.Options()...)
+}
 
 // WriteOptions implements plugin.MessageFormat.
 func (Messages) WriteOptions() []option.Option { return append(options(), registry.WriteOptions()...) }
@@ -73,6 +78,9 @@ func (Messages) Reading(ctx context.Context, job plugin.Job, opts *option.Values
 	m, err := messageOf(ctx, opts)
 	if err != nil {
 		return nil, err
+	}
+	if opts.Bool(stripHeader) {
+		return typed.NewReading(stripped{&layout{m}}, declared)
 	}
 	return typed.NewReading(&layout{m}, declared)
 }

@@ -18,6 +18,9 @@ import (
 	"seikan/engine/record"
 )
 
+// maxIndexDepth limits how deeply the type of a message may be nested in its schema.
+const maxIndexDepth = 20
+
 // family is a schema of a registry, with a layout for each of its messages.
 type family struct {
 	file protoreflect.FileDescriptor
@@ -52,7 +55,7 @@ func registered(s *registry.Schema, name string) (registry.Layouts, error) {
 func (f *family) Layout(message []byte) (typed.Layout, []byte, error) {
 	m := f.main
 	if message != nil {
-		path, rest, err := new(sr.ConfluentHeader).DecodeIndex(message, 20)
+		path, rest, err := new(sr.ConfluentHeader).DecodeIndex(message, maxIndexDepth)
 		if err != nil {
 			return nil, nil, fmt.Errorf("the message does not say which type of the schema it has: %w", err)
 		}

@@ -1,0 +1,129 @@
+package changelog
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"testing"
+
+	"seikan/appliance/testbed/testlog"
+	"seikan/engine/format/formattest"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// loggedReading returns the reading of a source that has on_tombstone, and its log.
+func loggedReading(t *testing.T, f plugin.MessageFormat, options string, schema *record.Schema) (plugin.MessageReading, *testlog.Log, error) {
+	t.Helper()
+	log := testlog.New()
+	job, opts := plugin.Job{Log: slog.New(slog.NewTextHandler(log, nil))}, formattest.Options(t, append(f.ReadOptions(), OnTombstone), options)
+	r, err := f.Reading(t.Context(), job, opts, schema, "topic")
+	if err == nil {
+		r, err = WithTombstones(job, opts, f, r)
+	}
+	return r, log, err
+}
+
+func loggedDecoder(t *testing.T, f plugin.MessageFormat, options string, schema *record.Schema) (plugin.MessageDecoder, *testlog.Log) {
+	t.Helper()
+	r, log, err := loggedReading(t, f, options, schema)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, err := r.Decoder()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d, log
+}
+
+func TestSeveralTablesInOneTopic(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	for f, insert := range map[plugin.MessageFormat]string{
+		Canal{}:    `{"database":"shop","table":"%s","type":"INSERT","data":[{"id":"1"}]}`,
+		Maxwell{}:  `{"database":"shop","table":"%s","type":"insert","data":{"id":1}}`,
+		OGG{}:      `{"table":"shop.%s","op_type":"I","after":{"id":1}}`,
+		Debezium{}: `{"source":{"db":"shop","table":"%s"},"op":"r","after":{"id":1}}`,
+	} {
+		for options, want := range map[string][]int{
+			``:                                       {0, 1, 2},
+			`table_filter { table_name = orders_2 }`: {1},
+			`table_filter { table_name = "客户" }`:     {2},
+			`table_filter { pattern = "shop.orders_[0-9]+" }`: {0, 1},
+			`table_filter { pattern = "shop.orders" }`:        {},
+		} {
+			r, log, err := loggedReading(t, f, options, schema)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var got []int
+			for i, table := range []string{"orders_1", "orders_2", `\u5ba2\u6237`} { // each with its own decoder, as in different partitions
+				if row := formattest.Decode(t, r, fmt.Sprintf(insert, table))[0]; row != "" {
+					check(t, []string{row}, "{\"id\":1}\n")
+					got = append(got, i)
+				}
+			}
+			if !slices.Equal(got, want) || log.Has("WARN", "table_filter", "shop.orders_1", "shop.orders_2") != (options == "") {
+				t.Errorf("%s with %q: messages %v, want %v; the log is %q", f.Name(), options, got, want, log)
+			}
+		}
+	}
+}
+
+func TestAFilterAppliesBeforeAMessageIsChecked(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	check(t, decode(t, decoderOf(t, OGG{}, "table_filter { database_name = PDB, schema_name = S, table_name = T }", schema), schema,
+		value(`{"table":"PDB.S.OTHER","op_type":"T"}`), value(`{"table":"PDB.OTHER.T","op_type":"U","after":{"x":1}}`),
+		value(`{"table":"PDB.S.T","op_type":"T"}`), value(`{"op_type":"I","after":{"id":1}}`), value(`{"table":"PDB.S.T","op_type":"I","after":{"x":1}}`)),
+		"2 error: the table was truncated…", "3 error: the message does not name its database…", "4 error: the message has none of the schema's columns…")
+}
+
+func TestSchemaChangesOfTheTableWarn(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	for message, f := range map[string]plugin.MessageFormat{
+		`{"database":"shop","table":"t","type":"ALTER","isDdl":true,"data":null}`:         Canal{},
+		`{"database":"shop","table":"t","type":"DDL","isDdl":true}`:                       Canal{},
+		`{"database":"shop","table":"t","type":"table-drop"}`:                             Maxwell{},
+		`{"source":{"db":"shop","table":"t"},"ddl":null,"tableChanges":[]}`:               Debezium{},
+		`{"source":{"db":"shop","table":"t"},"databaseName":"shop","ddl":"DROP TABLE t"}`: Debezium{},
+	} {
+		for options, warns := range map[string]bool{"": true, "table_filter { table_name = t }": true, "table_filter { table_name = other }": false} {
+			d, log := loggedDecoder(t, f, options, schema)
+			check(t, decode(t, d, schema, value(message)))
+			if log.Has("WARN", "schema change", "shop.t") != warns {
+				t.Errorf("%s with %q: the log is %q", message, options, log)
+			}
+		}
+	}
+}
+
+func TestCanalSnapshots(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	check(t, decode(t, decoderOf(t, Canal{}, "", schema), schema, value(`{"type":"INIT_DDL"}`), value(`{"type":"INIT","data":[{"id":"1"}]}`), value(`{"type":"MHEARTBEAT"}`)),
+		`1 +I {"id":1}`)
+}
+
+func TestCanalWritesListsOnlyWithMergedUpdates(t *testing.T) {
+	t.Parallel()
+	b := formattest.Batch(t, formattest.Schema(t, "n int"), "1", "1", "2", "2")
+	defer b.Release()
+	b.Kinds = []record.RowKind{record.Insert, record.UpdateBefore, record.UpdateAfter, record.Delete}
+	written := func(f plugin.MessageFormat, options string) (out []string) {
+		for _, m := range encode(t, f, options, b) {
+			var change struct{ Data, Old json.RawMessage }
+			if err := json.Unmarshal(m.Value, &change); err != nil {
+				t.Fatal(err)
+			}
+			out = append(out, string(change.Data)+string(change.Old))
+		}
+		return out
+	}
+	check(t, written(Canal{}, "merge_update_event = true"), `[{"n":1}]`, `[{"n":2}][{"n":1}]`, `[{"n":2}]`)
+	check(t, written(Canal{}, ""), `{"n":1}`, `{"n":1}`, `{"n":2}`, `{"n":2}`)
+	check(t, written(Maxwell{}, "merge_update_event = true"), `{"n":1}`, `{"n":2}{"n":1}`, `{"n":2}`)
+}
