@@ -48,6 +48,7 @@ type progress struct {
 type piece struct {
 	*progress
 	records []*kgo.Record
+	shared  bool // another table reads the same records
 }
 
 // Reader implements plugin.Source.
@@ -62,7 +63,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	var err error
 	r.client, err = s.connection.open(ctx, kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(level),
 		kgo.KeepControlRecords(), // they show that a partition has been read to its end
-		kgo.FetchMaxWait(500*time.Millisecond), kgo.FetchMaxBytes(size), kgo.FetchMaxPartitionBytes(size), kgo.WithHooks(r.size))
+		kgo.FetchMaxWait(500*time.Millisecond), kgo.FetchMaxBytes(size), kgo.FetchMaxPartitionBytes(size), kgo.WithHooks(r.size), kgo.WithPools(&spareRecords))
 	if err != nil {
 		return nil, err
 	}
@@ -167,11 +168,16 @@ func (r *reader) Poll(ctx context.Context) (record.Event, error) {
 		return record.Event{}, nil
 	}
 	p := &r.fetched[0]
-	a, records := p.progress, p.records[:min(len(p.records), r.task.MaxRows())]
+	a, shared, records := p.progress, p.shared, p.records[:min(len(p.records), r.task.MaxRows())]
 	if p.records = p.records[len(records):]; len(p.records) == 0 {
 		r.fetched = r.fetched[1:]
 	}
 	b, err := r.decode(ctx, a, records)
+	if !shared {
+		for _, k := range records {
+			k.Recycle()
+		}
+	}
 	return record.Event{Batch: b}, err
 }
 
@@ -199,7 +205,7 @@ func (r *reader) fetch(ctx context.Context) error {
 				}
 				for _, a := range r.open[t.Topic][p.Partition] {
 					if len(p.Records) > 0 {
-						r.fetched = append(r.fetched, piece{a, p.Records})
+						r.fetched = append(r.fetched, piece{a, p.Records, len(r.open[t.Topic][p.Partition]) > 1})
 					}
 				}
 			}

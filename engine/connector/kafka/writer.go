@@ -86,8 +86,17 @@ func (w *writer) Write(ctx context.Context, b *record.Batch) error {
 	return err
 }
 
+// send takes over the records of encode. They are reused once Kafka has all of them.
 func (w *writer) send(ctx context.Context, records []kgo.Record) {
-	done := w.acknowledged // once, not for each message
+	left := len(records)
+	done := func(r *kgo.Record, err error) { // the client calls it for one message at a time
+		if w.acknowledged(r, err); err != nil {
+			return
+		}
+		if left--; left == 0 {
+			spareRecords.PutRecords(records)
+		}
+	}
 	for i := range records {
 		w.client.Produce(ctx, &records[i], done)
 	}

@@ -63,7 +63,7 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 	for _, column := range c.headerFields {
 		e.headers = append(e.headers, convert.Bind(b.Schema.Columns[column].Type, convert.Options{}, b.Data.Column(column)))
 	}
-	records := make([]kgo.Record, len(e.messages))
+	records := spareRecords.GetRecords(len(e.messages))
 	n, now := 0, time.Now()
 	for i := range e.messages {
 		if e.messages[i].Merged || e.s.tombstones && b.Kind(i) == record.UpdateBefore && e.sameKey(b, i) {
