@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"seikan/engine/connector/kafka"
 )
@@ -64,12 +65,14 @@ var orderMessages = []kgo.Record{
 	{Topic: "lines", Value: []byte(`2,'a,b'`)},
 	{Topic: "lines", Value: []byte(`3,"a\"b"`)},
 	{Topic: "changes", Value: []byte(`{"before": null, "after": {"id": 1, "name": "ann", "price": "1234"}, "op": "c", "source": {"db": "shop", "schema": "public", "table": "people"}}`)},
+	{Topic: "registered", Value: []byte("\x00\x00\x00\x00\x07\x00\x08\x01")},
+	{Topic: "compacted", Key: []byte(`{"id": 1}`)},
 	{Topic: "expired", Value: []byte(`{"id": 1}`)},
 	{Topic: "expired", Value: []byte(`{"id": 2}`)},
 }
 
 // seeded are the topics of orderMessages.
-var seeded = []string{"orders", "values", "lines", "changes", "expired"}
+var seeded = []string{"orders", "values", "lines", "changes", "registered", "compacted", "expired"}
 
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
@@ -94,12 +97,28 @@ func startCluster(t *testing.T) *cluster {
 	if _, err := kadm.NewClient(c.client).DeleteRecords(t.Context(), gone); err != nil {
 		t.Fatal(err)
 	}
+	addLeaderless(fake, port)
 	c.close = func() {
 		c.client.Close()
 		fake.Close()
 		brokers.Delete(fmt.Sprint(port))
 	}
 	return c
+}
+
+// addLeaderless tells clients that ask for the topic leaderless that its partition has no leader.
+func addLeaderless(fake *kfake.Cluster, port int) {
+	fake.ControlKey(kmsg.Metadata.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		topics := request.(*kmsg.MetadataRequest).Topics
+		if len(topics) != 1 || topics[0].Topic == nil || *topics[0].Topic != "leaderless" {
+			return nil, nil, false
+		}
+		answer := request.ResponseKind().(*kmsg.MetadataResponse)
+		answer.Brokers = []kmsg.MetadataResponseBroker{{Host: "localhost", Port: int32(port)}}
+		answer.Topics = []kmsg.MetadataResponseTopic{{Topic: topics[0].Topic, Partitions: []kmsg.MetadataResponseTopicPartition{{Leader: -1}}}}
+		return answer, nil, true
+	})
 }
 
 func (c *cluster) connect(more ...kgo.Opt) *kgo.Client {

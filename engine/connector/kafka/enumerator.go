@@ -126,13 +126,14 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		e.task.Log.Warn("no topic to read; the table stays empty", "table", t.schema.Table())
 		return nil, nil
 	}
-	from, err := t.start.first(ctx, e.task.Log, e.admin, names)
+	lister := offsetLister{c: e.s.connection, client: e.client, topics: topics, ignoreNoLeader: e.s.ignoreNoLeader}
+	from, err := t.start.first(ctx, e.task.Log, lister)
 	if err != nil {
 		return nil, err
 	}
 	var to offsets
 	if !e.s.streaming {
-		if to, err = t.start.last(ctx, e.admin, e.s.connection.uncommitted, names); err != nil {
+		if to, err = t.start.last(ctx, lister); err != nil {
 			return nil, err
 		}
 	}
@@ -142,6 +143,15 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		e.known[t.schema.Table()][name] = foundTopic{ID: idOf(topic), Partitions: int32(len(topic.Partitions)), Ends: to[name]}
 		for _, n := range slices.Sorted(maps.Keys(topic.Partitions)) {
 			p := partition{Topic: name, Partition: n, ID: idOf(topic), From: from[name][n], To: -1, Earliest: t.start.mode == earliest}
+			if lister.ignores(name, n) {
+				if !e.s.streaming {
+					e.task.Log.Warn("a partition has no leader, so its messages are left out", "topic", name, "partition", n)
+					continue
+				}
+				_, known := from.of(name, n)
+				p.Earliest = !known
+				e.task.Log.Warn("a partition has no leader; it is read when it has one again", "topic", name, "partition", n, "offset", p.From)
+			}
 			if end, ok := to.of(name, n); ok {
 				p.To = max(end, p.From)
 			}

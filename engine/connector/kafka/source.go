@@ -12,12 +12,13 @@ import (
 )
 
 type source struct {
-	connection  *connection
-	streaming   bool
-	tables      []*table
-	commits     bool          // commit_on_checkpoint
-	skipExpired bool          // on_expired_messages
-	discovery   time.Duration // how often to look for new partitions; 0: never
+	connection     *connection
+	streaming      bool
+	tables         []*table
+	commits        bool          // commit_on_checkpoint
+	skipExpired    bool          // on_expired_messages
+	ignoreNoLeader bool          // ignore_no_leader_partition
+	discovery      time.Duration // how often to look for new partitions; 0: never
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
@@ -25,7 +26,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
-	s := &source{connection: c, streaming: job.Streaming, commits: opts.Bool("commit_on_checkpoint"), skipExpired: opts.String("on_expired_messages") == skipErrors}
+	s := &source{connection: c, streaming: job.Streaming, commits: opts.Bool("commit_on_checkpoint"), skipExpired: opts.String("on_expired_messages") == skipErrors,
+		ignoreNoLeader: opts.Bool("ignore_no_leader_partition")}
 	if every := opts.Int("partition-discovery.interval-millis"); every > 0 && s.streaming {
 		s.discovery = time.Duration(every) * time.Millisecond
 	}

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -59,67 +61,41 @@ func cutLast(s, sep string) (before, after string, found bool) {
 	return s[:i], s[i+len(sep):], true
 }
 
-// offsets are offsets by topic and partition.
-type offsets map[string]map[int32]int64
-
-// of returns the offset of a partition.
-func (o offsets) of(topic string, partition int32) (int64, bool) {
-	at, ok := o[topic][partition]
-	return at, ok
-}
-
-// listed converts the answer to a request for offsets. The first error ends the job.
-func (c *connection) listed(l kadm.ListedOffsets, err error) (offsets, error) {
-	if err != nil {
-		return nil, c.failed(connecting, err)
-	}
-	out := offsets{}
-	for topic, partitions := range l {
-		out[topic] = map[int32]int64{}
-		for n, p := range partitions {
-			if p.Err != nil {
-				return nil, fmt.Errorf("partition %d: %w", n, c.failed(readTopic(topic), p.Err))
-			}
-			out[topic][n] = p.Offset
-		}
-	}
-	return out, nil
-}
-
-// first returns the offset at which each partition of some topics begins to be read.
-func (s start) first(ctx context.Context, log *slog.Logger, admin *kadm.Client, topics []string) (offsets, error) {
+// first returns the offset at which each partition of some topics begins to be read. A partition that l ignores has one only if
+// the group or the job file names it.
+func (s start) first(ctx context.Context, log *slog.Logger, l offsetLister) (offsets, error) {
 	switch s.mode {
 	case latest:
-		return s.c.listed(admin.ListEndOffsets(ctx, topics...))
+		return l.list(ctx, logEnd)
 	case atTimestamp:
-		return s.c.listed(admin.ListOffsetsAfterMilli(ctx, s.after, topics...))
+		return l.after(ctx, s.after)
 	}
-	out, err := s.c.listed(admin.ListStartOffsets(ctx, topics...))
+	out, err := l.list(ctx, logStart)
 	if err != nil {
 		return nil, err
 	}
 	switch s.mode {
 	case specificOffsets:
-		return out, s.specific(ctx, admin, topics, out)
+		return out, s.specific(ctx, l, out)
 	case groupOffsets:
-		return out, s.stored(ctx, log, admin, topics, out)
+		return out, s.stored(ctx, log, l, out)
 	}
 	return out, nil
 }
 
 // specific replaces the offsets that the job file names.
-func (s start) specific(ctx context.Context, admin *kadm.Client, topics []string, of offsets) error {
-	end, err := s.c.listed(admin.ListEndOffsets(ctx, topics...))
+func (s start) specific(ctx context.Context, l offsetLister, of offsets) error {
+	end, err := l.list(ctx, logEnd)
 	if err != nil {
 		return err
 	}
 	for name, offset := range s.offsets {
 		topic, number, _ := cutLast(name, "-")
 		n, _ := strconv.Atoi(number) // startOf has checked it
-		if _, ok := of.of(topic, int32(n)); !ok {
+		if _, ok := l.topics[topic].Partitions[int32(n)]; !ok {
 			return plugin.Permanent(fmt.Errorf("start_mode.offsets names %s, but topic %s has no partition %d", name, topic, n))
 		}
-		if last := end[topic][int32(n)]; offset > last {
+		if last, known := end.of(topic, int32(n)); known && offset > last {
 			return plugin.Permanent(fmt.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d", name, offset, last))
 		}
 		of[topic][int32(n)] = offset
@@ -128,36 +104,36 @@ func (s start) specific(ctx context.Context, admin *kadm.Client, topics []string
 }
 
 // stored replaces the offsets that the consumer group has committed.
-func (s start) stored(ctx context.Context, log *slog.Logger, admin *kadm.Client, topics []string, of offsets) error {
+func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of offsets) error {
 	var committed kadm.OffsetResponses
 	err := repeated(ctx, func() (err error) { // a broker that has just started has no coordinator yet
-		committed, err = admin.FetchOffsetsForTopics(ctx, s.group, topics...)
+		committed, err = kadm.NewClient(l.client).FetchOffsetsForTopics(ctx, s.group, l.topics.Names()...)
 		return err
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // some brokers answer so for a new group
 		return s.c.failed(useGroup(s.group), err)
 	}
-	end, err := s.c.listed(admin.ListEndOffsets(ctx, topics...)) // after the group's offsets, which another consumer may be moving
+	end, err := l.list(ctx, logEnd) // after the group's offsets, which another consumer may be moving
 	if err != nil {
 		return err
 	}
 	var unread []string // partitions with messages, but without an offset
 	for topic, partitions := range of {
-		for n := range partitions {
+		for n := range l.topics[topic].Partitions {
 			at, ok := committed.Lookup(topic, n)
-			last := end[topic][n]
+			last, known := end.of(topic, n)
 			if (!ok || at.At < 0) && last > partitions[n] {
 				unread = append(unread, fmt.Sprintf("%s-%d", topic, n))
 			}
 			switch {
 			case ok && at.Err != nil:
 				return s.c.failed(useGroup(s.group), at.Err)
-			case ok && at.At > last:
+			case ok && known && at.At > last:
 				return plugin.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
 					"Reset the group's offsets, or use another consumer.group", topic, n, s.group, at.At, last))
 			case ok && at.At >= 0:
 				partitions[n] = at.At
-			case s.c.offsetReset == latest:
+			case known && s.c.offsetReset == latest:
 				partitions[n] = last
 			case s.c.offsetReset == "none":
 				return plugin.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
@@ -183,25 +159,10 @@ func (s start) reportUnread(log *slog.Logger) {
 }
 
 // last returns the offset after the last message that a batch job reads of each partition.
-func (s start) last(ctx context.Context, admin *kadm.Client, uncommitted bool, topics []string) (offsets, error) {
-	list := admin.ListCommittedOffsets
-	if uncommitted {
-		list = admin.ListEndOffsets
+func (s start) last(ctx context.Context, l offsetLister) (offsets, error) {
+	l.committed = !s.c.uncommitted
+	if s.until == 0 {
+		return l.list(ctx, logEnd)
 	}
-	end, err := s.c.listed(list(ctx, topics...))
-	if err != nil || s.until == 0 {
-		return end, err
-	}
-	until, err := s.c.listed(admin.ListOffsetsAfterMilli(ctx, s.until, topics...))
-	if err != nil {
-		return nil, err
-	}
-	for topic, partitions := range end {
-		for n, offset := range partitions {
-			if at, ok := until.of(topic, n); ok {
-				partitions[n] = min(offset, at)
-			}
-		}
-	}
-	return end, nil
+	return l.after(ctx, s.until)
 }
