@@ -21,6 +21,8 @@ type Case struct {
 	// name of a new table, and @SCHEMA@ by its schema option. The key of every table is the column id.
 	Sink, Source   string
 	Addr, Password string // "" if there is no server, or no login
+	// Advertised returns an address as the server encodes it in responses, if it tells clients where to connect. The proxy puts its own there.
+	Advertised func(addr string) []byte
 	// Rows returns the rows of a table as JSON objects, and none if it does not exist.
 	Rows func(table string) (string, error)
 	// Refuse prepares a table with the columns id and name so that it refuses the row (2, "bad"), but takes (1, "1") and (3, "3").
@@ -68,7 +70,7 @@ func Run(t *testing.T, c Case, names ...string) {
 
 // Check runs one check, and returns the violation that it finds.
 func Check(t *testing.T, c Case, name string) error {
-	r := &trial{Case: c, Shell: NewShell(t), table: "t" + strings.ToLower(rand.Text()[:10]), proxy: newProxy(t, c.Addr)}
+	r := &trial{Case: c, Shell: NewShell(t), table: "t" + strings.ToLower(rand.Text()[:10]), proxy: newProxy(t, c.Addr, c.Advertised)}
 	r.program = cmp.Or(c.Program, r.program)
 	err := checks[name](r)
 	output := r.Output()

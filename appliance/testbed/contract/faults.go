@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"net"
@@ -31,7 +32,7 @@ func (r *trial) underway() (job string, running *exec.Cmd, gate testbed.Gate, er
 	gate = testbed.NewGate(r.t, r.Dir, "test")
 	gate.HoldAt(heldAt)
 	job = r.writeJob("checkpoint.interval = 300, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000, job.retry.times = 20", SimpleSchema, Numbered(1, faultRows), "")
-	running = r.start("run", job)
+	running = r.Start("run", job)
 	return job, running, gate, wait.Poll(func() error {
 		if rows, err := r.Rows(r.table); strings.TrimSpace(rows) == "" {
 			return errors.Join(errors.New("no rows arrive"), err)
@@ -104,18 +105,22 @@ func (r *trial) hungCall() error {
 // proxy forwards TCP connections.
 type proxy struct {
 	addr            string
+	server, own     []byte // see Case.Advertised
 	accepted        atomic.Int64
 	cutAfter        atomic.Int64 // bytes of responses after which one connection is closed
 	hung, swallowed atomic.Bool  // requests are discarded; one has been
 }
 
-func newProxy(t testing.TB, target string) *proxy {
+func newProxy(t testing.TB, target string, advertised func(string) []byte) *proxy {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = listener.Close() })
 	p := &proxy{addr: listener.Addr().String()}
+	if advertised != nil {
+		p.server, p.own = advertised(target), advertised(p.addr)
+	}
 	go func() {
 		for {
 			client, err := listener.Accept()
@@ -142,9 +147,13 @@ func (p *proxy) forward(from, to net.Conn, responses bool) {
 		if err != nil || responses && p.cutAfter.Load() > 0 && p.cutAfter.Add(int64(-n)) <= 0 {
 			return
 		}
+		data := buffer[:n]
+		if responses && p.server != nil {
+			data = bytes.ReplaceAll(data, p.server, p.own)
+		}
 		if !responses && p.hung.Load() {
 			p.swallowed.Store(true)
-		} else if _, err := to.Write(buffer[:n]); err != nil {
+		} else if _, err := to.Write(data); err != nil {
 			return
 		}
 	}

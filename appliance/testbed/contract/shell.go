@@ -63,8 +63,8 @@ func (s *Shell) Input(schema, rows string) string {
 	return fmt.Sprintf("LocalFile { path = %q, file_format_type = json, %s }", s.File(".json", rows), schema)
 }
 
-// start runs a command in the background. It is killed when the test ends, or after wait.Timeout.
-func (s *Shell) start(args ...string) *exec.Cmd {
+// Start runs a command in the background. It is killed when the test ends, or after wait.Timeout.
+func (s *Shell) Start(args ...string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
 	c := exec.CommandContext(ctx, s.program, args...)
 	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
@@ -80,7 +80,7 @@ func (s *Shell) start(args ...string) *exec.Cmd {
 }
 
 // Run runs a command to its end.
-func (s *Shell) Run(args ...string) error { return s.start(args...).Wait() }
+func (s *Shell) Run(args ...string) error { return s.Start(args...).Wait() }
 
 // Output returns what all commands have printed.
 func (s *Shell) Output() string {
