@@ -13,9 +13,9 @@ import (
 
 	"github.com/colinmarc/hdfs/v2"
 	krb "github.com/jcmturner/gokrb5/v8/client"
-	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"seikan/storage/interrupt"
+	"seikan/storage/kerberos"
 )
 
 const (
@@ -66,13 +66,13 @@ func (e *loginError) Error() string { return "Kerberos: " + e.err.Error() }
 func (e *loginError) Unwrap() error { return e.err }
 
 func login(c Config) (*krb.Client, error) {
-	conf, err := loadKrb5(c.Krb5)
+	conf, err := kerberos.LoadConfig(c.Krb5)
 	if err != nil {
 		return nil, &loginError{err}
 	}
-	kt, err := keytab.Load(c.Keytab)
+	kt, err := kerberos.LoadKeytab(c.Keytab)
 	if err != nil {
-		return nil, &loginError{fmt.Errorf("read %s: %w", c.Keytab, err)}
+		return nil, &loginError{err}
 	}
 	name, realm, _ := strings.Cut(c.Principal, "@")
 	k := krb.NewWithKeytab(name, realm, kt, conf, krb.DisablePAFXFAST(true))

@@ -79,7 +79,7 @@ func Parse(given map[string]string, namespace string) (Config, *storage.Values) 
 	if c.User == "" {
 		c.User = os.Getenv("HADOOP_USER_NAME")
 	}
-	kerberos(v, &c)
+	kerberosKeys(v, &c)
 	own := storage.ReadKeys([]storage.Key{{Name: keyReplication, Default: "0"}, {Name: keyBlockSize, Default: "0"}},
 		map[string]string{keyReplication: c.Hadoop["dfs.replication"], keyBlockSize: c.Hadoop["dfs.blocksize"]})
 	c.Replication, c.BlockSize = int(own.Size(keyReplication, 0, 512)), own.Size(keyBlockSize, 0, 1<<40)
@@ -171,7 +171,7 @@ func withPort(host string) string {
 	return net.JoinHostPort(strings.Trim(host, "[]"), "8020")
 }
 
-func kerberos(v *storage.Values, c *Config) {
+func kerberosKeys(v *storage.Values, c *Config) {
 	secure := strings.EqualFold(c.Hadoop["hadoop.security.authentication"], "kerberos")
 	switch {
 	case (c.Principal == "") != (c.Keytab == ""):

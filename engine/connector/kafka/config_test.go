@@ -113,7 +113,7 @@ func TestWrongProperties(t *testing.T) {
 		`security.protocol = TLS`:                                          "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
 		`security.protocol = SASL_SSL`:                                     "sasl.mechanism",
 		`security.protocol = SASL_SSL, sasl.mechanism = PLAIN`:             "it needs username and password",
-		`security.protocol = SASL_SSL, sasl.mechanism = GSSAPI`:            "GSSAPI is not supported",
+		`security.protocol = SASL_SSL, sasl.mechanism = GSSAPI`:            "it needs useKeyTab=true or useTicketCache=true",
 		`security.protocol = SASL_SSL, sasl.mechanism = OAUTHBEARER`:       "sasl.oauthbearer.token.endpoint.url",
 		`security.protocol = SSL, ssl.truststore.location = /none.jks`:     "no such file",
 		`security.protocol = SSL, ssl.truststore.certificates = "nothing"`: "neither PEM nor",

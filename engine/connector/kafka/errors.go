@@ -116,6 +116,8 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasti
 		return "it does not exist, or the user may not see it", !c.started // a broker that has just started may not know it yet
 	case kerr.MessageTooLarge, kerr.RecordListTooLarge:
 		return "a message is larger than the topic allows; raise its max.message.bytes", true
+	case kerr.InvalidRecord:
+		return "the broker refuses a message (INVALID_RECORD); if the topic is compacted, every message needs a key: set partition_key_fields", true
 	case kerr.InvalidTopicException:
 		return "the name is not valid for a topic", true
 	case kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat:
@@ -130,16 +132,19 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasti
 
 // explainLogin explains errors of SASL.
 func (c *connection) explainLogin(err error) (text string, lasting bool) {
+	var ticket kerberosError
 	var token tokenError
 	var refused *oauth2.RetrieveError
 	switch {
+	case errors.As(err, &ticket):
+		return ticket.explain()
 	case errors.As(err, &token):
 		if errors.As(err, &refused) && refused.Response.StatusCode/100 == 4 {
 			return fmt.Sprintf("%s refuses the client %s (%s); check clientId, clientSecret and scope in kafka.config", token.endpoint, c.user, cmp.Or(refused.ErrorDescription, refused.ErrorCode, refused.Response.Status)), true
 		}
 		return token.Error(), false
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
-		return fmt.Sprintf("the broker refuses the login of user %s; check the user name and password in kafka.config", c.user), true
+		return fmt.Sprintf("the broker refuses the login of user %s; check the credentials in kafka.config", c.user), true
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
 		return fmt.Sprintf("the broker does not accept the sasl.mechanism in kafka.config (%v)", err), true
 	case errors.Is(err, kerr.IllegalSaslState):

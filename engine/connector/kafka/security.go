@@ -35,7 +35,7 @@ func (c *connection) secure(job plugin.Job) error {
 		c.options = append(c.options, kgo.DialTLSConfig(tls))
 	}
 	if c.login {
-		mechanism, err := c.mechanism()
+		mechanism, err := c.mechanism(job)
 		if err != nil {
 			return err
 		}

@@ -7,10 +7,12 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"seikan/engine/plugin"
 )
 
 // mechanism returns how the client logs in. Without sasl.mechanism, the login module says it, if it can.
-func (c *connection) mechanism() (sasl.Mechanism, error) {
+func (c *connection) mechanism(job plugin.Job) (sasl.Mechanism, error) {
 	const key, jaas = "sasl.mechanism", "sasl.jaas.config"
 	module, err := loginModuleOf(c.config.text(jaas))
 	if err != nil {
@@ -35,9 +37,11 @@ func (c *connection) mechanism() (sasl.Mechanism, error) {
 		}
 		return scram.Auth{User: user, Pass: password, IsToken: module.options["tokenauth"] == "true"}.AsSha512Mechanism(), nil
 	case "OAUTHBEARER":
-		return c.tokens(module)
+		return c.tokens(job, module)
+	case "GSSAPI":
+		return c.kerberos(job, module)
 	case "":
-		return nil, c.config.problem(key, "", "it must be given: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER")
+		return nil, c.config.problem(key, "", "it must be given: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI or OAUTHBEARER")
 	}
-	return nil, c.config.problem(key, "", "%s is not supported; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, or a certificate (security.protocol = SSL)", cmp.Or(name, "it"))
+	return nil, c.config.problem(key, "", "%s is not supported; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, OAUTHBEARER, or a certificate (security.protocol = SSL)", cmp.Or(name, "it"))
 }

@@ -3,14 +3,23 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
+	"net/http"
 	"net/url"
+	"os"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
+
+	"seikan/engine/java/keystore"
+	"seikan/engine/plugin"
 )
 
 // tokenError is a failure to get a token for the login.
@@ -23,12 +32,19 @@ func (e tokenError) Unwrap() error { return e.error }
 
 func (e tokenError) Error() string { return fmt.Sprintf("no token from %s: %v", e.endpoint, e.error) }
 
-// tokens logs in with tokens that an OAuth server gives for the ID and secret of a client.
-func (c *connection) tokens(module loginModule) (sasl.Mechanism, error) {
+// tokens logs in with tokens that an OAuth server gives for the ID and secret of a client, or with the one in a file.
+func (c *connection) tokens(job plugin.Job, module loginModule) (sasl.Mechanism, error) {
 	const key, id, secret = "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.credentials.client.secret"
 	endpoint, err := url.Parse(c.config.text(key))
+	if err == nil && endpoint.Scheme == "file" {
+		if _, err := readGuarded(job, endpoint.Path); err != nil {
+			return nil, c.config.problem(key, "", "%v", err)
+		}
+		c.user = "<subject of the token>"
+		return tokenFile(job, endpoint.Path, module.extensions), nil
+	}
 	if err != nil || endpoint.Host == "" || endpoint.Scheme != "http" && endpoint.Scheme != "https" {
-		return nil, c.config.problem(key, "", "it must be the http or https URL of the token endpoint")
+		return nil, c.config.problem(key, "", "it must be the http or https URL of the token endpoint, or the file URL of a token")
 	}
 	credentials := clientcredentials.Config{TokenURL: endpoint.String(), AuthStyle: oauth2.AuthStyleInHeader,
 		ClientID: cmp.Or(c.config.text(id), module.options["clientid"]), ClientSecret: cmp.Or(c.config.text(secret), module.options["clientsecret"]),
@@ -37,13 +53,80 @@ func (c *connection) tokens(module loginModule) (sasl.Mechanism, error) {
 		return nil, c.config.problem("sasl.jaas.config", "", `it needs clientId and clientSecret, as in org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="..." clientSecret="...";`)
 	}
 	c.user = credentials.ClientID
+	client, err := tokenClient(job, module)
+	if err != nil {
+		return nil, c.config.problem("sasl.jaas.config", "", "ssl.truststore.location: %v", err)
+	}
+	var cache tokenCache
 	return oauth.Oauth(func(ctx context.Context) (oauth.Auth, error) {
-		ctx, cancel := context.WithTimeout(ctx, c.timeout)
+		ctx, cancel := context.WithTimeout(context.WithValue(ctx, oauth2.HTTPClient, client), c.timeout)
 		defer cancel()
-		token, err := credentials.Token(ctx)
+		token, err := cache.get(ctx, &credentials)
 		if err != nil {
 			return oauth.Auth{}, tokenError{endpoint.Redacted(), err}
 		}
-		return oauth.Auth{Token: token.AccessToken, Extensions: module.extensions}, nil
+		return oauth.Auth{Token: token, Extensions: module.extensions}, nil
 	}), nil
+}
+
+// tokenCache shares a token between connections for half of its lifetime, because OAuth servers limit the rate of requests.
+type tokenCache struct {
+	mu    sync.Mutex
+	token string
+	until time.Time
+}
+
+func (c *tokenCache) get(ctx context.Context, credentials *clientcredentials.Config) (string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Now().Before(c.until) {
+		return c.token, nil
+	}
+	token, err := credentials.Token(ctx)
+	if err != nil {
+		return "", err
+	}
+	if !token.Expiry.IsZero() {
+		c.token, c.until = token.AccessToken, time.Now().Add(time.Until(token.Expiry)/2)
+	}
+	return token.AccessToken, nil
+}
+
+// tokenClient returns the client for the token endpoint. As in Java, its trust store is an option of the login module.
+func tokenClient(job plugin.Job, module loginModule) (*http.Client, error) {
+	path := module.options["ssl.truststore.location"]
+	if path == "" {
+		return http.DefaultClient, nil
+	}
+	store, err := readGuarded(job, path)
+	if err != nil {
+		return nil, err
+	}
+	certificates, err := keystore.Certificates(store, module.options["ssl.truststore.password"])
+	if err != nil {
+		return nil, err
+	}
+	trust := &tls.Config{RootCAs: x509.NewCertPool()}
+	for _, certificate := range certificates {
+		trust.RootCAs.AddCert(certificate)
+	}
+	return &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust, DisableKeepAlives: true}}, nil
+}
+
+// tokenFile reads the token for each login, because another program replaces it before it expires.
+func tokenFile(job plugin.Job, path string, extensions map[string]string) sasl.Mechanism {
+	return oauth.Oauth(func(context.Context) (oauth.Auth, error) {
+		token, err := readGuarded(job, path)
+		if err != nil {
+			return oauth.Auth{}, tokenError{path, err}
+		}
+		return oauth.Auth{Token: strings.TrimSpace(string(token)), Extensions: extensions}, nil
+	})
+}
+
+func readGuarded(job plugin.Job, path string) ([]byte, error) {
+	if err := job.Guard.Path("open", path); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
 }

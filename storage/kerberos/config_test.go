@@ -1,4 +1,4 @@
-package hdfs
+package kerberos
 
 import (
 	"os"
@@ -63,7 +63,7 @@ EXAMPLE.COM = {
     }
 }
 `)
-	c, err := loadKrb5(path)
+	c, err := LoadConfig(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,11 +81,11 @@ EXAMPLE.COM = {
 	}
 
 	write(path, "include "+path)
-	if _, err := loadKrb5(path); err == nil || !strings.Contains(err.Error(), "include each other") {
+	if _, err := LoadConfig(path); err == nil || !strings.Contains(err.Error(), "include each other") {
 		t.Error(err)
 	}
 	write(path, "[libdefaults]\nticket_lifetime = soon\n")
-	if _, err := loadKrb5(path); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "ticket_lifetime = soon") {
+	if _, err := LoadConfig(path); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "ticket_lifetime = soon") {
 		t.Error(err)
 	}
 }

@@ -1,4 +1,4 @@
-package hdfs
+package kerberos
 
 import (
 	"errors"
@@ -12,9 +12,9 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 )
 
-// loadKrb5 reads krb5.conf as MIT Kerberos does. gokrb5 ignores included files, lets the last of several values win, and
+// LoadConfig reads krb5.conf as MIT Kerberos does. gokrb5 ignores included files, lets the last of several values win, and
 // rejects some values that distributions install.
-func loadKrb5(path string) (*config.Config, error) {
+func LoadConfig(path string) (*config.Config, error) {
 	var p krb5Profile
 	if err := p.read(path, 0); err != nil {
 		return nil, err
