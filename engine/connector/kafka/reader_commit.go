@@ -39,11 +39,12 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 	r.committing = done
 	go func() { // so that messages are read in the meantime
 		defer close(done)
+		// The limit includes the wait for older commits, which would otherwise pile up while the coordinator is unavailable.
+		ctx, cancel := context.WithTimeout(context.Background(), commitTimeout)
+		defer cancel()
 		if before != nil {
 			<-before // an older commit must not come last
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), commitTimeout)
-		defer cancel()
 		for group, offsets := range groups {
 			answer, err := r.admin.CommitOffsets(ctx, group, offsets)
 			if err = errors.Join(err, answer.Error()); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"net"
 	"time"
 
@@ -116,8 +117,21 @@ func (t transactions) commit(ctx context.Context, in transaction) error {
 	return t.c.failed(useTransaction(in.id), err)
 }
 
-// repeatFor limits how long a request is repeated.
-const repeatFor = time.Minute
+// stalledAfter is how long transactions may wait for Kafka without a warning.
+const stalledAfter = 10 * time.Second
+
+// warnIfStalled logs a warning unless done is called in time. The client retries silently while a coordinator is unavailable.
+func warnIfStalled(log *slog.Logger) (done func()) {
+	timer := time.AfterFunc(stalledAfter, func() {
+		log.Warn("the job is stalled: a Kafka transaction is waiting for a coordinator or a partition leader; "+
+			"check the brokers that have __consumer_offsets, __transaction_state and the topic", "waited", stalledAfter)
+	})
+	return func() {
+		if !timer.Stop() {
+			log.Info("the Kafka transaction is no longer waiting")
+		}
+	}
+}
 
 // repeated repeats a request that the broker cannot execute yet, because it still ends another transaction or is restarting.
 func repeated(ctx context.Context, request func() error) error {
@@ -125,7 +139,7 @@ func repeated(ctx context.Context, request func() error) error {
 	for wait := 2 * time.Millisecond; ; wait = min(2*wait, time.Second) {
 		err := request()
 		again := kerr.IsRetriable(err) || errors.Is(err, kerr.ConcurrentTransactions) || isDisconnected(err)
-		if !again || time.Since(began) > repeatFor {
+		if !again || time.Since(began) > waitRunning {
 			return err
 		}
 		if stopped := clock.Sleep(ctx, wait); stopped != nil {

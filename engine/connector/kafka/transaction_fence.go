@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"log/slog"
 	"strconv"
 	"strings"
 
@@ -21,6 +22,7 @@ import (
 type fence struct {
 	*positions
 	writers int // of this attempt
+	log     *slog.Logger
 }
 
 // Committer implements plugin.Sink.
@@ -32,7 +34,7 @@ func (s *sink) Committer(ctx context.Context, task plugin.Task) (plugin.Committe
 	if err != nil {
 		return nil, err
 	}
-	return fence{p, task.Parallelism}, nil
+	return fence{p, task.Parallelism, task.Log}, nil
 }
 
 // Commit implements plugin.Committer. Transactions do not wait for a checkpoint.
@@ -40,6 +42,7 @@ func (f fence) Commit(context.Context, []plugin.State) error { return nil }
 
 // Recover implements plugin.Committer.
 func (f fence) Recover(ctx context.Context, _ []plugin.State) error {
+	defer warnIfStalled(f.log)()
 	earlier, err := f.claim(ctx)
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -28,6 +29,7 @@ type transactionWriter struct {
 	positions *positions
 	id        string // of its transactions
 	lasting   time.Duration
+	log       *slog.Logger
 
 	mu      sync.Mutex // for the commits by the timer
 	splits  map[string]splitProgress
@@ -50,12 +52,13 @@ func (s *sink) transactionWriter(ctx context.Context, task plugin.Task) (plugin.
 	if err != nil {
 		return nil, err
 	}
-	w := &transactionWriter{positions: p, id: p.writer(task.Subtask, task.Replica), lasting: s.lasting, splits: map[string]splitProgress{}, moved: map[string]bool{}}
-	w.closing, w.end = context.WithCancel(context.WithoutCancel(ctx))
+	w := &transactionWriter{positions: p, id: p.writer(task.Subtask, task.Replica), lasting: s.lasting, log: task.Log, splits: map[string]splitProgress{}, moved: map[string]bool{}}
+	w.closing, w.end = context.WithCancel(ctx)
 	if w.writer, err = s.plainWriter(ctx, task, kgo.TransactionalID(w.id), kgo.TransactionTimeout(s.c.transactionsWithin())); err != nil {
 		p.close()
 		return nil, err
 	}
+	defer warnIfStalled(w.log)()
 	if _, err = w.producer(ctx); err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
@@ -92,6 +95,7 @@ func (w *transactionWriter) Resume(ctx context.Context, split string) (record.Po
 }
 
 func (w *transactionWriter) resume(ctx context.Context, split string) (record.Position, bool, error) {
+	defer warnIfStalled(w.log)()
 	has, found, err := w.positions.find(ctx, split)
 	if err != nil {
 		return record.Position{}, false, err
@@ -183,6 +187,7 @@ func (w *transactionWriter) commit(ctx context.Context) error {
 	if !w.open && len(w.moved) == 0 {
 		return nil
 	}
+	defer warnIfStalled(w.log)()
 	if err := w.store(ctx); err != nil {
 		w.broken = w.explain(ctx, err)
 		return w.broken
@@ -270,23 +275,24 @@ func (w *transactionWriter) Buffered() int64 {
 // Interrupt implements plugin.Interrupter.
 func (w *transactionWriter) Interrupt() { w.end() }
 
-// closeWithin limits the time for which Close waits for a broker.
-const closeWithin = 5 * time.Second
+// closeWithin limits the time for which Close waits for a broker. A container has ten seconds after SIGTERM, and the last
+// checkpoint may take five.
+const closeWithin = 3 * time.Second
 
 // Close implements plugin.Writer. It aborts an open transaction, because consumers would wait for it.
 func (w *transactionWriter) Close() error {
+	w.end() // a commit by the timer holds the lock while it waits for a coordinator
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.open {
 		w.timer.Stop()
-		ctx, cancel := context.WithTimeout(w.closing, closeWithin)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(w.closing), closeWithin)
 		defer cancel()
 		if w.client.AbortBufferedRecords(ctx) == nil {
 			_ = w.client.EndTransaction(ctx, kgo.TryAbort) // else the broker does so after transactionTimeout
 		}
 		w.open = false
 	}
-	w.end()
 	w.positions.close()
 	return w.writer.Close()
 }
