@@ -13,7 +13,7 @@ import (
 )
 
 func init() {
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, New: newSink, Connect: listTopics})
+	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics})
 }
 
 func guarantee(opts *option.Values) plugin.Guarantee {

@@ -1,12 +1,14 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -35,6 +37,7 @@ type topics struct {
 	c      *connection
 	create newTopic
 	known  sync.Map
+	window atomic.Int64 // in bytes, see pacer; 0 while no topic needs one
 }
 
 // topicWithin is how long a broker may take to create a topic.
@@ -80,9 +83,23 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 			return found, err
 		}
 	}
-	found.maxBytes = max(maxBytes(ctx, client, name), int(t.c.maxRequest))
+	limit := maxBytes(ctx, client, name)
+	assumed := cmp.Or(limit, defaultMaxBytes)
+	// The limit applies after compression, so max.request.size can admit messages that exceed it before.
+	if found.maxBytes = max(assumed, int(t.c.maxRequest)); found.maxBytes != limit {
+		t.narrow(int64(assumed))
+	}
 	t.known.Store(name, found)
 	return found, nil
+}
+
+// narrow reduces the window to at most size bytes.
+func (t *topics) narrow(size int64) {
+	for {
+		if old := t.window.Load(); old != 0 && old <= size || t.window.CompareAndSwap(old, size) {
+			return
+		}
+	}
 }
 
 // ask returns the number of partitions of a topic, and starts to create it if it is missing.
@@ -105,22 +122,22 @@ func (t *topics) ask(ctx context.Context, client *kgo.Client, name string) (part
 	return len(resp.Topics[0].Partitions), err
 }
 
-// maxBytes returns the max.message.bytes of a topic, or the default if the user may not see it.
+// maxBytes returns the max.message.bytes of a topic, or 0 if the user may not see it.
 func maxBytes(ctx context.Context, client *kgo.Client, name string) int {
 	configs, err := kadm.NewClient(client).DescribeTopicConfigs(ctx, name)
 	if err != nil {
-		return defaultMaxBytes
+		return 0
 	}
 	config, err := configs.On(name, nil)
 	if err != nil {
-		return defaultMaxBytes
+		return 0
 	}
 	for _, c := range config.Configs {
 		if n, err := strconv.Atoi(c.MaybeValue()); err == nil && c.Key == "max.message.bytes" && n >= 512 {
 			return n
 		}
 	}
-	return defaultMaxBytes
+	return 0
 }
 
 // batchBytes tells the client how large a batch may be.
@@ -141,6 +158,10 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 		return err
 	}
 	defer client.Close()
+	return s.prepare(ctx, client)
+}
+
+func (s *sink) prepare(ctx context.Context, client *kgo.Client) error {
 	found, err := s.topics.find(ctx, client, s.topic)
 	if err == nil && int(s.partitioner.fixed) >= found.partitions {
 		err = plugin.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))

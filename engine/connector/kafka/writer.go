@@ -26,6 +26,7 @@ type writer struct {
 	encoding   // replaced by a schema change, so only the task's goroutine may use it
 	connection *connection
 	client     *kgo.Client
+	pacer      *pacer
 	failed     atomic.Pointer[error] // the first error of a message
 	stored     atomic.Int64          // number of messages that Kafka has
 	closed     chan struct{}
@@ -44,9 +45,9 @@ func (s *sink) plainWriter(ctx context.Context, task plugin.Task, more ...kgo.Op
 	if err != nil {
 		return nil, err
 	}
-	w := &writer{encoding: e, connection: s.c, closed: make(chan struct{})}
+	w := &writer{encoding: e, connection: s.c, pacer: newPacer(s.topics), closed: make(chan struct{})}
 	w.client, err = s.c.open(ctx, append(more, kgo.MaxBufferedBytes(bufferedBytes), kgo.MaxBufferedRecords(1<<20), kgo.UnknownTopicRetries(20),
-		kgo.RecordPartitioner(s.partitioner), kgo.ProducerBatchMaxBytesFn(s.topics.batchBytes))...)
+		kgo.RecordPartitioner(s.partitioner), kgo.ProducerBatchMaxBytesFn(s.topics.batchBytes), kgo.WithHooks(w.pacer))...)
 	if err != nil {
 		return nil, err
 	}
@@ -86,19 +87,21 @@ func (w *writer) Write(ctx context.Context, b *record.Batch) error {
 	return err
 }
 
-// send takes over the records of encode. They are reused once Kafka has all of them.
+// send takes over the records of encode.
 func (w *writer) send(ctx context.Context, records []kgo.Record) {
+	w.pacer.produce(ctx, w.client, records, w.resultsOf(records))
+}
+
+// resultsOf returns the function that takes the result of each record. They are reused once Kafka has all of them.
+func (w *writer) resultsOf(records []kgo.Record) func(*kgo.Record, error) {
 	left := len(records)
-	done := func(r *kgo.Record, err error) { // the client calls it for one message at a time
+	return func(r *kgo.Record, err error) { // it is called for one stored message at a time
 		if w.acknowledged(r, err); err != nil {
 			return
 		}
 		if left--; left == 0 {
 			spareRecords.PutRecords(records)
 		}
-	}
-	for i := range records {
-		w.client.Produce(ctx, &records[i], done)
 	}
 }
 
@@ -122,7 +125,7 @@ func (w *writer) err() error {
 
 // flush waits until Kafka has all messages.
 func (w *writer) flush(ctx context.Context) error {
-	return errors.Join(w.client.Flush(ctx), w.err())
+	return errors.Join(w.pacer.wait(ctx), w.client.Flush(ctx), w.err())
 }
 
 // Prepare implements plugin.Writer.
@@ -131,7 +134,7 @@ func (w *writer) Prepare(ctx context.Context, _ record.Barrier) (plugin.Prepared
 }
 
 // Buffered implements plugin.BufferedWriter.
-func (w *writer) Buffered() int64 { return w.client.BufferedProduceRecords() }
+func (w *writer) Buffered() int64 { return w.client.BufferedProduceRecords() + w.pacer.pending.Load() }
 
 // Close implements plugin.Writer.
 func (w *writer) Close() error {
