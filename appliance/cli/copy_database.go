@@ -27,7 +27,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
 	case len(r.types) > 0:
 		return exitUsage, errors.New("--type is for files and messages; the tables of a database keep their own types")
-	case r.format != "" && to.URL != "":
+	case r.format != "" && to.StoresTables():
 		return exitUsage, errors.New("--format is for files, and the target is a database")
 	case r.cutover && !r.follows:
 		return exitUsage, errors.New("--cutover ends a copy that follows changes: add --follow")
@@ -68,7 +68,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	case r.follows && !r.run.follow.finished:
 	case code == exitCanceled && to.URL != "":
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
-	case code != exitOK && to.URL == "" && !r.replace:
+	case code != exitOK && !to.StoresTables() && !r.replace:
 		fmt.Fprintln(t.err, "note: if the table folders contain files, --replace replaces them")
 	case len(leftOut) > 0:
 		fmt.Fprintln(t.err, "warning: the target lacks these definitions of the source:")

@@ -35,10 +35,13 @@ type Database struct {
 // IsDatabase reports whether the place is a database without one of its tables.
 func (p Endpoint) IsDatabase() bool { return p.URL != "" && p.Table == "" && !p.sets("query") }
 
+// StoresTables reports whether the place is a database or a warehouse, without one of its tables.
+func (p Endpoint) StoresTables() bool { return p.IsDatabase() || p.Scheme.ManyTables && p.Table == "" }
+
 // TakesTables reports whether the place is a database or a folder, which can have several tables.
 func (p Endpoint) TakesTables() bool {
 	k, err := kindOf(p.Path, "")
-	return p.IsDatabase() || p.Path != "" && err == nil && k.extension == ""
+	return p.StoresTables() || p.Path != "" && err == nil && k.extension == ""
 }
 
 // Absolute returns the path or the URL of a place, which does not depend on the working directory.
@@ -48,6 +51,8 @@ func (p Endpoint) Absolute() string {
 		prefix, path = sqlite, file
 	} else if p.URL != "" {
 		return p.URL
+	} else if !p.hasFiles() {
+		return p.Scheme.Plugin + ":" + p.address()
 	} else if !p.IsLocal() {
 		return p.Scheme.Names[0] + ":" + p.Options.Fields[0].Value.Text + p.Path
 	}
@@ -55,6 +60,17 @@ func (p Endpoint) Absolute() string {
 		path = absolute
 	}
 	return prefix + path
+}
+
+// address joins the options of the connection that are not secret.
+func (p Endpoint) address() string {
+	var parts []string
+	for _, f := range p.Options.Fields {
+		if o := plugin.FindSpec("sink", p.Scheme.Plugin).Find(f.Key); o != nil && !o.Sensitive {
+			parts = append(parts, strings.Trim(string(conf.JSON(f.Value)), "[]\" \n"))
+		}
+	}
+	return strings.Join(parts, "/")
 }
 
 // Same reports whether two places are one database, as far as their files or addresses tell.
@@ -96,12 +112,16 @@ func (d Database) Text() ([]byte, error) {
 	}
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "BATCH")
 	var sink *conf.Field
-	if d.To.URL != "" {
+	if d.To.StoresTables() {
 		table := "${table_flat_name}"
 		if d.keepsSchemas() {
 			table = "${schema_name}.${table_name}"
 		}
-		if sink = section("sink", "Jdbc", d.databaseSink(table)); !strings.HasPrefix(d.To.URL, sqlite) {
+		var err error
+		if sink, err = d.databaseSink(table); err != nil {
+			return nil, err
+		}
+		if !strings.HasPrefix(d.To.URL, sqlite) {
 			env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 		}
 	} else {
@@ -158,7 +178,14 @@ func (d Database) keepsSchemas() bool {
 	return isServer && t != nil && !t.Product.MySQLProtocol()
 }
 
-func (d Database) databaseSink(table string) *conf.Node {
+func (d Database) databaseSink(table string) (*conf.Field, error) {
+	if d.To.URL == "" {
+		block, err := d.To.sinkBlock(plugin.WriteRequest{Table: table, Replace: d.Replace, Evolve: d.Evolve, Repeatable: true})
+		if err != nil {
+			return nil, err
+		}
+		return section("sink", d.To.Scheme.Plugin, block), nil
+	}
 	mode := "UPSERT_DATA"
 	if d.Replace {
 		mode = "DROP_DATA"
@@ -167,7 +194,7 @@ func (d Database) databaseSink(table string) *conf.Node {
 	if d.Evolve {
 		block.Put("evolve_schema", true)
 	}
-	return d.To.block(block)
+	return section("sink", "Jdbc", d.To.block(block)), nil
 }
 
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
@@ -189,7 +216,7 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 	seen := map[string]string{}
 	for _, t := range source.Tables() {
 		name := t.Table()
-		if d.To.URL != "" {
+		if d.To.StoresTables() {
 			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
 		} else if !isFolderName(t.Path) {
 			return nil, fmt.Errorf("table %q cannot be used as a folder name; skip it with --exclude, and copy it to a file", t.Table())
@@ -199,7 +226,7 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 		}
 		seen[name] = t.Table()
 		for _, c := range t.Columns {
-			if d.To.URL == "" && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && c.Type.Kind == record.Bytes {
+			if d.To.hasFiles() && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && c.Type.Kind == record.Bytes {
 				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can", t.Table(), c.Name, c.Type))
 			}
 		}

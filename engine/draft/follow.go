@@ -20,7 +20,7 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 		return nil, err
 	case !isServer || t == nil || t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol():
 		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL or MariaDB; the source is none of them")
-	case d.To.URL == "":
+	case !d.To.StoresTables():
 		return nil, errors.New("--follow keeps a database in sync, and the target is a folder")
 	case d.From.Options.Get("properties") != nil:
 		return nil, errors.New("--follow cannot use the properties of a connection; put them into its URL")
@@ -88,7 +88,11 @@ func (d Database) followText() ([]byte, error) {
 	if !strings.HasPrefix(d.To.URL, sqlite) {
 		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
 	}
+	sink, err := d.databaseSink(table)
+	if err != nil {
+		return nil, err
+	}
 	apply(env, d.Env)
 	apply(source, d.From.Settings)
-	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", plugin, source), section("sink", "Jdbc", d.databaseSink(table))}}), nil
+	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", plugin, source), sink}}), nil
 }

@@ -117,7 +117,7 @@ func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error)
 
 // Catalog is what a connection offers to a copy.
 type Catalog struct {
-	Kind    string         `json:"kind"`    // database, files or topics
+	Kind    string         `json:"kind"`    // database, warehouse, files or topics
 	Schemas bool           `json:"schemas"` // the database has schemas
 	Follows bool           `json:"follows"` // its changes can be followed
 	Tables  []CatalogTable `json:"tables"`  // not of files
@@ -139,6 +139,8 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 	} else if p.IsDatabase() {
 		_, unfollowed := d.followed()
 		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil
+	} else if p.StoresTables() {
+		out.Kind = "warehouse"
 	}
 	if !list {
 		return out, nil

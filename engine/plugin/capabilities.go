@@ -98,6 +98,7 @@ type (
 		MultiTableBuffered
 		MultiTableResumer
 		MultiTableSchemaChanger
+		PacedFlusher
 		TableActionWriter
 	}
 )

@@ -25,6 +25,8 @@ type Scheme struct {
 	Write func(WriteRequest) (*conf.Node, error)
 	// Flat indicates that the columns of a table hold single values.
 	Flat bool
+	// ManyTables indicates that a location without a table can be the target of a whole database, and of its changes.
+	ManyTables bool
 }
 
 // Location is a parsed URL.
@@ -36,12 +38,13 @@ type Location struct {
 
 // WriteRequest says how to write a table.
 type WriteRequest struct {
-	Table     string
-	Keys      []string // columns that identify a row
-	SourceKey []string // the primary key of the rows, if it is known
-	Replace   bool     // delete the rows that it has
-	Evolve    bool     // add and widen columns
-	Format    string   // of messages, or ""
+	Table      string
+	Keys       []string // columns that identify a row
+	SourceKey  []string // the primary key of the rows, if it is known
+	Replace    bool     // delete the rows that it has
+	Evolve     bool     // add and widen columns
+	Repeatable bool     // fail rather than add rows that the table may already have
+	Format     string   // of messages, or ""
 }
 
 var schemes []*Scheme

@@ -141,6 +141,13 @@ type Flusher interface {
 	Flush(ctx context.Context) error
 }
 
+// PacedFlusher is a Flusher that may postpone rows, to spare its target frequent writes.
+type PacedFlusher interface {
+	Flusher
+	// Postponed reports whether the last Flush has left rows. Flush is then called again soon.
+	Postponed() bool
+}
+
 // StateWriter is a Writer whose state may be larger than memory: it is streamed, in place of
 // Prepared.Writer, which stays empty. Its methods are called from the goroutine of the others.
 type StateWriter interface {

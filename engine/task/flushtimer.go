@@ -48,14 +48,23 @@ func (s *flushTimer) over() bool {
 	return true
 }
 
+// again asks for another flush.
+func (s *flushTimer) again() {
+	s.since = time.Now()
+	s.timer.Reset(longest / 2)
+}
+
 // flush lets the writers write what they have collected.
-func (r *sinkRunner) flush(ctx context.Context) error {
+func (r *sinkRunner) flush(ctx context.Context, timer *flushTimer) error {
 	r.activity.Store("writing")
 	defer r.meter.enter(r.meter.enter(writing))
 	for _, g := range r.groups {
 		if f, ok := g.plugin.(plugin.Flusher); ok {
 			if err := f.Flush(ctx); err != nil {
 				return r.wrap(g, err)
+			}
+			if paced, ok := f.(plugin.PacedFlusher); ok && paced.Postponed() {
+				timer.again()
 			}
 		}
 	}

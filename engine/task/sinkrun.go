@@ -56,7 +56,7 @@ func (r *sinkRunner) run(ctx context.Context) error {
 			if !s.over() {
 				continue
 			}
-			if err := r.flush(ctx); err != nil {
+			if err := r.flush(ctx, &s); err != nil {
 				return err
 			}
 		}

@@ -20,8 +20,10 @@ type Item struct {
 }
 
 type page struct {
-	items []Item
-	token []byte
+	items    []Item
+	token    []byte
+	rows     *record.Batch // instead of items
+	rejected map[int]error
 }
 
 // Output takes the rows of a split.
@@ -34,8 +36,17 @@ type Output struct {
 // Emit takes ownership of items, and blocks while the job is busy. token says where to resume after them; with nil, a restored job
 // resumes from the previous token, or from the start of the split.
 func (o *Output) Emit(items []Item, token []byte) error {
+	return o.emit(page{items: items, token: token})
+}
+
+// EmitRows is Emit for a table that was declared with Typed. rejected has the errors of rows that are invalid.
+func (o *Output) EmitRows(rows *record.Batch, rejected map[int]error, token []byte) error {
+	return o.emit(page{rows: rows, rejected: rejected, token: token})
+}
+
+func (o *Output) emit(p page) error {
 	select {
-	case o.pages <- page{items, token}:
+	case o.pages <- p:
 		return nil
 	case <-o.ctx.Done():
 		return o.ctx.Err()
@@ -54,13 +65,17 @@ type splitReader struct {
 	pages   chan page
 	err     error // of Source.Read, once pages is closed
 	rest    page
+	taken   int // rows of rest that have been returned
 }
 
 func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
-	if len(r.rest.items) == 0 {
+	if len(r.rest.items) == 0 && r.rest.rows == nil {
 		if arrived, err := r.await(ctx); !arrived {
 			return nil, err
 		}
+	}
+	if r.rest.rows != nil {
+		return r.nextRows(ctx)
 	}
 	n := 0
 	for size := 0; n < min(len(r.rest.items), r.task.MaxRows()) && size < plugin.BatchBytes; n++ {
@@ -71,6 +86,33 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 		r.split.At.Token = r.rest.token
 	}
 	return r.decode(ctx, items)
+}
+
+func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
+	p, from := r.rest, r.taken
+	r.taken = min(p.rows.Rows(), from+r.task.MaxRows())
+	b := record.NewBatch(r.table, p.rows.Data.NewSlice(int64(from), int64(r.taken)))
+	defer b.Release()
+	if r.taken == p.rows.Rows() {
+		p.rows.Release()
+		if r.rest, r.taken = (page{}), 0; p.token != nil {
+			r.split.At.Token = p.token
+		}
+	}
+	b.From.Rows = r.split.At.Rows
+	keep := make([]bool, b.Rows())
+	for i := range keep {
+		r.split.At.Rows++
+		reason := p.rejected[from+i]
+		if keep[i] = reason == nil; keep[i] {
+			continue
+		}
+		if err := r.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: plugin.Permanent(reason), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}); err != nil {
+			return nil, err
+		}
+	}
+	b.To = r.split.At
+	return record.Filter(b, keep)
 }
 
 func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {

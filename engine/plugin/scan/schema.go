@@ -49,6 +49,9 @@ func Text(column string) plugin.MessageReading {
 	return text{Table(record.Column{Name: column, Type: record.Of(record.String)})}
 }
 
+// Typed returns the reading of a table whose rows are passed to Output.EmitRows.
+func Typed(table *record.Schema) plugin.MessageReading { return text{table} }
+
 type text struct{ table *record.Schema }
 
 func (t text) Schema() *record.Schema { return t.table }

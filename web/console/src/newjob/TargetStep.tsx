@@ -13,7 +13,7 @@ interface Props {
 
 /** What Guided.within means between two systems, if anything. */
 function placeIn(target?: Catalog, source?: Catalog) {
-  if (target?.kind !== 'database') return target && (target.kind === 'files' ? 'folder' : 'topic')
+  if (!target || target.kind === 'files' || target.kind === 'topics') return target && (target.kind === 'files' ? 'folder' : 'topic')
   return source?.kind !== 'database' ? 'table' : target.schemas ? 'schema' : undefined
 }
 

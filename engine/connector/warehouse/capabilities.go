@@ -1,0 +1,23 @@
+package warehouse
+
+import (
+	"seikan/engine/plugin"
+)
+
+var (
+	_ plugin.DataReplacer            = (*Sink)(nil)
+	_ plugin.GuaranteeReporter       = (*Sink)(nil)
+	_ plugin.ImpactReporter          = (*Sink)(nil)
+	_ plugin.JoinableSink            = (*Sink)(nil)
+	_ plugin.KeyedSink               = (*Sink)(nil)
+	_ plugin.Pruner                  = (*Sink)(nil)
+	_ plugin.ReadableSink            = (*Sink)(nil)
+	_ plugin.TableNamer              = (*Sink)(nil)
+	_ plugin.TablePreparer           = (*Sink)(nil)
+	_ plugin.Finisher                = joined(nil)
+	_ plugin.TargetChecker           = joined(nil)
+	_ plugin.MultiTableBuffered      = (*Writer)(nil)
+	_ plugin.MultiTableSchemaChanger = (*Writer)(nil)
+	_ plugin.PacedFlusher            = (*Writer)(nil)
+	_ plugin.TableActionWriter       = (*Writer)(nil)
+)

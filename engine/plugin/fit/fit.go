@@ -1,0 +1,223 @@
+// Package fit converts columns to the types of a target without loss, and reports each value that the target cannot hold. It is for
+// servers and formats that would truncate, round or replace such a value silently.
+package fit
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/convert"
+	"seikan/engine/record"
+)
+
+// Column describes the values that a column, or a part of a nested one, can hold.
+type Column struct {
+	Name     string
+	Declared string // the target's name for the type
+	Type     record.Type
+	// Children describe the element of an ARRAY, the key and value of a MAP, or the fields of a ROW.
+	Children []Column
+	NotNull  bool
+	// NullBecomesEmpty indicates that the target stores an empty value for null. The caller should warn.
+	NullBecomesEmpty bool
+	// Min and Max, unless equal, limit an integer, date or timestamp in the unit of Type.
+	Min, Max int64
+	// Step, unless 0, is the resolution of a timestamp in the unit of Type.
+	Step int64
+	// Zone converts between TIMESTAMP and TIMESTAMP_TZ; nil means UTC.
+	Zone *time.Location
+	// Binary indicates that a STRING holds any bytes.
+	Binary bool
+	// Accepts, unless nil, is asked about each converted value that is not null.
+	Accepts func(values arrow.Array, row int) bool
+	// Spell, unless nil, returns the form in which a STRING is sent, or false if it is invalid.
+	Spell func(text string) (string, bool)
+}
+
+// Of returns a column that holds all values of a type.
+func Of(name string, t record.Type) Column {
+	c := Column{Name: name, Declared: t.String(), Type: t}
+	for _, f := range parts(t) {
+		c.Children = append(c.Children, Of(f.Name, f.Type))
+	}
+	return c
+}
+
+// Nested returns a column of the kind ARRAY, MAP or ROW.
+func Nested(kind record.Kind, children ...Column) Column {
+	c := Column{Children: children, Type: record.Of(kind)}
+	switch kind {
+	case record.Array:
+		c.Type = record.ArrayOf(children[0].Type)
+	case record.Map:
+		c.Type = record.MapOf(children[0].Type, children[1].Type)
+	case record.Row:
+		for _, child := range children {
+			c.Type.Fields = append(c.Type.Fields, record.Field{Name: child.Name, Type: child.Type})
+		}
+	}
+	return c
+}
+
+// Plain returns the ARRAY, MAP or BYTES as which a vector is stored, and other types unchanged.
+func Plain(t record.Type) record.Type {
+	if t.Kind > record.Row {
+		t, _ = record.FromArrow(t.Arrow()) // each vector has an equivalent
+	}
+	return t
+}
+
+func parts(t record.Type) []record.Field {
+	switch t = Plain(t); t.Kind {
+	case record.Array:
+		return []record.Field{{Type: *t.Elem}}
+	case record.Map:
+		return []record.Field{{Type: *t.Key}, {Type: *t.Elem}}
+	}
+	return t.Fields
+}
+
+// sameShape reports whether a nested type can be converted part by part.
+func (c *Column) sameShape(from record.Type) bool {
+	return c.Children != nil && Plain(from).Kind == Plain(c.Type).Kind &&
+		slices.EqualFunc(c.Children, parts(from), func(a Column, b record.Field) bool { return a.Name == b.Name })
+}
+
+// For returns c as it takes the values of a type: where these are BYTES, so is a Binary string.
+func (c Column) For(from record.Type) Column {
+	if c.Binary && Plain(from).Kind == record.Bytes {
+		c.Type = record.Of(record.Bytes)
+	} else if c.sameShape(from) {
+		c.Children = slices.Clone(c.Children)
+		for i, f := range parts(from) {
+			c.Children[i] = c.Children[i].For(f.Type)
+		}
+		c.Type = Nested(c.Type.Kind, c.Children...).Type
+	}
+	return c
+}
+
+// Convert returns values as c.Type, without a copy if possible. It calls reject, possibly twice, for each row that does not fit and
+// whose result is undefined. emptied reports a null that becomes empty. The caller releases the result.
+func (c *Column) Convert(values arrow.Array, from record.Type, reject func(row int, err error)) (out arrow.Array, emptied bool) {
+	out = c.convert(values, Plain(from), &emptied, func(row int) {
+		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, convert.AppendJSON(nil, from, values, row), c.Declared))
+	})
+	return out, emptied
+}
+
+func (c *Column) convert(values arrow.Array, from record.Type, emptied *bool, reject func(row int)) arrow.Array {
+	var out arrow.Array
+	switch {
+	case c.sameShape(from):
+		out = c.convertParts(values, from, emptied, reject)
+	case c.Children != nil:
+		parsed := throughText(values, from, c.wallClock().Type, reject)
+		defer parsed.Release()
+		out = c.convertParts(parsed, c.wallClock().Type, emptied, reject)
+	default:
+		out = c.convertScalar(values, from, reject)
+	}
+	if c.Spell != nil {
+		out = c.spell(out.(*array.String), reject)
+	}
+	*emptied = *emptied || c.NullBecomesEmpty && out.NullN() > 0
+	c.check(out, reject)
+	return out
+}
+
+// wallClock returns c with TIMESTAMP in place of each TIMESTAMP_TZ whose texts are local times.
+func (c Column) wallClock() Column {
+	if c.Type.Kind == record.TimestampTZ && !c.inUTC() {
+		c.Type.Kind = record.Timestamp
+	} else if c.Children != nil {
+		children := make([]Column, len(c.Children))
+		for i, child := range c.Children {
+			children[i] = child.wallClock()
+		}
+		c.Type = Nested(c.Type.Kind, children...).Type
+	}
+	return c
+}
+
+func (c *Column) convertParts(values arrow.Array, from record.Type, emptied *bool, reject func(row int)) arrow.Array {
+	parent, members := values.Data(), values.Data()
+	if values.DataType().ID() == arrow.MAP {
+		members = parent.Children()[0]
+	}
+	rowOf := func(i int) int { return i - parent.Offset() }
+	if list, ok := values.(array.ListLike); ok {
+		rowOf = func(i int) int {
+			if members != parent {
+				i -= members.Offset()
+			}
+			row := sort.Search(list.Len(), func(row int) bool { _, end := list.ValueOffsets(row); return int64(i) < end })
+			if row < list.Len() {
+				if start, _ := list.ValueOffsets(row); int64(i) < start {
+					return -1
+				}
+			}
+			return row
+		}
+	}
+	var children []arrow.ArrayData
+	for i, f := range parts(from) {
+		child := array.MakeFromData(members.Children()[i])
+		defer child.Release()
+		converted := c.Children[i].convert(child, Plain(f.Type), emptied, func(i int) {
+			if row := rowOf(i); row >= 0 && row < values.Len() && values.IsValid(row) { // children have entries outside a slice
+				reject(row)
+			}
+		})
+		defer converted.Release()
+		children = append(children, converted.Data())
+	}
+	t := c.Type.Arrow()
+	if members != parent {
+		entries := relabel(members, t.(*arrow.MapType).Elem(), children...)
+		defer entries.Release()
+		children = []arrow.ArrayData{entries.Data()}
+	}
+	return relabel(parent, t, children...)
+}
+
+// relabel gives data another type with the same layout.
+func relabel(d arrow.ArrayData, t arrow.DataType, children ...arrow.ArrayData) arrow.Array {
+	data := array.NewData(t, d.Len(), d.Buffers(), children, d.NullN(), d.Offset())
+	defer data.Release()
+	return array.MakeFromData(data)
+}
+
+func (c *Column) check(values arrow.Array, reject func(row int)) {
+	if c.NotNull && values.NullN() > 0 || c.Accepts != nil {
+		for row := range values.Len() {
+			if null := values.IsNull(row); null && c.NotNull || !null && c.Accepts != nil && !c.Accepts(values, row) {
+				reject(row)
+			}
+		}
+	}
+	if c.Min == c.Max && c.Step <= 1 {
+		return
+	}
+	at := integers(values)
+	for row := range values.Len() {
+		if v := at(row); (c.Min != c.Max && (v < c.Min || v > c.Max) || c.Step > 1 && v%c.Step != 0) && values.IsValid(row) {
+			reject(row)
+		}
+	}
+}
+
+// spell releases texts.
+func (c *Column) spell(texts *array.String, reject func(row int)) arrow.Array {
+	defer texts.Release()
+	return build(texts, c.Type, reject, func(b array.Builder, row int) bool {
+		text, ok := c.Spell(texts.Value(row))
+		b.(*array.StringBuilder).Append(text)
+		return ok
+	})
+}
