@@ -3,6 +3,7 @@ package main
 // Every connector, transform, format and blob store that is compiled in.
 import (
 	_ "seikan/engine/connector/assert"
+	_ "seikan/engine/connector/clickhouse"
 	_ "seikan/engine/connector/console"
 	_ "seikan/engine/connector/cosfile"
 	_ "seikan/engine/connector/elasticsearch"

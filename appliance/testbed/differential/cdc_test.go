@@ -21,6 +21,23 @@ type streamCounts struct{ jobs, statements, alterations, kills, tables, equal at
 // TestChangesArriveOrTheJobSaysWhereNot checks P9 for change data capture. Generated statements change rows and definitions while the job is
 // killed and restored. In the end, each table is equal, or is reported as out of sync or failed.
 func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
+	total := countStreams(t)
+	products := []string{"postgres", "MySQL", "postgres17", "MariaDB"}
+	seeds.Each(t, 2, 60, func(t *testing.T, seed uint64) {
+		t.Parallel()
+		for i, product := range products {
+			target := products[(i+[]int{0, 1, 2, 0, 3}[seed%5])%len(products)]
+			t.Run(product+"_to_"+target, func(t *testing.T) {
+				t.Parallel()
+				name := fmt.Sprint(seed, "_", i)
+				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, "s"+name), newServer(t, target, "t"+name), seed, total)
+			})
+		}
+	})
+}
+
+// countStreams returns totals, which it checks at the end of the test.
+func countStreams(t *testing.T) *streamCounts {
 	var total streamCounts
 	t.Cleanup(func() {
 		tables, equal := total.tables.Load(), total.equal.Load()
@@ -30,18 +47,7 @@ func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
 			t.Errorf("fewer than %d%% are equal", percent)
 		}
 	})
-	products := []string{"postgres", "MySQL", "postgres17", "MariaDB"}
-	seeds.Each(t, 2, 60, func(t *testing.T, seed uint64) {
-		t.Parallel()
-		for i, product := range products {
-			target := products[(i+[]int{0, 1, 2, 0, 3}[seed%5])%len(products)]
-			t.Run(product+"_to_"+target, func(t *testing.T) {
-				t.Parallel()
-				name := fmt.Sprint(seed, "_", i)
-				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, "s"+name), newServer(t, target, "t"+name), seed, &total)
-			})
-		}
-	})
+	return &total
 }
 
 func newServer(t *testing.T, product, role string) server {

@@ -1,0 +1,80 @@
+//go:build cdc
+
+package differential
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
+)
+
+func TestChangesArriveInClickHouse(t *testing.T) {
+	t.Parallel()
+	address, total := parts.Own(t, "clickhouse").Env["CLICKHOUSE_HTTP"], countStreams(t)
+	seeds.Each(t, 2, 15, func(t *testing.T, seed uint64) {
+		t.Parallel()
+		for i, product := range []string{"postgres", "MySQL"} {
+			t.Run(product, func(t *testing.T) {
+				t.Parallel()
+				name := fmt.Sprint("c", seed, "_", i)
+				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, name), clickHouse{address: address, name: name}, seed, total)
+			})
+		}
+	})
+}
+
+// clickHouse is a target, which curl reads. It lacks the methods of a source.
+type clickHouse struct {
+	server
+	address, name string
+}
+
+func (clickHouse) product() string { return "ClickHouse" }
+func (clickHouse) family() string  { return "ClickHouse" }
+func (d clickHouse) url() string   { return "clickhouse+" + d.address + "/" + d.name }
+
+func (d clickHouse) try(script string) (all string, _ error) {
+	for sql := range strings.Lines(script) {
+		out, err := tryClient(sql, nil, "curl", "-fsS", d.address+"/?final=1&database="+d.name, "--data-binary", "@-")
+		if all += out; err != nil {
+			return "", err
+		}
+	}
+	return all, nil
+}
+
+func (clickHouse) catalog() string {
+	return "SELECT concatWithSeparator(',', hex(table), hex(name), hex(type), hex(type)) FROM system.columns WHERE database = currentDatabase() AND name NOT IN ('_version', '_is_deleted') ORDER BY table, position"
+}
+
+func (clickHouse) selectRows(number int, table *content) string {
+	fields := mapped(table.columns, func(c storedColumn) string {
+		if strings.HasPrefix(c.typ, "Array") {
+			return "hex(toJSONString(`" + c.name + "`))"
+		}
+		return "ifNull(hex(toString(`" + c.name + "`)), 'N')"
+	})
+	return fmt.Sprintf("SELECT concatWithSeparator(',', '%d', %s) FROM `%s`", number, strings.Join(fields, ", "), table.name)
+}
+
+func (clickHouse) decode(typ string, field []byte) value {
+	v := value{class: number, text: string(field), printed: string(field)}
+	switch name, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(typ, "Nullable("), ")"), "("); name {
+	case "String", "Array":
+		v.class = text
+	case "Date32", "DateTime64":
+		v.class = temporal
+	case "Bool":
+		v.text = map[string]string{"true": "1", "false": "0"}[v.text]
+	case "Float32", "Float64":
+		bits, _ := strconv.Atoi(name[5:])
+		f, _ := strconv.ParseFloat(v.text, bits)
+		v.class, v.text = float, strconv.FormatFloat(f, 'g', -1, 64)
+	}
+	return v
+}

@@ -1,0 +1,259 @@
+package clickhouse
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"seikan/engine/connector/warehouse"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record"
+)
+
+const configKey = "clickhouse.config"
+
+// responseTimeout is how long a request may take without a response. Mutations and aggregations answer only at their end.
+const responseTimeout = time.Hour
+
+var (
+	literal     = warehouse.Literal
+	nameEscapes = strings.NewReplacer(`\`, `\\`, "`", "\\`")
+	tsvEscapes  = strings.NewReplacer(`\\`, `\`, `\t`, "\t", `\n`, "\n", `\r`, "\r", `\'`, "'", `\0`, "\x00", `\b`, "\b", `\f`, "\f")
+)
+
+// client sends queries to one of several hosts.
+type client struct {
+	http     *http.Client
+	hosts    []*url.URL
+	current  atomic.Int64 // grows after each connection failure
+	pinned   atomic.Bool  // only the first host has the tables
+	login    string
+	log      *slog.Logger
+	database string // for unqualified names; "" for the user's default
+	zone     string // server_time_zone
+	config   url.Values
+
+	mu       sync.Mutex
+	settings url.Values // those of config that the server knows; nil until it has been asked
+}
+
+func newClient(job plugin.Job, opts *option.Values) (*client, error) {
+	config, err := endpoint.TLS(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	c := &client{http: endpoint.NewClient(config, endpoint.ConnectTimeout, 0), log: cmp.Or(job.Log, slog.Default()), config: url.Values{}, login: endpoint.BasicAuth(opts.String("username"), opts.String("password"))}
+	transport := c.http.Transport.(*http.Transport)
+	transport.DisableCompression, transport.ResponseHeaderTimeout, transport.IdleConnTimeout = true, responseTimeout, 2*time.Second // old servers close after 3 s
+	if opts.Given("server_time_zone") {
+		c.zone = opts.String("server_time_zone")
+		if _, err := time.LoadLocation(c.zone); err != nil {
+			return nil, opts.Problem("server_time_zone", "Asia/Shanghai", "%v", err)
+		}
+	}
+	scheme := "http://"
+	for _, p := range opts.Properties(configKey) {
+		switch {
+		case p.Key == "custom_settings" || p.Key == "custom_http_params":
+			for setting := range strings.SplitSeq(p.Value, ",") {
+				key, value, _ := strings.Cut(strings.TrimSpace(setting), "=")
+				c.config.Set(key, value)
+			}
+		case p.Key != "ssl":
+			c.config.Set(p.Key, p.Value)
+		case !strings.EqualFold(p.Value, "false"):
+			scheme = "https://"
+		}
+	}
+	for host := range strings.SplitSeq(opts.String("host"), ",") {
+		if host = strings.TrimSpace(host); !strings.Contains(host, "://") {
+			host = scheme + host
+		}
+		u, err := endpoint.ParseURL(host)
+		if err != nil || u.User != nil || u.RawQuery != "" {
+			return nil, opts.Problem("host", "", "expected host:port or https://host:port")
+		}
+		u.Host = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), map[string]string{"http": "8123", "https": "8443"}[u.Scheme]))
+		c.hosts = append(c.hosts, u)
+	}
+	return c, nil
+}
+
+func (c *client) Address() string { return c.hosts[0].Host }
+
+func (*client) Quote(name string) string { return "`" + nameEscapes.Replace(name) + "`" }
+
+func (c *client) table(path record.TablePath) string {
+	return c.Quote(path.Database) + "." + c.Quote(path.Table)
+}
+
+// serverError is an exception of ClickHouse.
+type serverError struct {
+	code int
+	text string
+}
+
+func (e *serverError) Error() string { return e.text }
+
+const (
+	codeSyntax     = 62
+	codeConstraint = 469
+)
+
+// transientCodes are timeouts, overload, shutdown, and failures of the network, of replicas and of Keeper.
+var transientCodes = []int{3, 32, 33, 159, 202, 203, 209, 210, 225, 236, 241, 242, 243, 244, 252, 279, 285, 286, 319, 394, 425, 439, 473, 499, 517, 745, 999, 1000}
+
+var exceptionText = regexp.MustCompile(`(?s)Code: (\d+)[.,] (.*?)(?: \(version |\z)`)
+
+// exception returns the exception in a response, or nil.
+func exception(body []byte) error {
+	m := exceptionText.FindSubmatch(body)
+	if m == nil {
+		return nil
+	}
+	e := &serverError{text: fmt.Sprintf("%.1000s", strings.Join(strings.Fields(strings.TrimPrefix(string(m[2]), "DB::Exception: ")), " "))}
+	if e.code, _ = strconv.Atoi(string(m[1])); slices.Contains(transientCodes, e.code) && !strings.Contains(e.text, "Too many partitions") {
+		return e
+	}
+	return plugin.Permanent(e)
+}
+
+func codeOf(err error) int {
+	if e, ok := errors.AsType[*serverError](err); ok {
+		return e.code
+	}
+	return 0
+}
+
+// post sends the concatenation of body. The caller closes the result.
+func (c *client) post(ctx context.Context, parameters url.Values, body ...[]byte) (io.ReadCloser, error) {
+	turn := c.current.Load()
+	u := *c.hosts[turn%int64(len(c.hosts))]
+	if c.pinned.Load() {
+		u = *c.hosts[0]
+	}
+	u.RawQuery = parameters.Encode()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), new(net.Buffers(slices.Clone(body))))
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range body {
+		request.ContentLength += int64(len(part))
+	}
+	request.Header.Set("Authorization", c.login)
+	response, err := c.http.Do(request)
+	if err != nil {
+		c.current.CompareAndSwap(turn, turn+1)
+		return nil, endpoint.Classify(fmt.Errorf("%s: %w", u.Host, errors.Unwrap(err)))
+	}
+	if response.StatusCode == http.StatusOK && response.Header.Get("X-ClickHouse-Query-Id") != "" && response.Header.Get("X-ClickHouse-Exception-Code") == "" {
+		return response.Body, nil
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<20)) // the status is enough
+	if err = fmt.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse", u.Host, response.Status, text); response.StatusCode < 500 && response.StatusCode != http.StatusTooManyRequests {
+		err = plugin.Permanent(err)
+	}
+	return nil, cmp.Or(exception(text), err)
+}
+
+// knownSettings leaves out the options of SeaTunnel's Java client, which the server would refuse.
+func (c *client) knownSettings(ctx context.Context) (url.Values, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.settings == nil && len(c.config) > 0 {
+		names, err := readAll(c.post(ctx, nil, []byte("SELECT name FROM system.settings FORMAT TabSeparated")))
+		if err != nil {
+			return nil, err
+		}
+		c.settings = maps.Clone(c.config)
+		for key := range c.config {
+			if !slices.Contains(strings.Fields(string(names)), key) {
+				delete(c.settings, key)
+				c.log.Warn(configKey+" has a key that is not a setting of the server; it is ignored", "key", key)
+			}
+		}
+	}
+	return c.settings, nil
+}
+
+// open runs a statement with pairs of settings, followed by its data. It tries each host that refuses the connection.
+func (c *client) open(ctx context.Context, sql string, settings []string, data ...[]byte) (body io.ReadCloser, err error) {
+	for range c.hosts {
+		var known url.Values
+		if known, err = c.knownSettings(ctx); err == nil {
+			parameters := url.Values{}
+			if maps.Copy(parameters, known); c.database != "" {
+				parameters.Set("database", c.database)
+			}
+			for pair := range slices.Chunk(settings, 2) {
+				parameters.Set(pair[0], pair[1])
+			}
+			body, err = c.post(ctx, parameters, append([][]byte{[]byte(sql + "\n")}, data...)...)
+		}
+		if op, ok := errors.AsType[*net.OpError](err); !ok || op.Op != "dial" {
+			break
+		}
+	}
+	return body, err
+}
+
+func readAll(body io.ReadCloser, err error) ([]byte, error) {
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	return io.ReadAll(body)
+}
+
+// exec is open for a response that the server sends only when the outcome is known.
+func (c *client) exec(ctx context.Context, sql string, settings []string, data ...[]byte) ([]byte, error) {
+	return readAll(c.open(ctx, sql, append(slices.Clip(settings), "wait_end_of_query", "1"), data...))
+}
+
+func (c *client) Query(ctx context.Context, sql string) (rows [][]string, _ error) {
+	text, err := c.exec(ctx, sql, nil)
+	if err != nil {
+		return nil, err
+	}
+	for line := range strings.Lines(string(text)) {
+		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		for i := range fields {
+			fields[i] = tsvEscapes.Replace(fields[i])
+		}
+		rows = append(rows, fields)
+	}
+	return rows, nil
+}
+
+// number runs a query whose result is one integer.
+func (c *client) number(ctx context.Context, sql string, settings ...string) (uint64, error) {
+	text, err := c.exec(ctx, sql, settings)
+	if err != nil {
+		return 0, err
+	}
+	return strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+}
+
+// insert writes data synchronously and as one block. A table that deduplicates ignores a token that it has seen.
+func (c *client) insert(ctx context.Context, sql, token string, data ...[]byte) error {
+	_, err := c.exec(ctx, sql, []string{"insert_deduplication_token", token, "insert_deduplicate", "1", "async_insert", "0", "insert_distributed_sync", "1",
+		"min_insert_block_size_rows", "1048449", "min_insert_block_size_bytes", "268402944", "max_partitions_per_insert_block", cmp.Or(c.config.Get("max_partitions_per_insert_block"), "1000")}, data...)
+	return err
+}

@@ -1,0 +1,101 @@
+package clickhouse
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+
+	"seikan/engine/connector/warehouse"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// ledgerWriter appends each row once.
+type ledgerWriter struct {
+	*warehouse.Writer
+	ledger *ledger
+	loader *loader
+	tables []*warehouse.Sink
+	taken  int64
+
+	mu        sync.Mutex
+	positions map[string]position // by key
+}
+
+var _ plugin.MultiTableResumer = (*ledgerWriter)(nil)
+
+func (w *ledgerWriter) key(table *record.Schema, split string) string {
+	return fmt.Sprintf("%d %q %q", w.ledger.task.Replica, table.Table(), split)
+}
+
+func (w *ledgerWriter) position(key string) position {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.positions[key]
+}
+
+// Resume knows no position of a split that feeds several tables. Write then skips their rows by number.
+func (w *ledgerWriter) Resume(_ context.Context, table int, split string) (record.Position, bool, error) {
+	if table == plugin.AllTables && len(w.tables) > 1 {
+		return record.Position{}, false, nil
+	}
+	at := w.position(w.key(w.tables[max(table, 0)].Input, split)).At
+	return at, at.Rows > 0, nil
+}
+
+func (w *ledgerWriter) StoredRows(split string) map[int]int64 {
+	rows := map[int]int64{}
+	for i, t := range w.tables {
+		if n := w.position(w.key(t.Input, split)).Stored; n > 0 {
+			rows[i] = n
+		}
+	}
+	return rows
+}
+
+func (w *ledgerWriter) NewRows() int64 { return w.taken }
+
+func (w *ledgerWriter) Write(ctx context.Context, table int, b *record.Batch) error {
+	if b.Rows() > 0 {
+		b = b.Skip(w.position(w.key(w.tables[table].Input, b.Split)).At.Rows)
+		defer b.Release()
+	}
+	w.taken += int64(b.Rows())
+	return w.Writer.Write(ctx, table, b)
+}
+
+func (w *ledgerWriter) load(ctx context.Context, load warehouse.Load) error {
+	in, token := intent{Positions: map[string]position{}}, rand.Text()
+	for _, b := range load.Rows {
+		key := w.key(b.Schema, b.Split)
+		p, known := in.Positions[key]
+		if !known {
+			p = w.position(key)
+		}
+		in.Positions[key] = position{b.To, p.Stored + int64(b.Rows())}
+	}
+	var data []byte
+	err := w.loader.retry.Do(ctx, func() (err error) {
+		if data == nil {
+			if in.SQL, data, err = w.loader.encode(ctx, load, false); err != nil {
+				return err
+			}
+		}
+		if err := w.ledger.begin(ctx, token, in, data); err != nil {
+			return err
+		}
+		return w.ledger.complete(ctx, token, in, data)
+	})
+	if r, refused := errors.AsType[*warehouse.Refusal](refusal(err, load.Table)); refused && r.Row >= 0 { // half a load would have no position
+		return r
+	} else if err != nil {
+		return err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	maps.Copy(w.positions, in.Positions)
+	return nil
+}

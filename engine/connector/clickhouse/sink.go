@@ -1,0 +1,175 @@
+package clickhouse
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/connector/warehouse"
+	"seikan/engine/job"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+const (
+	// maxRows keeps an insert within one block, which the server stores atomically per partition.
+	maxRows  = 1_000_000
+	maxBytes = 32 << 20
+)
+
+// server is the warehouse.Server of a sink block.
+type server struct {
+	*client
+	rows   int
+	ledger record.TablePath // zero without exactly-once
+}
+
+var (
+	_ warehouse.Rebuilder = (*server)(nil)
+	_ plugin.Finisher     = (*server)(nil)
+)
+
+func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+	client, err := newClient(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)},
+		Upsert: opts.Bool("support_upsert") || job.Captured, KeyHint: "set primary_key"}
+	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
+		if name = strings.Trim(name, " `"); table.Index(name) < 0 {
+			return nil, opts.Problem("primary_key", strings.Join(table.Names(), ", "), "the table has no column %q", name)
+		}
+		c.KeyNames = append(c.KeyNames, name)
+	}
+	if c.KeyNames == nil && (c.Upsert || job.Streaming) && table.PrimaryKey != nil {
+		c.KeyNames, c.Upsert = table.PrimaryKey.Columns, true
+	}
+	_, _ = opts.Bool("is_exactly_once"), opts.String("ledger_table") // ExactlyOnce reads them; see option.Values.Unused
+	return warehouse.NewSink(job, table, opts, &server{client: client, rows: min(int(opts.Int("bulk_size")), maxRows)}, c)
+}
+
+func (s *server) ExactlyOnce(ctx context.Context, tables []*warehouse.Sink) (plugin.Guarantee, error) {
+	first := tables[0]
+	opts, ledger := first.Options, record.TablePath{Database: first.Path.Database, Table: first.Options.String("ledger_table")}
+	obstacle, fixable := "", false
+	for _, t := range tables {
+		if t.Stored == nil || storageOf(t.Stored).local() {
+			s.pinned.Store(true)
+		}
+		warnOfMerges(t)
+		if t.KeyNames != nil || t.Job.Captured || !t.Job.Replayable {
+			obstacle, fixable = "the ledger requires a replayable source and no primary_key", false
+		} else if obstacle == "" {
+			obstacle, fixable = s.obstacle(t), true
+		}
+	}
+	if opts.Given("is_exactly_once") && !opts.Bool("is_exactly_once") {
+		return plugin.AtLeastOnce, nil
+	}
+	if obstacle == "" {
+		grant := "GRANT CREATE TABLE, SELECT, INSERT, ALTER DELETE ON " + s.table(ledger)
+		if granted, err := s.number(ctx, "CHECK "+grant); err != nil && codeOf(err) != codeSyntax { // new in 24.12
+			return 0, err
+		} else if err == nil && granted == 0 {
+			obstacle = "the user needs " + grant
+		}
+	}
+	switch {
+	case obstacle == "":
+		s.ledger = ledger
+		s.pinned.Store(true)
+		return plugin.Ledger, nil
+	case opts.Bool("is_exactly_once"):
+		return 0, opts.Problem("is_exactly_once", "", "%s", obstacle)
+	case fixable:
+		first.Job.Log.Warn("rows are written at least once, because " + obstacle)
+	}
+	return plugin.AtLeastOnce, nil
+}
+
+// obstacle returns why a table would store a repeated insert twice, or "".
+func (s *server) obstacle(t *warehouse.Sink) string {
+	if t.Stored == nil || t.Recreates() {
+		if m := windowSetting.FindStringSubmatch(t.Options.String(warehouse.TemplateKey)); t.Options.Given(warehouse.TemplateKey) && (m == nil || m[1] == "0") {
+			return warehouse.TemplateKey + " lacks SETTINGS " + window
+		}
+		return ""
+	}
+	switch stored := storageOf(t.Stored); {
+	case !strings.HasSuffix(stored.engine, "MergeTree") || stored.distributed:
+		return fmt.Sprintf("the engine of table %s cannot deduplicate inserts", t.Path)
+	case !stored.deduplicates:
+		return fmt.Sprintf("table %s does not deduplicate inserts; run ALTER TABLE %s MODIFY SETTING %s", t.Path, s.table(t.Path), window)
+	case stored.hasViews:
+		return fmt.Sprintf("the materialized views of table %s would get a repeated insert again", t.Path)
+	case !stored.local() && !t.Options.Given("ledger_table"):
+		return fmt.Sprintf("table %s is replicated and the ledger is not; set ledger_table if host is one server and not a load balancer", t.Path)
+	}
+	return ""
+}
+
+// warnOfMerges warns if a table replaces rows that the source tells apart.
+func warnOfMerges(t *warehouse.Sink) {
+	if t.Stored == nil || t.Recreates() || !storageOf(t.Stored).replaces() {
+		return
+	}
+	for _, name := range t.KeyNames {
+		if c := t.Stored.Find(name); c != nil && !slices.Contains(t.Stored.Key, c.Name) {
+			t.Job.Log.Warn("the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other", "table", t.Path.String(), "column", name)
+		}
+	}
+}
+
+func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+	l, limits := &loader{server: s, retry: retry.Outage(task.Log)}, warehouse.Limits{Rows: s.rows, Bytes: maxBytes}
+	if s.ledger.Table == "" {
+		return warehouse.NewWriter(ctx, task, tables, limits, l.load), nil
+	}
+	w := &ledgerWriter{ledger: s.ledgerOf(task), loader: l, tables: tables}
+	err := l.retry.Do(ctx, func() (err error) {
+		w.positions, err = w.ledger.positions(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	w.Writer = warehouse.NewWriter(ctx, task, tables, limits, w.load)
+	return w, nil
+}
+
+func (s *server) Committer(task plugin.Task, t *warehouse.Sink) plugin.Committer {
+	if s.ledger.Table == "" || t != t.Tables()[0] {
+		return nil
+	}
+	return s.ledgerOf(task)
+}
+
+// Finished removes the job's positions from the ledger.
+func (s *server) Finished(ctx context.Context, task plugin.Task) error {
+	if l := s.ledgerOf(task); s.ledger.Table != "" {
+		return l.drop(ctx, "")
+	}
+	return nil
+}
+
+func (*server) ReadBack(s *warehouse.Sink) (string, *conf.Node) {
+	block := (&option.Spec{Options: connectionOptions}).Pick(s.Options.Raw())
+	block.Put("table_path", s.Path.Quoted())
+	var typed []record.Column // those whose type the table does not tell
+	for _, c := range s.Input.Columns {
+		if k := c.Type.Kind; s.Stored != nil && s.Stored.Find(c.Name) != nil && (k == record.Bytes || k == record.Time || k >= record.TimestampTZ) {
+			c.Name = s.Stored.Find(c.Name).Name
+			typed = append(typed, c)
+		}
+	}
+	if typed != nil {
+		block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(typed)))
+	}
+	return pluginName, block
+}

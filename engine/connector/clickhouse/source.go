@@ -1,0 +1,227 @@
+package clickhouse
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/connector/warehouse"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/scan"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+// splitsPerReader balances partitions of different sizes.
+const splitsPerReader = 4
+
+type source struct {
+	scan.Source
+	client  *client
+	tables  []*sourceTable
+	readers int
+}
+
+var (
+	_ plugin.DataReader = (*source)(nil)
+	_ plugin.TableNamer = (*source)(nil)
+)
+
+type sourceTable struct {
+	schema  *record.Schema
+	columns []fit.Column // convert the result to schema
+	query   string       // ends in a condition
+	stored  *storage     // nil for the option sql
+}
+
+func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	c, err := newClient(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	if opts.Given("database") {
+		c.database = opts.String("database")
+	}
+	s, blocks := &source{client: c, readers: job.Parallelism}, opts.Objects("table_list")
+	if s.Rereads, s.Splits, s.Read = true, s.splits, s.read; len(blocks) == 0 {
+		blocks = []*option.Values{opts}
+	}
+	for _, block := range blocks {
+		var t *sourceTable
+		err := retry.Planning(job).Do(ctx, func() (err error) {
+			t, err = c.plan(ctx, block)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if s.find(t.schema.Table()) != nil {
+			return nil, block.Problem("table_path", "", "two tables are called %q", t.schema.Table())
+		}
+		if t.stored != nil && !t.stored.distributed && len(c.hosts) > 1 {
+			job.Log.Warn("the table is read from one host; if the hosts are shards, read a Distributed table", "table", t.schema.Table())
+		}
+		s.tables, s.Readings = append(s.tables, t), append(s.Readings, scan.Typed(t.schema))
+	}
+	return s, nil
+}
+
+func (s *source) find(table string) *sourceTable {
+	if i := slices.IndexFunc(s.tables, func(t *sourceTable) bool { return t.schema.Table() == table }); i >= 0 {
+		return s.tables[i]
+	}
+	return nil
+}
+
+func (s *source) NameOf(table string) (system, name string) { return s.client.Address(), table }
+
+func (s *source) Reads(context.Context) (out []plugin.Dataset) {
+	for _, t := range s.tables {
+		out = append(out, warehouse.Dataset(s.client.Address(), t.schema.Path))
+	}
+	return out
+}
+
+func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, error) {
+	path, err := record.ParseTablePath(cmp.Or(opts.String("table_path"), "default"), false)
+	if path.Database = cmp.Or(path.Database, c.database, "default"); err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
+		return nil, opts.Problem("table_path", "", "expected database.table")
+	}
+	t := &sourceTable{schema: &record.Schema{Catalog: pluginName, Path: path}}
+	from, columns, err := c.relation(ctx, opts, t)
+	if err != nil {
+		return nil, err
+	}
+	declared, err := scan.Declared(opts)
+	if err != nil {
+		return nil, err
+	}
+	var expressions []string
+	for _, stored := range columns {
+		column, expression := readable(stored), "CAST("+c.Quote(stored.Name)+" AS "+c.declare(stored.Type, true)+")"
+		if declared != nil && declared.Index(stored.Name) >= 0 {
+			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
+			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
+				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
+			}
+		}
+		t.columns, expressions = append(t.columns, column), append(expressions, expression)
+		t.schema.Columns = append(t.schema.Columns, record.Column{Name: column.Name, Type: column.Type, NotNull: stored.NotNull && stored.Type.Kind != record.Null})
+	}
+	if declared != nil {
+		if i := slices.IndexFunc(declared.Columns, func(c record.Column) bool { return t.schema.Index(c.Name) < 0 }); i >= 0 {
+			return nil, opts.Problem("schema", "", "the table has no column %q", declared.Columns[i].Name)
+		}
+	}
+	t.schema = t.schema.WithColumns(t.schema.Columns) // drops a key of expressions
+	t.query = "SELECT " + strings.Join(expressions, ", ") + " FROM " + from + " WHERE (" + cmp.Or(opts.String("filter_query"), "1") + "\n)"
+	return t, c.choosePartitions(ctx, opts, t)
+}
+
+// relation returns what to select from, and its columns.
+func (c *client) relation(ctx context.Context, opts *option.Values, t *sourceTable) (from string, columns []fit.Column, _ error) {
+	if sql := strings.TrimRight(opts.String("sql"), "; \t\r\n"); sql != "" {
+		zone, err := c.Query(ctx, "SELECT timezone()")
+		if err != nil {
+			return "", nil, err
+		}
+		from = "(" + sql + "\n)"
+		rows, err := c.Query(ctx, "DESCRIBE "+from)
+		for _, row := range rows {
+			columns = append(columns, parseColumn(row[0], row[1], cmp.Or(c.zone, zone[0][0])))
+		}
+		return from, columns, err
+	}
+	table, err := c.describe(ctx, t.schema.Path, "default_kind != 'EPHEMERAL'")
+	if table == nil {
+		return "", nil, cmp.Or(err, error(opts.Problem("table_path", "", "table %s does not exist", t.schema.Path)))
+	}
+	if from, t.stored = c.table(table.Path), storageOf(table); t.stored.replaces() || strings.Contains(t.stored.engine, "Collapsing") {
+		from += " FINAL"
+	}
+	if t.stored.replaces() && table.Key != nil && shardsBy(t.stored.shardingKey, table.Key) {
+		t.schema.PrimaryKey = &record.PrimaryKey{Columns: table.Key}
+	}
+	return from, table.Columns, nil
+}
+
+// readable returns the column as which the source delivers a stored one: DateTime as its local time, and unsupported types as text.
+func readable(stored fit.Column) fit.Column {
+	c := fit.Column{Type: stored.Type, Zone: stored.Zone}
+	switch {
+	case stored.Children != nil:
+		for _, child := range stored.Children {
+			c.Children = append(c.Children, readable(child))
+		}
+		c = fit.Nested(stored.Type.Kind, c.Children...)
+	case c.Type.Kind == record.TimestampTZ:
+		c.Type.Kind = record.Timestamp
+	case c.Type.Kind == record.Null || c.Type.Kind == record.String:
+		c.Type, c.Accepts = record.Of(record.String), func(a arrow.Array, row int) bool { return utf8.ValidString(a.(*array.String).Value(row)) }
+	}
+	c.Name, c.Declared = stored.Name, c.Type.String()+"; declare binary strings as bytes in schema"
+	return c
+}
+
+// retyped returns a column of another type, with the time zones of a stored one.
+func retyped(stored fit.Column, t record.Type) fit.Column {
+	if usual := readable(stored); usual.Type.Equal(t) {
+		return usual
+	}
+	c := fit.Of(stored.Name, t)
+	if c.Zone = stored.Zone; len(c.Children) == len(stored.Children) {
+		for i, child := range stored.Children {
+			child.Name = c.Children[i].Name
+			c.Children[i] = retyped(child, c.Children[i].Type)
+		}
+	}
+	return c
+}
+
+func (c *client) partitions(ctx context.Context, t *sourceTable) ([][]string, error) {
+	return c.Query(ctx, "SELECT DISTINCT partition_id, partition FROM system.parts WHERE active AND database = "+literal(t.schema.Path.Database)+" AND table = "+literal(t.schema.Path.Table))
+}
+
+func (c *client) choosePartitions(ctx context.Context, opts *option.Values, t *sourceTable) error {
+	wanted := opts.List("partition_list")
+	if len(wanted) == 0 {
+		return nil
+	}
+	if t.stored == nil || t.stored.distributed {
+		return opts.Problem("partition_list", "filter_query", "partitions cannot be selected from a query or a Distributed table")
+	}
+	all, err := c.partitions(ctx, t)
+	ids := []string{"''"}
+	for _, name := range wanted {
+		if i := slices.IndexFunc(all, func(row []string) bool { return slices.Contains(row, name) }); i >= 0 {
+			ids = append(ids, literal(all[i][0]))
+		} else if err == nil {
+			opts.Warn(opts.Problem("partition_list", "", "the table has no partition %q", name))
+		}
+	}
+	t.query += " AND _partition_id IN (" + strings.Join(ids, ", ") + ")"
+	return err
+}
+
+// splits divides plain tables by the hash of the partition. FINAL must see all partitions together.
+func (s *source) splits(context.Context) (out []plugin.Split, _ error) {
+	for _, t := range s.tables {
+		name, n := t.schema.Table(), s.readers*splitsPerReader
+		if s.readers < 2 || t.stored == nil || t.stored.distributed || !t.stored.plain() {
+			out = append(out, plugin.Split{ID: name, Table: name})
+			continue
+		}
+		for i := range n {
+			out = append(out, plugin.Split{ID: fmt.Sprintf("%s %d/%d", name, i, n), Table: name, Data: fmt.Appendf(nil, " AND cityHash64(_partition_id) %% %d = %d", n, i)})
+		}
+	}
+	return out, nil
+}
