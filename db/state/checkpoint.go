@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
 )
 
 // Kind is the type of a checkpoint, as SeaTunnel spells it.
@@ -198,7 +197,7 @@ func (j *Jobs) AbortCheckpoint(ctx context.Context, k Key, reason string) error 
 		}
 		return append(values{k.row()}.guard(pending),
 			db.S("UPDATE checkpoint SET status = 'ABORTED', error = ? WHERE job_id = ? AND pipeline_id = ? AND id = ?",
-				secret.Mask(reason), k.JobID, k.PipelineID, k.ID)), nil
+				storable(reason), k.JobID, k.PipelineID, k.ID)), nil
 	})
 }
 

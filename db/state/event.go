@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/db"
@@ -47,7 +48,7 @@ func (j *Jobs) event(jobID, kind, message, detail string) db.Statement {
 
 func eventAt(at time.Time, jobID, kind, message, detail string) db.Statement {
 	if kind != FileKind { // the path identifies the job
-		message, detail = secret.Mask(message), secret.Mask(detail)
+		message, detail = storable(message), secret.Mask(detail)
 	}
 	return db.S(`INSERT INTO event(job_id, run_no, at_ms, kind, message, detail)
 		VALUES (?, COALESCE((SELECT run_no FROM job WHERE id = ?), 0), ?, ?, ?, ?)`,
@@ -137,3 +138,6 @@ const RestoredKind = "RESTORED"
 
 // WarningKind is the kind of the event that warns, in Message, of what a new job is about to do.
 const WarningKind = "WARNING"
+
+// storable returns a message without secrets. Invalid UTF-8, as in some file names, would keep a failure from being recorded.
+func storable(message string) string { return strings.ToValidUTF8(secret.Mask(message), "\uFFFD") }

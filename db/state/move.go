@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
 )
 
 // Move is a transition of a job to another status.
@@ -59,7 +58,7 @@ func (j *Jobs) Move(ctx context.Context, id string, m Move) (Job, error) {
 			return Job{}, fmt.Errorf("set status of job %s: no transition from %s to %s", id, s, m.To)
 		}
 	}
-	m.Error = secret.Mask(m.Error)
+	m.Error = storable(m.Error)
 	what := fmt.Sprintf("set status of job %s to %s", id, m.To)
 	return j.change(ctx, what, id, func(ctx context.Context, job *Job) ([]db.Statement, error) {
 		if !m.Allows(job.Status) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
 )
 
 // Pipeline is a connected part of a job's plan in the current run.
@@ -130,7 +129,7 @@ func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *
 // ended; saving the same end twice is not an error. It sets the times of the first RUNNING and of
 // the end. reasons tells why the attempt ended early, if it did; each is recorded as an event.
 func (j *Jobs) SavePipeline(ctx context.Context, p Pipeline, reasons ...FailureReason) (Pipeline, error) {
-	p.Error = secret.Mask(p.Error)
+	p.Error = storable(p.Error)
 	op := j.newID()
 	return guarded(ctx, j, fmt.Sprintf("save pipeline %d of job %s", p.ID, p.JobID), op, func(ctx context.Context) (d decision[Pipeline], err error) {
 		old, found, err := j.findPipeline(ctx, p.JobID, p.ID)

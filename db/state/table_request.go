@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"seikan/db"
-	"seikan/engine/secret"
 )
 
 // TableRequest asks the source of a pipeline to copy a table again, or to stop it. See plugin.TableRequest.
@@ -156,6 +155,6 @@ func (j *Jobs) StopTable(ctx context.Context, jobID string, pipeline, attempt in
 			return nil, refused{ErrConflict, "it has failed again after it was stopped"}
 		}
 		guard = append(guard, db.Guard("NOT EXISTS (SELECT 1 FROM table_request WHERE job_id = ? AND pipeline_id = ? AND name = ? AND attempt = ?)", jobID, pipeline, table, attempt)...)
-		return append(guard, addRequest(jobID, pipeline, TableRequest{Table: table, Failure: secret.Mask(failure), attempt: attempt})...), nil
+		return append(guard, addRequest(jobID, pipeline, TableRequest{Table: table, Failure: storable(failure), attempt: attempt})...), nil
 	})
 }

@@ -107,6 +107,8 @@ func TestNamesInGBK(t *testing.T) {
 	p.Must(p.Reads("", p.block(contract.SimpleSchema+`, control_encoding = GBK, file_filter_pattern = "销售.*"`), threeRows))
 	p.Must(p.Writes(threeRows, p.block(`control_encoding = GBK, path = "/销售"`)))
 	p.Holds(p.root+"/"+sales, threeRows)
+	p.Put(p.root+"/in/"+sales+".json", `{"id":"one"}`)
+	p.Fails(`(?m)^error.*"one"`, p.Reads("", p.block(contract.SimpleSchema), ""))
 }
 
 func TestUnfinishedAndUnreadableFilesAreReported(t *testing.T) {
