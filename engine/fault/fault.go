@@ -45,3 +45,6 @@ var (
 
 // SavedPoints are the failpoints of a master that starts a saved job and reports its failure, in order.
 var SavedPoints = []string{"saved.start.before", "saved.start.after", "alert.record.before", "alert.send.before"}
+
+// ClickHousePoints are the failpoints of an insert through the ledger, in order.
+var ClickHousePoints = []string{"clickhouse.intent", "clickhouse.inserted"}

@@ -113,7 +113,7 @@ sink { Kafka { bootstrap.servers = %[1]q, topic = %[3]q, semantics = EXACTLY_ONC
 			of(func(c cost) float64 { return c.rss }), speed)
 	}
 	line("a loop without decoding", loops, "")
-	line("json", jobs, fmt.Sprintf("%.2f × (%.2f to %.2f; must ≥ 0.6, goal 0.75)", middle(speeds), slices.Min(speeds), slices.Max(speeds)))
+	line("json", jobs, fmt.Sprintf("%.2f × (%.2f to %.2f; must ≥ 0.7, goal 0.9)", middle(speeds), slices.Min(speeds), slices.Max(speeds)))
 	return nil
 }
 

@@ -21,6 +21,7 @@ import (
 
 // Shell runs the program in a directory of its own. The test package's TestMain must call Main.
 type Shell struct {
+	Env     []string // more variables for the commands
 	Dir     string
 	t       testing.TB
 	program string
@@ -68,7 +69,7 @@ func (s *Shell) Start(args ...string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
 	c := exec.CommandContext(ctx, s.program, args...)
 	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	c.Dir, c.Stdout, c.Stderr, c.Env = s.Dir, log, log, append(os.Environ(), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
+	c.Dir, c.Stdout, c.Stderr, c.Env = s.Dir, log, log, append(slices.Concat(os.Environ(), s.Env), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
 	s.t.Cleanup(func() {
 		cancel()
 		_ = c.Wait()
@@ -81,6 +82,17 @@ func (s *Shell) Start(args ...string) *exec.Cmd {
 
 // Run runs a command to its end.
 func (s *Shell) Run(args ...string) error { return s.Start(args...).Wait() }
+
+// KilledAt runs a command that must be killed at a failpoint, after passing it some times.
+func (s *Shell) KilledAt(point string, passes int, args ...string) error {
+	defer func(env []string) { s.Env = env }(s.Env)
+	s.Env = append(s.Env, fmt.Sprintf("SEIKAN_FAILPOINT=%s:%d", point, passes))
+	c := s.Start(args...)
+	if _ = c.Wait(); c.ProcessState.Exited() {
+		return fmt.Errorf("the command has ended before %s: %v", point, c.ProcessState)
+	}
+	return nil
+}
 
 // Output returns what all commands have printed.
 func (s *Shell) Output() string {

@@ -32,6 +32,7 @@ type storage struct {
 	shardingKey      string // "" with one shard
 	version, deleted string // columns of a ReplacingMergeTree
 	deduplicates     bool
+	partitioned      bool
 	hasViews         bool
 }
 
@@ -65,7 +66,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		return nil, err
 	}
 	engine, full, sorting, views, zone, definition := found[0][0], found[0][1], found[0][2], found[0][3], found[0][4], found[0][5]
-	s := &storage{path: path, engine: engine, hasViews: views != "0"}
+	s := &storage{path: path, engine: engine, hasViews: views != "0", partitioned: strings.Contains(full, " PARTITION BY ")}
 	t := &warehouse.Table{Path: path, Native: s, Unprunable: strings.HasPrefix(engine, "Replicated")} // the key table would be on one replica
 	columns, err := c.Query(ctx, "SELECT name, type FROM system.columns"+where+" AND table = "+literal(path.Table)+" AND "+condition+" ORDER BY position")
 	if err != nil {

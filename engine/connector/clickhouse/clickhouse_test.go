@@ -14,6 +14,7 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 	"seikan/engine/conf"
+	"seikan/engine/fault"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -111,7 +112,7 @@ func TestValues(t *testing.T) {
 		{"Array(Int32)", "string", "null", "[]", `"[1.5]"`},
 		{"Map(String, Array(DateTime))", `"map<string,array<timestamp>>"`, `{"a":["2024-07-01T10:00:00"]}`, "{'a':['2024-07-01 10:00:00']}", `{"a":[],"b":["1960-01-01T00:00:00"]}`},
 		{"Tuple(a Int8, b Nullable(String))", "{ a = int, b = string }", `{"a":1}`, "(1,NULL)", `{"a":300}`},
-		{"Tuple(Int8, String)", "string", `"[1,\"x\"]"`, "(1,'x')", ""},
+		{"Tuple(Int8, String)", "string", `"{\"1\":1,\"2\":\"x\"}"`, "(1,'x')", ""},
 	}
 	var columns, fields, good, stored, rows []string
 	for i, c := range cases {
@@ -140,9 +141,9 @@ func TestChangesInExistingTables(t *testing.T) {
 	s := newSite(t)
 	s.sql("CREATE TABLE shard (id Int32, name String) ENGINE = MergeTree ORDER BY id")
 	for table, engine := range map[string]string{"plain": "MergeTree ORDER BY id", "sorted": "ReplacingMergeTree ORDER BY (name, id)",
-		"replacing": "ReplacingMergeTree PARTITION BY name ORDER BY id", "spread": "Distributed(parts, parts, shard, id)"} {
+		"replacing": "ReplacingMergeTree ORDER BY id", "partitioned": "ReplacingMergeTree PARTITION BY name ORDER BY id", "spread": "Distributed(parts, parts, shard, id)"} {
 		s.sql("CREATE TABLE " + table + " (id Int32, name String) ENGINE = " + engine)
-		sink := s.block("primary_key = id, split_mode = true, sharding_key = id, allow_experimental_lightweight_delete = true, table = " + table)
+		sink := s.block("primary_key = id, table = " + table)
 		s.Must(s.Writes(contract.Numbered(1, 4), sink))
 		s.Must(s.Run("run", s.Job("", contract.Changes("-U 1 1", "+U 1 new", "-D 2 null", "-U 3 3", "+U 30 moved", "-D 4 4", "+I 4 back"), sink)))
 		s.returns("SELECT * FROM "+table+" ORDER BY id SETTINGS final = 1", "1 new 4 back 30 moved")
@@ -150,7 +151,7 @@ func TestChangesInExistingTables(t *testing.T) {
 	}
 	s.Fails("need a key; set primary_key", s.Run("run", s.Job("", contract.Changes("-D 1 new"), s.block("table = plain"))))
 	s.Fails("cannot deduplicate", s.Writes(contract.Numbered(1, 1), s.block("table = spread, is_exactly_once = true")))
-	s.Must(s.Writes(contract.Numbered(9, 9), s.block("table = spread, data_save_mode = DROP_DATA")))
+	s.Must(s.Writes(contract.Numbered(9, 9), s.block("split_mode = true, sharding_key = id, allow_experimental_lightweight_delete = true, table = spread, data_save_mode = DROP_DATA")))
 	s.returns("SELECT * FROM shard", "9 9")
 }
 
@@ -183,16 +184,18 @@ func TestSource(t *testing.T) {
 	url := "clickhouse://" + s.addr + "/parts"
 	s.Must(cmp.Or(s.Run("look", url+"/t"), s.Run("copy", url+"/t", "sqlite:shop.db/items", "--key", "id"), s.Run("copy", "sqlite:shop.db", url), s.Run("copy", "sqlite:shop.db", url)))
 	s.returns("SELECT count(), sum(id) FROM items FINAL", "100 4950")
+	s.Must(s.Run("run", s.Job("", s.block("table_path = items"), contract.Example(t, "clickhouse.md", 0, "localhost:8123", s.addr))))
+	s.returns("SELECT count(), sum(id) FROM shop.items", "100 4950")
 }
 
 func TestKillsNeitherLoseNorDoubleRows(t *testing.T) {
 	s, kills := newSite(t), seeds.Count(6, 50)
-	rows := (kills + 1) * 3 * plugin.BatchRows
+	rows := (kills + 1) * 4 * plugin.BatchRows
 	s.sql("CREATE TABLE t (id Int64, name String) ENGINE = MergeTree PARTITION BY id % 3 ORDER BY id SETTINGS " + window)
 	args := []string{"run", s.Job("checkpoint.interval = 100", s.Input(contract.SimpleSchema, contract.Numbered(1, rows)), s.block("table = t, bulk_size = 1, is_exactly_once = true, ledger_table = log")), "--restore", "last"}
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range kills {
-		s.Must(s.KilledAt([]string{"clickhouse.intent", "clickhouse.inserted"}[i%2], 1+r.IntN(3), args...))
+		s.Must(s.KilledAt(fault.ClickHousePoints[i%2], 1+r.IntN(2), args...))
 	}
 	s.Must(s.Run(args...))
 	s.returns("SELECT count(), uniqExact(id), (SELECT count() FROM log) FROM t", fmt.Sprint(rows, rows, 0))

@@ -54,8 +54,8 @@ func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
 	for _, c := range load.Key {
 		key = append(key, columns.Columns[c].Name)
 	}
-	// If the rows bring their own version, a later change may have a lower one.
-	merges := stored.replaces() && warehouse.SameSet(key, load.Table.Key) && shardsBy(stored.shardingKey, key) && (stored.version == "" || ownsVersion(load))
+	// If the rows bring their own version, a later change may have a lower one. Without one, partitions have no order.
+	merges := stored.replaces() && warehouse.SameSet(key, load.Table.Key) && shardsBy(stored.shardingKey, key) && (stored.version == "" && !stored.partitioned || ownsVersion(load))
 	removed, err := load.Select(load.Key, func(_ int, kind record.RowKind) bool { return kind == record.Delete || !merges })
 	defer removed.Release()
 	switch {
