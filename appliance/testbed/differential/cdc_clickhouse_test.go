@@ -40,9 +40,9 @@ func (d clickHouse) url() string   { return "clickhouse+" + d.address + "/" + d.
 
 func (d clickHouse) try(script string) (all string, _ error) {
 	for sql := range strings.Lines(script) {
-		out, err := tryClient(sql, nil, "curl", "-fsS", d.address+"/?final=1&database="+d.name, "--data-binary", "@-")
+		out, err := tryClient(sql, nil, "curl", "--fail-with-body", "-sS", d.address+"/?final=1&database="+d.name, "--data-binary", "@-")
 		if all += out; err != nil {
-			return "", err
+			return "", fmt.Errorf("%w: %s", err, out)
 		}
 	}
 	return all, nil
@@ -54,10 +54,11 @@ func (clickHouse) catalog() string {
 
 func (clickHouse) selectRows(number int, table *content) string {
 	fields := mapped(table.columns, func(c storedColumn) string {
+		name := "`" + strings.NewReplacer("`", "``", `\`, `\\`).Replace(c.name) + "`"
 		if strings.HasPrefix(c.typ, "Array") {
-			return "hex(toJSONString(`" + c.name + "`))"
+			return "hex(toJSONString(" + name + "))"
 		}
-		return "ifNull(hex(toString(`" + c.name + "`)), 'N')"
+		return "ifNull(hex(toString(" + name + ")), 'N')"
 	})
 	return fmt.Sprintf("SELECT concatWithSeparator(',', '%d', %s) FROM `%s`", number, strings.Join(fields, ", "), table.name)
 }

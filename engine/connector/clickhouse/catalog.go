@@ -61,7 +61,8 @@ var windowSetting = regexp.MustCompile(`replicated_deduplication_window\s*=\s*'?
 // describe returns nil if there is no such table. condition selects its columns.
 func (c *client) describe(ctx context.Context, path record.TablePath, condition string) (*warehouse.Table, error) {
 	where := " WHERE database = " + literal(path.Database)
-	found, err := c.Query(ctx, "SELECT engine, engine_full, sorting_key, length(dependencies_table), timezone(), create_table_query FROM system.tables"+where+" AND name = "+literal(path.Table))
+	found, err := c.Query(ctx, "SELECT engine, engine_full, sorting_key, length(dependencies_table), timezone(), create_table_query,"+
+		" toYear(toDateTime64OrNull('9999-01-01 00:00:00', 0, 'UTC')) FROM system.tables"+where+" AND name = "+literal(path.Table))
 	if len(found) == 0 {
 		return nil, err
 	}
@@ -92,6 +93,9 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		if s.deleted != deletedColumn || row[0] != versionColumn && row[0] != deletedColumn {
 			t.Columns = append(t.Columns, parseColumn(row[0], row[1], cmp.Or(c.zone, zone)))
 		}
+	}
+	if found[0][6] == "9999" {
+		allowAllYears(t.Columns)
 	}
 	t.Rebuildable = strings.HasPrefix(full, replacingEngine+" ORDER BY") && !s.hasViews && !customized.MatchString(definition)
 	return t, err

@@ -62,10 +62,10 @@ func TestContract(t *testing.T) {
 	s := newSite(t)
 	const block = `Clickhouse { host = "@ADDR@", database = parts, username = parts, password = "@PASSWORD@", `
 	c := contract.Case{Addr: s.addr, Password: s.server.Env["CLICKHOUSE_PASSWORD"], SaveModes: true, Sink: block + `table = "@TABLE@"`, Source: block + `table_path = "@TABLE@", @SCHEMA@`,
-		Without: []string{"c_date", "c_timestamp", "c_array", "c_map", "c_row", "c_vector"}, // TestValues has their limits
+		Without: []string{"c_date", "c_array", "c_map", "c_row", "c_vector"}, // TestValues has their limits
 		Restart: func() { s.server.Kill(); s.server.Start() },
 		Rows: func(table string) (string, error) {
-			return s.try("SELECT * EXCEPT (_version, _is_deleted) REPLACE (base64Encode(c_bytes) AS c_bytes) FROM " + table + " SETTINGS final = 1, date_time_output_format = 'iso' FORMAT JSONEachRow")
+			return s.try("SELECT * EXCEPT (_version, _is_deleted) REPLACE (base64Encode(c_bytes) AS c_bytes, replaceOne(toString(c_timestamp), ' ', 'T') AS c_timestamp) FROM " + table + " SETTINGS final = 1, date_time_output_format = 'iso' FORMAT JSONEachRow")
 		},
 		Refuse: func(table string) error {
 			_, err := s.try("CREATE TABLE " + table + " (id Int64, name String, CONSTRAINT good CHECK name != 'bad') ENGINE = MergeTree ORDER BY id SETTINGS " + window)

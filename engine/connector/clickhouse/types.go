@@ -181,6 +181,16 @@ func parseScalar(name string, args []string, zone string) fit.Column {
 	return fit.Column{}
 }
 
+// allowAllYears extends the range of DateTime64 columns in UTC, for recent servers.
+func allowAllYears(columns []fit.Column) {
+	for i := range columns {
+		c := &columns[i]
+		if allowAllYears(c.Children); c.Max == year2300*1e6-1 && c.Zone == time.UTC {
+			c.Min, c.Max = time.Time{}.UnixMicro(), time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()-1
+		}
+	}
+}
+
 // zoned completes a timestamp whose last digits must be zero.
 func zoned(c fit.Column, zeros int, args []string, zone string) fit.Column {
 	if len(args) > 0 {
