@@ -90,6 +90,8 @@ type Task struct {
 	ExactlyOnce bool
 	// Overwrites indicates that the targets replace a row that is written again, by its key.
 	Overwrites bool
+	// Committed indicates, for a Committer, that the commits which Recover gets are known to be done.
+	Committed bool
 	// Completes indicates that a Completer is called whichever node ends the job. Earlier releases do not call it.
 	Completes bool
 	// FixedColumns indicates that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.

@@ -24,7 +24,9 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 	}
 	for i, s := range sinks {
 		for _, t := range s.Tables {
-			c, err := t.Sink.Committer(ctx, pc.task(s.Action))
+			task := pc.task(s.Action)
+			task.Committed = m.Acknowledged
+			c, err := t.Sink.Committer(ctx, task)
 			if err != nil {
 				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
 			}
@@ -70,7 +72,7 @@ func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID strin
 	for i, s := range pc.sinks() {
 		for _, t := range s.Tables {
 			before := pc.task(s.Action)
-			before.RunID = runID
+			before.RunID, before.Committed = runID, pc.cfg.Manifest.Acknowledged
 			states, err := pc.StateBlobs().LoadCommits(ctx, uncommitted[target{i, t.Table}])
 			var c plugin.Committer
 			if err == nil {
