@@ -1,0 +1,199 @@
+package streamloadstub
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-mysql-org/go-mysql/mysql"
+	"github.com/go-mysql-org/go-mysql/server"
+)
+
+func (s *Server) serveMySQL(listener net.Listener) {
+	protocol := server.NewServer("5.7.99", mysql.DEFAULT_COLLATION_ID, mysql.AUTH_NATIVE_PASSWORD, nil, nil)
+	for {
+		socket, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			defer socket.Close()
+			conn, err := protocol.NewConn(socket, User, Password, session{Server: s})
+			for err == nil {
+				err = conn.HandleCommand()
+			}
+		}()
+	}
+}
+
+// session has no current database and no prepared statements.
+type session struct {
+	server.EmptyHandler
+	*Server
+}
+
+func (session) UseDB(string) error { return nil }
+
+var (
+	setting        = grammar(`SET (time_zone|query_timeout|NAMES|autocommit)\b`)
+	createDatabase = grammar(`CREATE DATABASE (?:IF NOT EXISTS)? @name$`)
+	showAlter      = grammar(`SHOW ALTER TABLE COLUMN FROM @name WHERE TableName = (@text) ORDER BY \w+ DESC LIMIT 1$`)
+	onTable        = grammar(`(CREATE TABLE|DROP TABLE|TRUNCATE TABLE|ALTER TABLE|SHOW CREATE TABLE|DESC|DELETE FROM|INSERT INTO) (IF (?:NOT)? EXISTS)? @name\.@name (.*)$`)
+	reading        = grammar(`(SELECT|SHOW|DESC|SET|EXPLAIN)\b`)
+	token          = regexp.MustCompile(literal + "|(`[^`]+`|\\w+)\\.(`[^`]+`|\\w+)|`[^`]+`|@@\\w+|\\w+\\(\\)")
+	constants      = map[string]string{"DATABASE()": "NULL", "VERSION()": "'5.7.99'", "@@MAX_ALLOWED_PACKET": "16777216", "@@VERSION_COMMENT": "'stand-in'"}
+)
+
+func (s session) HandleQuery(statement string) (*mysql.Result, error) {
+	defer s.lock()()
+	if statement = strings.Trim(statement, "; \n"); !reading.MatchString(statement) {
+		s.statements = append(s.statements, statement)
+	}
+	if m := createDatabase.FindStringSubmatch(statement); m != nil {
+		s.databases[bare(m[1])] = true
+		return nil, nil
+	}
+	if m := showAlter.FindStringSubmatch(statement); m != nil {
+		rows, err := s.alterJobs(s.tables[bare(m[1])+"."+unquote(m[2])])
+		return textResult("JobId TableName CreateTime FinishTime IndexName IndexId OriginIndexId SchemaVersion TransactionId State Msg Progress Timeout", rows), err
+	}
+	if m := onTable.FindStringSubmatch(statement); m != nil {
+		return s.tableStatement(strings.ToUpper(strings.Fields(m[1])[0]), m[2] != "", bare(m[3]), bare(m[4]), m[5])
+	}
+	switch upper := strings.ToUpper(statement); {
+	case setting.MatchString(statement):
+		return nil, nil
+	case upper == "SHOW DATABASES":
+		var rows [][]any
+		for name := range s.databases {
+			rows = append(rows, []any{name})
+		}
+		return textResult("Database", rows), nil
+	case strings.HasPrefix(upper, "SELECT"):
+		return s.query(statement)
+	}
+	return nil, errors.New("the stand-in does not support this statement; name tables as database.table")
+}
+
+func (s *Server) tableStatement(verb string, conditional bool, database, name, rest string) (_ *mysql.Result, err error) {
+	switch t := s.tables[database+"."+name]; {
+	case !s.databases[database]:
+		return nil, mysql.NewDefaultError(mysql.ER_BAD_DB_ERROR, database)
+	case conditional && (t != nil) == (verb == "CREATE"):
+	case verb == "CREATE":
+		err = s.create(&table{database: database, name: name}, strings.TrimPrefix(rest, "("))
+	case t == nil:
+		err = fmt.Errorf(s.either("errCode = 2, detailMessage = Unknown table '%s'", "Getting analyzing error. Detail message: Table %s is not found."), name)
+	case verb == "SHOW":
+		return textResult("Table Statement", [][]any{{name, t.createStatement()}}), nil
+	case verb == "DESC":
+		var rows [][]any
+		for _, c := range t.columns {
+			rows = append(rows, []any{c.name, c.declared, c.nullable(), slices.Contains(t.key, c.name), c.fallback.String, ""})
+		}
+		return textResult("Field Type Null Key Default Extra", rows), nil
+	case verb == "ALTER":
+		err = s.alter(t, rest)
+	case verb == "DROP":
+		delete(s.tables, database+"."+name)
+		_, err = s.db.Exec("DROP TABLE " + t.stored())
+		err = cmp.Or(err, s.publish(&table{database: database, name: name}))
+	case verb == "TRUNCATE": // a table has at most one partition
+		_, err = s.db.Exec("DELETE FROM " + t.stored())
+	case verb == "INSERT":
+		_, err = s.db.Exec("REPLACE INTO " + t.stored() + " " + s.translate(rest))
+	case strings.Contains(rest, "SELECT") && t.model != s.either("UNIQUE", "PRIMARY"):
+		err = errors.New("this table does not support DELETE with a subquery")
+	default:
+		_, err = s.db.Exec("DELETE FROM " + t.stored() + " AS " + quote(name) + " " + s.translate(rest))
+	}
+	return nil, err
+}
+
+// translate rewrites strings, table names and a few functions for SQLite.
+func (s *Server) translate(statement string) string {
+	return token.ReplaceAllStringFunc(statement, func(text string) string {
+		if text[0] == '\'' || text[0] == '"' {
+			return "'" + strings.ReplaceAll(unquote(text), "'", "''") + "'"
+		}
+		if t := s.tables[strings.ReplaceAll(text, "`", "")]; t != nil {
+			return t.stored()
+		}
+		return cmp.Or(constants[strings.ToUpper(text)], text)
+	})
+}
+
+func wireType(base string) uint8 {
+	return cmp.Or(map[string]uint8{"boolean": mysql.MYSQL_TYPE_TINY, "tinyint": mysql.MYSQL_TYPE_TINY, "smallint": mysql.MYSQL_TYPE_SHORT, "int": mysql.MYSQL_TYPE_LONG,
+		"bigint": mysql.MYSQL_TYPE_LONGLONG, "float": mysql.MYSQL_TYPE_FLOAT, "double": mysql.MYSQL_TYPE_DOUBLE, "decimal": mysql.MYSQL_TYPE_NEWDECIMAL,
+		"date": mysql.MYSQL_TYPE_DATE, "datetime": mysql.MYSQL_TYPE_DATETIME}[base], mysql.MYSQL_TYPE_VAR_STRING)
+}
+
+func textField(name string) *mysql.Field {
+	const utf8 = 33
+	return &mysql.Field{Name: []byte(name), Type: mysql.MYSQL_TYPE_VAR_STRING, Charset: utf8}
+}
+
+func (s *Server) query(statement string) (*mysql.Result, error) {
+	found, err := s.db.Query(s.translate(statement))
+	if err != nil {
+		return nil, err
+	}
+	defer found.Close()
+	types, err := found.ColumnTypes()
+	var fields []*mysql.Field
+	for _, t := range types {
+		f := textField(t.Name())
+		_, details, _ := strings.Cut(t.DatabaseTypeName(), "_")
+		_, _ = fmt.Sscan(strings.ReplaceAll(details, "_", " "), &f.Type, &f.ColumnLength, &f.Decimal) // an expression has none
+		if f.Type == mysql.MYSQL_TYPE_NEWDECIMAL {
+			f.ColumnLength += 1 + uint32(min(f.Decimal, 1)) // sign and point
+		}
+		fields = append(fields, f)
+	}
+	var rows [][]any
+	for err == nil && found.Next() {
+		row, cells := make([]any, len(fields)), make([]any, len(fields))
+		for i := range row {
+			cells[i] = &row[i]
+		}
+		rows, err = append(rows, row), found.Scan(cells...)
+		for i, f := range fields {
+			if _, whole := row[i].(int64); whole && f.Type == mysql.MYSQL_TYPE_VAR_STRING {
+				f.Type = mysql.MYSQL_TYPE_LONGLONG
+			} else if _, real := row[i].(float64); real && f.Type == mysql.MYSQL_TYPE_VAR_STRING {
+				f.Type = mysql.MYSQL_TYPE_DOUBLE
+			}
+		}
+	}
+	return result(fields, rows), cmp.Or(err, found.Err())
+}
+
+func textResult(names string, rows [][]any) *mysql.Result {
+	var fields []*mysql.Field
+	for name := range strings.FieldsSeq(names) {
+		fields = append(fields, textField(name))
+	}
+	return result(fields, rows)
+}
+
+func result(fields []*mysql.Field, rows [][]any) *mysql.Result {
+	const null = 0xfb
+	set := &mysql.Resultset{Fields: fields}
+	for _, row := range rows {
+		var data []byte
+		for _, value := range row {
+			if value == nil {
+				data = append(data, null)
+			} else {
+				data = append(data, mysql.PutLengthEncodedString(fmt.Append(nil, value))...)
+			}
+		}
+		set.RowDatas = append(set.RowDatas, data)
+	}
+	return &mysql.Result{Resultset: set}
+}
