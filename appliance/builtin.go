@@ -23,6 +23,7 @@ import (
 	_ "seikan/engine/connector/s3file"
 	_ "seikan/engine/connector/sftpfile"
 	_ "seikan/engine/connector/socket"
+	_ "seikan/engine/connector/streamload"
 	_ "seikan/engine/transform/copy"
 	_ "seikan/engine/transform/datavalidator"
 	_ "seikan/engine/transform/definesinktype"

@@ -1,0 +1,183 @@
+//go:build connectors
+
+package streamload_test
+
+import (
+	"cmp"
+	"database/sql"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/parts"
+	stub "seikan/appliance/testbed/streamloadstub"
+)
+
+func TestMain(m *testing.M) { contract.Main(m) }
+
+// cluster is a stand-in or a user's server, and an independent client of it.
+type cluster struct {
+	*stub.Server
+	*contract.Shell
+	product, user, password, database string
+	db                                *sql.DB
+}
+
+// both runs a test against a new stand-in of each product.
+func both(t *testing.T, test func(*testing.T, cluster)) {
+	t.Parallel()
+	for _, product := range []string{"Doris", "StarRocks"} {
+		t.Run(product, func(t *testing.T) {
+			t.Parallel()
+			test(t, standIn(t, product))
+		})
+	}
+}
+
+func standIn(t *testing.T, product string) cluster {
+	server, err := stub.Start(product, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(server.Close)
+	return cluster{Server: server, product: product, user: stub.User, password: stub.Password, database: "db"}.open(t)
+}
+
+func (c cluster) open(t *testing.T) cluster {
+	config := mysql.NewConfig()
+	config.Net, config.Addr, config.User, config.Passwd = "tcp", c.MySQL, c.user, c.password
+	connector, err := mysql.NewConnector(config)
+	c.Shell = contract.NewShell(t)
+	c.Must(err)
+	c.db = sql.OpenDB(connector)
+	t.Cleanup(func() {
+		if _ = c.db.Close(); c.password != "" && strings.Contains(c.Output(), c.password) {
+			t.Error("the output has the password")
+		}
+	})
+	c.Must(c.exec("CREATE DATABASE " + c.database))
+	return c
+}
+
+func (c cluster) either(doris, starRocks string) string {
+	if c.product == "Doris" {
+		return doris
+	}
+	return starRocks
+}
+
+func (c cluster) exec(statement string) error {
+	_, err := c.db.Exec(statement)
+	return err
+}
+
+// create makes a table whose first column is id. Without clauses, that is its unique key.
+func (c cluster) create(table, columns, clauses string) error {
+	return c.exec(fmt.Sprintf(`CREATE TABLE %s.%s (id BIGINT NOT NULL, %s) %s DISTRIBUTED BY HASH (id) BUCKETS 1 PROPERTIES ("replication_num" = "1")`,
+		c.database, table, columns, cmp.Or(clauses, c.either("UNIQUE", "PRIMARY")+" KEY (id)")))
+}
+
+// refusing makes a table with a rule that only the server knows.
+func (c cluster) refusing(table string) error {
+	return c.create(table, "name VARCHAR(9) NOT NULL", `DUPLICATE KEY (id, name) PARTITION BY LIST (name) (PARTITION p VALUES IN ("1", "3"))`)
+}
+
+// opening returns a block without its closing brace.
+func (c cluster) opening(frontend, query, password string) string {
+	return fmt.Sprintf("%s { "+c.either("fenodes = %q", "nodeUrls = [%q]")+`, base-url = "jdbc:mysql://%s", username = %q, password = %q, database = %s`+"\n",
+		c.product, frontend, query, c.user, password, c.database)
+}
+
+func (c cluster) block(options string) string {
+	return c.opening(c.Frontend, c.MySQL, c.password) + options + " }"
+}
+
+func (c cluster) rows(table string) (text string, _ error) {
+	rows, err := c.db.Query("SELECT * FROM " + c.database + "." + table)
+	if err != nil {
+		return "", err
+	}
+	defer rows.Close()
+	types, err := rows.ColumnTypes()
+	for err == nil && rows.Next() {
+		cells, row := make([]any, len(types)), map[string]any{}
+		for i := range cells {
+			cells[i] = new(sql.NullString)
+		}
+		err = rows.Scan(cells...)
+		for i, column := range types {
+			switch cell, name, kind := cells[i].(*sql.NullString), column.Name(), column.DatabaseTypeName(); {
+			case !cell.Valid:
+			case name == "c_boolean":
+				row[name] = cell.String == "1" || cell.String == "true"
+			case kind == "DATETIME":
+				row[name] = strings.Replace(cell.String, " ", "T", 1)
+			case strings.HasSuffix(kind, "INT"), kind == "FLOAT", kind == "DOUBLE", kind == "DECIMAL", strings.IndexAny(cell.String, "[{") == 0:
+				row[name] = json.RawMessage(cell.String)
+			default:
+				row[name] = cell.String
+			}
+		}
+		line, invalid := json.Marshal(row)
+		text, err = text+string(line)+"\n", cmp.Or(err, invalid)
+	}
+	return text, cmp.Or(err, rows.Err())
+}
+
+func (c cluster) has(table, want string) {
+	got, err := c.rows(table)
+	if err = cmp.Or(err, contract.Equal(got, want)); err != nil {
+		c.Must(fmt.Errorf("table %s: %w", table, err))
+	}
+}
+
+func (c cluster) contract(t *testing.T) {
+	const table, keyed = `table = "@TABLE@"`, ", primary_keys = [id]"
+	viaHTTP, viaSQL := c.opening("@ADDR@", c.MySQL, "@PASSWORD@")+table, c.opening(c.Frontend, "@ADDR@", "@PASSWORD@")+table
+	// The source reads these types as text or local times; TestValues has them.
+	k := contract.Case{Sink: viaSQL + keyed, Source: viaSQL, Addr: c.MySQL, Password: c.password, Rows: c.rows, Refuse: c.refusing, Keyed: true, SaveModes: true,
+		Without: []string{"c_instant", "c_array", "c_map", "c_row", "c_vector"}}
+	contract.Run(t, k, "types", "changes", "many tables", "save modes", "wrong password", "cut connection", "kill")
+	k.Sink, k.Source, k.Addr, k.Keyed = viaHTTP+", sink.enable-2pc = true", viaHTTP, c.Frontend, false
+	t.Run("two-phase commit", func(t *testing.T) { contract.Run(t, k, "rejected row", "cut connection", "hung call", "kill") })
+}
+
+var ownServer = flag.String("server", "", "run TestContract against Doris://USER:PASSWORD@HOST:8030?query-port=9030, or StarRocks://…")
+
+func TestContract(t *testing.T) {
+	if *ownServer == "" {
+		both(t, func(t *testing.T, c cluster) { c.contract(t) })
+		return
+	}
+	u, err := url.Parse(*ownServer)
+	if err != nil || u.Scheme != "doris" && u.Scheme != "starrocks" {
+		t.Fatal("-server needs a URL that starts with doris:// or starrocks://")
+	}
+	c := cluster{product: map[string]string{"doris": "Doris", "starrocks": "StarRocks"}[u.Scheme], user: u.User.Username(), database: fmt.Sprint("seikan_contract_", time.Now().Unix()),
+		Server: &stub.Server{Frontend: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "8030")), MySQL: net.JoinHostPort(u.Hostname(), cmp.Or(u.Query().Get("query-port"), "9030"))}}
+	c.password, _ = u.User.Password()
+	c.open(t).contract(t)
+}
+
+func TestVendorsClientsAcceptTheStandIn(t *testing.T) {
+	t.Parallel()
+	env := parts.Own(t, "streamloadclients").Env
+	for product, client := range map[string][]string{
+		"Doris":     {env["STREAMLOADCLIENTS_PYTHON"], "testdata/client.py"},
+		"StarRocks": {"java", "-XX:TieredStopAtLevel=1", "-cp", env["STREAMLOADCLIENTS_JARS"] + "/*", "testdata/Client.java"},
+	} {
+		c := standIn(t, product)
+		c.Must(c.create("vendor", "name STRING", ""))
+		_, err := contract.Client(client[0], append(client[1:], c.Frontend, c.user, c.password)...)
+		c.Must(err)
+		c.has("vendor", contract.Numbered(1, 3))
+	}
+}

@@ -1,0 +1,89 @@
+package streamload
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"seikan/engine/conf"
+	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
+	"seikan/engine/connector/warehouse"
+	jobfile "seikan/engine/job"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+)
+
+// newSource translates the options to those of the Jdbc source.
+func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	c, err := p.newConnection(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	defer c.db.Close()
+	p.warnUntested(job, opts)
+	tables, list := opts.Objects("table_list"), &conf.Node{Kind: conf.List}
+	if len(tables) == 0 {
+		tables = []*option.Values{opts}
+	}
+	for _, table := range tables {
+		entry, err := c.jdbcTable(table, opts)
+		if err != nil {
+			return nil, err
+		}
+		list.Items = append(list.Items, entry)
+	}
+	block := conf.ObjectOf("url", conf.TextAt(opts.ValuePos(p.nodesKey), c.jdbcURL), "user", c.user, "password", c.password, "compatible_mode", string(p.name), "table_list", list)
+	block.Pos = opts.Pos()
+	jdbc, _ := plugin.FindSource("Jdbc")
+	spec := *jdbc.Spec
+	spec.Name = string(p.name)
+	translated, problems := spec.Parse(block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	return jdbc.New(ctx, job, translated)
+}
+
+// jdbcTable returns an entry of table_list. The block supplies the database and the filter if the table has none.
+func (c *connection) jdbcTable(table, block *option.Values) (*conf.Node, error) {
+	path, at := tablePath(cmp.Or(table.String("database"), block.String("database")), table.String("table")), table.ValuePos("table")
+	if path.Database == "" {
+		return nil, table.Problem("table", "", "set database, or write database.table")
+	}
+	var names []string
+	if c.product == doris {
+		names = splitNames(table.String("doris.read.field"))
+	} else if table.Given("schema") {
+		schema, err := jobfile.ParseSchema(table.Tree("schema"))
+		if err != nil {
+			return nil, err
+		}
+		names = schema.Names()
+	}
+	for i, name := range names {
+		if name != "*" {
+			names[i] = c.Quote(name)
+		}
+	}
+	entry := conf.ObjectOf("table_path", conf.TextAt(at, path.Quoted()))
+	query := "SELECT " + cmp.Or(strings.Join(names, ", "), "*") + " FROM " + c.Quote(path.Database) + "." + c.Quote(path.Table)
+	filter := strings.TrimSpace(cmp.Or(table.String(c.filterKey), block.String(c.filterKey)))
+	if filter != "" {
+		query += " WHERE " + filter
+	}
+	if filter != "" || names != nil {
+		entry.Put("query", conf.TextAt(at, query))
+	}
+	return entry, nil
+}
+
+// splitNames returns the items of a list with commas, without backticks.
+func splitNames(list string) (names []string) {
+	_, items, _ := warehouse.SplitCall("(" + list + ")")
+	for _, item := range items {
+		if item != "" {
+			names = append(names, strings.Trim(item, "`"))
+		}
+	}
+	return names
+}

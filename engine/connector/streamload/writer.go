@@ -1,0 +1,137 @@
+package streamload
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/warehouse"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// writer adds two-phase commit to the shared writer.
+type writer struct {
+	*warehouse.Writer
+	server *server
+	log    *slog.Logger
+	stages []*stage // by table; nil for those with plain loads
+}
+
+// stage has the loads of a table that await a checkpoint. They run one at a time.
+type stage struct {
+	labels   series
+	prepared []transaction
+}
+
+func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+	w := &writer{server: s, log: task.Log, stages: make([]*stage, len(tables))}
+	for i, t := range tables {
+		if !s.stages(t) {
+			continue
+		}
+		identity := sha256.Sum256(fmt.Appendln(nil, task.RunID, task.Pipeline, task.Action, task.Subtask, task.Replica, t.Input.Path, t.Path))
+		w.stages[i] = &stage{labels: series{Prefix: fmt.Sprintf("%s_%.12x", s.prefix, identity), Attempt: task.Attempt}}
+		if err := s.retries(task.Log).Do(ctx, func() error { return s.abortOrphans(ctx, t.Path, w.stages[i].labels, states[i]) }); err != nil {
+			return nil, err
+		}
+	}
+	limits := warehouse.Limits{Rows: math.MaxInt, Bytes: 64 << 20, Paced: true}
+	if tables[0].Job.Streaming {
+		limits.Bytes /= 2
+	}
+	w.Writer = warehouse.NewWriter(ctx, task, tables, limits, w.load)
+	return w, nil
+}
+
+// Write drops unwanted deletes first, because they would supersede earlier rows with their key.
+func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
+	if w.server.deletes || b.Kinds == nil || b.Rows() == 0 {
+		return w.Writer.Write(ctx, table, b)
+	}
+	keep := make([]bool, b.Rows())
+	for row := range keep {
+		keep[row] = b.Kind(row).Alone() == record.Insert
+	}
+	kept, err := record.Filter(b, keep)
+	if err != nil {
+		return err
+	}
+	defer kept.Release()
+	return w.Writer.Write(ctx, table, kept)
+}
+
+func (w *writer) load(ctx context.Context, l warehouse.Load) error {
+	s, staging, path := w.server, w.stages[l.Input], l.Table.Path
+	u := &upload{server: s, rows: l, log: w.log, staged: staging != nil, marked: strings.Contains(s.settings[path]["columns"], s.deleteMarker),
+		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
+	m, before := l.Table.Native.(model), 0
+	if l.Key != nil && !m.replaces() {
+		return plugin.Permanent(errors.New("the table does not have the unique key that the job was planned with; start the job again"))
+	}
+	for _, b := range l.Rows {
+		row := slices.Index(b.Kinds, record.Delete)
+		if row >= 0 && m.name != s.keyModel {
+			return &warehouse.Refusal{Row: before + row, Err: fmt.Errorf("deletes need a %s KEY table; set %s = false to skip them", s.keyModel, s.deleteKey)}
+		}
+		u.marked, before = u.marked || row >= 0, before+b.Rows()
+	}
+	if u.staged {
+		u.transaction = staging.labels.take(path)
+	}
+	if err := s.retries(w.log).Do(ctx, func() error { return u.attempt(ctx) }); err != nil {
+		return fmt.Errorf("load %s: %w", u.Label, err)
+	}
+	if u.staged {
+		staging.prepared = append(staging.prepared, u.transaction)
+	}
+	return nil
+}
+
+// Flush does nothing if all loads are staged: they would not be visible sooner, and open transactions are limited.
+func (w *writer) Flush(ctx context.Context) error {
+	if !slices.Contains(w.stages, nil) {
+		return nil
+	}
+	return w.Writer.Flush(ctx)
+}
+
+func (w *writer) Postponed() bool { return slices.Contains(w.stages, nil) && w.Writer.Postponed() }
+
+func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
+	all, err := w.Writer.Prepare(ctx, barrier)
+	if err != nil {
+		return nil, err
+	}
+	for i, staging := range w.stages {
+		if staging == nil {
+			continue
+		}
+		for _, t := range staging.prepared {
+			all[i].Commits = append(all[i].Commits, encodeState(t))
+		}
+		all[i].Writer, staging.prepared = encodeState(staging.labels), nil
+	}
+	return all, nil
+}
+
+func (w *writer) Close() error {
+	err := w.Writer.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	defer cancel()
+	for _, staging := range w.stages {
+		if staging != nil {
+			for _, t := range staging.prepared {
+				_ = w.server.abort(ctx, t) // or else the next attempt does it
+			}
+		}
+	}
+	return err
+}
