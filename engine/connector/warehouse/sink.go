@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -25,6 +26,8 @@ type Config struct {
 	KeyHint string
 	// LowerCase indicates that new columns get names in lower case.
 	LowerCase bool
+	// Zone is the time zone in which the target stores instants as local times; nil for UTC.
+	Zone *time.Location
 }
 
 // Sink is the plugin.Sink of one table.
@@ -126,7 +129,7 @@ func (s *Sink) NameOf(string) (system, name string) { return s.Server.Address(),
 
 // ReadBack implements plugin.ReadableSink.
 func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
-	c := plugin.ReadBackConfig{Name: "table " + s.Path.String(), Key: s.KeyNames, Updates: s.Upsert, Columns: s.Input.Names()}
+	c := plugin.ReadBackConfig{Name: "table " + s.Path.String(), Key: s.KeyNames, Updates: s.Upsert, Zone: s.Zone, Columns: s.Input.Names()}
 	for i, name := range c.Columns {
 		if s.Stored != nil && s.Stored.Find(name) != nil {
 			c.Columns[i] = s.Stored.Find(name).Name
