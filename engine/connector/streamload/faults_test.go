@@ -5,11 +5,11 @@ package streamload_test
 import (
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/seeds"
 	stub "seikan/appliance/testbed/streamloadstub"
@@ -84,22 +84,22 @@ func TestTwoPhaseCommitSurvivesKills(t *testing.T) {
 		job := c.Job("checkpoint.interval = 100, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000", c.Input(contract.SimpleSchema, contract.Numbered(1, rows)), c.block("table = t"+twoPhase))
 		c.Must(c.Run("check", job))
 		c.Says("guarantee: exactly-once")
-		gate := testbed.NewGate(t, c.Dir, "test")
-		gate.HoldAt(rows - 1)
+		gate := filepath.Join(c.Dir, "test") // see testbed.Gate; the job must not end before the last kill
+		c.Put(gate, fmt.Sprint(rows-1))
 		c.killedAt(t, "row.complete.after", "run", job)
 		for range seeds.Count(1, 7) {
 			for _, point := range []string{"recover.after", "writer.prepared", "manifest.put.after", "row.complete.after", "writer.prepared:1", "row.complete.before", "row.complete.after"} {
 				c.killedAt(t, point, "run", job, "--restore", "last")
 			}
 		}
-		gate.Release()
+		c.Put(gate, "-1")
 		c.killedAt(t, "commit.after", "run", job, "--restore", "last")
 		c.Must(c.Run("run", job, "--restore", "last"))
 		c.has("t", contract.Numbered(1, rows))
 		if labels := fmt.Sprint(c.Labels("t")); strings.Contains(labels, ":PRE") {
 			t.Errorf("transactions are left open: %s", labels)
 		}
-		t.Log(c.Labels("t"))
+
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,6 +39,9 @@ func TestValues(t *testing.T) {
 		c.Must(c.Run("run", c.Job("", c.Input(schema, `{"at":"2024-01-01T20:00:00.5Z",`+nested), c.block(`table = nested, sink.datetime-timezone = "Asia/Shanghai"`))))
 		c.has("nested", `{"at":"2024-01-02T04:00:00.5",`+nested)
 
+		job := c.Job("", c.Input("schema { fields { id = int, at = timestamp_tz } }", `{"id":1,"at":"2024-01-01T20:00:00Z"}`), c.block(`table = zoned, sink.datetime-timezone = "+08:00"`))
+		c.Must(cmp.Or(c.Run("run", job), c.Run("verify", job)))
+
 		c.Must(c.create("narrow", "s VARCHAR(3), d DECIMAL(4,1), at DATETIME, f DOUBLE, j JSON", ""))
 		input := c.Input("schema { fields { id = int, s = string, d = string, at = string, f = double, j = string } }", strings.Join([]string{`{"id":1,"s":"東"}`, `{"id":2,"s":"東京"}`,
 			`{"id":3,"d":"1.25"}`, `{"id":4,"at":"2024-01-01 00:00:00.` + c.either("5", "0000005") + `"}`, `{"id":5,"f":"NaN"}`, `{"id":6,"j":"{"}`}, "\n"))
@@ -65,6 +69,11 @@ func TestSinkOptions(t *testing.T) {
 			c.either("UNIQUE", "PRIMARY")+` KEY (id) DISTRIBUTED BY HASH (id) PROPERTIES ("replication_num" = "1")"""`))))
 		c.has("own", one)
 
+		c.Must(cmp.Or(c.refusing("parts"), c.Writes(one, c.block("table = parts")), c.Writes(one, c.block("table = parts, data_save_mode = DROP_DATA, "+config+" { partitions = p }"))))
+		if !slices.Contains(c.Statements(), "TRUNCATE TABLE `db`.`parts` PARTITION (`p`)") {
+			t.Errorf("DROP_DATA is not limited to the partition: %q", c.Statements())
+		}
+
 		broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
 		defer broken.Close()
 		c.Frontend = broken.URL + "," + c.Frontend
@@ -91,6 +100,10 @@ func TestSourceAndCommands(t *testing.T) {
 		c.Must(c.Run("copy", "sqlite:all.db", address("db")))
 		c.has("again", rows)
 		c.Must(c.Reads("", c.block("table_list = [{ table = people, "+c.either(`doris.read.field = name, doris.filter.query`, `schema { fields { name = string } }, scan_filter`)+` = "id > 2" }]`), `{"name":"3"}`))
+
+		c.Must(c.Run("connection", "set", "dw", "--type", c.product, c.either("fenodes=", "nodeUrls=")+c.Frontend, "query-port="+port, "username="+c.user, "password="+c.password, "-m", "local"))
+		named := c.product + ` { connection = dw, table = "db.named" }`
+		c.Must(cmp.Or(c.Run("connection", "test", "dw", "-m", "local"), c.Writes(rows, named), c.Reads("", named, rows)))
 
 		c.Shell = contract.NewShell(t)
 		c.Must(c.Run("look", address("db")))

@@ -71,7 +71,7 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 		return nil, err
 	}
 	c := warehouse.Config{Path: tablePath(opts.String("database"), opts.String("table")), LowerCase: p == doris && !opts.Bool("case_sensitive"),
-		KeyHint: "write to a " + p.keyModel + " KEY table, or set primary_keys for a new one"}
+		Zone: s.zone, KeyHint: "write to a " + p.keyModel + " KEY table, or set primary_keys for a new one"}
 	if p == doris && opts.String("table.identifier") != "" {
 		c.Path = tablePath("", opts.String("table.identifier"))
 	}

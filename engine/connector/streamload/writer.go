@@ -25,6 +25,12 @@ type writer struct {
 	stages []*stage // by table; nil for those with plain loads
 }
 
+var (
+	_ plugin.MultiTableSchemaChanger = (*writer)(nil)
+	_ plugin.PacedFlusher            = (*writer)(nil)
+	_ plugin.TableActionWriter       = (*writer)(nil)
+)
+
 // stage has the loads of a table that await a checkpoint. They run one at a time.
 type stage struct {
 	labels   series
@@ -120,6 +126,15 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		all[i].Writer, staging.prepared = encodeState(staging.labels), nil
 	}
 	return all, nil
+}
+
+// ChangeSchema refuses to wait forever: ALTER TABLE would await a prepared load, whose checkpoint awaits this call.
+func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
+	// Buffered counts a load until it has ended, so prepared is only read at rest.
+	if staging := w.stages[table]; staging != nil && (w.Buffered(table) > 0 || len(staging.prepared) > 0) {
+		return plugin.Permanent(fmt.Errorf("a table cannot be altered while it has uncommitted loads; restore the job with %s = false", twoPhaseKey))
+	}
+	return w.Writer.ChangeSchema(ctx, table, change)
 }
 
 func (w *writer) Close() error {

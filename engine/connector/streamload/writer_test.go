@@ -36,7 +36,9 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func parse(text string) *conf.Node { return must(conf.Parse("test.conf", []byte(text), conf.Options{})) }
+func parse(text string) *conf.Node {
+	return must(conf.Parse("test.conf", []byte(text), conf.Options{}))
+}
 
 const keyed = ", primaryKey { name = k, columnNames = [id] }"
 
@@ -65,7 +67,8 @@ func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plu
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// testdata/README.md names the pages of the vendors' manuals that the statements follow.
+// The golden files follow these pages of the manuals. Doris: CREATE TABLE, Schema Change and DELETE. StarRocks: CREATE TABLE,
+// ALTER TABLE, SHOW ALTER TABLE, DELETE and DATETIME.
 func TestStatementsOfCreationSchemaChangesAndResync(t *testing.T) {
 	both(t, func(t *testing.T, c cluster) {
 		ctx := t.Context()
@@ -115,6 +118,16 @@ func TestStatementsOfCreationSchemaChangesAndResync(t *testing.T) {
 			t.Errorf("the statements differ from %s:\n%s", golden, got)
 		}
 	})
+}
+
+func TestAnUncommittedLoadFailsASchemaChangeInsteadOfBlockingIt(t *testing.T) {
+	c, before := standIn(t, "Doris"), schemaOf("fields { id = bigint, name = string }")
+	w := c.writer(t, before, "table = t"+twoPhase)
+	c.Must(w.Write(t.Context(), 0, batchOf(before, contract.Numbered(1, 1))))
+	change := &record.SchemaChange{Before: before, After: schemaOf("fields { id = bigint }"), Changes: []record.ColumnChange{{Kind: record.DropColumn, OldName: "name"}}}
+	if err := w.(plugin.MultiTableSchemaChanger).ChangeSchema(t.Context(), 0, change); !strings.Contains(fmt.Sprint(err), "uncommitted loads") {
+		t.Error(err)
+	}
 }
 
 // BenchmarkSink reports the CPU time of the process, which includes a backend that counts and discards the rows.
