@@ -7,11 +7,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"seikan/appliance/testbed/testlog"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )
 
@@ -54,4 +56,29 @@ func TestPartitionsWithoutALeader(t *testing.T) {
 	}
 	elected.Store(true)
 	wantRows(t, stream.until(2), 1, 2)
+}
+
+// The broker is simulated, so that no other test shares its default group.
+func TestOffsetsOfTheDefaultGroupWarn(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cluster.Close)
+	b := connect(t, cluster.ListenAddrs()[0])
+	b.send("orders", 0, numbered(1, 3)...)
+	var stored kadm.Offsets
+	stored.AddOffset("orders", 0, 2, -1)
+	for group, option := range map[string]string{defaultGroup: "", "own": ", consumer.group = own"} {
+		if err := b.admin.CommitAllOffsets(t.Context(), group, stored); err != nil {
+			t.Fatal(err)
+		}
+		task, log := plugintest.Task(t, 1), testlog.New()
+		task.Log = slog.New(slog.NewTextHandler(log, nil))
+		wantRows(t, begin(t, b.source(plugin.Job{}, schemaN+"topic = orders"+option), task, nil).until(1), 3)
+		if log.Has("WARN", "skipped_messages=2") != (group == defaultGroup) {
+			t.Errorf("group %s: the log is %q", group, log)
+		}
+	}
 }

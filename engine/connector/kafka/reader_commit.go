@@ -48,7 +48,8 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		for group, offsets := range groups {
 			answer, err := r.admin.CommitOffsets(ctx, group, offsets)
 			if err = errors.Join(err, answer.Error()); err != nil {
-				r.warned.Warn(r.task.Log, "commit "+group, "cannot commit offsets to the consumer group; the job does not depend on them", "error", r.s.connection.failed(useGroup(group), err))
+				r.warned.Warn(r.task.Log, "commit "+group, "cannot commit offsets to the consumer group; this run is not affected, "+
+					"but the next one with start_mode = group_offsets may repeat rows", "error", r.s.connection.failed(useGroup(group), err))
 			}
 		}
 	}()

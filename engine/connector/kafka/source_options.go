@@ -28,7 +28,7 @@ func tableOptions() []option.Option {
 	own := []option.Option{
 		{Key: "topic", Group: option.Table, Main: true, Type: option.String, Doc: "Topic to read, or several, separated by commas. With `pattern = true`, a regular expression that the whole name must match. Several topics are one table.", Example: "orders"},
 		{Key: "pattern", Group: option.Table, Type: option.Bool, Default: false, Doc: "Whether `topic` is a regular expression."},
-		{Key: "consumer.group", Group: option.Reading, Main: true, Type: option.String, Default: "SeaTunnel-Consumer-Group", Doc: "Consumer group whose offsets show the job's progress. The job does not join the group, so other consumers cannot take partitions from it."},
+		{Key: "consumer.group", Group: option.Reading, Main: true, Type: option.String, Default: defaultGroup, Doc: "Consumer group whose offsets show the job's progress. The job does not join the group, so other consumers cannot take partitions from it."},
 		{Key: "start_mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{earliest, latest, groupOffsets, atTimestamp, specificOffsets}, Default: groupOffsets,
 			Doc: "Where a new job starts to read. `group_offsets` continues where `consumer.group` has stopped, and starts at the first message if the group has not read the partition (`auto.offset.reset` in `kafka.config` changes that). A job that is restored continues where it was."},
 		{Key: "start_mode.timestamp", Group: option.Reading, Type: option.Long, Doc: "With `start_mode = timestamp`: the first message at or after this time, in milliseconds since 1970."},

@@ -16,6 +16,9 @@ import (
 	"seikan/engine/plugin"
 )
 
+// defaultGroup is shared by all jobs without consumer.group.
+const defaultGroup = "SeaTunnel-Consumer-Group"
+
 // start is where a new job begins to read a table, and where a batch job ends.
 type start struct {
 	c       *connection
@@ -117,6 +120,7 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 	if err != nil {
 		return err
 	}
+	var skipped int64
 	var unread []string // partitions with messages, but without an offset
 	for topic, partitions := range of {
 		for n := range l.topics[topic].Partitions {
@@ -132,6 +136,7 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 				return plugin.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
 					"Reset the group's offsets, or use another consumer.group", topic, n, s.group, at.At, last))
 			case ok && at.At >= 0:
+				skipped += max(0, at.At-partitions[n])
 				partitions[n] = at.At
 			case known && s.c.offsetReset == latest:
 				partitions[n] = last
@@ -139,6 +144,10 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 				return plugin.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
 			}
 		}
+	}
+	if skipped > 0 && s.group == defaultGroup {
+		log.Warn("the job skips the messages before the offsets of the default consumer group, which another job may have stored; "+
+			"give each job its own consumer.group, or set start_mode = earliest", "group", s.group, "topics", l.topics.Names(), "skipped_messages", skipped)
 	}
 	if len(unread) > 0 {
 		s.reportUnread(log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
