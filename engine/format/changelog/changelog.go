@@ -29,6 +29,7 @@ type reading struct {
 	extra     bool
 	written   convert.Options // how the job says that values are written
 	newParser func() parser
+	tables    *tableSelection // nil if messages do not name their table
 }
 
 // newReading returns the reading for a format. The rows have the columns of schema.
@@ -61,5 +62,5 @@ func (r *reading) Decoder() (plugin.MessageDecoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &decoder{reading: r, rows: rows, parser: r.newParser(), changes: changes{values: newValues(r.schema)}}, nil
+	return &decoder{reading: r, rows: rows, parser: r.newParser(), changes: changes{values: newValues(r.schema)}, omitted: make([]bool, len(r.schema.Columns))}, nil
 }

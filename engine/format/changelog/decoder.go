@@ -20,12 +20,13 @@ type decoder struct {
 	parser  parser
 	changes changes
 	texts   [][]byte // the rows of each message
+	omitted []bool   // columns that reportOmitted has warned of
 }
 
 // Decode implements plugin.MessageDecoder.
 func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin.Decoded, error) {
 	c := &d.changes
-	c.text, c.kinds, c.ends = c.text[:0], c.kinds[:0], c.ends[:0]
+	c.text, c.kinds, c.starts, c.ends = c.text[:0], c.kinds[:0], c.starts[:0], c.ends[:0]
 	var rejected []plugin.RejectedMessage
 	for i := range messages {
 		c.begin()
@@ -54,6 +55,10 @@ func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin
 		out.Data = array.NewRecordBatch(d.schema.Arrow(), all.Columns()[1:], all.NumRows())
 		all.Release()
 	}
+	if d.tables != nil {
+		d.tables.reportNoMatch()
+		d.reportOmitted(out, messages)
+	}
 	return out, nil
 }
 
@@ -68,6 +73,7 @@ type changes struct {
 	values *values
 	text   []byte
 	kinds  []record.RowKind // of all rows
+	starts []int            // of all rows in text
 	ends   []end            // of all messages
 	from   end              // start of the current message
 }
@@ -77,7 +83,9 @@ type end struct{ text, rows int }
 
 func (c *changes) begin() { c.from = end{len(c.text), len(c.kinds)} }
 
-func (c *changes) undo() { c.text, c.kinds = c.text[:c.from.text], c.kinds[:c.from.rows] }
+func (c *changes) undo() {
+	c.text, c.kinds, c.starts = c.text[:c.from.text], c.kinds[:c.from.rows], c.starts[:c.from.rows]
+}
 
 func (c *changes) end() {
 	if len(c.kinds)-c.from.rows > 1 {
@@ -94,7 +102,7 @@ func (c *changes) next(kind record.RowKind) {
 		separator = ' ' // which end replaces if there are several rows
 	}
 	c.text = append(c.text, separator)
-	c.kinds = append(c.kinds, kind)
+	c.kinds, c.starts = append(c.kinds, kind), append(c.starts, len(c.text))
 }
 
 // add adds a row of the current message. form says how its values are written, see values.

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"seikan/engine/convert"
 	"seikan/engine/java/regex"
@@ -42,6 +44,10 @@ type tableSelection struct {
 	warned  plugin.WarnOnce
 	first   sync.Map // by topic, the name of the first table that was read
 	leftOut sync.Once
+
+	matched atomic.Bool // a table has been selected
+	mu      sync.Mutex
+	others  []string // the first tables that were left out
 }
 
 func newTableSelection(job plugin.Job, opts *option.Values) (*tableSelection, error) {
@@ -93,14 +99,35 @@ func (s *tableSelection) match(name tableName) (qualified string, selected bool,
 func (s *tableSelection) report(topic, table string, selected bool) {
 	if !selected {
 		s.leftOut.Do(func() { s.log.Info("table_filter leaves out changes", "topic", topic, "first_table", table) })
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if len(s.others) < maxShownTables && !slices.Contains(s.others, table) {
+			s.others = append(s.others, table)
+		}
 		return
 	}
+	s.matched.Store(true)
 	if table == "" || s.pattern != nil {
 		return
 	}
 	if first, _ := s.first.LoadOrStore(topic, table); first != table {
 		s.warned.Warn(s.log, "mixed "+topic, "changes of several tables are read as one, so rows with the same key overwrite and delete each other. "+
 			"Select one with table_filter { table_name = … }, or merge shards with table_filter { pattern = … }", "topic", topic, "table", first, "other_table", table)
+	}
+}
+
+// maxShownTables limits the names in a warning.
+const maxShownTables = 20
+
+// reportNoMatch warns if the filter has left out every change. It is called after each batch, because a stream has no end.
+func (s *tableSelection) reportNoMatch() {
+	if s.matched.Load() {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.others) > 0 {
+		s.warned.Warn(s.log, "no match", "table_filter has matched no message so far; check its names, which are case-sensitive", "tables_seen", strings.Join(s.others, ", "))
 	}
 }
 
@@ -153,5 +180,10 @@ func newTableReading(job plugin.Job, opts *option.Values, schema *record.Schema,
 	if err != nil {
 		return nil, err
 	}
-	return newReading(opts, schema, func() parser { return newParser(tables.selector()) })
+	r, err := newReading(opts, schema, func() parser { return newParser(tables.selector()) })
+	if err != nil {
+		return nil, err
+	}
+	r.(*reading).tables = tables
+	return r, nil
 }

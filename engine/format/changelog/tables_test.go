@@ -127,3 +127,15 @@ func TestCanalWritesListsOnlyWithMergedUpdates(t *testing.T) {
 	check(t, written(Canal{}, ""), `{"n":1}`, `{"n":1}`, `{"n":2}`, `{"n":2}`)
 	check(t, written(Maxwell{}, "merge_update_event = true"), `{"n":1}`, `{"n":2}{"n":1}`, `{"n":2}`)
 }
+
+func TestAFilterWithoutAMatchWarns(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	for name, warns := range map[string]bool{"b": false, "B": true} {
+		d, log := loggedDecoder(t, Maxwell{}, "table_filter { table_name = "+name+" }", schema)
+		decode(t, d, schema, value(`{"table":"a","type":"insert","data":{"id":1}}`), value(`{"table":"b","type":"insert","data":{"id":1}}`))
+		if log.Has("WARN") != warns || log.Has("matched no message", "a, b") != warns {
+			t.Errorf("%s: the log is %q", name, log)
+		}
+	}
+}
