@@ -86,11 +86,22 @@ func (w *writer) unusedName(ctx context.Context, planned string) (string, error)
 		}
 		w.reserved = append(w.reserved, id)
 		if _, err := w.sink.sys.Stat(ctx, name); errors.Is(err, fs.ErrNotExist) {
+			w.sink.listable.Do(func() { w.warnIfUnlistable(ctx, name) })
 			return name, nil
 		} else if err != nil {
 			return "", err
 		}
 		w.sink.warned.Warn(w.task.Log, "name", "a file with this name already exists; the new one gets the next free number", "exists", name)
+	}
+}
+
+// warnIfUnlistable warns if a file may only seem to be missing: FTP has the same reply for a file that the account may not see.
+func (w *writer) warnIfUnlistable(ctx context.Context, name string) {
+	if _, objectStore := w.sink.sys.(Stager); objectStore { // its Stat tells the two apart
+		return
+	}
+	if _, err := w.sink.sys.ReadDir(ctx, path.Dir(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		w.task.Log.Warn("the directory cannot be listed, so an existing file with this name may be overwritten; use unique file names, or allow listing", "file", name, "error", err)
 	}
 }
 

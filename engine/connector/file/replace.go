@@ -286,7 +286,7 @@ func (s *sink) emptyExcept(ctx context.Context, dir string, names []string, kept
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("empty %s: %w", dir, err)
+		return writeError("empty", dir, err)
 	}
 	var old []Info
 	for _, e := range entries {
@@ -313,11 +313,11 @@ func (s *sink) emptyExcept(ctx context.Context, dir string, names []string, kept
 			old = append(old, e)
 		}
 		if err != nil {
-			return fmt.Errorf("empty %s: %w", dir, err)
+			return writeError("empty", dir, err)
 		}
 	}
 	if err := s.remove(ctx, old); err != nil {
-		return fmt.Errorf("empty %s: %w", dir, err)
+		return writeError("empty", dir, err)
 	}
 	return writeError("empty", dir, s.sys.Sync(ctx, dir)) // else old files could come back after a power failure
 }

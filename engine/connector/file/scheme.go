@@ -98,6 +98,9 @@ func (c Connector) pathOf(opts *option.Values, key string) (string, error) {
 	if !slices.Contains(servers, m[2]) {
 		return "", opts.Problem(key, "a path such as /data/orders", "the URL refers to %s, but the connection options name another server or bucket", m[2])
 	}
+	if decoded, err := url.PathUnescape(m[3]); err == nil && has(c.Options, "host") { // Hadoop and S3 clients take their URLs literally
+		m[3] = decoded
+	}
 	return cmp.Or(m[3], "/"), nil
 }
 

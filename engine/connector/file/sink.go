@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"seikan/engine/conf"
 	"seikan/engine/format/binary"
@@ -30,18 +31,19 @@ type sink struct {
 	columns          []int          // of the table, in file order
 	schema           *record.Schema // of the file
 	warned           *plugin.WarnOnce
-	batchSize        int64 // rows per part
-	single           bool  // single_file_mode
-	createEmpty      bool  // create_empty_file_when_no_data
-	direct           bool  // publish_mode
-	replacedByOthers bool  // another sink of the job would delete the files of this direct one
+	listable         *sync.Once // see warnIfUnlistable
+	batchSize        int64      // rows per part
+	single           bool       // single_file_mode
+	createEmpty      bool       // create_empty_file_when_no_data
+	direct           bool       // publish_mode
+	replacedByOthers bool       // another sink of the job would delete the files of this direct one
 	replaces         replacing
 	sharing          int      // number of sinks of the job that write to dir, including this one; 0 if not known
 	others           []string // directories of other sinks below dir
 }
 
 func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
-	s := &sink{warned: new(plugin.WarnOnce), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
+	s := &sink{warned: new(plugin.WarnOnce), listable: new(sync.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
 	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused

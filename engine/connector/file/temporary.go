@@ -61,7 +61,11 @@ func (s *sink) suggestDirect(err error) error {
 func (s *sink) removeStaged(ctx context.Context, task plugin.Task, dir string) error {
 	err := s.sys.RemoveAll(ctx, dir)
 	if errors.Is(err, fs.ErrPermission) && s.connector.NodeBound == "" {
-		s.warned.Warn(task.Log, "delete", "the account may not delete its staging directories; have them removed after the job, or set publish_mode = direct", "directory", dir)
+		left := "its staging directories"
+		if _, objectStore := s.sys.(Stager); objectStore {
+			left += ", where each run also leaves an unfinished multipart upload unless it may abort uploads"
+		}
+		s.warned.Warn(task.Log, "delete", "the account may not delete "+left+"; have them removed after the job, or set publish_mode = direct", "directory", dir)
 		return nil
 	}
 	return err

@@ -32,7 +32,9 @@ func (c *client) start(verb, argument string, offset int64) (*dataConn, error) {
 		defer listener.Close()
 	}
 	if offset > 0 {
-		_, err = c.query(continued, "REST", strconv.FormatInt(offset, 10))
+		if _, err = c.query(continued, "REST", strconv.FormatInt(offset, 10)); refuses(err) {
+			err = fmt.Errorf("%w: %w", errNoREST, err)
+		}
 	}
 	if err == nil {
 		_, err = c.query(started, verb, argument)

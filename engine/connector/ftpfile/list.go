@@ -51,6 +51,20 @@ func (c *client) stat(name string) (file.Info, error) {
 	return file.Info{}, plugin.Permanent(fmt.Errorf("the server does not report the size of %s; allow SIZE, or remove the file if it is a broken link", name))
 }
 
+// checkDangling returns an error if a link that seems to dangle can be read: a server may follow a link whose target it does not show.
+func (c *client) checkDangling(link string) error {
+	data, err := c.retrieve(link, 0)
+	if refuses(err) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	if _, err = data.finish(); err != nil && codeOf(err) == 0 {
+		return err
+	}
+	return plugin.Permanent(fmt.Errorf("the server does not report the size of %s, which is a link; allow SIZE, or replace the link with its file", link))
+}
+
 // lookup tries MLST, SIZE, CWD and a listing, because servers may lack the first two.
 func (c *client) lookup(at string) (e entry, err error) {
 	if c.mlst {
@@ -184,6 +198,9 @@ func (c *client) describe(name string, exact bool) (file.Info, error) {
 // readDir lists a directory, and asks separately for what its lines lack.
 func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 	entries, err := c.list(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = c.missingOrForbidden(c.at(dir))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -196,7 +213,12 @@ func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 		info.Path = prefix + e.Path
 		if e.Link || !e.Dir && (!trusted || e.ModTime.IsZero() || e.Size == unknownSize) {
 			if info, err = c.describe(info.Path, exact); errors.Is(err, fs.ErrNotExist) {
-				gone[e.Path] = !e.Link // a link may dangle
+				if e.Link {
+					if err := c.checkDangling(info.Path); err != nil {
+						return nil, err
+					}
+				}
+				gone[e.Path] = !e.Link
 				continue
 			} else if err != nil {
 				return nil, err
@@ -215,6 +237,20 @@ func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 		err = fmt.Errorf("the server lists %q but cannot access it; check its name, its permissions and %s: %w", entries[i].Path, controlEncoding, fs.ErrInvalid)
 	}
 	return out, err
+}
+
+// missingOrForbidden returns why a directory cannot be entered, which only the listing of its parent shows.
+func (c *client) missingOrForbidden(at string) error {
+	entries, err := c.list(path.Dir(at))
+	if slices.ContainsFunc(entries, func(e entry) bool { return e.Dir && e.Path == path.Base(at) }) {
+		if err = c.command("CWD", at); refuses(err) { // else it is new
+			return fmt.Errorf("%w: %w", fs.ErrPermission, err)
+		}
+	}
+	if lost(err) {
+		return err
+	}
+	return fs.ErrNotExist
 }
 
 // listsUTC reports whether the listed time of the newest file agrees with MDTM. Many servers list their local time.

@@ -13,6 +13,8 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/wait"
+	"seikan/engine/connector/file/filetest"
 )
 
 func TestMain(m *testing.M) { contract.Main(m) }
@@ -88,6 +90,53 @@ func TestAnAccountThatMayOnlyUpload(t *testing.T) {
 	s.Says("at-least-once")
 }
 
+func TestAFixedNameThatCannotBeCheckedWarns(t *testing.T) {
+	p := newPartner(t, "cmds_denied=LIST,SIZE,MDTM")
+	p.Must(p.Writes(threeRows, p.block("publish_mode = direct, file_name = daily")))
+	p.Says("may be overwritten.*/in/daily")
+}
+
+func TestDropDataFailsIfTheAccountMayNotDelete(t *testing.T) {
+	p := newPartner(t, "cmds_denied=DELE,RMD")
+	p.Put(p.root+"/in/old.json", threeRows)
+	p.Fails("error: job .*remove /in/old.json", p.Writes(contract.Numbered(4, 6), p.block("data_save_mode = DROP_DATA")))
+	p.Holds(p.root+"/in", threeRows)
+}
+
+func TestALinkOfUnknownSizeIsNotSkipped(t *testing.T) {
+	p := newPartner(t, "cmds_denied=SIZE,MDTM")
+	p.Put(p.root+"/in/a.json", threeRows)
+	p.Must(cmp.Or(os.Mkdir(p.root+"/hidden", 0o711), os.Symlink("../hidden/b.json", p.root+"/in/link.json")))
+	p.Must(p.Reads("", p.block(contract.SimpleSchema), threeRows)) // the link dangles
+	p.Put(p.root+"/hidden/b.json", threeRows)
+	p.Fails("size of /in/link.json", p.Reads("", p.block(contract.SimpleSchema), threeRows))
+}
+
+func TestRandomAccessWhileASinkUsesTheServer(t *testing.T) {
+	t.Parallel()
+	content := contract.Numbered(1, 20_000)
+	for _, settings := range []string{"max_per_ip=1", "cmds_denied=REST"} {
+		t.Run(settings, func(t *testing.T) {
+			p := newPartner(t, settings)
+			p.Put(p.root+"/in/a", content)
+			source, sink := filetest.Open(t, connector, p.options), filetest.Open(t, connector, p.options)
+			wait.For(t, "the connection of the server's startup check has ended", func() bool { return sink.MkdirAll(t.Context(), "/in") == nil })
+			r, err := source.OpenAt(t.Context(), "/in/a")
+			p.Must(err)
+			defer r.Close()
+			got := make([]byte, 100)
+			for _, offsets := range [][]int{{len(content) / 2, 0}, {len(got)}} {
+				for _, at := range offsets {
+					if _, err := r.ReadAt(got, int64(at)); err != nil || !strings.HasPrefix(content[at:], string(got)) {
+						t.Fatalf("read %q at %d: %v", got, at, err)
+					}
+				}
+				p.Must(sink.MkdirAll(t.Context(), "/out"))
+			}
+		})
+	}
+}
+
 func TestPathsAtTheRootAndAsURLs(t *testing.T) {
 	p := newPartner(t, "")
 	p.Fails("another server", p.Writes(threeRows, p.block(`path = "ftp://other.invalid/in"`)))
@@ -96,6 +145,8 @@ func TestPathsAtTheRootAndAsURLs(t *testing.T) {
 	p.Must(cmp.Or(os.Remove(p.root+"/in"), p.Writes(threeRows, p.block(`path = "/"`))))
 	p.Holds(p.root, threeRows)
 	p.roundTrip(threeRows, `path = "ftp://localhost/in", remote_verification_enabled = false`)
+	p.Must(p.Writes(threeRows, p.block(`path = "ftp://localhost/a%20b"`)))
+	p.Holds(p.root+"/a b", threeRows)
 }
 
 func TestNamesInGBK(t *testing.T) {
@@ -122,6 +173,8 @@ func TestUnfinishedAndUnreadableFilesAreReported(t *testing.T) {
 	p.Must(p.Reads("", p.block(contract.SimpleSchema+", filename_extension = part"), threeRows))
 	p.Must(os.Mkdir(p.root+"/in/closed", 0o711))
 	p.Fails("failed to open directory", p.Reads("", p.block(contract.SimpleSchema), ""))
+	p.Must(os.Chmod(p.root+"/in/closed", 0o744))
+	p.Fails("closed: permission denied", p.Reads("", p.block(contract.SimpleSchema), ""))
 }
 
 // vsftpd requires that data connections resume the TLS session, and that uploads shut TLS down.
@@ -141,6 +194,15 @@ func TestFTPS(t *testing.T) {
 	})
 	t.Run(implicit, func(t *testing.T) {
 		newPartner(t, settings+" implicit_ssl=YES").roundTrip(threeRows, "tls_mode = implicit, connection_mode = active_local"+trust)
+	})
+	t.Run("client certificate", func(t *testing.T) {
+		p := newPartner(t, settings+" require_cert=YES")
+		byAddress := fmt.Sprintf(`tls_mode = explicit, host = "127.0.0.1", tls_keystore_path = %q, tls_keystore_password = unneeded`, pem)
+		p.Fails("certificate for 127.0.0.1", p.Writes(threeRows, p.block(byAddress+trust)))
+		p.Put(p.root+"/in/a.json", threeRows)
+		for _, lenient := range []string{", tls_verify_certificate = false", trust + ", tls_truststore_password = unneeded, tls_verify_hostname = false"} {
+			p.Must(p.Reads("", p.block(contract.SimpleSchema+", "+byAddress+lenient), threeRows))
+		}
 	})
 	t.Run("no downgrade", func(t *testing.T) {
 		p := newPartner(t, "")

@@ -20,16 +20,11 @@ type System struct {
 	server string // for identities
 	exact  bool   // times must not depend on when a file is listed
 
+	shared    *sharedServer
 	slots     chan struct{} // limits the operations, and so the connections, at a time
 	forfeited atomic.Int32  // slots that were given up because the server allows fewer connections
 	running   atomic.Int32  // operations that have a connection
 }
-
-// connections is the most that a System uses, apart from one per download.
-const connections = 4
-
-// errBusy reports a login that was refused while other connections work.
-var errBusy = errors.New("the server allows no further connection")
 
 var (
 	_ file.Appender = (*System)(nil)
@@ -44,40 +39,12 @@ func newSystem(job plugin.Job, opts *option.Values) (file.System, error) {
 		return nil, err
 	}
 	s := &System{server: "ftp://" + l.address, slots: make(chan struct{}, connections)}
-	s.pool = session.NewPool(s.server, 0, func(ctx context.Context) (*client, error) {
-		others := s.running.Load()
-		c, err := l.connect(ctx)
-		if err != nil && others > 0 && (codeOf(err) == codeUnavailable || !lost(err)) && s.forfeited.Add(1) < connections {
-			return nil, errBusy
-		}
-		return c, err
-	}, lost)
+	s.shared = sharedServerAt(l.address)
+	s.pool = session.NewPool(s.server, 0, func(ctx context.Context) (*client, error) { return s.dial(ctx, l) }, lost)
 	for _, key := range []string{"discovery_mode", "file_filter_modified_start", "file_filter_modified_end", "min_file_age_seconds"} {
 		s.exact = s.exact || opts.Given(key)
 	}
 	return s, nil
-}
-
-type conn = session.Conn[*client]
-
-// withConn is session.Do within the limit of connections.
-func withConn[T any](ctx context.Context, s *System, f func(c *conn, calls int) (T, error), late func(T)) (value T, err error) {
-	for {
-		select {
-		case s.slots <- struct{}{}:
-		case <-ctx.Done():
-			return value, ctx.Err()
-		}
-		value, err = session.Do(ctx, s.pool, func(c *conn, calls int) (T, error) {
-			s.running.Add(1)
-			defer s.running.Add(-1)
-			return f(c, calls)
-		}, late)
-		if !errors.Is(err, errBusy) { // else the slot stays taken
-			<-s.slots
-			return value, err
-		}
-	}
 }
 
 // do calls f, again if the connection is lost.
@@ -178,29 +145,13 @@ func (s *System) OpenAt(ctx context.Context, name string) (plugin.ReaderAtCloser
 	ctx = context.WithoutCancel(ctx) // the file may be read longer
 	return file.RandomAccess(name, info.Size, func(offset int64) (io.ReadCloser, error) {
 		r, err := withConn(ctx, s, func(c *conn, _ int) (*download, error) {
-			r, err := c.Client.start("RETR", c.Client.at(name), offset)
+			r, err := c.Client.retrieve(name, offset)
 			if err != nil {
 				return nil, c.Client.refusal(name, err)
 			}
 			c.Hold()
-			return &download{r, c}, nil
+			return &download{data: r, conn: c, shared: s.shared}, nil
 		}, func(r *download) { r.Close() })
 		return r, fail("read", name, err)
 	}), nil
-}
-
-// download is a file that the server sends.
-type download struct {
-	*dataConn
-	conn *conn
-}
-
-// Close ends the transfer. The server complains if it is not complete, which does not matter.
-func (d *download) Close() error {
-	_, err := d.finish()
-	if refuses(err) || codeOf(err) == codeTransferAborted || codeOf(err) == codeActionAborted {
-		err = nil
-	}
-	d.conn.Release(err)
-	return err
 }

@@ -47,6 +47,7 @@ func TestAnAccountLimitedToOnePrefix(t *testing.T) {
 		}
 		s.Must(cmp.Or(contract.Equal(stored, rows), s.Reads("", block+contract.SimpleSchema+"}", rows)))
 	}
+	s.Says("unfinished multipart upload")
 }
 
 // MinIO cannot be made to send these listings.

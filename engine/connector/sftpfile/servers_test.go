@@ -25,3 +25,13 @@ func TestAnOldServerThatDoesNotRename(t *testing.T) {
 	s.Must(s.Writes(rows, block+"publish_mode = direct }"))
 	s.Holds(e["SFTP_FILES"]+"/in", rows)
 }
+
+func TestDropDataFailsIfTheAccountMayNotDelete(t *testing.T) {
+	e := parts.Own(t, "sftp", "SFTP_ARGS=-P remove,rmdir").Env
+	s, rows := contract.NewShell(t), contract.Numbered(1, 3)
+	_, number, _ := strings.Cut(e["SFTP_ADDR"], ":")
+	block := fmt.Sprintf("SftpFile { host = localhost, port = %s, user = %s, keyfile = %q, path = in, tmp_path = tmp, file_format_type = json\n", number, e["SFTP_USER"], e["SFTP_KEY_FILE"])
+	s.Must(s.Writes(rows, block+"}"))
+	s.Fails("error: job .*empty .*permission denied", s.Writes(contract.Numbered(4, 6), block+"data_save_mode = DROP_DATA }"))
+	s.Holds(e["SFTP_FILES"]+"/in", rows)
+}

@@ -52,6 +52,18 @@ type Conn[C io.Closer] struct {
 // answered has the servers that this process has been connected to.
 var answered sync.Map
 
+// open has the connections of all pools as its keys.
+var open sync.Map
+
+// EvictOthers closes the idle connections that other pools have to the same server.
+func (p *Pool[C]) EvictOthers() {
+	for key := range open.Range {
+		if c, ok := key.(*Conn[C]); ok && c.pool != p && c.pool.server == p.server {
+			c.dropIfIdle()
+		}
+	}
+}
+
 // Take returns a connection, which its user must release.
 func (p *Pool[C]) Take(ctx context.Context) (*Conn[C], error) {
 	if c := p.free(); c != nil {
@@ -75,6 +87,7 @@ func (p *Pool[C]) Take(ctx context.Context) (*Conn[C], error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.conns = append(p.conns, c)
+	open.Store(c, true)
 	return c, nil
 }
 
@@ -114,13 +127,15 @@ func (c *Conn[C]) Release(err error) {
 		return
 	}
 	if c.users == 0 && !c.broken {
-		c.idle = time.AfterFunc(idle, func() {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			if c.users == 0 {
-				c.drop()
-			}
-		})
+		c.idle = time.AfterFunc(idle, c.dropIfIdle)
+	}
+}
+
+func (c *Conn[C]) dropIfIdle() {
+	c.pool.mu.Lock()
+	defer c.pool.mu.Unlock()
+	if c.users == 0 {
+		c.drop()
 	}
 }
 
@@ -130,6 +145,7 @@ func (c *Conn[C]) drop() {
 		return
 	}
 	c.broken = true
+	open.Delete(c)
 	c.pool.conns = slices.DeleteFunc(c.pool.conns, func(other *Conn[C]) bool { return other == c })
 	go func() { _ = c.Client.Close() }() // it may wait for the server
 }
