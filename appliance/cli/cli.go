@@ -63,6 +63,7 @@ func calledAs(argv []string) (name string, args []string) {
 func Main(args []string, in io.Reader, out, errw io.Writer) int {
 	t := newTerminal(in, out, errw)
 	t.program = args[0]
+	t.findDrivers("")
 	ctx, stop := interruptible(t)
 	defer stop()
 	name, rest := calledAs(args)

@@ -31,6 +31,7 @@ type Facts struct {
 	Storages []Storage
 	Limits   []Limits
 	Certs    []Certificate
+	Drivers  Drivers
 
 	Unit  string        // systemd unit of the node; "" if unknown
 	Units []unit.Status // of this host

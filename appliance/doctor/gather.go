@@ -50,6 +50,7 @@ func Gather(ctx context.Context, r Request) Facts {
 		}
 	}
 	f.Nodes, f.Status, f.Down = clusterFacts(ctx, c)
+	f.Drivers = driverFacts(ctx, c.Home, r.Unit)
 	f.Jobs = jobFacts(ctx, c, f.Status)
 	if c.Role == config.Client {
 		return f

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/connector/jdbc"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -172,10 +173,15 @@ func (d Database) source() *conf.Node {
 	return d.From.block(block)
 }
 
+// createsConstraints is false where JDBC's metadata is all that is known of a database. The sink then warns of what it leaves out.
+func (d Database) createsConstraints() bool {
+	return d.Constraints && !jdbc.UsesBridge(d.From.URL) && !jdbc.UsesBridge(d.To.URL)
+}
+
 // keepsSchemas reports whether the target has schemas within a database.
 func (d Database) keepsSchemas() bool {
 	t, isServer, _ := jdbcurl.Parse(d.To.URL, nil)
-	return isServer && t != nil && !t.Product.MySQLProtocol()
+	return isServer && t != nil && !jdbc.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
 }
 
 func (d Database) databaseSink(table string) (*conf.Field, error) {
@@ -190,7 +196,7 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.Replace {
 		mode = "DROP_DATA"
 	}
-	block := conf.ObjectOf("generate_sink_sql", true, "table", table, "create_constraints", d.Constraints, "data_save_mode", mode)
+	block := conf.ObjectOf("generate_sink_sql", true, "table", table, "create_constraints", d.createsConstraints(), "data_save_mode", mode)
 	if d.Evolve {
 		block.Put("evolve_schema", true)
 	}
@@ -200,8 +206,8 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
 func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
-	apart := d.To.URL != "" && (d.Constraints || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
-	if apart && !(d.Follow && len(d.Tables) > 1) {                 // change data capture would pass over a pattern that matches nothing
+	apart := d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
+	if apart && !(d.Follow && len(d.Tables) > 1) {                          // change data capture would pass over a pattern that matches nothing
 		return nil, nil
 	}
 	factory, _ := plugin.FindSource("Jdbc")

@@ -81,6 +81,9 @@ func (c *comparison) replaced(table *table, row []value, source *content) bool {
 	}
 	for n, others := range source.rows {
 		differs := func(i int) bool {
+			if _, padded := c.to.(bridged); padded && strings.TrimRight(row[i].text, " ") == strings.TrimRight(others[0][i].text, " ") {
+				return false
+			}
 			return !row[i].means(others[0][i]) && moment(row[i].text) != moment(others[0][i].text)
 		}
 		if n != row[0].text && !slices.ContainsFunc(key, differs) {
@@ -112,6 +115,7 @@ func (c *comparison) row(table *table, source, target []value) {
 func (c *comparison) rejection(table *table, limit int, source []value, text string) {
 	c.counts.rejected++
 	switch {
+	case strings.Contains(text, "1582-10-10 is invalid in the driver's calendar"): // Derby cannot store it
 	case limit == 0 || c.from.family() == c.to.family():
 		c.differ(table, limit, "a row that must arrive is rejected: %.400s", text)
 	case !namesColumn(text, table.columns[limit].label):

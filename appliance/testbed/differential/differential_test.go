@@ -50,7 +50,11 @@ func copyToEach(t *testing.T, r *rand.Rand, keysOnly bool, from database, target
 		options := jobOptions{parallelism: 1 + r.IntN(2), splitRows: oneOf(r, splitRows)}
 		t.Run("to_"+to.product(), func(t *testing.T) {
 			to.reset(t)
-			c := comparison{t: t, from: from, to: to, said: runCopy(t, from, to, options), counts: total, reported: map[string]bool{}}
+			run := runCopy
+			if b, ok := to.(bridged); ok {
+				run = b.copy
+			}
+			c := comparison{t: t, from: from, to: to, said: run(t, from.url(), to.url(), options), counts: total, reported: map[string]bool{}}
 			target, before := dump(t, to), total.values
 			total.copies++
 			for i, table := range tables {

@@ -27,9 +27,11 @@ var (
 )
 
 // runCopy runs the job of seikan copy, and lets it continue after rejected rows.
-func runCopy(t *testing.T, from, to database, options jobOptions) report {
+func runCopy(t *testing.T, from, to string, options jobOptions) report {
 	dir := t.TempDir()
-	printed, err := testbed.Command(t, dir, "copy", from.url(), to.url(), "--print").Output()
+	draft := testbed.Command(t, dir, "copy", from, to, "--print")
+	draft.Stderr = t.Output()
+	printed, err := draft.Output()
 	if err != nil {
 		t.Fatalf("copy --print: %v", err)
 	}

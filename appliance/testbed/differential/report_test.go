@@ -20,7 +20,7 @@ type report struct {
 // warnsOf reports whether a warning names a column and its table.
 func (r report) warnsOf(table, column string) bool {
 	return slices.ContainsFunc(r.warnings, func(line string) bool {
-		return strings.Contains(line, table) && (strings.Contains(line+" ", " column="+column+" ") || strings.Contains(line, " column="+strconv.Quote(column)))
+		return (strings.Contains(line, table) || strings.Contains(line, strconv.Quote(table))) && (strings.Contains(line+" ", " column="+column+" ") || strings.Contains(line, " column="+strconv.Quote(column)))
 	})
 }
 

@@ -5,7 +5,11 @@ NAME=jdbc
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 part_init 30092
 
-part_install() { _locked jdbc drivers; JARS=$PARTS_CACHE/jdbc-drivers; }
+part_install() {
+  command -v javac >/dev/null || part_apt default-jdk-headless
+  _locked jdbc drivers
+  JARS=$PARTS_CACHE/jdbc-drivers
+}
 drivers() {
   local artifact group name version all=
   for artifact in com.h2database:h2:2.4.240 org.apache.derby:{derby,derbynet,derbyclient}:10.14.2.0 org.postgresql:postgresql:42.7.7 com.mysql:mysql-connector-j:8.4.0 \

@@ -62,7 +62,7 @@ var windowSetting = regexp.MustCompile(`replicated_deduplication_window\s*=\s*'?
 func (c *client) describe(ctx context.Context, path record.TablePath, condition string) (*warehouse.Table, error) {
 	where := " WHERE database = " + literal(path.Database)
 	found, err := c.Query(ctx, "SELECT engine, engine_full, sorting_key, length(dependencies_table), timezone(), create_table_query,"+
-		" toYear(toDateTime64OrNull('9999-01-01 00:00:00', 0, 'UTC')) FROM system.tables"+where+" AND name = "+literal(path.Table))
+		" left(toString(fromUnixTimestamp64Micro(toInt64(253402300799000000), 'UTC')), 4) FROM system.tables"+where+" AND name = "+literal(path.Table))
 	if len(found) == 0 {
 		return nil, err
 	}

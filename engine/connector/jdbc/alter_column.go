@@ -2,10 +2,12 @@ package jdbc
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -56,6 +58,12 @@ func (s *sink) addition(alter string, c record.Column) ([]string, error) {
 	}
 	value, filled := dialect.DefaultValue(c, typ)
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
+	if s.c.bridged {
+		if filled {
+			return nil, plugin.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
+		}
+		line = alter + " ADD " + s.Dialect.Quote(c.Name) + " " + typ
+	}
 	if filled && c.NotNull {
 		line += " NOT NULL"
 	}

@@ -65,8 +65,10 @@ func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) 
 		return w.putAll(ctx, table, pieces)
 	}
 	for _, p := range pieces {
-		if w.s.deletesFirst() {
+		if w.s.deletesFirst() || w.c.bridged && w.s.Upserts() {
 			p.Rows = dialect.LastOfEach(p.Batch, w.s.Keys, slices.Clone(p.Rows))
+		}
+		if w.s.deletesFirst() {
 			known := len(w.rejected)
 			if err := w.writeRun(ctx, p.Batch, remove, p.Rows); err != nil {
 				return err

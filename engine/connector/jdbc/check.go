@@ -19,7 +19,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	if s.log == nil {
 		return nil
 	}
-	c.Write, c.pool = c.Target != nil, nil // a file is not created
+	c.Write, c.pool = c.onServer(), nil // a file is not created
 	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); err != nil {
 			return nil
@@ -27,7 +27,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	}
 	db, conn, err := connect(ctx, s.Dialect, c)
 	if err != nil {
-		if c.Target != nil && (s.needsTarget || plugin.IsPermanent(err)) {
+		if c.onServer() && (s.needsTarget || plugin.IsPermanent(err)) {
 			return err
 		}
 		return nil // the job will say why

@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
 	"seikan/engine/conf"
+	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/generic"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/connector/jdbc/postgres"
@@ -28,10 +31,21 @@ func serverDialect(t *jdbcurl.Target) dialect.Dialect {
 	return postgres.New(t)
 }
 
+// UsesBridge reports whether a URL is opened with a JDBC driver, in Java.
+func UsesBridge(url string) bool {
+	starts := func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }
+	if bridge.Forced() && (starts("jdbc:postgresql:") || starts("jdbc:mysql:")) {
+		return true
+	}
+	return generic.Accepts(url) && !starts(sqlite.Scheme) && !slices.ContainsFunc(jdbcurl.Prefixes(), starts)
+}
+
 // connection has the connection options.
 type connection struct {
 	dialect.Endpoint
 	user, password string
+	bridged        bool           // a JDBC driver makes the connections
+	job            string         // whose JVM has them
 	readers        int            // maximum number of connections that read at a time; 0 for any
 	patient        bool           // see await
 	pool           *connpool.Pool // shares and reuses connections; if nil, each task opens its own
@@ -46,6 +60,13 @@ func connectionOf(job plugin.Job, opts *option.Values, write bool) (connection, 
 			c.Properties = map[string]string{}
 		}
 		c.Properties[p.Key] = p.Value
+	}
+	if c.bridged = UsesBridge(c.URL) || strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle"); c.bridged {
+		c.job = job.ID
+		d := generic.New(generic.Options{URL: c.URL, Job: job.ID, User: c.user, Password: c.password, Class: opts.String("driver"), Log: job.Log,
+			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing")})
+		d.Ignore(opts)
+		return c, d, nil
 	}
 	if err := c.resolve(); err != nil {
 		key := "url"
@@ -83,7 +104,7 @@ func (c *connection) dialect(opts *option.Values) (dialect.Dialect, error) {
 		return sqlite.New(), nil
 	}
 	if c.Target == nil {
-		return nil, opts.Problem("url", "this build supports "+sqlite.Scheme+", "+strings.Join(jdbcurl.Prefixes(), ", "), "no dialect for %q", c.Shown())
+		return nil, opts.Problem("url", "jdbc:postgresql://HOST/DATABASE, or the URL that the database's driver takes", "%q is not a JDBC URL", c.Shown())
 	}
 	if mode := opts.String("compatible_mode"); mode != "" {
 		product, err := c.Target.Product.Mode(mode)
@@ -94,6 +115,9 @@ func (c *connection) dialect(opts *option.Values) (dialect.Dialect, error) {
 	}
 	return serverDialect(c.Target), nil
 }
+
+// onServer is false for a SQLite file.
+func (c connection) onServer() bool { return c.Target != nil || c.bridged }
 
 // elsewhere reports whether a table path names a database that the connection cannot reach.
 func (c connection) elsewhere(d dialect.Dialect, database string) bool {
@@ -162,7 +186,7 @@ func connect(ctx context.Context, d dialect.Dialect, c connection) (*lease, *sql
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	conn, err := db.Resource.session(ctx, c.patient && c.Target != nil)
+	conn, err := db.Resource.session(ctx, c.patient && c.onServer())
 	if err == nil {
 		err = conn.PingContext(ctx)
 	}

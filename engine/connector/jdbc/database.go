@@ -32,7 +32,7 @@ const idleSessions = 4
 
 // identity returns what connections that are interchangeable have in common. It includes the password.
 func (c connection) identity(d dialect.Dialect) []string {
-	parts := []string{d.Name(), c.URL, c.user, c.password, fmt.Sprint(c.Write, c.Verbatim, c.Waits, c.Timeout, c.readers)}
+	parts := []string{d.Name(), c.job, c.URL, c.user, c.password, fmt.Sprint(c.Write, c.Verbatim, c.Waits, c.Timeout, c.readers)}
 	if c.Target != nil {
 		parts = append(parts, c.Target.SessionZone(c.Write).String())
 	}

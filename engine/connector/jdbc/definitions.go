@@ -130,10 +130,13 @@ func (s *sink) warnOfDefaults() {
 	if source == nil || s.runLog == nil || s.constraints {
 		return
 	}
-	if t, err := source.find(s.Input.Table()); err == nil && t.info != nil && t.info.Defaults {
+	if t, err := source.find(s.Input.Table()); err == nil && t.info != nil && (t.info.Defaults || source.c.bridged || s.c.bridged) {
 		s.block.warnedOfDefaults.Do(func() {
-			s.runLog.Warn("tables are created without the defaults, auto-increment, checks and foreign keys of the source; "+
-				"create_constraints = true adds them, and so does seikan copy between two databases", "table", s.Input.Table())
+			text := "tables are created without the defaults, auto-increment, checks and foreign keys of the source"
+			if !source.c.bridged && !s.c.bridged {
+				text += "; create_constraints = true adds them, and so does seikan copy between two databases"
+			}
+			s.runLog.Warn(text, "table", s.Input.Table())
 		})
 	}
 }

@@ -36,7 +36,7 @@ func claimedKeys(claimed map[string]string) map[string]string {
 
 // address identifies the database and the schema in which the source finds its tables. It has no user and no other parameters.
 func (s *source) address() string {
-	if s.c.Target == nil {
+	if !s.c.onServer() {
 		file := s.d.File(s.c.Endpoint)
 		abs, _ := filepath.Abs(file) // without a working directory, the name must do
 		return cmp.Or(abs, file)

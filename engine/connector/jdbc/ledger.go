@@ -1,6 +1,7 @@
 package jdbc
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -69,11 +70,32 @@ func (l *ledger) tableName(table string) string { return l.fitted(table, 150) }
 
 // fitted returns a text that still differs from others, and is no longer than size if the dialect limits the ledger's key.
 func (l *ledger) fitted(text string, size int) string {
-	if _, limited := l.d.(dialect.KeyDeclarer); !limited || len(text) <= size {
+	if _, limited := l.d.(dialect.KeyDeclarer); !limited && !dialect.IsBridged(l.d) || len(text) <= size {
 		return text
 	}
 	hash := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("%s…%x", dialect.Shortened(text, size-20), hash[:8])
+}
+
+// splitName returns the ID of a split in the ledger.
+func (l *ledger) splitName(id string) string {
+	if !dialect.IsBridged(l.d) {
+		return id
+	}
+	return l.fitted(cmp.Or(id, "-"), 400) // Oracle would store "" as null
+}
+
+// sessionColumn returns a name that is reserved in Oracle.
+func (l *ledger) sessionColumn() string {
+	if dialect.IsBridged(l.d) {
+		return l.d.Quote("session")
+	}
+	return "session"
+}
+
+// countsRows reports whether a ledger exists, and has its newest column.
+func countsRows(info *dialect.TableInfo) bool {
+	return info != nil && slices.Contains(fold(info.Schema.Names()), "written_rows")
 }
 
 // create creates the table if it does not exist.
@@ -83,7 +105,7 @@ func (l *ledger) create(ctx context.Context, conn *sql.Conn) error {
 		return fmt.Errorf("finding the id of the database session: %w", err)
 	}
 	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
-	if err != nil || info != nil && info.Schema.Index("written_rows") >= 0 {
+	if err != nil || countsRows(info) {
 		return err
 	}
 	ddl := l.d.LedgerDDL(l.name)
@@ -92,7 +114,7 @@ func (l *ledger) create(ctx context.Context, conn *sql.Conn) error {
 	}
 	if _, err := conn.ExecContext(ctx, ddl); err != nil {
 		// Another writer may have been faster.
-		if info, again := l.d.Describe(ctx, conn, record.TablePath{Table: l.name}); again == nil && info != nil && info.Schema.Index("written_rows") >= 0 {
+		if info, again := l.d.Describe(ctx, conn, record.TablePath{Table: l.name}); again == nil && countsRows(info) {
 			return nil
 		}
 		return dialect.Failed(l.d, err, ddl)
@@ -115,7 +137,7 @@ func (l *ledger) where(before []any, more ...any) (string, []any) {
 
 // key returns the pairs of where that select a row.
 func (l *ledger) key(r *ledgerRow) []any {
-	return []any{"table_name =", r.table, "replica =", l.replica, "split_id =", r.split}
+	return []any{"table_name =", r.table, "replica =", l.replica, "split_id =", l.splitName(r.split)}
 }
 
 func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, args ...any) (int64, error) {
@@ -129,7 +151,7 @@ func (l *ledger) exec(ctx context.Context, conn *sql.Conn, statement string, arg
 // own makes this attempt the owner of the selected rows and returns them by table. It fails if a newer attempt owns one.
 func (l *ledger) own(ctx context.Context, conn *sql.Conn, split string, selection []any) (map[string]*ledgerRow, error) {
 	where, args := l.where([]any{l.attempt, l.session}, append(slices.Clip(selection), "attempt <=", l.attempt)...)
-	if _, err := l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET attempt = %s, session = %s%s", l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), where), args...); err != nil {
+	if _, err := l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET attempt = %s, %s = %s%s", l.d.Quote(l.name), l.d.Parameter(1), l.sessionColumn(), l.d.Parameter(2), where), args...); err != nil {
 		return nil, err
 	}
 	where, args = l.where(nil, selection...)
@@ -180,7 +202,7 @@ func (l *ledger) take(ctx context.Context, conn *sql.Conn, r *ledgerRow) error {
 
 // takeAll makes this attempt the owner of all rows of a split and returns them by table, inside a transaction.
 func (l *ledger) takeAll(ctx context.Context, conn *sql.Conn, split string) (map[string]*ledgerRow, error) {
-	return l.own(ctx, conn, split, []any{"replica =", l.replica, "split_id =", split})
+	return l.own(ctx, conn, split, []any{"replica =", l.replica, "split_id =", l.splitName(split)})
 }
 
 // values returns those of position_rows, token, done, written_rows and session.
@@ -196,18 +218,22 @@ func (l *ledger) values(r *ledgerRow) []any {
 const ledgerRowsPerInsert = 200
 
 func (l *ledger) insert(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) error {
-	for some := range slices.Chunk(rows, ledgerRowsPerInsert) {
+	size := ledgerRowsPerInsert
+	if dialect.IsBridged(l.d) {
+		size = 1
+	}
+	for some := range slices.Chunk(rows, size) {
 		var tuples []string
 		var args []any
 		for _, r := range some {
 			var parameters []string
-			for _, v := range slices.Concat(l.sink, []any{r.table, l.replica, r.split, l.attempt}, l.values(r)) {
+			for _, v := range slices.Concat(l.sink, []any{r.table, l.replica, l.splitName(r.split), l.attempt}, l.values(r)) {
 				args = append(args, v)
 				parameters = append(parameters, l.d.Parameter(len(args)))
 			}
 			tuples = append(tuples, "("+strings.Join(parameters, ", ")+")")
 		}
-		insert := "INSERT INTO " + l.d.Quote(l.name) + " (run_id, pipeline, sink, table_name, replica, split_id, attempt, position_rows, token, done, written_rows, session) VALUES "
+		insert := "INSERT INTO " + l.d.Quote(l.name) + " (run_id, pipeline, sink, table_name, replica, split_id, attempt, position_rows, token, done, written_rows, " + l.sessionColumn() + ") VALUES "
 		if _, err := conn.ExecContext(ctx, insert+strings.Join(tuples, ", "), args...); err != nil {
 			return dialect.Failed(l.d, err, insert+"…")
 		}
@@ -234,8 +260,8 @@ func (l *ledger) store(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) e
 
 func (l *ledger) update(ctx context.Context, conn *sql.Conn, r *ledgerRow) error {
 	where, args := l.where(l.values(r), append(l.key(r), "attempt =", l.attempt)...)
-	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, written_rows = %s, session = %s%s",
-		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.d.Parameter(5), where)
+	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, written_rows = %s, %s = %s%s",
+		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.sessionColumn(), l.d.Parameter(5), where)
 	if n, err := l.exec(ctx, conn, statement, args...); err != nil || n == 1 {
 		return err
 	}
@@ -273,7 +299,7 @@ func (l *ledger) texts(ctx context.Context, conn *sql.Conn, column string, selec
 
 // savedModes returns the tables whose save modes were applied before the job started, by their names in the ledger.
 func (l *ledger) savedModes(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
-	return l.texts(ctx, conn, "table_name", "replica =", l.replica, "split_id =", saveModeSplit, "done =", int64(1))
+	return l.texts(ctx, conn, "table_name", "replica =", l.replica, "split_id =", l.splitName(saveModeSplit), "done =", int64(1))
 }
 
 // forget removes the positions of an input table whose rows were staged and dropped.

@@ -74,6 +74,8 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 	switch {
 	case low == nil || high == nil: // no rows, or only nulls
 		out = []bounds{{}}
+	case p.t.fixed && p.t.column.typ.Kind == record.String && dialect.IsBridged(p.d):
+		out, err = p.sampled(ctx, low, high, p.t.parts)
 	case p.t.fixed && p.t.column.typ.Kind == record.String:
 		for i := range p.t.parts {
 			out = append(out, bounds{Part: i, Parts: p.t.parts})
@@ -204,7 +206,7 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return ranges(cuts), nil
 		}
 	}
-	if ranges := rows / p.how.size; ranges > p.how.threshold {
+	if ranges := rows / p.how.size; ranges > p.how.threshold || dialect.IsBridged(p.d) {
 		return p.sampled(ctx, low, high, int(ranges))
 	}
 	return p.stepwise(ctx, low, high)

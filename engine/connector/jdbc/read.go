@@ -193,6 +193,9 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		if o.index < 0 || !t.schema.Columns[o.index].Type.Equal(o.typ) { // positions have the keys in the form of their logical types
 			s.order[i].index = len(columns)
 			columns = append(columns, d.Selected("tmp."+d.Quote(o.name), t.columnOf(o)))
+			if s.r.s.c.bridged { // a subquery, as in First, needs distinct names
+				columns[len(columns)-1] += fmt.Sprint(" AS seikan_key", i)
+			}
 		}
 	}
 	var conditions []string
@@ -233,6 +236,12 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		for _, c := range cmp.Or(t.logical, t.schema).Columns {
 			terms = append(terms, d.Ascending("tmp."+d.Quote(c.Name), c, c.Type.Kind == record.String))
 		}
+	}
+	if t.unsortable {
+		terms = nil
+	} else if s.r.s.c.bridged { // SQL Server refuses a column twice
+		seen := map[string]int{}
+		terms = slices.DeleteFunc(terms, func(term string) bool { seen[term]++; return seen[term] > 1 })
 	}
 	first := s.r.task.First
 	if len(terms) > 0 && (first == 0 || t.unique && !t.hasOwnQuery) { // else a preview would sort the whole result

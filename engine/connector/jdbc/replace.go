@@ -21,7 +21,7 @@ import (
 
 // stages reports whether the rows are staged.
 func (s *sink) stages() bool {
-	return s.own == nil && (s.replaces() || s.joins) && s.dataMode != customProcessing
+	return s.own == nil && (s.replaces() || s.joins) && s.dataMode != customProcessing && !s.c.bridged
 }
 
 func (s *sink) replaces() bool { return s.schemaMode == recreateSchema || s.dataMode == dropData }

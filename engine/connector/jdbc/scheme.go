@@ -10,6 +10,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/plugin"
+	"seikan/engine/secret"
 )
 
 func init() {
@@ -17,7 +18,7 @@ func init() {
 	for _, prefix := range jdbcurl.Prefixes() {
 		names = append(names, strings.Split(prefix, ":")[1])
 	}
-	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Jdbc", Names: names, Form: "postgresql://HOST/DATABASE/TABLE, mysql://HOST/DATABASE/TABLE, sqlite:FILE/TABLE",
+	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Jdbc", Names: names, Form: "postgresql://HOST/DATABASE/TABLE, mysql://HOST/DATABASE/TABLE, sqlite:FILE/TABLE, jdbc:URL#TABLE",
 		Parse: parseLocation, PasswordKey: "password", Flat: true, Write: writeOptions,
 		Read: func(table string) *conf.Node { return conf.ObjectOf("table_path", table) }})
 }
@@ -25,7 +26,8 @@ func init() {
 // SQLitePrefix is the start of the URLs of SQLite.
 const SQLitePrefix = "jdbc:sqlite:"
 
-// parseLocation reads sqlite:FILE/TABLE, or the URL of a server with /DATABASE/TABLE, with or without jdbc: before it.
+// parseLocation reads sqlite:FILE/TABLE, or the URL of a server with /DATABASE/TABLE, with or without jdbc: before it. The URL of a
+// JDBC driver has no fixed form, so #TABLE follows it.
 func parseLocation(text string) (plugin.Location, error) {
 	scheme, rest, _ := strings.Cut(strings.TrimPrefix(text, "jdbc:"), ":")
 	if scheme, _, _ = strings.Cut(strings.ToLower(scheme), "+"); scheme == "postgres" { // SQLAlchemy names a driver after +
@@ -41,7 +43,12 @@ func parseLocation(text string) (plugin.Location, error) {
 		address, table = splitFile(address[len(SQLitePrefix):])
 		address = SQLitePrefix + address
 	case !slices.ContainsFunc(jdbcurl.Prefixes(), func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }):
-		return plugin.Location{}, errors.New("there is no connector for this database")
+		address, parameters = text, ""
+		if at := strings.LastIndexByte(text, '#'); at > 0 && !strings.ContainsAny(text[at:], ";@&=") {
+			if address, table = text[:at], text[at+1:]; !strings.HasSuffix(secret.Mask(text), text[at:]) || strings.HasSuffix(secret.Mask(address), secret.Masked) {
+				return plugin.Location{}, errors.New("# after the password is ambiguous: put another parameter last, or give the password separately")
+			}
+		}
 	default:
 		if err := jdbcurl.CheckPassword(url); err != nil {
 			return plugin.Location{}, err

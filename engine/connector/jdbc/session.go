@@ -43,7 +43,7 @@ const probeAfter = 500 * time.Millisecond
 
 // alive reports whether the server still answers on a session that has been idle.
 func (s *session) alive(ctx context.Context) bool {
-	if s.c.Target == nil || time.Since(s.lastUsed) < probeAfter {
+	if !s.c.onServer() || time.Since(s.lastUsed) < probeAfter {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.c.Timeout)

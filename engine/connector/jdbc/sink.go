@@ -126,6 +126,9 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 // choose determines the target, its key and the statement.
 func (s *sink) choose(opts *option.Values) error {
 	s.ide = opts.String("field_ide")
+	if d, ok := s.Dialect.(dialect.Bridged); ok && d.UpperCase() && !opts.Given("field_ide") {
+		s.ide = "UPPERCASE"
+	}
 	for _, name := range s.Input.Names() {
 		s.Columns = append(s.Columns, s.columnName(name))
 	}
@@ -167,7 +170,7 @@ func (s *sink) path(opts *option.Values) error {
 	}
 	database := opts.String("database")
 	switch {
-	case !opts.Given("database") && s.c.Target != nil && s.c.Target.Database != "":
+	case !opts.Given("database") && (s.c.bridged || s.c.Target != nil && s.c.Target.Database != ""):
 		database = "" // that of the URL
 	case strings.HasPrefix(database, "${database_name"):
 		database = s.Input.Path.Database

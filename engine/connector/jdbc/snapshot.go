@@ -99,7 +99,7 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	}
 	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
 	defer cancel()
-	if conn, err = s.r.db.Resource.session(connecting, s.r.s.c.Target != nil); err != nil {
+	if conn, err = s.r.db.Resource.session(connecting, s.r.s.c.onServer()); err != nil {
 		return nil, nil, dialect.Annotate(s.r.s.d, err, "", "connecting to %s", s.r.s.c.Shown())
 	}
 	switch {

@@ -217,7 +217,7 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 
 // reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.
 func (e *enumerator) reconnect(ctx context.Context) error {
-	if e.s.snapshot || e.s.c.Target == nil || time.Since(e.lastUsed) < probeAfter {
+	if e.s.snapshot || !e.s.c.onServer() || time.Since(e.lastUsed) < probeAfter {
 		return nil
 	}
 	if err := release(e.conn, true); err != nil {

@@ -13,11 +13,11 @@ func init() {
 }
 
 // databases is the end of both Docs.
-const databases = "This build supports MySQL and MariaDB (`jdbc:mysql://<host>:<port>/<database>`), PostgreSQL (`jdbc:postgresql://<host>:<port>/<database>`) and SQLite (`jdbc:sqlite:<file>`). TiDB, OceanBase, Doris, StarRocks, CockroachDB, Greenplum, openGauss, Kingbase and Redshift are supported, too, but not tested against a server."
+const databases = "This build supports MySQL and MariaDB (`jdbc:mysql://<host>:<port>/<database>`), PostgreSQL (`jdbc:postgresql://<host>:<port>/<database>`) and SQLite (`jdbc:sqlite:<file>`). TiDB, OceanBase, Doris, StarRocks, CockroachDB, Greenplum, openGauss, Kingbase and Redshift are supported, too, but not tested against a server. Other databases, such as Oracle, SQL Server, Dameng and Db2, need Java and their JDBC driver."
 
 var connectionOptions = []option.Option{
 	{Key: "url", Group: option.Connection, Main: true, Doc: "JDBC URL of the database.", Example: "jdbc:sqlite:/data/shop.db"},
-	{Key: "driver", Group: option.Connection, Doc: "Java driver class. The URL decides which database it is; another driver causes a warning.", Example: "org.sqlite.JDBC"},
+	{Key: "driver", Group: option.Connection, Doc: "Class of the JDBC driver, for a database that needs one. By default, the URL chooses it.", Example: "org.sqlite.JDBC"},
 	{Key: "user", Group: option.Connection, Main: true, Aliases: []string{"username"}, AnyName: true, KeyWins: true, Doc: "User name."},
 	{Key: "password", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password."},
 	{Key: "properties", Group: option.Connection, Type: option.Map, Secrets: []string{"password"}, Doc: "Driver properties, as in the URL. SQLite: pragmas such as cache_size or foreign_keys."},
@@ -73,7 +73,7 @@ func sourceSpec() *option.Spec {
 		{Key: "use_select_count", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Count rows instead of using the database's statistics."},
 		{Key: "skip_analyze", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Do not refresh the statistics first."},
 		{Key: "fetch_size", Group: option.Reading, Type: option.Int, Default: int64(0), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
-		{Key: "decimal_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Oracle only; not used."},
+		{Key: "decimal_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Oracle: read NUMBER(1) as BOOLEAN, and up to NUMBER(18) as integers."},
 		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "MySQL: read TINYINT(1) as a BOOLEAN; a value other than 0 and 1 is then a rejected row. If false, it is a TINYINT, as with `tinyInt1isBit=false` in `url`."},
 	})
 }

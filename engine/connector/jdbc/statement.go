@@ -26,6 +26,9 @@ const maxStatementParameters = 4096
 
 // rowsPerStatement returns the sizes of multi-row statements, largest first. The last one is 1.
 func (s *sink) rowsPerStatement(v verb) []int {
+	if s.c.bridged && len(s.arguments(v)) > 0 {
+		return []int{1024, 256, 32, 4, 1}
+	}
 	if v == change || v == remove && !s.deletesFirst() || s.own != nil {
 		return []int{1}
 	}
@@ -56,7 +59,7 @@ func (s *sink) arguments(v verb) []int {
 
 // deletesFirst reports whether rows with the same key must be deleted before an INSERT.
 func (s *sink) deletesFirst() bool {
-	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.UpsertClause() == ""
+	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.UpsertClause() == "" && !s.c.bridged
 }
 
 // statement returns the text of a statement for n rows.
@@ -133,7 +136,13 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 	if p := w.statements[name]; p != nil {
 		return p, nil
 	}
-	p := &prepared{text: w.s.statement(v, n), args: make([]driver.NamedValue, n*len(w.s.arguments(v)))}
+	width := len(w.s.arguments(v))
+	p := &prepared{args: make([]driver.NamedValue, n*width)}
+	bridged, batches := w.d.(dialect.Bridged)
+	if batches {
+		n = 1
+	}
+	p.text = w.s.statement(v, n)
 	if d, ok := w.d.(dialect.ParameterTyper); ok && w.s.own != nil {
 		var err error
 		if p.text, err = d.TypeParameters(ctx, w.conn, w.s.own.types(w.s.Input), w.s.own.with); err != nil {
@@ -141,16 +150,21 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 		}
 	}
 	for i := range p.args {
-		p.args[i].Ordinal = i + 1
+		p.args[i].Ordinal = i%(n*width) + 1
 	}
-	err := w.conn.Raw(func(c any) (err error) {
-		if pc, ok := c.(driver.ConnPrepareContext); ok {
-			p.stmt, err = pc.PrepareContext(ctx, p.text)
-		} else {
-			p.stmt, err = c.(driver.Conn).Prepare(p.text)
-		}
-		return err
-	})
+	var err error
+	if batches && v == put && w.s.own == nil {
+		p.stmt, p.text, err = bridged.PrepareInsert(w.conn, &w.s.Target)
+	} else {
+		err = w.conn.Raw(func(c any) (err error) {
+			if pc, ok := c.(driver.ConnPrepareContext); ok {
+				p.stmt, err = pc.PrepareContext(ctx, p.text)
+			} else {
+				p.stmt, err = c.(driver.Conn).Prepare(p.text)
+			}
+			return err
+		})
+	}
 	if err != nil {
 		return nil, dialect.Failed(w.s.Dialect, err, p.text)
 	}

@@ -50,6 +50,7 @@ type table struct {
 	info         *dialect.TableInfo // nil for a query
 	matched      bool               // a pattern has found it
 	checksummed  bool               // see storage_order.go
+	unsortable   bool               // rows with equal order columns may differ in a column that ORDER BY does not take
 	parent       bool               // other tables inherit from it
 	generated    []string           // columns that the database computes
 	// forms has the first keyForm of each key column by its index, or nil after a warning. Only a database without types has it.
@@ -109,6 +110,9 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		t.counted = opts.Bool("use_select_count") || t.hasOwnQuery
 		_, ordered := t.order()
 		t.matched, t.checksummed = block.Bool("use_regex"), opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
+		if b, ok := d.(dialect.Bridged); ok && !t.unique {
+			t.unsortable = slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return !b.Sortable(c) })
+		}
 		if seen[t.schema.Table()] {
 			return nil, opts.Problem("table_list", "each table_path once", "table %s is listed twice", t.schema.Table())
 		}
@@ -390,5 +394,5 @@ func (t *table) order() (columns []orderColumn, total bool) {
 			columns = append(columns, k)
 		}
 	}
-	return columns, len(columns) > 0 || t.checksummed
+	return columns, len(columns) > 0 && !t.unsortable || t.checksummed
 }

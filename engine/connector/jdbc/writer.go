@@ -317,7 +317,7 @@ func (w *writer) openTables(ctx context.Context) error {
 	var paths []record.TablePath
 	for _, t := range w.waiting {
 		w.open[t] = true
-		if !t.described && t.s.own == nil && t.s.schemaMode != recreateSchema {
+		if !t.described && t.s.own == nil && (t.s.schemaMode != recreateSchema || w.c.bridged) {
 			unknown, paths = append(unknown, t), append(paths, t.target().Path)
 		}
 	}

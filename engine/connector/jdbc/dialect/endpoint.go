@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/secret"
 )
 
 // Endpoint is where a database is, and how its sessions are set up.
 type Endpoint struct {
 	URL        string
 	Properties map[string]string
-	Target     *jdbcurl.Target // what URL and Properties say together; nil for files
+	Target     *jdbcurl.Target // what URL and Properties say together; nil for files and for a Bridged dialect
 	Timeout    time.Duration
 	Waits      bool         // Timeout is given, and not the default
 	Write      bool         // the sessions are for a sink
@@ -26,6 +27,9 @@ type Endpoint struct {
 // Shown returns the URL without parts that may contain a password.
 func (c Endpoint) Shown() string {
 	base, _, _ := strings.Cut(c.URL, "?")
+	if c.Target == nil {
+		base, _, _ = strings.Cut(secret.Mask(c.URL), "?")
+	}
 	if scheme, rest, ok := strings.Cut(base, "://"); ok {
 		if at := strings.LastIndexByte(rest, '@'); at >= 0 {
 			base = scheme + "://" + rest[at+1:]

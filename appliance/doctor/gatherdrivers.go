@@ -1,0 +1,51 @@
+package doctor
+
+import (
+	"archive/zip"
+	"context"
+	"fmt"
+	"io/fs"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"seikan/engine/connector/jdbc/bridge"
+)
+
+// Drivers are the facts about Java and the jars that it would load. Without jars, Java is not looked at.
+type Drivers struct {
+	Names      []string // of the jars that register a JDBC driver
+	Unreadable error
+	Java       string // its version
+	JavaError  error
+	NoJIT      bool // the unit has MemoryDenyWriteExecute
+}
+
+func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
+	for _, path := range bridge.Jars(home) {
+		jar, err := zip.OpenReader(path)
+		if err != nil {
+			d.Unreadable = fmt.Errorf("%s: %w", filepath.Base(path), err)
+			continue
+		}
+		if _, err := fs.Stat(jar, "META-INF/services/java.sql.Driver"); err == nil {
+			d.Names = append(d.Names, filepath.Base(path))
+		}
+		_ = jar.Close()
+	}
+	if d.Names == nil {
+		return d
+	}
+	java, err := bridge.Java()
+	if d.JavaError = err; err == nil {
+		version, err := exec.CommandContext(ctx, java, "-version").CombinedOutput()
+		if d.Java, _, _ = strings.Cut(string(version), "\n"); err != nil {
+			d.JavaError = fmt.Errorf("%s does not run: %w", java, err)
+		}
+	}
+	if unit != "" {
+		setting, _ := exec.CommandContext(ctx, "systemctl", "show", "--value", "-p", "MemoryDenyWriteExecute", unit).Output()
+		d.NoJIT = strings.TrimSpace(string(setting)) == "yes"
+	}
+	return d
+}

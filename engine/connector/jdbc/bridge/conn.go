@@ -1,0 +1,231 @@
+package bridge
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"seikan/engine/record"
+)
+
+// Config is a driver.Connector.
+type Config struct {
+	Job        string // the sessions of a job share a JVM
+	URL        string
+	Class, Jar string            // of the driver, as far as known; Jar is only for messages
+	Properties map[string]string // with user and password
+	JavaTime   bool              // the driver supports java.time
+	TypedNulls bool              // the driver must be asked for the type of a parameter that is null
+	// Tag chooses how a column is read.
+	Tag func(Column) Tag
+	// Setup prepares each new session.
+	Setup func(context.Context, *Conn) error
+	// Views answer queries that are not SQL, by their text.
+	Views map[string]func(context.Context, *Conn) ([][]any, error)
+}
+
+// Server is what a driver says about a connection.
+type Server struct {
+	Version, Quote  string
+	Catalog, Schema string // the current ones, or ""
+	Transactional   bool
+}
+
+// Error is an exception of a driver.
+type Error struct {
+	Message, State string
+	Code           int // the vendor's
+}
+
+// Error returns the message with its SQLSTATE.
+func (e *Error) Error() string {
+	if e.State == "" {
+		return e.Message
+	}
+	return e.Message + " (SQLSTATE " + e.State + ")"
+}
+
+// Is recognizes syscall.ECONNREFUSED.
+func (e *Error) Is(target error) bool {
+	return target == syscall.ECONNREFUSED && strings.Contains(e.Message, "Connection refused")
+}
+
+// Conn is a session in a JVM. Statements that control transactions become JDBC calls, so they are the same for all databases.
+type Conn struct {
+	Server Server
+
+	config    Config
+	jvm       *jvm
+	id        uint32
+	responses chan response
+	sending   sync.WaitGroup
+	lastUsed  time.Time
+	closed    bool
+}
+
+// Driver returns nil: there are no data source names.
+func (Config) Driver() driver.Driver { return nil }
+
+// Connect opens a session, and starts a JVM if necessary.
+func (c Config) Connect(ctx context.Context) (driver.Conn, error) {
+	conn, err := join(c)
+	if err != nil {
+		return nil, err
+	}
+	args := []any{c.URL, c.Class, c.JavaTime, c.TypedNulls}
+	for name, value := range c.Properties {
+		args = append(args, name, value)
+	}
+	r, err := conn.call(ctx, opConnect, nil, args...)
+	if err == nil {
+		conn.Server = Server{Version: oneLine(r.text()), Quote: r.text(), Catalog: r.text(), Schema: r.text(), Transactional: r.number() != 0}
+		err = c.Setup(ctx, conn)
+	} else if e, ok := errors.AsType[*Error](err); ok && e.State == "IM003" {
+		err = missingDriver(c, e.Message)
+	}
+	if err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return conn, nil
+}
+
+// With calls f with the session behind a connection.
+func With(conn *sql.Conn, f func(*Conn) error) error {
+	return conn.Raw(func(c any) error { return f(c.(*Conn)) })
+}
+
+// call sends args, followed by encoded values, and waits for the response. If ctx ends first, the session is aborted.
+func (c *Conn) call(ctx context.Context, op byte, encoded []byte, args ...any) (_ response, err error) {
+	if c.closed {
+		return nil, net.ErrClosed
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	frame := append(make([]byte, headerSize), op)
+	for _, arg := range args {
+		if frame, err = appendValue(frame, arg); err != nil {
+			return nil, err
+		}
+	}
+	frame, c.lastUsed = append(frame, encoded...), time.Time{}
+	c.sending.Go(func() { c.jvm.send(c.id, frame) }) // the pipe to a stopped JVM blocks
+	select {
+	case r := <-c.responses:
+		op, r = r[0], r[1:]
+		if op == opFailed {
+			return nil, &Error{Message: oneLine(r.text()), State: r.text(), Code: r.number()}
+		}
+		c.lastUsed = time.Now()
+		return r, nil
+	case <-c.jvm.ended:
+		err = c.jvm.reason
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	c.abort(true)
+	return nil, err
+}
+
+func (c *Conn) abort(abandoned bool) {
+	if c.closed {
+		return
+	}
+	c.closed = true
+	go func() {
+		c.sending.Wait()
+		c.jvm.send(c.id, append(make([]byte, headerSize), opAbort))
+	}()
+	c.jvm.leave(c.id, abandoned)
+}
+
+// release frees something in the JVM. If that takes long, the session is aborted, which frees everything.
+func (c *Conn) release(op byte) {
+	ctx, cancel := context.WithTimeout(context.Background(), exitTime)
+	defer cancel()
+	if _, err := c.call(ctx, op, nil); err != nil || op == opDisconnect {
+		c.abort(false)
+	}
+}
+
+// Close rolls back and disconnects.
+func (c *Conn) Close() error {
+	c.release(opDisconnect)
+	return nil
+}
+
+// IsValid implements driver.Validator.
+func (c *Conn) IsValid() bool { return !c.closed }
+
+// ResetSession tests a connection that has failed or been idle.
+func (c *Conn) ResetSession(ctx context.Context) error {
+	if time.Since(c.lastUsed) < time.Second/2 {
+		return nil
+	}
+	if _, err := c.call(ctx, opPing, nil); err != nil {
+		return driver.ErrBadConn
+	}
+	return nil
+}
+
+// Begin fails: transactions begin with a statement.
+func (*Conn) Begin() (driver.Tx, error) { return nil, errors.ErrUnsupported }
+
+// CheckNamedValue lets a Value through.
+func (*Conn) CheckNamedValue(*driver.NamedValue) error { return nil }
+
+var controlStatement = regexp.MustCompile(`^(?:(START TRANSACTION|COMMIT|ROLLBACK)|((?:RELEASE |ROLLBACK TO )?SAVEPOINT) (seikan_\w+)(?:; (.+))?)$`)
+
+// ExecContext implements driver.ExecerContext.
+func (c *Conn) ExecContext(ctx context.Context, text string, args []driver.NamedValue) (_ driver.Result, err error) {
+	switch m := controlStatement.FindStringSubmatch(text); {
+	case text == "SELECT 1": // some databases require FROM
+		_, err = c.call(ctx, opPing, nil)
+	case m == nil:
+		return c.PreparePlan(Plan{First: Step{SQL: text}}).ExecContext(ctx, args)
+	default:
+		if text == "ROLLBACK" { // it cannot be canceled, and aborting has the same effect
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, 6*exitTime)
+			defer cancel()
+		}
+		if _, err = c.call(ctx, opControl, nil, m[1]+m[2], m[3]); err == nil && m[4] != "" {
+			return c.ExecContext(ctx, m[4], nil)
+		}
+		if err != nil && m[1] != "" {
+			c.abort(false)
+		} // the state of the transaction is unknown
+	}
+	return driver.ResultNoRows, err
+}
+
+// Metadata returns a result of java.sql.DatabaseMetaData: "tables", "columns", "key", unique "indexes" or "types". Empty names match all.
+// Rows have at least 24 fields, and null is "".
+func (c *Conn) Metadata(ctx context.Context, kind string, path record.TablePath) (rows [][]string, _ error) {
+	args := []any{kind, nil, nil, nil}
+	for i, name := range []string{path.Database, path.Schema, path.Table} {
+		if name != "" {
+			args[i+1] = name
+		}
+	}
+	r, err := c.call(ctx, opMetadata, nil, args...)
+	if err != nil {
+		return nil, fmt.Errorf("reading metadata (%s): %w", kind, err)
+	}
+	for width := r.number(); len(r) > 0; {
+		row := make([]string, max(width, 24))
+		for i := range width {
+			row[i] = r.text()
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
+}

@@ -1,0 +1,144 @@
+package bridge
+
+import (
+	"context"
+	"database/sql/driver"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+)
+
+// Column is what java.sql.ResultSetMetaData says.
+type Column struct {
+	Name, TypeName   string
+	Type             int // from java.sql.Types
+	Precision, Scale int
+}
+
+// Rows is the result of a query. It must be closed before its session is used again.
+type Rows struct {
+	Described []Column
+	Tags      []Tag   // how the columns are read; they may be changed before the first row
+	Row       []Value // valid until the next call of Advance
+
+	ctx  context.Context
+	conn *Conn // nil after the last page
+	page response
+}
+
+var (
+	typeMark  = regexp.MustCompile(`/\*seikan:(\d+):(\w)\*/`)
+	limitMark = regexp.MustCompile(`/\*seikan:limit:(\d+)\*/$`)
+)
+
+// Typed returns the placeholder for argument n of a query, counted from 1, which comes from Value.Plain and regains its type.
+func Typed(n int, tag Tag) string {
+	if tag != Decimal && tag < Date {
+		return "?"
+	}
+	return fmt.Sprintf("?/*seikan:%d:%c*/", n, tag)
+}
+
+// Limited returns a query whose rows the driver limits. It must not become a subquery.
+func Limited(query string, rows int64) string {
+	return fmt.Sprintf("%s/*seikan:limit:%d*/", query, rows)
+}
+
+// QueryContext implements driver.QueryerContext.
+func (c *Conn) QueryContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
+	if view := c.config.Views[text]; view != nil {
+		all, err := view(ctx, c)
+		rows := &Rows{}
+		for _, row := range all {
+			rows.Row = make([]Value, len(row))
+			for _, field := range row {
+				if err == nil {
+					rows.page, err = appendValue(rows.page, field)
+				}
+			}
+		}
+		return rows, err
+	}
+	values := make([]any, len(args))
+	for i, arg := range args {
+		values[i] = arg.Value
+	}
+	return c.Select(ctx, text, values...)
+}
+
+// Select runs a query. ctx also applies to reading the rows.
+func (c *Conn) Select(ctx context.Context, text string, args ...any) (_ *Rows, err error) {
+	args, limit := slices.Clone(args), 0
+	for _, m := range typeMark.FindAllStringSubmatch(text, -1) {
+		if n, _ := strconv.Atoi(m[1]); 0 < n && n <= len(args) {
+			if plain, ok := args[n-1].(string); ok {
+				args[n-1] = parse(Tag(m[2][0]), plain)
+			}
+		}
+	}
+	if m := limitMark.FindStringSubmatch(text); m != nil {
+		limit, _ = strconv.Atoi(m[1])
+	}
+	text = typeMark.ReplaceAllString(limitMark.ReplaceAllString(text, ""), "")
+	r, err := c.call(ctx, opQuery, nil, append([]any{text, limit, len(args)}, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	rows := &Rows{ctx: ctx, conn: c}
+	for len(r) > 0 {
+		column := Column{Name: r.text(), TypeName: r.text(), Type: r.number(), Precision: r.number(), Scale: r.number()}
+		rows.Described, rows.Tags = append(rows.Described, column), append(rows.Tags, c.config.Tag(column))
+	}
+	rows.Row = make([]Value, len(rows.Tags))
+	return rows, nil
+}
+
+// Advance sets Row to the next one, or returns io.EOF.
+func (r *Rows) Advance() (err error) {
+	if len(r.page) == 0 && r.conn != nil {
+		if r.page, err = r.conn.call(r.ctx, opFetch, nil, string(r.Tags)); err != nil {
+			return err
+		}
+	}
+	if len(r.page) == 0 {
+		r.conn = nil
+		return io.EOF
+	}
+	for i := range r.Row {
+		r.Row[i] = r.page.next()
+	}
+	return nil
+}
+
+// Next implements driver.Rows.
+func (r *Rows) Next(into []driver.Value) error {
+	if err := r.Advance(); err != nil {
+		return err
+	}
+	for i, v := range r.Row {
+		if into[i] = v.Plain(); v.Tag == Invalid {
+			return &Error{Message: string(v.Data), State: "22000"}
+		}
+	}
+	return nil
+}
+
+// Columns implements driver.Rows.
+func (r *Rows) Columns() []string {
+	names := make([]string, len(r.Row))
+	for i, c := range r.Described {
+		names[i] = c.Name
+	}
+	return names
+}
+
+// Close implements driver.Rows.
+func (r *Rows) Close() error {
+	if r.conn != nil {
+		r.conn.release(opCloseResult)
+		r.conn = nil
+	}
+	return nil
+}

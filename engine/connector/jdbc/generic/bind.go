@@ -1,0 +1,195 @@
+package generic
+
+import (
+	"cmp"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/convert"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+)
+
+type binder = func(arrow.Array) dialect.Cell
+
+func (d *database) Binder(t record.Type) (binder, error) { return d.bind(t), nil }
+
+// bind passes values in their own type, and nested ones as JSON.
+func (d *database) bind(t record.Type) binder {
+	switch plain := dialect.BindPlain(t); {
+	case plain != nil:
+		return plain
+	case t.Kind == record.Decimal:
+		return printed(t, bridge.Decimal)
+	case t.Kind != record.Float && t.Kind != record.Double && !t.Kind.Temporal():
+		return printed(t, bridge.String)
+	}
+	tag, unit := tags[t.Kind], arrow.Microsecond
+	if t.Nanos() {
+		unit = arrow.Nanosecond
+	}
+	return func(values arrow.Array) dialect.Cell {
+		return func(row int) (driver.Value, error) {
+			switch v := values.(type) {
+			case *array.Float32:
+				return d.floatValue(tag, float64(v.Value(row)))
+			case *array.Float64:
+				return d.floatValue(tag, v.Value(row))
+			case *array.Date32:
+				return d.timeValue(tag, v.Value(row).ToTime())
+			case *array.Time64:
+				return d.timeValue(tag, v.Value(row).ToTime(unit))
+			}
+			return d.timeValue(tag, values.(*array.Timestamp).Value(row).ToTime(unit))
+		}
+	}
+}
+
+func (d *database) floatValue(tag bridge.Tag, f float64) (driver.Value, error) {
+	if !d.nonFinite && (math.IsNaN(f) || math.IsInf(f, 0)) {
+		return nil, fmt.Errorf("%s cannot store %v", d.name, f)
+	}
+	return bridge.Value{Tag: tag, Number: int64(math.Float64bits(f))}, nil
+}
+
+func (d *database) timeValue(tag bridge.Tag, at time.Time) (driver.Value, error) {
+	if !validYear(at.Unix()) || tag == bridge.Time && at.Unix() >= secondsPerDay {
+		return nil, errors.New("the date or time is out of range")
+	}
+	if year, month, day := at.Date(); !d.javaTime && year == 1582 && month == time.October && 4 < day && day < 15 {
+		return nil, fmt.Errorf("%s is invalid in the driver's calendar", at.Format(time.DateOnly))
+	}
+	return bridge.Value{Tag: tag, Number: at.Unix(), Nanos: int32(at.Nanosecond())}, nil
+}
+
+// printed passes the text of values as a string or as a decimal.
+func printed(t record.Type, tag bridge.Tag) binder {
+	format := convert.Printer(t, convert.Options{})
+	return func(values arrow.Array) dialect.Cell {
+		return func(row int) (driver.Value, error) {
+			text := format(nil, values, row)
+			if tag == bridge.Decimal && t.Kind != record.Decimal && !decimalText.Match(text) {
+				return nil, fmt.Errorf("%.60q is not a decimal number", text)
+			}
+			return bridge.Value{Tag: tag, Data: text}, nil
+		}
+	}
+}
+
+var decimalText = regexp.MustCompile(`^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d{1,4})?$`)
+
+// BindColumn converts values itself, because the implicit conversions of drivers and servers depend on settings and may lose data.
+// Rounding between numbers or between times is left to the option rounding.
+func (d *database) BindColumn(s *dialect.Target, i int) binder {
+	from, to := s.Input.Columns[i].Type, s.Existing(i)
+	if to == nil {
+		return nil
+	}
+	bind := d.bind(from)
+	switch tag := tagOf(*to); {
+	case from.Kind == to.Type.Kind, from.Kind.Integer() && tag == bridge.Integer, from.Kind == record.Null:
+	case (tag == bridge.Decimal || tag == bridge.Integer) && (from.Kind.Numeric() || from.Kind == record.String):
+		bind = printed(from, bridge.Decimal)
+	case from.Kind.Numeric() && to.Type.Kind.Numeric(), from.Kind == record.Timestamp && tag == bridge.Date:
+	default:
+		bind = d.converted(from, to)
+	}
+	key := slices.Contains(s.Keys, i)
+	warn := func(text string) { d.warnOnce(text, "table", s.Path.String(), "column", to.Name) }
+	switch name := baseName(to.Source); {
+	case to.Type.Kind == record.String:
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return d.checkText(v, to, name, key, warn) })
+	case d.product == oracle && to.Type.Kind == record.Bytes:
+		return checked(bind, func(v driver.Value) (driver.Value, error) {
+			if b, _ := v.([]byte); len(b) == 0 {
+				warn(emptyIsNull)
+			}
+			return v, nil
+		})
+	case d.product == sqlServer && (name == "datetime" || name == "smalldatetime") && from.Kind != record.Null:
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return coarseTime(v.(bridge.Value), name, warn), nil })
+	}
+	return bind
+}
+
+func (d *database) converted(from record.Type, to *record.Column) binder {
+	column := fit.Of(to.Name, to.Type)
+	if from.Kind == record.Boolean && to.Type.Kind.Numeric() {
+		column.Type = record.Of(record.Int)
+	}
+	if from.Nanos() && to.Type.Kind.Temporal() && to.Type.Kind != record.Date {
+		column.Type.Scale = 9
+	}
+	column.Declared = to.Source
+	return func(values arrow.Array) dialect.Cell {
+		invalid := map[int]error{}
+		values, _ = column.Convert(values, from, func(row int, err error) {
+			invalid[row] = errors.New(strings.TrimPrefix(err.Error(), "column "+to.Name+": "))
+		})
+		cell := d.bind(column.Type)(values)
+		return func(row int) (driver.Value, error) {
+			if err := invalid[row]; err != nil || values.IsNull(row) {
+				return nil, cmp.Or(err, fmt.Errorf("the value does not fit the type %s", to.Source))
+			}
+			return cell(row)
+		}
+	}
+}
+
+func checked(bind binder, check func(driver.Value) (driver.Value, error)) binder {
+	return func(values arrow.Array) dialect.Cell {
+		cell := bind(values)
+		return func(row int) (driver.Value, error) {
+			v, err := cell(row)
+			if err != nil {
+				return nil, err
+			}
+			return check(v)
+		}
+	}
+}
+
+const emptyIsNull = "Oracle stores an empty value as null"
+
+// checkText rejects text that a column with the type name cannot hold, and warns of text that the database may change.
+func (d *database) checkText(v driver.Value, to *record.Column, name string, key bool, warn func(string)) (driver.Value, error) {
+	text, _ := v.(string)
+	characters := utf8.RuneCountInString(text)
+	switch ascii := characters == len(text); {
+	case !utf8.ValidString(text):
+		return nil, errors.New("the text is not valid UTF-8")
+	case int64(characters) > *to.Length:
+		return nil, fmt.Errorf("%d characters do not fit the type %s; widen the column", characters, to.Source)
+	case d.product == postgres && strings.Contains(text, "\x00"):
+		return nil, errors.New("PostgreSQL cannot store the character U+0000")
+	case d.product == oracle && text == "":
+		warn(emptyIsNull)
+	case d.product == oracle && key && name == "char" && ascii: // a parameter is compared without padding
+		return text + strings.Repeat(" ", int(*to.Length)-characters), nil
+	case d.product == sqlServer && !ascii && (name == "char" || name == "varchar" || name == "text"):
+		warn("SQL Server silently replaces characters that the code page of this column lacks; use nvarchar or a UTF-8 collation")
+	case key && !d.exactText && name != "char" && strings.HasSuffix(text, " "):
+		warn("the database may ignore trailing spaces in this key, so rows with different keys may replace each other")
+	}
+	return v, nil
+}
+
+// coarseTime returns a value for SQL Server's datetime or smalldatetime. Only as text does it compare equal to what is stored.
+func coarseTime(v bridge.Value, name string, warn func(string)) string {
+	if last := v.Nanos / 1e6 % 10; last != 0 && last != 3 && last != 7 || name == "smalldatetime" && v.Number%60 != 0 {
+		warn("times are rounded to fit this column; make it a datetime2")
+	}
+	return time.Unix(v.Number, int64(v.Nanos)).UTC().Format("2006-01-02T15:04:05.000")
+}

@@ -1,0 +1,183 @@
+package generic
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"regexp"
+	"strings"
+	"sync"
+
+	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/secret"
+)
+
+// Options are what a dialect needs besides a dialect.Endpoint.
+type Options struct {
+	URL                   string // one that Accepts
+	Job                   string
+	User, Password, Class string
+	WideIntegers          bool         // Oracle's NUMBER(p) stays a DECIMAL
+	Log                   *slog.Logger // for warnings about values; may be nil
+}
+
+type database struct {
+	dialect.ANSI
+	*product
+	options Options
+	warned  sync.Map
+}
+
+var (
+	jdbcURL        = regexp.MustCompile(`^(?i:jdbc):[\w-]+:.`)
+	embeddedURL    = regexp.MustCompile(`^jdbc:(h2|derby|hsqldb|duckdb):`)
+	userInURL      = regexp.MustCompile(`(?i)[;?&:]user=([^;&]+)|:thin:([^/@]+)/`)
+	credentials    = regexp.MustCompile(`(:thin:|//)[^;?]*@`)
+	parameters     = regexp.MustCompile(`[;?].*|:\w+=.*`)
+	placeParameter = regexp.MustCompile(`(?i)[;?&:](database(name)?|db|(current)?schema|instancename|servername|port(number)?)=[^;&]*`)
+)
+
+// Accepts reports whether a text has the form of a JDBC URL.
+func Accepts(url string) bool { return jdbcURL.MatchString(url) }
+
+// New returns the dialect for a URL.
+func New(o Options) dialect.Dialect {
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	return &database{product: productOf(o.URL), options: o}
+}
+
+func (d *database) Name() string { return d.name }
+
+func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
+	o := d.options
+	config := bridge.Config{Job: o.Job, URL: c.URL, Class: cmp.Or(o.Class, d.class), Jar: d.jar, Properties: map[string]string{}, JavaTime: d.javaTime, TypedNulls: d.product == sqlServer,
+		Tag:   func(c bridge.Column) bridge.Tag { return tagOf(d.column(c)) },
+		Setup: func(ctx context.Context, conn *bridge.Conn) error { return d.prepare(ctx, conn, c.Write) },
+		Views: map[string]func(context.Context, *bridge.Conn) ([][]any, error){d.Tables(): d.listTables,
+			d.Version(): func(_ context.Context, conn *bridge.Conn) ([][]any, error) {
+				return [][]any{{conn.Server.Version}}, nil
+			}}}
+	for name, value := range d.properties {
+		if !strings.Contains(strings.ToLower(c.URL), strings.ToLower(name)+"=") {
+			config.Properties[name] = value
+		}
+	}
+	maps.Copy(config.Properties, c.Properties)
+	for name, value := range map[string]string{"user": o.User, "password": o.Password} {
+		if value != "" {
+			config.Properties[name] = value
+		}
+	}
+	if err := config.Check(); err != nil {
+		return nil, plugin.Permanent(err)
+	}
+	if !d.tested && c.Log != nil {
+		c.Log.Warn("the SQL for this database has not been tested against a real server; check the result with seikan verify", "database", d.name)
+	}
+	return sql.OpenDB(config), nil
+}
+
+// syntax is what a driver has said about its database.
+type syntax struct {
+	quote string
+	types typeNames
+}
+
+// learned has the syntax of each server by its URL. Statements are built by dialects that may not have connected themselves.
+var learned sync.Map
+
+func (d *database) syntax() syntax {
+	if s, ok := learned.Load(d.options.URL); ok {
+		return s.(syntax)
+	}
+	return syntax{`"`, standardTypes}
+}
+
+// prepare sets up a new session.
+func (d *database) prepare(ctx context.Context, conn *bridge.Conn, write bool) error {
+	if write && !conn.Server.Transactional {
+		return dialect.SetupError{Err: errors.New("the driver has no transactions, so this database can only be a source")}
+	}
+	if conn.Server.Schema == "" && !d.schemaless {
+		conn.Server.Schema = d.DefaultSchema(dialect.Endpoint{})
+	} // an old driver
+	if d.setup != "" {
+		if _, err := conn.ExecContext(ctx, d.setup, nil); err != nil {
+			return err
+		}
+	}
+	if d.product == oracle {
+		d.warnOfCharacterSet(ctx, conn)
+	}
+	if _, known := learned.Load(d.options.URL); known || d.types != (typeNames{}) {
+		return nil
+	}
+	rows, err := conn.Metadata(ctx, "types", record.TablePath{})
+	if err != nil && !unsupported(err) {
+		return err
+	}
+	s := syntax{`"`, typesFrom(rows)}
+	if conn.Server.Quote == "`" || strings.HasPrefix(d.name, "hive2") {
+		s.quote = "`"
+	} // Hive's driver names none
+	learned.Store(d.options.URL, s)
+	return nil
+}
+
+func (d *database) warnOfCharacterSet(ctx context.Context, conn *bridge.Conn) {
+	rows, err := conn.Select(ctx, "SELECT value FROM nls_database_parameters WHERE parameter = 'NLS_CHARACTERSET' AND value NOT LIKE '%UTF8'")
+	if err != nil {
+		return
+	} // a compatible database may lack the view
+	defer rows.Close()
+	if rows.Advance() == nil {
+		d.warnOnce("the driver silently replaces characters that the database's character set lacks; read text that is stored in another encoding with UTL_RAW.CAST_TO_RAW",
+			"character_set", rows.Row[0].Plain())
+	}
+}
+
+func (d *database) warnOnce(text string, attributes ...any) {
+	if _, done := d.warned.LoadOrStore(fmt.Sprint(text, attributes), true); !done {
+		d.options.Log.Warn(text, attributes...)
+	}
+}
+
+// Rest keeps no connections, so that the JVM ends with the job.
+func (*database) Rest(context.Context, *sql.DB) error { return errors.ErrUnsupported }
+
+func (*database) Location(c dialect.Endpoint) []string {
+	url := secret.Mask(c.URL)[len("jdbc:"):]
+	return []string{credentials.ReplaceAllString(parameters.ReplaceAllString(url, ""), "$1") + strings.Join(placeParameter.FindAllString(url, -1), "")}
+}
+
+func (*database) NodeBound(c dialect.Endpoint) string {
+	if embeddedURL.MatchString(c.URL) && !strings.Contains(c.URL, "://") {
+		return "the embedded database " + c.Shown() + " is on that node"
+	}
+	return ""
+}
+
+func (d *database) DefaultSchema(dialect.Endpoint) string {
+	if d.schema != userSchema {
+		return d.schema
+	}
+	if m := userInURL.FindStringSubmatch(d.options.URL); m != nil && d.options.User == "" {
+		return strings.ToUpper(m[1] + m[2])
+	}
+	return strings.ToUpper(d.options.User)
+}
+
+func (d *database) Ignore(opts *option.Values) {
+	opts.Ignore("skip_analyze", "statistics are never refreshed")
+	if !d.catalogs {
+		opts.Ignore("database", "the URL chooses the database; name a schema in table, as in SCHEMA.TABLE")
+	}
+}

@@ -1,0 +1,141 @@
+//go:build connectors
+
+package generic_test
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"testing"
+
+	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
+)
+
+func TestMain(m *testing.M) { contract.Main(m) }
+
+// client runs SQL through testdata/Client.java.
+type client struct {
+	sync.Mutex
+	in  io.Writer
+	out *bufio.Reader
+}
+
+func newClient(t *testing.T) *client {
+	cmd := exec.CommandContext(t.Context(), "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC", "-Dderby.stream.error.file="+os.DevNull,
+		"-cp", os.Getenv("SEATUNNEL_HOME")+"/lib/*", "testdata/Client.java")
+	in, _ := cmd.StdinPipe()
+	out, _ := cmd.StdoutPipe()
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() })
+	return &client{in: in, out: bufio.NewReader(out)}
+}
+
+// server is a database. Its URL has @ADDR@ for the address.
+type server struct {
+	*client
+	url, addr, user, password string
+}
+
+func (s server) direct() string { return strings.ReplaceAll(s.url, "@ADDR@", s.addr) }
+
+// sql returns the rows of the last statement.
+func (s server) sql(statements ...string) (rows string, err error) {
+	s.Lock()
+	defer s.Unlock()
+	for _, statement := range statements {
+		if strings.HasPrefix(s.url, "jdbc:mysql:") {
+			statement = strings.ReplaceAll(statement, `"`, "`")
+		}
+		fmt.Fprintln(s.in, strings.Join([]string{s.direct(), s.user, s.password, statement}, "\t"))
+		if rows, err = s.out.ReadString('\n'); err != nil || strings.HasPrefix(rows, "ERROR") {
+			return "", cmp.Or(err, errors.New(rows))
+		}
+	}
+	return rows, nil
+}
+
+func (s server) exec(statements ...string) error {
+	_, err := s.sql(statements...)
+	return err
+}
+
+func (s server) holds(query, want string) error {
+	got, err := s.sql(query)
+	return cmp.Or(err, contract.Equal(got, want))
+}
+
+func (s server) block(options string) string {
+	return fmt.Sprintf("Jdbc { url = %q, user = %q, password = %q, %s }", s.direct(), s.user, s.password, options)
+}
+
+// contract leaves out the columns that come back in another type.
+func (s server) contract(without ...string) contract.Case {
+	block := fmt.Sprintf(`Jdbc { url = %q, user = %q, password = "@PASSWORD@", `, s.url, s.user)
+	return contract.Case{Addr: s.addr, Password: s.password, Keyed: true, SaveModes: true, Without: append(without, "c_array", "c_map", "c_row", "c_vector"),
+		Sink: block + `table = "@TABLE@", field_ide = ORIGINAL, generate_sink_sql = true, primary_keys = [id]`, Source: block + `table_path = "@TABLE@"`,
+		Rows: func(table string) (string, error) { return s.sql(`SELECT * FROM "` + table + `"`) },
+		Refuse: func(table string) error {
+			return s.exec(`CREATE TABLE "` + table + `" ("id" INTEGER NOT NULL PRIMARY KEY, "name" VARCHAR(9) CHECK ("name" <> 'bad'))`)
+		}}
+}
+
+// TestOwnServer is the command in the manual.
+func TestOwnServer(t *testing.T) {
+	url, addr := os.Getenv("JDBC_URL"), os.Getenv("JDBC_ADDR")
+	if url == "" {
+		t.Skip("JDBC_URL is not set")
+	}
+	s := server{newClient(t), strings.ReplaceAll(url, addr, "@ADDR@"), addr, os.Getenv("JDBC_USER"), os.Getenv("JDBC_PASSWORD")}
+	contract.Run(t, s.contract(strings.Fields(os.Getenv("JDBC_WITHOUT"))...))
+}
+
+func TestDrivers(t *testing.T) {
+	java, pg, my := parts.Own(t, "jdbc"), parts.Own(t, "postgres"), parts.Own(t, "mysql")
+	t.Setenv("SEATUNNEL_HOME", java.Env["JDBC_HOME"])
+	t.Setenv("SEIKAN_JDBC_BRIDGE", "always")
+	t.Setenv("SEIKAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1") // these JVMs are short-lived
+	c := newClient(t)
+	open := func(part *parts.Server, prefix, addr, url string) server {
+		return server{c, url + part.Env[prefix+"DB"], part.Env[prefix+addr], part.Env[prefix+"USER"], part.Env[prefix+"PASSWORD"]}
+	}
+	h2 := open(java, "JDBC_", "H2_ADDR", "jdbc:h2:tcp://@ADDR@/test;DB_CLOSE_DELAY=-1;WRITE_DELAY=0;LOCK_TIMEOUT=60000")
+	derby := open(java, "JDBC_", "DERBY_ADDR", "jdbc:derby://@ADDR@/test;create=true")
+	postgres, mysql := open(pg, "POSTGRES_", "ADDR", "jdbc:postgresql://@ADDR@/"), open(my, "MYSQL_", "ADDR", "jdbc:mysql://@ADDR@/")
+	mysql.url += "?useServerPrepStmts=true&sslMode=DISABLED&allowPublicKeyRetrieval=true"
+	if err := cmp.Or(h2.exec("VALUES 1"), derby.exec("CREATE SCHEMA OTHER")); err != nil {
+		t.Fatal(err)
+	}
+	// The gate runs each check of faults with one driver.
+	for _, d := range []struct {
+		name string
+		part *parts.Server
+		contract.Case
+		faults []string
+	}{
+		{"H2", java, h2.contract(), []string{"save modes", "hung call"}},
+		{"Derby", java, derby.contract("c_decimal", "c_instant"), []string{"many tables", "wrong password"}},
+		{"PostgreSQL", pg, postgres.contract(), []string{"restart", "cut connection"}},
+		{"MySQL", my, mysql.contract("c_boolean", "c_instant"), nil},
+	} {
+		checks := append(d.faults, "types", "changes", "rejected row")
+		if d.Restart = func() { d.part.Kill(); d.part.Start() }; seeds.Soak() {
+			checks = nil
+		}
+		t.Run(d.name, func(t *testing.T) { contract.Run(t, d.Case, checks...) })
+	}
+	t.Run("kills", h2.kills)
+	t.Run("splits", derby.splits)
+	t.Run("existing tables", h2.existingTables)
+	t.Run("commands", h2.commands)
+	t.Run("installation", installation)
+}

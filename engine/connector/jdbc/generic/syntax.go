@@ -1,0 +1,215 @@
+package generic
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+func (d *database) Quote(name string) string {
+	quotes := cmp.Or(d.quotes, d.syntax().quote)
+	closing := quotes[len(quotes)-1:]
+	return quotes[:1] + strings.ReplaceAll(name, closing, closing+closing) + closing
+}
+
+func (d *database) Table(path record.TablePath) string {
+	name := d.Quote(path.Table)
+	if path.Schema != "" && !d.schemaless {
+		name = d.Quote(path.Schema) + "." + name
+	}
+	switch {
+	case !d.catalogs || path.Database == "":
+		return name
+	case path.Schema == "" && !d.schemaless:
+		return d.Quote(path.Database) + ".." + name
+	}
+	return d.Quote(path.Database) + "." + name
+}
+
+func (d *database) SchemaFirst() bool { return !d.schemaless }
+func (d *database) SameName(a, b string) bool {
+	return a == b || d.ignoresCase && strings.EqualFold(a, b)
+}
+func (*database) Columnwise() {}
+
+// UpperCase is true for Db2, whose names SeaTunnel does not quote.
+func (d *database) UpperCase() bool { return d.product == db2 }
+
+// Hash is never used, see dialect.Bridged.
+func (*database) Hash(string, int) string { return "" }
+
+// AbortsOnError is true because a failed batch may have written any of its rows.
+func (*database) AbortsOnError() bool { return true }
+
+func (d *database) Compared(n int, c record.Column) string {
+	if c.Name == "" {
+		return "?"
+	} // a sink's values have their types
+	parameter := bridge.Typed(n, tagOf(c))
+	switch name := baseName(c.Source); {
+	case d.product != sqlServer:
+	case name == "datetime": // its 1/300 seconds equal no datetime2
+		return "CAST(" + parameter + " AS datetime)"
+	case name == "char", name == "varchar": // a Unicode argument would compare in another order, and without the index
+		return "CAST(" + parameter + " AS varchar(8000))"
+	}
+	return parameter
+}
+
+func (d *database) Selected(expr string, c record.Column) string {
+	if d.product == postgres && c.Source == "money" {
+		return expr + "::numeric"
+	}
+	if d.product == mysql && (c.Type.Kind == record.Time || c.Type.Kind == record.Double) { // the driver loses the sign of a time, and ignores the scale of a double
+		return "CAST(" + expr + " AS CHAR)"
+	}
+	return expr
+}
+
+func (d *database) Sortable(c record.Column) bool {
+	return d.sortsAll || c.Type.Kind != record.String && c.Type.Kind != record.Bytes || c.Length != nil && *c.Length < largeObject
+}
+
+func (d *database) Ascending(expr string, c record.Column, exact bool) string {
+	if exact && d.collation != "" && strings.HasSuffix(baseName(c.Source), "char") {
+		binary := "BINARY"
+		if d.product == sqlServer {
+			binary = "VARBINARY(8000)"
+		}
+		expr = "CAST(" + expr + " AS " + binary + ")"
+	}
+	if d.product == mysql && !exact && baseName(c.Source) == "char" { // it may be an enumeration, which is compared as text
+		expr = "CONCAT(" + expr + ")"
+	}
+	if c.NotNull {
+		return expr
+	}
+	return fmt.Sprintf(cmp.Or(d.nullsFirst, "CASE WHEN %s IS NULL THEN 0 ELSE 1 END, %[1]s"), expr)
+}
+
+func (d *database) Extreme(column, from string, greatest bool) string {
+	if d.product != postgres {
+		return d.ANSI.Extreme(column, from, greatest)
+	}
+	query := fmt.Sprintf("SELECT %s FROM %s WHERE %[1]s IS NOT NULL ORDER BY 1", column, from) // uuid has no MIN
+	if greatest {
+		query += " DESC"
+	}
+	return d.First(query, 1)
+}
+
+func (d *database) First(query string, rows int64) string {
+	if d.limit == "" {
+		return bridge.Limited(query, rows)
+	}
+	return fmt.Sprintf(d.limit, strings.TrimPrefix(query, "SELECT "), rows)
+}
+
+func (d *database) Truncate(table string) string {
+	if d.product == db2 {
+		table += " IMMEDIATE"
+	}
+	return d.ANSI.Truncate(table)
+}
+
+func (d *database) Retype(table string, _, c record.Column, typ string) string {
+	if c.NotNull && (d.product == sqlServer || d.product == mysql) {
+		typ += " NOT NULL"
+	}
+	return "ALTER TABLE " + table + " " + fmt.Sprintf(cmp.Or(d.retype, "ALTER COLUMN %s SET DATA TYPE %s"), d.Quote(c.Name), typ)
+}
+
+func (d *database) LedgerDDL(table string) string {
+	t, key := d.typeNames(), "PRIMARY KEY"
+	if d.product == sqlServer {
+		key += " NONCLUSTERED"
+	} // it may be longer
+	text := func(length int) string { return d.collated(sized(t.varchar, length)) + " NOT NULL" }
+	number := t.bigint + " NOT NULL"
+	return "CREATE TABLE " + d.Quote(table) + " (\n  " + strings.Join([]string{"run_id " + text(60), "pipeline " + number, "sink " + text(100), "table_name " + text(150),
+		"replica " + number, "split_id " + text(400), "position_rows " + number, "token " + t.blob, "done " + number, "attempt " + number,
+		d.Quote("session") + " " + sized(t.varchar, 100), "written_rows " + number, key + " (run_id, pipeline, sink, table_name, replica, split_id)"}, ",\n  ") + "\n)"
+}
+
+func (d *database) PrepareInsert(conn *sql.Conn, s *dialect.Target) (stmt driver.Stmt, text string, err error) {
+	plan := d.insertPlan(s)
+	err = bridge.With(conn, func(c *bridge.Conn) error {
+		stmt = c.PreparePlan(plan)
+		return nil
+	})
+	return stmt, strings.TrimSuffix(plan.First.SQL+"; "+plan.Otherwise.SQL, "; "), err
+}
+
+// insertPlan puts each parameter next to its column, from which it takes its type. A CAST could truncate it silently.
+func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
+	table, stored, overriding := d.Table(s.Path), s.Stored(), ""
+	isIdentity := func(i int) bool { return s.Existing(i) != nil && slices.Contains(s.Info.Identity, s.Existing(i).Name) }
+	if sets := slices.ContainsFunc(stored, isIdentity); sets && d.identity == byClause {
+		overriding = " OVERRIDING SYSTEM VALUE"
+	} else if sets && d.identity == bySetting {
+		plan.Before, plan.After = "SET IDENTITY_INSERT "+table+" ON", "SET IDENTITY_INSERT "+table+" OFF"
+	}
+	names := func(columns []int, separator string) string {
+		return strings.Join(dialect.QuoteAll(d, s.Names(columns)), separator)
+	}
+	step := func(text string, lists ...[]int) bridge.Step {
+		fields := slices.Concat(lists...)
+		for i, column := range fields {
+			fields[i] = slices.Index(stored, column)
+		}
+		return bridge.Step{SQL: text, Arguments: fields}
+	}
+	values := "(" + names(stored, ", ") + ")" + overriding + " VALUES (?" + strings.Repeat(", ?", len(stored)-1) + ")"
+	plan.First = step("INSERT INTO "+table+" "+values, stored)
+	if !s.Upserts() || slices.ContainsFunc(s.Keys, func(i int) bool { return !slices.Contains(stored, i) }) {
+		return plan
+	}
+	updated := slices.DeleteFunc(s.Others(), isIdentity)
+	if d.oneRow == "" {
+		if len(updated) == 0 {
+			updated = s.Keys
+		} // only the count matters
+		plan.First, plan.Otherwise = step("UPDATE "+table+" SET "+names(updated, " = ?, ")+" = ? WHERE "+names(s.Keys, " = ? AND ")+" = ?", updated, s.Keys), plan.First
+		return plan
+	}
+	text := "MERGE INTO " + table + " t USING " + d.oneRow + " s ON (t." + names(s.Keys, " = ? AND t.") + " = ?)"
+	if len(updated) > 0 {
+		text += " WHEN MATCHED THEN UPDATE SET " + names(updated, " = ?, ") + " = ?"
+	}
+	if text += " WHEN NOT MATCHED THEN INSERT " + values; d.product == sqlServer {
+		text += ";"
+	}
+	plan.First = step(text, s.Keys, updated, stored)
+	return plan
+}
+
+// Used returns every name that follows FROM or JOIN, or a comma after them. Some may not be tables.
+func (d *database) Used(_ context.Context, _ *sql.Conn, statement string, write bool) (paths []record.TablePath, _ error) {
+	if write {
+		return nil, nil
+	}
+	if d.quotes != "" {
+		statement = strings.NewReplacer(d.quotes[:1], `"`, d.quotes[1:], `"`, "..", ".dbo.").Replace(statement)
+	}
+	tokens, inFrom := sqltext.Scan(statement, sqltext.PostgreSQL), false
+	for i, t := range tokens[:max(len(tokens)-1, 0)] {
+		if inFrom = inFrom || t.Is("FROM"); !inFrom || !t.Is("FROM", "JOIN", ",") {
+			continue
+		}
+		path := record.TablePath{Table: tokens[i+1].Name()}
+		for rest := tokens[i+2:]; len(rest) > 1 && rest[0].Is("."); rest = rest[2:] {
+			path = record.TablePath{Database: path.Schema, Schema: path.Table, Table: rest[1].Name()}
+		}
+		paths = append(paths, path)
+	}
+	return paths, nil
+}
