@@ -181,6 +181,13 @@ func TestSource(t *testing.T) {
 	s.Fails("declare binary strings", s.Reads("", s.block(`sql = "SELECT unhex('ff') AS b"`), ""))
 	s.Must(s.Reads("", s.block(`sql = "SELECT toFixedString(unhex('ff'), 2) AS b", schema { fields { b = bytes } }`), `{"b":"/wA="}`))
 	s.Fails("late failure", s.Reads("", s.block(`sql = "SELECT rand() AS r, throwIf(number = 900000, concat('late ', 'failure')) AS n FROM numbers(1000000)"`), ""))
+	s.Fails("partial result", s.Reads("", s.block("table_path = t, clickhouse.config { result_overflow_mode = break }"), ""))
+	s.Must(s.Reads("", s.block(`sql = "SELECT toDateTime(1729989000, 'Europe/Berlin') AS at"`), `{"at":"2024-10-27T02:30:00"}`))
+	s.Says("repeats an hour")
+	s.sql("CREATE VIEW v AS SELECT * FROM t")
+	for _, source := range []string{`sql = "select * from parts.t"`, "table_path = v"} {
+		s.Fails("table parts.t", s.Run("run", s.Job("", s.block(source), s.block("table = t, data_save_mode = DROP_DATA"))))
+	}
 	url := "clickhouse://" + s.addr + "/parts"
 	s.Must(cmp.Or(s.Run("look", url+"/t"), s.Run("copy", url+"/t", "sqlite:shop.db/items", "--key", "id"), s.Run("copy", "sqlite:shop.db", url), s.Run("copy", "sqlite:shop.db", url)))
 	s.returns("SELECT count(), sum(id) FROM items FINAL", "100 4950")

@@ -11,6 +11,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -69,9 +71,24 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		if t.stored != nil && !t.stored.distributed && len(c.hosts) > 1 {
 			job.Log.Warn("the table is read from one host; if the hosts are shards, read a Distributed table", "table", t.schema.Table())
 		}
+		for _, column := range t.columns {
+			if column.Type.Kind == record.Timestamp && column.Zone != nil && dialect.OffsetVaries(column.Zone) {
+				job.Log.Warn("the column is read as local time, which repeats an hour when daylight saving time ends; declare it as timestamp_tz in schema to keep instants",
+					"table", t.schema.Table(), "column", column.Name)
+			}
+		}
 		s.tables, s.Readings = append(s.tables, t), append(s.Readings, scan.Typed(t.schema))
 	}
-	return s, nil
+	return s, c.checkNoTruncation(ctx)
+}
+
+// checkNoTruncation fails if the user's settings make the server end a result early without an error.
+func (c *client) checkNoTruncation(ctx context.Context) error {
+	found, err := c.Query(ctx, "SELECT name FROM system.settings WHERE name LIKE '%overflow_mode%' AND value IN ('break', 'any')")
+	if len(found) > 0 {
+		return plugin.Permanent(fmt.Errorf("the setting %s lets ClickHouse return a partial result; make it throw in %s or in the user's profile", found[0][0], configKey))
+	}
+	return err
 }
 
 func (s *source) find(table string) *sourceTable {
@@ -83,9 +100,15 @@ func (s *source) find(table string) *sourceTable {
 
 func (s *source) NameOf(table string) (system, name string) { return s.client.Address(), table }
 
-func (s *source) Reads(context.Context) (out []plugin.Dataset) {
+func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 	for _, t := range s.tables {
-		out = append(out, warehouse.Dataset(s.client.Address(), t.schema.Path))
+		found, _ := s.client.Query(ctx, "EXPLAIN ESTIMATE "+t.query) // it sees through views, but only to MergeTree tables
+		for _, path := range sqltext.Tables(strings.ReplaceAll(t.query, `"`, "`"), sqltext.MySQL) {
+			found = append(found, []string{cmp.Or(path.Schema, s.client.database, "default"), path.Table})
+		}
+		for _, row := range found {
+			out = append(out, warehouse.Dataset(s.client.Address(), record.TablePath{Database: row[0], Table: row[1]}))
+		}
 	}
 	return out
 }

@@ -53,7 +53,7 @@ var writeOptions = append([]option.Option{
 func fileOptions() []option.Option {
 	options := []option.Option{{Key: "clickhouse_local_path"}, {Key: "copy_method"}, {Key: "key_path"}, {Key: "file_fields_delimiter"}, {Key: "file_temp_path"},
 		{Key: "node_free_password", Type: option.Bool}, {Key: "compatible_mode", Type: option.Bool},
-		{Key: "node_pass", Type: option.Objects, Fields: []option.Option{{Key: "node_address", Doc: "Name or address of the server."}, {Key: "username", Doc: "User name."}, {Key: "password", Sensitive: true, Doc: "Password."}}}}
+		{Key: "node_pass", Type: option.Objects, Fields: []option.Option{{Key: "node_address", Doc: "Name or address of the server."}, {Key: "username", Doc: "User name."}, {Key: "password", Group: option.Connection, Sensitive: true, Doc: "Password."}}}}
 	for i := range options {
 		options[i].Group, options[i].NoEffect = option.Writing, "rows are inserted over HTTP."
 	}
@@ -67,7 +67,7 @@ func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(tableOptions), list), option.AtLeastOne("table_path", "sql", "table_list")), New: newSource, Connect: connect("table_path")})
 	register := func(options []option.Option) {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
-		plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Connect: connect("table"), MultiTable: true})
+		plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee, Connect: connect("table"), MultiTable: true})
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."
 	register(writeOptions)
@@ -121,4 +121,12 @@ func connect(tableKey string) plugin.ConnectFunc {
 		found.List(names)
 		return found, err
 	}
+}
+
+// guarantee is the best that the options allow. The tables decide, see server.ExactlyOnce.
+func guarantee(opts *option.Values) plugin.Guarantee {
+	if opts.Given("is_exactly_once") && !opts.Bool("is_exactly_once") {
+		return plugin.AtLeastOnce
+	}
+	return plugin.Ledger
 }

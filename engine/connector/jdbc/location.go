@@ -26,7 +26,7 @@ func (c connection) qualified(d dialect.Dialect, table record.TablePath) record.
 	if !d.SchemaFirst() && table.Database != "" {
 		table.Schema = table.Database
 	}
-	if id.Schema != "" && table.Schema != "" {
+	if (id.Schema != "" || c.Target != nil) && table.Schema != "" {
 		id.Schema = table.Schema
 	}
 	return id

@@ -119,6 +119,12 @@ func (c *connection) Address() string {
 	return strings.ToLower(string(c.name)) + "://" + c.frontends[0].Host
 }
 
+// SourceAddress returns the address by which a source identifies the tables that it reads.
+func (c *connection) SourceAddress() string {
+	target, _, _ := jdbcurl.Parse(c.jdbcURL, nil) // it has been checked
+	return "mysql://" + strings.ToLower(target.Hosts[0].String())
+}
+
 func (*connection) Quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 func (c *connection) Query(ctx context.Context, statement string) (all [][]string, err error) {

@@ -95,6 +95,7 @@ func TestSourceAndCommands(t *testing.T) {
 		rows := contract.Numbered(1, 3)
 		file := c.File(".jsonl", rows)
 		c.Must(cmp.Or(c.Run("copy", file, address("db/people"), "--key", "id"), c.Run("copy", file, address("db/people"))))
+		c.Fails("table db.people", c.Run("run", c.Job("", c.block("table = people"), c.block("table = people, data_save_mode = DROP_DATA"))))
 		c.has("people", rows)
 		c.Must(c.Run("copy", address("db/people"), "sqlite:all.db/again"))
 		c.Must(c.Run("copy", "sqlite:all.db", address("db")))

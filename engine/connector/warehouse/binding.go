@@ -35,7 +35,7 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 		stored := t.Find(in.Name)
 		switch {
 		case stored == nil || b.schema.Index(stored.Name) >= 0:
-			return nil, plugin.Permanent(fmt.Errorf("table %s has no writable column %s; add it, or remove it from the rows with a transform", t.Path, in.Name))
+			return nil, plugin.Permanent(fmt.Errorf("table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform", t.Path, in.Name))
 		case stored.Type.Kind == record.Null:
 			return nil, plugin.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
 		}

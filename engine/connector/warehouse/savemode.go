@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
@@ -107,13 +108,19 @@ func (s *Sink) describe(ctx context.Context) (*Table, error) {
 
 // Dataset identifies a table, so that a job cannot replace what it reads.
 func Dataset(address string, path record.TablePath) plugin.Dataset {
-	return plugin.Dataset{Name: "table " + path.String(), Within: []string{address + "/" + path.String()}}
+	return plugin.Dataset{Name: "table " + path.String(), Within: []string{address + "#" + strings.ToLower(path.String())}} // as in Jdbc
 }
 
 // target is the savemode.Target of a sink.
 type target struct{ *Sink }
 
-func (t target) Dataset(context.Context) plugin.Dataset { return Dataset(t.Server.Address(), t.Path) }
+func (t target) Dataset(context.Context) plugin.Dataset {
+	address := t.Server.Address()
+	if s, ok := t.Server.(interface{ SourceAddress() string }); ok { // it is read through another port
+		address = s.SourceAddress()
+	}
+	return Dataset(address, t.Path)
+}
 
 func (t target) Describe(ctx context.Context) (exists, hasRows bool, err error) {
 	stored, err := t.Server.Describe(ctx, t.Path)
