@@ -73,7 +73,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 				continue
 			}
 			to, _, _ := strings.Cut(name, "/")
-			if strings.HasPrefix(name, "appliance/testbed/") && (strings.HasSuffix(rel, "_test.go") || strings.HasSuffix(filepath.Dir(rel), "test")) {
+			if strings.HasPrefix(name+"/", "appliance/testbed/") && (strings.HasSuffix(rel, "_test.go") || strings.HasSuffix(filepath.Dir(rel), "test")) {
 				continue // tests anywhere, and packages that only tests import, may use the test bed
 			}
 			if name == "engine/clock" || name == "engine/outage" || name == "engine/platform" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {

@@ -103,10 +103,16 @@ func (e *experiment) options(options []option.Option, path []string) {
 			e.options(o.Fields, append(slices.Clone(path), o.Key))
 			continue
 		}
-		if !e.tried[o.Key+": "+o.Doc] {
+		if !e.tried[o.Key+": "+o.Doc] && !slices.Contains(needRealServer[e.spec.Name], o.Key) {
 			e.option(o, path)
 		}
 	}
+}
+
+// needRealServer has the options that matter only with servers that the laboratory lacks. The connectors' servers_test.go try them.
+var needRealServer = map[string][]string{
+	"SftpFile": {"legacy_algorithms"},
+	"FtpFile":  {"control_encoding", "remote_verification_enabled", "tls_truststore_path", "tls_keystore_path"},
 }
 
 // skip leaves out options that are tried with another plugin.

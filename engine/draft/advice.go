@@ -29,7 +29,7 @@ var flagsFor = strings.NewReplacer(
 const optionValue = `( = ("(?:[^"\\]|\\.)*"|\w+))?`
 
 var (
-	setAdvice    = regexp.MustCompile(`((?:^|[^-\w])(?:or |and )?)([Ss]et|and|or) ([a-z]\w*(?:\.\w+)*)` + optionValue)
+	setAdvice    = regexp.MustCompile(`((?:^|[^-\w])(?:or |and )?)([Ss]et|and|or) ([a-z]\w*(?:[.-]\w+)*)` + optionValue)
 	optionAdvice = regexp.MustCompile(`in the option "([\w.]+)"`)
 	typeAdvice   = regexp.MustCompile(`declare the column as (\w+)( in schema)?`)
 	columnName   = regexp.MustCompile(`(?:column|field) "([^"\\]+)"`)

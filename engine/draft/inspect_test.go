@@ -135,7 +135,7 @@ func TestParseEndpoint(t *testing.T) {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
-	for _, text := range []string{"", "sqlite:", "s3://", "gs://bucket/a", "duckdb:a.db", "jdbc:oracle:thin:@h"} {
+	for _, text := range []string{"", "sqlite:", "s3://", "gs://bucket/a", "duckdb:a.db", "jdbc:h2:mem:a;password=a#b"} {
 		if got, err := draft.ParseEndpoint(text); err == nil {
 			t.Errorf("%q: %+v", text, got)
 		}

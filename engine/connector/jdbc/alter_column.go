@@ -109,10 +109,12 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 	if from, to := is.Type.Kind, c.Type.Kind; c.Default == nil && (from == to || to == record.String || from.Numeric() && to.Numeric()) { // else it may not fit
 		c.Default = is.Default
 	}
-	if statement := s.Dialect.Retype(s.Dialect.Table(s.Path), is, c, typ); statement != "" {
-		return []string{statement}, nil
+	table := s.Dialect.Table(s.Path)
+	statements := []string{s.Dialect.Retype(table, is, c, typ)}
+	if d, ok := s.Dialect.(dialect.Bridged); ok && is.NotNull && !c.NotNull {
+		statements = append(statements, d.AllowNull(table, c.Name))
 	}
-	return nil, nil
+	return slices.DeleteFunc(statements, func(text string) bool { return text == "" }), nil
 }
 
 // hasType reports whether a column of the target has the type typ, which was declared for c.

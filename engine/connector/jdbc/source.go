@@ -259,7 +259,11 @@ func (e *enumerator) next(ctx context.Context, p *planner) (all []bounds, rows i
 		all, rows, err = w.plan(ctx, p)
 		return all, rows, 0, err
 	}
-	if all, rows, err = p.plan(ctx); p.rest != nil {
+	all, rows, err = p.plan(ctx)
+	if errors.Is(err, dialect.ErrUnreadable) && p.t.lower+p.t.upper == "" { // the reader rejects its row
+		return []bounds{{}}, 0, 0, nil
+	}
+	if p.rest != nil {
 		rows = p.rest.Size
 	}
 	return all, rows, 0, err

@@ -361,7 +361,7 @@ func TestWhatIsWrongWithASourceIsSaid(t *testing.T) {
 	wantError(t, err, "test.conf:1:", "names no file")
 	values := options(t, sourceSpec(), path, "table_path = t\nurl = \"jdbc:oracle:thin://u:secret@h/db?password=secret\"")
 	_, err = newSource(t.Context(), job(t), values)
-	wantError(t, err, "no dialect", "jdbc:sqlite:", "jdbc:oracle:thin://h/db")
+	wantError(t, err, "no JDBC driver", "ojdbc8.jar", "jdbc:oracle:thin://h/db")
 	if strings.Contains(err.Error(), "secret") {
 		t.Errorf("the error shows the password: %v", err)
 	}

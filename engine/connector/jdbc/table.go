@@ -305,6 +305,9 @@ func (t *table) splitOn(block *option.Values) error {
 	block.Ignore("incremental_overlap", "it applies only to incremental_column")
 	if name := block.String("partition_column"); name != "" {
 		i := t.schema.Index(name)
+		if upper := strings.ToUpper(name); i < 0 && t.schema.Index(upper) >= 0 { // as Oracle reads a name without quotes
+			i, name = t.schema.Index(upper), upper
+		}
 		if i < 0 {
 			return block.Problem("partition_column", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
 		}

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 // Column is what java.sql.ResultSetMetaData says.
@@ -119,7 +121,7 @@ func (r *Rows) Next(into []driver.Value) error {
 	}
 	for i, v := range r.Row {
 		if into[i] = v.Plain(); v.Tag == Invalid {
-			return &Error{Message: string(v.Data), State: "22000"}
+			return fmt.Errorf("%w: %s", dialect.ErrUnreadable, v.Data)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package dialect
 import (
 	"database/sql"
 	"database/sql/driver"
+	"errors"
 
 	"seikan/engine/record"
 )
@@ -13,6 +14,8 @@ import (
 type Bridged interface {
 	// PrepareInsert returns the statement that inserts or upserts rows with the columns of Target.Stored.
 	PrepareInsert(conn *sql.Conn, s *Target) (stmt driver.Stmt, text string, err error)
+	// AllowNull returns the statement that drops NOT NULL, or "" if Retype does that.
+	AllowNull(table, column string) string
 	// Sortable reports whether ORDER BY takes a column.
 	Sortable(c record.Column) bool
 	// UpperCase reports whether field_ide is UPPERCASE by default.
@@ -24,3 +27,6 @@ func IsBridged(d Dialect) bool {
 	_, ok := d.(Bridged)
 	return ok
 }
+
+// ErrUnreadable means that a query has returned a value that its JDBC driver cannot convert, such as an invalid date.
+var ErrUnreadable = errors.New("the driver cannot read a value")

@@ -37,6 +37,9 @@ func (d *database) bind(t record.Type) binder {
 		return printed(t, bridge.String)
 	}
 	tag, unit := tags[t.Kind], arrow.Microsecond
+	if tag == bridge.Instant && d.typeNames().instant == "" {
+		tag = bridge.Timestamp
+	}
 	if t.Nanos() {
 		unit = arrow.Nanosecond
 	}
@@ -109,6 +112,8 @@ func (d *database) BindColumn(s *dialect.Target, i int) binder {
 	key := slices.Contains(s.Keys, i)
 	warn := func(text string) { d.warnOnce(text, "table", s.Path.String(), "column", to.Name) }
 	switch name := baseName(to.Source); {
+	case d.product == h2 && name == "json": // it would take text for a JSON string
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return []byte(fmt.Sprint(v)), nil })
 	case to.Type.Kind == record.String:
 		return checked(bind, func(v driver.Value) (driver.Value, error) { return d.checkText(v, to, name, key, warn) })
 	case d.product == oracle && to.Type.Kind == record.Bytes:

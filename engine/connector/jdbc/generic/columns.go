@@ -79,6 +79,10 @@ func (d *database) column(c bridge.Column) record.Column {
 		} else if c.Scale < 18 {
 			out.Type = record.DecimalOf(38, max(c.Scale, 0))
 		}
+	case record.Double:
+		if d.product == mysql && 0 < c.Scale && c.Scale <= 30 {
+			out.Source = fmt.Sprintf("double(%d,%d)", c.Precision, c.Scale)
+		}
 	case record.Time, record.Timestamp, record.TimestampTZ:
 		if d.product == mysql { // its driver has only the length of the text
 			c.Scale = max(c.Precision-cmp.Or(map[string]int{"time": len("-838:59:59.")}[name], len(time.DateTime+".")), 0)

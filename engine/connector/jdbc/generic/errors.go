@@ -22,7 +22,7 @@ var failures = map[string]dialect.Failure{
 func (d *database) Classify(err error) dialect.Failure {
 	e, ok := errors.AsType[*bridge.Error](err)
 	switch {
-	case errors.As(err, new(dialect.SetupError)), ok && slices.Contains(d.permanent, e.Code):
+	case errors.As(err, new(dialect.SetupError)), errors.Is(err, dialect.ErrUnreadable), ok && slices.Contains(d.permanent, e.Code):
 		return dialect.Permanent
 	case !ok:
 		return dialect.Transient

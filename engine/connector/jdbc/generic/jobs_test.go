@@ -79,7 +79,7 @@ func (s server) splits(t *testing.T) {
 		rows += add(n)
 	}
 	const query = `query = "SELECT * FROM OTHER.PARTS", partition_column = `
-	for _, options := range []string{`table_path = "OTHER.PARTS"`, query + "NAME", query + "SINCE"} {
+	for _, options := range []string{`table_path = "OTHER.PARTS"`, query + "name", query + "SINCE"} {
 		sh.Must(sh.Reads("parallelism = 2", s.block(options+", split.size = 3"), rows))
 	}
 	job := sh.Job("", s.block(`table_path = "OTHER.PARTS", incremental_column = SEEN`), "LocalFile { path = increments, file_format_type = json }")
@@ -98,6 +98,8 @@ func (s server) existingTables(t *testing.T) {
 	sh.Fails("same case", sh.Writes(`{"id":1}`, s.block(sink+"table = PRICES")))
 	sh.Must(sh.Run("run", sh.Job("dirty.max-count = 3", contract.Changes("+I 7 1.5", "+I 8 1.55", "+I 9 text", "+I 10 123456"), s.block(sink+"table = prices, field_ide = UPPERCASE"))))
 	sh.Must(s.holds("SELECT * FROM PRICES", `{"ID":7,"NAME":1.5,"TWICE":14}`))
+	sh.Must(cmp.Or(s.exec(`CREATE TABLE DOCS ("id" INT PRIMARY KEY, "name" JSON)`), sh.Writes(`{"id":1,"name":"[1]"}`, s.block(sink+"table = DOCS")),
+		s.holds(`SELECT "id" FROM DOCS WHERE "name" IS JSON ARRAY`, `{"id":1}`)))
 	sh.Fails("type ROW.* is not supported", sh.Reads("", s.block("table_path = ODD"), ""))
 	sh.Fails("(?i)table prices", sh.Run("run", sh.Job("", s.block(`query = "select id from public.prices"`), s.block(sink+"table = PRICES, data_save_mode = DROP_DATA"))))
 	sh.Must(s.holds("SELECT ID FROM PRICES", `{"ID":7}`))

@@ -56,6 +56,8 @@ func (d *database) Compared(n int, c record.Column) string {
 	} // a sink's values have their types
 	parameter := bridge.Typed(n, tagOf(c))
 	switch name := baseName(c.Source); {
+	case d.product == postgres && strings.HasPrefix(name, "reg"): // the parameter would be an oid
+		return "CAST(? AS " + d.Quote(name) + ")"
 	case d.product != sqlServer:
 	case name == "datetime": // its 1/300 seconds equal no datetime2
 		return "CAST(" + parameter + " AS datetime)"
@@ -69,7 +71,7 @@ func (d *database) Selected(expr string, c record.Column) string {
 	if d.product == postgres && c.Source == "money" {
 		return expr + "::numeric"
 	}
-	if d.product == mysql && (c.Type.Kind == record.Time || c.Type.Kind == record.Double) { // the driver loses the sign of a time, and ignores the scale of a double
+	if d.product == mysql && (c.Type.Kind == record.Time || strings.HasPrefix(c.Source, "double(")) { // the driver loses the sign of a time, and ignores the scale of a double
 		return "CAST(" + expr + " AS CHAR)"
 	}
 	return expr
@@ -128,6 +130,16 @@ func (d *database) Retype(table string, _, c record.Column, typ string) string {
 	return "ALTER TABLE " + table + " " + fmt.Sprintf(cmp.Or(d.retype, "ALTER COLUMN %s SET DATA TYPE %s"), d.Quote(c.Name), typ)
 }
 
+func (d *database) AllowNull(table, column string) string {
+	switch d.product {
+	case sqlServer, mysql:
+		return ""
+	case oracle, dameng:
+		return "ALTER TABLE " + table + " MODIFY " + d.Quote(column) + " NULL"
+	}
+	return "ALTER TABLE " + table + " ALTER COLUMN " + d.Quote(column) + " DROP NOT NULL"
+}
+
 func (d *database) LedgerDDL(table string) string {
 	t, key := d.typeNames(), "PRIMARY KEY"
 	if d.product == sqlServer {
@@ -141,6 +153,9 @@ func (d *database) LedgerDDL(table string) string {
 }
 
 func (d *database) PrepareInsert(conn *sql.Conn, s *dialect.Target) (stmt driver.Stmt, text string, err error) {
+	if s.Info == nil {
+		d.warnOnce("the driver does not describe the table, so values are not checked against its columns", "table", s.Path.String())
+	}
 	plan := d.insertPlan(s)
 	err = bridge.With(conn, func(c *bridge.Conn) error {
 		stmt = c.PreparePlan(plan)
@@ -192,7 +207,7 @@ func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
 	return plan
 }
 
-// Used returns every name that follows FROM or JOIN, or a comma after them. Some may not be tables.
+// Used does not see through views.
 func (d *database) Used(_ context.Context, _ *sql.Conn, statement string, write bool) (paths []record.TablePath, _ error) {
 	if write {
 		return nil, nil
@@ -200,16 +215,5 @@ func (d *database) Used(_ context.Context, _ *sql.Conn, statement string, write 
 	if d.quotes != "" {
 		statement = strings.NewReplacer(d.quotes[:1], `"`, d.quotes[1:], `"`, "..", ".dbo.").Replace(statement)
 	}
-	tokens, inFrom := sqltext.Scan(statement, sqltext.PostgreSQL), false
-	for i, t := range tokens[:max(len(tokens)-1, 0)] {
-		if inFrom = inFrom || t.Is("FROM"); !inFrom || !t.Is("FROM", "JOIN", ",") {
-			continue
-		}
-		path := record.TablePath{Table: tokens[i+1].Name()}
-		for rest := tokens[i+2:]; len(rest) > 1 && rest[0].Is("."); rest = rest[2:] {
-			path = record.TablePath{Database: path.Schema, Schema: path.Table, Table: rest[1].Name()}
-		}
-		paths = append(paths, path)
-	}
-	return paths, nil
+	return sqltext.Tables(statement, sqltext.PostgreSQL), nil
 }
