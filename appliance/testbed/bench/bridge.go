@@ -35,7 +35,7 @@ func (b *bench) bridge() error {
 (id / 100.0)::numeric(12,2) amount, id / 7::float8 score, id %% 2 = 0 paid, current_date - (id %% 900)::int AS day, localtimestamp + id * interval '1s' AS at, md5(id::text) note
 FROM generate_series(1::bigint, %d000000) id; ALTER TABLE orders ADD PRIMARY KEY (id)`, millions)), os.RemoveAll(file))
 		if err == nil {
-			_, err = b.once(func() error { return nil }, b.bin, "copy", "-q", e["POSTGRES_URL"]+"/orders", file)
+			_, err = b.once(func() error { return nil }, b.bin, "copy", "-q", strings.Replace(e["POSTGRES_URL"], "?", "/orders?", 1), file)
 		}
 		for i, name := range []string{"read", "write"} {
 			job, unwritten := b.job("bridge", "env {}\n"+jobs[i])
