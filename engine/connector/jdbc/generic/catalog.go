@@ -59,6 +59,9 @@ func (d *database) about(ctx context.Context, conn *bridge.Conn, kind string, pa
 	if kind == "tables" || kind == "columns" { // they take patterns
 		asked.Schema, asked.Table = wildcard.ReplaceAllString(path.Schema, "_"), wildcard.ReplaceAllString(path.Table, "_")
 	}
+	if d.product == mysql && strings.TrimSpace(asked.Table) != asked.Table { // the driver trims a name without quotes
+		asked.Table = d.Quote(asked.Table)
+	}
 	rows, err := conn.Metadata(ctx, kind, asked)
 	if unsupported(err) && kind != "tables" {
 		return nil, nil

@@ -104,7 +104,7 @@ var (
 		reads: map[string]record.Kind{"timestamptz": record.TimestampTZ, "timetz": record.String, "bit": record.String, "money": record.String}}
 
 	mysql = &product{name: "MySQL (JDBC)", prefixes: []string{"mysql:"}, class: "com.mysql.cj.jdbc.Driver", tested: true, javaTime: true,
-		properties: map[string]string{"useCursorFetch": "true", "characterSetResults": "UTF-8", "tinyInt1isBit": "false", "yearIsDateType": "false"},
+		properties: map[string]string{"useCursorFetch": "true", "useInformationSchema": "true", "characterSetResults": "UTF-8", "tinyInt1isBit": "false", "yearIsDateType": "false"},
 		setup:      "SET time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'",
 		quotes:     "``", ignoresCase: true, catalogs: true, schemaless: true, collation: "utf8mb4_0900_bin", nullsFirst: "%s", limit: "SELECT %s LIMIT %d", retype: "MODIFY %s %s",
 		types: typeNames{boolean: "boolean", smallint: "smallint", integer: "int", bigint: "bigint", real: "float", double: "double",

@@ -88,7 +88,7 @@ func (p Product) Mode(name string) (Product, error) {
 	case p == OceanBase && strings.EqualFold(name, "mysql"), !p.MySQLProtocol() && strings.EqualFold(name, "postgresLow"):
 		return p, nil
 	case strings.EqualFold(name, "oracle"):
-		return p, errors.New("the Oracle mode is not supported with this URL; use jdbc:oceanbase:")
+		return p, errors.New("the Oracle mode is not supported with this URL; use one of OceanBase")
 	}
 	if other, ok := p.Named(name); ok {
 		return other, nil
