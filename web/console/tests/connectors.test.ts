@@ -13,7 +13,7 @@ test('a connector and an option are found by keyboard alone', async () => {
   const { page, errors } = await open()
   await visit(page, '/overview')
   await page.getByRole('link', { name: 'Connectors' }).press('Enter')
-  await title(page, 'Jdbc').waitFor()
+  await title(page, 'Clickhouse').waitFor()
 
   await page.keyboard.press('/')
   await page.keyboard.type('ledger_tab')
