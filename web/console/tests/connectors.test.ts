@@ -16,11 +16,11 @@ test('a connector and an option are found by keyboard alone', async () => {
   await title(page, 'Clickhouse').waitFor()
 
   await page.keyboard.press('/')
-  await page.keyboard.type('ledger_tab')
-  await page.getByRole('link', { name: /^Jdbc ledger_table/ }).waitFor()
+  await page.keyboard.type('generate_sink')
+  await page.getByRole('link', { name: /^Jdbc generate_sink_sql/ }).waitFor()
   await page.keyboard.press('Enter')
   await title(page, 'Jdbc').waitFor()
-  await page.locator('tr.target', { hasText: 'ledger_table' }).waitFor()
+  await page.locator('tr.target', { hasText: 'generate_sink_sql' }).waitFor()
   expect(await page.getByRole('button', { name: 'Sink' }).getAttribute('aria-pressed')).toBe('true')
 
   await page.getByRole('searchbox').fill('easysearch')
