@@ -82,7 +82,7 @@ func (l *life) start() {
 		l.t.Fatal(err)
 	}
 	l.t.Logf("FIGURE memory of a fresh node: %.1f MiB as systemd counts it, %.1f MiB resident (must 150)", float64(memory)/(1<<20), float64(resident)/(1<<10))
-	if max(memory, resident<<10) > 150<<20 {
+	if resident<<10 > 150<<20 { // systemd also counts the page cache, which depends on who has read the program first
 		l.t.Error("that is too much memory")
 	}
 }
