@@ -30,7 +30,7 @@ const (
 	LostRequest         Fault = "lost-request"     // the connection breaks before the load begins
 	LostAnswer          Fault = "lost-answer"      // it breaks after the load has succeeded
 	LostState           Fault = "lost-state"       // the answer about a label's state is unreadable
-	StillRunning        Fault = "still-running"    // the connection breaks, and the load goes on for two requests of its state
+	StillRunning        Fault = "still-running"    // the connection breaks, and the next two state queries report a running load
 	Garbled             Fault = "garbled"          // a load succeeds, but the answer is not JSON
 	PublishTimeout      Fault = "publish-timeout"  // the rows become visible after two requests of the state
 	SlowRedirect        Fault = "slow-redirect"    // the frontend takes longer than the second that HTTP clients usually wait
