@@ -2,14 +2,11 @@
 package hdfs
 
 import (
-	"encoding/xml"
 	"errors"
-	"io/fs"
 	"maps"
 	"net"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -90,42 +87,6 @@ func Parse(given map[string]string, namespace string) (Config, *storage.Values) 
 		}
 	}
 	return c, v
-}
-
-// readSite reads a directory with core-site.xml and hdfs-site.xml, or a file and the core-site.xml
-// next to it.
-func readSite(site string) (hadoopconf.HadoopConf, error) {
-	info, err := os.Stat(site)
-	if err != nil {
-		return nil, err
-	}
-	files := []string{filepath.Join(filepath.Dir(site), "core-site.xml"), site}
-	if info.IsDir() {
-		files = []string{filepath.Join(site, "core-site.xml"), filepath.Join(site, "hdfs-site.xml")}
-	}
-	conf := hadoopconf.HadoopConf{}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		var site struct {
-			Property []struct {
-				Name  string `xml:"name"`
-				Value string `xml:"value"`
-			} `xml:"property"`
-		}
-		if err := xml.Unmarshal(text, &site); err != nil {
-			return nil, &fs.PathError{Op: "read", Path: file, Err: err}
-		}
-		for _, p := range site.Property {
-			conf[strings.TrimSpace(p.Name)] = strings.TrimSpace(p.Value)
-		}
-	}
-	return conf, nil
 }
 
 // addresses parses fs.defaultFS: a host, a list of hosts, or a nameservice.
