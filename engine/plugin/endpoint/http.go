@@ -74,6 +74,8 @@ type Request struct {
 	Body        []byte
 	// Secrets are masked if an error response repeats them, as are the values of Header and of the URL's parameters.
 	Secrets []string
+	// PublicQuery indicates that the URL's parameters need no masking.
+	PublicQuery bool
 }
 
 // Response is a complete response with a 2xx status.
@@ -98,13 +100,38 @@ func Status(err error) int {
 // Send sends the request once. Errors name only the host. They are permanent unless a retry may help, and carry the retry.Delay
 // that the server has asked for.
 func (r Request) Send(ctx context.Context, client *http.Client) (Response, error) {
-	u, err := ParseURL(r.URL)
+	response, err := r.Open(ctx, client)
 	if err != nil {
 		return Response{}, err
 	}
+	body, err := readBody(response)
+	if err != nil {
+		return Response{}, err
+	}
+	return Response{response.StatusCode, response.Request.URL, response.Header, body}, nil
+}
+
+func readBody(response *http.Response) ([]byte, error) {
+	defer response.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(response.Body, MaxResponse+1))
+	switch host := response.Request.URL.Host; {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", host, err)
+	case len(body) > MaxResponse:
+		return nil, plugin.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", host, MaxResponse>>20))
+	}
+	return body, nil
+}
+
+// Open is Send for a response that is streamed. The caller closes its body.
+func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response, error) {
+	u, err := ParseURL(r.URL)
+	if err != nil {
+		return nil, err
+	}
 	request, err := http.NewRequestWithContext(ctx, r.Method, u.String(), bytes.NewReader(r.Body))
 	if err != nil {
-		return Response{}, plugin.Permanent(err)
+		return nil, plugin.Permanent(err)
 	}
 	if r.Body != nil {
 		request.Header.Set("Content-Type", "application/json")
@@ -112,36 +139,37 @@ func (r Request) Send(ctx context.Context, client *http.Client) (Response, error
 	maps.Copy(request.Header, r.Header)
 	request.Host = cmp.Or(r.Header.Get("Host"), request.Host)
 	request.Header.Del("Accept-Encoding") // the transport decompresses only if it sets this header
-	var body []byte
 	response, err := client.Do(request)
-	if err == nil {
-		defer response.Body.Close()
-		body, err = io.ReadAll(io.LimitReader(response.Body, MaxResponse+1))
-	}
 	if detail, ok := errors.AsType[*url.Error](err); ok {
 		err = detail.Err
 	}
-	switch {
-	case err != nil:
-		return Response{}, Classify(fmt.Errorf("%s: %w", u.Host, err))
-	case len(body) > MaxResponse:
-		return Response{}, plugin.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", u.Host, MaxResponse>>20))
-	case response.StatusCode/100 == 2:
-		return Response{response.StatusCode, response.Request.URL, response.Header, body}, nil
+	if err != nil {
+		return nil, Classify(fmt.Errorf("%s: %w", u.Host, err))
+	}
+	if response.StatusCode/100 == 2 {
+		return response, nil
+	}
+	body, err := readBody(response)
+	if err != nil {
+		return nil, err
 	}
 	status, pause := response.StatusCode, retryAfter(response.Header, time.Now())
 	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}
 	if status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status == http.StatusForbidden && pause > 0 {
-		return Response{}, retry.After(err, pause)
+		return nil, retry.After(err, pause)
 	}
-	return Response{}, plugin.Permanent(err)
+	return nil, plugin.Permanent(err)
 }
 
 func (r Request) mask(u *url.URL, body []byte) string {
 	const shortestSecret = 6
 	text := string(body[:min(len(body), 16<<10)])
 	password, _ := u.User.Password()
-	values := slices.Concat(slices.Collect(maps.Values(r.Header)), slices.Collect(maps.Values(u.Query())), [][]string{r.Secrets, {password, BasicAuth(u.User.Username(), password)}})
+	query := u.Query()
+	if r.PublicQuery {
+		query = nil
+	}
+	values := slices.Concat(slices.Collect(maps.Values(r.Header)), slices.Collect(maps.Values(query)), [][]string{r.Secrets, {password, BasicAuth(u.User.Username(), password)}})
 	for word := range strings.FieldsSeq(strings.Join(slices.Concat(values...), " ")) {
 		if len(word) >= shortestSecret {
 			text = strings.NewReplacer(word, secret.Masked, url.QueryEscape(word), secret.Masked).Replace(text)
