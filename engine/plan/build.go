@@ -293,6 +293,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		paths[i] = t.Table()
 	}
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
+	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
 	for _, t := range tables {
 		block := job.ResolvePlaceholders(n.block, t, excluded(f.Spec))
 		o, ok := b.parse(f.Spec, block)
@@ -314,7 +315,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		if _, known := replayable[sn.Replicas]; !known {
 			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
 		}
-		j.Replayable = replayable[sn.Replicas]
+		j.Replayable, j.Consumed = replayable[sn.Replicas], consumed
 		s, err := f.New(b.ctx, j, t, o)
 		if err != nil {
 			b.failed(n, err)

@@ -65,6 +65,7 @@ type SourceTraits struct {
 	Concurrent bool // a reader takes all its splits at once, not one after the other
 	Varies     bool // an Enumerator that starts again may divide the same data into other splits
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.History)
+	Consumes   bool // its server deletes the rows of each committed checkpoint
 	// FindsTables indicates that its tables are those that exist when it is made. So the job is planned again for each attempt.
 	FindsTables bool
 	// Evolves indicates that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.

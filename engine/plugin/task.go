@@ -31,6 +31,8 @@ type Job struct {
 	Mirror bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
+	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond their checkpoint.
+	Consumed bool
 	// AllowsRejected indicates that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
 	// Replayable indicates that the source of a sink gives the same rows again from the same position, see SourceTraits.

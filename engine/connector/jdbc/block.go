@@ -14,7 +14,7 @@ type block struct {
 	// defining has the definitions for create_constraints: it is source, or reads the tables of change data capture. It may be nil.
 	defining  *source
 	whole     bool // it reads the tables that match a pattern
-	streaming bool
+	streaming bool // rows cannot wait for the end of the job
 	mirror    bool // see plugin.Job
 	captured  bool // see plugin.Job
 	unchanged bool // there are no transforms
@@ -32,7 +32,7 @@ func (s *sink) join(job plugin.Job) {
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
 	} else {
-		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming, mirror: job.Mirror,
+		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming || job.Consumed, mirror: job.Mirror,
 			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
 		if source, ok := job.Source.(*source); ok {
 			s.block.source, s.block.defining, s.block.whole = source, source, source.hasPattern()
