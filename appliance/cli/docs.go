@@ -131,7 +131,9 @@ func missingPlugins(b *strings.Builder) {
 	for _, instead := range order {
 		fmt.Fprintf(b, "| %s | %s |\n", strings.Join(slices.Compact(replaced[instead]), ", "), cell(instead))
 	}
-	fmt.Fprintf(b, "| %s | |\n", strings.Join(slices.Compact(others), ", "))
+	if len(others) > 0 {
+		fmt.Fprintf(b, "| %s | |\n", strings.Join(slices.Compact(others), ", "))
+	}
 }
 
 func specPage(s *option.Spec) string {

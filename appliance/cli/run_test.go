@@ -238,7 +238,7 @@ func TestWrongArgumentsAreUsageErrors(t *testing.T) {
 		b.run(args...).check(t, 2, nil, []string{want})
 	}
 	b.run("connectors", "Jdb").check(t, 5, nil, []string{`did you mean "Jdbc"?`})
-	b.run("connectors", "pulsar").check(t, 5, nil, []string{"Pulsar is not supported"})
+	b.run("connectors", "pulsar").check(t, 5, nil, []string{"Pulsar is not supported", "Use `Kafka`"})
 	b.run("init", "FakeSourc", "Console").check(t, 5, nil, []string{`source "FakeSourc" not found`, `did you mean "FakeSource"?`})
 }
 

@@ -65,7 +65,7 @@ func entry(kind, name string) Entry {
 		e.Name = known
 	}
 	if !e.Supported {
-		e.Instead = instead[e.Name]
+		e.Instead = alternative(e.Name)
 	}
 	return e
 }

@@ -47,11 +47,6 @@ var connectors = []struct {
 // transforms are those of SeaTunnel 2.3.9 that not every build of Seikan has.
 const transforms = `DynamicCompile`
 
-// instead says what does the same job, or a part of it.
-var instead = map[string]string{
-	"DynamicCompile": "The transforms `Script` and `Sql` compute columns and filter rows.",
-}
-
 // find returns the category and the name, as SeaTunnel writes it, of a plugin that SeaTunnel has.
 func find(kind, name string) (Category, string) {
 	has := func(names string) string {
