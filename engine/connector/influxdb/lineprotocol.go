@@ -1,0 +1,197 @@
+package influxdb
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/convert"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/record"
+)
+
+// The characters that the line protocol escapes with a backslash.
+const (
+	inMeasurement = ", "
+	inTag         = ", ="
+	inFieldKey    = `, ="`
+	inString      = `\"`
+)
+
+func appendEscaped(dst, text []byte, special string) []byte {
+	for {
+		i := bytes.IndexAny(text, special)
+		if i < 0 {
+			return append(dst, text...)
+		}
+		dst, text = append(append(dst, text[:i]...), '\\', text[i]), text[i+1:]
+	}
+}
+
+// checkUnquoted fails for a name or tag value that the line protocol cannot express: outside quotes, a backslash has no escape.
+func checkUnquoted(text []byte) error {
+	if len(text) == 0 {
+		return errors.New("it is empty")
+	}
+	for i, c := range text {
+		if c == '\n' || c == '\\' && (i+1 == len(text) || strings.IndexByte(inFieldKey, text[i+1]) >= 0) {
+			return errors.New("it has a line break, or a backslash at its end or before a comma, space, quote or equals sign")
+		}
+	}
+	return nil
+}
+
+func checkName(name string) error {
+	if strings.ContainsFunc(name, unicode.IsControl) {
+		return errors.New("it has a control character")
+	}
+	return checkUnquoted([]byte(name))
+}
+
+// mapping says how the rows of a table become points.
+type mapping struct {
+	measurement string
+	time        string // a column, or "" for the time of writing
+	tags        []string
+	unit        int64 // see epochUnit
+	log         *slog.Logger
+	warnings    plugin.WarnOnce
+}
+
+// layout is a mapping for particular columns.
+type layout struct {
+	measurement  []byte
+	tags, fields []member
+}
+
+// member is a tag or a field.
+type member struct {
+	record.Column
+	index  int
+	prefix []byte // ",name="
+	print  convert.Print
+}
+
+func (m *mapping) layout(table *record.Schema) (l layout, err error) {
+	if err = checkName(m.measurement); strings.HasPrefix(m.measurement, "#") {
+		err = errors.New("# starts a comment")
+	}
+	if err != nil {
+		return l, fmt.Errorf("%q cannot be the name of a measurement: %w", m.measurement, err)
+	}
+	for _, name := range append([]string{m.time}, m.tags...) {
+		if name != "" && table.Index(name) < 0 {
+			return l, fmt.Errorf("there is no column %q for key_time or key_tags; the columns are %s", name, strings.Join(table.Names(), ", "))
+		}
+	}
+	for i, c := range table.Columns {
+		if c.Name == m.time {
+			continue
+		}
+		if err = checkName(c.Name); c.Name == timeColumn {
+			err = errors.New("the name is reserved") // the server would drop the field silently
+		}
+		if err != nil {
+			return l, fmt.Errorf("column %q cannot be a tag or field: %w; rename it", c.Name, err)
+		}
+		members, special := &l.fields, inFieldKey
+		if slices.Contains(m.tags, c.Name) {
+			members, special = &l.tags, inTag
+		}
+		*members = append(*members, member{Column: c, index: i, prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='), print: convert.Printer(c.Type, convert.Options{Base64: true})})
+	}
+	if len(l.fields) == 0 {
+		return l, errors.New("a point needs a field, but all columns are in key_time or key_tags")
+	}
+	slices.SortFunc(l.tags, func(a, b member) int { return strings.Compare(a.Name, b.Name) }) // spares the server the sorting
+	l.measurement = appendEscaped(nil, []byte(m.measurement), inMeasurement)
+	return l, nil
+}
+
+func (m *mapping) encoder(b *record.Batch) (bulk.Encoder, error) {
+	l, err := m.layout(b.Schema)
+	if err != nil {
+		return nil, err
+	}
+	e := &lineEncoder{layout: l, columns: b.Data.Columns()}
+	timeOf, seed, seen := m.times(b), maphash.MakeSeed(), make(map[[2]uint64]bool, b.Rows())
+	return func(dst []byte, row int, _ bool) (bulk.Change, error) {
+		at, badTime := timeOf(row)
+		dst, badTag := e.appendSeries(dst, row)
+		identity := [2]uint64{maphash.Bytes(seed, dst), uint64(at)}
+		dst, badField := e.appendFields(dst, row)
+		if err := cmp.Or(badTime, badTag, badField); err != nil {
+			return bulk.Change{}, err
+		}
+		if seen[identity] && b.Kind(row) == record.Insert {
+			m.warnings.Warn(m.log, "", "rows with the same time and tags overwrite each other; add the columns that tell them apart to key_tags", "measurement", m.measurement)
+		}
+		seen[identity] = true
+		return bulk.Change{Data: append(strconv.AppendInt(append(dst, ' '), at, 10), '\n')}, nil
+	}, nil
+}
+
+// lineEncoder writes the tags and fields of a batch, and omits nulls.
+type lineEncoder struct {
+	layout
+	columns []arrow.Array
+	text    []byte
+}
+
+// load sets text to a value, and returns false for null.
+func (e *lineEncoder) load(m *member, row int) bool {
+	if m.Type.Kind == record.Null || e.columns[m.index].IsNull(row) {
+		return false
+	}
+	e.text = m.print(e.text[:0], e.columns[m.index], row)
+	return true
+}
+
+func (e *lineEncoder) appendSeries(dst []byte, row int) ([]byte, error) {
+	dst = append(dst, e.measurement...)
+	for i := range e.tags {
+		if tag := &e.tags[i]; e.load(tag, row) {
+			if err := checkUnquoted(e.text); err != nil {
+				return dst, fmt.Errorf("column %s: %.100q cannot be a tag: %w", tag.Name, e.text, err)
+			}
+			dst = appendEscaped(append(dst, tag.prefix...), e.text, inTag)
+		}
+	}
+	return dst, nil
+}
+
+func (e *lineEncoder) appendFields(dst []byte, row int) ([]byte, error) {
+	start := len(dst)
+	for i := range e.fields {
+		field := &e.fields[i]
+		if !e.load(field, row) {
+			continue
+		}
+		dst = append(dst, field.prefix...)
+		switch kind := field.Type.Kind; {
+		case kind.Integer():
+			dst = append(append(dst, e.text...), 'i')
+		case kind == record.Decimal && !convert.FitsFloat(e.text, 64), kind.Numeric() && bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
+			return dst, fmt.Errorf("column %s: %s does not fit a float field; cast the column to STRING", field.Name, e.text)
+		case kind.Numeric(), kind == record.Boolean:
+			dst = append(dst, e.text...)
+		default:
+			dst = append(appendEscaped(append(dst, '"'), e.text, inString), '"')
+		}
+	}
+	if len(dst) == start {
+		return dst, errors.New("a point needs a field, but all fields are null")
+	}
+	dst[start] = ' '
+	return dst, nil
+}

@@ -1,0 +1,102 @@
+package rabbitmq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// consumer receives messages in the order of their delivery tags, with bounded memory.
+//
+// The client buffers whatever the broker sends, so only a prefetch limit bounds memory. But the broker counts a message against that
+// limit until it is acknowledged, which would allow one prefetch window per checkpoint. The limit is per subscription, so the consumer
+// subscribes again after each window.
+type consumer struct {
+	channel               *amqp.Channel
+	queue                 string
+	maxMessages, maxBytes int // of a window
+
+	current       subscription
+	subscriptions int
+	window, taken int             // of current
+	largest       int             // recent size of a body
+	leftovers     []amqp.Delivery // of canceled subscriptions, by tag
+	last          uint64          // the tag that next has returned
+}
+
+type subscription struct {
+	name       string
+	deliveries <-chan amqp.Delivery
+}
+
+func (c *consumer) subscribe(window int) (s subscription, err error) {
+	c.subscriptions++
+	s.name = fmt.Sprint("seikan-", c.subscriptions)
+	if err = c.channel.Qos(window, 0, false); err == nil {
+		s.deliveries, err = c.channel.Consume(c.queue, s.name, false, false, false, false, nil)
+	}
+	return s, err
+}
+
+func (c *consumer) cancel(s subscription) error {
+	if err := c.channel.Cancel(s.name, false); err != nil {
+		return err
+	}
+	for d := range s.deliveries {
+		c.leftovers = append(c.leftovers, d)
+	}
+	slices.SortFunc(c.leftovers, func(a, b amqp.Delivery) int { return cmp.Compare(a.DeliveryTag, b.DeliveryTag) })
+	return nil
+}
+
+// renew opens the next window, which grows while messages are small. It subscribes before it cancels, because an auto-delete queue
+// must never be without a consumer.
+func (c *consumer) renew() (err error) {
+	old := c.current
+	c.window, c.taken, c.largest = max(min(8*c.window, c.maxMessages, c.maxBytes/max(c.largest, 1)), 1), 0, c.largest/2
+	if c.current, err = c.subscribe(c.window); err != nil || old.name == "" {
+		return err
+	}
+	if err := c.cancel(old); err != nil {
+		return err
+	}
+	// After its single active consumer has changed, a classic queue delivers nothing until another event, such as a subscription.
+	wakeup, err := c.subscribe(1)
+	if err != nil {
+		return err
+	}
+	return c.cancel(wakeup)
+}
+
+// next returns the next message, or false at the timeout.
+func (c *consumer) next(ctx context.Context, timeout <-chan time.Time) (d amqp.Delivery, ok bool, err error) {
+	if c.taken == c.window {
+		if err := c.renew(); err != nil {
+			return d, false, err
+		}
+	}
+	if len(c.leftovers) > 0 && c.leftovers[0].DeliveryTag == c.last+1 {
+		d, c.leftovers = c.leftovers[0], c.leftovers[1:]
+	} else {
+		select {
+		case <-ctx.Done():
+			return d, false, ctx.Err()
+		case <-timeout:
+			return d, false, nil
+		case d, ok = <-c.current.deliveries:
+			if c.taken++; !ok {
+				return d, false, errors.New("the broker has canceled the consumer; the queue was deleted or is unavailable")
+			}
+		}
+	}
+	if c.last++; d.DeliveryTag != c.last { // an acknowledgment covers all earlier tags
+		return d, false, fmt.Errorf("delivery %d is missing", c.last)
+	}
+	c.largest = max(c.largest, len(d.Body))
+	return d, true, nil
+}

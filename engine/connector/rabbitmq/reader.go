@@ -1,0 +1,221 @@
+package rabbitmq
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"sync/atomic"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/scan"
+	"seikan/engine/retry"
+)
+
+// reader keeps its session beyond the end of its split, because only the channel that received a message can acknowledge it. For the
+// same reason it never reconnects: the pipeline restarts, and the broker delivers the unacknowledged messages again.
+//
+// The token of a position is the reader's ID followed by a delivery tag.
+type reader struct {
+	plugin.Reader
+	source   *source
+	task     plugin.Task
+	id       string
+	browsing bool // messages must stay in the queue
+	warnings plugin.WarnOnce
+
+	session  *session
+	received uint64 // the newest delivery tag
+	acked    atomic.Uint64
+	seen     map[string]uint64 // delivery tags by correlation ID
+	pruned   uint64            // seen has no tags up to this one
+}
+
+var _ plugin.CheckpointListener = (*reader)(nil)
+
+// Reader implements plugin.Source. A task that belongs to no run is a preview or a sample.
+func (s *source) Reader(ctx context.Context, task plugin.Task) (_ plugin.Reader, err error) {
+	r := &reader{source: s, task: task, id: rand.Text(), browsing: !s.acknowledge || task.RunID == "", seen: map[string]uint64{}}
+	own := s.Source
+	own.Read = r.read
+	r.Reader, err = own.Reader(ctx, task)
+	return r, err
+}
+
+func (r *reader) read(ctx context.Context, _ plugin.Split, out *scan.Output) error {
+	if r.session != nil { // a preview takes the splits of all consumers
+		return nil
+	}
+	err := retry.Planning(plugin.Job{Started: r.task.RunID != "", Log: r.task.Log}).Do(ctx, func() (err error) {
+		r.session, err = r.source.broker.open(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	defer r.session.cutIfHung(ctx)()
+	if !r.browsing && (r.source.Unbounded || r.source.oneMessage) {
+		err = r.follow(ctx, out)
+	} else {
+		err = r.drain(ctx, out)
+	}
+	if err == nil {
+		return nil
+	}
+	if err = fmt.Errorf("queue %s: %w", r.source.queue, r.session.explain(err)); r.browsing {
+		return plugin.Permanent(err) // another attempt would miss the messages that the broker still holds for this one
+	}
+	return err
+}
+
+// follow reads messages as they arrive.
+func (r *reader) follow(ctx context.Context, out *scan.Output) error {
+	s := r.source
+	if s.flags.autoDelete || s.flags.exclusive {
+		r.task.Log.Warn("an auto-delete or exclusive queue loses its messages when the job stops or restarts", "queue", s.queue)
+	}
+	err := r.session.ensureQueue(s.queue, s.flags)
+	c := &consumer{channel: r.session.channel, queue: s.queue, maxMessages: s.prefetch, maxBytes: plugin.ReadAhead}
+	limit := uint64(math.MaxUint64)
+	if s.oneMessage {
+		limit = 1
+	}
+	for r.received < limit && err == nil {
+		var linger <-chan time.Time // starts with the first message
+		_, err = r.emitPage(out, limit, func() (amqp.Delivery, bool, error) {
+			d, ok, err := c.next(ctx, linger)
+			if linger == nil {
+				linger = time.After(4 * plugin.Linger)
+			}
+			return d, ok, err
+		})
+	}
+	return err
+}
+
+// drain reads as many messages as the queue has now. It polls, because a consumer cannot tell that a queue is empty, and deletes an
+// auto-delete queue when it leaves.
+func (r *reader) drain(ctx context.Context, out *scan.Output) error {
+	queue, err := r.session.describe(r.source.queue)
+	if err != nil {
+		return err
+	}
+	if r.browsing && !r.source.browseQuorum && r.session.isQuorumQueue(queue.Name) {
+		return errors.New("a quorum queue drops messages that are requeued more often than its delivery limit; to read it without consuming anyway, set browse_quorum_queue = true")
+	}
+	if queue.Consumers > 0 {
+		r.warnings.Warn(r.task.Log, "consumers", "the queue has other consumers; the job does not get the messages that they take", "queue", queue.Name)
+	}
+	limit := uint64(min(queue.Messages, cmp.Or(r.task.First, queue.Messages)))
+	for more := true; more && r.received < limit && err == nil; {
+		more, err = r.emitPage(out, limit, func() (amqp.Delivery, bool, error) {
+			if ctx.Err() != nil {
+				return amqp.Delivery{}, false, ctx.Err()
+			}
+			return r.session.channel.Get(queue.Name, false)
+		})
+	}
+	return err
+}
+
+// emitPage emits one batch of messages, up to the delivery tag limit. more is false if next has run out of messages.
+func (r *reader) emitPage(out *scan.Output, limit uint64, next func() (amqp.Delivery, bool, error)) (more bool, err error) {
+	var items []scan.Item
+	where := "queue " + r.source.queue
+	for size := 0; r.received < limit && len(items) < r.task.MaxRows() && size < plugin.BatchBytes; {
+		var d amqp.Delivery
+		if d, more, err = next(); err != nil {
+			return false, err
+		} else if !more {
+			break
+		}
+		r.received, size = d.DeliveryTag, size+len(d.Body)
+		item := scan.Item{Text: d.Body, Where: where}
+		switch {
+		case !r.source.deduplicate:
+		case d.CorrelationId == "":
+			item.Err = errors.New("the message has no correlation ID, which use_correlation_id requires")
+		case r.repeats(d):
+			r.warnings.Warn(r.task.Log, "repeats", "messages that repeat a correlation ID are dropped", "queue", r.source.queue, "correlation_id", d.CorrelationId)
+			continue
+		}
+		items = append(items, item)
+	}
+	return more, out.Emit(items, binary.BigEndian.AppendUint64([]byte(r.id), r.received))
+}
+
+func (r *reader) repeats(d amqp.Delivery) bool {
+	if acked := r.acked.Load(); acked > r.pruned {
+		maps.DeleteFunc(r.seen, func(_ string, tag uint64) bool { return tag <= acked })
+		r.pruned = acked
+	}
+	_, repeated := r.seen[d.CorrelationId]
+	if !repeated {
+		r.seen[d.CorrelationId] = d.DeliveryTag
+	}
+	return repeated
+}
+
+// CheckpointComplete implements plugin.CheckpointListener. It ignores restored tokens, whose tags now stand for other messages.
+func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
+	for _, split := range splits {
+		rest, own := bytes.CutPrefix(split.At.Token, []byte(r.id))
+		if !own || r.browsing {
+			continue
+		}
+		if tag := binary.BigEndian.Uint64(rest); tag > r.acked.Load() {
+			if err := r.session.channel.Ack(tag, true); err != nil {
+				return fmt.Errorf("acknowledge the messages of queue %s: %w", r.source.queue, r.session.explain(err))
+			}
+			r.acked.Store(tag)
+		}
+	}
+	return nil
+}
+
+func (r *reader) Close() error {
+	err := r.Reader.Close()
+	if r.session == nil {
+		return err
+	}
+	if r.browsing && r.received > 0 {
+		err = errors.Join(err, r.requeue())
+	}
+	return errors.Join(err, r.session.Close())
+}
+
+const requeueTimeout = 20 * time.Second
+
+var errHeld = errors.New("the messages are not back in the queue")
+
+// requeue returns the messages, and waits until the queue has them. The broker requeues in the background, so the copy that follows
+// a sample could otherwise miss messages.
+func (r *reader) requeue() error {
+	s, name := r.session, r.source.queue
+	defer time.AfterFunc(requeueTimeout, s.cut).Stop()
+	before, err := s.describe(name)
+	if err == nil {
+		err = s.channel.Close()
+	}
+	if err == nil {
+		err = retry.Policy{First: time.Millisecond, Max: 100 * time.Millisecond, Within: requeueTimeout / 2, Retryable: func(err error) bool { return err == errHeld }}.Do(context.Background(), func() error {
+			now, err := s.describe(name)
+			if err == nil && now.Consumers == 0 && now.Messages < before.Messages+int(r.received) {
+				return errHeld
+			}
+			return err
+		})
+	}
+	if err != nil && err != errHeld { // messages may also have expired
+		return fmt.Errorf("requeue the messages of queue %s: %w", name, classify(err))
+	}
+	return nil
+}

@@ -1,0 +1,117 @@
+package rabbitmq
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"seikan/engine/format/messages"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/record"
+)
+
+// separator ends the queue, the exchange and the routing key, which precede the body in a bulk.Change.
+const separator = "\x00"
+
+func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+	b, err := newBroker(job, opts)
+	if err = cmp.Or(err, checkNames(opts, "queue_name", "exchange", "routing_key")); err != nil {
+		return nil, err
+	}
+	queue, exchange, key, flags, format := opts.String("queue_name"), opts.String("exchange"), opts.String("routing_key"), flagsOf(opts), opts.String("format")
+	if flags.exclusive {
+		return nil, opts.Problem("exclusive", "", "an exclusive queue is deleted with its messages when the sink disconnects; set exclusive = false")
+	}
+	if key == "" {
+		if exchange != "" {
+			opts.Ignore("exchange", "without routing_key, messages go directly to queue_name")
+		}
+		exchange, key = "", queue
+	}
+	route := queue + separator + exchange + separator + key + separator
+	encode, err := messages.Encoder(ctx, job, opts, table, messages.Find(formats, format))
+	return &bulk.Sink{Server: b.String(), Name: cmp.Or(exchange, key), AppendOnly: true,
+		Encode: func(batch *record.Batch) (bulk.Encoder, error) {
+			rows, rejected, err := encode(batch)
+			return func(dst []byte, row int, _ bool) (bulk.Change, error) {
+				return bulk.Change{Data: append(append(dst, route...), rows[row].Value...)}, rejected[row]
+			}, err
+		},
+		Open: func(ctx context.Context) (bulk.Sender, error) {
+			p := &publisher{flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
+			return p, p.open(ctx, b, job.Log)
+		}}, err
+}
+
+type publisher struct {
+	*session
+	flags       queueFlags
+	contentType string
+	declared    map[string]bool
+	returned    chan amqp.Return // has room for all messages of a Send
+}
+
+func (p *publisher) open(ctx context.Context, b *broker, log *slog.Logger) (err error) {
+	if p.session, err = b.open(ctx); err != nil {
+		return err
+	}
+	defer context.AfterFunc(ctx, p.cut)()
+	if err := p.channel.Confirm(false); err != nil {
+		return errors.Join(p.explain(err), p.Close())
+	}
+	p.returned = p.channel.NotifyReturn(make(chan amqp.Return, plugin.BatchRows))
+	alarms := p.conn.NotifyBlocked(make(chan amqp.Blocking, 1))
+	go func() {
+		for alarm := range alarms {
+			if alarm.Active {
+				log.Warn("the broker has blocked publishing; waiting", "broker", b.String(), "reason", alarm.Reason)
+			}
+		}
+	}()
+	return nil
+}
+
+func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error) {
+	defer context.AfterFunc(ctx, p.cut)()
+	confirms := make([]*amqp.DeferredConfirmation, len(changes))
+	for i, c := range changes {
+		if confirms[i], err = p.publish(c.Data); err != nil {
+			return p.explain(err)
+		}
+	}
+	for i, confirm := range confirms {
+		switch confirmed, err := confirm.WaitContext(ctx); {
+		case err != nil:
+			return err
+		case !confirmed && p.channel.IsClosed():
+			return p.explain(amqp.ErrClosed)
+		case !confirmed:
+			changes[i].Err = errors.New("the broker has refused a message; the queue may be full")
+		}
+	}
+	if len(p.returned) > 0 { // a return precedes the confirm of its message
+		r := <-p.returned
+		return plugin.Permanent(fmt.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q", r.Exchange, r.RoutingKey))
+	}
+	return nil
+}
+
+func (p *publisher) publish(data []byte) (*amqp.DeferredConfirmation, error) {
+	parts := bytes.SplitN(data, []byte(separator), 4)
+	queue, exchange, key := string(parts[0]), string(parts[1]), string(parts[2])
+	if queue != "" && !p.declared[queue] {
+		if err := p.ensureQueue(queue, p.flags); err != nil {
+			return nil, err
+		}
+		p.declared[queue] = true
+	}
+	const mandatory = true
+	return p.channel.PublishWithDeferredConfirm(exchange, key, mandatory, false, amqp.Publishing{ContentType: p.contentType, DeliveryMode: amqp.Persistent, Body: parts[3]})
+}
