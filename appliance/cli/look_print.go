@@ -23,7 +23,9 @@ func (v *lookResult) print(t *terminal) {
 	}
 	if v.sight.Source == nil {
 		count := counted(len(v.sight.Tables), "table")
-		if v.sight.More {
+		if v.sight.More && len(v.sight.Tables) == 0 {
+			count = "which cannot list its contents; add a name to the address"
+		} else if v.sight.More {
 			count = "more than " + count + ". The first ones:"
 		}
 		fmt.Fprintf(t.out, "%s, %s\n", v.sight.System, count)

@@ -190,5 +190,5 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, _ string)
 	if err != nil {
 		return plugin.Connection{}, err
 	}
-	return plugin.Connection{System: fmt.Sprint(s.conn.Properties["product"], " ", s.conn.Properties["version"]), Option: "queue_name"}, s.Close()
+	return plugin.Connection{System: fmt.Sprint(s.conn.Properties["product"], " ", s.conn.Properties["version"]), More: true}, s.Close()
 }

@@ -130,6 +130,8 @@ func examples(q queue) {
 
 func looking(q queue) {
 	url, rows := q.env["RABBITMQ_URL"]+q.name, contract.Numbered(1, 300)
+	q.Must(q.Run("look", q.env["RABBITMQ_URL"]))
+	q.Says("RabbitMQ .* cannot list")
 	q.Fails("no queue", q.Run("look", url))
 	q.pika("fill(0, auto_delete=True)")
 	q.Must(cmp.Or(q.Run("copy", q.File(".json", rows), url), q.Run("look", url), q.Run("check", "--sample", "3", q.toFiles(streaming+", parallelism = 2", "")),

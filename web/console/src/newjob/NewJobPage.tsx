@@ -33,6 +33,7 @@ export function Component() {
   const connections = useGet('/connections')
   const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: picking })
   const source = catalog.isPlaceholderData ? undefined : catalog.data
+  const unlisted = source?.kind === 'topics' && !source.tables.length // some protocols cannot list their queues
   const planning = at > 1 && !!job.target
   const { data: drafted, error } = useDrafted(job, planning)
   const heading = useRef<HTMLHeadingElement>(null)
@@ -74,7 +75,8 @@ export function Component() {
         {step === 'tables' && (upload || source?.kind === 'files') && <Field label={t('encoding')} placeholder="UTF-8, GBK, Shift_JIS" value={job.encoding ?? ''} onChange={e => change({ encoding: e.target.value })} />}
         {step === 'tables' && upload && <UploadColumns upload={upload} />}
         {picking && source?.kind === 'files' && <Field label={t('path')} placeholder="/exports/*.csv" value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
-        {picking && source?.kind !== 'files' && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}
+        {picking && unlisted && <Field label={t('sourceName')} value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
+        {picking && source?.kind !== 'files' && !unlisted && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}
         {step === 'target' && <TargetStep job={job} change={change} source={source} connections={connections.data ?? []} />}
         {step === 'trigger' && source?.follows && <p className="dim">{t('continuousHint')}</p>}
         {step === 'trigger' && <TriggerFields value={trigger} change={setTrigger} streaming={!!source?.follows} />}
