@@ -14,7 +14,6 @@ package cdc
 
 import (
 	"context"
-	"database/sql"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -34,8 +33,6 @@ type Database interface {
 	End(ctx context.Context) (Offset, error)
 	// Reached reports whether a log that was read up to at has passed end.
 	Reached(at, end Offset) bool
-	// Begin starts a read-only transaction on conn, and returns what identifies the snapshot that it reads.
-	Begin(ctx context.Context, conn *sql.Conn) (snapshot string, err error)
 	// Contains returns the function that reports whether a snapshot contains the changes of a transaction.
 	Contains(snapshot string) (func(t *Transaction) bool, error)
 	// Exact reports whether Contains is exact. Otherwise all changes since Prepare are written again.

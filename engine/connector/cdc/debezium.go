@@ -76,7 +76,7 @@ func checkUnsupported(job plugin.Job, opts *option.Values) error {
 			value := strings.ToLower(f.Value.Text)
 			for _, u := range unsupportedOptions {
 				late := key == "debezium.snapshot.mode" && opts.String("startup.mode") != "initial" && value != "initial_only"
-				if u.key.MatchString(key) && !slices.Contains(u.harmless, value) && !late && (!u.records || writesRecords(opts)) {
+				if u.key.MatchString(key) && !slices.Contains(u.harmless, value) && !late && (!u.records || WritesRecords(opts)) {
 					refuse(f.KeyPos, key, u.instead)
 				}
 			}
@@ -140,14 +140,14 @@ func checkExcluded(opts *option.Values, capture Capture) {
 	opts.Warn(p)
 }
 
-// writesRecords also takes the options of a connection form, which lack format.
-func writesRecords(opts *option.Values) bool {
+// WritesRecords reports whether rows become records of Debezium. It also takes the options of a connection form, which lack format.
+func WritesRecords(opts *option.Values) bool {
 	return opts.Given("format") && opts.String("format") == debeziumJSON
 }
 
 // recordsOf returns how the rows become records of Debezium, or nil if they stay as they are.
 func recordsOf(opts *option.Values, tables []*record.Schema) *changelog.Records {
-	if !writesRecords(opts) {
+	if !WritesRecords(opts) {
 		return nil
 	}
 	r := &changelog.Records{Connector: "mysql", Prefix: "mysql_binlog_source", KeySchema: true, ValueSchema: true}

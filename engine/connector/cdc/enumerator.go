@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"time"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -203,7 +202,7 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 		}
 	}
 	if len(e.Read) > 0 && e.s.db.Exact() {
-		read := map[string][]jdbc.Piece{}
+		read := map[string][]Piece{}
 		for _, s := range e.Read {
 			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
 				continue

@@ -6,20 +6,11 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 )
 
 // Finish lets the readers that are opened from now on end the source, once all tables are copied and the log has been read to its end.
 func (s *source) Finish() { s.finishing = true }
-
-// Captured implements jdbc.Capturer.
-func (s *source) Captured() *jdbc.Capture {
-	if c, ok := s.capture.(jdbc.Capturer); ok {
-		return c.Captured()
-	}
-	return nil
-}
 
 // finishAtEnd lets the source end where the log ends now, unless the section has other work to do first. It fails if a table needs a resync,
 // because the job could not be restored for that afterwards.
@@ -36,7 +27,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 	if len(differing) > 0 {
 		return plugin.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
 	}
-	if c := f.r.s.Captured(); c != nil && !f.r.cascadesCopied {
+	if c, ok := f.r.s.capture.(Cascader); ok && !f.r.cascadesCopied {
 		tables, err := c.Cascading(ctx)
 		if f.r.cascadesCopied = true; err != nil {
 			return err

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -72,7 +71,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	table := c.tables[0]
 	t := f.sec.Tables[table]
 	p, err := f.r.s.capture.Page(ctx, t, f.at.Pages[t.Table()].After)
-	var changed *jdbc.ChangedError
+	var changed *ChangedError
 	switch {
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
@@ -119,7 +118,7 @@ func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 }
 
 // sendPage passes on the rows of a page, and then the position after it.
-func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *jdbc.Page) error {
+func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *Page) error {
 	t := f.sec.Tables[table]
 	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)
 	if err != nil {

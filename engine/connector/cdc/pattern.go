@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"seikan/engine/clock"
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -19,7 +18,7 @@ import (
 // Catalog finds the tables of a job in its database.
 type Catalog struct {
 	// List returns the tables that the options name, or that match now.
-	List func(ctx context.Context) ([]jdbc.CapturedTable, error)
+	List func(ctx context.Context) ([]CapturedTable, error)
 	// Inspect returns a permanent error if one of the tables cannot be followed.
 	Inspect func(ctx context.Context, tables []*record.Schema) error
 }
@@ -27,31 +26,42 @@ type Catalog struct {
 // Pattern finds the tables of a job with table-pattern. They come and go while the job runs: the log is then read up to its present end, and the
 // job is planned again, as if it was restored.
 type Pattern struct {
-	catalog Catalog
-	capture func(ctx context.Context, tables []jdbc.CapturedTable) (*jdbc.Capture, error)
+	list    func(ctx context.Context) ([]CapturedTable, error)
+	inspect func(ctx context.Context, tables []CapturedTable) error // see Catalog.Inspect
 	every   time.Duration
 	leftOut map[string]error // of the plan
 	warned  sync.Map         // names of tables
 }
 
+// NewPattern returns the pattern of a database that can follow all tables that it lists. With an interval of 0, a running job does not look for others.
+func NewPattern(list func(ctx context.Context) ([]CapturedTable, error), every time.Duration) *Pattern {
+	return &Pattern{list: list, every: every, inspect: func(context.Context, []CapturedTable) error { return nil }}
+}
+
+// OpenCapture returns what reads some tables. excluded reports whether the job leaves a column out, and may be nil.
+type OpenCapture func(ctx context.Context, tables []CapturedTable, excluded func(table *record.Schema, column string) bool) (Capture, error)
+
 // NewCapture returns what reads the tables of a job, and its pattern, or nil. A job that runs does not fail because somebody has created a
 // table that matches and cannot be followed, such as one without a key: that is left out.
-func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbc.Connection, o jdbc.CaptureOptions, c Catalog) (*jdbc.Capture, *Pattern, error) {
-	err := checkUnsupported(job, opts)
-	if err == nil {
-		o.Excluded, err = excludedColumns(opts)
+// opts include Options. missing reports whether an error of open says that a table does not exist.
+func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Catalog, missing func(error) bool, open OpenCapture) (Capture, *Pattern, error) {
+	if err := checkUnsupported(job, opts); err != nil {
+		return nil, nil, err
 	}
+	excluded, err := excludedColumns(opts)
 	if err != nil {
 		return nil, nil, err
 	}
-	read := func(ctx context.Context, tables []jdbc.CapturedTable) (*jdbc.Capture, error) {
-		some := o
-		some.Tables = tables
-		return jdbc.NewCapture(ctx, job, conn, some)
-	}
 	var p *Pattern
 	if opts.String("table-pattern") != "" {
-		p = &Pattern{catalog: c, capture: read, every: time.Duration(opts.Int("table-discovery.interval-millis")) * time.Millisecond}
+		p = NewPattern(c.List, time.Duration(opts.Int("table-discovery.interval-millis"))*time.Millisecond)
+		p.inspect = func(ctx context.Context, tables []CapturedTable) error {
+			capture, err := open(ctx, tables, excluded)
+			if err != nil {
+				return err
+			}
+			return c.Inspect(ctx, capture.Tables())
+		}
 	}
 	for try := 1; ; try++ {
 		tables, err := c.List(ctx)
@@ -61,11 +71,11 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *
 		if err != nil {
 			return nil, nil, err
 		}
-		capture, err := read(ctx, tables)
+		capture, err := open(ctx, tables, excluded)
 		if err == nil {
 			checkExcluded(opts, capture)
 		}
-		vanished := jdbc.IsMissingTable(err) && (p != nil || job.Started) || err == nil && p.missesTable()
+		vanished := missing(err) && (p != nil || job.Started) || err == nil && p.missesTable(missing)
 		if !vanished || try == listAttempts || clock.Sleep(ctx, listPause) != nil {
 			return capture, p, err
 		}
@@ -79,7 +89,7 @@ const (
 )
 
 // leaveOut returns the tables for the plan of a running job.
-func (p *Pattern) leaveOut(ctx context.Context, tables []jdbc.CapturedTable) ([]jdbc.CapturedTable, error) {
+func (p *Pattern) leaveOut(ctx context.Context, tables []CapturedTable) ([]CapturedTable, error) {
 	p.leftOut = map[string]error{}
 	tables, err := p.usable(ctx, tables, p.leftOut)
 	if err == nil && len(tables) == 0 && len(p.leftOut) > 0 {
@@ -89,19 +99,16 @@ func (p *Pattern) leaveOut(ctx context.Context, tables []jdbc.CapturedTable) ([]
 }
 
 // missesTable reports whether a table was left out because it was not found. p may be nil.
-func (p *Pattern) missesTable() bool {
-	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), jdbc.IsMissingTable)
+func (p *Pattern) missesTable(missing func(error) bool) bool {
+	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), missing)
 }
 
 // usable returns the tables that can be followed, and notes why the others cannot.
-func (p *Pattern) usable(ctx context.Context, tables []jdbc.CapturedTable, leftOut map[string]error) ([]jdbc.CapturedTable, error) {
+func (p *Pattern) usable(ctx context.Context, tables []CapturedTable, leftOut map[string]error) ([]CapturedTable, error) {
 	if len(tables) == 0 {
 		return nil, nil
 	}
-	capture, err := p.capture(ctx, tables)
-	if err == nil {
-		err = p.catalog.Inspect(ctx, capture.Tables())
-	}
+	err := p.inspect(ctx, tables)
 	switch {
 	case !plugin.IsPermanent(err):
 		return tables, err
@@ -127,7 +134,7 @@ func (p *Pattern) checkNotLeftOut(table string) error {
 
 // changes returns the tables that match now and are not among known, and those among known that are gone.
 func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger) (added, gone []string, err error) {
-	tables, err := p.catalog.List(ctx)
+	tables, err := p.list(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -135,7 +142,7 @@ func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger)
 	for _, name := range known {
 		missing[name] = true
 	}
-	tables = slices.DeleteFunc(tables, func(t jdbc.CapturedTable) bool {
+	tables = slices.DeleteFunc(tables, func(t CapturedTable) bool {
 		old := missing[t.Path.String()]
 		delete(missing, t.Path.String())
 		return old

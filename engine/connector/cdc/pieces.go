@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/record"
 )
 
@@ -20,7 +19,7 @@ type pieces struct {
 }
 
 // piecesOf arranges what was read of a table.
-func piecesOf(t *record.Schema, order []string, read []jdbc.Piece) *pieces {
+func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 	out := &pieces{Order: order}
 	type start struct {
 		key      []byte

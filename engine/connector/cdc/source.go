@@ -5,31 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/format/changelog"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
-
-// Capture reads the tables before their changes are followed. jdbc.Capture does so for databases with SQL.
-type Capture interface {
-	plugin.Source
-	// Order returns the columns by which a table is read, or nothing if it is read without an order.
-	Order(table string) []string
-	// Pieces returns the snapshots from which a split was read that has ended.
-	Pieces(split plugin.Split) ([]jdbc.Piece, error)
-	// Only returns an enumerator for some of the tables.
-	Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error)
-	// Current returns the definition that a table has now.
-	Current(ctx context.Context, table string) (*record.Schema, error)
-	// Visible returns a table without the columns that the job leaves out, which no batch has. It returns t if there are none.
-	Visible(t *record.Schema) *record.Schema
-	// NamedKey reports whether the job names the key of a table, so that it does not follow the primary key.
-	NamedKey(table string) bool
-	// Page reads the next rows of a table with the columns of t. after is the Next of the previous page, or nil for the first.
-	Page(ctx context.Context, t *record.Schema, after []byte) (*jdbc.Page, error)
-}
 
 // Config is what a connector makes a source from.
 type Config struct {

@@ -12,7 +12,7 @@ import (
 // TargetSystem returns the jdbc.CaptureOptions.TargetSystem of a job. One that has begun with the usual types keeps them.
 func TargetSystem(ctx context.Context, job plugin.Job, opts *option.Values) (string, error) {
 	switch {
-	case writesRecords(opts):
+	case WritesRecords(opts):
 		return "", nil
 	case job.Saved == nil || job.TargetSystem == "":
 		return job.TargetSystem, nil

@@ -3,6 +3,7 @@ package jdbc
 import (
 	"sync"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
 )
 
@@ -36,8 +37,8 @@ func (s *sink) join(job plugin.Job) {
 			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
 		if source, ok := job.Source.(*source); ok {
 			s.block.source, s.block.defining, s.block.whole = source, source, source.hasPattern()
-		} else if c, ok := job.Source.(Capturer); ok && c.Captured() != nil {
-			s.block.defining, s.block.whole = c.Captured().source, job.Source.Traits().FindsTables
+		} else if c, ok := cdc.CaptureOf(job.Source).(*Capture); ok {
+			s.block.defining, s.block.whole = c.source, job.Source.Traits().FindsTables
 		}
 	}
 	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/postgres"
@@ -30,7 +31,7 @@ type CaptureOptions struct {
 	URL, User, Password string
 	Properties          map[string]string
 	Timeout             time.Duration // to wait for a connection
-	Tables              []CapturedTable
+	Tables              []cdc.CapturedTable
 	RangeRows           int64 // number of rows in a split; 0 for the default of the database
 	// Unlogged indicates that the log has no columns that the database computes, so they are left out.
 	Unlogged bool
@@ -42,14 +43,6 @@ type CaptureOptions struct {
 	OwnRows bool
 	// Begin starts a read-only transaction, and returns what the database says about the snapshot that it reads.
 	Begin func(ctx context.Context, conn *sql.Conn) (snapshot string, err error)
-}
-
-// CapturedTable is a table to read.
-type CapturedTable struct {
-	Path record.TablePath
-	Key  []string // replaces the primary key; may be empty
-	// Whole indicates that the table is read as one split.
-	Whole bool
 }
 
 // Connection is how a Capture connects to its database.
@@ -178,7 +171,7 @@ func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, o Ca
 	return tables, nil
 }
 
-func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted CapturedTable, info *dialect.TableInfo, o CaptureOptions) (*table, error) {
+func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted cdc.CapturedTable, info *dialect.TableInfo, o CaptureOptions) (*table, error) {
 	t := &table{path: wanted.Path}
 	if err := t.fromCatalog(ctx, conn, d, info); err != nil {
 		return nil, err
@@ -274,15 +267,6 @@ func (t *table) replaceKey(names []string) error {
 	return nil
 }
 
-// Piece is a part of a table that was read from one snapshot. It ends where the next one begins.
-type Piece struct {
-	// From are the first values of the columns in Order, or fewer of them, or none for the start of the table. The piece begins with
-	// them or, if After is set, behind them.
-	From     []any
-	After    bool
-	Snapshot string
-}
-
 // Order returns the columns by which a table is read. It is empty if the table is read without an order.
 func (c *Capture) Order(table string) (columns []string) {
 	t, err := c.find(table)
@@ -297,15 +281,15 @@ func (c *Capture) Order(table string) (columns []string) {
 }
 
 // Pieces returns the parts of a split that has been read, in the order of the table.
-func (c *Capture) Pieces(split plugin.Split) ([]Piece, error) {
+func (c *Capture) Pieces(split plugin.Split) ([]cdc.Piece, error) {
 	var b bounds
 	var p positionToken
 	if err := errors.Join(json.Unmarshal(split.Data, &b), json.Unmarshal(split.At.Token, &p)); err != nil {
 		return nil, plugin.Permanent(fmt.Errorf("position of split %s: %w", split.ID, err))
 	}
-	out := make([]Piece, len(p.Snapshots))
+	out := make([]cdc.Piece, len(p.Snapshots))
 	for i, s := range p.Snapshots {
-		out[i] = Piece{Snapshot: s.Snapshot, After: len(s.After) > 0}
+		out[i] = cdc.Piece{Snapshot: s.Snapshot, After: len(s.After) > 0}
 		for _, k := range s.After {
 			out[i].From = append(out[i].From, k.v)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -21,29 +22,6 @@ const (
 	pageRows  = 4 * plugin.BatchRows
 	pageBytes = 8 * plugin.BatchBytes
 )
-
-// Page is a run of rows of a table in the order of its key, from one snapshot.
-type Page struct {
-	Batches  []*record.Batch // each has rows
-	Rejected []plugin.DirtyRow
-	Snapshot string // see CaptureOptions.Begin
-	Next     []byte // where the next page begins; nil after the last row
-}
-
-// Release drops the page's references to its batches.
-func (p *Page) Release() {
-	for _, b := range p.Batches {
-		b.Release()
-	}
-}
-
-// ChangedError indicates that a table has other columns than a page was asked for.
-type ChangedError struct {
-	Now *record.Schema // nil if the table does not exist
-}
-
-// Error implements error.
-func (*ChangedError) Error() string { return "the columns of the table have changed" }
 
 // NamedKey reports whether the job names the key of a table.
 func (c *Capture) NamedKey(table string) bool {
@@ -89,18 +67,18 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 
 // Page reads the rows of a table that follow after, which is the Next of the previous page or nil. It may repeat the last row of that page.
 // The rows have the visible columns of t; if the table has others, the error is a ChangedError.
-func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*Page, error) {
+func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*cdc.Page, error) {
 	for try := 1; ; try++ { // the table may change between its description and the query
 		s, err := c.current(ctx, t.Table(), t.PrimaryKey)
 		if err != nil {
 			return nil, err
 		}
 		if s == nil {
-			return nil, &ChangedError{}
+			return nil, &cdc.ChangedError{}
 		}
 		now := s.tables[0]
 		if !sameColumns(t, now.logged) {
-			return nil, &ChangedError{now.logged}
+			return nil, &cdc.ChangedError{Now: now.logged}
 		}
 		if len(now.key) == 0 {
 			return nil, plugin.Permanent(fmt.Errorf("table %s has no key", t.Table()))
@@ -125,8 +103,8 @@ func sameColumns(a, b *record.Schema) bool {
 }
 
 // page reads a page of the source's only table, with its columns in the order of t.
-func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *Page, err error) {
-	p := &Page{}
+func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *cdc.Page, err error) {
+	p := &cdc.Page{}
 	r, err := s.Reader(ctx, plugin.Task{First: pageRows, Dirty: func(_ context.Context, row plugin.DirtyRow) error {
 		p.Rejected = append(p.Rejected, row)
 		return nil

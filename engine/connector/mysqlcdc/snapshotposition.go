@@ -137,7 +137,7 @@ func (db *database) value(ctx context.Context, conn *sql.Conn, ask string) (stri
 	return strings.Join(strings.Fields(rows[0][0]), ""), nil
 }
 
-// Begin implements cdc.Database. The snapshot is a place in the log.
+// Begin is the jdbc.CaptureOptions.Begin of the database. The snapshot is a place in the log.
 func (db *database) Begin(ctx context.Context, conn *sql.Conn) (string, error) {
 	for try := 1; ; try++ {
 		var from offset

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/cdc/relational"
 	"seikan/engine/connector/jdbc"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -19,7 +20,7 @@ import (
 
 // open checks the connection options. It does not connect.
 func open(job plugin.Job, opts *option.Values, properties map[string]string) (*jdbc.Connection, jdbc.CaptureOptions, error) {
-	o := cdc.CaptureOptions(opts, properties)
+	o := relational.CaptureOptions(opts, properties)
 	c, err := jdbc.CaptureConnection(job, o)
 	if err == nil && c.Target.Product.MySQLProtocol() {
 		return c, o, nil
@@ -67,8 +68,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		db.planned = ""
 	}
 	o.Begin = db.Begin
-	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
-		List: func(ctx context.Context) ([]jdbc.CapturedTable, error) { return db.choose(ctx, job, opts, o) },
+	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
+		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.choose(ctx, job, opts, o) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
 			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables)
 		},
@@ -102,7 +103,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 }
 
 // choose returns the tables of the job.
-func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbc.CaptureOptions) ([]jdbc.CapturedTable, error) {
+func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbc.CaptureOptions) ([]cdc.CapturedTable, error) {
 	databases, conn := opts.List("database-names"), db.conn
 	first := conn.Target.Database
 	pattern, err := regexp.Compile("^(?:" + cmp.Or(opts.String("database-pattern"), ".*") + ")$")
@@ -122,12 +123,12 @@ func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Val
 	full := func(p record.TablePath) record.TablePath {
 		return record.TablePath{Database: cmp.Or(p.Database, p.Schema, first), Table: p.Table}
 	}
-	tables, err := cdc.ChooseTables(ctx, conn, opts, full, false)
+	tables, err := relational.ChooseTables(ctx, conn, opts, full, false)
 	if err != nil {
 		return nil, err
 	}
 	if len(databases) > 0 {
-		tables = slices.DeleteFunc(tables, func(t jdbc.CapturedTable) bool { return !slices.Contains(databases, t.Path.Database) })
+		tables = slices.DeleteFunc(tables, func(t cdc.CapturedTable) bool { return !slices.Contains(databases, t.Path.Database) })
 		if len(tables) == 0 {
 			return nil, opts.Problem("database-names", "", "none of the tables is in %s", strings.Join(databases, ", "))
 		}
@@ -136,7 +137,7 @@ func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Val
 		opts.Ignore("database-pattern", "it applies to the tables that table-pattern finds")
 		return tables, nil
 	}
-	tables = slices.DeleteFunc(tables, func(t jdbc.CapturedTable) bool { return !pattern.MatchString(t.Path.Database) })
+	tables = slices.DeleteFunc(tables, func(t cdc.CapturedTable) bool { return !pattern.MatchString(t.Path.Database) })
 	if len(tables) == 0 {
 		return nil, opts.Problem("database-pattern", "", "matches the database of none of the tables that table-pattern finds")
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/cdc/relational"
 	"seikan/engine/connector/jdbc"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -15,7 +16,7 @@ import (
 
 // open checks the connection options. It does not connect.
 func open(job plugin.Job, opts *option.Values) (*jdbc.Connection, jdbc.CaptureOptions, error) {
-	o := cdc.CaptureOptions(opts, nil)
+	o := relational.CaptureOptions(opts, nil)
 	c, err := jdbc.CaptureConnection(job, o)
 	if err != nil {
 		return nil, o, opts.Problem("base-url", "jdbc:postgresql://host:5432/database", "%v", err)
@@ -65,8 +66,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	o.Begin, o.Unlogged, o.OwnRows = db.Begin, true, job.Mirror
-	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
-		List: func(ctx context.Context) ([]jdbc.CapturedTable, error) { return db.choose(ctx, opts) },
+	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
+		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.choose(ctx, opts) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
 			entries, err := db.entries(ctx, tables)
 			if err != nil {
@@ -118,7 +119,7 @@ func otherDatabase(url, database string) string {
 }
 
 // choose returns the tables of the job.
-func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.CapturedTable, error) {
+func (db *database) choose(ctx context.Context, opts *option.Values) ([]cdc.CapturedTable, error) {
 	schemas := opts.List("schema-name")
 	full := func(p record.TablePath) record.TablePath {
 		if p.Database == "" {
@@ -131,7 +132,7 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.Cap
 		}
 		return p
 	}
-	tables, err := cdc.ChooseTables(ctx, db.conn, opts, full, true)
+	tables, err := relational.ChooseTables(ctx, db.conn, opts, full, true)
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +142,7 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]jdbc.Cap
 		}
 	}
 	if opts.Given("table-pattern") && len(schemas) > 0 {
-		tables = slices.DeleteFunc(tables, func(t jdbc.CapturedTable) bool { return !slices.Contains(schemas, t.Path.Schema) })
+		tables = slices.DeleteFunc(tables, func(t cdc.CapturedTable) bool { return !slices.Contains(schemas, t.Path.Schema) })
 	}
 	return tables, nil
 }

@@ -5,18 +5,12 @@ import (
 	"database/sql"
 	"slices"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
-// Capturer is a source of change data capture.
-type Capturer interface {
-	// Captured returns what reads its tables, or nil.
-	Captured() *Capture
-}
-
-// Captured implements Capturer.
-func (c *Capture) Captured() *Capture { return c }
+var _ cdc.Cascader = (*Capture)(nil)
 
 // Cascading returns the tables of MySQL whose rows a foreign key deletes or updates. The binary log may not have those changes.
 func (c *Capture) Cascading(ctx context.Context) (tables []string, err error) {

@@ -1,0 +1,81 @@
+package cdc
+
+import (
+	"context"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Capture reads the tables before their changes are followed. jdbc.Capture does so for databases with SQL.
+type Capture interface {
+	plugin.Source
+	// Order returns the columns by which a table is read, or nothing if it is read without an order.
+	Order(table string) []string
+	// Pieces returns the snapshots from which a split was read that has ended.
+	Pieces(split plugin.Split) ([]Piece, error)
+	// Only returns an enumerator for some of the tables.
+	Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error)
+	// Current returns the definition that a table has now.
+	Current(ctx context.Context, table string) (*record.Schema, error)
+	// Visible returns a table without the columns that the job leaves out, which no batch has. It returns t if there are none.
+	Visible(t *record.Schema) *record.Schema
+	// NamedKey reports whether the job names the key of a table, so that it does not follow the primary key.
+	NamedKey(table string) bool
+	// Page reads the next rows of a table with the columns of t. after is the Next of the previous page, or nil for the first.
+	Page(ctx context.Context, t *record.Schema, after []byte) (*Page, error)
+}
+
+// CapturedTable is a table to read.
+type CapturedTable struct {
+	Path record.TablePath
+	Key  []string // replaces the primary key; may be empty
+	// Whole indicates that the table is read as one split.
+	Whole bool
+}
+
+// Piece is a part of a table that was read from one snapshot. It ends where the next one begins.
+type Piece struct {
+	// From are the first values of the columns in Capture.Order, or fewer of them, or none for the start of the table. The piece begins with
+	// them or, if After is set, behind them.
+	From     []any
+	After    bool
+	Snapshot string
+}
+
+// Page is a run of rows of a table in the order of its key, from one snapshot.
+type Page struct {
+	Batches  []*record.Batch // each has rows
+	Rejected []plugin.DirtyRow
+	Snapshot string // see Database.Contains
+	Next     []byte // where the next page begins; nil after the last row
+}
+
+// Release drops the page's references to its batches.
+func (p *Page) Release() {
+	for _, b := range p.Batches {
+		b.Release()
+	}
+}
+
+// ChangedError indicates that a table has other columns than a page was asked for.
+type ChangedError struct {
+	Now *record.Schema // nil if the table does not exist
+}
+
+// Error implements error.
+func (*ChangedError) Error() string { return "the columns of the table have changed" }
+
+// Cascader is a Capture whose log may lack what foreign keys change.
+type Cascader interface {
+	// Cascading returns the tables whose rows may change in this way.
+	Cascading(ctx context.Context) ([]string, error)
+}
+
+// CaptureOf returns what reads the tables of a result of NewSource, and nil for any other source.
+func CaptureOf(s plugin.Source) Capture {
+	if s, ok := s.(*source); ok {
+		return s.capture
+	}
+	return nil
+}
