@@ -66,6 +66,12 @@ type Decoder interface {
 	Release()
 }
 
+// RowPrinter is a Decoder whose rows do not have a value for each column.
+type RowPrinter interface {
+	// RowText describes a row for the report of a rejected row.
+	RowText(row [][]byte) []byte
+}
+
 // EventKind is what an Event says.
 type EventKind uint8
 

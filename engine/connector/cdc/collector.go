@@ -226,6 +226,9 @@ func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
 
 // text describes a row for the report of a rejected row.
 func (r *rows) text(row [][]byte) []byte {
+	if p, ok := r.decoder.(RowPrinter); ok {
+		return p.RowText(row)
+	}
 	var out []byte
 	for i, c := range r.schema.Columns {
 		if i > 0 {

@@ -31,6 +31,8 @@ type Config struct {
 	Release func(ctx context.Context, saved bool) error
 	// Retained is that of plugin.Releaser.
 	Retained string
+	// Reads is that of plugin.DataReader. It may be nil.
+	Reads func(ctx context.Context) []plugin.Dataset
 }
 
 type source struct {
@@ -42,6 +44,7 @@ type source struct {
 	pattern  *Pattern
 	release  func(ctx context.Context, saved bool) error
 	retained string
+	reads    func(ctx context.Context) []plugin.Dataset
 
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
@@ -59,7 +62,7 @@ func NewSource(c Config) plugin.Source {
 		c.Changes = Discard
 	}
 	s := &source{db: c.Database, capture: c.Capture, start: c.Start, stop: c.Stop, changes: c.Changes, pattern: c.Pattern, release: c.Release, retained: c.Retained,
-		planned: byName(c.Capture.Tables()), mirror: c.Mirror}
+		planned: byName(c.Capture.Tables()), mirror: c.Mirror, reads: c.Reads}
 	for _, t := range c.Capture.Tables() {
 		s.visible = append(s.visible, c.Capture.Visible(t))
 	}
@@ -100,6 +103,14 @@ func (s *source) Release(ctx context.Context, saved bool) error {
 
 // Retained implements plugin.Releaser.
 func (s *source) Retained() string { return s.retained }
+
+// Reads implements plugin.DataReader.
+func (s *source) Reads(ctx context.Context) []plugin.Dataset {
+	if s.reads == nil {
+		return nil
+	}
+	return s.reads(ctx)
+}
 
 // RetainedLog implements plugin.LogRetainer.
 func (s *source) RetainedLog() plugin.RetainedLog {

@@ -2,6 +2,8 @@ package cdc
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 
@@ -152,4 +154,30 @@ func indexOf(tables []*record.Schema, name string) int {
 		}
 	}
 	return -1
+}
+
+// savedProgress returns the state in the checkpoint from which a job continues. It is empty if there is none.
+func savedProgress(ctx context.Context, job plugin.Job) (saved progress, _ error) {
+	if job.Saved == nil {
+		return saved, nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	if err == nil && state != nil {
+		err = decode(state.Data, &saved, "state", "enumerator")
+	}
+	return saved, err
+}
+
+// SavedTables returns the tables in the checkpoint from which a job continues, including failed ones, for a database without a catalog of columns.
+func SavedTables(ctx context.Context, job plugin.Job) ([]*record.Schema, error) {
+	saved, err := savedProgress(ctx, job)
+	newest := cmp.Or(saved.Next, &section{Tables: saved.Tables, States: saved.States})
+	newest.restoreDefaults()
+	tables := newest.Tables
+	for _, name := range newest.States.names() {
+		if t := newest.States[name].Target; t != nil && indexOf(tables, name) < 0 {
+			tables = append(tables, t)
+		}
+	}
+	return tables, err
 }

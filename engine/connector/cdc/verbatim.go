@@ -17,11 +17,7 @@ func TargetSystem(ctx context.Context, job plugin.Job, opts *option.Values) (str
 	case job.Saved == nil || job.TargetSystem == "":
 		return job.TargetSystem, nil
 	}
-	state, err := job.Saved(ctx, job.Pipeline)
-	var saved progress
-	if err == nil && state != nil {
-		err = decode(state.Data, &saved, "state", "enumerator")
-	}
+	saved, err := savedProgress(ctx, job)
 	if slices.ContainsFunc(saved.Tables, func(t *record.Schema) bool { return len(t.Columns) > 0 && !t.Columns[0].Verbatim }) {
 		return "", err
 	}
