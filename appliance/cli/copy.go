@@ -45,7 +45,7 @@ func copyCommand(t *terminal) *cobra.Command {
 			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
 			"defaults, checks, foreign keys and sequences, and the copy ends with a list of the skipped objects. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
-			"With --follow, the copy of a PostgreSQL, MySQL or MariaDB database stays in sync: changes of rows and columns, and new tables,\n" +
+			"With --follow, the copy of a PostgreSQL, MySQL, MariaDB or MongoDB database stays in sync: changes of rows and columns, and new tables,\n" +
 			"are copied until Ctrl-C, which offers a cutover. Rows deleted from the source are deleted from the target.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +

@@ -34,7 +34,9 @@ type Database struct {
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
-func (p Endpoint) IsDatabase() bool { return p.URL != "" && p.Table == "" && !p.sets("query") }
+func (p Endpoint) IsDatabase() bool {
+	return (p.URL != "" || p.Scheme.ReadTables != nil) && p.Table == "" && !p.sets("query")
+}
 
 // StoresTables reports whether the place is a database or a warehouse, without one of its tables.
 func (p Endpoint) StoresTables() bool { return p.IsDatabase() || p.Scheme.ManyTables && p.Table == "" }
@@ -76,6 +78,9 @@ func (p Endpoint) address() string {
 
 // Same reports whether two places are one database, as far as their files or addresses tell.
 func (p Endpoint) Same(ctx context.Context, other Endpoint) bool {
+	if p.URL == "" {
+		return p.Absolute() == other.Absolute()
+	}
 	a, isServer, _ := jdbcurl.Parse(p.URL, nil)
 	b, both, _ := jdbcurl.Parse(other.URL, nil)
 	if !isServer || !both || a == nil || b == nil {
@@ -115,7 +120,9 @@ func (d Database) Text() ([]byte, error) {
 	var sink *conf.Field
 	if d.To.StoresTables() {
 		table := "${table_flat_name}"
-		if d.keepsSchemas() {
+		if d.From.URL == "" {
+			table = "${table_name}"
+		} else if d.keepsSchemas() {
 			table = "${schema_name}.${table_name}"
 		}
 		var err error
@@ -140,14 +147,42 @@ func (d Database) Text() ([]byte, error) {
 			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
 		}
 	}
+	name, source, err := d.tablesSource(false)
+	if err != nil {
+		return nil, err
+	}
 	apply(env, d.Env)
-	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", "Jdbc", d.source()), sink}}), nil
+	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", name, source), sink}}), nil
 }
 
 var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
 
 // expression returns the regular expression of a pattern.
 func expression(pattern string) string { return wildcards.Replace(regexp.QuoteMeta(pattern)) }
+
+// tablesSource returns the source that reads the tables, and its options. follow is only for a scheme with ReadTables.
+func (d Database) tablesSource(follow bool) (name string, block *conf.Node, err error) {
+	if d.From.Scheme.ReadTables == nil {
+		return "Jdbc", d.source(), nil
+	}
+	r := plugin.ReadRequest{Connection: d.From.Options, Listed: d.Names != nil, Follow: follow}
+	for _, pattern := range d.Tables {
+		r.Include = append(r.Include, expression(pattern))
+	}
+	for _, name := range d.Names {
+		r.Include = append(r.Include, regexp.QuoteMeta(name))
+	}
+	for _, pattern := range d.Exclude {
+		r.Exclude = append(r.Exclude, expression(pattern))
+	}
+	if r.Include == nil {
+		r.Include = []string{".*"}
+	}
+	if name, block, err = d.From.Scheme.ReadTables(r); err != nil {
+		return "", nil, err
+	}
+	return name, d.From.block(block), nil
+}
 
 func (d Database) source() *conf.Node {
 	block := conf.ObjectOf()
@@ -175,7 +210,7 @@ func (d Database) source() *conf.Node {
 
 // createsConstraints is false where JDBC's metadata is all that is known of a database. The sink then warns of what it leaves out.
 func (d Database) createsConstraints() bool {
-	return d.Constraints && !jdbc.UsesBridge(d.From.URL) && !jdbc.UsesBridge(d.To.URL)
+	return d.Constraints && d.From.URL != "" && !jdbc.UsesBridge(d.From.URL) && !jdbc.UsesBridge(d.To.URL)
 }
 
 // keepsSchemas reports whether the target has schemas within a database.
@@ -206,18 +241,28 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
 func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
-	apart := d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
-	if apart && !(d.Follow && len(d.Tables) > 1) {                          // change data capture would pass over a pattern that matches nothing
+	apart := d.From.URL != "" && d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
+	if apart && !(d.Follow && len(d.Tables) > 1) {                                              // change data capture would pass over a pattern that matches nothing
 		return nil, nil
 	}
-	factory, _ := plugin.FindSource("Jdbc")
-	opts, problems := factory.Spec.Parse(d.source())
+	reader, block, err := d.tablesSource(false)
+	if err != nil {
+		return nil, err
+	}
+	factory, _ := plugin.FindSource(reader)
+	opts, problems := factory.Spec.Parse(block)
 	if problems.Err() != nil {
 		return nil, nil // the job reports them
 	}
 	source, err := factory.New(ctx, unlogged, opts)
 	if err != nil || apart {
 		return nil, err
+	}
+	for _, pattern := range d.Tables {
+		matches := regexp.MustCompile("^" + expression(pattern) + "$").MatchString
+		if d.From.URL == "" && !slices.ContainsFunc(source.Tables(), func(t *record.Schema) bool { return matches(t.Path.Table) }) { // Jdbc reports it itself
+			return nil, fmt.Errorf("no table matches %s", pattern)
+		}
 	}
 	seen := map[string]string{}
 	for _, t := range source.Tables() {

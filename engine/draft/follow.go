@@ -12,6 +12,8 @@ import (
 	"seikan/engine/connector/jdbc/jdbcurl"
 )
 
+var errFollowToFolder = errors.New("--follow keeps a database in sync, and the target is a folder")
+
 // followed returns the server of a copy that follows changes.
 func (d Database) followed() (*jdbcurl.Target, error) {
 	t, isServer, err := jdbcurl.Parse(d.From.URL, nil)
@@ -19,9 +21,9 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 	case err != nil:
 		return nil, err
 	case !isServer || t == nil || t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol():
-		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL or MariaDB; the source is none of them")
+		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them")
 	case !d.To.StoresTables():
-		return nil, errors.New("--follow keeps a database in sync, and the target is a folder")
+		return nil, errFollowToFolder
 	case d.From.Options.Get("properties") != nil:
 		return nil, errors.New("--follow cannot use the properties of a connection; put them into its URL")
 	case t.Database == "" || t.User == "" && d.From.Options.Get("user") == nil:
@@ -40,6 +42,16 @@ func (d Database) Slot() string {
 
 // followText returns the job file of a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
 func (d Database) followText() ([]byte, error) {
+	if d.From.Scheme.ReadTables != nil {
+		if !d.To.StoresTables() {
+			return nil, errFollowToFolder
+		}
+		plugin, source, err := d.tablesSource(true)
+		if err != nil {
+			return nil, err
+		}
+		return d.followJob(plugin, source, "${table_name}")
+	}
 	t, err := d.followed()
 	if err != nil {
 		return nil, err
@@ -84,6 +96,11 @@ func (d Database) followText() ([]byte, error) {
 	if d.keepsSchemas() {
 		table = "${table_short_name:" + schema + "}"
 	}
+	return d.followJob(plugin, source, table)
+}
+
+// followJob returns the job file that keeps the target's tables, whose name has placeholders, in sync with a source.
+func (d Database) followJob(plugin string, source *conf.Node, table string) ([]byte, error) {
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
 	if !strings.HasPrefix(d.To.URL, sqlite) {
 		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))

@@ -84,7 +84,7 @@ func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error)
 		d.To.Settings = []*conf.Field{conf.Entry("data_save_mode", "APPEND_DATA")}
 	case d.keepsSchemas() && g.Within != "":
 		d.To.Settings = append(d.To.Settings, conf.Entry("table", g.Within+".${table_name}"))
-	case to.URL != "" && from.Same(ctx, to):
+	case to.IsDatabase() && from.Same(ctx, to):
 		return nil, errors.New("the source and the target are the same database; choose another target or schema")
 	}
 	if _, err := d.Check(ctx); err != nil {
@@ -138,7 +138,7 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 		out.Kind, list = "files", false
 	} else if p.IsDatabase() {
 		_, unfollowed := d.followed()
-		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil
+		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil || p.Scheme.ReadTables != nil
 	} else if p.StoresTables() {
 		out.Kind = "warehouse"
 	}
@@ -147,7 +147,7 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 	}
 	factory, _ := plugin.FindSource(p.Scheme.Plugin)
 	job.Log, job.Parallelism = unlogged.Log, 1
-	if options, problems := factory.Spec.Parse(d.source()); p.IsDatabase() && problems.Err() == nil {
+	if options, problems := factory.Spec.Parse(d.source()); p.URL != "" && p.IsDatabase() && problems.Err() == nil {
 		if source, err := factory.New(ctx, job, options); err == nil { // otherwise the names alone let the user avoid the table at fault
 			for _, t := range source.Tables() {
 				table := CatalogTable{Name: t.Path.Quoted(), Keyless: t.PrimaryKey == nil}

@@ -21,6 +21,8 @@ type Scheme struct {
 
 	// Read returns the options with which the source reads all of a table and changes nothing. It is nil for files.
 	Read func(table string) *conf.Node
+	// ReadTables returns the source that reads several tables, and its options. It is nil for Jdbc, and if a copy can only read one table.
+	ReadTables func(ReadRequest) (source string, options *conf.Node, err error)
 	// Write returns the options of the sink. It is nil for files.
 	Write func(WriteRequest) (*conf.Node, error)
 	// Flat indicates that the columns of a table hold single values.
@@ -34,6 +36,14 @@ type Location struct {
 	Options *conf.Node // of the connection, for the source and the sink
 	Path    string     // of a file or a folder; "" for tables
 	Table   string     // or topic; "" for all of them, and for files
+}
+
+// ReadRequest says which tables of a database to read.
+type ReadRequest struct {
+	Connection       *conf.Node // see Location.Options
+	Include, Exclude []string   // regular expressions for whole names
+	Listed           bool       // each of Include matches one of Connection.Tables
+	Follow           bool       // their changes are read, too
 }
 
 // WriteRequest says how to write a table.
