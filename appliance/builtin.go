@@ -16,6 +16,8 @@ import (
 	_ "seikan/engine/connector/jdbc"
 	_ "seikan/engine/connector/kafka"
 	_ "seikan/engine/connector/localfile"
+	_ "seikan/engine/connector/mongodb"
+	_ "seikan/engine/connector/mongodbcdc"
 	_ "seikan/engine/connector/mysqlcdc"
 	_ "seikan/engine/connector/obsfile"
 	_ "seikan/engine/connector/ossfile"

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"seikan/appliance/testbed/parts"
+)
+
+// The scripts get the URLs of MongoDB and PostgreSQL, a number of documents, and the path of a Parquet file.
+const (
+	mongoConnect = `import sys, pymongo, bson
+db, postgres, rows, file = pymongo.MongoClient(sys.argv[1]).bench, sys.argv[2], int(sys.argv[3]), sys.argv[4]
+`
+	mongoFill = `import hashlib
+db.orders.drop(); db.probes.replace_one({"_id": 0}, {}, upsert=True)
+for first in range(0, rows, 10000):
+    db.orders.insert_many({"n": i, "customer": "customer-%07d" % (i * 7919 % 10**7), "amount": i / 7, "paid": i % 2 == 0, "at": bson.DatetimeMS(1700000000000 + i * 1000),
+        "to": {"city": ["Amsterdam", "Hangzhou", "Reykjavík"][i % 3], "zip": i % 9973}, "tags": ["a", "bc"][:i % 2 + 1], "note": hashlib.md5(b"%d" % i).hexdigest()}
+        for i in range(first, min(first + 10000, rows)))`
+	mongoExport = `import pymongoarrow.api, pyarrow.parquet
+pyarrow.parquet.write_table(pymongoarrow.api.find_arrow_all(db.orders, {}), file)`
+	mongoCount = `import pyarrow.parquet
+assert pyarrow.parquet.read_metadata(file).num_rows == rows`
+	mongoLatency = `import psycopg, time
+target, times = psycopg.connect(postgres, autocommit=True), []
+for i in range(1, 301):
+    time.sleep(.05)
+    began = time.time()
+    db.probes.insert_one({"_id": i})
+    while not target.execute("SELECT 1 FROM probes WHERE _id = %s", [i]).fetchone():
+        assert time.time() < began + 60
+        time.sleep(.001)
+    times.append(1000 * (time.time() - began))
+print("\nMongoDB-CDC to PostgreSQL: median %.0f ms, 99th percentile %.0f ms" % (sorted(times)[150], sorted(times)[296]))`
+)
+
+// mongodb copies collections of two sizes to Parquet beside PyMongoArrow, and measures the latency of change data capture.
+func (b *bench) mongodb(rows int64) error {
+	servers, err := parts.NewSupervisor([]string{"mongodb", "postgres"}, "PARTS_DISPOSABLE=")
+	if err != nil {
+		return err
+	}
+	defer servers.Close()
+	venv, file := filepath.Join(b.dir, "pymongoarrow"), filepath.Join(b.dir, "documents.parquet")
+	if err := errors.Join(servers.Start(), said(exec.Command("python3", "-m", "venv", venv)), said(exec.Command(venv+"/bin/pip", "install", "pymongoarrow", "psycopg[binary]"))); err != nil {
+		return err
+	}
+	e := servers.Env
+	python := func(script string, rows int64) *exec.Cmd {
+		return exec.Command(venv+"/bin/python", "-c", mongoConnect+script, e["MONGODB_URL"], e["POSTGRES_URL"], fmt.Sprint(rows), file)
+	}
+	remove := func() error { return os.RemoveAll(file) }
+	fmt.Printf("\nmedians of %d rounds\n\n| Documents | wall s | CPU s | peak MiB | CPU time against PyMongoArrow |\n|---|---|---|---|---|\n", runs)
+	for _, n := range []int64{rows, 4 * rows} {
+		var own racer
+		var ratios []float64
+		for err = said(python(mongoFill, n)); len(ratios) < runs && err == nil; {
+			export := python(mongoExport, n)
+			tool, toolErr := b.once(remove, export.Path, export.Args[1:]...)
+			run, runErr := b.once(remove, b.bin, "copy", "-q", e["MONGODB_URL"]+"/bench/orders?authSource=admin", file)
+			own.runs, ratios, err = append(own.runs, run), append(ratios, run.cpu/tool.cpu), errors.Join(toolErr, runErr, said(python(mongoCount, n)))
+		}
+		if err != nil {
+			return err
+		}
+		fmt.Printf("| %d | %.2f | %.2f | %.0f | %.2f × (%.2f to %.2f) |\n", n, own.median(wall), own.median(cpu), own.median(rss), middle(ratios), slices.Min(ratios), slices.Max(ratios))
+	}
+	job, err := b.job("documents", fmt.Sprintf(`env { job.mode = STREAMING }
+source { MongoDB-CDC { uri = %q, collection = [bench.probes] } }
+sink { Jdbc { url = %q, user = %s, password = %q, generate_sink_sql = true, table = public.probes } }`, e["MONGODB_URL"], e["POSTGRES_JDBC_URL"], e["POSTGRES_USER"], e["POSTGRES_PASSWORD"]))
+	if err != nil {
+		return err
+	}
+	copied := func() (bool, error) {
+		return exec.Command("psql", e["POSTGRES_URL"], "-c", "SELECT 1 / count(*) FROM probes").Run() == nil, nil
+	}
+	_, err = b.until(job, nil, copied, func(func() float64) error {
+		probes := python(mongoLatency, 0)
+		probes.Stdout, probes.Stderr = os.Stdout, os.Stderr
+		return probes.Run()
+	})
+	return err
+}

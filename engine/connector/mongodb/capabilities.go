@@ -1,0 +1,16 @@
+package mongodb
+
+import "seikan/engine/plugin"
+
+var (
+	_ plugin.DataReplacer      = (*sink)(nil)
+	_ plugin.GuaranteeReporter = (*sink)(nil)
+	_ plugin.ImpactReporter    = (*sink)(nil)
+	_ plugin.JoinableSink      = (*sink)(nil)
+	_ plugin.KeyedSink         = (*sink)(nil)
+	_ plugin.ReadableSink      = (*sink)(nil)
+	_ plugin.TableNamer        = (*sink)(nil)
+	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.DataReader        = (*Source)(nil)
+	_ plugin.TableNamer        = (*Source)(nil)
+)

@@ -1,0 +1,69 @@
+// Package document converts between BSON documents and rows, and infers columns from documents. It does no I/O.
+package document
+
+import (
+	"bytes"
+	"iter"
+
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/record"
+)
+
+// The columns with a meaning of their own.
+const (
+	ID    = "_id"
+	Extra = "_extra_fields" // a JSON object with the fields that no other column holds
+	Raw   = "_bson"         // the whole document, byte for byte
+)
+
+// The values of record.Column.Source in inferred tables. They say which BSON values a STRING holds; a declared one takes any.
+const (
+	fromString   = "string"
+	fromObjectID = "objectId"
+	fromUUID     = "uuid"
+	fromJSON     = "json"     // any value, as relaxed Extended JSON
+	fromNested   = "document" // the strings inside are strings or ObjectIds
+	// Whole marks the column that has the whole document as relaxed Extended JSON.
+	Whole = "whole document"
+)
+
+// wrapper is the field under which SeaTunnel puts a value that is not text into a STRING.
+const wrapper = "_value"
+
+// RawColumns returns the columns with which documents go unchanged to another MongoDB.
+func RawColumns() []record.Column {
+	return []record.Column{{Name: ID, Type: record.Of(record.String), Source: fromObjectID}, {Name: Raw, Type: record.Of(record.Bytes)}}
+}
+
+func isExtra(c record.Column) bool { return c.Name == Extra && c.Type.Kind == record.String }
+
+func isRaw(c record.Column) bool { return c.Name == Raw && c.Type.Kind == record.Bytes }
+
+// Completes reports whether a column makes its rows whole documents.
+func Completes(c record.Column) bool { return isExtra(c) || isRaw(c) }
+
+// fields iterates over a document or an array. Malformed data ends it with a value of the type 0, which no column takes.
+func fields(doc []byte) iter.Seq2[[]byte, bsoncore.Value] {
+	return func(yield func([]byte, bsoncore.Value) bool) {
+		for rest := doc[min(4, len(doc)):]; len(rest) > 1; {
+			end := 1 + max(bytes.IndexByte(rest[1:], 0), 0)
+			v, after, ok := bsoncore.ReadValue(rest[end+1:], bsoncore.Type(rest[0]))
+			if !yield(rest[1:end], v) || !ok {
+				return
+			}
+			rest = after
+		}
+	}
+}
+
+func isNested(v bsoncore.Value) bool {
+	return v.Type == bsoncore.TypeEmbeddedDocument || v.Type == bsoncore.TypeArray
+}
+
+// stringOf returns the bytes of a BSON string without copying them.
+func stringOf(v bsoncore.Value) []byte { return v.Data[4:max(len(v.Data)-1, 4)] }
+
+func single(name string, v bsoncore.Value) []byte {
+	return bsoncore.BuildDocument(nil, bsoncore.AppendValueElement(nil, name, v))
+}

@@ -1,0 +1,192 @@
+package document
+
+import (
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/convert"
+	"seikan/engine/record"
+)
+
+// Timestamps says how to write a timestamp. A BSON date has milliseconds.
+type Timestamps string
+
+// The ways to write a timestamp.
+const (
+	ExactDates     Timestamps = "date" // one with more digits is an error
+	TruncatedDates Timestamps = "truncated_date"
+	Strings        Timestamps = "string"
+)
+
+// Encoder returns a function that appends a row of b as a document. Unless only is nil, it needs no other columns than these.
+func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []byte, row int) ([]byte, error) {
+	columns, data := b.Schema.Columns, b.Data.Columns()
+	if raw := slices.IndexFunc(columns, isRaw); raw >= 0 {
+		return func(dst []byte, row int) ([]byte, error) {
+			doc := data[raw].(*array.Binary).Value(row)
+			if n, _, _ := bsoncore.ReadLength(doc); int(n) != len(doc) || n < 5 || bsoncore.Document(doc).Validate() != nil {
+				return dst, errors.New("column " + Raw + " does not hold a BSON document")
+			}
+			return append(dst, doc...), nil
+		}
+	}
+	extra := slices.IndexFunc(columns, isExtra)
+	return func(dst []byte, row int) (_ []byte, err error) {
+		rest := bson.Raw{5, 0, 0, 0, 0}
+		if extra >= 0 && data[extra].IsValid(row) {
+			if rest, err = Parse([]byte(data[extra].ValueStr(row))); err != nil {
+				return dst, fmt.Errorf("column %s: %w", Extra, err)
+			}
+		}
+		start, dst := bsoncore.AppendDocumentStart(dst)
+		for i := range columns {
+			c, source := &columns[i], columns[i].Source
+			switch displaced := extra >= 0 && rest.Lookup(c.Name).Type != 0; {
+			case i == extra, only != nil && !slices.Contains(only, c.Name), displaced && data[i].IsNull(row):
+				continue
+			case displaced:
+				return dst, fmt.Errorf("field %s is both a column and in %s", c.Name, Extra)
+			case extra < 0 && source != fromObjectID: // other databases have types with these names, too
+				source = ""
+			}
+			if dst, err = timestamps.element(dst, c.Name, c.Type, source, data[i], row); err != nil {
+				return dst, fmt.Errorf("column %s: %w", c.Name, err)
+			}
+		}
+		return bsoncore.AppendDocumentEnd(append(dst, rest[4:len(rest)-1]...), start)
+	}
+}
+
+func (ts Timestamps) element(dst []byte, name string, t record.Type, source string, column arrow.Array, row int) (_ []byte, err error) {
+	if strings.IndexByte(name, 0) >= 0 {
+		return dst, errors.New("the name of a field cannot contain a zero byte")
+	}
+	if t.Kind == record.Null || column.IsNull(row) {
+		return bsoncore.AppendNullElement(dst, name), nil
+	}
+	var start int32
+	switch a := column.(type) {
+	case *array.Map:
+		start, dst = bsoncore.AppendDocumentElementStart(dst, name)
+		for i, end := a.ValueOffsets(row); i < end && err == nil; i++ {
+			dst, err = ts.element(dst, a.Keys().ValueStr(int(i)), elementOf(t), source, a.Items(), int(i))
+		}
+	case *array.List:
+		start, dst = bsoncore.AppendArrayElementStart(dst, name)
+		first, end := a.ValueOffsets(row)
+		for i := first; i < end && err == nil; i++ {
+			dst, err = ts.element(dst, strconv.Itoa(int(i-first)), elementOf(t), source, a.ListValues(), int(i))
+		}
+	case *array.Struct:
+		start, dst = bsoncore.AppendDocumentElementStart(dst, name)
+		for i := 0; i < len(t.Fields) && err == nil; i++ {
+			dst, err = ts.element(dst, t.Fields[i].Name, t.Fields[i].Type, source, a.Field(i), row)
+		}
+	case *array.String:
+		return appendText(dst, name, a.Value(row), source)
+	default:
+		return ts.scalar(dst, name, t, column, row)
+	}
+	if err != nil {
+		return dst, err
+	}
+	return bsoncore.AppendDocumentEnd(dst, start)
+}
+
+func (ts Timestamps) scalar(dst []byte, name string, t record.Type, column arrow.Array, row int) ([]byte, error) {
+	switch a := column.(type) {
+	case *array.Boolean:
+		return bsoncore.AppendBooleanElement(dst, name, a.Value(row)), nil
+	case *array.Int8:
+		return bsoncore.AppendInt32Element(dst, name, int32(a.Value(row))), nil
+	case *array.Int16:
+		return bsoncore.AppendInt32Element(dst, name, int32(a.Value(row))), nil
+	case *array.Int32:
+		return bsoncore.AppendInt32Element(dst, name, a.Value(row)), nil
+	case *array.Int64:
+		return bsoncore.AppendInt64Element(dst, name, a.Value(row)), nil
+	case *array.Float32:
+		return bsoncore.AppendDoubleElement(dst, name, widen(a.Value(row))), nil
+	case *array.Float64:
+		return bsoncore.AppendDoubleElement(dst, name, a.Value(row)), nil
+	case *array.Binary:
+		return bsoncore.AppendBinaryElement(dst, name, bson.TypeBinaryGeneric, a.Value(row)), nil
+	case *array.Decimal128:
+		d, ok := bson.ParseDecimal128FromBigInt(a.Value(row).BigInt(), -t.Scale)
+		if !ok {
+			return dst, errors.New("a Decimal128 has at most 34 significant digits; round the column or cast it to a string in a transform")
+		}
+		high, low := d.GetBytes()
+		return bsoncore.AppendDecimal128Element(dst, name, high, low), nil
+	case *array.Date32:
+		day := a.Value(row).ToTime()
+		if at, exists := local(day); exists {
+			day = at
+		}
+		return bsoncore.AppendDateTimeElement(dst, name, day.UnixMilli()), nil
+	case *array.Timestamp:
+		if ts != Strings {
+			return ts.date(dst, name, t, a.Value(row).ToTime(a.DataType().(*arrow.TimestampType).Unit))
+		}
+	}
+	return bsoncore.AppendStringElement(dst, name, string(convert.Printer(t, convert.Options{})(nil, column, row))), nil
+}
+
+func (ts Timestamps) date(dst []byte, name string, t record.Type, at time.Time) ([]byte, error) {
+	exists := true
+	if t.Kind == record.Timestamp {
+		at, exists = local(at)
+	}
+	switch {
+	case !exists:
+		return dst, errors.New("the machine's time zone skips this time; set TZ=UTC, or timestamp_as = string")
+	case ts == ExactDates && at.Nanosecond()%1e6 != 0:
+		return dst, errors.New("a BSON date has only milliseconds; set timestamp_as = truncated_date or string")
+	}
+	return bsoncore.AppendDateTimeElement(dst, name, at.UnixMilli()), nil
+}
+
+// local is the inverse of wallClock for the machine's zone.
+func local(wall time.Time) (at time.Time, exists bool) {
+	at = time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), time.Local)
+	return at, wallClock(at).Equal(wall)
+}
+
+// appendText is the inverse of asText and asKey.
+func appendText(dst []byte, name, text, source string) ([]byte, error) {
+	wrapped := ""
+	switch {
+	case !utf8.ValidString(text):
+		return dst, errors.New("the text is not valid UTF-8")
+	case source == fromJSON:
+		wrapped = `{"` + wrapper + `":` + text + "}"
+	case (source == "" || name == ID) && isWrapped([]byte(text)):
+		wrapped = text
+	case source == fromObjectID:
+		if id, err := bson.ObjectIDFromHex(text); err == nil {
+			return bsoncore.AppendObjectIDElement(dst, name, id), nil
+		}
+	case source == fromUUID:
+		if id, err := hex.DecodeString(strings.ReplaceAll(text, "-", "")); err == nil && len(id) == 16 {
+			return bsoncore.AppendBinaryElement(dst, name, bson.TypeBinaryUUID, id), nil
+		}
+	}
+	if wrapped != "" {
+		doc, err := Parse([]byte(wrapped))
+		if values, _ := bsoncore.Document(doc).Values(); err == nil && len(values) == 1 {
+			return bsoncore.AppendValueElement(dst, name, values[0]), nil
+		}
+	}
+	return bsoncore.AppendStringElement(dst, name, text), nil
+}

@@ -1,0 +1,174 @@
+package document
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/record"
+)
+
+// Limits of an inferred table. Documents that use values as names would otherwise get columns without end.
+const (
+	maxFields = 200
+	maxDepth  = 4
+	maxName   = 63 // bytes, as in PostgreSQL
+	maxDigits = 38
+)
+
+// Sample infers columns from documents. The zero value has seen none.
+type Sample struct{ root shape }
+
+// shape is what the values of one field have in common.
+type shape struct {
+	kind         record.Kind // Null until there is a value
+	source       string      // fromJSON if no type holds them all
+	whole, scale int         // digits of numbers
+	inexact      bool        // an integer is not a DOUBLE
+	names        []string
+	members      map[string]*shape
+	omits        bool // some members cannot be columns
+	element      *shape
+}
+
+// Add looks at a document.
+func (s *Sample) Add(doc []byte) { s.root.addMembers(doc, 0) }
+
+// Columns returns a column for each field, and Extra. Without nested, documents and arrays are JSON. With keyed, ID is the first
+// column, and has a different value for each document.
+func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
+	if keyed {
+		id := record.Column{Name: ID, Type: record.Of(record.String), Source: fromObjectID, NotNull: true}
+		if m := s.root.members[ID]; m != nil && m.source != fromJSON && (m.kind == record.BigInt || m.kind == record.String) {
+			id.Type, id.Source = record.Of(m.kind), m.source
+		}
+		columns = append(columns, id)
+	}
+	for _, name := range s.root.names {
+		m := s.root.members[name]
+		switch t, ok := m.columnType(); {
+		case keyed && name == ID:
+		case !ok || !nested && m.source == fromNested:
+			columns = append(columns, record.Column{Name: name, Type: record.Of(record.String), Source: fromJSON})
+		default:
+			columns = append(columns, record.Column{Name: name, Type: t, Source: m.source})
+		}
+	}
+	return append(columns, record.Column{Name: Extra, Type: record.Of(record.String), Source: fromJSON})
+}
+
+func (s *shape) addMembers(doc []byte, depth int) {
+	if s.members == nil {
+		s.members = map[string]*shape{}
+	}
+	for name, v := range fields(doc) {
+		m := s.members[string(name)]
+		if m == nil {
+			if !s.accepts(string(name)) {
+				s.omits = true
+				continue
+			}
+			m = &shape{}
+			s.members[string(name)], s.names = m, append(s.names, string(name))
+		}
+		m.add(v, depth)
+	}
+}
+
+// accepts reports whether targets can have another column with this name.
+func (s *shape) accepts(name string) bool {
+	same := func(other string) bool { return strings.EqualFold(name, other) }
+	return len(s.names) < maxFields && name != "" && len(name) <= maxName && utf8.ValidString(name) && name == strings.TrimSpace(name) &&
+		!strings.ContainsAny(name, "`$.") && !strings.ContainsFunc(name, unicode.IsControl) && !same(Extra) && !same(Raw) && !slices.ContainsFunc(s.names, same)
+}
+
+func (s *shape) add(v bsoncore.Value, depth int) {
+	if v.Type == bsoncore.TypeNull || s.source == fromJSON {
+		return
+	}
+	switch kind, source := s.observe(v, depth); {
+	case kind == record.Null:
+		*s = shape{source: fromJSON}
+	case s.kind == record.Null, s.kind == record.BigInt && kind.Numeric():
+		s.kind, s.source = kind, source
+	case s.kind.Numeric() && kind == record.BigInt:
+	case s.kind != kind || s.source != source:
+		s.source = fromJSON
+	}
+}
+
+// observe records the size and the members of a value, and returns its kind, which is Null if only JSON holds it.
+func (s *shape) observe(v bsoncore.Value, depth int) (kind record.Kind, source string) {
+	if isNested(v) && depth >= maxDepth {
+		return record.Null, ""
+	}
+	switch v.Type {
+	case bsoncore.TypeString:
+		return record.String, fromString
+	case bsoncore.TypeObjectID:
+		return record.String, fromObjectID
+	case bsoncore.TypeBoolean:
+		return record.Boolean, ""
+	case bsoncore.TypeInt32, bsoncore.TypeInt64:
+		_, exact := asDouble(v)
+		s.whole, s.inexact = max(s.whole, 19), s.inexact || !exact
+		return record.BigInt, ""
+	case bsoncore.TypeDouble:
+		return record.Double, ""
+	case bsoncore.TypeDecimal128:
+		if n, exponent, ok := significand(v); ok {
+			s.whole, s.scale = max(s.whole, len(n.Abs().BigInt().String())+exponent), max(s.scale, -exponent)
+			return record.Decimal, ""
+		}
+	case bsoncore.TypeDateTime:
+		if _, ok := asInstant(v); ok {
+			return record.TimestampTZ, ""
+		}
+	case bsoncore.TypeBinary:
+		if subtype, _ := v.Binary(); subtype == bson.TypeBinaryGeneric {
+			return record.Bytes, ""
+		} else if isUUID(v) && depth == 0 {
+			return record.String, fromUUID
+		}
+	case bsoncore.TypeEmbeddedDocument:
+		if s.addMembers(v.Data, depth+1); !s.omits {
+			return record.Row, fromNested
+		}
+	case bsoncore.TypeArray:
+		if s.element == nil {
+			s.element = &shape{}
+		}
+		for _, element := range fields(v.Data) {
+			s.element.add(element, depth+1)
+		}
+		return record.Array, fromNested
+	}
+	return record.Null, ""
+}
+
+// columnType returns the type that holds all values, if there is one.
+func (s *shape) columnType() (t record.Type, ok bool) {
+	switch {
+	case s.source == fromJSON, s.kind == record.Null, s.kind == record.Double && s.inexact:
+		return t, false
+	case s.kind == record.Decimal:
+		return record.DecimalOf(maxDigits, s.scale), s.whole+s.scale <= maxDigits
+	case s.kind == record.Array:
+		t, ok = s.element.columnType()
+		return record.ArrayOf(t), ok
+	case s.kind == record.Row:
+		var members []record.Field
+		for _, name := range s.names {
+			if t, ok = s.members[name].columnType(); !ok {
+				return t, false
+			}
+			members = append(members, record.Field{Name: name, Type: t})
+		}
+		return record.RowOf(members...), ok
+	}
+	return record.Of(s.kind), true
+}

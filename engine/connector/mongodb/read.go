@@ -1,0 +1,194 @@
+package mongodb
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/scan"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+// errEnough ends find without an error.
+var errEnough = errors.New("enough documents")
+
+// ClusterTime returns the time of the primary's newest write.
+func ClusterTime(ctx context.Context, c Client) (bson.Timestamp, error) {
+	var reply struct {
+		At bson.Timestamp `bson:"operationTime"`
+	}
+	err := c.Database("admin").RunCommand(ctx, bson.M{"ping": 1}).Decode(&reply)
+	return reply.At, err
+}
+
+// find calls each with the documents of a query. It sends the command itself, because Collection.Find cannot set maxTimeMS or afterClusterTime.
+func (s *Source) find(ctx context.Context, c Client, t *table, query bson.D, each func(bson.Raw) error) error {
+	const firstResponse, responseBytes = 16, 2 * plugin.BatchBytes
+	command := slices.Concat(bson.D{{Key: "find", Value: t.Path.Table}, {Key: "batchSize", Value: firstResponse}}, query)
+	if s.reading.maxTime > 0 {
+		command = append(command, bson.E{Key: "maxTimeMS", Value: s.reading.maxTime.Milliseconds()})
+	}
+	member := options.RunCmd()
+	if s.reading.Followed {
+		now, err := ClusterTime(ctx, c)
+		if err != nil {
+			return err
+		}
+		command = append(command, bson.E{Key: "readConcern", Value: bson.M{"level": "majority", "afterClusterTime": now}})
+	} else {
+		member.SetReadPreference(c.options.ReadPreference)
+		if concern := c.options.ReadConcern; concern != nil {
+			command = append(command, bson.E{Key: "readConcern", Value: bson.M{"level": concern.Level}})
+		}
+	}
+	cursor, err := c.Database(t.Path.Database).RunCommandCursor(ctx, command, member)
+	if err != nil {
+		return err
+	}
+	defer Release(cursor.Close)
+	for count, size := int64(0), int64(0); err == nil && cursor.Next(ctx); {
+		if count, size = count+1, size+int64(len(cursor.Current)); cursor.RemainingBatchLength() == 0 {
+			cursor.SetBatchSize(int32(min(s.reading.FetchSize, responseBytes*count/size+1)))
+			count, size = 0, 0
+		}
+		err = each(cursor.Current)
+	}
+	if err == errEnough {
+		return nil
+	}
+	return cmp.Or(err, cursor.Err())
+}
+
+// Decoder returns a decoder for one of the tables, which warns of values that do not fit their columns.
+func (s *Source) Decoder(t *record.Schema) *document.Decoder {
+	return document.NewDecoder(t, func(column string) {
+		s.warnings.Warn(s.job.Log, t.Table()+" "+column, "some values do not fit their column, which is null in these rows; "+document.Extra+" has them", "table", t.Table(), "column", column)
+	})
+}
+
+// emitter takes a batch with the errors of its rejected rows, and the position after it, which is nil unless the table is indexed.
+type emitter func(rows *record.Batch, rejected map[int]error, token []byte) error
+
+// batches reads a range from after a position, which may be nil.
+func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int, emit emitter) error {
+	if len(after) > 0 {
+		b.From = after
+	}
+	decoder := s.Decoder(t.schema)
+	defer decoder.Release()
+	var last bson.RawValue
+	rows, size, rejected := 0, 0, map[int]error{}
+	flush := func() (err error) {
+		var token []byte
+		if t.indexed {
+			token, err = bson.Marshal(bson.M{document.ID: last})
+		}
+		if err == nil {
+			err = emit(record.NewBatch(t.schema, decoder.Build()), rejected, token)
+		}
+		rows, size, rejected = 0, 0, map[int]error{}
+		return err
+	}
+	err := s.find(ctx, c, t, s.query(t, b), func(doc bson.Raw) error {
+		id := doc.Lookup(document.ID)
+		repeated := len(after) > 0 && id.Equal(after.Lookup(document.ID))
+		if after = nil; repeated {
+			return nil
+		}
+		last.Type, last.Value = id.Type, append(last.Value[:0], id.Value...)
+		if err := decoder.Add(doc); err != nil {
+			rejected[rows] = fmt.Errorf("collection %s, %w", t.Path, err)
+		}
+		if rows, size = rows+1, size+len(doc); rows >= maxRows || size >= plugin.BatchBytes {
+			return flush()
+		}
+		return nil
+	})
+	if err == nil && rows > 0 {
+		err = flush()
+	}
+	return err
+}
+
+func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
+	t, after := s.tables[split.Table], split.At.Token
+	var b bounds
+	if err := json.Unmarshal(split.Data, &b); err != nil {
+		return plugin.Permanent(fmt.Errorf("split %s: %w", split.ID, err))
+	}
+	if b.Plan != s.planOf(t) {
+		return fmt.Errorf("collection %s was split with other columns or options than this node has; submit the job again, with a schema if the first documents keep changing", t.Path)
+	}
+	policy, resumable := retry.Outage(out.Task.Log), true
+	policy.Retryable = func(err error) bool { return resumable && !plugin.IsPermanent(err) }
+	attempt := func(c Client) error {
+		err := s.batches(ctx, c, t, b, after, out.Task.MaxRows(), func(rows *record.Batch, rejected map[int]error, token []byte) error {
+			after, resumable = token, t.indexed
+			return out.EmitRows(rows, rejected, token)
+		})
+		if err != nil || s.reading.Followed { // the change stream reports a drop
+			return err
+		}
+		now, err := Lookup(ctx, c, t.Path) // find takes a missing collection for an empty one
+		if err == nil && (now == nil || now.uuid != b.UUID) {
+			return plugin.Permanent(fmt.Errorf("collection %s was dropped, renamed or replaced while it was read; run the job again", t.Path))
+		}
+		return err
+	}
+	return policy.Do(ctx, func() error { return s.server.Do(ctx, attempt) })
+}
+
+// pageBatches limits a page, which is held in memory.
+const pageBatches = 4
+
+// Page implements cdc.Capture.
+func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) (*cdc.Page, error) {
+	t, p := s.tables[schema.Table()], &cdc.Page{}
+	batches := 0
+	collect := func(rows *record.Batch, rejected map[int]error, token []byte) error {
+		defer rows.Release()
+		keep := make([]bool, rows.Rows())
+		for i := range keep {
+			if keep[i] = rejected[i] == nil; !keep[i] {
+				p.Rejected = append(p.Rejected, plugin.DirtyRow{Raw: rows.RowText(i), Err: plugin.Permanent(rejected[i]), Table: schema.Table()})
+			}
+		}
+		if len(rejected) < len(keep) {
+			kept, err := record.Filter(rows, keep)
+			if err != nil {
+				return err
+			}
+			p.Batches = append(p.Batches, kept)
+		}
+		if batches++; batches < pageBatches {
+			return nil
+		}
+		p.Next = token
+		return errEnough
+	}
+	err := s.server.Do(ctx, func(c Client) error {
+		if err := s.batches(ctx, c, t, bounds{}, after, plugin.BatchRows, collect); err != nil && err != errEnough {
+			return err
+		}
+		now, err := Lookup(ctx, c, t.Path) // a pass must not empty the target of a missing collection
+		if err == nil && now == nil {
+			return &cdc.ChangedError{}
+		}
+		return err
+	})
+	if err != nil {
+		p.Release()
+		return nil, err
+	}
+	return p, nil
+}

@@ -1,0 +1,62 @@
+package mongodb
+
+import (
+	"errors"
+	"strings"
+
+	"seikan/engine/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+)
+
+func parseURL(text string) (plugin.Location, error) {
+	a, err := parseAddress(text)
+	if err != nil {
+		return plugin.Location{}, err
+	}
+	user, password := a.credentials()
+	database, collection, _ := strings.Cut(a.path, "/")
+	a.login, a.path = "", database
+	block := conf.ObjectOf("uri", a.String())
+	if user != "" {
+		block.Put("username", user)
+	}
+	if password != "" {
+		block.Put("password", password)
+	}
+	return plugin.Location{Options: block, Table: unescape(collection)}, nil
+}
+
+func readOne(collection string) *conf.Node { return conf.ObjectOf("collection", collection) }
+
+func readMany(r plugin.ReadRequest) (source string, block *conf.Node, err error) {
+	if a, _ := parseAddress(r.Connection.Get("uri").Value.Text); a.path == "" && !r.Listed { // the source reports an invalid URI
+		return "", nil, errors.New("the MongoDB URL names no database; expected mongodb://HOST/DATABASE")
+	}
+	source, block = pluginName, conf.ObjectOf("collection-pattern", strings.Join(r.Include, "|"))
+	if r.Follow {
+		source, block = pluginName+"-CDC", conf.ObjectOf("collection", r.Include)
+	}
+	if r.Exclude != nil {
+		block.Put(ExcludeOption.Key, strings.Join(r.Exclude, "|"))
+	}
+	return source, block, nil
+}
+
+func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
+	if r.Format != "" {
+		return nil, errors.New("--format is for files and messages")
+	}
+	block := conf.ObjectOf("collection", r.Table)
+	if len(r.Keys) > 0 {
+		block.Put("primary-key", r.Keys)
+	}
+	if len(r.Keys)+len(r.SourceKey) > 0 || r.Repeatable {
+		block.Put("upsert-enable", true)
+		block.Put("write_mode", "replace")
+	}
+	if r.Replace {
+		block.Put("data_save_mode", savemode.DropData)
+	}
+	return block, nil
+}

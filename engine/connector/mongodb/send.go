@@ -1,0 +1,110 @@
+package mongodb
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+)
+
+// The operations, as bulk.Change.Shard, in the order in which they are sent: plain inserts are older than all other changes, and deletes
+// free the values of unique indexes.
+const (
+	insertOne = iota
+	deleteOne
+	replaceOne
+	updateOne
+	operations
+)
+
+// partsOf splits the Data of a change. first is the document of an insert, or else the filter.
+func partsOf(c *bulk.Change) (namespace []byte, first, second bson.Raw) {
+	namespace, rest, _ := bytes.Cut(c.Data, []byte{0})
+	doc, rest, _ := bsoncore.ReadDocument(rest)
+	return namespace, bson.Raw(doc), rest
+}
+
+func modelOf(c *bulk.Change) mongo.WriteModel {
+	switch _, first, second := partsOf(c); c.Shard {
+	case insertOne:
+		return mongo.NewInsertOneModel().SetDocument(first)
+	case deleteOne:
+		return mongo.NewDeleteOneModel().SetFilter(first)
+	case replaceOne:
+		return mongo.NewReplaceOneModel().SetFilter(first).SetReplacement(second).SetUpsert(true)
+	default:
+		return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(second).SetUpsert(true)
+	}
+}
+
+// send is the bulk.Sender of a server.
+func (s *Server) send(ctx context.Context, changes []bulk.Change) error {
+	groups := map[string]*[operations][]*bulk.Change{}
+	for i := range changes {
+		c := &changes[i]
+		namespace, _, _ := partsOf(c)
+		group := groups[string(namespace)]
+		if group == nil {
+			group = new([operations][]*bulk.Change)
+			groups[string(namespace)] = group
+		}
+		group[c.Shard] = append(group[c.Shard], c)
+	}
+	return s.Do(ctx, func(c Client) error {
+		for namespace, group := range groups {
+			database, name, _ := strings.Cut(namespace, ".")
+			collection := c.Database(database).Collection(name, options.Collection().SetReadPreference(readpref.Primary()))
+			for _, pending := range group {
+				for before := 0; len(pending) > 0 && len(pending) != before; { // a later change may have freed a unique value
+					conflicts, err := write(ctx, collection, pending)
+					if before, pending = len(pending), conflicts; err != nil {
+						return err
+					}
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// write sets the errors of the changes that the server refuses, and returns the upserts among them that violate a unique index.
+func write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Change) (conflicts []*bulk.Change, _ error) {
+	models := make([]mongo.WriteModel, len(changes))
+	for i, c := range changes {
+		models[i], c.Err = modelOf(c), nil
+	}
+	_, err := collection.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
+	failed, partial := errors.AsType[mongo.BulkWriteException](err)
+	if !partial || failed.WriteConcernError != nil || len(failed.WriteErrors) == 0 || HasCode(err, transientCodes...) {
+		return nil, err
+	}
+	for _, e := range failed.WriteErrors {
+		c := changes[e.Index]
+		switch c.Err = plugin.Permanent(e.WriteError); {
+		case e.Code != duplicateKey:
+		case c.Shard != insertOne:
+			conflicts = append(conflicts, c)
+		default:
+			_, doc, _ := partsOf(c)
+			stored, err := collection.FindOne(ctx, bson.M{document.ID: bson.M{"$eq": doc.Lookup(document.ID)}}).Raw()
+			if err != nil && err != mongo.ErrNoDocuments && !HasCode(err, unauthorized) {
+				return nil, err
+			}
+			if c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err); bytes.Equal(stored, doc) { // an earlier attempt has inserted it
+				c.Err = nil
+			}
+		}
+	}
+	return conflicts, nil
+}

@@ -1,0 +1,233 @@
+package mongodb
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/conf"
+	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/job"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+type sink struct {
+	bulk.Sink
+	savemode.Modes
+	target           *target
+	table            *record.Schema
+	path             record.TablePath
+	keys             []string
+	timestamps       document.Timestamps
+	upserts, replace bool
+	// changed is set by the first update or delete. Later inserts are upserts, because only changes with a key keep their order.
+	changed atomic.Bool
+}
+
+func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+	server, err := serverOf(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	s := &sink{table: table, timestamps: document.Timestamps(opts.String("timestamp_as")), replace: opts.String("write_mode") == "replace"}
+	if s.path, err = server.pathOf(opts); err != nil {
+		return nil, err
+	}
+	if !opts.Given("write_mode") { // a merge would keep the fields that the source has removed
+		s.replace = job.Captured && slices.ContainsFunc(table.Columns, document.Completes)
+	}
+	policy := retry.Outage(nil)
+	if opts.Given("retry.max") {
+		policy.Within, policy.Attempts = 0, int(opts.Int("retry.max"))+1
+	}
+	policy.First = time.Duration(opts.Int("retry.interval")) * time.Millisecond
+	policy.Max = max(policy.Max, policy.First)
+	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode, Open: bulk.SendFunc(server.send).Open}
+	if err := s.chooseKey(job, opts); err != nil {
+		return nil, err
+	}
+	s.target = &target{server: server, path: s.path, keyless: opts.Bool("upsert-enable") && s.keys == nil}
+	if s.upserts && !slices.Contains(s.keys, document.ID) {
+		s.target.index = s.keys
+	}
+	s.Modes = savemode.New(opts, s.target)
+	return s, s.checkTransaction(job, opts)
+}
+
+func (s *sink) chooseKey(job plugin.Job, opts *option.Values) (err error) {
+	switch {
+	case len(opts.List("primary-key")) > 0:
+		s.keys = opts.List("primary-key")
+	case s.table.PrimaryKey != nil:
+		s.keys = s.table.PrimaryKey.Columns
+	case s.table.Index(document.ID) >= 0:
+		s.keys = []string{document.ID}
+	case job.Captured:
+		opts.Warn(opts.Problem("collection", "", "without primary-key, the first update or delete is rejected"))
+	}
+	s.upserts = (opts.Bool("upsert-enable") || job.Captured) && s.keys != nil
+	if i := slices.IndexFunc(s.keys, isPath); i >= 0 {
+		return opts.Problem("primary-key", "", "MongoDB cannot search for the field %q; rename the column", s.keys[i])
+	}
+	s.KeyColumns, err = bulk.JoinColumns(s.keys, "").Columns(s.table)
+	if raw := s.table.Index(document.Raw); err != nil && raw >= 0 { // the key is inside the document
+		s.KeyColumns = []int{raw}
+	} else if err != nil {
+		return opts.Problem("primary-key", "", "%v", err)
+	}
+	return nil
+}
+
+// checkTransaction refuses SeaTunnel's option for exactly-once if a restart can repeat documents.
+func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
+	if !opts.Bool("transaction") {
+		return nil
+	}
+	p := opts.Problem("transaction", "", "documents are written without transactions, and are visible before the checkpoint")
+	if !s.upserts {
+		p.Help = "set upsert-enable and primary-key, or accept repeated documents after a restart with env.guarantee = best-effort"
+		if f := cmp.Or(job.Env, conf.ObjectOf()).Lookup("guarantee"); f == nil || !strings.EqualFold(f.Value.Text, "best-effort") {
+			return p
+		}
+	}
+	opts.Warn(p)
+	return nil
+}
+
+// PrepareTable implements plugin.TablePreparer.
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if err := s.Modes.PrepareTable(ctx, task); err != nil {
+		return err
+	}
+	return retry.Outage(task.Log).Do(ctx, func() error { return s.target.checkUpserts(ctx, task.Log) })
+}
+
+// Guarantee implements plugin.GuaranteeReporter.
+func (s *sink) Guarantee(context.Context) (plugin.Guarantee, error) {
+	if s.upserts {
+		return plugin.Idempotent, nil
+	}
+	return plugin.AtLeastOnce, nil
+}
+
+// Overwrites implements plugin.GuaranteeReporter.
+func (s *sink) Overwrites() bool { return s.upserts }
+
+// ReadBack implements plugin.ReadableSink.
+func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
+	block := (&option.Spec{Options: ConnectionOptions}).Pick(opts.Raw())
+	block.Put("database", s.path.Database)
+	block.Put("collection", s.path.Table)
+	block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.table.Columns)))
+	return plugin.ReadBackConfig{Plugin: pluginName, Block: block, Name: "collection " + s.Name, Key: s.keys, Updates: s.upserts}, nil
+}
+
+// maxDocument is the size limit of a document. A larger one would fail the whole request.
+const maxDocument = 16 << 20
+
+// isPath reports whether filters and updates would take a name for a path or an operator.
+func isPath(name string) bool { return name == "" || name[0] == '$' || strings.Contains(name, ".") }
+
+func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
+	if slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
+		s.changed.Store(true)
+	}
+	keyed := s.upserts || s.keys != nil && s.changed.Load()
+	whole, key := document.Encoder(b, nil, s.timestamps), document.Encoder(b, s.keys, s.timestamps)
+	var doc bsoncore.Document
+	return func(dst []byte, row int, remove bool) (c bulk.Change, err error) {
+		if remove {
+			doc, err = key(doc[:0], row)
+		} else {
+			doc, err = whole(doc[:0], row)
+		}
+		switch dst = append(append(dst, s.Name...), 0); {
+		case err != nil:
+			return c, err
+		case len(doc) > maxDocument:
+			return c, fmt.Errorf("the document has %d bytes, and the limit is 16 MiB", len(doc))
+		case !keyed && b.Kind(row) != record.Insert:
+			return c, errors.New("updates and deletes need primary-key")
+		case !keyed:
+			return bulk.Change{Shard: insertOne, Data: appendWithID(dst, doc)}, nil
+		}
+		if dst, err = s.appendFilter(dst, doc); err != nil {
+			return c, err
+		}
+		switch c.Key = string(dst); {
+		case remove:
+			c.Shard, c.Data = deleteOne, dst
+		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):
+			err = errors.New("the name of the first field begins with $, like an operator; rename the column")
+		case s.replace:
+			c.Shard, c.Data = replaceOne, append(dst, doc...)
+		default:
+			c.Shard = updateOne
+			c.Data, err = appendMerge(dst, doc)
+		}
+		return c, err
+	}, nil
+}
+
+// appendWithID appends a document as the server stores it, with _id first. A retry then finds what an earlier attempt has inserted.
+func appendWithID(dst []byte, doc bsoncore.Document) []byte {
+	start, dst := bsoncore.AppendDocumentStart(dst)
+	if id, err := doc.LookupErr(document.ID); err != nil {
+		dst = append(bsoncore.AppendObjectIDElement(dst, document.ID, bson.NewObjectID()), doc[4:len(doc)-1]...)
+	} else {
+		dst = bsoncore.AppendValueElement(dst, document.ID, id)
+		elements, _ := doc.Elements() // the encoder has made or checked it
+		for _, e := range elements {
+			if e.Key() != document.ID {
+				dst = append(dst, e...)
+			}
+		}
+	}
+	return bsoncore.UpdateLength(append(dst, 0), start, int32(len(dst)+1)-start)
+}
+
+// appendFilter compares with $eq, so that a value is never taken for an operator or a pattern.
+func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
+	start, dst := bsoncore.AppendDocumentStart(dst)
+	for _, name := range s.keys {
+		v, err := doc.LookupErr(name)
+		if isID := name == document.ID && slices.ContainsFunc(s.table.Columns, document.Completes); err != nil || v.Type == bsoncore.TypeNull && !isID {
+			return dst, fmt.Errorf("the key %s must not be null", name)
+		}
+		dst = bsoncore.BuildDocumentElement(dst, name, bsoncore.AppendValueElement(nil, "$eq", v))
+	}
+	return bsoncore.AppendDocumentEnd(dst, start)
+}
+
+// appendMerge appends the update that sets the fields of doc. An existing document keeps its _id, which is immutable.
+func appendMerge(dst []byte, doc bsoncore.Document) ([]byte, error) {
+	elements, err := doc.Elements()
+	var operators, fields [][]byte
+	for _, e := range elements {
+		switch name := e.Key(); {
+		case isPath(name):
+			return dst, fmt.Errorf("an update would take the field %q for a path; rename it, or set write_mode = replace", name)
+		case name == document.ID:
+			operators = append(operators, bsoncore.BuildDocumentElement(nil, "$setOnInsert", e))
+		default:
+			fields = append(fields, e)
+		}
+	}
+	if fields != nil {
+		operators = append(operators, bsoncore.BuildDocumentElement(nil, "$set", fields...))
+	}
+	return bsoncore.BuildDocument(dst, operators...), err
+}

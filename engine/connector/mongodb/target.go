@@ -1,0 +1,104 @@
+package mongodb
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// target is the collection of a sink, as a savemode.Target.
+type target struct {
+	server  *Server
+	path    record.TablePath
+	index   []string // fields by which upserts search, unless _id is one
+	keyless bool     // the job asks for upserts, but the rows have no key
+}
+
+func (t *target) in(c Client) *mongo.Collection {
+	return c.Database(t.path.Database).Collection(t.path.Table, options.Collection().SetReadPreference(readpref.Primary()))
+}
+
+func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.server.dataset(ctx, t.path) }
+
+func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error) {
+	err = t.server.Do(ctx, func(c Client) error {
+		found, err := Lookup(ctx, c, t.path)
+		if exists = found != nil; !exists {
+			return err
+		}
+		err = t.in(c).FindOne(ctx, bson.M{}, options.FindOne().SetProjection(byID)).Err()
+		if hasRows = err != mongo.ErrNoDocuments; !hasRows || HasCode(err, unauthorized) { // a user may only write
+			return nil
+		}
+		return err
+	})
+	return exists, hasRows, err
+}
+
+// checkUpserts reports what may let upserts add a row twice.
+func (t *target) checkUpserts(ctx context.Context, log *slog.Logger) error {
+	if t.keyless {
+		_, hasRows, err := t.Describe(ctx)
+		if err == nil && hasRows {
+			return plugin.Permanent(fmt.Errorf("collection %s has documents, and the rows have no key for upserts; set primary-key, or replace the documents", t.path))
+		}
+		return err
+	}
+	if t.index == nil {
+		return nil
+	}
+	covers := func(index mongo.IndexSpecification) bool {
+		fields, err := index.KeysDocument.Elements()
+		return err == nil && index.Unique != nil && *index.Unique && !slices.ContainsFunc(fields, func(e bson.RawElement) bool { return !slices.Contains(t.index, e.Key()) })
+	}
+	return t.server.Do(ctx, func(c Client) error {
+		indexes, err := t.in(c).Indexes().ListSpecifications(ctx)
+		if err != nil && !HasCode(err, unauthorized) {
+			return err
+		}
+		if !slices.ContainsFunc(indexes, covers) {
+			log.Warn("found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure; create one", "collection", t.path.String())
+		}
+		return nil
+	})
+}
+
+// Create adds a unique index on the key. Without one, a request of a killed job that is still running and its repetition both insert.
+func (t *target) Create(ctx context.Context) error {
+	return t.server.Do(ctx, func(c Client) error {
+		var keys bson.D
+		for _, name := range t.index {
+			keys = append(keys, bson.E{Key: name, Value: 1})
+		}
+		if keys != nil {
+			if _, err := t.in(c).Indexes().CreateOne(ctx, mongo.IndexModel{Keys: keys, Options: options.Index().SetUnique(true)}); !HasCode(err, unauthorized) {
+				return err
+			}
+		}
+		if err := c.Database(t.path.Database).CreateCollection(ctx, t.path.Table); !HasCode(err, namespaceExists) {
+			return err
+		}
+		return nil
+	})
+}
+
+// Truncate keeps the indexes, the validator and the shard key.
+func (t *target) Truncate(ctx context.Context) error {
+	return t.server.Do(ctx, func(c Client) error {
+		_, err := t.in(c).DeleteMany(ctx, bson.M{})
+		return err
+	})
+}
+
+func (t *target) Drop(ctx context.Context) error {
+	return t.server.Do(ctx, func(c Client) error { return t.in(c).Drop(ctx) })
+}
