@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"sync"
 
 	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/gzip"
@@ -31,7 +32,7 @@ type compressor struct {
 	out    []byte
 	sink   bytes.Buffer
 	stream resettable // gzip, brotli
-	zstd   *zstd.Encoder
+	zstd   *sync.Pool
 	lz4    lz4.Compressor
 }
 
@@ -40,7 +41,17 @@ type resettable interface {
 	Reset(io.Writer)
 }
 
-func newCompressor(codec Codec) (*compressor, error) {
+// Zstd encoders take megabytes each, so open files share them.
+var defaultZstd, fastestZstd = zstdPool(zstd.SpeedDefault), zstdPool(zstd.SpeedFastest)
+
+func zstdPool(level zstd.EncoderLevel) *sync.Pool {
+	return &sync.Pool{New: func() any {
+		e, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(level), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20)) // the options are valid
+		return e
+	}}
+}
+
+func newCompressor(codec Codec, fastest bool) (*compressor, error) {
 	c := &compressor{codec: codec}
 	switch codec {
 	case None, Snappy, LZ4:
@@ -49,12 +60,9 @@ func newCompressor(codec Codec) (*compressor, error) {
 	case Brotli:
 		c.stream = brotli.NewWriterLevel(nil, 5)
 	case Zstd:
-		e, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedDefault),
-			zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20))
-		if err != nil {
-			return nil, fmt.Errorf("creating a zstd encoder: %w", err)
+		if c.zstd = defaultZstd; fastest {
+			c.zstd = fastestZstd
 		}
-		c.zstd = e
 	default:
 		return nil, fmt.Errorf("parquet codec %d cannot be written", codec)
 	}
@@ -74,7 +82,9 @@ func (c *compressor) compress(page []byte) ([]byte, error) {
 		n, err := c.lz4.CompressBlock(page, c.out[:cap(c.out)])
 		return c.out[:n], err
 	case Zstd:
-		c.out = c.zstd.EncodeAll(page, c.out[:0])
+		e := c.zstd.Get().(*zstd.Encoder)
+		defer c.zstd.Put(e)
+		c.out = e.EncodeAll(page, c.out[:0])
 		return c.out, nil
 	case Gzip, Brotli:
 		c.sink.Reset()

@@ -73,7 +73,7 @@ type chunk struct {
 
 // raw reports whether values are handled as byte strings instead of int64.
 func (n *node) raw() bool {
-	return n.physical == byteArray || n.physical == int96s || n.physical == fixed && n.precision > 18
+	return n.physical == byteArray || n.physical == int96s || n.physical == fixed && (n.precision > 18 || n.precision == 0)
 }
 
 // begin starts a chunk.
@@ -218,7 +218,7 @@ func (c *column) byteStrings(data []byte, offsets, at []int32) {
 			continue
 		}
 		c.appendRaw(v)
-		c.chunk.bounds.raw(v, c.node.physical == fixed)
+		c.chunk.bounds.raw(v, c.node.precision > 0)
 	}
 }
 
@@ -301,6 +301,6 @@ func (c *column) boundDictionary() {
 		return
 	}
 	for i := range c.strings.Len() {
-		c.chunk.bounds.raw(c.strings.Entry(uint32(i)), c.node.physical == fixed)
+		c.chunk.bounds.raw(c.strings.Entry(uint32(i)), c.node.precision > 0)
 	}
 }

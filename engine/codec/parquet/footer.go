@@ -123,6 +123,9 @@ func (n *node) describe(t *thrift, root bool) {
 		t.i32(7, int32(n.scale))
 		t.i32(8, int32(n.precision))
 	}
+	if n.id != 0 {
+		t.i32(9, n.id)
+	}
 	if n.logical != nil {
 		t.open(10)
 		n.logical(t)

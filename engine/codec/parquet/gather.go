@@ -104,7 +104,10 @@ func (c *column) unscaled(from []decimal128.Num, at []int32) ([]int64, error) {
 func (c *column) spans(arr arrow.Array, at []int32) (data []byte, offsets, places []int32, err error) {
 	switch a := arr.(type) {
 	case *array.String:
-		return bytesOf(a), a.ValueOffsets(), at, nil
+		if c.node.width == 0 {
+			return bytesOf(a), a.ValueOffsets(), at, nil
+		}
+		data, err = c.uuids(a, at)
 	case *array.Binary:
 		if c.node.width > 0 {
 			return c.checkWidth(a, at)

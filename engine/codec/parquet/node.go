@@ -43,6 +43,7 @@ const (
 
 // node is an element of the file's schema.
 type node struct {
+	id         int32 // 0 if there is none
 	name       string
 	repetition int32
 	converted  int32

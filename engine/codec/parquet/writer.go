@@ -35,6 +35,10 @@ type Options struct {
 	TimestampsAsInt96 bool
 	// Int96Columns are BYTES columns with 12 bytes per value to write as int96.
 	Int96Columns []string
+	// Fields, unless nil, has an entry for each column.
+	Fields []Field
+	// Fastest selects the lowest level of Zstd.
+	Fastest bool
 }
 
 // Writer writes a file. After an error, all further calls return it, too.
@@ -67,7 +71,7 @@ func NewWriter(out io.Writer, schema *record.Schema, opts Options) (*Writer, err
 	if err != nil {
 		return nil, err
 	}
-	codec, err := newCompressor(opts.Codec)
+	codec, err := newCompressor(opts.Codec, opts.Fastest)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +92,7 @@ func Check(schema *record.Schema, opts Options) error {
 
 func tree(schema *record.Schema, opts Options) (*node, error) {
 	root := group(opts.Message, required, convNone, nil)
-	for _, c := range schema.Columns {
+	for i, c := range schema.Columns {
 		n, err := build(c.Name, c.Type, opts.TimestampsAsInt96)
 		if err != nil {
 			return nil, fmt.Errorf("column %q: %w", c.Name, err)
@@ -98,6 +102,9 @@ func tree(schema *record.Schema, opts Options) (*node, error) {
 				return nil, fmt.Errorf("column %q is %s; only BYTES columns can be written as int96", c.Name, c.Type)
 			}
 			n.physical, n.width = int96s, 12
+		}
+		if opts.Fields != nil {
+			n.annotate(opts.Fields[i])
 		}
 		root.children = append(root.children, n)
 	}
@@ -159,7 +166,9 @@ func (w *Writer) piece(rec arrow.RecordBatch) error {
 	n := int(rec.NumRows())
 	for i, c := range w.root.children {
 		var err error
-		if c.column != nil {
+		if c.repetition == required && rec.Column(i).NullN() > 0 {
+			err = fmt.Errorf("column %q is required, but has a null", c.name)
+		} else if c.column != nil {
 			err = c.column.addFlat(rec.Column(i))
 		} else {
 			err = c.shred(rec.Column(i), topLevel(n), 0)

@@ -61,6 +61,17 @@ func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, er
 	return f, f.readBlocks(size)
 }
 
+// OpenWithIDs reads the footer. fields describes the columns, and has the metadata PARQUET:field_id at each depth.
+func OpenWithIDs(in *columnar.Source, size int64) (f columnar.File, fields []arrow.Field, err error) {
+	if f, err = openFile(in, size, true); err != nil {
+		return nil, nil, err
+	}
+	for _, field := range f.(*file).arrow.Manifest.Fields {
+		fields = append(fields, *field.Field)
+	}
+	return f, fields, nil
+}
+
 // setPageLimits limits the memory for a page to what the footer says of its column. Parquet allows pages of up to 2 GiB,
 // and writers make large ones for vectors, documents and images, but a damaged page header may claim any size.
 func setPageLimits(props *pq.ReaderProperties, footer *metadata.FileMetaData, size int64) {
