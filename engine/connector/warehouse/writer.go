@@ -135,13 +135,13 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	in := w.inputs[table]
 	q := in.queue
 	bound, err := w.binding(ctx, in, b.Schema)
-	if err == nil && q.bound != nil && q.bound != bound && !(q.bound.schema.SameRow(bound.schema) && slices.Equal(q.bound.key, bound.key)) {
+	if err == nil && q.bound != nil && q.bound != bound && !(q.bound.Schema.SameRow(bound.Schema) && slices.Equal(q.bound.Key, bound.Key)) {
 		err = w.send(ctx, func(other *queue) bool { return other == q })
 	}
 	if err != nil {
 		return err
 	}
-	rows, rejected, err := bound.convert(b, func(column string) {
+	rows, rejected, err := bound.Convert(b, func(column string) {
 		w.warnings.Warn(w.task.Log, in.sink.Path.String()+" "+column, "the target's type cannot be null, so null is stored as an empty value", "table", in.sink.Path.String(), "column", column)
 	})
 	if err != nil {
@@ -151,12 +151,12 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 		q.pending, w.waiting = pending{Load: Load{Table: bound.table, Input: table}, bound: bound, counts: map[*input]int64{}}, append(w.waiting, q)
 	}
 	if in.sink.Upsert || rows.Kinds != nil {
-		q.Key = bound.key
+		q.Key = bound.Key
 	}
 	if b.IsPart() {
 		w.parts = append(w.parts, rows)
 	}
-	size := rows.Bytes + int64(columnOverhead*len(bound.columns))
+	size := rows.Bytes + int64(columnOverhead*len(bound.Columns))
 	q.Rows, q.rows, q.bytes = append(q.Rows, rows), q.rows+rows.Rows(), q.bytes+size
 	w.bytes, w.full = w.bytes+size, w.full || q.rows >= w.limits.Rows
 	q.counts[in] += int64(rows.Rows())
