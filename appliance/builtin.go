@@ -12,6 +12,7 @@ import (
 	_ "seikan/engine/connector/ftpfile"
 	_ "seikan/engine/connector/hdfsfile"
 	_ "seikan/engine/connector/httpapi"
+	_ "seikan/engine/connector/iceberg"
 	_ "seikan/engine/connector/influxdb"
 	_ "seikan/engine/connector/jdbc"
 	_ "seikan/engine/connector/kafka"

@@ -48,3 +48,6 @@ var SavedPoints = []string{"saved.start.before", "saved.start.after", "alert.rec
 
 // ClickHousePoints are the failpoints of an insert through the ledger, in order.
 var ClickHousePoints = []string{"clickhouse.intent", "clickhouse.inserted"}
+
+// IcebergPoints are the failpoints of a commit to an Iceberg table, in order. Only a Hive catalog has the second.
+var IcebergPoints = []string{"iceberg.commit", "iceberg.locked", "iceberg.committed"}

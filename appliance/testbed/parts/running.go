@@ -84,3 +84,6 @@ func exports(out string) map[string]string {
 	}
 	return env
 }
+
+// Command returns a call of a part that is a tool and not a server.
+func Command(part string, args ...string) *exec.Cmd { return exec.Command(script(part), args...) }

@@ -51,7 +51,7 @@ var connector = file.Connector{
 		if err != nil {
 			return nil, err
 		}
-		return newSystem(c, opts), nil
+		return NewSystem(c, opts), nil
 	},
 }
 

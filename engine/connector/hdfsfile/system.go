@@ -29,7 +29,8 @@ var (
 	_ file.Volumes  = (*System)(nil)
 )
 
-func newSystem(c hdfs.Config, opts *option.Values) *System {
+// NewSystem returns the file system of a configuration. It connects on first use, and reports a failure at the block opts.
+func NewSystem(c hdfs.Config, opts *option.Values) *System {
 	s := &System{config: c, opts: opts}
 	s.pool = session.NewPool("hdfs://"+c.Name, 1, func(ctx context.Context) (*hdfs.Files, error) {
 		f, err := hdfs.OpenFiles(ctx, c)
@@ -121,6 +122,11 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 // Rename moves a file and replaces another.
 func (s *System) Rename(ctx context.Context, from, to string) error {
 	return s.do(ctx, "put", to, func(f *hdfs.Files, again bool) error { return f.Rename(ctx, native(from), native(to), again) })
+}
+
+// RenameIfAbsent moves a file within its directory, or fails with fs.ErrExist.
+func (s *System) RenameIfAbsent(ctx context.Context, from, to string) error {
+	return s.do(ctx, "create", to, func(f *hdfs.Files, _ bool) error { return f.RenameIfAbsent(ctx, native(from), native(to)) })
 }
 
 // MkdirAll makes a directory and those above it.

@@ -11,6 +11,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"seikan/engine/connector/file"
@@ -21,11 +22,12 @@ import (
 
 // System is a file.System in a bucket.
 type System struct {
-	bucket   transfer.Scanner // from its root
-	identity string
-	names    *strings.Replacer
-	sending  chan struct{} // limits the parts that are sent at the same time
-	writable sync.Map      // by prefix, see CanRename
+	bucket      transfer.Scanner // from its root
+	identity    string
+	names       *strings.Replacer
+	sending     chan struct{} // limits the parts that are sent at the same time
+	writable    sync.Map      // by prefix, see CanRename
+	conditional atomic.Bool   // the store is known to honor create-if-absent
 }
 
 // sendingAtOnce is the number of parts that a System sends at the same time, over all files.

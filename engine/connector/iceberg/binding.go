@@ -1,0 +1,124 @@
+package iceberg
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	ice "github.com/apache/iceberg-go"
+
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// findName returns the index of a column name, or -1. Unless the job is case-sensitive, another case will do if there is no exact match.
+func findName(opts *option.Values, names []string, name string) int {
+	if i := slices.Index(names, name); i >= 0 || opts.Bool("case_sensitive") {
+		return i
+	}
+	return slices.IndexFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
+}
+
+func findField(opts *option.Values, fields []ice.NestedField, name string) int {
+	names := make([]string, len(fields))
+	for i, f := range fields {
+		names[i] = f.Name
+	}
+	return findName(opts, names, name)
+}
+
+// binding maps the columns of an input to the fields of its table.
+type binding struct {
+	fit.Table
+	input   *record.Schema
+	fields  []ice.NestedField // of data files
+	sources []int             // by field: the input column, or -1
+	key     []int             // indexes of fields, ascending
+}
+
+func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err error) {
+	defer func() { err = plugin.Permanent(err) }()
+	b := &binding{input: input, Table: fit.Table{Schema: &record.Schema{Path: input.Path}, KeyHint: "set " + keysKey}}
+	all, sources, key := t.Schema().Fields(), map[int]int{}, s.keyOf(input)
+	if t.Refs[s.branch].Type == "tag" {
+		return nil, fmt.Errorf("%s is a tag, not a branch", s.branch)
+	}
+	for i, in := range input.Columns {
+		at := findField(s.opts, all, in.Name)
+		if at < 0 || b.Schema.Index(all[at].Name) >= 0 {
+			return nil, fmt.Errorf("the table has no column %s; add it, or set %s = true (copy: --evolve)", in.Name, evolutionKey)
+		}
+		c, err := datafile.Column(all[at])
+		if err = cmp.Or(err, checkNested(in.Name, in.Type, c.Type)); err != nil {
+			return nil, err
+		}
+		if slices.Contains(key, in.Name) || key == nil && slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID) {
+			b.Key, c.NotNull = append(b.Key, i), c.NotNull || s.upsert
+		}
+		b.Columns, b.Schema.Columns, sources[at] = append(b.Columns, c), append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type}), i
+	}
+	if len(b.Key) < cmp.Or(len(key), len(t.Schema().IdentifierFieldIDs)) {
+		if b.Key = nil; s.upsert {
+			return nil, fmt.Errorf("the input lacks a column of the key; check %s", keysKey)
+		}
+	}
+	for at, f := range all {
+		source, given := sources[at]
+		if _, unsupported := datafile.Column(f); !given && f.Required && f.WriteDefault == nil {
+			return nil, fmt.Errorf("column %s is required, but the input lacks it", f.Name)
+		} else if unsupported != nil { // readers take it for null
+			continue
+		}
+		if !given {
+			source = -1
+		} else if slices.Contains(b.Key, source) {
+			b.key = append(b.key, len(b.fields))
+		}
+		b.fields, b.sources = append(b.fields, f), append(b.sources, source)
+	}
+	b.Schema.Freeze()
+	return b, datafile.CheckSpec(t.Spec(t.SpecID), b.fields)
+}
+
+// checkNested fails if a conversion would drop a field of a row.
+func checkNested(name string, from, to record.Type) error {
+	if from.Kind == to.Kind && from.Elem != nil {
+		return checkNested(name, *from.Elem, *to.Elem)
+	}
+	for i := 0; i < len(from.Fields) && to.Kind == record.Row; i++ {
+		f := from.Fields[i]
+		at := slices.IndexFunc(to.Fields, func(o record.Field) bool { return o.Name == f.Name })
+		if at < 0 {
+			return fmt.Errorf("the table has no field %s.%s; add it, or set %s = true (copy: --evolve)", name, f.Name, evolutionKey)
+		}
+		if err := checkNested(name+"."+f.Name, f.Type, to.Fields[at].Type); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fits reports whether the binding is valid for the rows of a schema.
+func (b *binding) fits(input *record.Schema) bool {
+	return b != nil && (input == b.input || input.SameRow(b.input) && slices.Equal(schemadiff.Key(input), schemadiff.Key(b.input)))
+}
+
+// arrange returns the columns of a converted batch in the order of the fields.
+func (b *binding) arrange(rows *record.Batch) (out []arrow.Array, err error) {
+	out = make([]arrow.Array, len(b.fields))
+	for i := 0; i < len(out) && err == nil; i++ {
+		if f := b.fields[i]; b.sources[i] >= 0 {
+			out[i] = rows.Data.Column(b.sources[i])
+		} else if out[i], err = datafile.Default(f, f.WriteDefault); err == nil {
+			out[i], err = datafile.Repeat(out[i], rows.Rows())
+		}
+	}
+	return out, err
+}

@@ -1,0 +1,227 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+
+	ice "github.com/apache/iceberg-go"
+	"golang.org/x/oauth2"
+	"golang.org/x/oauth2/clientcredentials"
+
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
+)
+
+// rest is a client of Iceberg's REST catalog API.
+type rest struct {
+	Config
+	root string // ends in /v1
+
+	mu      sync.Mutex
+	session ice.Properties // the configuration with the server's defaults and overrides
+	token   *oauth2.Token
+}
+
+func newREST(c Config) (Catalog, error) {
+	if auth := strings.ToLower(c.Properties["rest.auth.type"]); c.Properties.GetBool("rest.sigv4-enabled", false) || !slices.Contains([]string{"", "none", "basic", "oauth2"}, auth) {
+		return nil, fmt.Errorf("%s authentication is not supported; use token or credential", cmp.Or(auth, "sigv4"))
+	}
+	if _, err := endpoint.ParseURL(c.Properties["uri"]); err != nil {
+		return nil, fmt.Errorf("uri: %w", err)
+	}
+	return &rest{Config: c, root: strings.TrimRight(c.Properties["uri"], "/") + "/v1"}, nil
+}
+
+// login returns the headers of a request, and the configuration.
+func (r *rest) login(ctx context.Context) (http.Header, ice.Properties, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p, header := r.Properties, http.Header{}
+	for key, value := range p {
+		if name, ok := strings.CutPrefix(key, "header."); ok {
+			header.Set(name, value)
+		}
+	}
+	switch {
+	case p["credential"] != "":
+		if err := r.refresh(ctx); err != nil {
+			return nil, nil, err
+		}
+		header.Set("Authorization", "Bearer "+r.token.AccessToken)
+	case p["token"] != "":
+		header.Set("Authorization", "Bearer "+p["token"])
+	case p["rest.auth.basic.username"] != "":
+		header.Set("Authorization", endpoint.BasicAuth(p["rest.auth.basic.username"], p["rest.auth.basic.password"]))
+	}
+	if r.session == nil {
+		request := endpoint.Request{Method: http.MethodGet, URL: r.root + "/config", Header: header}
+		if p["warehouse"] != "" {
+			request.URL += "?warehouse=" + url.QueryEscape(p["warehouse"])
+		}
+		var given struct{ Defaults, Overrides ice.Properties }
+		if err := r.send(ctx, request, &given); endpoint.Status(err) == http.StatusNotFound {
+			return nil, nil, plugin.Permanent(fmt.Errorf("no catalog was found; check uri and warehouse: %v", err))
+		} else if err != nil {
+			return nil, nil, err
+		}
+		r.session = merged(given.Defaults, p, given.Overrides)
+	}
+	return header, r.session, nil
+}
+
+func merged(layers ...ice.Properties) ice.Properties {
+	out := ice.Properties{}
+	for _, layer := range layers {
+		maps.Copy(out, layer)
+	}
+	return out
+}
+
+func (r *rest) refresh(ctx context.Context) (err error) {
+	if r.token.Valid() {
+		return nil
+	}
+	p := r.Properties
+	c := clientcredentials.Config{TokenURL: p.Get("oauth2-server-uri", r.root+"/oauth/tokens"), Scopes: []string{p.Get("scope", "catalog")}, AuthStyle: oauth2.AuthStyleInParams, EndpointParams: url.Values{}}
+	if c.ClientID, c.ClientSecret, _ = strings.Cut(p["credential"], ":"); c.ClientSecret == "" {
+		c.ClientID, c.ClientSecret = "", c.ClientID
+	}
+	for _, key := range []string{"audience", "resource"} {
+		if p[key] != "" {
+			c.EndpointParams.Set(key, p[key])
+		}
+	}
+	r.token, err = c.Token(context.WithValue(ctx, oauth2.HTTPClient, r.HTTP))
+	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok { // its text may repeat the secret
+		if err = fmt.Errorf("the OAuth server answered %s; check credential and scope", refused.Response.Status); refused.Response.StatusCode < http.StatusTooManyRequests {
+			return plugin.Permanent(err)
+		}
+	}
+	return err
+}
+
+func (r *rest) send(ctx context.Context, request endpoint.Request, result any) error {
+	response, err := request.Send(ctx, r.HTTP)
+	if err == nil && result != nil && json.Unmarshal(response.Body, result) != nil {
+		return plugin.Permanent(errors.New("the response is not that of an Iceberg REST catalog; check uri"))
+	}
+	return err
+}
+
+// call sends a request for a path below /namespaces.
+func (r *rest) call(ctx context.Context, method, path string, body, result any) (ice.Properties, error) {
+	header, session, err := r.login(ctx)
+	request := endpoint.Request{Method: method, URL: strings.TrimRight(r.root+"/"+session["prefix"], "/") + "/namespaces" + path, Header: header}
+	if err == nil && body != nil {
+		request.Body, err = json.Marshal(body)
+	}
+	if err != nil {
+		return nil, err
+	}
+	switch err = r.send(ctx, request, result); endpoint.Status(err) {
+	case http.StatusNotFound:
+		err = ErrNotFound
+	case http.StatusConflict:
+		err = ErrConflict
+	case http.StatusUnauthorized, 419: // the token has expired early
+		if r.mu.Lock(); r.token != nil {
+			r.token, err = nil, plugin.Transient(err)
+		}
+		r.mu.Unlock()
+	}
+	return session, err
+}
+
+func escape(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
+
+func tablesPath(namespace string) string {
+	return "/" + escape(strings.ReplaceAll(namespace, ".", "\x1f")) + "/tables"
+}
+
+func tablePath(n Name) string { return tablesPath(n.Namespace) + "/" + escape(n.Table) }
+
+func (r *rest) Tables(ctx context.Context, namespace string) (names []string, _ error) {
+	for query := ""; ; {
+		var page struct {
+			Identifiers []struct{ Name string }
+			Next        string `json:"next-page-token"`
+		}
+		if _, err := r.call(ctx, http.MethodGet, tablesPath(namespace)+query, nil, &page); err != nil && !errors.Is(err, ErrNotFound) {
+			return nil, err
+		}
+		for _, id := range page.Identifiers {
+			names = append(names, id.Name)
+		}
+		if query = "?pageToken=" + url.QueryEscape(page.Next); page.Next == "" {
+			return names, nil
+		}
+	}
+}
+
+func (r *rest) Load(ctx context.Context, n Name) (*Table, error) {
+	var loaded struct {
+		Metadata    json.RawMessage
+		Config      ice.Properties
+		Credentials []struct {
+			Prefix string
+			Config ice.Properties
+		} `json:"storage-credentials"`
+	}
+	session, err := r.call(ctx, http.MethodGet, tablePath(n), nil, &loaded)
+	if err != nil {
+		return nil, err
+	}
+	m, err := Parse(loaded.Metadata)
+	if err != nil {
+		return nil, plugin.Permanent(err)
+	}
+	properties := merged(session, loaded.Config)
+	for _, c := range loaded.Credentials {
+		if strings.HasPrefix(m.Location+"/", c.Prefix) {
+			maps.Copy(properties, c.Config)
+		}
+	}
+	return &Table{Metadata: m, Name: n, Catalog: r, Files: r.Files.With(properties)}, nil
+}
+
+func (r *rest) Create(ctx context.Context, n Name, d Definition) error {
+	create := func() error {
+		_, err := r.call(ctx, http.MethodPost, tablesPath(n.Namespace), object{"name": n.Table, "schema": d.Schema, "partition-spec": d.Spec, "properties": d.Properties}, nil)
+		return err
+	}
+	if err := create(); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	levels := strings.Split(n.Namespace, ".")
+	for i := range levels {
+		if _, err := r.call(ctx, http.MethodPost, "", object{"namespace": levels[:i+1], "properties": object{}}, nil); err != nil && !errors.Is(err, ErrConflict) {
+			return err
+		}
+	}
+	return create()
+}
+
+func (r *rest) Commit(ctx context.Context, base *Table, u *Update) (*Table, error) {
+	var committed struct{ Metadata json.RawMessage }
+	_, err := r.call(ctx, http.MethodPost, tablePath(base.Name), u.request(base.Metadata), &committed)
+	if err != nil {
+		return nil, err
+	}
+	next := *base
+	next.Metadata, err = Parse(committed.Metadata)
+	return &next, err
+}
+
+func (r *rest) Drop(ctx context.Context, t *Table) error {
+	_, err := r.call(ctx, http.MethodDelete, tablePath(t.Name), nil, nil)
+	return err
+}

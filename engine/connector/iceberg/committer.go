@@ -1,0 +1,160 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/plugin"
+)
+
+// committer adds the files of all writers to a table, as one snapshot.
+type committer struct {
+	*sink
+	task     plugin.Task
+	warnings plugin.WarnOnce
+}
+
+func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
+	if len(states) == 0 {
+		return nil
+	}
+	commits := make([]commit, len(states))
+	for i, s := range states {
+		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || s.Version != commitVersion {
+			return plugin.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
+		}
+	}
+	t, err := c.change(ctx, c.task, func(e *table.Edit) error { return c.apply(ctx, e, commits) })
+	if err != nil {
+		return fmt.Errorf("commit to %s: %w", c.name, err)
+	}
+	c.maintain(ctx, t)
+	return nil
+}
+
+func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) error {
+	commits, err := unapplied(e.Table.Properties, all)
+	if err != nil {
+		return err
+	}
+	maps.Copy(e.Set, markers(e.Table.Properties, all)) // a repeated commit thereby updates a Hadoop catalog's version hint
+	if len(commits) == 0 {
+		return nil
+	}
+	var steps []step
+	for _, commit := range commits {
+		steps = append(steps, commit.Steps...)
+		e.Summary["seikan.job-id"], e.Summary["seikan.checkpoint"] = c.task.JobID, fmt.Sprint(commit.Checkpoint)
+	}
+	for _, s := range steps {
+		if e.KeyColumns = append(e.KeyColumns, s.Key...); err == nil {
+			err = adopt(ctx, e.Table, s)
+		}
+	}
+	if key := c.replaceKey(c.task.JobID); e.Property(key) != "" && err == nil {
+		e.Set[key], err = "", e.Clear(ctx)
+	}
+	for len(steps) > 0 && err == nil {
+		first := steps[0]
+		changes := []table.Changes{first.Changes}
+		for steps = steps[1:]; len(steps) > 0 && first.Log != nil && slices.Equal(steps[0].Key, first.Key) && steps[0].LastColumnID == first.LastColumnID; steps = steps[1:] {
+			changes = append(changes, steps[0].Changes)
+		}
+		err = c.applyRun(ctx, e, first, changes)
+	}
+	return err
+}
+
+// applyRun applies steps that have the same schema and key as the first.
+func (c *committer) applyRun(ctx context.Context, e *table.Edit, first step, changes []table.Changes) error {
+	resync := pass{e, passProperty + digest(c.task.JobID, c.branch)}
+	if first.Action != nil {
+		return resync.act(ctx, *first.Action)
+	}
+	err := c.alter(e).backfill(ctx, first.LastColumnID)
+	if err == nil && first.Log != nil {
+		err = e.Merge(ctx, changes, c.equality)
+	} else {
+		e.Add(first.Files...)
+	}
+	if err != nil || first.ID == "" {
+		return err
+	}
+	return resync.record(ctx, changes)
+}
+
+// adopt protects the files of a step from Recover, and checks that they still exist.
+func adopt(ctx context.Context, t *catalog.Table, s step) error {
+	if s.Table != "" && s.Table != t.UUID {
+		return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+	}
+	if s.ID == "" {
+		return nil
+	}
+	if err := t.Files.Remove(ctx, workDir(t)+"/"+s.ID+intentSuffix); err != nil {
+		return err
+	}
+	for _, f := range s.Files {
+		if found, err := t.Files.Exists(ctx, f.Path); !found {
+			return cmp.Or(err, plugin.Permanent(fmt.Errorf("the prepared file %s is missing: it was removed as an orphan, or the nodes do not share the directory; start a new job", f.Path)))
+		}
+	}
+	return nil
+}
+
+func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
+	if !c.task.Committed {
+		if err := c.Commit(ctx, pending); err != nil {
+			return err
+		}
+	}
+	if c.Shared() { // another committer may not have adopted its steps yet
+		return nil
+	}
+	if err := c.removeOrphans(ctx); err != nil && !errors.Is(err, catalog.ErrNotFound) {
+		c.task.Log.Warn("cannot remove the uncommitted files of earlier attempts", "table", c.name.String(), "error", err)
+	}
+	return nil
+}
+
+// removeOrphans deletes the files of the steps that still have their intent.
+func (c *committer) removeOrphans(ctx context.Context) error {
+	t, err := c.load(ctx)
+	if err != nil {
+		return err
+	}
+	names, _, err := t.Files.List(ctx, workDir(t))
+	var data []string
+	for _, name := range names {
+		var attempt int64
+		id, isIntent := strings.CutSuffix(name, intentSuffix)
+		if n, _ := fmt.Sscanf(id, streamOf(c.task)+"-%d-", &attempt); n == 0 || !isIntent || attempt > c.task.Attempt {
+			continue
+		}
+		if data == nil {
+			if data, _, err = t.Files.List(ctx, t.DataDir()); err != nil {
+				return err
+			}
+		}
+		var garbage []string
+		for _, name := range data {
+			if strings.HasPrefix(name, id+"-") {
+				garbage = append(garbage, t.DataDir()+"/"+name)
+			}
+		}
+		if err := t.Files.Remove(ctx, append(garbage, workDir(t)+"/"+id+logSuffix, workDir(t)+"/"+name)...); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+func (*committer) Close() error { return nil }

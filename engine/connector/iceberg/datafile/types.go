@@ -1,0 +1,144 @@
+package datafile
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	ice "github.com/apache/iceberg-go"
+	"github.com/google/uuid"
+
+	"seikan/engine/codec/parquet"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+)
+
+var primitives = []struct {
+	stored ice.Type
+	read   record.Type
+}{
+	{ice.BooleanType{}, record.Of(record.Boolean)}, {ice.Int32Type{}, record.Of(record.Int)}, {ice.Int64Type{}, record.Of(record.BigInt)},
+	{ice.Float32Type{}, record.Of(record.Float)}, {ice.Float64Type{}, record.Of(record.Double)},
+	{ice.StringType{}, record.Of(record.String)}, {ice.BinaryType{}, record.Of(record.Bytes)},
+	{ice.DateType{}, record.Of(record.Date)}, {ice.TimeType{}, record.Of(record.Time)},
+	{ice.TimestampType{}, record.Of(record.Timestamp)}, {ice.TimestampTzType{}, record.Of(record.TimestampTZ)},
+	{ice.TimestampNsType{}, record.Type{Kind: record.Timestamp, Scale: 9}}, {ice.TimestampTzNsType{}, record.Type{Kind: record.TimestampTZ, Scale: 9}},
+}
+
+// TypeFor returns the type that stores t in a table of a format version. nextID numbers nested fields. Nanoseconds need version 3.
+func TypeFor(t record.Type, version int, nextID func() int) ice.Type {
+	switch t = fit.Plain(t); t.Kind {
+	case record.TinyInt, record.SmallInt:
+		return ice.Int32Type{}
+	case record.Decimal:
+		return ice.DecimalTypeOf(t.Precision, t.Scale)
+	case record.Array:
+		return &ice.ListType{ElementID: nextID(), Element: TypeFor(*t.Elem, version, nextID)}
+	case record.Map:
+		return &ice.MapType{KeyID: nextID(), ValueID: nextID(), KeyType: TypeFor(*t.Key, version, nextID), ValueType: TypeFor(*t.Elem, version, nextID)}
+	case record.Row:
+		row := &ice.StructType{}
+		for _, f := range t.Fields {
+			row.FieldList = append(row.FieldList, ice.NestedField{ID: nextID(), Name: f.Name, Type: TypeFor(f.Type, version, nextID)})
+		}
+		return row
+	}
+	nanos := t.Nanos() && version >= 3 && t.Kind != record.Time
+	for _, p := range primitives {
+		if p.read.Kind == t.Kind && p.read.Nanos() == nanos {
+			return p.stored
+		}
+	}
+	return ice.StringType{} // for NULL
+}
+
+func children(t ice.Type) []ice.NestedField {
+	if nested, ok := t.(ice.NestedType); ok {
+		return nested.Fields()
+	}
+	return nil
+}
+
+// Column describes the values of a field. UUIDs are strings.
+func Column(f ice.NestedField) (c fit.Column, _ error) {
+	var parts []fit.Column
+	for _, child := range children(f.Type) {
+		part, err := Column(child)
+		if err != nil {
+			return c, fmt.Errorf("column %s: %w", f.Name, err)
+		}
+		if _, named := f.Type.(*ice.StructType); !named {
+			part.Name = ""
+		}
+		parts = append(parts, part)
+	}
+	switch t := f.Type.(type) {
+	case *ice.ListType:
+		c = fit.Nested(record.Array, parts...)
+	case *ice.MapType:
+		c = fit.Nested(record.Map, parts...)
+	case *ice.StructType:
+		c = fit.Nested(record.Row, parts...)
+	case ice.DecimalType:
+		c.Type = record.DecimalOf(t.Precision(), t.Scale())
+	case ice.TimeType:
+		c.Type, c.Max = record.Of(record.Time), (24*time.Hour).Microseconds()-1
+	case ice.FixedType:
+		c.Type, c.Accepts = record.Of(record.Bytes), func(a arrow.Array, row int) bool { return a.(*array.Binary).ValueLen(row) == t.Len() }
+	case ice.UUIDType:
+		c.Type, c.Spell = record.Of(record.String), func(text string) (string, bool) {
+			id, err := uuid.Parse(text)
+			return id.String(), err == nil
+		}
+	default:
+		for _, p := range primitives {
+			if p.stored.Equals(t) {
+				c.Type = p.read
+			}
+		}
+		if c.Type.Kind == record.Null {
+			return c, plugin.Permanent(fmt.Errorf("column %s has the unsupported type %s", f.Name, t))
+		}
+	}
+	if c.Name, c.Declared, c.NotNull = f.Name, f.Type.String(), f.Required; f.Required {
+		c.Declared += " (required)"
+	}
+	return c, nil
+}
+
+// Schema returns the schema of batches with some fields.
+func Schema(fields []ice.NestedField) (*record.Schema, error) {
+	s := &record.Schema{}
+	for _, f := range fields {
+		c, err := Column(f)
+		if err != nil {
+			return nil, err
+		}
+		s.Columns = append(s.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required, Comment: f.Doc})
+	}
+	return s.Freeze(), nil
+}
+
+// IDs returns the IDs of fields.
+func IDs(fields []ice.NestedField) (ids []int) {
+	for _, f := range fields {
+		ids = append(ids, f.ID)
+	}
+	return ids
+}
+
+// Index returns the position of the field with an ID, or -1.
+func Index(fields []ice.NestedField, id int) int {
+	return slices.IndexFunc(fields, func(f ice.NestedField) bool { return f.ID == id })
+}
+
+func parquetFields(fields []ice.NestedField) (out []parquet.Field) {
+	for _, f := range fields {
+		fixed, _ := f.Type.(ice.FixedType)
+		out = append(out, parquet.Field{ID: int32(f.ID), Required: f.Required, Width: fixed.Len(), UUID: f.Type.Equals(ice.UUIDType{}), Children: parquetFields(children(f.Type))})
+	}
+	return out
+}

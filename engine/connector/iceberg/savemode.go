@@ -1,0 +1,188 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	ice "github.com/apache/iceberg-go"
+
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+)
+
+// replaceProperty, followed by a job's ID, says that the job's next commit first removes all rows. (Invariant 11)
+const replaceProperty = "seikan.replace."
+
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if s.Shared() && s.job.Saved != nil { // a shard that appears later must not delete the rows of the others
+		if state, err := s.job.Saved(ctx, task.Pipeline); err != nil {
+			return err
+		} else if _, err := s.load(ctx); state != nil && !errors.Is(err, catalog.ErrNotFound) {
+			return err
+		}
+	}
+	if err := savemode.New(s.opts, target{s, task.JobID}).PrepareTable(ctx, task); err != nil || s.opts.String("data_save_mode") != upsertData || s.Key() != nil {
+		return err
+	}
+	t, err := s.load(ctx)
+	if err != nil {
+		return err
+	}
+	if found, err := table.HasFiles(ctx, t, s.branch); !found || len(t.Schema().IdentifierFieldIDs) > 0 {
+		return err
+	}
+	return plugin.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
+}
+
+// target is the savemode.Target of a sink.
+type target struct {
+	*sink
+	jobID string
+}
+
+func (t target) Dataset(ctx context.Context) plugin.Dataset {
+	if t.jobID == "" { // otherwise only the name is needed, for an error
+		if stored, err := t.load(ctx); err == nil {
+			return dataset(stored)
+		}
+	}
+	return plugin.Dataset{Name: "table " + t.name.String(), Within: []string{t.address + "#" + t.name.String()}}
+}
+
+// dataset identifies a table by its UUID, whichever address leads to it.
+func dataset(t *catalog.Table) plugin.Dataset {
+	return plugin.Dataset{Name: "table " + t.Name.String(), Within: []string{"iceberg#" + cmp.Or(t.UUID, t.Location)}}
+}
+
+func (t target) Describe(ctx context.Context) (exists, hasRows bool, _ error) {
+	stored, err := t.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) {
+		return false, false, nil
+	} else if err == nil {
+		hasRows, err = table.HasFiles(ctx, stored, t.branch)
+	}
+	return true, hasRows, err
+}
+
+func (t target) Create(ctx context.Context) error {
+	d, err := t.definition()
+	if err == nil {
+		err = t.catalog.Create(ctx, t.name, d)
+	}
+	return err // after ErrConflict, the retry finds the table
+}
+
+func (t target) Truncate(ctx context.Context) error {
+	_, err := table.Change(ctx, t.load, t.branch, time.Now, func(e *table.Edit) error {
+		e.Set[t.replaceKey(t.jobID)] = "pending"
+		return nil
+	})
+	return err
+}
+
+func (s *sink) replaceKey(jobID string) string { return replaceProperty + jobID + "." + s.branch }
+
+func (t target) Drop(ctx context.Context) error {
+	stored, err := t.load(ctx)
+	if err != nil {
+		return err
+	}
+	return t.catalog.Drop(ctx, stored)
+}
+
+// definition returns the table to create for the input.
+func (s *sink) definition() (d catalog.Definition, _ error) {
+	d.Properties = ice.Properties{"format-version": "2", maintenanceProperty: "true", catalog.DeleteOldMetadata: "true", "write.metadata.previous-versions-max": "20"}
+	if s.input.Comment != "" {
+		d.Properties["comment"] = s.input.Comment
+	}
+	maps.Copy(d.Properties, s.createProperties)
+	maps.Copy(d.Properties, s.writeProperties)
+	version, last := d.Properties.GetInt("format-version", 0), len(s.input.Columns)
+	if version < 1 || version > 3 {
+		return d, s.opts.Problem(createPropsKey, "", "format-version must be 1, 2 or 3")
+	}
+	var fields []ice.NestedField
+	key := s.keys
+	if s.upsert {
+		key = s.keyOf(s.input)
+	}
+	for i, c := range s.input.Columns {
+		fields = append(fields, ice.NestedField{ID: i + 1, Name: c.Name, Doc: c.Comment, Required: slices.Contains(key, c.Name),
+			Type: datafile.TypeFor(c.Type, version, func() int { last++; return last })})
+	}
+	d.Schema = ice.NewSchemaWithIdentifiers(0, s.identifiers(fields, key), fields...)
+	text := strings.ReplaceAll(s.opts.String(partitionsKey), "${partition_keys}", strings.Join(s.input.PartitionKeys, ","))
+	var partitions []ice.PartitionField
+	for i, item := range splitList(text) {
+		f, err := s.partitionField(item, fields)
+		f.FieldID = ice.PartitionDataIDStart + i
+		if err == nil && slices.ContainsFunc(partitions, func(p ice.PartitionField) bool {
+			return p.Name == f.Name || p.SourceID() == f.SourceID() && isTemporal(p.Transform) && isTemporal(f.Transform)
+		}) {
+			err = fmt.Errorf("the partition %s is redundant", item)
+		}
+		if partitions = append(partitions, f); err == nil {
+			err = datafile.CheckSpec(ice.NewPartitionSpec(partitions...), fields)
+		}
+		if err != nil {
+			return d, s.opts.Problem(partitionsKey, "", "%v", err)
+		}
+	}
+	d.Spec = ice.NewPartitionSpec(partitions...)
+	return d, nil
+}
+
+func isTemporal(t ice.Transform) bool {
+	return slices.Contains([]string{"year", "month", "day", "hour"}, t.String())
+}
+
+// identifiers returns the IDs of a key, or none if Iceberg does not allow its columns as identifier fields.
+func (s *sink) identifiers(fields []ice.NestedField, key []string) (ids []int) {
+	for _, name := range key {
+		i := findField(s.opts, fields, name)
+		if i < 0 || !fields[i].Required {
+			return nil
+		}
+		switch fields[i].Type.(type) {
+		case ice.Float32Type, ice.Float64Type, ice.NestedType:
+			return nil
+		}
+		ids = append(ids, fields[i].ID)
+	}
+	return ids
+}
+
+// partitionField parses a column, day(c), bucket(c, 16) or Spark's bucket(16, c).
+func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.PartitionField, err error) {
+	column, suffix := text, ""
+	f.Transform = ice.IdentityTransform{}
+	if m := regexp.MustCompile(`^(\w+)\s*\(\s*(?:(\d+)\s*,\s*)?(.*?)\s*(?:,\s*(\d+)\s*)?\)$`).FindStringSubmatch(text); m != nil && findField(s.opts, fields, text) < 0 {
+		name := strings.TrimSuffix(strings.ToLower(m[1]), "s")
+		if column, suffix = m[3], "_"+strings.TrimSuffix(name, "ate"); m[2]+m[4] != "" {
+			name += "[" + m[2] + m[4] + "]"
+		}
+		if f.Transform, err = ice.ParseTransform(name); err != nil {
+			return f, fmt.Errorf("invalid partition %s: %w", text, err)
+		}
+	}
+	i := findField(s.opts, fields, column)
+	if i < 0 {
+		return f, fmt.Errorf("the table has no column %q", column)
+	}
+	f.SourceIDs, f.Name = []int{fields[i].ID}, fields[i].Name+suffix
+	for suffix != "" && findField(s.opts, fields, f.Name) >= 0 {
+		f.Name += "_"
+	}
+	return f, nil
+}

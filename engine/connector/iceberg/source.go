@@ -1,0 +1,134 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	ice "github.com/apache/iceberg-go"
+
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/expr"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+type source struct {
+	*connection
+	tables    []*sourceTable
+	streaming bool
+	readers   int
+	interval  time.Duration
+}
+
+var (
+	_ plugin.DataReader = (*source)(nil)
+	_ plugin.TableNamer = (*source)(nil)
+)
+
+// sourceTable says what to read of a table.
+type sourceTable struct {
+	snapshotRange
+	name     catalog.Name
+	uuid     string
+	dataset  plugin.Dataset
+	schemaID int
+
+	fields    []ice.NestedField // those of schema, then others that the condition needs
+	stored    *record.Schema    // of fields, as files have them
+	columns   []fit.Column      // convert stored to read
+	read      *record.Schema
+	schema    *record.Schema
+	condition *expr.Condition // over read; nil for all rows
+	pruner    pruner
+}
+
+func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	c, err := newConnection(job, opts, false)
+	if err != nil {
+		return nil, err
+	}
+	s := &source{connection: c, streaming: job.Streaming, readers: job.Parallelism, interval: time.Duration(opts.Int("increment.scan-interval")) * time.Millisecond}
+	blocks, _ := opts.Objects("table_list"), opts.Bool("case_sensitive")
+	if len(blocks) == 0 {
+		blocks = []*option.Values{opts}
+	}
+	for _, block := range blocks {
+		t := &sourceTable{name: catalog.Name{Namespace: cmp.Or(block.String("namespace"), opts.String("namespace")), Table: block.String("table")}}
+		if err := t.name.Check(); err != nil {
+			return nil, block.Problem("table", "", "%v", err)
+		}
+		if s.find(t.name.String()) != nil {
+			return nil, block.Problem("table", "", "two tables are called %q", t.name)
+		}
+		if t.snapshotRange, err = parseRange(block, job.Streaming); err != nil {
+			return nil, err
+		}
+		stored, err := s.load(ctx, retry.Planning(job), t)
+		if errors.Is(err, catalog.ErrNotFound) {
+			return nil, block.Problem("table", "", "table %s does not exist", t.name)
+		} else if err != nil {
+			return nil, err
+		}
+		schema, err := t.schemaOf(stored.Metadata)
+		if err != nil {
+			return nil, block.Problem("table", "", "%v", err)
+		}
+		t.uuid, t.dataset, t.schemaID = stored.UUID, dataset(stored), schema.ID
+		if err := t.project(opts, block, schema); err != nil {
+			return nil, err
+		}
+		s.tables = append(s.tables, t)
+	}
+	return s, nil
+}
+
+func (s *source) load(ctx context.Context, policy retry.Policy, t *sourceTable) (stored *catalog.Table, err error) {
+	err = policy.Do(ctx, func() error {
+		if stored, err = s.catalog.Load(ctx, t.name); err == nil && t.uuid != "" && stored.UUID != t.uuid {
+			return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+		}
+		return err
+	})
+	return stored, t.fail(err)
+}
+
+func (t *sourceTable) fail(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("read %s: %w", t.name, err)
+}
+
+func (s *source) find(name string) *sourceTable {
+	if i := slices.IndexFunc(s.tables, func(t *sourceTable) bool { return t.name.String() == name }); i >= 0 {
+		return s.tables[i]
+	}
+	return nil
+}
+
+func (s *source) Tables() (out []*record.Schema) {
+	for _, t := range s.tables {
+		out = append(out, t.schema)
+	}
+	return out
+}
+
+func (s *source) Traits() plugin.SourceTraits {
+	return plugin.SourceTraits{Unbounded: s.streaming, Replayable: true, Stored: true, Varies: true, NodeBound: s.affinity}
+}
+
+func (s *source) NameOf(table string) (system, name string) { return s.address, table }
+
+func (s *source) Reads(context.Context) (out []plugin.Dataset) {
+	for _, t := range s.tables {
+		out = append(out, t.dataset)
+	}
+	return out
+}

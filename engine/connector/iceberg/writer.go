@@ -1,0 +1,214 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// writerMemory is about what the rows and open files of all tables may take in one writer.
+const writerMemory = 48 << 20
+
+// writer stores the rows of all tables in files, which the committers add to the tables.
+type writer struct {
+	task    plugin.Task
+	ctx     context.Context // of open files
+	cancel  context.CancelFunc
+	inputs  joined
+	outputs []*output // by input
+	memory  int64
+	started bool // a checkpoint has been reported that replaces old rows
+}
+
+// output is the state of a target table. Inputs with the same target share it, so that their changes stay in order.
+type output struct {
+	*sink    // of the first input, whose committer gets the steps
+	index    int
+	stored   *catalog.Table   // loaded again after each checkpoint
+	bindings map[int]*binding // by input
+	changed  bool             // there has been an update or delete
+	open     *staging
+	steps    []step
+}
+
+var (
+	_ plugin.MultiTableSchemaChanger = (*writer)(nil)
+	_ plugin.TableActionWriter       = (*writer)(nil)
+)
+
+func (j joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+	w, byName := &writer{task: task, inputs: j}, map[catalog.Name]*output{}
+	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	for i, s := range j {
+		byName[s.name] = cmp.Or(byName[s.name], &output{sink: s, index: i})
+		w.outputs = append(w.outputs, byName[s.name])
+	}
+	return w, nil
+}
+
+func (w *writer) Write(ctx context.Context, input int, b *record.Batch) error {
+	if b.Rows() == 0 {
+		return nil
+	}
+	defer context.AfterFunc(ctx, w.cancel)()
+	if err := w.write(ctx, input, b); err != nil || w.memory < writerMemory {
+		return w.inputs[input].fail(err)
+	}
+	largest := slices.DeleteFunc(slices.Clone(w.outputs), func(o *output) bool { return o.open == nil })
+	slices.SortFunc(largest, func(a, b *output) int { return cmp.Compare(b.open.memory, a.open.memory) })
+	for _, o := range largest {
+		if w.memory > writerMemory/2 {
+			if err := w.use(o, (*staging).shrink); err != nil {
+				return o.fail(err)
+			}
+		}
+	}
+	return nil
+}
+
+// use calls a function that changes the memory of an output.
+func (w *writer) use(o *output, do func(*staging) error) error {
+	before := o.open.memory
+	err := do(o.open)
+	w.memory += o.open.measure() - before
+	return err
+}
+
+func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
+	s, o := w.inputs[input], w.outputs[input]
+	bound, err := w.bind(ctx, input, b.Schema)
+	if err != nil {
+		return err
+	}
+	rows, rejected, err := bound.Convert(b, func(string) {})
+	for _, row := range slices.Sorted(maps.Keys(rejected)) {
+		if err == nil {
+			err = w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(rejected[row]), Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+		}
+	}
+	if err != nil || rows.Rows() == 0 {
+		return err
+	}
+	var key []int
+	if o.changed = o.changed || rows.Kinds != nil; o.changed || s.upsert {
+		key = bound.key
+	}
+	if o.open != nil && !slices.Equal(o.open.key, key) {
+		err = w.seal(o)
+	}
+	if o.open == nil && err == nil {
+		o.open, err = stage(w.ctx, w.task, o.stored, bound.fields, key)
+	}
+	if err != nil {
+		return err
+	}
+	columns, err := bound.arrange(rows)
+	if err != nil {
+		return err
+	}
+	return w.use(o, func(s *staging) error { return s.add(chunk{rows, columns}) })
+}
+
+func (w *writer) bind(ctx context.Context, input int, schema *record.Schema) (_ *binding, err error) {
+	s, o := w.inputs[input], w.outputs[input]
+	if o.stored != nil && o.bindings[input].fits(schema) {
+		return o.bindings[input], nil
+	}
+	adapt := func(e *table.Edit) error {
+		if s.adapts() {
+			s.alter(e).adapt(schema)
+		}
+		return nil
+	}
+	if trial := (&table.Edit{Table: o.stored}); o.stored == nil || adapt(trial) != nil || trial.Schema != nil {
+		if err := w.reload(ctx, o, adapt); err != nil {
+			return nil, err
+		}
+	}
+	o.bindings[input], err = s.bind(o.stored, schema)
+	return o.bindings[input], err
+}
+
+// reload closes the files of an output, and edits its table.
+func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) error) error {
+	if err := w.seal(o); err != nil {
+		return err
+	}
+	t, err := o.change(ctx, w.task, edit)
+	if err == nil {
+		o.stored, o.bindings = t.ForWriting(o.writeProperties), map[int]*binding{}
+	}
+	return err
+}
+
+// seal turns the open files of an output into a step.
+func (w *writer) seal(o *output) error {
+	if o.open == nil {
+		return nil
+	}
+	if err := w.use(o, (*staging).close); err != nil {
+		return err
+	}
+	o.steps, o.open = append(o.steps, o.open.step), nil
+	return nil
+}
+
+func (w *writer) ChangeSchema(ctx context.Context, input int, change *record.SchemaChange) error {
+	defer context.AfterFunc(ctx, w.cancel)()
+	s, o := w.inputs[input], w.outputs[input]
+	if len(change.Changes) == 0 || s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey) {
+		return nil
+	}
+	if err := w.reload(ctx, o, func(e *table.Edit) error { return s.alter(e).follow(w.task.JobID, change) }); err != nil {
+		return s.fail(err)
+	}
+	o.steps = append(o.steps, step{Table: o.stored.UUID, LastColumnID: o.stored.LastColumnID})
+	return nil
+}
+
+func (w *writer) Act(ctx context.Context, input int, action record.TableAction) error {
+	defer context.AfterFunc(ctx, w.cancel)()
+	o := w.outputs[input]
+	err := w.seal(o)
+	o.steps = append(o.steps, step{Action: &action})
+	return o.fail(err)
+}
+
+func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
+	defer context.AfterFunc(ctx, w.cancel)()
+	out := make([]plugin.Prepared, len(w.outputs))
+	first := !w.started && (w.inputs[0].job.Streaming || barrier.Kind == record.CompletedPoint)
+	w.started = w.started || first
+	for _, o := range w.outputs {
+		if err := w.seal(o); err != nil {
+			return nil, o.fail(err)
+		}
+		if o.steps != nil || first && o.Deletes() { // an empty input also replaces the old rows
+			data, err := json.Marshal(commit{Stream: streamOf(w.task), Checkpoint: barrier.Checkpoint, Time: w.task.Now().UnixMilli(), Steps: o.steps})
+			if err != nil {
+				return nil, err
+			}
+			out[o.index].Commits = append(out[o.index].Commits, plugin.State{Version: commitVersion, Data: data})
+		}
+		o.steps, o.stored, o.bindings = nil, nil, nil
+	}
+	return out, nil
+}
+
+// Close leaves unprepared files to Recover.
+func (w *writer) Close() error {
+	w.cancel()
+	for _, o := range w.outputs {
+		if o.open != nil {
+			o.open.abort()
+		}
+	}
+	return nil
+}
