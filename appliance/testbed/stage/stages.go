@@ -34,7 +34,7 @@ var stages = map[string]stage{
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
-	"connectors": {servers: []string{"rediscluster"}, flags: []string{"-parallel=4"}},
+	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders"}, flags: []string{"-parallel=4"}},
 	"models":     {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
