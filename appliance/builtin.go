@@ -11,6 +11,7 @@ import (
 	_ "seikan/engine/connector/fakesource"
 	_ "seikan/engine/connector/ftpfile"
 	_ "seikan/engine/connector/hdfsfile"
+	_ "seikan/engine/connector/hive"
 	_ "seikan/engine/connector/httpapi"
 	_ "seikan/engine/connector/iceberg"
 	_ "seikan/engine/connector/influxdb"

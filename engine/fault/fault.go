@@ -46,6 +46,9 @@ var (
 // SavedPoints are the failpoints of a master that starts a saved job and reports its failure, in order.
 var SavedPoints = []string{"saved.start.before", "saved.start.after", "alert.record.before", "alert.send.before"}
 
+// HivePoints has the failpoint between the two steps of a commit: moving the files, and adding their partitions.
+var HivePoints = []string{"hive.moved"}
+
 // ClickHousePoints are the failpoints of an insert through the ledger, in order.
 var ClickHousePoints = []string{"clickhouse.intent", "clickhouse.inserted"}
 

@@ -32,7 +32,7 @@ func TestEveryFailpointIsListedAndUsed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	listed := slices.Concat(fault.Points, fault.MasterPoints, fault.HistoryPoints, fault.RestorePoints, fault.JoinPoints, fault.SeatPoints, fault.DeliveredPoints, fault.SavedPoints, fault.ClickHousePoints, fault.IcebergPoints)
+	listed := slices.Concat(fault.Points, fault.MasterPoints, fault.HistoryPoints, fault.RestorePoints, fault.JoinPoints, fault.SeatPoints, fault.DeliveredPoints, fault.SavedPoints, fault.HivePoints, fault.ClickHousePoints, fault.IcebergPoints)
 	for _, p := range listed {
 		if !passed[p] {
 			t.Errorf("%s is listed and nothing passes it", p)

@@ -38,7 +38,7 @@ func main() {
 	dir := flag.String("dir", "build/bench", "where data, results and DuckDB go")
 	bin := flag.String("bin", "bin/seikan", "the program")
 	megabytes := flag.Int64("mb", 1024, "size of the input in MiB")
-	only := flag.String("only", "", "table, conversions, objects, storage, checkpoints, databases, changes, kafka, stores, mongodb, messages, warehouses, iceberg, bridge or analysts: one of the tables alone")
+	only := flag.String("only", "", "table, conversions, objects, storage, checkpoints, databases, changes, kafka, stores, mongodb, messages, warehouses, hive, iceberg, bridge or analysts: one of the tables alone")
 	listed := flag.Int64("listed", 1_000_000, "objects in a path on S3, to measure the memory of a job that lists them")
 	rows := flag.Int64("rows", 10_000_000, "rows of the largest table in a database; the others, and a topic, have a fifth")
 	against := flag.String("against", "", "another build of the program: compares the CPU time of jobs with Sql, and nothing else")
@@ -75,6 +75,8 @@ func run(dir, bin, against string, size, rows, listed int64, only string) error 
 	switch only { // they do not need the input
 	case "databases":
 		return b.databases(rows)
+	case "hive":
+		return b.hive(rows / 2)
 	case "bridge":
 		return b.bridge()
 	case "warehouses":
@@ -103,6 +105,7 @@ func run(dir, bin, against string, size, rows, listed int64, only string) error 
 		measure func() error
 	}{{"table", b.beside}, {"conversions", b.conversions}, {"objects", func() error { return b.objects(listed) }}, {"storage", b.storage}, {"checkpoints", b.checkpoints}, {"databases", func() error { return b.databases(rows) }},
 		{"mongodb", func() error { return b.mongodb(rows / 10) }},
+		{"hive", func() error { return b.hive(rows / 2) }},
 		{"changes", func() error { return b.changes(rows / 10) }}, {"iceberg", func() error { return b.iceberg(rows) }},
 		{"kafka", func() error { return b.kafka(rows / 5) }}, {"stores", func() error { return b.stores(rows / 10) }},
 		{"messages", func() error { return b.messages(rows / 100) }},

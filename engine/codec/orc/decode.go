@@ -82,7 +82,7 @@ func (o *opener) decoder(n *node) (decoder, error) {
 		if n.kind == kInstant {
 			zone = time.UTC
 		}
-		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, o.reader.julian && n.kind == kTimestamp), nil
+		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, o.reader.julian && n.kind == kTimestamp, &o.reader.truncated), nil
 	case kDecimal:
 		if o.reader.decimal64 && n.precision <= 18 {
 			return &smallDecimals{core: c, data: &intReader{s: o.stream(n, data), signed: true, v2: true}}, nil

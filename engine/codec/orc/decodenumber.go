@@ -20,12 +20,13 @@ type timestamps struct {
 	base               int64 // 2015-01-01 in zone, in seconds since 1970 in UTC
 	nanos              bool
 	julian             bool
+	truncated          *bool
 	nano               []int64
 	from, to, offset   int64 // the time zone's offset in the interval [from, to)
 }
 
-func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos, julian bool) *timestamps {
-	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, julian: julian,
+func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos, julian bool, truncated *bool) *timestamps {
+	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, julian: julian, truncated: truncated,
 		base: time.Date(2015, 1, 1, 0, 0, 0, 0, zone).Unix(), from: 1}
 }
 
@@ -86,6 +87,9 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 		sec += (gregorian(day) - day) * 86400
 	}
 	if !d.nanos {
+		if nano%1000 != 0 {
+			*d.truncated = true
+		}
 		return sec*1_000_000 + nano/1000, nil
 	}
 	if sec > math.MaxInt64/1_000_000_000-1 || sec < math.MinInt64/1_000_000_000+1 {

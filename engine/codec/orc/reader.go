@@ -21,6 +21,7 @@ type Reader struct {
 	julian  bool // early dates are in the Julian calendar
 	// decimal64 says that decimals of up to 18 digits are stored as integers.
 	decimal64 bool
+	truncated bool
 }
 
 // maxTail limits the size of footers, because a damaged file may claim any size.
@@ -111,6 +112,9 @@ func (r *Reader) Fields() []arrow.Field {
 
 // Supported returns why top-level column i cannot be read, or nil.
 func (r *Reader) Supported(i int) error { return r.root.children[i].supported() }
+
+// Truncated reports whether a timestamp with nanoseconds has been read in microseconds.
+func (r *Reader) Truncated() bool { return r.truncated }
 
 // Column selects a top-level column.
 type Column struct {

@@ -79,6 +79,13 @@ func (w *Writer) footer() []byte {
 	for i, g := range w.groups {
 		w.describeGroup(t, i, g)
 	}
+	if w.zone != "" {
+		t.list(5, typeStruct, 1)
+		t.element()
+		t.text(1, "writer.time.zone")
+		t.text(2, w.zone)
+		t.close()
+	}
 	t.text(6, writer)
 	t.list(7, typeStruct, len(w.columns))
 	for range w.columns { // each column has the default order of its type

@@ -29,6 +29,8 @@ const (
 // Options control the format of a file.
 type Options struct {
 	Codec Codec
+	// WriterZone, unless "", is the time zone in which Hive shows int96 timestamps. Otherwise Hive uses its own.
+	WriterZone string
 	// Message is the name of the root of the schema.
 	Message string
 	// TimestampsAsInt96 writes timestamps in Impala's int96 format, for old versions of Hive.
@@ -46,6 +48,7 @@ type Writer struct {
 	// GroupRows is the number of rows at which a row group ends. It may only be set before the first row.
 	GroupRows int64
 
+	zone     string
 	out      io.Writer
 	offset   int64
 	codec    *compressor
@@ -75,7 +78,7 @@ func NewWriter(out io.Writer, schema *record.Schema, opts Options) (*Writer, err
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{GroupRows: groupRows, out: out, codec: codec, root: root}
+	w := &Writer{zone: opts.WriterZone, GroupRows: groupRows, out: out, codec: codec, root: root}
 	w.collect(root, &scratch{}, nil, 0, 0)
 	w.limits = share(max(1, len(w.columns)))
 	for _, c := range w.columns {

@@ -30,16 +30,24 @@ type committer struct {
 	besides   sync.Once      // the warning of place
 }
 
-func (c *committer) Commit(ctx context.Context, commits []plugin.State) error {
+func (s *sink) decode(commits []plugin.State) ([]*transaction, error) {
 	all := make([]*transaction, len(commits))
 	for i, state := range commits {
 		all[i] = &transaction{}
 		if state.Version < stateVersion || state.Version > commitVersion {
-			return fmt.Errorf("a commit of %s has version %d, but this program reads only versions up to %d; restore with the version that saved it", c.sink.connector.Name, state.Version, commitVersion)
+			return nil, fmt.Errorf("a commit of %s has version %d, but this program reads only versions up to %d; restore with the version that saved it", s.connector.Name, state.Version, commitVersion)
 		}
 		if err := json.Unmarshal(state.Data, all[i]); err != nil {
-			return fmt.Errorf("read a commit of %s: %w", c.sink.connector.Name, err)
+			return nil, fmt.Errorf("read a commit of %s: %w", s.connector.Name, err)
 		}
+	}
+	return all, nil
+}
+
+func (c *committer) Commit(ctx context.Context, commits []plugin.State) error {
+	all, err := c.sink.decode(commits)
+	if err != nil {
+		return err
 	}
 	if err := c.replace(ctx, all); err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 type layout struct {
 	columns []int // indexes in the table
 	steps   []dirStep
+	custom  func(dst []byte, data arrow.RecordBatch, row int) []byte // replaces steps
 	binary  bool
 	// named says that the last part of the path is the name of the file, by file_name. partitions says that there are
 	// directories before it.
@@ -89,6 +90,9 @@ func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
 
 // dir appends the directory of a row: a relative path without a trailing slash.
 func (l *layout) dir(dst []byte, data arrow.RecordBatch, row int) []byte {
+	if l.custom != nil {
+		return l.custom(dst, data, row)
+	}
 	for _, s := range l.steps {
 		if s.column < 0 {
 			dst = append(dst, s.text...)

@@ -70,6 +70,8 @@ func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 	}
 	if t.Last = true; t.Replaces == replacesAll {
 		add(wholePath)
+	} else if w.sink.static != "" {
+		add(w.sink.static)
 	}
 	if len(t.Files) == 0 && len(t.Replace) > 0 { // the directory shows that the transaction is not committed yet
 		return writeError("create", t.Dir, w.sink.sys.MkdirAll(ctx, t.Dir))

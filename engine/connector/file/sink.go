@@ -38,6 +38,8 @@ type sink struct {
 	direct           bool       // publish_mode
 	replacedByOthers bool       // another sink of the job would delete the files of this direct one
 	replaces         replacing
+	static           string   // the partition of all rows, which is replaced even if there are none
+	confined         bool     // nothing is written next to dir
 	sharing          int      // number of sinks of the job that write to dir, including this one; 0 if not known
 	others           []string // directories of other sinks below dir
 }

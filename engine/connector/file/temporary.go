@@ -20,6 +20,9 @@ const noPartition = "NON_PARTITION"
 // path, so the alternatives to tmp_path are a hidden directory next to path, which readers of path do not see, and
 // one inside path, in case path is a mount point.
 func (s *sink) temporaries() []string {
+	if s.confined {
+		return []string{s.temp, path.Join(s.dir, hiddenTemp)}
+	}
 	return []string{s.temp, path.Join(path.Dir(cmp.Or(strings.TrimSuffix(s.dir, "/"), "/")), hiddenTemp), path.Join(s.dir, hiddenTemp)}
 }
 
@@ -51,7 +54,7 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 }
 
 func (s *sink) suggestDirect(err error) error {
-	if s.connector.NodeBound != "" || !errors.Is(err, fs.ErrPermission) {
+	if s.connector.NodeBound != "" || s.confined || !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
 	return fmt.Errorf("%w; %s", err, directHint)

@@ -132,7 +132,7 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 		return err
 	}
 	defer b.Release()
-	groups := []group{{to: b.Rows()}}
+	groups := []group{{dir: w.sink.static, to: b.Rows()}}
 	if w.sink.layout != nil {
 		ordered, parts, err := w.sink.layout.order(ctx, b)
 		if err != nil {

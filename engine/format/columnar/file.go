@@ -25,6 +25,12 @@ type File interface {
 	OpenBlock(ctx context.Context, block int, columns []Column) (BlockReader, error)
 }
 
+// Truncator is a File whose timestamps may have more digits than their ReadType.
+type Truncator interface {
+	// Truncated reports whether any value that was read so far has lost its nanoseconds.
+	Truncated() bool
+}
+
 // Block describes a block of a file.
 type Block struct {
 	Rows   int64

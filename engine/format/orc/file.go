@@ -36,6 +36,9 @@ func (f *file) Fields() []arrow.Field { return f.fields }
 // Blocks implements columnar.File.
 func (f *file) Blocks() []columnar.Block { return f.blocks }
 
+// Truncated implements columnar.Truncator.
+func (f *file) Truncated() bool { return f.reader.Truncated() }
+
 // Type implements columnar.File.
 func (f *file) Type(column int) (record.Type, error) {
 	if err := f.reader.Supported(column); err != nil {

@@ -25,6 +25,9 @@ type file struct {
 	fields []arrow.Field    // as users see them
 	types  []arrow.DataType // of the arrays that arrow-go returns
 	blocks []columnar.Block
+
+	writerZone *string // as Hive records it
+	truncated  bool
 }
 
 // openFile reads the footer. instants says that they are not read as wall clock times.
@@ -36,10 +39,11 @@ func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, er
 	if err != nil {
 		return nil, err
 	}
+	writerZone := footer.KeyValueMetadata().FindValue("writer.time.zone")
 	// ARROW:schema is not needed, and arrow-go does not validate it.
 	footer.FileMetaData.KeyValueMetadata = nil
 	setPageLimits(props, footer, size)
-	f := &file{in: in, props: props}
+	f := &file{in: in, props: props, writerZone: writerZone}
 	if f.reader, err = pqfile.NewParquetReader(io.NewSectionReader(in, 0, size), pqfile.WithReadProps(props), pqfile.WithMetadata(footer)); err != nil {
 		return nil, err
 	}

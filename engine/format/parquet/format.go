@@ -16,7 +16,10 @@ import (
 )
 
 // Format is the plugin.Format.
-type Format struct{}
+type Format struct {
+	// WriterZone is recorded in written files, see parquet.Options.
+	WriterZone string
+}
 
 // Options of sinks.
 const (
@@ -68,7 +71,7 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 	if err != nil {
 		return nil, err
 	}
-	options := parquet.Options{Codec: codec, Message: message, TimestampsAsInt96: opts.Bool(timestampAsInt96), Int96Columns: opts.List(fixedAsInt96)}
+	options := parquet.Options{Codec: codec, WriterZone: f.WriterZone, Message: message, TimestampsAsInt96: opts.Bool(timestampAsInt96), Int96Columns: opts.List(fixedAsInt96)}
 	for _, c := range options.Int96Columns {
 		if schema.Index(c) < 0 {
 			return nil, opts.Problem(fixedAsInt96, "expected columns of the input", "the input has no column %q; it has %s",

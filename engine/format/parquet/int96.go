@@ -2,6 +2,9 @@ package parquet
 
 import (
 	"encoding/binary"
+	"strings"
+
+	"seikan/engine/format/columnar"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -13,6 +16,26 @@ import (
 // int96Type is the type of the arrays that int96Column returns.
 var int96Type = &arrow.TimestampType{Unit: arrow.Microsecond}
 
+// Truncated implements columnar.Truncator.
+func (f *file) Truncated() bool { return f.truncated }
+
+// WriterZone reports whether f is a Parquet file with int96 timestamps that Hive or Spark has converted from a time zone to UTC.
+// zone is "" if the file does not record it.
+func WriterZone(f columnar.File) (zone string, converted bool) {
+	p, ok := f.(*file)
+	if !ok || !strings.HasPrefix(p.reader.MetaData().GetCreatedBy(), "parquet-mr") {
+		return "", false
+	}
+	leaves := p.reader.MetaData().Schema
+	for i := range leaves.NumColumns() {
+		converted = converted || leaves.Column(i).PhysicalType() == pq.Types.Int96
+	}
+	if p.writerZone != nil {
+		zone = *p.writerZone
+	}
+	return zone, converted
+}
+
 // int96Column reads int96 timestamps as microseconds. arrow-go reads them as nanoseconds, which cannot represent
 // dates after 2262, but 9999-12-31 is common in data warehouses.
 type int96Column struct {
@@ -23,10 +46,12 @@ type int96Column struct {
 	chunk  *pqfile.Int96ColumnChunkReader // nil before the first value
 	values []pq.Int96
 	def    []int16
+
+	truncated *bool
 }
 
-func newInt96(file *pqfile.Reader, leaf, group int) *int96Column {
-	return &int96Column{file: file, leaf: leaf, group: group, maxDef: file.MetaData().Schema.Column(leaf).MaxDefinitionLevel()}
+func newInt96(file *pqfile.Reader, leaf, group int, truncated *bool) *int96Column {
+	return &int96Column{file: file, leaf: leaf, group: group, truncated: truncated, maxDef: file.MetaData().Schema.Column(leaf).MaxDefinitionLevel()}
 }
 
 func (c *int96Column) release() {}
@@ -62,6 +87,9 @@ func (c *int96Column) next(n int64) (arrow.Array, error) {
 				continue
 			}
 			b.Append(micros(c.values[at]))
+			if binary.LittleEndian.Uint64(c.values[at][:8])%1000 != 0 {
+				*c.truncated = true
+			}
 			at++
 		}
 	}

@@ -89,7 +89,7 @@ func (f *file) openColumn(ctx context.Context, c columnar.Column, group int) (co
 		return nil, err
 	}
 	if f.int96(c.Index) && !c.Type.Nanos() {
-		return newInt96(reader, field.ColIndex, group), nil
+		return newInt96(reader, field.ColIndex, group, &f.truncated), nil
 	}
 	general := func() (columnReader, error) { return f.openGeneral(ctx, reader, c, group, leaves) }
 	if reader == f.reader {

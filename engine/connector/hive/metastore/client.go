@@ -44,8 +44,9 @@ func (e *Exception) Error() string { return "Hive metastore: " + e.Method + ": "
 func (e *Exception) Unwrap() error { return e.kind }
 
 const (
-	idleTimeout = 2 * time.Second
-	maxResponse = 64 << 20
+	idleTimeout    = 2 * time.Second
+	maxConnections = 4
+	maxResponse    = 64 << 20
 )
 
 // Client calls a metastore. It is safe for concurrent use. It connects on demand and closes idle connections, so it needs no Close.
@@ -53,8 +54,9 @@ const (
 type Client struct {
 	config    Config
 	addresses []string
-	preferred atomic.Int32 // index of the address to try first
-	idle      atomic.Pointer[connection]
+	preferred atomic.Int32  // index of the address to try first
+	calls     chan struct{} // limits the concurrent calls, and so the connections
+	idle      chan *connection
 }
 
 // New checks a configuration. It does not connect.
@@ -63,7 +65,7 @@ func New(config Config) (*Client, error) {
 	if err = cmp.Or(err, config.check()); err != nil {
 		return nil, err
 	}
-	return &Client{config: config, addresses: addresses}, nil
+	return &Client{config: config, addresses: addresses, calls: make(chan struct{}, maxConnections), idle: make(chan *connection, maxConnections)}, nil
 }
 
 // User returns the name that owns new tables and locks.
@@ -87,6 +89,12 @@ type throws map[int16]error
 
 // call returns the result struct, whose field 0 is the return value.
 func (c *Client) call(ctx context.Context, m method, args fields) (fields, error) {
+	select {
+	case c.calls <- struct{}{}:
+		defer func() { <-c.calls }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 	for attempt := 0; ; attempt++ {
 		conn, err := c.acquire(ctx)
 		if err != nil {
@@ -101,7 +109,9 @@ func (c *Client) call(ctx context.Context, m method, args fields) (fields, error
 			c.release(conn)
 			return result, err
 		}
-		_ = conn.socket.Close()
+		for stale := conn; stale != nil; stale = c.takeIdle() {
+			_ = stale.socket.Close()
+		}
 		c.preferred.Store(int32(conn.server + 1))
 		if !m.idempotent || attempt >= len(c.addresses) || ctx.Err() != nil {
 			return nil, fmt.Errorf("call %s on the Hive metastore %s: %w", m.name, c.addresses[conn.server], err)
@@ -113,7 +123,7 @@ func (c *Client) acquire(ctx context.Context) (*connection, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if conn := c.idle.Swap(nil); conn != nil && conn.expiry.Stop() {
+	if conn := c.takeIdle(); conn != nil {
 		return conn, nil
 	}
 	var errs []error
@@ -132,8 +142,23 @@ func (c *Client) acquire(ctx context.Context) (*connection, error) {
 
 func (c *Client) release(conn *connection) {
 	conn.expiry = time.AfterFunc(idleTimeout, func() { _ = conn.socket.Close() })
-	if other := c.idle.Swap(conn); other != nil {
-		_ = other.socket.Close()
+	select {
+	case c.idle <- conn:
+	default:
+	}
+}
+
+// takeIdle returns an open connection, or nil.
+func (c *Client) takeIdle() *connection {
+	for {
+		select {
+		case conn := <-c.idle:
+			if conn.expiry.Stop() {
+				return conn
+			}
+		default:
+			return nil
+		}
 	}
 }
 

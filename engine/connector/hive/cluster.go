@@ -1,0 +1,138 @@
+package hive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"sync"
+
+	"seikan/engine/conf"
+	"seikan/engine/connector/file"
+	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/pathguard"
+	"seikan/engine/record"
+	"seikan/storage/hdfs"
+)
+
+// cluster is a metastore with the file systems of its tables.
+type cluster struct {
+	*metastore.Client
+	config   metastore.Config
+	database string // of unqualified names
+	opts     *option.Values
+	guard    pathguard.Paths
+	offline  bool // a preview could not reach the metastore
+
+	mu      sync.Mutex
+	systems map[string]file.System // by scheme and authority
+}
+
+// clusters lets the tables of a block share connections.
+type clusters map[string]*cluster
+
+func connectionBlock(opts *option.Values) *conf.Node {
+	return (&option.Spec{Options: connectionOptions}).Pick(opts.Raw())
+}
+
+// connectionOf returns the block with the connection options for an entry of tables_configs.
+func connectionOf(entry, block *option.Values) *option.Values {
+	if entry.Given(uriKey) || len(connectionBlock(block).Fields) == 0 {
+		return entry
+	}
+	return block
+}
+
+func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err error) {
+	c := &cluster{database: opts.String("database"), opts: opts, guard: job.Guard, systems: map[string]file.System{}, config: metastore.Config{
+		URIs: opts.String(uriKey), User: opts.String("remote_user"), Site: map[string]string{},
+		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}}
+	for _, o := range connectionOptions {
+		if o.Path && opts.String(o.Key) != "" {
+			if err := job.Guard.Path("open", opts.String(o.Key)); err != nil {
+				return nil, opts.Problem(o.Key, "", "%v", err)
+			}
+		}
+	}
+	inline, identity := opts.Properties(confKey), string(conf.JSON(connectionBlock(opts)))
+	if known[identity] != nil {
+		return known[identity], nil
+	}
+	for _, key := range []string{confPathKey, "hdfs_site_path", "hive_site_path"} {
+		if err := c.readSites(strings.TrimPrefix(opts.String(key), "file://")); err != nil {
+			return nil, opts.Problem(key, "", "%v", err)
+		}
+	}
+	for _, p := range inline {
+		c.config.Site[p.Key] = p.Value
+	}
+	if strings.Contains(c.config.Site["hive.metastore.client.factory.class"], "Glue") {
+		return nil, opts.Problem(confKey, "", "AWS Glue is not supported; use a Hive metastore")
+	}
+	if c.Client, err = metastore.New(c.config); err != nil {
+		return nil, opts.Problem(uriKey, "", "%v", err)
+	}
+	known[identity] = c
+	return c, nil
+}
+
+func (c *cluster) readSites(path string) error {
+	if path == "" {
+		return nil
+	}
+	files, err := hdfs.SiteFiles(path)
+	for _, name := range files {
+		err = errors.Join(err, c.guard.Path("open", name))
+	}
+	if err != nil {
+		return err
+	}
+	settings, err := hdfs.ReadSites(path)
+	maps.Copy(c.config.Site, settings)
+	return err
+}
+
+// tablePath reads table_name.
+func (c *cluster) tablePath(opts *option.Values) (record.TablePath, error) {
+	p, err := record.ParseTablePath(opts.String(tableKey), false)
+	if p.Database == "" {
+		p.Database = c.database
+	}
+	if err != nil || p.Database == "" || p.Schema != "" || p.Table == "" || strings.ContainsAny(p.String(), "/@${") {
+		return p, opts.Problem(tableKey, "", "%q is not a table name of the form database.table", opts.String(tableKey))
+	}
+	return record.TablePath{Database: strings.ToLower(p.Database), Table: strings.ToLower(p.Table)}, nil
+}
+
+// tables lists the tables of the selected databases.
+func (c *cluster) tables(ctx context.Context, selects func(database string) bool) (paths []record.TablePath, _ error) {
+	databases, err := c.Databases(ctx)
+	for _, database := range databases {
+		if !selects(database) {
+			continue
+		}
+		names, err := c.Tables(ctx, database)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			paths = append(paths, record.TablePath{Database: database, Table: name})
+		}
+	}
+	return paths, err
+}
+
+// describe returns a supported table. A missing one is a permanent metastore.ErrNotFound.
+func (c *cluster) describe(ctx context.Context, p record.TablePath) (*table, error) {
+	stored, err := c.Table(ctx, p.Database, p.Table)
+	if errors.Is(err, metastore.ErrNotFound) {
+		err = plugin.Permanent(fmt.Errorf("table %s %w", p, metastore.ErrNotFound))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c.newTable(stored)
+}

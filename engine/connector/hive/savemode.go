@@ -1,0 +1,137 @@
+package hive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/retry"
+)
+
+func (s *sink) creates() bool {
+	return s.schemaMode == savemode.CreateIfMissing || s.schemaMode == savemode.Recreate
+}
+
+// define returns the table that the sink would create, with the location that the metastore is expected to choose.
+func (s *sink) define(ctx context.Context) (*table, error) {
+	definition, err := ddl.Define(s.request)
+	if err != nil {
+		key := tableKey
+		if s.request.Template != "" {
+			key = templateKey
+		}
+		return nil, s.opts.Problem(key, "", "%v", err)
+	}
+	t, err := s.cluster.newTable(definition)
+	if err != nil || t.location.scheme != "" {
+		return t, err
+	}
+	database, err := s.cluster.Database(ctx, s.path.Database)
+	if errors.Is(err, metastore.ErrNotFound) {
+		database, err = s.cluster.Database(ctx, "default")
+		database.Location += "/" + s.path.Database + ".db"
+	}
+	if t.location = parseLocation(database.Location).join(s.path.Table); t.Storage.Location != "" {
+		t.location.path = parseLocation(t.Storage.Location).path
+	}
+	return t, err
+}
+
+// PrepareTable creates and checks the table. DROP_DATA is left to the first commit, so that a failed job deletes nothing.
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if s.conflicts {
+		return plugin.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
+	}
+	if err := retry.Outage(task.Log).Do(ctx, func() error { return s.create(ctx) }); err != nil {
+		return err
+	}
+	t, err := s.open(ctx, task)
+	if err != nil {
+		return err
+	}
+	if s.dataMode == savemode.ErrorIfData && s.schemaMode != savemode.Recreate {
+		if err := t.checkEmpty(ctx, t.static); err != nil {
+			return err
+		}
+	}
+	if t.isStatic() && !s.replaceAll {
+		return t.eachPartition(ctx, []string{t.static.String()}, t.checkWritable)
+	}
+	return nil
+}
+
+func (s *sink) create(ctx context.Context) error {
+	c := s.cluster
+	old, err := c.describe(ctx, s.path)
+	if needed := errors.Is(err, metastore.ErrNotFound) && s.creates() || err == nil && s.schemaMode == savemode.Recreate; !needed {
+		return err
+	}
+	t, err := s.define(ctx)
+	if err != nil {
+		return err
+	}
+	if old != nil {
+		err = c.DropTable(ctx, old.Database, old.Name, true)
+	} else if _, err = c.Database(ctx, t.Database); errors.Is(err, metastore.ErrNotFound) {
+		err = c.CreateDatabase(ctx, metastore.Database{Name: t.Database})
+	}
+	if err == nil || errors.Is(err, metastore.ErrExists) {
+		err = c.CreateTable(ctx, t.Table)
+	}
+	switch {
+	case errors.Is(err, metastore.ErrExists):
+		return nil
+	case errors.Is(err, metastore.ErrInvalid):
+		return t.problem(err)
+	}
+	return err
+}
+
+func (t *table) checkEmpty(ctx context.Context, within partitionSpec) error {
+	names, err := t.partitionNames(ctx, within)
+	return cmp.Or(err, t.eachPartition(ctx, names, func(p partition) error {
+		files, err := t.files(ctx, slog.New(slog.DiscardHandler), p)
+		if err != nil {
+			return err
+		}
+		for range files {
+			return t.problem(fmt.Errorf("%s has data, and data_save_mode is %s; to replace it, use %s or copy --replace", p.location, savemode.ErrorIfData, savemode.DropData))
+		}
+		return nil
+	}))
+}
+
+func (s *sink) Replaces(ctx context.Context) (replaced []plugin.Dataset) {
+	name := "table " + s.path.String()
+	switch {
+	case !s.replaceAll && !s.replaceWritten:
+		return nil
+	case s.planned == nil:
+		return []plugin.Dataset{{Name: name, Within: []string{s.TargetKey()}}}
+	case !s.replaceAll:
+		return []plugin.Dataset{s.cluster.dataset(ctx, name, s.planned.location.join(s.planned.staticPrefix()))}
+	case s.stored != nil:
+		replaced = append(replaced, s.cluster.dataset(ctx, name, s.stored.location))
+	}
+	return append(replaced, s.cluster.dataset(ctx, name, s.planned.location))
+}
+
+// Impact assumes that a table which cannot be examined has rows.
+func (s *sink) Impact(ctx context.Context) (impact plugin.TargetImpact) {
+	name, within := []string{"table " + s.path.String()}, partitionSpec{}
+	if s.planned != nil && !s.replaceAll {
+		within = s.planned.static
+	}
+	if s.planned != nil && s.stored == nil {
+		impact.Creates = name
+	} else if (s.replaceAll || s.replaceWritten) && (s.stored == nil || s.stored.checkEmpty(ctx, within) != nil) {
+		impact.Deletes = name
+	}
+	return impact
+}

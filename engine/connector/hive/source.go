@@ -1,0 +1,217 @@
+package hive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/connector/hive/lazytext"
+	"seikan/engine/job"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+	"seikan/engine/retry"
+)
+
+type source struct {
+	scans  []*scan
+	byName map[string]*scan
+	warned plugin.WarnOnce
+}
+
+var (
+	_ plugin.DataReader = (*source)(nil)
+	_ plugin.TableNamer = (*source)(nil)
+)
+
+// scan is what a job reads of a table.
+type scan struct {
+	*table
+	specs  []partitionSpec
+	schema *record.Schema
+	stored []record.Type // of the columns of schema, in the table
+}
+
+// entry is an element of tables_configs and the block that has its defaults.
+type entry struct{ own, block *option.Values }
+
+// with returns the block that determines an option.
+func (e entry) with(key string) *option.Values {
+	if e.own.Given(key) {
+		return e.own
+	}
+	return e.block
+}
+
+func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	blocks := []*option.Values{opts}
+	if opts.Given("tables_configs") {
+		if blocks = opts.Objects("tables_configs"); len(blocks) == 0 {
+			return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
+		}
+	}
+	s, known := &source{byName: map[string]*scan{}}, clusters{}
+	for _, own := range blocks {
+		c, err := known.get(job, connectionOf(own, opts))
+		if err != nil {
+			return nil, err
+		}
+		var tables []*table
+		e := entry{own, opts}
+		if err := retry.Planning(job).Do(ctx, func() (err error) { tables, err = e.tables(ctx, c); return err }); err != nil {
+			return nil, err
+		}
+		for _, t := range tables {
+			if s.byName[t.path.String()] != nil {
+				return nil, own.Problem(tableKey, "", "two tables are called %q", t.path)
+			}
+			scan, err := e.newScan(t)
+			if err != nil {
+				return nil, err
+			}
+			s.scans, s.byName[t.path.String()] = append(s.scans, scan), scan
+		}
+	}
+	return s, nil
+}
+
+func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error) {
+	if !e.with("use_regex").Bool("use_regex") {
+		path, err := c.tablePath(e.own)
+		if err != nil {
+			return nil, err
+		}
+		t, err := c.describe(ctx, path)
+		return []*table{t}, err
+	}
+	database, name, err := parsePatterns(e.own.String(tableKey))
+	if err != nil {
+		return nil, e.own.Problem(tableKey, "a regular expression", "%v", err)
+	}
+	paths, err := c.tables(ctx, database.MatchString)
+	for _, path := range paths {
+		if !name.MatchString(path.Table) {
+			continue
+		}
+		switch t, err := c.describe(ctx, path); {
+		case errors.Is(err, errView):
+			e.own.Warn(e.own.Problem(tableKey, "", "the view %s is not read", path))
+		case err != nil:
+			return nil, err
+		default:
+			tables = append(tables, t)
+		}
+	}
+	if err == nil && len(tables) == 0 {
+		err = e.own.Problem(tableKey, "", "no Hive table matches the pattern")
+	}
+	return tables, err
+}
+
+func parsePatterns(text string) (database, table *regexp.Regexp, _ error) {
+	const wildcard = `[^\n]`
+	first, second, _ := strings.Cut(strings.ReplaceAll(text, `\.`, wildcard), ".")
+	database, invalid := regexp.Compile("(?i)^(?:" + first + ")$")
+	table, err := regexp.Compile("(?i)^(?:" + second + ")$")
+	return database, table, cmp.Or(invalid, err)
+}
+
+func (e entry) newScan(t *table) (*scan, error) {
+	s := &scan{table: t, schema: &record.Schema{Path: t.path, Comment: t.Parameters["comment"]}}
+	if opts := e.with("null_format"); opts.Given("null_format") {
+		t.Parameters[lazytext.NullKey] = opts.String("null_format")
+	}
+	for _, text := range e.with("read_partitions").List("read_partitions") {
+		spec, err := parseSpec(text)
+		if err = cmp.Or(err, spec.check(t)); err != nil {
+			return nil, e.with("read_partitions").Problem("read_partitions", "", "%v", err)
+		}
+		s.specs = append(s.specs, spec)
+	}
+	all := t.columns()
+	names := namesOf(all)
+	for _, name := range e.columnNames(t) {
+		i := indexOf(names, name)
+		if i < 0 {
+			return nil, e.with("read_columns").Problem("read_columns", "", "the table has no column %q", name)
+		} else if s.schema.Index(names[i]) >= 0 {
+			return nil, e.with("read_columns").Problem("read_columns", "name it once", "column %q appears twice", name)
+		}
+		c, err := ddl.ParseColumn(all[i])
+		if err != nil {
+			return nil, t.problem(fmt.Errorf("%w; leave it out with read_columns", err))
+		}
+		s.schema.Columns, s.stored = append(s.schema.Columns, record.Column{Name: c.Name, Type: c.Type, Comment: all[i].Comment}), append(s.stored, c.Type)
+		if i >= len(t.Storage.Columns) {
+			s.schema.PartitionKeys = append(s.schema.PartitionKeys, c.Name)
+		}
+	}
+	err := s.overrideTypes(e.with("schema"))
+	s.schema.Freeze()
+	return s, err
+}
+
+func (e entry) columnNames(t *table) []string {
+	names := slices.Clone(e.with("read_columns").List("read_columns"))
+	if len(names) == 0 {
+		names = namesOf(t.Storage.Columns)
+	}
+	if e.with("parse_partition_from_path").Bool("parse_partition_from_path") {
+		names = append(names, slices.DeleteFunc(namesOf(t.PartitionKeys), func(key string) bool { return indexOf(names, key) >= 0 })...)
+	}
+	return names
+}
+
+func (s *scan) overrideTypes(opts *option.Values) error {
+	if !opts.Given("schema") {
+		return nil
+	}
+	declared, err := job.ParseSchema(opts.Tree("schema"))
+	if err != nil {
+		return err
+	}
+	for _, c := range declared.Columns {
+		i := indexOf(s.schema.Names(), c.Name)
+		if i < 0 {
+			return opts.Problem("schema", "", "the table has no column %q", c.Name)
+		}
+		s.schema.Columns[i].Type, s.stored[i] = c.Type, adapted(fit.Of("", s.stored[i]), fit.Of("", c.Type)).Type
+	}
+	return nil
+}
+
+func (s *source) Tables() (schemas []*record.Schema) {
+	for _, t := range s.scans {
+		schemas = append(schemas, t.schema)
+	}
+	return schemas
+}
+
+func (s *source) Traits() plugin.SourceTraits {
+	var locations []location
+	for _, t := range s.scans {
+		locations = append(locations, t.location)
+	}
+	return plugin.SourceTraits{Replayable: true, Stored: true, NodeBound: affinity(locations...)}
+}
+
+func (*source) NameOf(table string) (system, name string) { return "", table }
+
+// Reads names each partition, so that a job may overwrite one partition with the rows of another.
+func (s *source) Reads(ctx context.Context) (read []plugin.Dataset) {
+	for _, t := range s.scans {
+		read = append(read, t.cluster.dataset(ctx, t.String(), t.location))
+		names, _ := t.partitionNames(ctx, t.specs...) // the enumerator reports errors
+		_ = t.eachPartition(ctx, names, func(p partition) error {
+			read = append(read, t.cluster.dataset(ctx, t.String(), p.location))
+			return nil
+		})
+	}
+	return read
+}
