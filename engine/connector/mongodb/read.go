@@ -69,6 +69,16 @@ func (s *Source) find(ctx context.Context, c Client, t *table, query bson.D, eac
 	return cmp.Or(err, cursor.Err())
 }
 
+// Document returns the document with an _id, or nil.
+func (s *Source) Document(ctx context.Context, c Client, path record.TablePath, id bson.RawValue) (found bson.Raw, err error) {
+	query := bson.D{{Key: "filter", Value: bson.M{document.ID: bson.M{"$eq": id}}}, {Key: "limit", Value: 1}}
+	err = s.find(ctx, c, &table{Collection: Collection{Path: path}}, query, func(doc bson.Raw) error {
+		found = slices.Clone(doc)
+		return nil
+	})
+	return found, err
+}
+
 // Decoder returns a decoder for one of the tables, which warns of values that do not fit their columns.
 func (s *Source) Decoder(t *record.Schema) *document.Decoder {
 	return document.NewDecoder(t, func(column string) {

@@ -15,12 +15,13 @@ import (
 
 const invalidate = "invalidate"
 
-// translator turns change events into those of a cdc.Log. It does no I/O.
+// translator turns change events into those of a cdc.Log.
 type translator struct {
 	tables map[record.TablePath]int
 	at     position
 	inside bool // of a transaction, whose events all have the time of at
 	events []cdc.Event
+	lookup func(collection record.TablePath, id bson.RawValue) (bson.Raw, error) // returns nil for a missing document
 }
 
 func newTranslator(tables []*record.Schema, at position) *translator {
@@ -48,18 +49,30 @@ func (t *translator) add(change bson.Raw) error {
 		}
 		t.events, t.inside = append(t.events, cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{At: at.offset(), Time: time.UnixMilli(ms)}}), true
 	}
-	if err = t.translate(change); change.Lookup("txnNumber").Type == 0 {
+	if err = t.translate(change); err == nil && !inTransaction(change) {
 		t.boundary()
 	}
 	return err
 }
 
-func (t *translator) translate(change bson.Raw) error {
+func inTransaction(change bson.Raw) bool { return change.Lookup("txnNumber").Type != 0 }
+
+func (t *translator) translate(change bson.Raw) (err error) {
 	const replaced = cdc.Adds | cdc.Removes
 	operation, _ := change.Lookup("operationType").StringValueOK()
 	key, hasKey := change.Lookup("documentKey").DocumentOK()
 	doc, hasDocument := change.Lookup("fullDocument").DocumentOK()
 	from := pathIn(change, "ns")
+	// If the shard key has changed, the server looks for an updated document under the old one. A move to another shard is a delete and an
+	// insert, in any order.
+	if fields, _ := key.Elements(); len(fields) > 1 && (operation == "update" && !hasDocument || operation == "delete" && inTransaction(change)) {
+		if doc, err = t.lookup(from, key.Lookup(document.ID)); err != nil {
+			return err
+		}
+		if hasDocument = doc != nil; hasDocument {
+			operation = "update"
+		}
+	}
 	switch operation {
 	case "insert", "replace", "update", "delete":
 		e := cdc.Event{Kind: cdc.Update, After: [][]byte{doc}}

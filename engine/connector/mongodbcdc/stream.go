@@ -101,6 +101,9 @@ func (db *database) Open(ctx context.Context, from cdc.Offset, tables []*record.
 
 // run returns only with an error. If the stream cannot continue, it reports the gap and starts again at the present.
 func (l *log) run(ctx context.Context, c mongodb.Client, t *translator) error {
+	t.lookup = func(collection record.TablePath, id bson.RawValue) (bson.Raw, error) {
+		return l.db.source.Document(ctx, c, collection, id)
+	}
 	for {
 		var gap string
 		switch err := l.follow(ctx, c, t); {
