@@ -129,7 +129,7 @@ func (p Endpoint) sourceBlock() *conf.Node {
 		return p.block(globOptions(p.Path))
 	case p.hasFiles():
 		return p.block(conf.ObjectOf("path", p.Path))
-	case p.Table != "" && !p.sets("query"):
+	case p.Table != "" && (p.Scheme.Filters || !p.sets("query")):
 		return p.block(p.Scheme.Read(p.Table))
 	}
 	return p.block(conf.ObjectOf())

@@ -86,7 +86,7 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 
 // inspect returns what a table of the place holds now. It is empty for sinks whose target has no columns of its own.
 func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo, error) {
-	if !p.Scheme.Flat {
+	if !p.Scheme.Flat && !p.Scheme.Typed {
 		return plugin.TargetInfo{}, nil
 	}
 	block, err := p.sinkBlock(plugin.WriteRequest{Table: table})

@@ -43,7 +43,7 @@ type Option struct {
 	AnyName   bool     // the Aliases are as good as Key and cause no warning; only one of the names may be given
 	KeyWins   bool     // with AnyName: an alias beside Key is ignored with a warning, and is not an error
 	Sensitive bool     // sealed when stored, masked when shown
-	Secrets   []string // Map: how the keys end whose values are sensitive, see Secret
+	Secrets   []string // Map: how the keys end whose values are sensitive or, with a final dot, what they lie below; see Secret
 	Excluded  bool     // not subject to ${table_name}-style placeholders
 	// Placeholders are the names for which the plugin itself replaces ${name}; k* stands for k0, k1 and so on. Any other
 	// ${name} is a variable and must have a value. See AnyPlaceholder for options that are code.

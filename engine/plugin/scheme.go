@@ -27,6 +27,10 @@ type Scheme struct {
 	Write func(WriteRequest) (*conf.Node, error)
 	// Flat indicates that the columns of a table hold single values.
 	Flat bool
+	// Typed indicates that the sink is a TargetInspector, for which it takes an input without columns. Flat implies it.
+	Typed bool
+	// Filters indicates that the option query selects from the table, and does not replace it.
+	Filters bool
 	// ManyTables indicates that a location without a table can be the target of a whole database, and of its changes.
 	ManyTables bool
 }

@@ -131,3 +131,21 @@ UPDATE orders SET id = -id WHERE id %% 499 = %[1]d; INSERT INTO orders SELECT 10
 	from.run(t, "ALTER TABLE orders ADD flag int DEFAULT 7; ALTER TABLE orders RENAME n TO m; UPDATE orders SET flag = 8 WHERE id > 10000")
 	arrives(lakes.Readers...)
 }
+
+func TestAMirrorReportsALostIcebergTableAndResyncRestoresIt(t *testing.T) {
+	t.Parallel()
+	from, to := newServer(t, "postgres", "lost"), lake{session: startLakeReaders(t, ""), dir: t.TempDir()}
+	from.run(t, "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1)")
+	j := newStream(t, rand.New(rand.NewPCG(1, 1)), from, to, []string{"orders"}, true)
+	j.catchUp()
+	j.catchUp() // the commits of the first checkpoint are complete
+	must(t, "", os.RemoveAll(to.dir+"/orders"))
+	from.run(t, "INSERT INTO orders VALUES (2)")
+	wait.For(t, "the table has failed", func() bool { return j.catchUp() && strings.HasPrefix(j.states()["orders"], "failed") })
+	out, err := testbed.Command(t, j.dir, "job", "resync", jobID.FindString(j.log()), "orders", "-m", "local", "--yes").CombinedOutput()
+	must(t, string(out), err)
+	wait.Arrived(t, "the table is complete", func() bool {
+		sum, _ := to.try("SELECT sum(id) FROM orders") // it may not exist yet
+		return sum == "3\n"
+	})
+}

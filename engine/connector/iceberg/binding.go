@@ -41,6 +41,7 @@ type binding struct {
 	fields  []ice.NestedField // of data files
 	sources []int             // by field: the input column, or -1
 	key     []int             // indexes of fields, ascending
+	omitted []string          // columns of the table that the input lacks
 }
 
 func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err error) {
@@ -77,11 +78,16 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 			continue
 		}
 		if !given {
-			source = -1
+			if source = -1; !strings.Contains(f.Name, replacedInfix) {
+				b.omitted = append(b.omitted, f.Name)
+			}
 		} else if slices.Contains(b.Key, source) {
 			b.key = append(b.key, len(b.fields))
 		}
 		b.fields, b.sources = append(b.fields, f), append(b.sources, source)
+	}
+	if b.omitted != nil && b.Key != nil && !s.job.Captured && s.opts.String("data_save_mode") == upsertData {
+		return nil, fmt.Errorf("an upsert replaces whole rows, so it would erase the columns %s, which the input lacks; add them to the input", strings.Join(b.omitted, ", "))
 	}
 	b.Schema.Freeze()
 	return b, datafile.CheckSpec(t.Spec(t.SpecID), b.fields)

@@ -57,3 +57,13 @@ func TestAStaleWriterCannotReuseADeletedVersion(t *testing.T) {
 		t.Errorf("%v, %v, %v", last, err, unread)
 	}
 }
+
+func TestARollbackIsNoticed(t *testing.T) {
+	for head, want := range map[int]bool{1: true, 2: false, 3: false} {
+		m, err := catalog.Parse(fmt.Appendf(nil, `{"format-version":1,"location":"l","schema":{"type":"struct","fields":[]},"partition-spec":[],"current-snapshot-id":%d,"snapshots":[
+{"snapshot-id":1,"timestamp-ms":1}, {"snapshot-id":2,"parent-snapshot-id":1,"timestamp-ms":2,"summary":{"seikan.stream":"own"}}, {"snapshot-id":3,"parent-snapshot-id":2,"timestamp-ms":3}]}`, head))
+		if err != nil || (rolledBack(m, catalog.MainBranch, "own") != nil) != want {
+			t.Errorf("head %d: want %v; %v", head, want, err)
+		}
+	}
+}

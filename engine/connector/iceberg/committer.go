@@ -1,6 +1,7 @@
 package iceberg
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -49,6 +50,10 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 	if len(commits) == 0 {
 		return nil
 	}
+	if lost := rolledBack(e.Table.Metadata, c.branch, commits[0].Stream); lost != nil {
+		c.warnings.Warn(c.task.Log, fmt.Sprint(lost.ID), "the table was rolled back, so it lacks changes that this job has written; resync it", "table", c.name.String(), "snapshot", lost.ID)
+	}
+	e.Summary["seikan.stream"] = commits[0].Stream
 	var steps []step
 	for _, commit := range commits {
 		steps = append(steps, commit.Steps...)
@@ -71,6 +76,20 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 		err = c.applyRun(ctx, e, first, changes)
 	}
 	return err
+}
+
+// rolledBack returns the last snapshot of a stream if it is no longer in the history of a branch, or nil.
+func rolledBack(m *catalog.Metadata, branch, stream string) (last *catalog.Snapshot) {
+	for _, s := range m.Snapshots {
+		if (last == nil || s.Time >= last.Time) && bytes.Contains(s.Summary, []byte(stream)) {
+			last = s
+		}
+	}
+	line := m.Ancestors(m.Refs[branch].Snapshot)
+	if last == nil || slices.Contains(line, last) || len(line) > 0 && line[len(line)-1].Time >= last.Time { // the history may have expired
+		return nil
+	}
+	return last
 }
 
 // applyRun applies steps that have the same schema and key as the first.

@@ -34,6 +34,15 @@ func properties(opts *option.Values, key string) ice.Properties {
 	return out
 }
 
+// nameOf returns the table of a block or of one of its entries. Without the option namespace, the name may begin with one.
+func nameOf(block, entry *option.Values) catalog.Name {
+	n := catalog.Name{Namespace: cmp.Or(entry.String("namespace"), block.String("namespace")), Table: entry.String("table")}
+	if i := strings.LastIndexByte(n.Table, '.'); i >= 0 && !block.Given("namespace") && !entry.Given("namespace") {
+		n.Namespace, n.Table = n.Table[:i], n.Table[i+1:]
+	}
+	return n
+}
+
 func newConnection(job plugin.Job, opts *option.Values, unsafeCommits bool) (*connection, error) {
 	for _, key := range []string{"kerberos_keytab_path", "krb5_path"} {
 		if err := job.Guard.Path("open", opts.String(key)); err != nil && opts.Given(key) {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	ice "github.com/apache/iceberg-go"
@@ -22,6 +23,8 @@ const (
 	changeProperty = "seikan.schema-change"
 	// backfillProperty, followed by a field ID, has the backfill that the field awaits.
 	backfillProperty = "seikan.backfill."
+	// replacedInfix is in the name under which a column waits for the backfill of its replacement.
+	replacedInfix = "_seikan_old_"
 )
 
 // backfill gives the existing rows their values in a new column. The committer does that, because earlier rows may be uncommitted when
@@ -140,6 +143,9 @@ func (a *alteration) apply(change *record.SchemaChange, c record.ColumnChange) e
 		f := a.newField(c.Column)
 		if a.fields = append(a.fields, f); c.Column.Default != nil && c.Column.Type.Kind != record.Bytes && !a.Shared() { // else the source copies the rows again
 			text := fmt.Sprint(c.Column.Default)
+			if truth, err := strconv.ParseBool(text); err == nil && c.Column.Type.Kind == record.Boolean { // MySQL's are 0 and 1
+				text = strconv.FormatBool(truth)
+			}
 			_, err := datafile.Parse(f, text)
 			return cmp.Or(err, a.await(f, backfill{Default: text}))
 		}
@@ -179,7 +185,7 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 	stored, err := datafile.Column(*f)
 	wanted, _ := datafile.Column(a.newField(to)) // TypeFor returns only supported types
 	wider := record.Wider(stored.Type, wanted.Type)
-	retyped := change.Disposable && stored.Type.Kind != wanted.Type.Kind && !(stored.Type.Kind.Integer() && wanted.Type.Kind.Integer())
+	retyped := change.Disposable && !sameKind(stored.Type, wanted.Type)
 	if err != nil || wider.Equal(stored.Type) && !retyped {
 		return err
 	}
@@ -191,10 +197,15 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 		return nil
 	}
 	old := *f
-	old.Name, old.Required, to.Type = fmt.Sprint(f.Name, "_seikan_old_", f.ID), false, wider
+	old.Name, old.Required, to.Type = fmt.Sprint(f.Name, replacedInfix, f.ID), false, wider
 	*f = a.newField(to)
 	a.fields = append(a.fields, old)
 	return a.await(*f, backfill{From: old.ID})
+}
+
+// sameKind reports whether two types differ at most in their size.
+func sameKind(a, b record.Type) bool {
+	return a.Kind.Integer() && b.Kind.Integer() || a.Kind == b.Kind && (a.Elem == nil || sameKind(*a.Elem, *b.Elem))
 }
 
 func (a *alteration) await(f ice.NestedField, b backfill) error {

@@ -15,7 +15,7 @@ import (
 	"seikan/engine/plugin/savemode"
 )
 
-var scheme = &plugin.Scheme{Plugin: pluginName, Names: []string{"iceberg"}, Form: "iceberg[+https|+hive|+file|+s3]://LOCATION/NAMESPACE/TABLE", ManyTables: true,
+var scheme = &plugin.Scheme{Plugin: pluginName, Names: []string{"iceberg"}, Form: "iceberg[+https|+hive|+file|+s3]://LOCATION/NAMESPACE/TABLE", ManyTables: true, Typed: true, Filters: true,
 	PasswordKey: "token", PasswordVariable: "ICEBERG_TOKEN", Parse: parseURL, Write: copyOptions,
 	Read: func(table string) *conf.Node { return conf.ObjectOf("table", table, "keep_instants", true) }}
 
@@ -62,7 +62,7 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)
-	} else if r.Repeatable {
+	} else if r.Repeatable || len(r.Keys)+len(r.SourceKey) > 0 {
 		block.Put("data_save_mode", upsertData)
 	}
 	return block, nil

@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -57,6 +58,7 @@ var (
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.TargetInspector   = (*sink)(nil)
 	_ plugin.TargetChecker     = joined(nil)
 )
 
@@ -66,7 +68,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		return nil, err
 	}
 	s := &sink{block: &block{connection: c, inputs: map[catalog.Name]int{}}, job: job, opts: opts, input: input,
-		name:   catalog.Name{Namespace: cmp.Or(opts.String("namespace"), input.Path.Schema, input.Path.Database), Table: cmp.Or(opts.String("table"), input.Path.Table)},
+		name:   nameOf(opts, opts),
 		upsert: opts.Bool(upsertKey) || job.Captured || opts.String("data_save_mode") == upsertData, equality: opts.String("delete_mode") == "equality",
 		branch: cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
 	if previous, ok := job.Previous.(*sink); ok {
@@ -74,11 +76,18 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 			return nil, opts.Problem(catalogKey, "", "all tables of this sink must be on the same server")
 		}
 	}
+	if s.branch != catalog.MainBranch && opts.String("schema_save_mode") == savemode.Recreate {
+		return nil, opts.Problem(branchKey, "", "RECREATE_SCHEMA would drop all branches; use data_save_mode = DROP_DATA")
+	}
+	s.name = catalog.Name{Namespace: cmp.Or(s.name.Namespace, input.Path.Schema, input.Path.Database), Table: cmp.Or(s.name.Table, input.Path.Table)}
 	if err := s.name.Check(); err != nil {
 		return nil, opts.Problem("table", "", "%v", err)
 	}
 	if s.kind == "hive" {
 		s.name = catalog.Name{Namespace: strings.ToLower(s.name.Namespace), Table: strings.ToLower(s.name.Table)}
+	}
+	if s.Modes = savemode.New(opts, target{s, ""}); len(input.Columns) == 0 { // see plugin.Scheme.Typed
+		return s, nil
 	}
 	for _, name := range splitList(opts.String(keysKey)) {
 		i := findName(opts, input.Names(), name)
@@ -94,7 +103,6 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		opts.Warn(opts.Problem(writePropsKey, "", "data files are written as Parquet, whatever write.format.default says"))
 	}
 	_, _, _ = opts.Bool(evolutionKey), opts.Bool("maintenance"), opts.Bool("case_sensitive") // see option.Values.Unused
-	s.Modes = savemode.New(opts, target{s, ""})
 	s.inputs[s.name]++
 	_, err = s.definition()
 	return s, err
@@ -176,6 +184,22 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 		}
 	}
 	return plugin.ReadBackConfig{Plugin: pluginName, Block: block, Name: "table " + s.name.String(), Key: s.keyOf(s.input), Updates: s.Overwrites()}, nil
+}
+
+func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
+	info.Holds = func(t record.Type) bool { return !t.Nanos() }
+	t, err := s.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) || s.opts.String("schema_save_mode") == savemode.Recreate {
+		return info, nil
+	} else if err != nil {
+		return info, s.fail(err)
+	}
+	for _, f := range t.Schema().Fields() {
+		c, _ := datafile.Column(f) // bind reports an unsupported type
+		info.Columns = append(info.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required})
+	}
+	info.HasRows, err = table.HasFiles(ctx, t, s.branch)
+	return info, err
 }
 
 // Writer fails: the engine writes through Join.

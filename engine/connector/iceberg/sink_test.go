@@ -212,6 +212,39 @@ func TestCopyLookAndVerify(t *testing.T) {
 	})
 }
 
+func TestCopyRespectsAnExistingTable(t *testing.T) {
+	s := newSite(t)
+	place := "iceberg+" + s.url + "/" + s.namespace + "/t"
+	s.append("t", 1, 1, "")
+	s.Must(s.Run("copy", s.File(".csv", "id,name\n1,31.12.2024\n"), place, "--key", "id"))
+	s.Fails("would erase the columns name", s.Run("copy", s.File(".csv", "id\n1\n"), place, "--key", "id"))
+	s.Fails("would drop all branches", s.Writes("", s.block("t", "iceberg.table.commit-branch = b, schema_save_mode = RECREATE_SCHEMA")))
+	s.Must(s.Run("copy", place, "-", "--set", "query=SELECT name FROM t"))
+	s.Says("(?m)^31.12.2024")
+	s.Must(s.Run("connection", "set", "-m", "local", "lake", "--type", "Iceberg", fmt.Sprintf(`iceberg.catalog.config={"type":"rest","uri":%q,"header.Cookie":"c00kie-value"}`, s.url)))
+	s.Must(cmp.Or(s.Run("connection", "list", "-m", "local", "-o", "json"), s.Run("look", "@lake/"+s.name("t"))))
+	if strings.Contains(s.Output(), "c00kie-value") {
+		t.Errorf("the output has the secret:\n%s", s.Output())
+	}
+}
+
+func TestUpsertAfterAPartitionColumnWasDropped(t *testing.T) {
+	s := newSite(t)
+	s.Must(s.write(s.Input("schema { fields { id = bigint, name = string, n = int } }", strings.ReplaceAll(contract.Numbered(1, 3), "}", `,"n":1}`)), "t", "iceberg.table.partition-keys = n"))
+	s.python("t", `load(T).update_spec().remove_field("n").commit(); load(T).update_schema().delete_column("n").commit()`)
+	s.append("t", 3, 4, keyed)
+	s.holds("t", contract.Numbered(1, 4), "Java", "PyIceberg")
+}
+
+func TestLongDefaultsStayExact(t *testing.T) {
+	s := newSite(t)
+	s.append("t", 1, 1, version3)
+	s.python("t", `from pyiceberg.types import LongType
+load(T).update_schema().add_column("n", LongType(), default_value=9007199254740993).commit()`)
+	s.Must(s.write(s.Input("schema { fields { id = bigint, more = int } }", `{"id":2}`), "t", "iceberg.table.schema-evolution-enabled = true"))
+	s.holds("t", `{"id":1,"name":"1","n":9007199254740993} {"id":2,"n":9007199254740993}`, "Java")
+}
+
 func TestExamples(t *testing.T) {
 	s := newSite(t)
 	example := func(n int) string {

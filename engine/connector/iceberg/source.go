@@ -1,7 +1,6 @@
 package iceberg
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,7 +59,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		blocks = []*option.Values{opts}
 	}
 	for _, block := range blocks {
-		t := &sourceTable{name: catalog.Name{Namespace: cmp.Or(block.String("namespace"), opts.String("namespace")), Table: block.String("table")}}
+		t := &sourceTable{name: nameOf(opts, block)}
 		if err := t.name.Check(); err != nil {
 			return nil, block.Problem("table", "", "%v", err)
 		}

@@ -41,7 +41,7 @@ const (
 	fromTime     = "FROM_SNAPSHOT_TIMESTAMP"
 )
 
-var secretKeys = []string{"token", "credential", "secret", "key", "password", "authorization"}
+var secretKeys = []string{"token", "credential", "secret", "key", "password", "header."}
 
 var connectionOptions = append([]option.Option{
 	{Key: catalogKey, Group: option.Connection, Main: true, Type: option.Map, Secrets: secretKeys,

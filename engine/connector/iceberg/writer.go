@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -18,19 +21,21 @@ const writerMemory = 48 << 20
 
 // writer stores the rows of all tables in files, which the committers add to the tables.
 type writer struct {
-	task    plugin.Task
-	ctx     context.Context // of open files
-	cancel  context.CancelFunc
-	inputs  joined
-	outputs []*output // by input
-	memory  int64
-	started bool // a checkpoint has been reported that replaces old rows
+	task     plugin.Task
+	ctx      context.Context // of open files
+	cancel   context.CancelFunc
+	inputs   joined
+	outputs  []*output // by input
+	memory   int64
+	warnings plugin.WarnOnce
+	started  bool // a checkpoint has been reported that replaces old rows
 }
 
 // output is the state of a target table. Inputs with the same target share it, so that their changes stay in order.
 type output struct {
 	*sink    // of the first input, whose committer gets the steps
 	index    int
+	uuid     string           // of the table, once it is loaded
 	stored   *catalog.Table   // loaded again after each checkpoint
 	bindings map[int]*binding // by input
 	changed  bool             // there has been an update or delete
@@ -100,6 +105,9 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	if o.changed = o.changed || rows.Kinds != nil; o.changed || s.upsert {
 		key = bound.key
 	}
+	if key != nil && bound.omitted != nil && !s.Shared() {
+		w.warnings.Warn(w.task.Log, s.name.String(), "a row that is replaced loses its values in the columns that the input lacks", "table", s.name.String(), "columns", strings.Join(bound.omitted, ", "))
+	}
 	if o.open != nil && !slices.Equal(o.open.key, key) {
 		err = w.seal(o)
 	}
@@ -142,10 +150,14 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 		return err
 	}
 	t, err := o.change(ctx, w.task, edit)
-	if err == nil {
-		o.stored, o.bindings = t.ForWriting(o.writeProperties), map[int]*binding{}
+	if err != nil {
+		return err
 	}
-	return err
+	if o.uuid = cmp.Or(o.uuid, t.UUID); o.uuid != t.UUID {
+		return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
+	}
+	o.stored, o.bindings = t.ForWriting(o.writeProperties), map[int]*binding{}
+	return nil
 }
 
 // seal turns the open files of an output into a step.
@@ -176,7 +188,12 @@ func (w *writer) ChangeSchema(ctx context.Context, input int, change *record.Sch
 func (w *writer) Act(ctx context.Context, input int, action record.TableAction) error {
 	defer context.AfterFunc(ctx, w.cancel)()
 	o := w.outputs[input]
-	err := w.seal(o)
+	err := w.reload(ctx, o, func(*table.Edit) error { return nil }) // an error here fails only this table, and one of the committer fails all
+	if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.AbandonPass {
+		return nil
+	} else if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.BeginPass && o.opts.String("schema_save_mode") == savemode.CreateIfMissing {
+		o.uuid, err = "", target{sink: o.sink}.Create(ctx)
+	}
 	o.steps = append(o.steps, step{Action: &action})
 	return o.fail(err)
 }

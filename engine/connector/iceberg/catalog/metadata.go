@@ -1,12 +1,14 @@
 package catalog
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	ice "github.com/apache/iceberg-go"
@@ -100,7 +102,42 @@ func Parse(data []byte) (*Metadata, error) {
 	if _, found := m.Refs[MainBranch]; !found && current != -1 {
 		m.Refs[MainBranch] = Ref{Snapshot: current, Type: "branch"}
 	}
-	return m, m.index()
+	if err := m.index(); err != nil {
+		return nil, err
+	}
+	for i, raw := range m.list("schemas") {
+		if s := m.Schemas[i]; bytes.Contains(raw, []byte(`-default"`)) {
+			root := s.AsStruct()
+			exactDefaults(&root, raw)
+			m.Schemas[i] = ice.NewSchemaWithIdentifiers(s.ID, s.IdentifierFieldIDs, root.FieldList...)
+		}
+	}
+	return m, nil
+}
+
+// exactDefaults replaces the defaults of longs, which iceberg-go rounds to a float64, by those in the JSON of their type.
+func exactDefaults(t ice.Type, data json.RawMessage) {
+	var raw struct {
+		Fields         []map[string]json.RawMessage
+		Element, Value json.RawMessage
+	}
+	_ = json.Unmarshal(data, &raw) // a primitive type is a string
+	switch t := t.(type) {
+	case *ice.ListType:
+		exactDefaults(t.Element, raw.Element)
+	case *ice.MapType:
+		exactDefaults(t.ValueType, raw.Value)
+	case *ice.StructType:
+		for i, given := range raw.Fields {
+			f := &t.FieldList[i]
+			exactDefaults(f.Type, given["type"])
+			for key, value := range map[string]*any{"initial-default": &f.InitialDefault, "write-default": &f.WriteDefault} {
+				if n, err := strconv.ParseInt(string(given[key]), 10, 64); err == nil && f.Type.Equals(ice.Int64Type{}) {
+					*value = n
+				}
+			}
+		}
+	}
 }
 
 func (m *Metadata) index() error {
@@ -150,6 +187,22 @@ func (m *Metadata) KeyFields(ids []int) ([]ice.NestedField, error) {
 		return nil, plugin.Permanent(fmt.Errorf("the key has the field IDs %v, but only top-level columns that are not nested can identify a row", ids))
 	}
 	return out, nil
+}
+
+// SchemaFor returns the current schema and the dropped columns of a partition spec. Without their types, manifests would lose partition values.
+func (m *Metadata) SchemaFor(spec ice.PartitionSpec) *ice.Schema {
+	out := m.Schema()
+	for _, p := range spec.Fields() {
+		for _, s := range slices.Backward(m.Schemas) {
+			if _, known := out.FindFieldByID(p.SourceID()); known {
+				break
+			} else if f, found := s.FindFieldByID(p.SourceID()); found {
+				f.Name = fmt.Sprint("_dropped_", f.ID)
+				out = ice.NewSchema(out.ID, append(out.Fields(), f)...)
+			}
+		}
+	}
+	return out
 }
 
 // Spec returns a partition spec. An unknown one has no fields.

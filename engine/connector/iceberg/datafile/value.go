@@ -135,8 +135,8 @@ func Default(f ice.NestedField, value any) (arrow.Array, error) {
 		return array.MakeArrayOfNull(memory.DefaultAllocator, c.Type.Arrow(), 1), err
 	}
 	text := fmt.Sprint(value)
-	switch number, isFloat := value.(float64); {
-	case c.Children != nil, isFloat && c.Type.Kind.Integer() && math.Abs(number) >= 1<<53:
+	switch {
+	case c.Children != nil:
 		return nil, plugin.Permanent(fmt.Errorf("the default of column %s is not supported", f.Name))
 	case c.Type.Kind == record.Bytes:
 		data, err := hex.DecodeString(text)

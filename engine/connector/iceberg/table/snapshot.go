@@ -84,7 +84,7 @@ func (e *Edit) writeManifests(ctx context.Context, parent *catalog.Snapshot) (li
 	writerOf := func(f *datafile.File) *manifestWriter {
 		kind := kindOf(f)
 		if writers[kind] == nil {
-			writers[kind] = &manifestWriter{edit: e, content: kind.content, spec: avroSafe(e.Table.Spec(kind.spec))}
+			writers[kind] = &manifestWriter{edit: e, content: kind.content, spec: avroSafe(e.Table.Spec(kind.spec)), schema: e.Table.SchemaFor(e.Table.Spec(kind.spec))}
 		}
 		return writers[kind]
 	}
@@ -93,7 +93,7 @@ func (e *Edit) writeManifests(ctx context.Context, parent *catalog.Snapshot) (li
 	}
 	for _, f := range e.added {
 		w := writerOf(f)
-		entry, err := f.Entry(w.spec, e.Table.Schema())
+		entry, err := f.Entry(w.spec, w.schema)
 		if err == nil {
 			err = w.write(ctx, (*ice.ManifestWriter).Add, entry)
 		}
@@ -149,6 +149,7 @@ type manifestWriter struct {
 	edit    *Edit
 	spec    ice.PartitionSpec
 	content ice.ManifestContent
+	schema  *ice.Schema
 	buffer  bytes.Buffer
 	open    *ice.ManifestWriter
 	entries int
@@ -158,7 +159,7 @@ type manifestWriter struct {
 func (w *manifestWriter) write(ctx context.Context, status func(*ice.ManifestWriter, ice.ManifestEntry) error, entry ice.ManifestEntry) (err error) {
 	if t := w.edit.Table; w.open == nil {
 		w.buffer.Reset()
-		w.open, err = ice.NewManifestWriter(t.Version, &w.buffer, w.spec, t.Schema(), w.edit.Snapshot.ID, ice.WithManifestWriterContent(w.content))
+		w.open, err = ice.NewManifestWriter(t.Version, &w.buffer, w.spec, w.schema, w.edit.Snapshot.ID, ice.WithManifestWriterContent(w.content))
 	}
 	if err == nil {
 		err = status(w.open, entry)
