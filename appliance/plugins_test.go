@@ -159,6 +159,9 @@ func TestPluginsAreDescribed(t *testing.T) {
 		if e.Category == "" {
 			t.Errorf("%s %s has no category: add it to engine/plugin/catalog", e.Kind, e.Name)
 		}
+		if !e.Supported && e.Instead == "" {
+			t.Errorf("%s %s is not supported: name an alternative in engine/plugin/catalog", e.Kind, e.Name)
+		}
 		if e.Spec == nil {
 			continue
 		}
