@@ -1,6 +1,7 @@
 package influxdb
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ type decoder struct {
 
 	count, bytes int
 	rejected     map[int]error
+	truncated    bool // a time was more precise than unit
 }
 
 func newDecoder(table *record.Schema, unit int64) *decoder {
@@ -84,6 +86,9 @@ func (d *decoder) addValue(i int, cell []byte) (err error) {
 	case cell == nil || string(cell) == "null":
 		b.AppendNull()
 		return nil
+	case hasReplacedBytes(cell):
+		b.AppendNull()
+		return errors.New("the stored text is not valid UTF-8, and the server has replaced its invalid bytes")
 	case cell[0] == '"':
 		d.scratch, err = convert.UnescapeJSON(d.scratch[:0], cell[1:len(cell)-1])
 		cell = d.scratch
@@ -93,10 +98,17 @@ func (d *decoder) addValue(i int, cell []byte) (err error) {
 		if timestamps, ok := b.(*array.TimestampBuilder); ok {
 			return cmp.Or(err, appendTimestamp(timestamps, c.Type, nanos))
 		}
+		d.truncated = d.truncated || nanos%d.unit != 0
 		d.scratch = strconv.AppendInt(d.scratch[:0], nanos/d.unit, 10)
 		cell = d.scratch
 	}
 	return cmp.Or(err, d.parsers[i](b, cell))
+}
+
+// hasReplacedBytes relies on the server's JSON encoder, which escapes U+FFFD only where it stands for an invalid byte.
+func hasReplacedBytes(cell []byte) bool {
+	escape := []byte(`\ufffd`)
+	return bytes.Contains(cell, escape) && bytes.Contains(bytes.ReplaceAll(cell, []byte(`\\`), nil), escape)
 }
 
 func appendTimestamp(b *array.TimestampBuilder, t record.Type, nanos int64) error {

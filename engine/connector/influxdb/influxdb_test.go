@@ -14,6 +14,7 @@ import (
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
+	"seikan/engine/plugin"
 )
 
 func TestMain(m *testing.M) { contract.Main(m) }
@@ -106,6 +107,40 @@ func TestDroppedPointsAreRejectedRows(t *testing.T) {
 
 	s.Must(s.write(`m s="in another shard" 1700000000000000000`))
 	s.Fails("several types", s.Run("look", s.url+"/m"))
+}
+
+func TestTheSourceReportsWhatTheServerOmits(t *testing.T) {
+	s := start(t)
+	read := func(sql, fields, more, want string) error {
+		return s.Reads("", s.block(fmt.Sprintf("sql = %q, schema { fields { %s } }\n%s", sql, fields, more)), want)
+	}
+	s.Must(s.write("m,h=a v=1.5 1\nm v=\"text\" 1700000000000000000\nvalid s=\"\ufffd\\\\ufffd\" 1\ninvalid s=\"\xff\" 1\nn,h=1 v=1 1"))
+	s.Must(read("select v::string as w from m", "w = string", "", `{"w":"text"}`))
+	s.Must(read("select max from (select MAX(v) from n)", "max = int", "", `{"max":1}`))
+	s.Must(read("select s from valid;", "s = string", "", `{"s":"\ufffd\\ufffd"}`))
+	if strings.Contains(s.Output(), "several types") || strings.Contains(s.Output(), "neither a field") {
+		t.Errorf("a false warning: %s", s.Output())
+	}
+	s.Must(read(`select v, typo from parts."autogen".m tz('UTC')`, "v = string, typo = int, time = bigint", "epoch = s", `{"v":"1.5","time":0}`))
+	s.Says("(?s)several types.*neither a field nor a tag.*times are truncated")
+	s.Fails("not valid UTF-8", read("select * from invalid", "s = string", "", ""))
+	for _, column := range []string{"h", "typo"} {
+		s.Fails("not a numeric field", read("select * from n", "v = int", "lower_bound = 0, upper_bound = 9, partition_num = 2, split_column = "+column, ""))
+	}
+	s.Must(s.answers("CREATE RETENTION POLICY archive ON parts DURATION INF REPLICATION 1", ""))
+	s.Must(cmp.Or(s.Writes(contract.Numbered(1, 1), s.block("measurement = n, rp = archive")), s.Run("copy", s.url+"/n", "n.csv")))
+	s.Says("not read.*policy=archive")
+}
+
+func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
+	s := start(t)
+	const n = 2 * plugin.BatchRows
+	var rows strings.Builder
+	for i := range n + 100 {
+		fmt.Fprintf(&rows, `{"id":%d,"name":"%d"}`+"\n", 1700000000+i%n, i)
+	}
+	s.Must(s.Writes(rows.String(), s.block("measurement = m, key_time = id")))
+	s.Says("(?s)points in 1970.*overwrite each other")
 }
 
 func TestRetentionPolicies(t *testing.T) {

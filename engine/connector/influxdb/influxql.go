@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -19,6 +20,45 @@ type statement struct {
 	// divisible indicates that the result is the union of the results of ranges: the query neither aggregates nor limits its rows.
 	divisible bool
 	wildcard  bool // the columns depend on the data
+	references
+}
+
+// references are the names in a SELECT statement and its subqueries.
+type references struct {
+	sources  []string        // the FROM clauses that list measurements
+	untyped  map[string]bool // words and identifiers that have no cast
+	computed map[string]bool // aliases and functions
+}
+
+// findReferences takes the tokens of a statement, without spaces and comments.
+func findReferences(tokens []string) references {
+	r := references{untyped: map[string]bool{}, computed: map[string]bool{}}
+	if len(tokens) == 0 || !strings.EqualFold(tokens[0], "SELECT") {
+		return r
+	}
+	endsSources := func(token string) bool {
+		return slices.Contains([]string{"(", ")", "", "WHERE", "GROUP", "ORDER", "LIMIT", "OFFSET", "SLIMIT", "SOFFSET", "TZ", "FILL"}, strings.ToUpper(token))
+	}
+	tokens = append(tokens, "")
+	for i := 1; i < len(tokens)-1; i++ {
+		name, rest := tokens[i], tokens[i+1:]
+		if unquoted, err := strconv.Unquote(name); err == nil && name[0] == '"' {
+			name = unquoted
+		}
+		switch {
+		case strings.EqualFold(tokens[i], "FROM"):
+			if n := slices.IndexFunc(rest, endsSources); n > 0 {
+				r.sources, i = append(r.sources, " FROM "+strings.TrimSuffix(strings.Join(rest[:n], ""), ",")), i+n
+			}
+		case rest[0] == "(":
+			r.computed[strings.ToLower(name)] = true
+		case strings.EqualFold(tokens[i-1], "AS"):
+			r.computed[name] = true
+		case rest[0] != ":":
+			r.untyped[name] = true
+		}
+	}
+	return r
 }
 
 var (
@@ -40,14 +80,17 @@ func nextToken(text, previous string) string {
 // parseStatement returns false unless text is one SELECT without INTO, or one SHOW. The server would run any statement, even for a preview.
 func parseStatement(text string) (s statement, ok bool) {
 	part, previous, depth := &s.head, "", 0
+	var tokens []string
 	for s.divisible = true; text != ""; {
 		token := nextToken(text, previous)
 		text = text[len(token):]
 		word := strings.ToUpper(strings.TrimSpace(token))
-		switch {
-		case word == "", strings.HasPrefix(word, "--"), strings.HasPrefix(word, "/*"):
+		if word == "" || strings.HasPrefix(word, "--") || strings.HasPrefix(word, "/*") {
 			*part += " "
 			continue
+		}
+		tokens = append(tokens, strings.TrimSuffix(token, ";"))
+		switch {
 		case word == "INTO", previous == ";", previous == "" && word != "SELECT" && word != "SHOW":
 			return s, false
 		case word == ";":
@@ -70,6 +113,7 @@ func parseStatement(text string) (s statement, ok bool) {
 		}
 		*part, previous = *part+token, word
 	}
+	s.references = findReferences(tokens)
 	return s, previous != ""
 }
 

@@ -64,6 +64,8 @@ type mapping struct {
 	time        string // a column, or "" for the time of writing
 	tags        []string
 	unit        int64 // see epochUnit
+	unitGiven   bool
+	seed        maphash.Seed
 	log         *slog.Logger
 	warnings    plugin.WarnOnce
 }
@@ -124,16 +126,16 @@ func (m *mapping) encoder(b *record.Batch) (bulk.Encoder, error) {
 		return nil, err
 	}
 	e := &lineEncoder{layout: l, columns: b.Data.Columns()}
-	timeOf, seed, seen := m.times(b), maphash.MakeSeed(), make(map[[2]uint64]bool, b.Rows())
+	timeOf, seen := m.times(b), make(map[uint64]bool, b.Rows())
 	return func(dst []byte, row int, _ bool) (bulk.Change, error) {
 		at, badTime := timeOf(row)
 		dst, badTag := e.appendSeries(dst, row)
-		identity := [2]uint64{maphash.Bytes(seed, dst), uint64(at)}
+		identity := maphash.Comparable(m.seed, [2]uint64{maphash.Bytes(m.seed, dst), uint64(at)})
 		dst, badField := e.appendFields(dst, row)
 		if err := cmp.Or(badTime, badTag, badField); err != nil {
 			return bulk.Change{}, err
 		}
-		if seen[identity] && b.Kind(row) == record.Insert {
+		if b.Kind(row) == record.Insert && m.time != "" && (seen[identity] || overwritesRecent(identity, maphash.Bytes(m.seed, dst))) {
 			m.warnings.Warn(m.log, "", "rows with the same time and tags overwrite each other; add the columns that tell them apart to key_tags", "measurement", m.measurement)
 		}
 		seen[identity] = true

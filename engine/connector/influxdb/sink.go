@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"hash/maphash"
 	"net/http"
 	"slices"
 	"strings"
@@ -23,7 +24,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		return nil, err
 	}
 	c.policy = opts.String("rp")
-	m := &mapping{measurement: cmp.Or(opts.String("measurement"), table.Table()), time: opts.String("key_time"), tags: opts.List("key_tags"), unit: epochUnit(opts), log: job.Log}
+	m := &mapping{measurement: cmp.Or(opts.String("measurement"), table.Table()), time: opts.String("key_time"), tags: opts.List("key_tags"), unit: epochUnit(opts),
+		unitGiven: opts.Given("epoch"), seed: maphash.MakeSeed(), log: job.Log}
 	if m.measurement == "" {
 		return nil, opts.Problem("measurement", "", "the source table has no name, so measurement is required")
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -21,9 +22,11 @@ type source struct {
 	measurement string // "" for a query
 	statement   statement
 	table       *record.Schema
-	described   bool     // table has all columns of the measurement
-	tags        []string // of the measurement
-	unit        int64    // see epochUnit
+	described   bool        // table has all columns of the measurement
+	tags        []string    // of the measurement
+	unit        int64       // see epochUnit
+	splitColumn string      // "" without ranges
+	checked     atomic.Bool // by checkOmissions
 	warnings    plugin.WarnOnce
 }
 
@@ -46,7 +49,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 	} else {
 		s.measurement = opts.String("measurement")
-		s.statement = statement{head: "SELECT *" + s.from(), divisible: true, wildcard: true}
+		s.statement = statement{head: "SELECT *" + s.from(), divisible: true, wildcard: true, references: references{sources: []string{s.from()}}}
 		var stored *record.Schema
 		if err := retry.Planning(job).Do(ctx, func() (err error) { stored, err = s.describe(ctx); return err }); err != nil {
 			return nil, fmt.Errorf("measurement %s of %s: %w", s.measurement, c, err)
@@ -112,6 +115,7 @@ func (s *source) divide(opts *option.Values) error {
 	if !s.statement.divisible {
 		n = 1
 	}
+	s.splitColumn = column
 	s.Splits = func(context.Context) (splits []plugin.Split, _ error) {
 		for i, condition := range ranges(column, lower, upper, n) {
 			splits = append(splits, plugin.Split{ID: fmt.Sprint("range-", i), Data: []byte(condition)})
@@ -126,12 +130,18 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	rows, query, began := newDecoder(s.table, s.unit), s.statement.where(string(split.Data)), false
 	defer rows.builder.Release()
 	emit := func() error {
+		if rows.truncated {
+			s.warnings.Warn(out.Task.Log, "epoch", "times are truncated to the unit of epoch; to keep them, set epoch = n")
+		}
 		batch, rejected := rows.take()
 		return out.EmitRows(batch, rejected, nil)
 	}
 	policy := retry.Planning(plugin.Job{Started: out.Task.RunID != "", Log: out.Task.Log})
 	policy.Retryable = func(err error) bool { return !began && !plugin.IsPermanent(err) }
 	err := policy.Do(ctx, func() error {
+		if err := s.checkOmissions(ctx, out.Task.Log); err != nil {
+			return err
+		}
 		return s.client.query(ctx, query, func(part series) error {
 			began = true
 			if err := cmp.Or(s.checkColumns(part, out.Task), rows.add(part)); err != nil || rows.count < out.Task.MaxRows()-chunkRows && rows.bytes < plugin.BatchBytes {

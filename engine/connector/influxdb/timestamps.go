@@ -34,6 +34,7 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 	t, values := b.Schema.Columns[i].Type, b.Data.Column(i)
 	format := convert.Printer(t, convert.Options{})
 	var text []byte
+	unitInDoubt := !m.unitGiven
 	return func(row int) (nanos int64, _ error) {
 		var ok bool
 		switch timestamps, _ := values.(*array.Timestamp); {
@@ -46,6 +47,12 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 		default:
 			text = format(text[:0], values, row)
 			nanos, ok = parseTime(text, m.unit)
+			if unitInDoubt && nanos > 0 && nanos < int64(365*24*time.Hour) {
+				if _, number := convert.ParseInt(text); number {
+					unitInDoubt = false
+					m.warnings.Warn(m.log, "epoch", "numbers are taken as nanoseconds, which puts points in 1970; for another unit, set epoch", "column", m.time)
+				}
+			}
 		}
 		if !ok {
 			return 0, fmt.Errorf("column %s: %.100q is not a time from 1677 to 2262; for a number, check epoch", m.time, format(nil, values, row))

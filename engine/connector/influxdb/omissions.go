@@ -1,0 +1,91 @@
+package influxdb
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+
+	"seikan/engine/plugin"
+)
+
+// checkOmissions reports the data that the server would leave out of the result without an error.
+func (s *source) checkOmissions(ctx context.Context, log *slog.Logger) error {
+	if s.checked.Load() {
+		return nil
+	}
+	types, err := s.storedTypes(ctx)
+	if err != nil || len(types) == 0 {
+		return err
+	}
+	q := s.statement
+	for name, stored := range types {
+		if len(stored) > 1 && (q.untyped[name] || q.wildcard && s.table.Index(name) >= 0) {
+			s.warnings.Warn(log, "types "+name, "a field has several types, and the query omits or converts the values of all but one; select each with ::TYPE", "field", name, "types", stored)
+		}
+	}
+	isStored := func(name string) bool { return name != timeColumn && !q.computed[name] }
+	for _, name := range s.table.Names() {
+		if q.untyped[name] && isStored(name) && types[name] == nil {
+			s.warnings.Warn(log, name, "the query names a column that is neither a field nor a tag, so its values are null", "column", name)
+		}
+	}
+	if name := s.splitColumn; name != "" && isStored(name) {
+		if !slices.ContainsFunc(types[name], func(t string) bool { return t == "float" || t == "integer" || t == "unsigned" }) {
+			return plugin.Permanent(fmt.Errorf("split_column %s is not a numeric field, so no point is in its ranges; choose such a field, or time", name))
+		}
+		s.warnings.Warn(log, "split_column", "points that lack split_column or are outside its bounds are not read", "split_column", name)
+	}
+	if s.measurement != "" && s.client.policy == "" {
+		if err := s.checkOtherPolicies(ctx, log); err != nil && !plugin.IsPermanent(err) { // some versions list policies only for administrators
+			return err
+		}
+	}
+	s.checked.Store(true)
+	return nil
+}
+
+// storedTypes returns the types of the fields and tags that the statement can select. A field's type may differ between shards.
+func (s *source) storedTypes(ctx context.Context) (map[string][]string, error) {
+	types := map[string][]string{}
+	for _, from := range s.statement.sources {
+		for _, what := range []string{"FIELD", "TAG"} {
+			keys, err := s.client.show(ctx, what+" KEYS"+from)
+			if plugin.IsPermanent(err) { // SHOW accepts fewer sources than SELECT, which reports the real errors
+				return nil, nil
+			} else if err != nil {
+				return nil, err
+			}
+			for _, key := range keys {
+				if t := cmp.Or(key[1], "tag"); !slices.Contains(types[key[0]], t) {
+					types[key[0]] = append(types[key[0]], t)
+				}
+			}
+		}
+	}
+	return types, nil
+}
+
+func (s *source) checkOtherPolicies(ctx context.Context, log *slog.Logger) error {
+	var others []string
+	err := s.client.query(ctx, "SHOW RETENTION POLICIES", func(part series) error {
+		var rows [][]any
+		err, i := json.Unmarshal(part.Values, &rows), slices.Index(part.Columns, "default")
+		for _, row := range rows {
+			if i >= 0 && i < len(row) && row[i] == false {
+				others = append(others, fmt.Sprint(row[0]))
+			}
+		}
+		return err
+	})
+	for _, policy := range others {
+		if fields, err := s.client.show(ctx, "FIELD KEYS FROM "+quote(policy)+"."+quote(s.measurement)); err != nil {
+			return err
+		} else if len(fields) > 0 {
+			s.warnings.Warn(log, "rp "+policy, "the measurement is also in a retention policy that is not read; to choose one, set rp", "measurement", s.measurement, "policy", policy)
+		}
+	}
+	return err
+}
