@@ -143,18 +143,48 @@ func (s *session) ensureQueue(name string, f queueFlags) error {
 	return err
 }
 
-// isQuorumQueue finds the type of a queue without receiving a message. AMQP has no request for that, but RabbitMQ names the type when it
-// refuses an argument that only streams take. Versions before 3.10 may start a consumer instead, so they are not asked.
-func (s *session) isQuorumQueue(name string) bool {
+// isAutoDelete redeclares an existing queue, because only a refusal reveals its flags. Without the configure permission, it returns false.
+func (s *session) isAutoDelete(name string, durable bool) bool {
+	refusal := func(durable bool) string {
+		return fmt.Sprint(s.aside(func(c *amqp.Channel) error {
+			_, err := c.QueueDeclare(name, durable, false, false, false, nil)
+			return err
+		}))
+	}
+	reason := refusal(durable)
+	if strings.Contains(reason, "inequivalent arg 'durable'") {
+		reason = refusal(!durable)
+	}
+	return strings.Contains(reason, "inequivalent arg 'auto_delete'")
+}
+
+type queueType int
+
+const (
+	otherQueue queueType = iota // classic or unknown
+	quorumQueue
+	streamQueue
+)
+
+// typeOf finds the type of a queue without receiving a message. AMQP has no request for that, but RabbitMQ names the type when it
+// refuses an argument that only streams take, and a stream refuses a consumer without a prefetch limit.
+// Versions before 3.10 may start a consumer instead, so they are not asked.
+func (s *session) typeOf(name string) queueType {
 	var major, minor int
 	if _, _ = fmt.Sscanf(fmt.Sprint(s.conn.Properties["version"]), "%d.%d", &major, &minor); s.conn.Properties["product"] != "RabbitMQ" || major*100+minor < 310 {
-		return false
+		return otherQueue
 	}
 	err := s.aside(func(c *amqp.Channel) error {
 		_, err := c.Consume(name, "", false, false, false, false, amqp.Table{"x-stream-offset": "next"})
 		return err
 	})
-	return err != nil && strings.Contains(err.Error(), "rabbit_quorum_queue")
+	switch reason := fmt.Sprint(err); {
+	case strings.Contains(reason, "rabbit_quorum_queue"):
+		return quorumQueue
+	case strings.Contains(reason, "prefetch count is not set"):
+		return streamQueue
+	}
+	return otherQueue
 }
 
 // classify marks the refusals that a retry cannot fix.

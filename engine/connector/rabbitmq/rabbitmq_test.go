@@ -98,6 +98,7 @@ func TestRabbitMQ(t *testing.T) {
 			"the examples run": examples, "looking consumes nothing": looking, "quorum queues are browsed only on request": browsingQuorum,
 			"acknowledgments follow the commit": acknowledgments, "kills lose nothing": kills, "prefetch does not wait for checkpoints": prefetch,
 			"streams keep the order": order, "unroutable messages fail": routing, "invalid messages stay": invalidMessages, "options apply": options,
+			"queues that lose messages are reported": lossyQueues,
 		} {
 			t.Run(name, func(t *testing.T) { t.Parallel(); rule(newQueue(t)) })
 		}
@@ -215,12 +216,24 @@ func routing(q queue) {
 	q.pika(`c.queue_bind(q, "amq.direct", "k")`)
 	q.Must(cmp.Or(q.Writes(row, sink), contract.Equal(q.pika("dump()"), row)))
 
+	q.pika(`c.queue_bind(q, "amq.fanout")`)
+	q.Must(cmp.Or(q.Writes(row, "RabbitMQ { "+q.login()+`, exchange = "amq.fanout", routing_key = "" }`), contract.Equal(q.pika("dump()"), row+row)))
+
 	q.name += "-full"
 	q.pika(`fill(1, arguments={"x-max-length": 1, "x-overflow": "reject-publish"})`)
 	job := q.Start("run", q.Job("", q.Input(contract.SimpleSchema, contract.Numbered(2, 2)), q.block("")))
 	wait.For(q.t, "the message is refused", func() bool { return strings.Contains(q.Output(), "may be full") })
 	q.pika("c.basic_get(q, auto_ack=True)")
 	q.Must(cmp.Or(job.Wait(), contract.Equal(q.pika("dump()"), contract.Numbered(2, 2))))
+}
+
+func lossyQueues(q queue) {
+	q.pika("fill(1, auto_delete=True)")
+	q.Must(q.Reads(streaming, q.block(contract.SimpleSchema+", for_e2e_testing = true, durable = false"), contract.Numbered(1, 1)))
+	q.Says("loses its messages")
+	q.name += "-stream"
+	q.pika(`fill(0, arguments={"x-queue-type": "stream"})`)
+	q.Fails("it is a stream", q.Run("run", q.toFiles(streaming, "")))
 }
 
 func invalidMessages(q queue) {

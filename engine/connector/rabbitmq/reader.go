@@ -79,10 +79,15 @@ func (r *reader) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 // follow reads messages as they arrive.
 func (r *reader) follow(ctx context.Context, out *scan.Output) error {
 	s := r.source
-	if s.flags.autoDelete || s.flags.exclusive {
+	err := r.session.ensureQueue(s.queue, s.flags)
+	switch {
+	case err != nil:
+		return err
+	case r.session.typeOf(s.queue) == streamQueue: // each subscription would start at its end
+		return plugin.Permanent(errors.New("it is a stream, which is not supported; use a classic or quorum queue"))
+	case s.flags.autoDelete || s.flags.exclusive || r.session.isAutoDelete(s.queue, s.flags.durable):
 		r.task.Log.Warn("an auto-delete or exclusive queue loses its messages when the job stops or restarts", "queue", s.queue)
 	}
-	err := r.session.ensureQueue(s.queue, s.flags)
 	c := &consumer{channel: r.session.channel, queue: s.queue, maxMessages: s.prefetch, maxBytes: plugin.ReadAhead}
 	limit := uint64(math.MaxUint64)
 	if s.oneMessage {
@@ -108,7 +113,7 @@ func (r *reader) drain(ctx context.Context, out *scan.Output) error {
 	if err != nil {
 		return err
 	}
-	if r.browsing && !r.source.browseQuorum && r.session.isQuorumQueue(queue.Name) {
+	if r.browsing && !r.source.browseQuorum && r.session.typeOf(queue.Name) == quorumQueue {
 		return errors.New("a quorum queue drops messages that are requeued more often than its delivery limit; to read it without consuming anyway, set browse_quorum_queue = true")
 	}
 	if queue.Consumers > 0 {

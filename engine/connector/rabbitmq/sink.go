@@ -29,7 +29,10 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if flags.exclusive {
 		return nil, opts.Problem("exclusive", "", "an exclusive queue is deleted with its messages when the sink disconnects; set exclusive = false")
 	}
-	if key == "" {
+	if queue+exchange+key == "" {
+		return nil, opts.Problem("queue_name", "", "the name of the queue is empty")
+	}
+	if key == "" && queue != "" {
 		if exchange != "" {
 			opts.Ignore("exchange", "without routing_key, messages go directly to queue_name")
 		}
