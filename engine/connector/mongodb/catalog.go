@@ -22,7 +22,8 @@ type Collection struct {
 	Path record.TablePath
 	// Derived indicates a view or a time series, which has neither an index on _id nor a change stream.
 	Derived      bool
-	uuid, viewOn string // "" if the user may only list names
+	uuid, viewOn string   // "" if the user may only list names
+	options      bson.Raw // likewise
 }
 
 // Selection chooses collections. The zero value has all but the server's own.
@@ -86,7 +87,7 @@ func listCollections(ctx context.Context, db *mongo.Database, filter bson.M) (al
 		specs, err = db.ListCollectionSpecifications(ctx, filter, options.ListCollections().SetNameOnly(true).SetAuthorizedCollections(true))
 	}
 	for _, spec := range specs {
-		one := Collection{Path: record.TablePath{Database: db.Name(), Table: spec.Name}, Derived: spec.Type != "collection"}
+		one := Collection{Path: record.TablePath{Database: db.Name(), Table: spec.Name}, Derived: spec.Type != "collection", options: spec.Options}
 		if one.viewOn, _ = spec.Options.Lookup("viewOn").StringValueOK(); spec.UUID != nil {
 			one.uuid = hex.EncodeToString(spec.UUID.Data)
 		}

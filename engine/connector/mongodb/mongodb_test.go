@@ -58,7 +58,8 @@ func TestWithAServer(t *testing.T) {
 	t.Parallel()
 	env := parts.Own(t, "mongodb").Env
 	for name, test := range map[string]func(site){"copies": site.copiesKeepEveryByte, "inference": site.inferenceDropsNothing, "splits": site.splitsHaveEachDocumentOnce,
-		"restore": site.aRestoreKeepsColumnsAndPosition, "sink": site.sinkOptions, "guards": site.guards, "manual": site.manual, "named": site.namedConnections} {
+		"restore": site.aRestoreKeepsColumnsAndPosition, "sink": site.sinkOptions, "guards": site.guards, "manual": site.manual, "named": site.namedConnections,
+		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})
@@ -201,4 +202,41 @@ func (s site) namedConnections() {
 	}
 	s.py.Run(`assert client.named2.list_collection_names() == ["fs.files"] and stored(client.named2["fs.files"]) == stored(db["fs.files"])`)
 	s.Must(s.Run("look", "@target/fs.files"))
+}
+
+func (s site) transformsKeepTypes() {
+	s.py.Run(`o = ObjectId(); db.a.insert_one({"n": {"o": o, "os": str(o), "items": [{"_id": o}]}, "refs": [o], "mixed": [1, "x"], "u": Binary(b"x" * 16, 4)})`)
+	s.Must(s.Run("copy", s.url("/a"), s.url("/b"), "--query", "SELECT _id, n, refs, mixed, u FROM a"))
+	s.py.Run(`assert db.a.find_one() == db.b.find_one(), db.b.find_one()`)
+}
+
+func (s site) exportsGetTheirTypes() {
+	s.py.Run(`db.a.insert_many({"at": DatetimeMS(5), "born": DatetimeMS(i), "d": Decimal128("1.10"), "n": [Int64(2**60), 1][i > 0], "b": b"x", "refs": [ObjectId()]} for i in (-1, 1))`)
+	for _, mode := range []string{"RELAXED", "CANONICAL"} {
+		s.Must(s.Run("copy", s.File(".jsonl", s.py.Run(`for d in db.a.find(): print(json_util.dumps(d, json_options=json_util.`+mode+`_JSON_OPTIONS))`)), s.url("/b"), "--replace"))
+		s.py.Run(`assert list(db.a.find().sort("_id")) == list(db.b.find().sort("_id")), list(db.b.find())`)
+	}
+}
+
+func (s site) aCopyKeepsOtherFields() {
+	s.py.Run(`db.a.insert_one({"_id": 7, "id": 1, "own": True})`)
+	s.Must(s.Run("copy", s.File(".csv", "id,price\n1,5\n"), s.url("/a"), "--key", "id"))
+	s.Must(s.Run("copy", s.File(".csv", "_id,id,a.b\n8,1,$x\n9,2,y\n"), s.url("/a"), "--key", "id"))
+	s.py.Run(`assert list(db.a.find()) == [{"_id": 7, "id": 1, "own": True, "price": 5, "a.b": "$x"}, {"_id": 9, "id": 2, "a.b": "y"}], list(db.a.find())`)
+}
+
+func (s site) uniqueValuesAreExchanged() {
+	s.py.Run(`db.a.insert_many({"_id": i, "u": 3} for i in (1, 2)); db.b.insert_many({"_id": i, "u": i, "old": 1} for i in (1, 2, 3)); db.b.create_index("u", unique=True); before = stored(db.b)`)
+	s.Fails("duplicate key", s.Run("copy", s.url("/a"), s.url("/b")))
+	s.py.Run(`assert stored(db.b) == before; db.a.update_many({}, [{"$set": {"u": {"$subtract": [3, "$_id"]}}}])`)
+	s.Must(s.Run("copy", s.url("/a"), s.url("/b")))
+	s.py.Run(`assert stored(db.b) == stored(db.a) + before[2:]`)
+}
+
+func (s site) lossesAreAnnounced() {
+	s.py.Run(`db.create_collection("a", capped=True, size=4096, collation={"locale": "en", "strength": 2})`)
+	s.Must(s.Run("copy", s.File(".csv", "id,at\na,2024-01-01T00:00:00.0001Z\n"), s.url("/a"), "--key", "id,at", "--set", "timestamp_as=truncated_date"))
+	s.Says("(?s)less than a millisecond.*is capped.*has a collation")
+	s.Must(s.Run("check", s.Job("job.mode = STREAMING", fmt.Sprintf("MongoDB-CDC { uri = %q, collection = [a], schema { fields { id = string } } }", s.url("")), "Console {}")))
+	s.Says("lacks _id")
 }

@@ -53,7 +53,7 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	if len(r.Keys)+len(r.SourceKey) > 0 || r.Repeatable {
 		block.Put("upsert-enable", true)
-		block.Put("write_mode", "replace")
+		block.Put("write_mode", replaceWhole)
 	}
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)

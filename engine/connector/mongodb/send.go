@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -44,6 +45,9 @@ func modelOf(c *bulk.Change) mongo.WriteModel {
 	case replaceOne:
 		return mongo.NewReplaceOneModel().SetFilter(first).SetReplacement(second).SetUpsert(true)
 	default:
+		if second.Index(0).Key() == mergeStage {
+			return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(bson.A{second}).SetUpsert(true)
+		}
 		return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(second).SetUpsert(true)
 	}
 }
@@ -72,10 +76,44 @@ func (s *Server) send(ctx context.Context, changes []bulk.Change) error {
 						return err
 					}
 				}
+				if err := exchange(ctx, collection, pending); err != nil {
+					return err
+				}
 			}
 		}
 		return nil
 	})
+}
+
+// exchange writes whole documents that hold each other's unique values, by deleting them first. If the server refuses the transaction,
+// nothing changes, and they keep their errors.
+func exchange(ctx context.Context, collection *mongo.Collection, conflicts []*bulk.Change) error {
+	if len(conflicts) < 2 {
+		return nil
+	}
+	var deletes, upserts []mongo.WriteModel
+	for _, c := range conflicts {
+		_, filter, _ := partsOf(c)
+		if c.Shard != replaceOne || filter.Lookup(document.ID).Type == 0 { // a delete would lose other fields, or _id
+			return nil
+		}
+		deletes, upserts = append(deletes, mongo.NewDeleteOneModel().SetFilter(filter)), append(upserts, modelOf(c))
+	}
+	err := collection.Database().Client().UseSession(ctx, func(ctx context.Context) error {
+		_, err := mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) {
+			return collection.BulkWrite(ctx, slices.Concat(deletes, upserts))
+		}, options.Transaction().SetReadPreference(readpref.Primary()))
+		return err
+	})
+	if err == nil {
+		for _, c := range conflicts {
+			c.Err = nil
+		}
+	}
+	if _, refused := errors.AsType[mongo.ServerError](err); refused && !mongo.IsNetworkError(err) && !HasCode(err, transientCodes...) {
+		return nil
+	}
+	return err
 }
 
 // write sets the errors of the changes that the server refuses, and returns the upserts among them that violate a unique index.
@@ -94,6 +132,7 @@ func write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Ch
 		switch c.Err = plugin.Permanent(e.WriteError); {
 		case e.Code != duplicateKey:
 		case c.Shard != insertOne:
+			c.Err = fmt.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended", c.Err)
 			conflicts = append(conflicts, c)
 		default:
 			_, doc, _ := partsOf(c)

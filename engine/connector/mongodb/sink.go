@@ -46,8 +46,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if s.path, err = server.pathOf(opts); err != nil {
 		return nil, err
 	}
-	if !opts.Given("write_mode") { // a merge would keep the fields that the source has removed
-		s.replace = job.Captured && slices.ContainsFunc(table.Columns, document.Completes)
+	if opts.String("write_mode") == replaceWhole || !opts.Given("write_mode") && job.Captured { // a merge would keep the fields that the source has removed
+		s.replace = slices.ContainsFunc(table.Columns, document.Completes)
 	}
 	policy := retry.Outage(nil)
 	if opts.Given("retry.max") {
@@ -59,7 +59,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if err := s.chooseKey(job, opts); err != nil {
 		return nil, err
 	}
-	s.target = &target{server: server, path: s.path, keyless: opts.Bool("upsert-enable") && s.keys == nil}
+	s.target = &target{server: server, path: s.path, upserts: s.upserts, keyless: opts.Bool("upsert-enable") && s.keys == nil}
 	if s.upserts && !slices.Contains(s.keys, document.ID) {
 		s.target.index = s.keys
 	}
@@ -88,6 +88,11 @@ func (s *sink) chooseKey(job plugin.Job, opts *option.Values) (err error) {
 	} else if err != nil {
 		return opts.Problem("primary-key", "", "%v", err)
 	}
+	for _, i := range s.KeyColumns {
+		if c := s.table.Columns[i]; s.upserts && s.timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
+			opts.Warn(opts.Problem("timestamp_as", "", "rows whose key %s differs by less than a millisecond become one document; string keeps them apart", c.Name))
+		}
+	}
 	return nil
 }
 
@@ -112,7 +117,9 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if err := s.Modes.PrepareTable(ctx, task); err != nil {
 		return err
 	}
-	return retry.Outage(task.Log).Do(ctx, func() error { return s.target.checkUpserts(ctx, task.Log) })
+	return retry.Outage(task.Log).Do(ctx, func() error {
+		return cmp.Or(s.target.checkOptions(ctx, task.Log), s.target.checkUpserts(ctx, task.Log))
+	})
 }
 
 // Guarantee implements plugin.GuaranteeReporter.
@@ -167,7 +174,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		if dst, err = s.appendFilter(dst, doc); err != nil {
 			return c, err
 		}
-		switch c.Key = string(dst); {
+		switch c.Key = s.keyOf(doc); {
 		case remove:
 			c.Shard, c.Data = deleteOne, dst
 		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):
@@ -199,6 +206,15 @@ func appendWithID(dst []byte, doc bsoncore.Document) []byte {
 	return bsoncore.UpdateLength(append(dst, 0), start, int32(len(dst)+1)-start)
 }
 
+// keyOf returns the bulk.Change.Key of a document.
+func (s *sink) keyOf(doc bsoncore.Document) string {
+	key := append(append(make([]byte, 0, 128), s.Name...), 0)
+	for _, name := range s.keys {
+		key = bsoncore.AppendValueElement(key, name, document.Canonical(doc.Lookup(name)))
+	}
+	return string(key)
+}
+
 // appendFilter compares with $eq, so that a value is never taken for an operator or a pattern.
 func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	start, dst := bsoncore.AppendDocumentStart(dst)
@@ -212,6 +228,9 @@ func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	return bsoncore.AppendDocumentEnd(dst, start)
 }
 
+// mergeStage begins an update that is the stage of a pipeline. It is slower than $set, but takes no name for a path.
+const mergeStage = "$replaceWith"
+
 // appendMerge appends the update that sets the fields of doc. An existing document keeps its _id, which is immutable.
 func appendMerge(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	elements, err := doc.Elements()
@@ -219,7 +238,8 @@ func appendMerge(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	for _, e := range elements {
 		switch name := e.Key(); {
 		case isPath(name):
-			return dst, fmt.Errorf("an update would take the field %q for a path; rename it, or set write_mode = replace", name)
+			stage, err := bson.Marshal(bson.M{mergeStage: bson.M{"$mergeObjects": bson.A{"$$ROOT", bson.M{"$literal": bson.Raw(doc)}, bson.M{document.ID: "$_id"}}}})
+			return append(dst, stage...), err
 		case name == document.ID:
 			operators = append(operators, bsoncore.BuildDocumentElement(nil, "$setOnInsert", e))
 		default:

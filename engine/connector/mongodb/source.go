@@ -154,7 +154,7 @@ func (s *Source) add(ctx context.Context, c Client, collection Collection) (err 
 const sampleDocuments, sampleBytes = 10_000, 16 << 20
 
 func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema, error) {
-	schema := &record.Schema{Path: t.Path, Columns: document.RawColumns()}
+	schema := &record.Schema{Catalog: document.Catalog, Path: t.Path, Columns: document.RawColumns()}
 	id := s.reading.projection.Lookup(document.ID)
 	included, _ := id.AsInt64OK()
 	keyed := !t.Derived && (id.Type == 0 || included == 1)

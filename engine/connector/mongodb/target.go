@@ -20,7 +20,8 @@ type target struct {
 	server  *Server
 	path    record.TablePath
 	index   []string // fields by which upserts search, unless _id is one
-	keyless bool     // the job asks for upserts, but the rows have no key
+	upserts bool
+	keyless bool // the job asks for upserts, but the rows have no key
 }
 
 func (t *target) in(c Client) *mongo.Collection {
@@ -42,6 +43,26 @@ func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error)
 		return err
 	})
 	return exists, hasRows, err
+}
+
+// checkOptions warns of the options with which a collection keeps fewer documents than it gets.
+func (t *target) checkOptions(ctx context.Context, log *slog.Logger) error {
+	return t.server.Do(ctx, func(c Client) error {
+		found, err := Lookup(ctx, c, t.path)
+		if HasCode(err, unauthorized) {
+			return nil
+		}
+		if found == nil {
+			return err
+		}
+		if capped, _ := found.options.Lookup("capped").BooleanOK(); capped {
+			log.Warn("the collection is capped, so it drops its oldest documents when it is full", "collection", t.path.String())
+		}
+		if t.upserts && found.options.Lookup("collation").Type != 0 {
+			log.Warn("the collection has a collation, so keys that it takes for equal, such as a and A, become one document", "collection", t.path.String())
+		}
+		return nil
+	})
 }
 
 // checkUpserts reports what may let upserts add a row twice.

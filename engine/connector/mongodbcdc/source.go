@@ -68,6 +68,11 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 	if err != nil {
 		return nil, err
 	}
+	for _, t := range db.source.Tables() {
+		if t.Index(document.ID) < 0 {
+			opts.Warn(opts.Problem("collection", "", "the schema of %s lacks _id, so deletes are rejected; add it, and make it the key of the target", t.Path))
+		}
+	}
 	config := cdc.Config{Database: db, Capture: capture{db.source}, Mirror: job.Mirror, Reads: db.source.Reads,
 		Pattern: cdc.NewPattern(db.discover, time.Duration(opts.Int("table-discovery.interval-millis"))*time.Millisecond)}
 	switch opts.String("startup.mode") {

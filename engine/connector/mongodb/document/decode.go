@@ -121,7 +121,7 @@ func (d *Decoder) values(builder array.Builder, t record.Type, source string) ap
 	inferred := d.extra >= 0
 	switch b := builder.(type) {
 	case *array.StringBuilder:
-		return texts(b, asText, source)
+		return texts(b, asText, textSource(source))
 	case *array.BooleanBuilder:
 		return scalars(b.Append, bsoncore.Value.BooleanOK)
 	case *array.Int8Builder:
@@ -214,7 +214,7 @@ func containers(kind bsoncore.Type, begin func(valid bool), add func(name []byte
 func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string) appender {
 	index, members, filled := map[string]int{}, make([]appender, len(t.Fields)), make([]bool, len(t.Fields))
 	for i, f := range t.Fields {
-		index[f.Name], members[i] = i, d.appender(b.FieldBuilder(i), f.Type, source)
+		index[f.Name], members[i] = i, d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name))
 	}
 	add := containers(bsoncore.TypeEmbeddedDocument, b.Append, func(name []byte, v bsoncore.Value, write bool) bool {
 		i, known := index[string(name)]

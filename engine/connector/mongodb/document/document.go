@@ -4,6 +4,7 @@ package document
 import (
 	"bytes"
 	"iter"
+	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
@@ -23,10 +24,40 @@ const (
 	fromObjectID = "objectId"
 	fromUUID     = "uuid"
 	fromJSON     = "json"     // any value, as relaxed Extended JSON
-	fromNested   = "document" // the strings inside are strings or ObjectIds
+	fromNested   = "document" // followed by $ and the path of each ObjectId inside, as in document$.owner$.items.sku
+	fromNumeral  = "numeral"  // stands for record.Column.Numeral
 	// Whole marks the column that has the whole document as relaxed Extended JSON.
 	Whole = "whole document"
 )
+
+// Catalog is the record.Schema.Catalog of inferred tables. It tells their values of Source from the types of other databases.
+const Catalog = "MongoDB"
+
+// memberSource returns the source of a member of a ROW.
+func memberSource(source, name string) string {
+	paths, found := strings.CutPrefix(source, fromNested+"$")
+	if !found {
+		return source
+	}
+	source = fromNested
+	for path := range strings.SplitSeq(paths, "$") {
+		if rest, within := strings.CutPrefix(path, "."+name); within && (rest == "" || rest[0] == '.') {
+			source += "$" + rest
+		}
+	}
+	return source
+}
+
+// textSource returns the source of a STRING that may be within a nested column.
+func textSource(source string) string {
+	switch source {
+	case fromNested:
+		return fromString
+	case fromNested + "$":
+		return fromObjectID
+	}
+	return source
+}
 
 // wrapper is the field under which SeaTunnel puts a value that is not text into a STRING.
 const wrapper = "_value"

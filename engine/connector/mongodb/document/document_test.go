@@ -1,6 +1,8 @@
 package document
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"seikan/engine/convert"
@@ -45,7 +47,7 @@ func TestEveryValueSurvivesTheColumnsOfEveryOther(t *testing.T) {
 	values := []string{"null", "true", "9007199254740993", "0.5", `"0123456789abcdef01234567"`, `{"$oid":"0123456789abcdef01234567"}`, `"{\"_value\":1}"`, `"2024-01-01T00:00:00Z"`,
 		`{"$date":"2024-01-01T00:00:00.123Z"}`, `{"$date":{"$numberLong":"-99999999999999999"}}`, `{"$numberDecimal":"NaN"}`, `{"$timestamp":{"t":1,"i":2}}`, `{"$minKey":1}`, `{"$undefined":true}`,
 		`{"$binary":{"base64":"AA==","subType":"00"}}`, `{"$binary":{"base64":"AA==","subType":"80"}}`, `{"$uuid":"01234567-89ab-cdef-0123-456789abcdef"}`,
-		"{}", `{"a":1}`, `{"a":1,"A":2}`, `{"a":[{"b":null}]}`, "[]", "[1,null]", `[1,"x"]`}
+		"{}", `{"a":1}`, `{"a":1,"A":2}`, `{"a":[{"b":null}]}`, "[]", "[1,null]", `[1,"x"]`, `["0123456789abcdef01234567"]`, `[{"$oid":"0123456789abcdef01234567"}]`}
 	for _, name := range []string{"v", ID, Extra} {
 		for _, seen := range values {
 			var s Sample
@@ -64,6 +66,32 @@ func TestEveryValueSurvivesTheColumnsOfEveryOther(t *testing.T) {
 					t.Errorf("%s after %s: got %s, %v, %v", want, seen, got, err, failed)
 				}
 			}
+		}
+	}
+}
+
+func TestTextsOfOtherSystems(t *testing.T) {
+	numeral := &record.Numeral{Places: 18}
+	for _, c := range []struct {
+		numeral    *record.Numeral
+		text, want string
+	}{
+		{numeral, "1.50", `{"$numberDecimal":"1.50"}`}, {numeral, "NaN", `{"$numberDecimal":"NaN"}`}, {numeral, "1." + strings.Repeat("1", 34), ""},
+		{numeral, "12345678901234567890.500000000000000000", `{"$numberDecimal":"12345678901234567890.50000000000000"}`},
+		{nil, `{"_value": {"$numberInt": "5"}}`, "5"}, {nil, `{"_value":true}`, "true"}, {nil, `{"_value":5}`, `"{\"_value\":5}"`}, {nil, `{"_value":{}}`, `"{\"_value\":{}}"`},
+	} {
+		b, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Numeral: c.numeral}}, parsed(t, fmt.Sprintf(`{"v":%q}`, c.text)))
+		doc, err := Encoder(b, nil, ExactDates)(nil, 0)
+		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || err == nil && string(got) != `{"v":`+c.want+"}" {
+			t.Errorf("%s: got %s, %v", c.text, got, err)
+		}
+	}
+}
+
+func TestEqualNumbersAreOneKey(t *testing.T) {
+	for _, id := range []string{"2", "2.0", `{"$numberDecimal":"2.00"}`} {
+		if b, err := decoded(RawColumns(), parsed(t, `{"_id":`+id+"}")); err != nil || b.Data.Column(0).ValueStr(0) != `{"_value":2}` {
+			t.Errorf("%s: got %v, %v", id, b.Data.Column(0), err)
 		}
 	}
 }

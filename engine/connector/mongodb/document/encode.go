@@ -29,6 +29,8 @@ const (
 	Strings        Timestamps = "string"
 )
 
+var errDigits = errors.New("a Decimal128 has at most 34 significant digits; round the column or cast it to a string in a transform")
+
 // Encoder returns a function that appends a row of b as a document. Unless only is nil, it needs no other columns than these.
 func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []byte, row int) ([]byte, error) {
 	columns, data := b.Schema.Columns, b.Data.Columns()
@@ -57,7 +59,9 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 				continue
 			case displaced:
 				return dst, fmt.Errorf("field %s is both a column and in %s", c.Name, Extra)
-			case extra < 0 && source != fromObjectID: // other databases have types with these names, too
+			case c.Numeral != nil:
+				source = fromNumeral
+			case extra < 0 && b.Schema.Catalog != Catalog:
 				source = ""
 			}
 			if dst, err = timestamps.element(dst, c.Name, c.Type, source, data[i], row); err != nil {
@@ -89,12 +93,16 @@ func (ts Timestamps) element(dst []byte, name string, t record.Type, source stri
 			dst, err = ts.element(dst, strconv.Itoa(int(i-first)), elementOf(t), source, a.ListValues(), int(i))
 		}
 	case *array.Struct:
+		before := len(dst)
 		start, dst = bsoncore.AppendDocumentElementStart(dst, name)
 		for i := 0; i < len(t.Fields) && err == nil; i++ {
-			dst, err = ts.element(dst, t.Fields[i].Name, t.Fields[i].Type, source, a.Field(i), row)
+			dst, err = ts.element(dst, t.Fields[i].Name, t.Fields[i].Type, memberSource(source, t.Fields[i].Name), a.Field(i), row)
+		}
+		if err == nil && len(t.Fields) > 0 && slices.Contains(typeNames, t.Fields[0].Name) {
+			return appendTyped(dst[:before], name, bsoncore.BuildDocument(nil, dst[start+4:]))
 		}
 	case *array.String:
-		return appendText(dst, name, a.Value(row), source)
+		return appendText(dst, name, a.Value(row), textSource(source))
 	default:
 		return ts.scalar(dst, name, t, column, row)
 	}
@@ -125,7 +133,7 @@ func (ts Timestamps) scalar(dst []byte, name string, t record.Type, column arrow
 	case *array.Decimal128:
 		d, ok := bson.ParseDecimal128FromBigInt(a.Value(row).BigInt(), -t.Scale)
 		if !ok {
-			return dst, errors.New("a Decimal128 has at most 34 significant digits; round the column or cast it to a string in a transform")
+			return dst, errDigits
 		}
 		high, low := d.GetBytes()
 		return bsoncore.AppendDecimal128Element(dst, name, high, low), nil
@@ -171,7 +179,14 @@ func appendText(dst []byte, name, text, source string) ([]byte, error) {
 		return dst, errors.New("the text is not valid UTF-8")
 	case source == fromJSON:
 		wrapped = `{"` + wrapper + `":` + text + "}"
-	case (source == "" || name == ID) && isWrapped([]byte(text)):
+	case source == fromNumeral:
+		d, err := bson.ParseDecimal128(text)
+		if err != nil {
+			return dst, errDigits
+		}
+		high, low := d.GetBytes()
+		return bsoncore.AppendDecimal128Element(dst, name, high, low), nil
+	case source == "" && wrapsValue(text), name == ID && isWrapped([]byte(text)):
 		wrapped = text
 	case source == fromObjectID:
 		if id, err := bson.ObjectIDFromHex(text); err == nil {

@@ -54,11 +54,27 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 		case keyed && name == ID:
 		case !ok || !nested && m.source == fromNested:
 			columns = append(columns, record.Column{Name: name, Type: record.Of(record.String), Source: fromJSON})
+		case m.source == fromNested:
+			columns = append(columns, record.Column{Name: name, Type: t, Source: fromNested + m.objectIDs("$")})
 		default:
 			columns = append(columns, record.Column{Name: name, Type: t, Source: m.source})
 		}
 	}
 	return append(columns, record.Column{Name: Extra, Type: record.Of(record.String), Source: fromJSON})
+}
+
+// objectIDs joins the paths of the ObjectIds within the shape at path. Arrays add nothing to a path.
+func (s *shape) objectIDs(path string) (all string) {
+	switch {
+	case s.source == fromObjectID:
+		return path
+	case s.element != nil:
+		return s.element.objectIDs(path)
+	}
+	for _, name := range s.names {
+		all += s.members[name].objectIDs(path + "." + name)
+	}
+	return all
 }
 
 func (s *shape) addMembers(doc []byte, depth int) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -161,7 +162,7 @@ func isUUID(v bsoncore.Value) bool {
 
 // asText returns a value for a STRING with a record.Column.Source. It may use scratch.
 func asText(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
-	either := source == "" || source == fromNested
+	either := source == ""
 	switch {
 	case v.Type == bsoncore.TypeString && (either || source == fromString):
 		return stringOf(v), utf8.Valid(stringOf(v))
@@ -188,8 +189,25 @@ func asKey(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
 	if text, ok := asText(scratch, v, source); ok && !isWrapped(text) || source == fromUUID {
 		return text, ok
 	}
-	text, err := toJSON(single(wrapper, v), false)
+	text, err := toJSON(single(wrapper, Canonical(v)), false)
 	return text, err == nil
+}
+
+// Canonical returns the same value for a whole number of any type, because the server takes 1 and 1.0 for the same key.
+func Canonical(v bsoncore.Value) bsoncore.Value {
+	if n, whole := asInteger[int64](v); whole {
+		return bsoncore.Value{Type: bsoncore.TypeInt64, Data: bsoncore.AppendInt64(nil, n)}
+	}
+	return v
+}
+
+// wrapsValue reports whether asText may have made a text, which it does only of arrays, booleans and values with a type, as in {"$date":…}.
+func wrapsValue(text string) bool {
+	value, found := strings.CutPrefix(text, `{"`+wrapper+`"`)
+	if value = strings.TrimLeft(value, ": "); !found || value == "" {
+		return false
+	}
+	return strings.ContainsAny(value[:1], "[tf") || value[0] == '{' && strings.HasPrefix(strings.TrimSpace(value[1:]), `"$`)
 }
 
 func isWrapped(text []byte) bool { return bytes.HasPrefix(text, []byte(`{"`+wrapper+`"`)) }
