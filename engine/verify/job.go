@@ -179,6 +179,9 @@ func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 	return n.Source, nil
 }
 
+// schemalessSource is a source that needs more than the types of a sink's input to read back what the sink has made of it.
+type schemalessSource interface{ ReadAs(input *record.Schema) }
+
 // open opens what a sink has written. It is read verbatim if the rows of from are.
 func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
@@ -194,6 +197,9 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 	source, err := factory.New(ctx, common, opts)
 	if err != nil {
 		return nil, err
+	}
+	if s, ok := source.(schemalessSource); ok {
+		s.ReadAs(input)
 	}
 	columns := source.Tables()[0]
 	if len(columns.Columns) == 0 { // there are no files yet

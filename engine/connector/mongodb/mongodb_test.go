@@ -208,6 +208,10 @@ func (s site) transformsKeepTypes() {
 	s.py.Run(`o = ObjectId(); db.a.insert_one({"n": {"o": o, "os": str(o), "items": [{"_id": o}]}, "refs": [o], "mixed": [1, "x"], "u": Binary(b"x" * 16, 4)})`)
 	s.Must(s.Run("copy", s.url("/a"), s.url("/b"), "--query", "SELECT _id, n, refs, mixed, u FROM a"))
 	s.py.Run(`assert db.a.find_one() == db.b.find_one(), db.b.find_one()`)
+	job := s.File(".conf", fmt.Sprintf("env {}\nsource { %s }\ntransform { Sql { query = \"SELECT * FROM a\" } }\nsink { %s }", s.block("collection = a"), s.block("collection = b")))
+	s.Must(s.Run("verify", job))
+	s.py.Run(`db.b.update_one({}, {"$set": {"n.o": str(o)}})`)
+	s.Fails("1 row with differences", s.Run("verify", job))
 }
 
 func (s site) exportsGetTheirTypes() {

@@ -185,6 +185,17 @@ func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema,
 	return schema.Freeze(), err
 }
 
+// ReadAs makes the source of a sink's ReadBack undo the conversions of that sink, whose input it is given.
+func (s *Source) ReadAs(input *record.Schema) {
+	t := s.tables[s.Tables()[0].Table()]
+	columns := slices.Clone(t.schema.Columns)
+	for i, source := range document.Sources(input) {
+		columns[i].Source = source
+	}
+	t.schema = t.schema.WithColumns(columns)
+	s.Readings[0] = scan.Typed(t.schema)
+}
+
 // Table returns one of Tables by its name, or nil.
 func (s *Source) Table(name string) *record.Schema {
 	if t := s.tables[name]; t != nil {

@@ -4,6 +4,8 @@ package document
 import (
 	"bytes"
 	"iter"
+	"slices"
+	"strconv"
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
@@ -25,13 +27,31 @@ const (
 	fromUUID     = "uuid"
 	fromJSON     = "json"     // any value, as relaxed Extended JSON
 	fromNested   = "document" // followed by $ and the path of each ObjectId inside, as in document$.owner$.items.sku
-	fromNumeral  = "numeral"  // stands for record.Column.Numeral
+	fromNumeral  = "numeral"  // a Decimal128; followed by record.Numeral.Places
 	// Whole marks the column that has the whole document as relaxed Extended JSON.
 	Whole = "whole document"
 )
 
 // Catalog is the record.Schema.Catalog of inferred tables. It tells their values of Source from the types of other databases.
 const Catalog = "MongoDB"
+
+// Sources returns for each column which BSON values its strings stand for.
+func Sources(table *record.Schema) []string {
+	own := table.Catalog == Catalog || slices.ContainsFunc(table.Columns, isExtra)
+	all := make([]string, len(table.Columns))
+	for i, c := range table.Columns {
+		switch {
+		case c.Numeral != nil:
+			all[i] = fromNumeral + strconv.Itoa(c.Numeral.Places)
+		case !own || c.Source == "":
+		case c.Source == fromObjectID, c.Source == fromUUID, c.Source == fromJSON, strings.HasPrefix(c.Source, fromNested):
+			all[i] = c.Source
+		default:
+			all[i] = fromString
+		}
+	}
+	return all
+}
 
 // memberSource returns the source of a member of a ROW.
 func memberSource(source, name string) string {

@@ -85,6 +85,12 @@ func TestTextsOfOtherSystems(t *testing.T) {
 		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || err == nil && string(got) != `{"v":`+c.want+"}" {
 			t.Errorf("%s: got %s, %v", c.text, got, err)
 		}
+		if err == nil && c.numeral != nil {
+			back, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Source: Sources(b.Schema)[0]}}, doc)
+			if got := back.Data.Column(0).ValueStr(0); strings.TrimRight(got, "0") != strings.TrimRight(c.text, "0") {
+				t.Errorf("%s is read back as %s", c.text, got)
+			}
+		}
 	}
 }
 

@@ -43,7 +43,7 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 			return append(dst, doc...), nil
 		}
 	}
-	extra := slices.IndexFunc(columns, isExtra)
+	extra, sources := slices.IndexFunc(columns, isExtra), Sources(b.Schema)
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}
 		if extra >= 0 && data[extra].IsValid(row) {
@@ -53,16 +53,12 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 		}
 		start, dst := bsoncore.AppendDocumentStart(dst)
 		for i := range columns {
-			c, source := &columns[i], columns[i].Source
+			c, source := &columns[i], sources[i]
 			switch displaced := extra >= 0 && rest.Lookup(c.Name).Type != 0; {
 			case i == extra, only != nil && !slices.Contains(only, c.Name), displaced && data[i].IsNull(row):
 				continue
 			case displaced:
 				return dst, fmt.Errorf("field %s is both a column and in %s", c.Name, Extra)
-			case c.Numeral != nil:
-				source = fromNumeral
-			case extra < 0 && b.Schema.Catalog != Catalog:
-				source = ""
 			}
 			if dst, err = timestamps.element(dst, c.Name, c.Type, source, data[i], row); err != nil {
 				return dst, fmt.Errorf("column %s: %w", c.Name, err)
@@ -179,7 +175,7 @@ func appendText(dst []byte, name, text, source string) ([]byte, error) {
 		return dst, errors.New("the text is not valid UTF-8")
 	case source == fromJSON:
 		wrapped = `{"` + wrapper + `":` + text + "}"
-	case source == fromNumeral:
+	case strings.HasPrefix(source, fromNumeral):
 		d, err := bson.ParseDecimal128(text)
 		if err != nil {
 			return dst, errDigits

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math"
+	"math/big"
 	"strconv"
 	"strings"
 	"time"
@@ -168,6 +169,14 @@ func asText(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
 		return stringOf(v), utf8.Valid(stringOf(v))
 	case v.Type == bsoncore.TypeObjectID && (either || source == fromObjectID):
 		return hex.AppendEncode(scratch, v.Data), true
+	case v.Type == bsoncore.TypeDecimal128 && strings.HasPrefix(source, fromNumeral):
+		text := bson.NewDecimal128(v.Decimal128()).String()
+		if n, finite := new(big.Rat).SetString(text); finite {
+			_, exponent, _ := significand(v)
+			places, _ := strconv.Atoi(source[len(fromNumeral):]) // Sources has printed it
+			text = n.FloatString(max(places, -exponent))
+		}
+		return append(scratch, text...), true
 	case source == fromUUID && isUUID(v):
 		_, u := v.Binary()
 		return fmt.Appendf(scratch, "%x-%x-%x-%x-%x", u[:4], u[4:6], u[6:8], u[8:10], u[10:]), true
