@@ -4,28 +4,24 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 	"sync"
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/file"
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/pathguard"
 	"seikan/engine/record"
-	"seikan/storage/hdfs"
 )
 
 // cluster is a metastore with the file systems of its tables.
 type cluster struct {
 	*metastore.Client
-	config   metastore.Config
+	settings hadoop.Settings
 	database string // of unqualified names
-	opts     *option.Values
-	guard    pathguard.Paths
-	offline  bool // a preview could not reach the metastore
+	offline  bool   // a preview could not reach the metastore
 
 	mu      sync.Mutex
 	systems map[string]file.System // by scheme and authority
@@ -47,8 +43,8 @@ func connectionOf(entry, block *option.Values) *option.Values {
 }
 
 func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err error) {
-	c := &cluster{database: opts.String("database"), opts: opts, guard: job.Guard, systems: map[string]file.System{}, config: metastore.Config{
-		URIs: opts.String(uriKey), User: opts.String("remote_user"), Site: map[string]string{},
+	c := &cluster{database: opts.String("database"), systems: map[string]file.System{}, settings: hadoop.Settings{
+		Options: opts, Guard: job.Guard, Site: map[string]string{},
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}}
 	for _, o := range connectionOptions {
 		if o.Path && opts.String(o.Key) != "" {
@@ -62,37 +58,23 @@ func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err 
 		return known[identity], nil
 	}
 	for _, key := range []string{confPathKey, "hdfs_site_path", "hive_site_path"} {
-		if err := c.readSites(strings.TrimPrefix(opts.String(key), "file://")); err != nil {
+		if err := c.settings.ReadSites(opts.String(key)); err != nil {
 			return nil, opts.Problem(key, "", "%v", err)
 		}
 	}
 	for _, p := range inline {
-		c.config.Site[p.Key] = p.Value
+		c.settings.Site[p.Key] = p.Value
 	}
-	if strings.Contains(c.config.Site["hive.metastore.client.factory.class"], "Glue") {
+	if strings.Contains(c.settings.Site["hive.metastore.client.factory.class"], "Glue") {
 		return nil, opts.Problem(confKey, "", "AWS Glue is not supported; use a Hive metastore")
 	}
-	if c.Client, err = metastore.New(c.config); err != nil {
+	s := &c.settings
+	config := metastore.Config{URIs: opts.String(uriKey), User: opts.String("remote_user"), Site: s.Site, Principal: s.Principal, Keytab: s.Keytab, Krb5: s.Krb5}
+	if c.Client, err = metastore.New(config); err != nil {
 		return nil, opts.Problem(uriKey, "", "%v", err)
 	}
-	known[identity] = c
+	s.User, known[identity] = c.User(), c
 	return c, nil
-}
-
-func (c *cluster) readSites(path string) error {
-	if path == "" {
-		return nil
-	}
-	files, err := hdfs.SiteFiles(path)
-	for _, name := range files {
-		err = errors.Join(err, c.guard.Path("open", name))
-	}
-	if err != nil {
-		return err
-	}
-	settings, err := hdfs.ReadSites(path)
-	maps.Copy(c.config.Site, settings)
-	return err
 }
 
 // tablePath reads table_name.

@@ -79,7 +79,7 @@ func (c *committer) publish(ctx context.Context, commits []plugin.State, move fu
 func (c *committer) dropReplaced(ctx context.Context, t *table) (kept []string, _ error) {
 	names, err := t.partitionNames(ctx)
 	err = cmp.Or(err, t.eachPartition(ctx, names, func(p partition) error {
-		exists, err := c.cluster.exists(ctx, t.location.join(p.name))
+		exists, err := c.cluster.exists(ctx, t.location.Join(p.name))
 		if err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func (c *committer) register(ctx context.Context, t *table, names []string) erro
 		if !exists[name] {
 			spec, invalid := parseSpec(name)
 			p := metastore.Partition{Values: spec.values, Storage: t.Storage}
-			p.Storage.Location = t.location.join(name).String()
+			p.Storage.Location = t.location.Join(name).String()
 			added, err = append(added, p), cmp.Or(err, invalid)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/connector/file"
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/plugin"
 	"seikan/engine/retry"
 )
@@ -127,7 +128,7 @@ func (e *enumerator) warnOfUnregistered(ctx context.Context, t *scan, names []st
 		first, _, _ := strings.Cut(name, "/")
 		registered[first] = true
 	}
-	entries, _ := sys.ReadDir(ctx, t.location.path)
+	entries, _ := sys.ReadDir(ctx, t.location.Path)
 	for _, dir := range entries {
 		if name := path.Base(dir.Path); dir.Dir && strings.Contains(name, "=") && !registered[name] {
 			e.task.Log.Warn("directories that are not partitions in the metastore are not read; MSCK REPAIR TABLE adds them", "table", t.path.String(), "first", name)
@@ -160,11 +161,11 @@ func (e *enumerator) splits(ctx context.Context, t *scan, p partition) (splits [
 			}
 		}
 		for _, r := range ranges {
-			data, err := json.Marshal(piece{r, location{p.location.scheme, p.location.authority, f.Path}.String(), f.Size, f.ModTime.Unix(), p.Values, encoding})
+			data, err := json.Marshal(piece{r, hadoop.Location{Scheme: p.location.Scheme, Authority: p.location.Authority, Path: f.Path}.String(), f.Size, f.ModTime.Unix(), p.Values, encoding})
 			if err != nil {
 				return nil, err
 			}
-			id := fmt.Sprintf("%s@%d", path.Join(t.path.String(), p.name, strings.TrimPrefix(f.Path, p.location.path)), r.From)
+			id := fmt.Sprintf("%s@%d", path.Join(t.path.String(), p.name, strings.TrimPrefix(f.Path, p.location.Path)), r.From)
 			splits = append(splits, plugin.Split{ID: id, Table: t.path.String(), Data: data, Bytes: f.Size / int64(len(ranges))})
 		}
 	}

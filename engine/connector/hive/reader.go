@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/file"
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -45,12 +46,12 @@ type reader struct {
 
 // input returns the file if it is still as it was listed. INSERT OVERWRITE reuses the names of files.
 func (r *reader) input(ctx context.Context) (plugin.File, error) {
-	at := parseLocation(r.piece.Location)
+	at := hadoop.ParseLocation(r.piece.Location)
 	sys, err := r.scan.cluster.system(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	info, err := sys.Stat(ctx, at.path)
+	info, err := sys.Stat(ctx, at.Path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && (info.Size != r.piece.Size || info.ModTime.Unix() != r.piece.Modified) {
 		err = r.scan.problem(fmt.Errorf("%s was changed or deleted while the job ran; run it again", at))
 	}
@@ -74,7 +75,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 	if missing := slices.DeleteFunc(body.Names(), func(name string) bool { return indexOf(r.decoder.columns, name) >= 0 }); len(missing) > 0 {
 		r.warn("a file lacks columns of its table, so they are null in its rows", "columns", missing)
 	}
-	zone, err := r.decoder.zone(r.scan.cluster.config.Site)
+	zone, err := r.decoder.zone(r.scan.cluster.settings.Site)
 	if err != nil {
 		return errors.Join(r.scan.problem(fmt.Errorf("%s: %w", r.piece.Location, err)), r.Close())
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/plugin"
@@ -29,7 +30,7 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 		return nil, s.opts.Problem(key, "", "%v", err)
 	}
 	t, err := s.cluster.newTable(definition)
-	if err != nil || t.location.scheme != "" {
+	if err != nil || t.location.Scheme != "" {
 		return t, err
 	}
 	database, err := s.cluster.Database(ctx, s.path.Database)
@@ -37,8 +38,8 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 		database, err = s.cluster.Database(ctx, "default")
 		database.Location += "/" + s.path.Database + ".db"
 	}
-	if t.location = parseLocation(database.Location).join(s.path.Table); t.Storage.Location != "" {
-		t.location.path = parseLocation(t.Storage.Location).path
+	if t.location = hadoop.ParseLocation(database.Location).Join(s.path.Table); t.Storage.Location != "" {
+		t.location.Path = hadoop.ParseLocation(t.Storage.Location).Path
 	}
 	return t, err
 }
@@ -115,7 +116,7 @@ func (s *sink) Replaces(ctx context.Context) (replaced []plugin.Dataset) {
 	case s.planned == nil:
 		return []plugin.Dataset{{Name: name, Within: []string{s.TargetKey()}}}
 	case !s.replaceAll:
-		return []plugin.Dataset{s.cluster.dataset(ctx, name, s.planned.location.join(s.planned.staticPrefix()))}
+		return []plugin.Dataset{s.cluster.dataset(ctx, name, s.planned.location.Join(s.planned.staticPrefix()))}
 	case s.stored != nil:
 		replaced = append(replaced, s.cluster.dataset(ctx, name, s.stored.location))
 	}

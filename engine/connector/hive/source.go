@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/job"
@@ -194,7 +195,7 @@ func (s *source) Tables() (schemas []*record.Schema) {
 }
 
 func (s *source) Traits() plugin.SourceTraits {
-	var locations []location
+	var locations []hadoop.Location
 	for _, t := range s.scans {
 		locations = append(locations, t.location)
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/file"
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/connector/hive/metastore"
@@ -26,7 +27,7 @@ type table struct {
 	*metastore.Table
 	cluster  *cluster
 	path     record.TablePath
-	location location
+	location hadoop.Location
 	encoding encoding
 }
 
@@ -40,7 +41,7 @@ type encoding struct {
 var errView = errors.New("it is a view, which only a query engine can evaluate; use its tables")
 
 func (c *cluster) newTable(stored *metastore.Table) (_ *table, err error) {
-	t := &table{Table: stored, cluster: c, path: record.TablePath{Database: stored.Database, Table: stored.Name}, location: parseLocation(stored.Storage.Location)}
+	t := &table{Table: stored, cluster: c, path: record.TablePath{Database: stored.Database, Table: stored.Name}, location: hadoop.ParseLocation(stored.Storage.Location)}
 	switch p := stored.Parameters; {
 	case strings.HasSuffix(stored.Type, "_VIEW"):
 		err = errView
@@ -159,7 +160,7 @@ func (s partitionSpec) matches(name string) bool {
 type partition struct {
 	metastore.Partition
 	name     string
-	location location
+	location hadoop.Location
 }
 
 // partitionNames returns the sorted names of the partitions that match any of the specs, or all if there are none.
@@ -181,7 +182,7 @@ func (t *table) eachPartition(ctx context.Context, names []string, visit func(pa
 	for some := range slices.Chunk(names, metastore.PartitionsPerCall) {
 		found, err := t.cluster.Partitions(ctx, t.Table, some)
 		for i := 0; err == nil && i < len(found); i++ {
-			err = visit(partition{found[i], t.PartitionName(found[i].Values), parseLocation(found[i].Storage.Location)})
+			err = visit(partition{found[i], t.PartitionName(found[i].Values), hadoop.ParseLocation(found[i].Storage.Location)})
 		}
 		if err != nil {
 			return err
@@ -196,7 +197,7 @@ func (t *table) files(ctx context.Context, log *slog.Logger, p partition) (iter.
 	if err != nil {
 		return nil, err
 	}
-	files, err := file.DataFiles(ctx, log, sys, p.location.path)
+	files, err := file.DataFiles(ctx, log, sys, p.location.Path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if exists, unknown := t.cluster.exists(ctx, p.location); !exists && unknown == nil {
 			log.Warn("a table or partition has no directory, and so no rows", "table", t.path.String(), "location", p.location.String())
@@ -208,12 +209,12 @@ func (t *table) files(ctx context.Context, log *slog.Logger, p partition) (iter.
 
 // checkLocal fails if the table is on the disk of another machine. The metastore has created its directory there.
 func (t *table) checkLocal(ctx context.Context) error {
-	if !t.location.isLocal() {
+	if !t.location.IsLocal() {
 		return nil
 	}
 	exists, err := t.cluster.exists(ctx, t.location)
 	if !exists && err == nil {
-		err = t.problem(fmt.Errorf("its directory %s does not exist on this node; mount it, or move the table to shared storage", t.location.path))
+		err = t.problem(fmt.Errorf("its directory %s does not exist on this node; mount it, or move the table to shared storage", t.location.Path))
 	}
 	return err
 }

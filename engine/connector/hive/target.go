@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/file"
+	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/convert"
@@ -38,7 +39,7 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 	switch {
 	case t.Storage.Skewed:
 		err = errors.New("it stores skewed values as directories, which the sink cannot write")
-	case t.location.path == "/" && (s.replaceAll || s.replaceWritten && len(t.PartitionKeys) == 0):
+	case t.location.Path == "/" && (s.replaceAll || s.replaceWritten && len(t.PartitionKeys) == 0):
 		err = fmt.Errorf("the save mode would delete everything in %s", t.location)
 	default:
 		err = t.mapColumns(s.input, s.static)
@@ -47,10 +48,10 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 		return nil, t.problem(err)
 	}
 	all := t.conversion.schema
-	config := file.TableConfig{Connector: pluginName, Dir: t.location.path, Schema: all.WithColumns(all.Columns[:len(t.Storage.Columns)]).Freeze(),
+	config := file.TableConfig{Connector: pluginName, Dir: t.location.Path, Schema: all.WithColumns(all.Columns[:len(t.Storage.Columns)]).Freeze(),
 		RowsPerFile: s.rowsPerFile, ReplaceWritten: s.replaceWritten, ReplaceAll: s.replaceAll, Sharing: s.sharing}
 	if s.temp != "" {
-		if config.Temp = parseLocation(s.temp).path; strings.HasPrefix(config.Temp+"/", config.Dir+"/") {
+		if config.Temp = hadoop.ParseLocation(s.temp).Path; strings.HasPrefix(config.Temp+"/", config.Dir+"/") {
 			config.Temp = "" // readers would see it
 		}
 	}
@@ -171,8 +172,8 @@ func (t *target) overlaps(other *target) bool {
 
 // checkWritable fails if Hive would not find new files of an existing partition, or would misread them.
 func (t *table) checkWritable(p partition) error {
-	if p.location != t.location.join(p.name) {
-		return t.problem(fmt.Errorf("partition %s has the custom location %s, which the sink cannot write; drop it or move it to %s", p.name, p.location, t.location.join(p.name)))
+	if p.location != t.location.Join(p.name) {
+		return t.problem(fmt.Errorf("partition %s has the custom location %s, which the sink cannot write; drop it or move it to %s", p.name, p.location, t.location.Join(p.name)))
 	}
 	if encoding, err := t.encodingOf(p.Storage); err != nil || encoding != t.encoding ||
 		!slices.EqualFunc(p.Storage.Columns, t.Storage.Columns, func(a, b metastore.Column) bool { return a.Name == b.Name && a.Type == b.Type }) {
