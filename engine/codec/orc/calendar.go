@@ -1,6 +1,29 @@
 package orc
 
-import "time"
+import (
+	"errors"
+	"time"
+)
+
+// Calendar says how a file counts the days before 1582-10-15.
+type Calendar uint8
+
+// The calendars.
+const (
+	Gregorian Calendar = iota
+	Julian
+	UnknownCalendar // reading such a day fails with ErrCalendar
+)
+
+// ErrCalendar is the error for a date that depends on an unknown calendar.
+var ErrCalendar = errors.New("a date is before 1582-10-15, and the file does not state its calendar")
+
+// AssumeCalendar sets the calendar of a file from a Java writer that states none. The default is Julian. Call it before Open.
+func (r *Reader) AssumeCalendar(c Calendar) {
+	if r.assumed {
+		r.calendar = c
+	}
+}
 
 // firstGregorian is 1582-10-15, in days since 1970.
 const firstGregorian = -141427

@@ -70,7 +70,7 @@ func (o *opener) decoder(n *node) (decoder, error) {
 	case kInt:
 		return &integers[int32]{core: c, data: ints(data, true)}, nil
 	case kDate:
-		return &integers[int32]{core: c, data: ints(data, true), julian: o.reader.julian}, nil
+		return &integers[int32]{core: c, data: ints(data, true), calendar: o.reader.calendar}, nil
 	case kLong:
 		return &integers[int64]{core: c, data: ints(data, true)}, nil
 	case kFloat:
@@ -82,7 +82,11 @@ func (o *opener) decoder(n *node) (decoder, error) {
 		if n.kind == kInstant {
 			zone = time.UTC
 		}
-		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, o.reader.julian && n.kind == kTimestamp, &o.reader.truncated), nil
+		calendar := Gregorian
+		if n.kind == kTimestamp {
+			calendar = o.reader.calendar
+		}
+		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, calendar, &o.reader.truncated), nil
 	case kDecimal:
 		if o.reader.decimal64 && n.precision <= 18 {
 			return &smallDecimals{core: c, data: &intReader{s: o.stream(n, data), signed: true, v2: true}}, nil
@@ -253,8 +257,8 @@ func (d *tinyInts) read(n int, parent []bool) (arrow.Array, error) {
 
 type integers[T int16 | int32 | int64] struct {
 	core
-	data   *intReader
-	julian bool // dates are in the Julian calendar
+	data     *intReader
+	calendar Calendar // of dates
 }
 
 func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
@@ -266,8 +270,11 @@ func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.julian {
+	if d.calendar != Gregorian {
 		for i, x := range v {
+			if x < firstGregorian && d.calendar == UnknownCalendar {
+				return nil, ErrCalendar
+			}
 			v[i] = gregorian(x)
 		}
 	}

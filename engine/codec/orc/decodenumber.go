@@ -19,14 +19,14 @@ type timestamps struct {
 	zone               *time.Location
 	base               int64 // 2015-01-01 in zone, in seconds since 1970 in UTC
 	nanos              bool
-	julian             bool
+	calendar           Calendar
 	truncated          *bool
 	nano               []int64
 	from, to, offset   int64 // the time zone's offset in the interval [from, to)
 }
 
-func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos, julian bool, truncated *bool) *timestamps {
-	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, julian: julian, truncated: truncated,
+func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos bool, calendar Calendar, truncated *bool) *timestamps {
+	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, calendar: calendar, truncated: truncated,
 		base: time.Date(2015, 1, 1, 0, 0, 0, 0, zone).Unix(), from: 1}
 }
 
@@ -82,7 +82,10 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 		sec-- // ORC rounds toward zero
 	}
 	sec += d.offsetAt(sec)
-	if d.julian && sec < firstGregorian*86400 {
+	if d.calendar != Gregorian && sec < firstGregorian*86400 {
+		if d.calendar == UnknownCalendar {
+			return 0, ErrCalendar
+		}
 		day := floorDiv(sec, 86400)
 		sec += (gregorian(day) - day) * 86400
 	}

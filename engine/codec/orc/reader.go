@@ -14,11 +14,12 @@ import (
 
 // Reader reads one file. It is not safe for concurrent use.
 type Reader struct {
-	file    io.ReaderAt
-	codec   *decompressor
-	stripes []Stripe
-	root    *node
-	julian  bool // early dates are in the Julian calendar
+	file     io.ReaderAt
+	codec    *decompressor
+	stripes  []Stripe
+	root     *node
+	calendar Calendar
+	assumed  bool // the file does not tell its calendar
 	// decimal64 says that decimals of up to 18 digits are stored as integers.
 	decimal64 bool
 	truncated bool
@@ -78,7 +79,9 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 			return nil, fmt.Errorf("the file is damaged: stripe %d lies outside it", i)
 		}
 	}
-	r.stripes, r.julian = foot.stripes, foot.julian()
+	if r.stripes = foot.stripes; foot.julian() {
+		r.calendar, r.assumed = Julian, foot.calendar == calendarUnknown
+	}
 	r.root, err = newTree(foot.types)
 	return r, err
 }

@@ -30,6 +30,13 @@ func openFile(in *columnar.Source, size int64) (columnar.File, error) {
 	return f, nil
 }
 
+// AssumeCalendar calls orc.Reader.AssumeCalendar if f is an ORC file.
+func AssumeCalendar(f columnar.File, c orc.Calendar) {
+	if f, ok := f.(*file); ok {
+		f.reader.AssumeCalendar(c)
+	}
+}
+
 // Fields implements columnar.File.
 func (f *file) Fields() []arrow.Field { return f.fields }
 
