@@ -107,7 +107,7 @@ func (e *enumerator) remaining(ctx context.Context, t *scan) ([]string, error) {
 		return slices.DeleteFunc(names, func(name string) bool { return name <= last }), nil
 	}
 	for _, spec := range t.specs {
-		if !slices.ContainsFunc(names, spec.matches) {
+		if !slices.ContainsFunc(names, t.selector(spec)) {
 			e.task.Log.Warn("an entry of read_partitions matches no partition", "table", t.path.String(), "entry", spec.String())
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	orccodec "seikan/engine/codec/orc"
 	"seikan/engine/conf"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
@@ -21,6 +22,7 @@ import (
 	"seikan/engine/format/parquet"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -54,6 +56,7 @@ func (t *table) decoder(e encoding) *decoder {
 		if d.file, err = open(in, size); err != nil {
 			return nil, err
 		}
+		orc.AssumeCalendar(d.file, t.calendar())
 		fields := slices.Clone(d.file.Fields())
 		// Before version 2, Hive called the columns of ORC files _col0, _col1 and so on.
 		if e.Positional || !slices.ContainsFunc(fields, func(f arrow.Field) bool { return !strings.HasPrefix(f.Name, "_col") }) {
@@ -68,6 +71,19 @@ func (t *table) decoder(e encoding) *decoder {
 		return tableFile{d.file, fields}, nil
 	}
 	return d
+}
+
+const calendarKey = "orc.proleptic.gregorian.default"
+
+// calendar returns that of ORC files which state none. Hive changed it in version 3.1, and Spark did not.
+func (t *table) calendar() orccodec.Calendar {
+	switch strings.ToLower(cmp.Or(t.Parameters[calendarKey], t.cluster.settings.Site[calendarKey])) {
+	case "true":
+		return orccodec.Gregorian
+	case "false":
+		return orccodec.Julian
+	}
+	return orccodec.UnknownCalendar
 }
 
 // tableFile is a file with the column names of its table. It fails rather than drop nanoseconds.
@@ -94,6 +110,9 @@ type exactBlock struct {
 
 func (b exactBlock) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 	arrays, err := b.BlockReader.Next(ctx, n)
+	if errors.Is(err, orccodec.ErrCalendar) {
+		return nil, fmt.Errorf("%w; set %s in %s to true if Hive 3.1 wrote it, else to false", err, calendarKey, confKey)
+	}
 	truncated := b.file.Truncated()
 	for i, a := range arrays {
 		if t, ok := a.DataType().(*arrow.TimestampType); ok && t.Unit == arrow.Nanosecond && !b.columns[i].Type.Nanos() {
@@ -122,6 +141,21 @@ func (d *decoder) zone(site map[string]string) (*time.Location, error) {
 		return time.FixedZone(name, offset), nil
 	}
 	return time.LoadLocation(name)
+}
+
+// limitForORC rejects the timestamps that ORC cannot tell from those a second later.
+func limitForORC(c *fit.Column) {
+	for i := range c.Children {
+		limitForORC(&c.Children[i])
+	}
+	if c.Type.Kind != record.Timestamp {
+		return
+	}
+	c.Declared += " of ORC, which lacks the last second of 1969"
+	c.Accepts = func(values arrow.Array, row int) bool {
+		v, unit := values.(*array.Timestamp).Value(row), values.DataType().(*arrow.TimestampType).Unit
+		return v >= 0 || v < arrow.Timestamp(-999*time.Millisecond/unit.Multiplier())
+	}
 }
 
 // encoder returns how to write the table's files. codec may be "".

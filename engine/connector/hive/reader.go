@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/engine/connector/file"
@@ -94,10 +95,24 @@ func setZone(c *fit.Column, zone *time.Location) {
 	}
 }
 
+// trimChars removes the padding of char(n), as Hive does in a cast to string. Its text and ORC files have it, and its Parquet files do not.
+func trimChars(c *fit.Column, declared fit.Column) {
+	if c.Type.Kind == record.String && strings.HasPrefix(declared.Declared, "char(") {
+		c.Spell = func(text string) (string, bool) { return strings.TrimRight(text, " "), true }
+	}
+	for i := range min(len(c.Children), len(declared.Children)) {
+		if c.Type.Kind != record.Row || strings.EqualFold(c.Children[i].Name, declared.Children[i].Name) {
+			trimChars(&c.Children[i], declared.Children[i])
+		}
+	}
+}
+
 // plan sets up the conversion, and returns the columns to take from the file.
 func (r *reader) plan() (_ *record.Schema, err error) {
 	t := r.scan
 	r.conversion = conversion{schema: t.schema, origin: r.piece.Location}
+	all := t.columns()
+	names := namesOf(all)
 	var body []record.Column
 	for i, c := range t.schema.Columns {
 		o := output{Column: fit.Of(c.Name, c.Type), input: len(body), from: t.stored[i]}
@@ -105,6 +120,8 @@ func (r *reader) plan() (_ *record.Schema, err error) {
 			// Nested int96 values are decoded as nanoseconds. One that has overflowed is no whole microsecond, so it is rejected.
 			o.from = mapTimestamps(o.from, func(t *record.Type) { t.Scale = 9 })
 		}
+		declared, _ := ddl.ParseColumn(all[slices.Index(names, c.Name)]) // newScan has checked it
+		trimChars(&o.Column, declared)
 		if key := slices.Index(namesOf(t.PartitionKeys), c.Name); key < 0 {
 			body = append(body, record.Column{Name: c.Name, Type: o.from})
 		} else if o, err = constantOf(o.Column, r.piece.Values[key]); err != nil {

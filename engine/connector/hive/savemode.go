@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
 	"seikan/engine/retry"
 )
 
@@ -62,9 +63,16 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		}
 	}
 	if t.isStatic() && !s.replaceAll {
-		return t.eachPartition(ctx, []string{t.static.String()}, t.checkWritable)
+		return s.checkPartitions(ctx, t, []string{t.static.String()})
 	}
 	return nil
+}
+
+func (s *sink) checkPartitions(ctx context.Context, t *target, names []string) error {
+	if err := t.eachPartition(ctx, names, t.checkWritable); err != nil || !s.replaceWritten {
+		return err
+	}
+	return t.checkReplaceable(ctx, names)
 }
 
 func (s *sink) create(ctx context.Context) error {
@@ -135,4 +143,24 @@ func (s *sink) Impact(ctx context.Context) (impact plugin.TargetImpact) {
 		impact.Deletes = name
 	}
 	return impact
+}
+
+// Inspect lets a copy read text with the types of the table.
+func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
+	info.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
+	t, err := s.cluster.describe(ctx, s.path)
+	if errors.Is(err, metastore.ErrNotFound) || s.schemaMode == savemode.Recreate {
+		return info, nil
+	} else if err != nil {
+		return info, err
+	}
+	for _, declared := range t.columns() {
+		c, err := ddl.ParseColumn(declared)
+		if err != nil {
+			return info, t.problem(err)
+		}
+		info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
+	}
+	info.HasRows = !s.replaceWritten && t.checkEmpty(ctx, s.static) != nil
+	return info, nil
 }

@@ -15,7 +15,7 @@ import (
 	"seikan/engine/plugin/savemode"
 )
 
-var scheme = &plugin.Scheme{Plugin: pluginName, Names: []string{"hive"}, Form: "hive://HOST/DATABASE/TABLE", Parse: parseURL, Write: copyOptions,
+var scheme = &plugin.Scheme{Plugin: pluginName, Names: []string{"hive"}, Form: "hive://HOST/DATABASE/TABLE", Typed: true, Parse: parseURL, Write: copyOptions,
 	Read: func(table string) *conf.Node { return conf.ObjectOf(tableKey, table) }}
 
 func parseURL(text string) (plugin.Location, error) {

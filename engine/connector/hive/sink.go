@@ -50,6 +50,7 @@ var (
 	_ plugin.SharedTargetSink = (*sink)(nil)
 	_ plugin.TableNamer       = (*sink)(nil)
 	_ plugin.TablePreparer    = (*sink)(nil)
+	_ plugin.TargetInspector  = (*sink)(nil)
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (_ plugin.Sink, err error) {
@@ -61,7 +62,7 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 	if s.cluster, err = s.clusters.get(job, opts); err != nil {
 		return nil, err
 	}
-	if err := s.readTableOptions(); err != nil || s.cluster.offline {
+	if err := s.readTableOptions(); err != nil || s.cluster.offline || len(input.Columns) == 0 { // see plugin.Scheme.Typed
 		return s, err
 	}
 	err = retry.Planning(job).Do(ctx, func() error { return s.plan(ctx) })
@@ -83,6 +84,9 @@ func (s *sink) readTableOptions() (err error) {
 	}
 	s.replaceWritten = opts.Bool("overwrite") || s.dataMode == savemode.DropData
 	s.replaceAll = s.replaceWritten && opts.String("overwrite_scope") == wholeTable || s.schemaMode == savemode.Recreate
+	if s.replaceAll && s.schemaMode != savemode.Recreate && len(s.static.keys) > 0 {
+		return opts.Problem("partition", "", "overwrite_scope = TABLE and copy --replace would drop all other partitions; to replace only %s, set overwrite = true instead", s.static)
+	}
 	keys := opts.List("partition_by")
 	unlisted := slices.DeleteFunc(slices.Clone(s.static.keys), func(key string) bool { return indexOf(keys, key) >= 0 })
 	s.request = ddl.Request{Database: s.path.Database, Name: s.path.Table, Input: s.input, Template: opts.String(templateKey),

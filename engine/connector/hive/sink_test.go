@@ -50,6 +50,25 @@ func overwriteScopes(s *site) {
 	s.returns(`names("scoped")`, "name=3 name=4 name=5")
 }
 
+func copiedText(s *site) {
+	s.python(`create("texts", "d string, b varchar(5)", "day string")`)
+	s.Must(s.Run("copy", s.File(".csv", "D,b,day\n31.12.2024,TRUE,30.12.2024\n"), "hive://"+s.env["HIVE_ADDR"]+"/default/texts"))
+	s.holds("texts", `{"d":"31.12.2024","b":"TRUE","day":"30.12.2024"}`)
+	input := s.File(".csv", "at\n2024-01-01 10:00:00.123456789\n")
+	for range 2 {
+		s.Must(s.Run("copy", input, "hive://"+s.env["HIVE_ADDR"]+"/default/repeated"))
+	}
+}
+
+func spellings(s *site) {
+	s.Put(s.python(`create("padded", "name string", "id int", "text") or add("padded", ["01"], "text")`)+"/0", "old\n")
+	row := contract.Numbered(1, 1)
+	s.Fails("keep the rows of id=01", s.Writes(row, s.block("padded", "overwrite = true")))
+	s.Fails("has data", s.Writes(row, s.block("padded", `partition = "id=01", data_save_mode = ERROR_WHEN_DATA_EXISTS`)))
+	s.Fails("all other partitions", s.Writes(row, s.block("padded", `partition = "id=2", overwrite = true, overwrite_scope = TABLE`)))
+	s.Must(cmp.Or(s.Writes(row, s.block("padded")), s.Reads("", s.block("padded", `read_partitions = ["id=01"]`), row+`{"id":1,"name":"old"}`)))
+}
+
 func statistics(s *site) {
 	const parameters = `parameters={"COLUMN_STATS_ACCURATE": '{"BASIC_STATS":"true"}', "numRows": "0", "kept": "yes"}`
 	s.python(`create("counted", ` + parameters + `), create("counted_parts", "id bigint", "name string"), add("counted_parts", ["1"], ` + parameters + `)`)
@@ -71,6 +90,7 @@ func misfits(s *site) {
 	s.Fails("partition key day: ", s.Writes(row, s.block("keyed", `partition = "day=soon"`)))
 	s.Fails("does not fit the type tinyint", s.Writes(contract.Numbered(127, 128), s.block("narrow")))
 	s.Says("columns are not written")
+	s.Fails("row 1: .*last second of 1969", s.run(s.Input("schema { fields { at = timestamp } }", `{"at":"1969-12-31T23:59:59.001"}`), s.block("epoch", "file_format_type = orc")))
 	s.Fails("does not exist on this node", s.Writes(row, s.block("far")))
 	s.Must(s.Writes(contract.Numbered(1, 2), s.block("wide", "sink_columns = [id]")))
 	s.holds("wide", `{"id":"1","name":1} {"id":"2","name":2}`)

@@ -27,9 +27,16 @@ func serDesAgree(s *site) {
 		s.python(fmt.Sprintf(`like("%s_copy", %[1]q)`, name))
 		args = append(args, name, name+">"+name+"_copy")
 	}
-	out, err := contract.Client("env", args...)
+	const early = `{"d":"1500-01-01","at":"0001-01-02T00:00:00","c":"a","cs":["b"]}`
+	s.python(`create("early", "d date, at timestamp, c char(3), cs array<char(3)>", format="orc"), like("early_copy", "early")`)
+	s.Must(cmp.Or(s.run(s.Input(`schema { fields { d = date, at = timestamp, c = string, cs = "array<string>" } }`, early), s.block("early")), s.Reads("", s.block("early"), early)))
+	out, err := contract.Client("env", append(args, "early>early_copy")...)
 	inHive := strings.Replace(regexp.MustCompile(`(\d)T(\d)`).ReplaceAllString(rows, "$1 $2"), `"MTIz"`, "123", 1)
 	s.Must(cmp.Or(err, contract.Equal(out, strings.Repeat(inHive, len(tables)))))
+	for _, column := range []string{"d", "at"} {
+		s.Fails(`"`+column+`".*`+calendarKey, s.Reads("", s.block("early_copy", "read_columns = ["+column+"]"), ""))
+	}
+	s.Must(s.Reads("", s.block("early_copy", "hive.hadoop.conf { "+calendarKey+" = true }"), early))
 	for name := range tables {
 		s.Must(s.Reads("", s.block(name+"_copy"), rows))
 	}

@@ -169,9 +169,8 @@ func (t *table) partitionNames(ctx context.Context, specs ...partitionSpec) ([]s
 		return []string{""}, nil
 	}
 	names, err := t.cluster.PartitionNames(ctx, t.Table)
-	return slices.DeleteFunc(names, func(name string) bool {
-		return len(specs) > 0 && !slices.ContainsFunc(specs, func(s partitionSpec) bool { return s.matches(name) })
-	}), err
+	selects := t.selector(specs...)
+	return slices.DeleteFunc(names, func(name string) bool { return len(specs) > 0 && !selects(name) }), err
 }
 
 // eachPartition visits those of the named partitions that exist, up to the first error.

@@ -26,6 +26,7 @@ type target struct {
 	static     partitionSpec // in the table's order of keys, and in the spelling of dynamic values
 	unwritten  []string      // input columns that the table lacks, or that are static keys
 	output     file.Table
+	aliases    map[string]string // see checkReplaceable; nil until it is called
 }
 
 // longestDirectory is the limit of HDFS and of local file systems, in bytes.
@@ -84,6 +85,8 @@ func (t *target) mapColumns(input *record.Schema, static partitionSpec) error {
 		isKey := position >= len(t.Storage.Columns)
 		if isKey {
 			limitKey(&c)
+		} else if t.encoding.Format == ddl.ORC {
+			limitForORC(&c)
 		}
 		var o output
 		switch i, fixed := indexOf(names, c.Name), indexOf(static.keys, c.Name); {

@@ -86,7 +86,7 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		t := w.targets[i]
 		var names []string
 		if names, _, err = t.output.Affected(prepared[i].Commits); err == nil && !w.sinks[i].(*sink).replaceAll {
-			err = retry.Outage(w.task.Log).Do(ctx, func() error { return t.eachPartition(ctx, names, t.checkWritable) })
+			err = retry.Outage(w.task.Log).Do(ctx, func() error { return w.sinks[i].(*sink).checkPartitions(ctx, t, names) })
 		}
 	}
 	return prepared, err
