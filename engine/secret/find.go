@@ -50,6 +50,9 @@ func Find(text string) []Span {
 var names = []string{"password", "passwd", "pwd", "passphrase", "secret", "token", "signature", "credential", "credentials", "authorization",
 	"accesskey", "accountkey", "apikey", "privatekey", "secretkey", "sessionkey"}
 
+// maxLogin is how far from a password its user name is looked for.
+const maxLogin = 256
+
 var separators = strings.NewReplacer("_", "", "-", "", ".", "")
 
 func isName(name string) bool {
@@ -59,7 +62,9 @@ func isName(name string) bool {
 
 var (
 	// variable is a reference without a default, perhaps between the quoted parts of a HOCON value.
-	variable   = regexp.MustCompile(`^"?\$\{(?:[^:}]+|(?:env|file):[^}]+)\}`)
+	variable = regexp.MustCompile(`^"?\$\{(?:[^:}]+|(?:env|file):[^}]+)\}`)
+	// influxUser is the parameter beside which p is a password of InfluxDB.
+	influxUser = regexp.MustCompile(`[?&]u=[^&\s]*&p=|[?&]p=[^&\s]*&u=`)
 	oracleUser = regexp.MustCompile(`^:thin:[^\s/@:]+/(\S+)@`)
 	// goMySQLUser is the password in a data source name of Go's MySQL driver.
 	goMySQLUser = regexp.MustCompile(`^:([^\s:]+)@(?:tcp|unix)\(`)
@@ -134,7 +139,8 @@ func assigned(text string, sign int) Span {
 	nameAt := strings.LastIndexFunc(before, func(r rune) bool {
 		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '_' || r == '-' || r == '.')
 	}) + 1
-	if !isName(before[nameAt:]) {
+	influx := before[nameAt:] == "p" && influxUser.MatchString(text[max(0, sign-maxLogin):min(len(text), sign+maxLogin)])
+	if !isName(before[nameAt:]) && !influx {
 		return Span{}
 	}
 	start := sign + 1

@@ -19,6 +19,7 @@ var masks = []string{
 	"jdbc:mysql://h/db?user=a&amp;password1=«pw»&amp;x=1",
 	"jdbc:sqlserver://h:1433;user=a;Password=«pw»;encrypt=true", "Driver=x;PWD=«{a;b=c d}»;UID=ann;", "jdbc:x://h;password=«pw»;",
 	"https://h/x?access_token=«abc»&X-Amz-Signature=«def»&api-key=«ghi»&max_tokens=5",
+	"http://h:8086?u=ann&p=«pw»", "http://h/query?p=«pw»&u=ann", "http://h/list?p=2",
 	"grant_type=password&client_secret=«abc»&scope=x", "password=«pw»&user=ann", "host=h password=«pw» dbname=d", "host=h password='«a b»' dbname=d",
 	`PlainLoginModule required username="ann" password="«a \"b\" c;»";`,
 	`config = "Module required clientSecret = \"«a b»\" scope=\"x\";"`,
