@@ -50,10 +50,10 @@ func (l lakeBench) sink(table string) string {
 	return fmt.Sprintf("sink { Iceberg { iceberg.catalog.config { type = rest, uri = %q }, table = %s } }", l.env["ICEBERG_URL"], table)
 }
 
-// appends leaves out the start of Python.
+// appends leaves out the start of Python, and compaction of earlier rounds.
 func (l lakeBench) appends(rows int64) error {
 	input := filepath.Join(l.dir, "lake.parquet")
-	job, unwritten := l.job("lake", fmt.Sprintf("env {}\nsource { LocalFile { path = %q, file_format_type = parquet } }\n%s", input, l.sink("appended")))
+	job, unwritten := l.job("lake", fmt.Sprintf("env {}\nsource { LocalFile { path = %q, file_format_type = parquet } }\n%s", input, l.sink("appended, maintenance = false")))
 	_, err := l.python.Run("db.sql(%q).to_parquet(%q)", fmt.Sprintf(lakeOrders, rows), input)
 	var ratios []float64
 	var own racer

@@ -59,7 +59,7 @@ func (s stage) needs() []string {
 func install() error {
 	var all []string
 	for _, s := range stages {
-		all = append(all, s.needs()...)
+		all = slices.Concat(all, s.needs(), s.own)
 	}
 	slices.Sort(all)
 	servers, err := parts.NewSupervisor(slices.Compact(all), "HDFS_KERBEROS=1")

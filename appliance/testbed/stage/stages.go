@@ -12,7 +12,9 @@ type stage struct {
 	alone []string
 	// servers are parts of appliance/testbed/parts. versions are additional ones for a soak test.
 	servers, versions []string
-	flags             []string // of go test
+	// own are parts that tests start themselves, and whose installation takes long.
+	own   []string
+	flags []string // of go test
 }
 
 // connectors have the sources and sinks, whose readers and writers run concurrently.
@@ -34,7 +36,7 @@ var stages = map[string]stage{
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
-	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders"}, flags: []string{"-parallel=4"}},
+	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders"}, own: []string{"hive", "hiveserde", "influxdb", "mongodb", "rabbitmq"}, flags: []string{"-parallel=4"}},
 	"models":     {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
