@@ -80,12 +80,12 @@ require github.com/gomodule/redigo v1.9.3
 
 require (
 	github.com/RoaringBitmap/roaring/v2 v2.26.0 // indirect
-	github.com/apache/iceberg-go v0.7.0 // indirect
+	github.com/apache/iceberg-go v0.7.0
 	github.com/bits-and-blooms/bitset v1.24.4 // indirect
 	github.com/geoarrow/geoarrow-go v0.0.0-20260403143023-f54751c3e3a1 // indirect
 	github.com/hashicorp/golang-lru/v2 v2.0.7 // indirect
 	github.com/mschoch/smat v0.2.0 // indirect
-	github.com/rabbitmq/amqp091-go v1.17.0 // indirect
+	github.com/rabbitmq/amqp091-go v1.17.0
 	github.com/stretchr/objx v0.5.3 // indirect
 	github.com/stretchr/testify v1.12.1 // indirect
 	github.com/twmb/murmur3 v1.1.8 // indirect
