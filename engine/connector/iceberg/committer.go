@@ -21,6 +21,7 @@ type committer struct {
 	*sink
 	task     plugin.Task
 	warnings plugin.WarnOnce
+	done     int64 // the last checkpoint that it has committed; the engine repeats commits until they are acknowledged
 }
 
 func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
@@ -33,9 +34,16 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 			return plugin.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
 		}
 	}
+	last := slices.MaxFunc(commits, func(a, b commit) int { return cmp.Compare(a.Checkpoint, b.Checkpoint) })
+	if last.Checkpoint == c.done {
+		return nil
+	}
 	t, err := c.change(ctx, c.task, func(e *table.Edit) error { return c.apply(ctx, e, commits) })
 	if err != nil {
 		return fmt.Errorf("commit to %s: %w", c.name, err)
+	}
+	if last.Stream == streamOf(c.task) {
+		c.done = last.Checkpoint
 	}
 	c.maintain(ctx, t)
 	return nil
