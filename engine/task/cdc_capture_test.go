@@ -12,7 +12,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -53,7 +52,7 @@ type passage struct {
 	Snapshot string
 }
 
-func (c *simulatedCapture) Pieces(s plugin.Split) (out []jdbc.Piece, err error) {
+func (c *simulatedCapture) Pieces(s plugin.Split) (out []cdc.Piece, err error) {
 	var from, to int64
 	if _, err := fmt.Sscan(string(s.Data), &from, &to); err != nil {
 		return nil, err
@@ -63,7 +62,7 @@ func (c *simulatedCapture) Pieces(s plugin.Split) (out []jdbc.Piece, err error) 
 		return nil, err
 	}
 	for _, p := range p.From {
-		piece := jdbc.Piece{Snapshot: p.Snapshot, From: []any{from}}
+		piece := cdc.Piece{Snapshot: p.Snapshot, From: []any{from}}
 		if p.After >= 0 {
 			piece.From, piece.After = []any{p.After}, true
 		} else if from == 0 {
@@ -99,7 +98,7 @@ func (c *simulatedCapture) Current(_ context.Context, table string) (*record.Sch
 	return c.d.capture(table).schemas[0], nil
 }
 
-func (c *simulatedCapture) Page(context.Context, *record.Schema, []byte) (*jdbc.Page, error) {
+func (c *simulatedCapture) Page(context.Context, *record.Schema, []byte) (*cdc.Page, error) {
 	return nil, plugin.Permanent(errors.New("no simulated table is copied again"))
 }
 

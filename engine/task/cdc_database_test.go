@@ -2,7 +2,6 @@ package task
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"maps"
@@ -270,10 +269,6 @@ func (d *simulatedDatabase) Reached(at, end cdc.Offset) bool {
 }
 
 func (d *simulatedDatabase) Exact() bool { return true }
-
-func (d *simulatedDatabase) Begin(context.Context, *sql.Conn) (string, error) {
-	return "", errors.New("this database has no SQL")
-}
 
 func (d *simulatedDatabase) Contains(snapshot string) (func(*cdc.Transaction) bool, error) {
 	n, err := strconv.Atoi(snapshot)
