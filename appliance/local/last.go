@@ -57,13 +57,18 @@ func (l *State) Exclusive(ctx context.Context, i submit.Identity) (release func(
 	if err != nil {
 		return nil, fmt.Errorf("lock job %s: %w", i, err)
 	}
+	return awaitLock(ctx, f)
+}
+
+// awaitLock locks a file, and closes it on release or failure.
+func awaitLock(ctx context.Context, f *os.File) (release func(), _ error) {
 	for {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 		if err == nil {
 			return func() { _ = f.Close() }, nil // which ends the lock
 		}
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
-			return nil, errors.Join(fmt.Errorf("lock job %s: %w", i, err), f.Close())
+			return nil, errors.Join(fmt.Errorf("lock %s: %w", f.Name(), err), f.Close())
 		}
 		select {
 		case <-ctx.Done():

@@ -121,6 +121,16 @@ func unlock(f *os.File) error {
 
 // Reap marks jobs whose process has ended as FAILED. Otherwise they would stay RUNNING forever.
 func (l *State) Reap(ctx context.Context) error {
+	// One process at a time, because a job that another one is reaping is locked like one that runs.
+	turn, err := os.OpenFile(filepath.Join(l.dir, "reap.lock"), os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return fmt.Errorf("look for abandoned jobs: %w", err)
+	}
+	release, err := awaitLock(ctx, turn)
+	if err != nil {
+		return err
+	}
+	defer release()
 	jobs, _, err := l.Jobs.Jobs(ctx, state.Live(), "", 1000)
 	if err != nil {
 		return fmt.Errorf("look for abandoned jobs: %w", err)

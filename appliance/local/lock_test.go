@@ -1,11 +1,15 @@
 package local
 
 import (
+	"cmp"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"seikan/db/state"
 )
 
 func TestOneHolderOfAJobWhateverTheTiming(t *testing.T) {
@@ -38,4 +42,26 @@ func TestOneHolderOfAJobWhateverTheTiming(t *testing.T) {
 	if taken.Load() == 0 {
 		t.Error("nobody got it")
 	}
+}
+
+func TestAnAbandonedJobHasFailedWhenAnyReaperReturns(t *testing.T) {
+	t.Parallel()
+	l, err := Open(t.Context(), t.TempDir(), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if _, err := l.Jobs.CreateJob(t.Context(), state.Submit{ID: "1", Name: "n", Mode: "BATCH"}, "op"); err != nil {
+		t.Fatal(err)
+	}
+	var reapers sync.WaitGroup
+	for range 8 {
+		reapers.Go(func() {
+			err := l.Reap(t.Context())
+			if live, _, unread := l.Jobs.Jobs(t.Context(), state.Live(), "", 1); cmp.Or(err, unread) != nil || len(live) > 0 {
+				t.Errorf("%d jobs still run: %v", len(live), cmp.Or(err, unread))
+			}
+		})
+	}
+	reapers.Wait()
 }
