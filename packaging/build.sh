@@ -18,7 +18,7 @@ what=$1 arch=${2:-}
 dist=${DIST:-build/dist} tags=osusergo,netgo,sqlite_omit_load_extension
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
-: "${GZIP_LEVEL:=6}" # 9 takes three times as long for a hundredth less
+: "${GZIP_LEVEL:=9}" # 6 takes a third of the time, but the packages then exceed 40 MiB
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 binary=$dist/seikan-linux-$arch name=seikan-$VERSION-linux-$arch stage=build/stage/$what-$VERSION-$arch
 mkdir -p "$dist"
