@@ -75,9 +75,9 @@ test('an option is found from every page', async () => {
   await page.getByRole('link', { name: 'Jdbc Sink', exact: true }).waitFor()
   await isAccessible(page)
   await page.keyboard.press('Control+a')
-  await page.keyboard.type('batch size')
-  await page.getByRole('link', { name: 'batch_size Option · Jdbc sink' }).click()
-  await page.locator('tr.target', { hasText: 'batch_size' }).waitFor()
+  await page.keyboard.type('generate sink sql')
+  await page.getByRole('link', { name: 'generate_sink_sql Option · Jdbc sink' }).click()
+  await page.locator('tr.target', { hasText: 'generate_sink_sql' }).waitFor()
   expect(errors).toEqual([])
 })
 
