@@ -14,7 +14,7 @@ import (
 	"seikan/storage/swift"
 )
 
-// container is a system in Swift, for which there is no file connector.
+// container adapts a Swift container to the system interface, because Swift has no file connector.
 type container struct{ store storage.Store }
 
 func openSwift(ctx context.Context, name string, settings map[string]string) (system, error) {
