@@ -1,9 +1,10 @@
 // Package seeds chooses the seeds and counts of randomized tests. An ordinary run is deterministic: it uses the first
 // seeds and those in regressions.txt. A soak test (SEIKAN_SOAK) uses many new seeds, and adds each that fails to that file.
-// SEIKAN_SEED replays one seed.
+// SEIKAN_SOAK_PERCENT reduces their number. SEIKAN_SEED replays one seed.
 package seeds
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -53,7 +54,11 @@ func List(t testing.TB, usual, soak int) []uint64 {
 		return []uint64{seed}
 	}
 	if Soak() {
-		return sequence(rand.Uint64N(1<<48), soak)
+		percent, err := strconv.Atoi(cmp.Or(os.Getenv("SEIKAN_SOAK_PERCENT"), "100"))
+		if err != nil || percent < 1 || percent > 100 {
+			t.Fatal("SEIKAN_SOAK_PERCENT must be an integer from 1 to 100")
+		}
+		return sequence(rand.Uint64N(1<<48), max(usual, soak*percent/100))
 	}
 	known, err := recorded(regressions, topLevel(t))
 	if err != nil {

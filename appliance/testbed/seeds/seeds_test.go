@@ -14,6 +14,11 @@ func TestOnlyASoakTestHasNewSeeds(t *testing.T) {
 		t.Errorf("usual seeds: %v", got)
 	}
 	t.Setenv("SEIKAN_SOAK", "1")
+	t.Setenv("SEIKAN_SOAK_PERCENT", "10")
+	if many, few := List(t, 2, 100), List(t, 2, 5); len(many) != 10 || len(few) != 2 {
+		t.Errorf("a tenth of 100 and of 5 seeds, with at least 2: %v and %v", many, few)
+	}
+	t.Setenv("SEIKAN_SOAK_PERCENT", "")
 	if a, b := List(t, 2, 5), List(t, 2, 5); len(a) != 5 || slices.Equal(a, b) {
 		t.Errorf("seeds of two soak tests: %v and %v", a, b)
 	}
