@@ -41,8 +41,8 @@ type CaptureOptions struct {
 	TargetSystem string
 	// OwnRows leaves out the rows of tables that inherit from one.
 	OwnRows bool
-	// Begin starts a read-only transaction, and returns what the database says about the snapshot that it reads.
-	Begin func(ctx context.Context, conn *sql.Conn) (snapshot string, err error)
+	// Begin starts a read-only transaction for one table, and returns what the database says about the snapshot that it reads.
+	Begin func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error)
 }
 
 // Connection is how a Capture connects to its database.
@@ -314,7 +314,7 @@ func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
 			return plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 		}
 	}
-	snapshot, err := s.r.s.begin(ctx, conn)
+	snapshot, err := s.r.s.begin(ctx, conn, s.t.schema.Table())
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type source struct {
 	how    splitting
 	// snapshot says that all readers see the tables as they were at one moment.
 	snapshot bool
-	begin    func(ctx context.Context, conn *sql.Conn) (snapshot string, err error) // see CaptureOptions; otherwise nil
+	begin    func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error) // see CaptureOptions; otherwise nil
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/cdc/cdctest"
 )
 
@@ -153,9 +154,36 @@ func TestTransactionsOnATableWithoutAKeyAreUnresolved(t *testing.T) {
 	}
 	from := end()
 	s.exec("INSERT INTO t VALUES (1)")
-	_, err := db.collect(t.Context(), from, parseGTIDs(from.gtids, false), parseGTIDs(end().gtids, false))
-	if !errors.Is(err, errUnresolved) {
-		t.Errorf("got %v, want %v", err, errUnresolved)
+	for table, want := range map[string]error{db.tables[0].Table(): errKeyless, "another": nil} {
+		_, err := db.collect(t.Context(), table, from, parseGTIDs(from.gtids, false), parseGTIDs(end().gtids, false))
+		if !errors.Is(err, want) {
+			t.Errorf("snapshot of %s: got %v, want %v", table, err, want)
+		}
+	}
+}
+
+// TestRowsWithoutAKeyComeOnce inserts a burst of rows while their table is copied.
+func TestRowsWithoutAKeyComeOnce(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "mysql")
+	for round := range seeds.Count(5, 30) {
+		table := fmt.Sprint("t", round)
+		s.exec("CREATE TABLE " + table + " (n int, v text)")
+		r := s.follow("table-names = ["+table+"]", nil)
+		const rows = 100
+		var inserting sync.WaitGroup
+		t.Cleanup(inserting.Wait)
+		inserting.Go(func() {
+			for n := rows - 2; n >= -1; n-- {
+				if _, err := s.db.Exec(fmt.Sprintf("INSERT INTO %s VALUES (%d, 'v')", table, n)); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+		c := copied{}
+		if s.drain(r, c); len(c) != rows {
+			t.Fatalf("%d rows, want %d", len(c), rows)
+		}
 	}
 }
 

@@ -27,6 +27,9 @@ const (
 // errUnresolved says that the transactions could not be compared, although the server works.
 var errUnresolved = errors.New("it is not known whether a snapshot contains them")
 
+// errKeyless is the errUnresolved of a table without a key. Another snapshot may avoid it.
+var errKeyless = fmt.Errorf("%w: the table has no key", errUnresolved)
+
 // owner follows a GTID in gtid_owned: the number of the session that has it.
 var owner = regexp.MustCompile(`#\d+`)
 
@@ -53,8 +56,9 @@ func (db *database) settle(ctx context.Context, conn *sql.Conn) (from offset, er
 	return from, nil
 }
 
-// resolve returns the transactions that the snapshot of conn contains. It contains those in before, and none that is not in within.
-func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, before, within string) (_ string, err error) {
+// resolve returns the transactions that the snapshot of conn, from which table is read, contains. It contains those in before, and none
+// that is not in within.
+func (db *database) resolve(ctx context.Context, conn *sql.Conn, table string, from offset, before, within string) (_ string, err error) {
 	defer func() {
 		if plugin.IsPermanent(err) { // a table has other columns than in the plan, and can be read anyway
 			err = fmt.Errorf("%w: %w", errUnresolved, err)
@@ -67,7 +71,7 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 	from.gtids = before
 	limited, cancel := context.WithTimeout(ctx, resolveTime)
 	defer cancel()
-	d, err := db.collect(limited, from, contained, all)
+	d, err := db.collect(limited, table, from, contained, all)
 	if err != nil && limited.Err() != nil && ctx.Err() == nil {
 		err = fmt.Errorf("%w: transactions take more than %v to end", errUnresolved, resolveTime)
 	}
@@ -89,7 +93,7 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, from offset, be
 }
 
 // collect reads what the transactions in all do to the rows of the job.
-func (db *database) collect(ctx context.Context, from offset, contained, all gtidSet) (*inDoubtSet, error) {
+func (db *database) collect(ctx context.Context, table string, from offset, contained, all gtidSet) (*inDoubtSet, error) {
 	l, err := db.openAt(ctx, from, db.tables, randomID())
 	if err != nil {
 		return nil, err
@@ -124,7 +128,10 @@ func (db *database) collect(ctx context.Context, from offset, contained, all gti
 			}
 			d := decoders[e.Table]
 			if d.schema.PrimaryKey == nil {
-				return nil, fmt.Errorf("%w: table %s has no key", errUnresolved, d.schema.Table())
+				if now.in || d.schema.Table() != table {
+					continue
+				}
+				return nil, errKeyless
 			}
 			if e.Before != nil {
 				out.change(now, e.Table, d.keyOf(e.Before), d.values(e.Before), nil)

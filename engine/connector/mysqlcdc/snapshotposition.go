@@ -19,6 +19,7 @@ import (
 //   - MariaDB and Percona Server tell the place of a snapshot in the log.
 //   - MySQL tells which GTIDs are complete. A snapshot that is taken later contains these, and perhaps others that have just ended.
 //     It is taken again until there are none or, on a busy server, the rows of these transactions are compared (resolve.go).
+//     Rows without a key cannot be compared, so their snapshot is taken again until none of these transactions changes their table.
 //   - Without GTIDs, nobody knows. All changes since before the first snapshot are written again.
 
 const (
@@ -30,7 +31,7 @@ const (
 func (db *database) Prepare(ctx context.Context, _ []*record.Schema) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if db.marked {
-			text, err := db.Begin(ctx, conn)
+			text, err := db.Begin(ctx, conn, "")
 			at = cdc.Offset(text)
 			_, rollback := conn.ExecContext(ctx, "ROLLBACK")
 			return errors.Join(err, rollback)
@@ -138,10 +139,11 @@ func (db *database) value(ctx context.Context, conn *sql.Conn, ask string) (stri
 }
 
 // Begin is the jdbc.CaptureOptions.Begin of the database. The snapshot is a place in the log.
-func (db *database) Begin(ctx context.Context, conn *sql.Conn) (string, error) {
+func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (string, error) {
+	began := time.Now()
 	for try := 1; ; try++ {
 		var from offset
-		if try == attempts {
+		if try >= attempts {
 			var err error
 			if from, err = db.settle(ctx, conn); err != nil {
 				return "", err
@@ -172,17 +174,19 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn) (string, error) {
 		if err != nil || ending == "" && now == o.gtids {
 			return string(o.text()), err
 		}
-		if try == attempts {
+		if try >= attempts {
 			if ending = owner.ReplaceAllString(ending, ""); ending != "" {
 				now += "," + ending
 			}
-			if o.gtids, err = db.resolve(ctx, conn, from, o.gtids, now); !errors.Is(err, errUnresolved) {
+			if o.gtids, err = db.resolve(ctx, conn, table, from, o.gtids, now); !errors.Is(err, errUnresolved) {
 				return string(o.text()), err
 			}
-			if db.log != nil {
-				db.log.Warn("the server is so busy that some changes may be written twice", "reason", err)
+			if !errors.Is(err, errKeyless) || time.Since(began) > resolveTime {
+				if db.log != nil {
+					db.log.Warn("the server is so busy that some changes may be written twice", "table", table, "reason", err)
+				}
+				return string(o.text()), nil
 			}
-			return string(o.text()), nil
 		}
 		if _, err := conn.ExecContext(ctx, "ROLLBACK"); err != nil {
 			return "", db.conn.Failed(err, "ROLLBACK")

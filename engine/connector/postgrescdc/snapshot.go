@@ -12,7 +12,7 @@ import (
 )
 
 // Begin is the jdbc.CaptureOptions.Begin of the database. A snapshot knows which transactions it sees: xmin:xmax:those that are running.
-func (db *database) Begin(ctx context.Context, conn *sql.Conn) (snapshot string, err error) {
+func (db *database) Begin(ctx context.Context, conn *sql.Conn, _ string) (snapshot string, err error) {
 	const begin, ask = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", "SELECT pg_current_snapshot()"
 	if _, err := conn.ExecContext(ctx, begin); err != nil {
 		return "", db.conn.Failed(err, begin)
