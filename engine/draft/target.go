@@ -94,6 +94,7 @@ func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo,
 		return plugin.TargetInfo{}, err
 	}
 	block.Remove("primary_keys") // the columns are not known yet
+	block.Remove("primary_key")
 	factory, _ := plugin.FindSink(p.Scheme.Plugin)
 	opts, problems := factory.Spec.Parse(block)
 	if err := problems.Err(); err != nil {

@@ -102,6 +102,7 @@ type TargetInspector interface {
 // TargetInfo describes the current state of a sink's target.
 type TargetInfo struct {
 	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
+	// A column may be omitted if the sink checks its conversions.
 	Columns []record.Column
 	HasRows bool
 	// Holds reports whether a new column of a type keeps all values of that type.

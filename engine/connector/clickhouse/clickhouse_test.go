@@ -195,6 +195,14 @@ func TestSource(t *testing.T) {
 	s.returns("SELECT count(), sum(id) FROM shop.items", "100 4950")
 }
 
+func TestCopyKeepsTextInTextColumns(t *testing.T) {
+	s := newSite(t)
+	s.sql("CREATE TABLE t (id Int64, day String, price String, flag String, due Date) ENGINE = MergeTree ORDER BY id")
+	file := s.File(".csv", "id;day;price;flag;due\n1;31.12.2026;1,5;TRUE;31.12.2026\n2;01.01.2027;2,25;FALSE;01.01.2027\n")
+	s.Must(s.Run("copy", file, "clickhouse://"+s.addr+"/parts/t"))
+	s.returns("SELECT * FROM t WHERE id = 1", "1 31.12.2026 1,5 TRUE 2026-12-31")
+}
+
 func TestKillsNeitherLoseNorDoubleRows(t *testing.T) {
 	s, kills := newSite(t), seeds.Count(6, 50)
 	rows := (kills + 1) * 4 * plugin.BatchRows

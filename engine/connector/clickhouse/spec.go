@@ -73,7 +73,7 @@ func init() {
 	register(writeOptions)
 	spec.Name, spec.ConnectionOf, spec.Summary = "ClickhouseFile", pluginName, "Runs ClickhouseFile jobs as inserts, without clickhouse-local or SSH."
 	register(fileOptions())
-	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"clickhouse"}, Form: "clickhouse[+https]://HOST/DATABASE/TABLE", Parse: parseURL, ManyTables: true,
+	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"clickhouse"}, Form: "clickhouse[+https]://HOST/DATABASE/TABLE", Parse: parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: "CLICKHOUSE_PASSWORD", Write: copyOptions, Read: func(table string) *conf.Node { return conf.ObjectOf("table_path", table) }})
 }
 

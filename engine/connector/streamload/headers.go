@@ -43,7 +43,7 @@ func (p *product) readSettings(opts *option.Values, input *record.Schema) (setti
 	}
 	if list, given := out["columns"]; given {
 		fields := inputNames(input, slices.DeleteFunc(splitNames(list), func(item string) bool { return item == p.deleteMarker || strings.Contains(item, "=") }))
-		if fields == nil || positional && !slices.Equal(fields, input.Names()) {
+		if len(input.Columns) > 0 && (fields == nil || positional && !slices.Equal(fields, input.Names())) { // see plugin.Scheme.Typed
 			return nil, opts.Problem(p.headersKey, "", "columns must name the input's columns; rename them with a transform")
 		}
 	}

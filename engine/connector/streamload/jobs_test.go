@@ -100,6 +100,8 @@ func TestSourceAndCommands(t *testing.T) {
 		c.Must(c.Run("copy", address("db/people"), "sqlite:all.db/again"))
 		c.Must(c.Run("copy", "sqlite:all.db", address("db")))
 		c.has("again", rows)
+		c.Must(cmp.Or(c.create("texts", "name VARCHAR(20)", ""), c.Run("copy", c.File(".csv", "id,name\n1,31.12.2026\n"), address("db/texts"))))
+		c.has("texts", `{"id":1,"name":"31.12.2026"}`)
 		c.Must(c.Reads("", c.block("table_list = [{ table = people, "+c.either(`doris.read.field = name, doris.filter.query`, `schema { fields { name = string } }, scan_filter`)+` = "id > 2" }]`), `{"name":"3"}`))
 
 		c.Must(c.Run("connection", "set", "dw", "--type", c.product, c.either("fenodes=", "nodeUrls=")+c.Frontend, "query-port="+port, "username="+c.user, "password="+c.password, "-m", "local"))

@@ -139,6 +139,20 @@ func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 	return c, nil
 }
 
+// Inspect implements plugin.TargetInspector. It reports only the text columns, into which a copy must not reformat dates or numbers.
+func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil || s.Recreates() {
+		return info, err
+	}
+	for _, c := range stored.Columns {
+		if c.Type.Kind == record.String && c.Spell == nil {
+			info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
+		}
+	}
+	return info, err
+}
+
 // with returns s for another definition of its input.
 func (s *Sink) with(input *record.Schema) *Sink {
 	next := *s
