@@ -21,9 +21,12 @@ var ErrCalendar = errors.New("a date is before 1582-10-15, and the file does not
 // AssumeCalendar sets the calendar of a file from a Java writer that states none. The default is Julian. Call it before Open.
 func (r *Reader) AssumeCalendar(c Calendar) {
 	if r.assumed {
-		r.calendar = c
+		r.calendar, r.assumed = c, false
 	}
 }
+
+// GuessedCalendar reports whether a value that was read so far depends on a calendar that neither the file nor the caller has stated.
+func (r *Reader) GuessedCalendar() bool { return r.assumed && r.shifted }
 
 // firstGregorian is 1582-10-15, in days since 1970.
 const firstGregorian = -141427

@@ -54,7 +54,7 @@ func TestTimestampsAreTheReadingOfTheWritersClock(t *testing.T) {
 		if sec < 0 && nano > 999_999 {
 			sec++
 		}
-		d := newTimestamps(core{}, nil, nil, zone, false, Gregorian, new(bool))
+		d := newTimestamps(core{}, nil, nil, zone, false, Gregorian, new(Reader))
 		got, err := d.value(sec-time.Date(2015, 1, 1, 0, 0, 0, 0, zone).Unix(), fraction(nano))
 		if err != nil {
 			t.Fatal(err)

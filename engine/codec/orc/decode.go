@@ -70,7 +70,7 @@ func (o *opener) decoder(n *node) (decoder, error) {
 	case kInt:
 		return &integers[int32]{core: c, data: ints(data, true)}, nil
 	case kDate:
-		return &integers[int32]{core: c, data: ints(data, true), calendar: o.reader.calendar}, nil
+		return &integers[int32]{core: c, data: ints(data, true), calendar: o.reader.calendar, reader: o.reader}, nil
 	case kLong:
 		return &integers[int64]{core: c, data: ints(data, true)}, nil
 	case kFloat:
@@ -86,7 +86,7 @@ func (o *opener) decoder(n *node) (decoder, error) {
 		if n.kind == kTimestamp {
 			calendar = o.reader.calendar
 		}
-		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, calendar, &o.reader.truncated), nil
+		return newTimestamps(c, ints(data, true), ints(secondary, false), zone, o.nanos, calendar, o.reader), nil
 	case kDecimal:
 		if o.reader.decimal64 && n.precision <= 18 {
 			return &smallDecimals{core: c, data: &intReader{s: o.stream(n, data), signed: true, v2: true}}, nil
@@ -259,6 +259,7 @@ type integers[T int16 | int32 | int64] struct {
 	core
 	data     *intReader
 	calendar Calendar // of dates
+	reader   *Reader
 }
 
 func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
@@ -275,7 +276,9 @@ func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
 			if x < firstGregorian && d.calendar == UnknownCalendar {
 				return nil, ErrCalendar
 			}
-			v[i] = gregorian(x)
+			if v[i] = gregorian(x); v[i] != x {
+				d.reader.shifted = true
+			}
 		}
 	}
 	var wide int64

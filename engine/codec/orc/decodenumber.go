@@ -20,13 +20,13 @@ type timestamps struct {
 	base               int64 // 2015-01-01 in zone, in seconds since 1970 in UTC
 	nanos              bool
 	calendar           Calendar
-	truncated          *bool
+	reader             *Reader
 	nano               []int64
 	from, to, offset   int64 // the time zone's offset in the interval [from, to)
 }
 
-func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos bool, calendar Calendar, truncated *bool) *timestamps {
-	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, calendar: calendar, truncated: truncated,
+func newTimestamps(c core, seconds, fractions *intReader, zone *time.Location, nanos bool, calendar Calendar, reader *Reader) *timestamps {
+	return &timestamps{core: c, seconds: seconds, fractions: fractions, zone: zone, nanos: nanos, calendar: calendar, reader: reader,
 		base: time.Date(2015, 1, 1, 0, 0, 0, 0, zone).Unix(), from: 1}
 }
 
@@ -88,10 +88,11 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 		}
 		day := floorDiv(sec, 86400)
 		sec += (gregorian(day) - day) * 86400
+		d.reader.shifted = true
 	}
 	if !d.nanos {
 		if nano%1000 != 0 {
-			*d.truncated = true
+			d.reader.truncated = true
 		}
 		return sec*1_000_000 + nano/1000, nil
 	}

@@ -23,6 +23,7 @@ type Reader struct {
 	// decimal64 says that decimals of up to 18 digits are stored as integers.
 	decimal64 bool
 	truncated bool
+	shifted   bool // a day has been converted from the Julian calendar
 }
 
 // maxTail limits the size of footers, because a damaged file may claim any size.

@@ -37,6 +37,9 @@ func serDesAgree(s *site) {
 		s.Fails(`"`+column+`".*`+calendarKey, s.Reads("", s.block("early_copy", "read_columns = ["+column+"]"), ""))
 	}
 	s.Must(s.Reads("", s.block("early_copy", "hive.hadoop.conf { "+calendarKey+" = true }"), early))
+	dir := strings.TrimPrefix(strings.Trim(s.python(`table("early_copy").sd.location`), `"`), "file:")
+	s.Must(s.run(fmt.Sprintf("LocalFile { path = %q, file_format_type = orc }", dir), "Console {}"))
+	s.Says("read as Julian dates")
 	for name := range tables {
 		s.Must(s.Reads("", s.block(name+"_copy"), rows))
 	}

@@ -31,6 +31,12 @@ type Truncator interface {
 	Truncated() bool
 }
 
+// CalendarGuesser is a File that may not state how it counts the days before 1582-10-15.
+type CalendarGuesser interface {
+	// GuessedCalendar reports whether such a day has been read in an assumed calendar.
+	GuessedCalendar() bool
+}
+
 // Block describes a block of a file.
 type Block struct {
 	Rows   int64

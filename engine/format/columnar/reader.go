@@ -108,6 +108,7 @@ func (r *reader) next(ctx context.Context) (*record.Batch, error) {
 		return nil, err
 	}
 	defer release(arrays)
+	r.in.warned.ofCalendar(r.out.task.Log, r.in)
 	b, err := r.out.batch(ctx, r.at, n, arrays)
 	if err != nil {
 		return nil, err

@@ -26,6 +26,7 @@ type input struct {
 	File
 	file   plugin.File
 	source *Source
+	warned *warnings
 }
 
 func (r *Reading) open(ctx context.Context, f plugin.File) (*input, error) {
@@ -33,7 +34,7 @@ func (r *Reading) open(ctx context.Context, f plugin.File) (*input, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := &input{file: f, source: source}
+	in := &input{file: f, source: source, warned: &r.warned}
 	err = Guard(func() (err error) {
 		in.File, err = r.OpenFile(source, f.Size())
 		return err

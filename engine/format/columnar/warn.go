@@ -9,7 +9,7 @@ import (
 )
 
 // warnings says which warnings were logged, so that each appears once for all files.
-type warnings struct{ missing, unread atomic.Bool }
+type warnings struct{ missing, unread, calendar atomic.Bool }
 
 // warn compares a file with the schema. It warns if the file lacks a column that the job names, or if it has one that is
 // not read, because none of the files from which the schema was determined has it.
@@ -34,6 +34,14 @@ func (r *Reading) warn(log *slog.Logger, f *input, columns []Column, schema *rec
 	if len(missing) > 0 && r.warned.missing.CompareAndSwap(false, true) {
 		log.Warn("a file lacks columns that the job names; they are null in its rows, and in those of other such files",
 			"file", f.file.Name(), "columns", list(missing), "file_has", list(namesOf(f.Fields())))
+	}
+}
+
+// ofCalendar warns if the rows that were read from a file may have shifted dates.
+func (w *warnings) ofCalendar(log *slog.Logger, f *input) {
+	if g, ok := f.File.(CalendarGuesser); ok && log != nil && g.GuessedCalendar() && w.calendar.CompareAndSwap(false, true) {
+		log.Warn("a file has dates before 1582-10-15 and does not state its calendar; they are read as Julian dates, which shifts them by up to "+
+			"10 days if Hive 3.1 wrote the file. The Hive source lets you choose the calendar", "file", f.file.Name())
 	}
 }
 

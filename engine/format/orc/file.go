@@ -46,6 +46,9 @@ func (f *file) Blocks() []columnar.Block { return f.blocks }
 // Truncated implements columnar.Truncator.
 func (f *file) Truncated() bool { return f.reader.Truncated() }
 
+// GuessedCalendar implements columnar.CalendarGuesser.
+func (f *file) GuessedCalendar() bool { return f.reader.GuessedCalendar() }
+
 // Type implements columnar.File.
 func (f *file) Type(column int) (record.Type, error) {
 	if err := f.reader.Supported(column); err != nil {
