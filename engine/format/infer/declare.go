@@ -196,10 +196,10 @@ func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 		return guess.Type // the sink converts these
 	case guess.Kind.Temporal() && wider.Kind != record.String && d.Evolves:
 		return guess.Type
+	case d.Evolves && v.isNumeric() && v.numbers[v.notation()].exceeds(wider):
+		return stringType
 	case wider.Equal(stored) && stored.Kind != record.Double:
 		return stored
-	case d.Evolves && stored.Kind == record.Double && v.isNumeric() && v.numbers[v.notation()].beyondDouble != "":
-		return stringType
 	case d.Evolves && (stored.Kind != record.Boolean || needed.Precision != 1):
 		stored = wider
 	}

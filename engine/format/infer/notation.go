@@ -3,6 +3,7 @@ package infer
 import (
 	"bytes"
 	"math/bits"
+	"strconv"
 
 	"seikan/engine/convert"
 	"seikan/engine/record"
@@ -33,18 +34,24 @@ const usualDigits, maxDigits = 18, 38
 type numberStyle struct {
 	canonical func([]byte) []byte
 
-	digits, places int  // the most before and after the point
-	wholes         bool // some have no fraction
-	varies         bool // the fractions differ in length
-	exponent       bool
-	beyondBigInt   bool
-	padded         string // one whose fraction ends in a zero, or ""
-	beyondDouble   string // one that a double would round, or ""
-	separated      string // one with a separator, or ""
+	digits, places           int  // the most before and after the point
+	plainDigits, plainPlaces int  // the same if exponents are written out
+	wholes                   bool // some have no fraction
+	varies                   bool // the fractions differ in length
+	exponent                 bool
+	beyondBigInt             bool
+	padded                   string // one whose fraction ends in a zero, or ""
+	beyondDouble             string // one that a double would round, or ""
+	separated                string // one with a separator, or ""
 }
 
 func (s *numberStyle) add(n convert.Numeral, usual, written []byte) {
 	s.digits, s.exponent = max(s.digits, n.Digits), s.exponent || n.Exponent
+	var shift int64
+	if n.Exponent {
+		shift, _ = strconv.ParseInt(string(usual[bytes.LastIndexAny(usual, "eE")+1:]), 10, 16) // the limit, if it is out of range
+	}
+	s.plainDigits, s.plainPlaces = max(s.plainDigits, n.Digits+int(shift)), max(s.plainPlaces, n.Places-int(shift))
 	if n.Places == 0 {
 		s.wholes = true
 	} else {
@@ -66,6 +73,11 @@ func (s *numberStyle) add(n convert.Numeral, usual, written []byte) {
 	if s.beyondDouble == "" && !convert.FitsFloat(usual, 64) {
 		s.beyondDouble = excerpt(written)
 	}
+}
+
+// exceeds reports whether a DOUBLE or DECIMAL type cannot hold some of the numbers.
+func (s *numberStyle) exceeds(t record.Type) bool {
+	return t.Kind == record.Double && s.beyondDouble != "" || t.Kind == record.Decimal && (s.plainDigits > t.Precision-t.Scale || s.plainPlaces > t.Scale)
 }
 
 // addNumber returns the notations in which a text is a number.
