@@ -62,6 +62,8 @@ func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
 			first := v.Options[spec.Options[0].Key]
 			if hosts, _ := first.([]any); len(hosts) > 0 {
 				first = hosts[0]
+			} else if catalog, ok := first.(map[string]any); ok {
+				first = cmp.Or(catalog["uri"], catalog["warehouse"])
 			}
 			v.Address, _ = first.(string)
 		}

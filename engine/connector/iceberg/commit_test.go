@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"testing"
 	"time"
 
@@ -55,6 +56,24 @@ func TestAStaleWriterCannotReuseADeletedVersion(t *testing.T) {
 	}
 	if last, unread := c.Load(ctx, name); cmp.Or(err, unread) != nil || last.Properties["n"] != "3" {
 		t.Errorf("%v, %v, %v", last, err, unread)
+	}
+}
+
+func TestAStaleHintDoesNotHideNewerVersions(t *testing.T) {
+	ctx, name, dir := t.Context(), catalog.Name{Namespace: "n", Table: "t"}, t.TempDir()
+	config := catalog.Config{Properties: ice.Properties{"type": "hadoop", "warehouse": dir}, Files: fileio.New(hadoop.Settings{})}
+	writer, _ := catalog.New(config)
+	err := writer.Create(ctx, name, catalog.Definition{Schema: ice.NewSchema(0)})
+	current, _ := writer.Load(ctx, name)
+	for version := 2; version <= 4 && err == nil; version++ {
+		current, err = writer.Commit(ctx, current, &catalog.Update{Set: ice.Properties{"version": fmt.Sprint(version)}})
+	}
+	err = errors.Join(err, os.Remove(dir+"/n/t/metadata/v3.metadata.json"), os.WriteFile(dir+"/n/t/metadata/version-hint.text", []byte("2"), 0o600))
+	reader, _ := catalog.New(config)
+	for range 2 {
+		if last, unread := reader.Load(ctx, name); cmp.Or(err, unread) != nil || last.Properties["version"] != "4" {
+			t.Errorf("%v, %v, %v", last, err, unread)
+		}
 	}
 }
 

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/lakes"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/wait"
 )
 
 func TestContract(t *testing.T) {
@@ -151,6 +153,28 @@ func TestACommitIsAppliedOnceDespiteOtherWriters(t *testing.T) {
 	})
 }
 
+func TestATableThatWasRecreatedBeforeARestoreIsReported(t *testing.T) {
+	s := newSite(t)
+	other := *s
+	other.Shell = contract.NewShell(t)
+	job := func(pause int) string {
+		source := fmt.Sprintf("FakeSource { row.num = 3, split.num = 3, split.read-interval = %d, %s }", pause, contract.SimpleSchema)
+		return s.Job("job.mode = STREAMING, checkpoint.interval = 100", source, s.block("t", ""))
+	}
+	running := s.Start("run", job(3_600_000))
+	wait.For(t, "the first row is committed", func() bool {
+		rows, _ := session.Read(lakes.Readers[0], s.name("t"))
+		return strings.Contains(rows, "id")
+	})
+	s.Must(running.Process.Signal(syscall.SIGTERM))
+	_ = running.Wait() // its savepoint has no pending commit
+	other.append("t", 9, 9, "schema_save_mode = RECREATE_SCHEMA")
+	s.Start("run", job(1), "--restore", "last")
+	wait.For(t, "the job warns", func() bool {
+		return strings.Contains(s.Output(), "dropped and created again since the last checkpoint")
+	})
+}
+
 func TestCanceledJobLeavesNoFiles(t *testing.T) {
 	s := newSite(t)
 	s.append("t", 1, 2, "")
@@ -223,6 +247,7 @@ func TestCopyRespectsAnExistingTable(t *testing.T) {
 	s.Says("(?m)^31.12.2024")
 	s.Must(s.Run("connection", "set", "-m", "local", "lake", "--type", "Iceberg", fmt.Sprintf(`iceberg.catalog.config={"type":"rest","uri":%q,"header.Cookie":"c00kie-value"}`, s.url)))
 	s.Must(cmp.Or(s.Run("connection", "list", "-m", "local", "-o", "json"), s.Run("look", "@lake/"+s.name("t"))))
+	s.Says(`"address": ?"` + s.url)
 	if strings.Contains(s.Output(), "c00kie-value") {
 		t.Errorf("the output has the secret:\n%s", s.Output())
 	}

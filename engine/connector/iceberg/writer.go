@@ -36,6 +36,7 @@ type output struct {
 	*sink    // of the first input, whose committer gets the steps
 	index    int
 	uuid     string           // of the table, once it is loaded
+	restored string           // UUID of the table in the checkpoint from which the writer continues
 	stored   *catalog.Table   // loaded again after each checkpoint
 	bindings map[int]*binding // by input
 	changed  bool             // there has been an update or delete
@@ -48,12 +49,17 @@ var (
 	_ plugin.TableActionWriter       = (*writer)(nil)
 )
 
-func (j joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
 	w, byName := &writer{task: task, inputs: j}, map[catalog.Name]*output{}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	for i, s := range j {
 		byName[s.name] = cmp.Or(byName[s.name], &output{sink: s, index: i})
 		w.outputs = append(w.outputs, byName[s.name])
+	}
+	for i, saved := range states {
+		for _, state := range saved {
+			w.outputs[i].restored = cmp.Or(string(state.Data), w.outputs[i].restored)
+		}
 	}
 	return w, nil
 }
@@ -153,6 +159,10 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 	if err != nil {
 		return err
 	}
+	if o.restored != "" && o.restored != t.UUID {
+		w.task.Log.Warn("the table was dropped and created again since the last checkpoint, so it may lack the job's earlier rows; resync it, or start a new job", "table", o.name.String())
+	}
+	o.restored = ""
 	if o.uuid = cmp.Or(o.uuid, t.UUID); o.uuid != t.UUID {
 		return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
 	}
@@ -192,7 +202,7 @@ func (w *writer) Act(ctx context.Context, input int, action record.TableAction) 
 	if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.AbandonPass {
 		return nil
 	} else if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.BeginPass && o.opts.String("schema_save_mode") == savemode.CreateIfMissing {
-		o.uuid, err = "", target{sink: o.sink}.Create(ctx)
+		o.uuid, o.restored, err = "", "", target{sink: o.sink}.Create(ctx)
 	}
 	o.steps = append(o.steps, step{Action: &action})
 	return o.fail(err)
@@ -213,6 +223,9 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 				return nil, err
 			}
 			out[o.index].Commits = append(out[o.index].Commits, plugin.State{Version: commitVersion, Data: data})
+		}
+		if uuid := cmp.Or(o.uuid, o.restored); uuid != "" {
+			out[o.index].Writer = plugin.State{Version: 1, Data: []byte(uuid)}
 		}
 		o.steps, o.stored, o.bindings = nil, nil, nil
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"seikan/engine/connector/iceberg/fileio"
@@ -24,6 +25,7 @@ type hadoop struct {
 	files     *fileio.Files
 	warehouse string
 	unsafe    bool
+	loaded    sync.Map // the version that Load has returned last, by Name
 }
 
 const versionHint = "version-hint.text"
@@ -78,13 +80,19 @@ func (h *hadoop) Load(ctx context.Context, n Name) (*Table, error) {
 		return nil, err
 	}
 	version, _ := strconv.Atoi(strings.TrimSpace(string(hint))) // the listing replaces an invalid hint
-	location, err := h.newest(ctx, n, version)
-	if location == "" && err == nil {
-		location, err = h.search(ctx, n)
+	var location string
+	// The hint may be stale, with deleted versions after it, so the first load lists the directory.
+	if last, ok := h.loaded.Load(n); ok {
+		if location, err = h.newest(ctx, n, max(version, last.(int))); err != nil {
+			return nil, err
+		}
 	}
-	if err != nil {
-		return nil, err
+	if location == "" {
+		if location, err = h.search(ctx, n); err != nil {
+			return nil, err
+		}
 	}
+	h.loaded.Store(n, versionOf(location, "v"))
 	return read(ctx, h, h.files, n, location)
 }
 
