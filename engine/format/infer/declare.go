@@ -192,6 +192,8 @@ func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 	switch wider := record.Wider(stored, needed); {
 	case v.values == 0, guess.Remedy != "", stored.Kind == record.String:
 		return stored
+	case d.Evolves && guess.Nanos() && d.Holds != nil && !d.Holds(guess.Type):
+		return stringType
 	case guess.Kind == record.Boolean && stored.Kind.Integer(), guess.Kind.Temporal() && wider.Kind != record.String && wider.Equal(stored):
 		return guess.Type // the sink converts these
 	case guess.Kind.Temporal() && wider.Kind != record.String && d.Evolves:
