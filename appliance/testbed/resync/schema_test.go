@@ -130,3 +130,17 @@ func TestStagedRowsHaveTheNewDefinition(t *testing.T) {
 		j.equal("SELECT count(*), sum(v) FROM t")
 	}
 }
+
+func TestADefaultWithoutACastDoesNotBlockANewType(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	const table = "CREATE TABLE t (id int PRIMARY KEY, ref text DEFAULT md5('a'), note varchar(40) DEFAULT md5('b'))"
+	j.source.run(table + "; INSERT INTO t VALUES (1)")
+	j.target.run(table)
+	j.tables, j.env, j.options = "t", "mirror = true", "schema-changes.enabled = true"
+	j.start()
+	j.equal("SELECT * FROM t")
+	j.source.run("ALTER TABLE t ALTER ref DROP DEFAULT, ALTER ref TYPE uuid USING ref::uuid, ALTER note TYPE text; INSERT INTO t VALUES (2)")
+	j.equal("SELECT * FROM t ORDER BY id")
+	j.equal("SELECT data_type, column_default FROM information_schema.columns WHERE table_name = 't' ORDER BY column_name")
+}

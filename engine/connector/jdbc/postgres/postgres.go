@@ -7,6 +7,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -185,7 +187,7 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
-	if was.Default != nil || value != d.Quote(c.Name) && was.Type.Kind != c.Type.Kind { // an expression as the default has no cast either
+	if was.Default != nil || value != d.Quote(c.Name) && (was.Type.Kind != c.Type.Kind || !assignable(was.Source, typ)) { // an expression as the default has no cast either
 		steps = []string{column + " DROP DEFAULT", steps[0]}
 		if value, ok := dialect.DefaultValue(c, typ); ok && c.Default != nil {
 			steps = append(steps, column+" SET DEFAULT "+d.Constant(value, typ))
@@ -196,6 +198,16 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 	}
 	return "ALTER TABLE " + table + " " + strings.Join(steps, ", ")
 }
+
+// assignable reports whether PostgreSQL converts a default between two types that the engine reads as text.
+func assignable(from, to string) bool {
+	base := func(typ string) string { return typeModifier.ReplaceAllString(strings.ToLower(typ), "") }
+	from, to = base(from), base(to)
+	return from == to || strings.HasPrefix(from, "json") && strings.HasPrefix(to, "json") ||
+		slices.Contains([]string{"text", "varchar", "character varying", "char", "character", "bpchar"}, to)
+}
+
+var typeModifier = regexp.MustCompile(`\(.*\)`)
 
 // Session returns the process ID of the server, as pg_terminate_backend takes it.
 func (d family) Session(ctx context.Context, conn *sql.Conn) (id string, err error) {
