@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -16,7 +17,10 @@ import (
 )
 
 // streamCounts are the totals of all jobs. tables and equal count only those of mirrors.
-type streamCounts struct{ jobs, statements, alterations, kills, tables, equal atomic.Int64 }
+type streamCounts struct {
+	jobs, statements, alterations, kills, tables, equal atomic.Int64
+	reports                                             sync.Map // of the mirrored tables that differ, by test and table
+}
 
 // TestChangesArriveOrTheJobSaysWhereNot checks P9 for change data capture. Generated statements change rows and definitions while the job is
 // killed and restored. In the end, each table is equal, or is reported as out of sync or failed.
@@ -43,8 +47,15 @@ func countStreams(t *testing.T) *streamCounts {
 		tables, equal := total.tables.Load(), total.equal.Load()
 		t.Logf("%d jobs, %d changes of rows, %d of definitions, %d kills; %d of %d mirrored tables are equal",
 			total.jobs.Load(), total.statements.Load(), total.alterations.Load(), total.kills.Load(), equal, tables)
-		if percent := int64(seeds.Count(80, 95)); !seeds.Replaying() && equal*100 < tables*percent { // a few seeds are a small sample
+		percent := int64(95)
+		if tables < 96 { // a small sample: a soak test with all its seeds has at least so many
+			percent = 80
+		}
+		if !seeds.Replaying() && equal*100 < tables*percent {
 			t.Errorf("fewer than %d%% are equal", percent)
+			for name, report := range total.reports.Range {
+				t.Logf("%s: %.600s", name, report)
+			}
 		}
 	})
 	return &total
@@ -91,6 +102,9 @@ func follow(t *testing.T, r *rand.Rand, from, to server, seed uint64, total *str
 	reported := compareStream(t, w, j)
 	for _, name := range slices.Sorted(maps.Keys(reported)) {
 		t.Logf("mirror = %v: table %s is reported: %.600s", mirror, name, reported[name])
+		if mirror {
+			total.reports.Store(t.Name()+", table "+name, reported[name])
+		}
 	}
 	if mirror {
 		total.tables.Add(int64(len(w.tables)))
