@@ -144,3 +144,14 @@ func TestADefaultWithoutACastDoesNotBlockANewType(t *testing.T) {
 	j.equal("SELECT * FROM t ORDER BY id")
 	j.equal("SELECT data_type, column_default FROM information_schema.columns WHERE table_name = 't' ORDER BY column_name")
 }
+
+func TestAJSONColumnOfMariaDBBecomesText(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mariadb")
+	j.source.run("CREATE TABLE t (id int PRIMARY KEY, v int[]); INSERT INTO t VALUES (1, '{1,2}')")
+	j.tables, j.options = "t", "schema-changes.enabled = true"
+	j.start()
+	j.has("SELECT * FROM t", "1 [1,2]")
+	j.source.run("ALTER TABLE t ALTER v TYPE text; INSERT INTO t VALUES (2, 'plain')")
+	j.equal("SELECT * FROM t ORDER BY id")
+}

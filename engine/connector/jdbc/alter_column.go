@@ -122,6 +122,9 @@ func (s *sink) hasType(is, c record.Column, typ string, key bool) bool {
 	if c.Verbatim && c.Sink != "" {
 		return is.Source == c.Source && is.Native == c.Native
 	}
+	if is.Source == "longtext" && is.Collation == "utf8mb4_bin" { // MariaDB's catalog shows JSON like this, and only a new definition removes its check
+		return false
+	}
 	declares := func(c record.Column) bool {
 		own, err := s.declared(c, key)
 		return err == nil && strings.EqualFold(own, typ)
