@@ -4,9 +4,12 @@ package mongodb_test
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
@@ -59,7 +62,8 @@ func TestWithAServer(t *testing.T) {
 	env := parts.Own(t, "mongodb").Env
 	for name, test := range map[string]func(site){"copies": site.copiesKeepEveryByte, "inference": site.inferenceDropsNothing, "splits": site.splitsHaveEachDocumentOnce,
 		"restore": site.aRestoreKeepsColumnsAndPosition, "sink": site.sinkOptions, "guards": site.guards, "manual": site.manual, "named": site.namedConnections,
-		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced} {
+		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced,
+		"deadlines": site.readsWithADeadline} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})
@@ -243,4 +247,19 @@ func (s site) lossesAreAnnounced() {
 	s.Says("(?s)less than a millisecond.*is capped.*has a collation")
 	s.Must(s.Run("check", s.Job("job.mode = STREAMING", fmt.Sprintf("MongoDB-CDC { uri = %q, collection = [a], schema { fields { id = string } } }", s.url("")), "Console {}")))
 	s.Says("lacks _id")
+}
+
+// readsWithADeadline infers columns as the console does, within a time limit.
+func (s site) readsWithADeadline() {
+	s.py.Run(`db.c.insert_one({"_id": 1})`)
+	s.Must(s.Reads("", fmt.Sprintf("MongoDB { uri = %q, collection = c, schema { fields { _id = int } } }", s.url("")+"&timeoutMS=600000"), `{"_id":1}`))
+	ctx, cancel := context.WithTimeout(s.t.Context(), time.Hour)
+	defer cancel()
+	factory, _ := plugin.FindSource("MongoDB")
+	opts, problems := factory.Spec.Parse(conf.ObjectOf("uri", s.url(""), "collection", "c"))
+	s.Must(problems.Err())
+	source, err := factory.New(ctx, plugin.Job{Log: slog.New(slog.DiscardHandler)}, opts)
+	if s.Must(err); source.Tables()[0].Index("_id") < 0 {
+		s.t.Errorf("columns: %v", source.Tables()[0].Names())
+	}
 }

@@ -35,7 +35,8 @@ func ClusterTime(ctx context.Context, c Client) (bson.Timestamp, error) {
 func (s *Source) find(ctx context.Context, c Client, t *table, query bson.D, each func(bson.Raw) error) error {
 	const firstResponse, responseBytes = 16, 2 * plugin.BatchBytes
 	command := slices.Concat(bson.D{{Key: "find", Value: t.Path.Table}, {Key: "batchSize", Value: firstResponse}}, query)
-	if s.reading.maxTime > 0 {
+	// With a deadline or the URI's timeoutMS, the driver adds maxTimeMS, and the server refuses a second one.
+	if _, limited := ctx.Deadline(); s.reading.maxTime > 0 && !limited && c.options.Timeout == nil {
 		command = append(command, bson.E{Key: "maxTimeMS", Value: s.reading.maxTime.Milliseconds()})
 	}
 	member := options.RunCmd()
