@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # RabbitMQ 3.10 as user rabbitmq, and the Python client pika.
 # RABBITMQ_PORT AMQP, +1 AMQP over TLS, +2 Erlang distribution, +3 epmd
+# "rabbitmq.sh sync" flushes the definitions of queues to disk. Without it, a kill can lose the newest queue, even if the log has its name.
 NAME=rabbitmq
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 part_init 25672
@@ -36,6 +37,9 @@ C
 }
 part_env() {
   ex RABBITMQ_ADDR "127.0.0.1:$PORT"; ex RABBITMQ_USER "$RU"; ex RABBITMQ_PASSWORD "$RP"; ex RABBITMQ_URL "amqp://$RU:$RP@127.0.0.1:$PORT/"
-  ex RABBITMQ_TLS_ADDR "127.0.0.1:$((PORT + 1))"; ex RABBITMQ_CA "$DATA/r/cert.pem"; ex RABBITMQ_DB "$DATA/r/db"
+  ex RABBITMQ_TLS_ADDR "127.0.0.1:$((PORT + 1))"; ex RABBITMQ_CA "$DATA/r/cert.pem"
 }
-part_main "$@"
+case ${1:-} in
+sync) [ "$(ERL_EPMD_PORT=$((PORT + 3)) erl_call -sname parts@localhost -c "$(cat "$DATA/r/.erlang.cookie")" -a 'mnesia sync_log')" = ok ] || die "cannot sync" ;;
+*) part_main "$@" ;;
+esac

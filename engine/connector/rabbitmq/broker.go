@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"net"
 	"net/url"
@@ -135,10 +136,13 @@ func flagsOf(opts *option.Values) queueFlags {
 }
 
 // ensureQueue creates a missing queue. Declaring an existing one would fail unless all its arguments were repeated.
-func (s *session) ensureQueue(name string, f queueFlags) error {
+// used indicates that the job has used the queue before.
+func (s *session) ensureQueue(log *slog.Logger, name string, f queueFlags, used bool) error {
 	_, err := s.describe(name)
 	if e, ok := errors.AsType[*amqp.Error](err); ok && e.Code == amqp.NotFound {
-		_, err = s.channel.QueueDeclare(name, f.durable, f.autoDelete, f.exclusive, false, nil)
+		if _, err = s.channel.QueueDeclare(name, f.durable, f.autoDelete, f.exclusive, false, nil); err == nil && used {
+			log.Warn("the queue no longer exists, and was created again; any messages that it held are lost", "queue", name)
+		}
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
@@ -112,16 +113,34 @@ func TestRabbitMQ(t *testing.T) {
 				q.pika("fill(1)")
 				q.Start("run", q.toFiles(streaming+", job.retry.times = 20", ""))
 				q.awaitRows(1)
-				wait.NoError(t, "the new queues are on disk", func() error { // the broker writes their definitions with a delay
-					_, err := contract.Client("grep", "-rq", "--include=LATEST.LOG", "--include=rabbit_durable_queue.*", q.name, q.env["RABBITMQ_DB"])
-					return err
-				})
+				own.Run("sync")
 				own.Kill()
 				own.Start()
-				q.pika(`send('{"id":2,"name":"2"}')`)
+				q.pika(`ready(); c.confirm_delivery(); send('{"id":2,"name":"2"}')`)
 				q.awaitRows(2)
 			}})
 	})
+	t.Run("lost queues are reported", func(t *testing.T) { lostQueues(newQueue(t), own) })
+}
+
+func lostQueues(q queue, broker *parts.Server) {
+	target := q
+	target.name, target.Shell = q.name+"-target", contract.NewShell(q.t)
+	gate := testbed.NewGate(q.t, target.Dir, "test")
+	gate.HoldAt(2500)
+	target.pika("c.queue_declare(q)") // not durable
+	writing := target.Start("run", target.Job("checkpoint.interval = 300, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000",
+		target.Input(contract.SimpleSchema, contract.Numbered(1, 3000)), target.block("")))
+	q.pika(`c.queue_declare(q); c.confirm_delivery(); send('{"id":1,"name":"1"}')`)
+	q.Start("run", q.toFiles(streaming+", job.retry.times = 20", ""))
+	q.awaitRows(1)
+	wait.For(q.t, "the sink has published", func() bool { return target.pika("print(ready())") != "0" })
+	broker.Kill()
+	broker.Start()
+	gate.Release()
+	target.Must(writing.Wait())
+	target.Says("queue no longer exists")
+	wait.For(q.t, "the source warns", func() bool { return strings.Contains(q.Output(), "queue no longer exists") })
 }
 
 func examples(q queue) {

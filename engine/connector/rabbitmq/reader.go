@@ -50,7 +50,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (_ plugin.Reader,
 	return r, err
 }
 
-func (r *reader) read(ctx context.Context, _ plugin.Split, out *scan.Output) error {
+func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
 	if r.session != nil { // a preview takes the splits of all consumers
 		return nil
 	}
@@ -63,7 +63,7 @@ func (r *reader) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 	}
 	defer r.session.cutIfHung(ctx)()
 	if !r.browsing && (r.source.Unbounded || r.source.oneMessage) {
-		err = r.follow(ctx, out)
+		err = r.follow(ctx, out, len(split.At.Token) > 0)
 	} else {
 		err = r.drain(ctx, out)
 	}
@@ -77,9 +77,9 @@ func (r *reader) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 }
 
 // follow reads messages as they arrive.
-func (r *reader) follow(ctx context.Context, out *scan.Output) error {
+func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) error {
 	s := r.source
-	err := r.session.ensureQueue(s.queue, s.flags)
+	err := r.session.ensureQueue(r.task.Log, s.queue, s.flags, restored)
 	switch {
 	case err != nil:
 		return err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -40,6 +41,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	route := queue + separator + exchange + separator + key + separator
 	encode, err := messages.Encoder(ctx, job, opts, table, messages.Find(formats, format))
+	var used sync.Map
 	return &bulk.Sink{Server: b.String(), Name: cmp.Or(exchange, key), AppendOnly: true,
 		Encode: func(batch *record.Batch) (bulk.Encoder, error) {
 			rows, rejected, err := encode(batch)
@@ -48,8 +50,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 			}, err
 		},
 		Open: func(ctx context.Context) (bulk.Sender, error) {
-			p := &publisher{flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
-			return p, p.open(ctx, b, job.Log)
+			p := &publisher{log: job.Log, used: &used, flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
+			return p, p.open(ctx, b)
 		}}, err
 }
 
@@ -57,11 +59,13 @@ type publisher struct {
 	*session
 	flags       queueFlags
 	contentType string
-	declared    map[string]bool
+	log         *slog.Logger
+	used        *sync.Map        // the queues of all sessions of the sink
+	declared    map[string]bool  // the queues of this session
 	returned    chan amqp.Return // has room for all messages of a Send
 }
 
-func (p *publisher) open(ctx context.Context, b *broker, log *slog.Logger) (err error) {
+func (p *publisher) open(ctx context.Context, b *broker) (err error) {
 	if p.session, err = b.open(ctx); err != nil {
 		return err
 	}
@@ -74,7 +78,7 @@ func (p *publisher) open(ctx context.Context, b *broker, log *slog.Logger) (err 
 	go func() {
 		for alarm := range alarms {
 			if alarm.Active {
-				log.Warn("the broker has blocked publishing; waiting", "broker", b.String(), "reason", alarm.Reason)
+				p.log.Warn("the broker has blocked publishing; waiting", "broker", b.String(), "reason", alarm.Reason)
 			}
 		}
 	}()
@@ -110,10 +114,12 @@ func (p *publisher) publish(data []byte) (*amqp.DeferredConfirmation, error) {
 	parts := bytes.SplitN(data, []byte(separator), 4)
 	queue, exchange, key := string(parts[0]), string(parts[1]), string(parts[2])
 	if queue != "" && !p.declared[queue] {
-		if err := p.ensureQueue(queue, p.flags); err != nil {
+		_, used := p.used.Load(queue)
+		if err := p.ensureQueue(p.log, queue, p.flags, used); err != nil {
 			return nil, err
 		}
 		p.declared[queue] = true
+		p.used.Store(queue, true)
 	}
 	const mandatory = true
 	return p.channel.PublishWithDeferredConfirm(exchange, key, mandatory, false, amqp.Publishing{ContentType: p.contentType, DeliveryMode: amqp.Persistent, Body: parts[3]})
