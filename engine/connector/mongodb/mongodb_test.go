@@ -63,7 +63,7 @@ func TestWithAServer(t *testing.T) {
 	for name, test := range map[string]func(site){"copies": site.copiesKeepEveryByte, "inference": site.inferenceDropsNothing, "splits": site.splitsHaveEachDocumentOnce,
 		"restore": site.aRestoreKeepsColumnsAndPosition, "sink": site.sinkOptions, "guards": site.guards, "manual": site.manual, "named": site.namedConnections,
 		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced,
-		"deadlines": site.readsWithADeadline} {
+		"deadlines": site.readsWithADeadline, "arrays": site.aKeyDoesNotMatchWithinAnArray, "identical": site.identicalDocumentsAreReported} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})
@@ -231,6 +231,18 @@ func (s site) aCopyKeepsOtherFields() {
 	s.Must(s.Run("copy", s.File(".csv", "id,price\n1,5\n"), s.url("/a"), "--key", "id"))
 	s.Must(s.Run("copy", s.File(".csv", "_id,id,a.b\n8,1,$x\n9,2,y\n"), s.url("/a"), "--key", "id"))
 	s.py.Run(`assert list(db.a.find()) == [{"_id": 7, "id": 1, "own": True, "price": 5, "a.b": "$x"}, {"_id": 9, "id": 2, "a.b": "y"}], list(db.a.find())`)
+}
+
+func (s site) aKeyDoesNotMatchWithinAnArray() {
+	s.py.Run(`db.a.insert_one({"id": [1, 2], "name": "both"})`)
+	s.Must(s.Run("run", s.Job("", contract.Changes("+I 1 a", "-D 2 b"), s.block("collection = a, upsert-enable = true, primary-key = [id]"))))
+	s.py.Run(`assert list(db.a.find({}, {"_id": 0})) == [{"id": [1, 2], "name": "both"}, {"id": 1, "name": "a"}], list(db.a.find())`)
+}
+
+func (s site) identicalDocumentsAreReported() {
+	s.py.Run(`db.a.insert_one({"tag": ["x", "x"]}); db.create_collection("view", viewOn="a", pipeline=[{"$unwind": "$tag"}])`)
+	s.Must(s.Run("copy", s.url("/view"), s.url("/b")))
+	s.Says(`identical documents.*identical\.b`)
 }
 
 func (s site) uniqueValuesAreExchanged() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -52,8 +53,14 @@ func modelOf(c *bulk.Change) mongo.WriteModel {
 	}
 }
 
-// send is the bulk.Sender of a server.
-func (s *Server) send(ctx context.Context, changes []bulk.Change) error {
+// sender writes the changes of all tables of a server.
+type sender struct {
+	*Server
+	log      *slog.Logger
+	warnings plugin.WarnOnce
+}
+
+func (s *sender) send(ctx context.Context, changes []bulk.Change) error {
 	groups := map[string]*[operations][]*bulk.Change{}
 	for i := range changes {
 		c := &changes[i]
@@ -70,8 +77,9 @@ func (s *Server) send(ctx context.Context, changes []bulk.Change) error {
 			database, name, _ := strings.Cut(namespace, ".")
 			collection := c.Database(database).Collection(name, options.Collection().SetReadPreference(readpref.Primary()))
 			for _, pending := range group {
-				for before := 0; len(pending) > 0 && len(pending) != before; { // a later change may have freed a unique value
-					conflicts, err := write(ctx, collection, pending)
+				// A conflict ends when a concurrent upsert of the same key has finished, or a later change has freed the value.
+				for round, before := 0, 0; len(pending) > 0 && (round < 2 || len(pending) < before); round++ {
+					conflicts, err := s.write(ctx, collection, pending)
 					if before, pending = len(pending), conflicts; err != nil {
 						return err
 					}
@@ -117,7 +125,7 @@ func exchange(ctx context.Context, collection *mongo.Collection, conflicts []*bu
 }
 
 // write sets the errors of the changes that the server refuses, and returns the upserts among them that violate a unique index.
-func write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Change) (conflicts []*bulk.Change, _ error) {
+func (s *sender) write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Change) (conflicts []*bulk.Change, _ error) {
 	models := make([]mongo.WriteModel, len(changes))
 	for i, c := range changes {
 		models[i], c.Err = modelOf(c), nil
@@ -140,8 +148,10 @@ func write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Ch
 			if err != nil && err != mongo.ErrNoDocuments && !HasCode(err, unauthorized) {
 				return nil, err
 			}
-			if c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err); bytes.Equal(stored, doc) { // an earlier attempt has inserted it
+			if c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err); bytes.Equal(stored, doc) {
 				c.Err = nil
+				namespace := collection.Database().Name() + "." + collection.Name()
+				s.warnings.Warn(s.log, namespace, "identical documents with the same _id are stored once; unless a write was repeated, the source has duplicates, so leave out _id to keep them", "collection", namespace)
 			}
 		}
 	}

@@ -55,7 +55,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	}
 	policy.First = time.Duration(opts.Int("retry.interval")) * time.Millisecond
 	policy.Max = max(policy.Max, policy.First)
-	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode, Open: bulk.SendFunc(server.send).Open}
+	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode,
+		Open: bulk.SendFunc((&sender{Server: server, log: job.Log}).send).Open}
 	if err := s.chooseKey(job, opts); err != nil {
 		return nil, err
 	}
@@ -223,7 +224,11 @@ func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
 		if isID := name == document.ID && slices.ContainsFunc(s.table.Columns, document.Completes); err != nil || v.Type == bsoncore.TypeNull && !isID {
 			return dst, fmt.Errorf("the key %s must not be null", name)
 		}
-		dst = bsoncore.BuildDocumentElement(dst, name, bsoncore.AppendValueElement(nil, "$eq", v))
+		equals := bsoncore.AppendValueElement(nil, "$eq", v)
+		if name != document.ID { // $eq also matches an element of an array, which _id cannot be
+			equals = bsoncore.BuildDocumentElement(equals, "$not", bsoncore.BuildDocumentElement(nil, "$elemMatch", equals))
+		}
+		dst = bsoncore.BuildDocumentElement(dst, name, equals)
 	}
 	return bsoncore.AppendDocumentEnd(dst, start)
 }
