@@ -29,6 +29,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 		"engine/clock":            nil,
 		"engine/outage":           nil,
 		"engine/platform":         nil,
+		"engine/release":          nil,
 		"engine/secret":           nil,
 		"engine/spelling":         nil,
 		"engine/workbook":         nil,

@@ -67,6 +67,9 @@ type Option struct {
 	// JobKeys, for a Map of a named connection, are the beginnings of the keys that a job may add. They must not affect address or login.
 	JobKeys []string
 	Main    bool // most jobs set it, so forms and lists show it at first
+	// Since is the release that introduced the option; "" for 0.2.0 and earlier. Older nodes would ignore the option, so a cluster
+	// refuses it until all of its nodes are upgraded.
+	Since string
 }
 
 // The groups of options.

@@ -63,6 +63,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 		return nil, err
 	}
 	plan.Warnings, plan.UsesConnections, plan.connections = problems, b.connections != nil, b.connections
+	plan.OldestRelease = common.OldestRelease
 	return plan, nil
 }
 

@@ -17,10 +17,18 @@ type Plan struct {
 	UsesConnections bool
 	connections     []func(context.Context) (changed bool)
 
+	// OldestRelease is plugin.Job.OldestRelease.
+	OldestRelease string
+
 	Env       Env
 	Pipelines []*Pipeline
 	Dirty     *SinkNode        // receives rejected rows; if nil, they are only counted
 	Warnings  conf.Diagnostics // problems that do not stop the job
+}
+
+// Upgraded is plugin.Job.Upgraded, for the engine.
+func (p *Plan) Upgraded(to string) bool {
+	return plugin.Job{OldestRelease: p.OldestRelease}.Upgraded(to)
 }
 
 // Pipeline is a source with all transforms and sinks that its rows reach. It starts, fails, restarts and takes

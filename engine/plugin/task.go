@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/record"
+	"seikan/engine/release"
 )
 
 // Job describes the job for which a plugin is created, and holds the node's services.
@@ -47,6 +48,8 @@ type Job struct {
 	NeedsTargets bool
 	// OldTypes indicates that the job continues what release 031d948 began to write: computed columns keep their types.
 	OldTypes bool
+	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See Upgraded.
+	OldestRelease string
 	// Pipeline is the number of a source's pipeline, from 1.
 	Pipeline int
 	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if there is none.
@@ -70,6 +73,12 @@ type Job struct {
 	// Connections shares connections between tasks and keeps them open for the next job. A plugin
 	// with connections that are slow to open takes them from here. nil shares and keeps none.
 	Connections *connpool.Pool
+}
+
+// Upgraded reports whether all nodes ran at least a release when the run was planned. A default that the release has changed
+// applies only then. The answer is the same for all tasks of a run, also after a failover, and always true without a cluster.
+func (j Job) Upgraded(to string) bool {
+	return j.OldestRelease == "" || !release.Before(j.OldestRelease, to)
 }
 
 // UploadPrefix begins the paths of Job.ReadUpload.
