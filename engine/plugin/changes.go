@@ -32,6 +32,12 @@ type KindFilter interface {
 	Passes(kind record.RowKind) bool
 }
 
+// HistoryTransform is a Transform that turns each change into an insert, which records the change.
+type HistoryTransform interface {
+	// RecordsChanges only marks the type.
+	RecordsChanges()
+}
+
 // ColumnDeriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come from the one with its
 // name or its place in the primary key, and otherwise from all.
 type ColumnDeriver interface {

@@ -32,6 +32,8 @@ type Job struct {
 	Mirror bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
+	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not identify them.
+	History bool
 	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond their checkpoint.
 	Consumed bool
 	// AllowsRejected indicates that env.dirty lets the job continue after a rejected row.
@@ -48,6 +50,8 @@ type Job struct {
 	NeedsTargets bool
 	// OldTypes indicates that the job continues what release 031d948 began to write: computed columns keep their types.
 	OldTypes bool
+	// OldDefaults indicates that the job continues what a release before 0.3.0 began to write: sinks keep their default keys and upserts.
+	OldDefaults bool
 	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See Upgraded.
 	OldestRelease string
 	// Pipeline is the number of a source's pipeline, from 1.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 )
@@ -54,8 +55,8 @@ type Column struct {
 	Sink    string // the type that a sink declares when it creates the table; "" for its own choice
 	// Collation is the name of the collation in MySQL or MariaDB; "" for other sources. It is valid only together with Source.
 	Collation string `json:",omitempty"`
-	// Zone is the time zone in which a source shows instants as a Timestamp; "" for other columns. It is not stored.
-	Zone string `json:"-"`
+	// Zone is the time zone in which a source shows instants as a Timestamp, also within a nested type; nil for other columns. It is not stored.
+	Zone *time.Location `json:"-"`
 	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
 	Numeral *Numeral `json:",omitempty"`
 	// Verbatim indicates that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
@@ -229,6 +230,19 @@ func (s *Schema) SameRow(o *Schema) bool {
 	return slices.EqualFunc(s.Columns, o.Columns, func(a, b Column) bool {
 		return a.Name == b.Name && a.Type.Equal(b.Type)
 	})
+}
+
+// SameZones reports whether the columns of both schemas have the same Zone, in the same order.
+func (s *Schema) SameZones(o *Schema) bool {
+	return slices.EqualFunc(s.Columns, o.Columns, Column.SameZone)
+}
+
+// SameZone reports whether both columns have the same Zone, or neither has one.
+func (c Column) SameZone(o Column) bool {
+	if c.Zone == nil || o.Zone == nil {
+		return c.Zone == o.Zone
+	}
+	return c.Zone.String() == o.Zone.String()
 }
 
 func (s *Schema) hasAll(names []string) bool {

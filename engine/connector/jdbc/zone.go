@@ -44,7 +44,7 @@ func (s *source) markLocalTimes() {
 	for _, t := range s.tables {
 		for i, c := range t.schema.Columns {
 			if c.Type.Kind == record.Timestamp && s.c.storesInstants(c) {
-				t.schema.Columns[i].Zone = zone.String()
+				t.schema.Columns[i].Zone = zone
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (s *source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
 		return
 	}
 	for _, t := range s.tables {
-		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != "" && dialect.OffsetVaries(s.c.zone()) {
+		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && dialect.OffsetVaries(s.c.zone()) {
 			log.Warn("the server compares incremental_column as a local time, so rows of the hour that repeats when daylight saving time ends can be missed; "+
 				"set incremental_overlap = 3600", "table", t.schema.Table())
 		}
@@ -130,10 +130,10 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 		if i < 0 || !s.c.storesInstants(c) {
 			continue
 		}
-		if in := s.Input.Columns[i]; in.Type.Kind == record.Timestamp && in.Zone != "" && in.Zone != zone {
+		if in := s.Input.Columns[i]; in.Type.Kind == record.Timestamp && in.Zone != nil && in.Zone.String() != zone {
 			log.Warn("the source returns local times in one time zone and the target interprets them in another, which shifts them; "+
 				"remove the zone from the source, or name the same one with "+parameter+" in the sink's url",
-				"table", info.Schema.Path.Table, "column", c.Name, "source_zone", in.Zone, "target_zone", zone)
+				"table", info.Schema.Path.Table, "column", c.Name, "source_zone", in.Zone.String(), "target_zone", zone)
 		}
 	}
 }

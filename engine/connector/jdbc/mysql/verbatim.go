@@ -27,7 +27,7 @@ func (d server) Verbatim(c record.Column) record.Column {
 	case kind == record.Boolean && strings.HasPrefix(c.Source, "tinyint"):
 		c.Type = record.Of(record.TinyInt)
 	case mysqlStamp.MatchString(c.Source):
-		c.Type.Kind, c.Zone = record.TimestampTZ, ""
+		c.Type.Kind, c.Zone = record.TimestampTZ, nil
 	case kind == record.Decimal && parseType(c.Source).exceedsDecimal():
 		c.Type = record.Of(record.String)
 	case kind == record.Time, (kind == record.Date || kind == record.Timestamp) && d.target.ZeroDates == jdbcurl.ZeroIsUnset:
