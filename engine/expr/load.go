@@ -5,7 +5,6 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/compute"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/record"
@@ -251,18 +250,7 @@ func (v *vec) copyValue(i int, a *vec, k int) {
 }
 
 func (v *vec) takeArray(f *frame, a *vec, index []int32) {
-	b := array.NewInt32Builder(memory.DefaultAllocator)
-	defer b.Release()
-	for _, k := range index {
-		if k < 0 {
-			b.AppendNull()
-		} else {
-			b.Append(k)
-		}
-	}
-	indices := b.NewArray()
-	defer indices.Release()
-	out, err := compute.TakeArray(f.ctx, a.arr, indices)
+	out, err := record.Take(a.arr, index)
 	if err != nil {
 		f.fatal = fmt.Errorf("picking values of type %s: %w", v.typ, err)
 		out = array.MakeArrayOfNull(memory.DefaultAllocator, v.typ.Arrow(), len(index))

@@ -1,12 +1,12 @@
 package record
 
 import (
-	"context"
 	"fmt"
+	"math"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/compute"
+	"github.com/apache/arrow-go/v18/arrow/bitutil"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 )
 
@@ -51,11 +51,29 @@ func (b *Batch) Expand(schema *Schema, columns []arrow.Array, rows []int32) (*Ba
 }
 
 // Take returns the values of a at the given indexes, which may repeat. A negative index gives null.
+//
+// Arrow's compute package has the same function, but takes a minute to compile and does not support maps.
 func Take(a arrow.Array, index []int32) (arrow.Array, error) {
-	buffers := takeBuffers(a, index)
-	if buffers == nil {
-		return takeOther(a, index)
+	switch a := a.(type) {
+	case *array.Null:
+		return array.NewNull(len(index)), nil
+	case *array.Boolean:
+		return assemble(a, index, takeBits(a, index)), nil
+	case *array.List:
+		return takeLists(a, index)
+	case *array.Map:
+		return takeLists(a, index)
+	case *array.Struct:
+		return takeStructs(a, index)
 	}
+	if buffers := takeBuffers(a, index); buffers != nil {
+		return assemble(a, index, buffers), nil
+	}
+	return takeSlices(a, index)
+}
+
+// assemble returns the result of Take from its buffers and children. It sets the first buffer, which says what is null.
+func assemble(a arrow.Array, index []int32, buffers []*memory.Buffer, children ...arrow.ArrayData) arrow.Array {
 	nulls, bits := 0, make([]byte, (len(index)+7)/8)
 	for i, k := range index {
 		if k < 0 || a.IsNull(int(k)) {
@@ -67,9 +85,66 @@ func Take(a arrow.Array, index []int32) (arrow.Array, error) {
 	if nulls > 0 {
 		buffers[0] = memory.NewBufferBytes(bits)
 	}
-	data := array.NewData(a.DataType(), len(index), buffers, nil, nulls, 0)
+	data := array.NewData(a.DataType(), len(index), buffers, children, nulls, 0)
 	defer data.Release()
-	return array.MakeFromData(data), nil
+	return array.MakeFromData(data)
+}
+
+func takeBits(a *array.Boolean, index []int32) []*memory.Buffer {
+	bits := make([]byte, (len(index)+7)/8)
+	for i, k := range index {
+		if k >= 0 && a.Value(int(k)) {
+			bitutil.SetBit(bits, i)
+		}
+	}
+	return []*memory.Buffer{nil, memory.NewBufferBytes(bits)}
+}
+
+// takeLists takes the values of a list or map array with 32-bit offsets.
+func takeLists(a array.ListLike, index []int32) (arrow.Array, error) {
+	offsets := make([]int32, len(index)+1)
+	var total int64
+	for i, k := range index {
+		if k >= 0 && a.IsValid(int(k)) {
+			begin, end := a.ValueOffsets(int(k))
+			total += end - begin
+		}
+		if total > math.MaxInt32 {
+			return nil, fmt.Errorf("a column of type %s has more than %d elements in one batch", a.DataType(), math.MaxInt32)
+		}
+		offsets[i+1] = int32(total)
+	}
+	elementIndex := make([]int32, 0, total)
+	for i, k := range index {
+		length := offsets[i+1] - offsets[i]
+		if length == 0 {
+			continue
+		}
+		begin, _ := a.ValueOffsets(int(k))
+		for element := range length {
+			elementIndex = append(elementIndex, int32(begin)+element)
+		}
+	}
+	elements, err := Take(a.ListValues(), elementIndex)
+	if err != nil {
+		return nil, err
+	}
+	defer elements.Release()
+	buffers := []*memory.Buffer{nil, memory.NewBufferBytes(arrow.Int32Traits.CastToBytes(offsets))}
+	return assemble(a, index, buffers, elements.Data()), nil
+}
+
+func takeStructs(a *array.Struct, index []int32) (arrow.Array, error) {
+	fields := make([]arrow.ArrayData, a.NumField())
+	for i := range fields {
+		field, err := Take(a.Field(i), index)
+		if err != nil {
+			return nil, err
+		}
+		defer field.Release()
+		fields[i] = field.Data()
+	}
+	return assemble(a, index, []*memory.Buffer{nil}, fields...), nil
 }
 
 // takeBuffers returns the buffers of the result for fixed-width values and texts, except the first, which says what is null. For other
@@ -140,23 +215,8 @@ func takeTexts(d arrow.ArrayData, index []int32) []*memory.Buffer {
 	return []*memory.Buffer{nil, memory.NewBufferBytes(arrow.Int32Traits.CastToBytes(ends)), memory.NewBufferBytes(data)}
 }
 
-// takeOther takes values of the other types. Arrow's kernels do not support maps, so these are joined from slices.
-func takeOther(a arrow.Array, index []int32) (arrow.Array, error) {
-	b := array.NewInt32Builder(memory.DefaultAllocator)
-	defer b.Release()
-	b.Reserve(len(index))
-	for _, k := range index {
-		if k < 0 {
-			b.AppendNull()
-		} else {
-			b.Append(k)
-		}
-	}
-	indices := b.NewArray()
-	defer indices.Release()
-	if out, err := compute.TakeArray(context.Background(), a, indices); err == nil {
-		return out, nil
-	}
+// takeSlices takes values of any type by joining slices of one value each. It is slow, but no column of a Schema needs it.
+func takeSlices(a arrow.Array, index []int32) (arrow.Array, error) {
 	null := array.MakeArrayOfNull(memory.DefaultAllocator, a.DataType(), 1)
 	defer null.Release()
 	parts := make([]arrow.Array, len(index))

@@ -1,13 +1,13 @@
 package fakesource
 
 import (
-	"context"
 	"math"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/compute"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/record"
 )
 
 // generator returns values from to from+n-1 of the random stream key. Nested types take their elements from a branch
@@ -202,14 +202,14 @@ func maps(dt *arrow.MapType, size int, key, value generator) generator {
 }
 
 // distinct finds the entries whose key does not occur earlier in the same map.
-func distinct(keys arrow.Array, n, size int) (keep []int64, offsets []int32) {
-	keep, offsets = make([]int64, 0, n*size), make([]int32, n+1)
+func distinct(keys arrow.Array, n, size int) (keep []int32, offsets []int32) {
+	keep, offsets = make([]int32, 0, n*size), make([]int32, n+1)
 	seen := make(map[string]bool, size)
 	for row := range n {
 		clear(seen)
 		for i := row * size; i < (row+1)*size; i++ {
 			if text := keys.ValueStr(i); !seen[text] {
-				seen[text], keep = true, append(keep, int64(i))
+				seen[text], keep = true, append(keep, int32(i))
 			}
 		}
 		offsets[row+1] = int32(len(keep))
@@ -218,11 +218,9 @@ func distinct(keys arrow.Array, n, size int) (keep []int64, offsets []int32) {
 }
 
 // at returns the values at the given indexes. It takes ownership of values.
-func at(values arrow.Array, places []int64) arrow.Array {
+func at(values arrow.Array, places []int32) arrow.Array {
 	defer values.Release()
-	index := fixed(arrow.PrimitiveTypes.Int64, places)
-	defer index.Release()
-	out, err := compute.TakeArray(context.Background(), values, index)
+	out, err := record.Take(values, places)
 	if err != nil { // cannot happen with these types and indexes
 		panic("fakesource: " + err.Error())
 	}

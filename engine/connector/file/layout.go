@@ -2,7 +2,6 @@ package file
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,8 +9,6 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/compute"
-	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/convert"
 	"seikan/engine/option"
@@ -143,7 +140,7 @@ type group struct {
 }
 
 // order sorts the rows of b by directory. It is stable. The caller owns the result.
-func (l *layout) order(ctx context.Context, b *record.Batch) (*record.Batch, []group, error) {
+func (l *layout) order(b *record.Batch) (*record.Batch, []group, error) {
 	byDir := map[string]int{}
 	var groups []group
 	rows := make([]int32, b.Rows()) // group of each row
@@ -186,7 +183,7 @@ func (l *layout) order(ctx context.Context, b *record.Batch) (*record.Batch, []g
 		order[next[g]] = int32(i)
 		next[g]++
 	}
-	data, err := take(ctx, b.Data, order)
+	data, err := take(b.Data, order)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -194,15 +191,10 @@ func (l *layout) order(ctx context.Context, b *record.Batch) (*record.Batch, []g
 	return out, groups, nil
 }
 
-func take(ctx context.Context, data arrow.RecordBatch, order []int32) (arrow.RecordBatch, error) {
-	b := array.NewInt32Builder(memory.DefaultAllocator)
-	defer b.Release()
-	b.AppendValues(order, nil)
-	indices := b.NewInt32Array()
-	defer indices.Release()
+func take(data arrow.RecordBatch, order []int32) (arrow.RecordBatch, error) {
 	columns := make([]arrow.Array, data.NumCols())
 	for i, c := range data.Columns() {
-		t, err := compute.TakeArray(ctx, c, indices)
+		t, err := record.Take(c, order)
 		if err != nil {
 			return nil, fmt.Errorf("order the rows by partition: %w", err)
 		}

@@ -134,7 +134,7 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	defer b.Release()
 	groups := []group{{dir: w.sink.static, to: b.Rows()}}
 	if w.sink.layout != nil {
-		ordered, parts, err := w.sink.layout.order(ctx, b)
+		ordered, parts, err := w.sink.layout.order(b)
 		if err != nil {
 			return err
 		}
