@@ -22,7 +22,7 @@ import (
 
 	"seikan/appliance/certs"
 	"seikan/appliance/config"
-	"seikan/db/raft"
+	"seikan/db"
 	"seikan/db/state"
 )
 
@@ -115,7 +115,7 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 			case !errors.As(err, &retry) && !errors.Is(err, ErrOtherCluster):
 				return err
 			}
-			if errors.Is(err, raft.ErrNotLeader) && strings.HasPrefix(err.Error(), noMaster) {
+			if errors.Is(err, db.ErrNotLeader) && strings.HasPrefix(err.Error(), noMaster) {
 				noMaster = err.Error()
 			}
 			failures = append(failures, fmt.Errorf("%s: %w", addr, err))

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"seikan/db/raft"
+	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/master"
 	"seikan/engine/secret"
@@ -72,14 +72,14 @@ var knownErrors = []struct {
 	{"no_master", master.ErrNotMaster, http.StatusServiceUnavailable},
 	{"unknown", state.ErrUnknown, http.StatusServiceUnavailable},
 	{"not_ready", ErrNotReady, http.StatusServiceUnavailable},
-	{"no_leader", raft.ErrNotLeader, http.StatusServiceUnavailable},
-	{"store_not_ready", raft.ErrNotReady, http.StatusServiceUnavailable},
+	{"no_leader", db.ErrNotLeader, http.StatusServiceUnavailable},
+	{"store_not_ready", db.ErrNotReady, http.StatusServiceUnavailable},
 }
 
 // EncodeError returns the body and the HTTP status for an error.
 func EncodeError(err error) (ErrorBody, int) {
-	if reason := raft.ReasonOf(err); reason != "" { // what was asked for does not matter
-		return ErrorBody{"no_leader", reason}, http.StatusServiceUnavailable
+	if noLeader, ok := errors.AsType[*db.NoLeaderError](err); ok { // what was asked for does not matter
+		return ErrorBody{"no_leader", noLeader.Reason}, http.StatusServiceUnavailable
 	}
 	message := secret.Mask(err.Error())
 	for _, known := range knownErrors {

@@ -16,11 +16,11 @@ import (
 var (
 	// ErrNotLeader is inside the error of an operation that only the leader can execute; see
 	// NotLeaderError.
-	ErrNotLeader = errors.New("this node is not the leader of the state store")
+	ErrNotLeader = db.ErrNotLeader
 	// ErrDiskLow is inside the error of a write that is refused because of low disk space.
 	ErrDiskLow = errors.New("too little disk is free for the state store")
 	// ErrNotReady is inside the error of a write before the store is ready.
-	ErrNotReady = errors.New("the state store is not ready")
+	ErrNotReady = db.ErrNotReady
 	// ErrClosed is inside the error of every operation after Close.
 	ErrClosed = errors.New("the state store is closed")
 )

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"seikan/db"
 )
 
 // survey is which members responded at a time without a leader.
@@ -17,26 +19,6 @@ type survey struct {
 // surveyValid is how long a survey explains why there is no leader. It is repeated every few
 // seconds meanwhile.
 const surveyValid = 15 * time.Second
-
-// noLeaderError is a NotLeaderError that tells users why there is no leader. It never leaves this
-// node: others compare the text of NotLeaderError.
-type noLeaderError struct {
-	reason string
-	err    error
-}
-
-func (e *noLeaderError) Error() string { return e.reason }
-
-func (e *noLeaderError) Unwrap() error { return e.err }
-
-// ReasonOf returns why there is no leader, if that is the cause of an error; otherwise "".
-func ReasonOf(err error) string {
-	var e *noLeaderError
-	if errors.As(err, &e) {
-		return e.reason
-	}
-	return ""
-}
 
 // outage determines why there is no leader, and adapts this node to slow disks.
 type outage struct {
@@ -54,7 +36,9 @@ func (n *Node) WhyNoLeader() string {
 }
 
 // NoLeader returns the error of a call that needs a leader while there is none.
-func (n *Node) NoLeader() error { return &noLeaderError{n.WhyNoLeader(), &NotLeaderError{}} }
+func (n *Node) NoLeader() error {
+	return &db.NoLeaderError{Reason: n.WhyNoLeader(), Err: &NotLeaderError{}}
+}
 
 // reason is noLeaderReason of the last survey, "" if that is too old.
 func (o *outage) reason() string {
@@ -80,7 +64,7 @@ func (o *outage) explainNoLeader(err error) error {
 		return err
 	}
 	if reason := o.reason(); reason != "" {
-		return &noLeaderError{reason, err}
+		return &db.NoLeaderError{Reason: reason, Err: err}
 	}
 	return err
 }

@@ -2,13 +2,12 @@ package rqlite
 
 import (
 	"database/sql"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"strings"
-
-	"github.com/rqlite/rqlite/v8/db"
 )
 
 // statement is a query with the values of its parameters.
@@ -116,7 +115,7 @@ func value(v any) (any, error) {
 		}
 		return v.Float64()
 	case string:
-		if blob, err := db.ParseHex(v); err == nil { // such as x'0aff'
+		if blob, ok := blobLiteral(v); ok {
 			return blob, nil
 		}
 		return v, nil
@@ -133,4 +132,15 @@ func value(v any) (any, error) {
 		return blob, nil
 	}
 	return nil, errValue
+}
+
+// blobLiteral returns the bytes of a BLOB literal of SQLite, such as x'0aff'.
+func blobLiteral(text string) (blob []byte, ok bool) {
+	digits, opened := strings.CutPrefix(strings.ToLower(strings.TrimSpace(text)), "x'")
+	digits, closed := strings.CutSuffix(digits, "'")
+	if !opened || !closed {
+		return nil, false
+	}
+	blob, err := hex.DecodeString(digits)
+	return blob, err == nil
 }
