@@ -3,6 +3,7 @@
 package testbed
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,8 +18,8 @@ import (
 const Tags = "osusergo,netgo,sqlite_omit_load_extension"
 
 var (
-	build          = sync.OnceValues(func() (string, error) { return compile("", "seikan", Tags) })
-	withFailpoints = sync.OnceValues(func() (string, error) { return compile("", "seikan-failpoints", Tags+",failpoints") })
+	build          = sync.OnceValues(func() (string, error) { return compile("seikan", Tags) })
+	withFailpoints = sync.OnceValues(func() (string, error) { return compile("seikan-failpoints", Tags+",failpoints") })
 )
 
 // built lists the directories with built programs.
@@ -38,31 +39,48 @@ func Main(m *testing.M) (code int) {
 	return code
 }
 
-// compile builds the program from a source tree, "" for this one, and returns the path of a private copy. The original stays in
-// the tree's build/, so that the next test package does not link it again.
-func compile(tree, name, tags string) (string, error) {
-	find := exec.Command("go", "list", "-m", "-f", "{{.Dir}}")
-	find.Dir = tree
-	root, err := find.Output()
+// lockProgram waits until no other test, of any process, builds the program at a path. Closing the file releases the lock.
+func lockProgram(path string) (*os.File, error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return nil, err
+	}
+	lock, err := os.Create(path + ".lock")
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	return lock, nil
+}
+
+// goBuild builds the program of a source tree. The Makefile's other flags come from the environment.
+func goBuild(tree, output, tags string) error {
+	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", output, "seikan/appliance")
+	c.Dir = tree
+	c.Env = append(os.Environ(), "GOGC=400") // the compiler spends less time collecting garbage
+	if out, err := c.CombinedOutput(); err != nil {
+		return fmt.Errorf("build %s: %w\n%s", output, err, out)
+	}
+	return nil
+}
+
+// compile builds the program and returns the path of a private copy. The original stays in build/, so that the next test
+// package does not link it again.
+func compile(name, tags string) (string, error) {
+	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the module: %w", err)
 	}
-	kept := filepath.Join(strings.TrimSpace(string(root)), "build", "testbed", name)
-	if err := os.MkdirAll(filepath.Dir(kept), 0o755); err != nil {
-		return "", err
-	}
-	lock, err := os.Create(kept + ".lock")
+	root := strings.TrimSpace(string(out))
+	kept := filepath.Join(root, "build", "testbed", name)
+	lock, err := lockProgram(kept)
 	if err != nil {
 		return "", err
 	}
 	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil { // test packages run at the same time
+	if err := goBuild(root, kept, tags); err != nil {
 		return "", err
-	}
-	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", kept, "seikan/appliance")
-	c.Dir, c.Env = tree, append(os.Environ(), "GOGC=400") // the compiler spends less time collecting garbage
-	if out, err := c.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", name, err, out)
 	}
 	dir, err := os.MkdirTemp("", "seikan-testbed-")
 	if err != nil {

@@ -5,18 +5,29 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/lacking"
+	"seikan/appliance/testbed/seeds"
 )
 
-// At returns the path of the program built from an earlier commit, which is kept in the user's cache. It skips
-// the test if the commit is not available, as in a source archive or a shallow clone.
+// Previous is the commit of the newest release.
+const Previous = "284b0770"
+
+// Releases returns the commits whose programs this run upgrades from, newest first: Previous, and in a release check also
+// the older releases.
+func Releases() []string { return seeds.Plus([]string{Previous}, "001bff20", "031d948") }
+
+// At returns the path of the program built from an earlier commit, which is kept in the user's cache. If the commit is not
+// available, as in a source archive or a shallow clone, the test fails in CI and is skipped elsewhere.
 func At(t testing.TB, commit string) string {
 	t.Helper()
 	top, err := exec.Command("git", "rev-parse", "--show-toplevel").Output()
 	if err != nil || exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() != nil {
-		t.Skipf("the history does not have commit %s", commit)
+		lacking.Skip(t, "the Git history does not have commit %s; git fetch --unshallow gets it", commit)
 	}
-	bin, err := buildAt(string(top[:len(top)-1]), commit)
+	bin, err := buildAt(strings.TrimSpace(string(top)), commit)
 	if err != nil {
 		t.Fatalf("build commit %s: %v", commit, err)
 	}
@@ -29,6 +40,11 @@ func buildAt(top, commit string) (string, error) {
 		return "", err
 	}
 	kept := filepath.Join(cache, "seikan-testbed", commit, "seikan")
+	lock, err := lockProgram(kept)
+	if err != nil {
+		return "", err
+	}
+	defer lock.Close()
 	if _, err := os.Stat(kept); err == nil {
 		return kept, nil
 	}
@@ -40,32 +56,10 @@ func buildAt(top, commit string) (string, error) {
 	if out, err := exec.Command("sh", "-c", `git -C "$1" archive "$2" | tar -x -C "$3"`, "sh", top, commit, tree).CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w: %s", err, out)
 	}
-	bin, err := compile(tree, "seikan", Tags)
-	if err != nil {
+	// An interrupted build must not leave a partial program under the final name.
+	partial := kept + ".partial"
+	if err := goBuild(tree, partial, Tags); err != nil {
 		return "", err
 	}
-	defer os.RemoveAll(filepath.Dir(bin))
-	if err := os.MkdirAll(filepath.Dir(kept), 0o755); err != nil {
-		return "", err
-	}
-	// The cache may be on another file system: copy to a temporary name first, then rename.
-	text, err := os.ReadFile(bin)
-	if err != nil {
-		return "", err
-	}
-	part, err := os.CreateTemp(filepath.Dir(kept), "new-")
-	if err != nil {
-		return "", err
-	}
-	defer os.Remove(part.Name())
-	if _, err := part.Write(text); err != nil {
-		return "", err
-	}
-	if err := part.Chmod(0o755); err != nil {
-		return "", err
-	}
-	if err := part.Close(); err != nil {
-		return "", err
-	}
-	return kept, os.Rename(part.Name(), kept)
+	return kept, os.Rename(partial, kept)
 }

@@ -1,6 +1,7 @@
 // Package seeds chooses the seeds and counts of randomized tests. An ordinary run is deterministic: it uses the first
 // seeds and those in regressions.txt. A soak test (SEIKAN_SOAK) uses many new seeds, and adds each that fails to that file.
-// SEIKAN_SOAK_PERCENT reduces their number. SEIKAN_SEED replays one seed.
+// SEIKAN_SOAK_PERCENT reduces their number. SEIKAN_SEED replays one seed. A release check (SEIKAN_RELEASE_CHECK) has the
+// ordinary seeds and counts, and adds the variations of tests.
 package seeds
 
 import (
@@ -24,6 +25,17 @@ var regressions string
 // Soak reports whether this is a soak test.
 func Soak() bool { return os.Getenv("SEIKAN_SOAK") != "" }
 
+// ReleaseCheck reports whether the variations of tests run too, as in make release-check and in a soak test.
+func ReleaseCheck() bool { return os.Getenv("SEIKAN_RELEASE_CHECK") != "" || Soak() }
+
+// Variation skips a test unless this is a release check.
+func Variation(t testing.TB) {
+	t.Helper()
+	if !ReleaseCheck() {
+		t.Skip("a variation: make release-check runs it")
+	}
+}
+
 // Count returns soak in a soak test, and usual otherwise.
 func Count(usual, soak int) int {
 	if Soak() {
@@ -32,9 +44,9 @@ func Count(usual, soak int) int {
 	return usual
 }
 
-// Plus returns usual, and in a soak test also more, such as other versions of a server.
+// Plus returns usual, and in a release check also more, such as other versions of a server.
 func Plus[T any](usual []T, more ...T) []T {
-	if Soak() {
+	if ReleaseCheck() {
 		return slices.Concat(usual, more)
 	}
 	return usual
