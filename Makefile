@@ -10,7 +10,10 @@ FUZZTIME ?= 30s
 
 # All builds and tests compile with the same flags, also those of packaging/build.sh and appliance/testbed: what one
 # of them has compiled, the others find in Go's cache. make lint runs go vet, so tests don't.
-export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
+SHARED_GOFLAGS := $(shell grep -e '^.\?-' packaging/goflags)
+export GOFLAGS := $(strip $(filter-out $(SHARED_GOFLAGS),$(GOFLAGS)) $(SHARED_GOFLAGS))
+# SQLite's C code is optimized for size, as its authors recommend, which takes little more than half the time of -O2 -g.
+export CGO_CFLAGS := -Os
 # appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
 STAGE := go run ./appliance/testbed/stage
 # What make test leaves out: make NAME-test runs one, .ci/run all.
@@ -18,10 +21,10 @@ STAGES := race databases cdc kafka files connectors models releases sqlclients p
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
-.PHONY: help build home run test stages $(STAGES:=-test) check lint go-lint comments fuzz soak bench generate parts parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
+.PHONY: help build home run test stages $(STAGES:=-test) check lint go-lint comments fuzz release-check soak bench generate parts parts-install parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
-	GOGC=400 go build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
+	GOGC=400 go build -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
 	install -m 0755 packaging/home/bin/*seatunnel*.sh bin/
 
 home: build ## build/home: a ready SEATUNNEL_HOME
@@ -61,6 +64,9 @@ parts: ## start all servers and leave them running, for go test -tags STAGE (roo
 	@appliance/testbed/parts/all.sh start >/dev/null
 	@echo "the servers are running; make parts-stop ends them" >&2
 
+parts-install: ## install the servers of all stages, and Chromium (root, Debian 12)
+	@status=0; $(STAGE) -install || status=1; appliance/testbed/parts/browser.sh install && exit $$status
+
 parts-stop: ## end what make parts started
 	@appliance/testbed/parts/all.sh stop
 
@@ -92,13 +98,16 @@ comments: ## list exported names without a doc comment
 fuzz: ## every fuzz target with new inputs, for FUZZTIME each (a count or a time); make test runs the stored ones
 	@set -e; mkdir -p build/fuzz; found=$$(go env GOCACHE)/fuzz/seikan; \
 	for p in $$(git ls-files -co --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz' | xargs -n1 dirname | sort -u); do \
-	  go test -c -vet=off -tags $(TAGS) -gcflags=seikan/...=-d=libfuzzer -o build/fuzz/test ./$$p; \
+	  go test -c -vet=off -tags $(TAGS) '-gcflags=seikan/...=-dwarf=false -d=libfuzzer' -o build/fuzz/test ./$$p; \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9_]*' $$p/*_test.go | cut -c6-); do \
 	    echo "$$p $$f"; \
 	    (cd $$p && $(CURDIR)/build/fuzz/test -test.run '^$$' -test.fuzz "^$$f$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 0x -test.fuzzcachedir $$found/$$p) || \
 	      { echo "--- FAIL: $$p $$f, with the input"; git ls-files -o $$p/testdata/fuzz/$$f | xargs -r cat; exit 1; }; done; done
 
-soak: ## all stages with new seeds, large counts and more server versions, then make fuzz (hours)
+release-check: ## .ci/run with the variations: arm64, reproducible packages, older releases, more servers and storages
+	SEIKAN_RELEASE_CHECK=1 .ci/run
+
+soak: ## all stages with the variations, new seeds and large counts, then make fuzz (hours)
 	SEIKAN_SOAK=1 $(MAKE) --keep-going test $(STAGES:=-test) fuzz TESTFLAGS=-count=1
 
 bench: build ## the table of figures, beside DuckDB (installed into build/bench), then a cluster's (root)
@@ -187,7 +196,6 @@ packages: deb rpm tarball ## deb, rpm and tarball, and their checksums
 packages-ready: ## make ahead of time what packages-test links, calls and boots
 	@$(DISTDO) tools
 	@SYSTEMD_EXTRA="rpm rpmlint lintian openssh-server openssh-client" appliance/testbed/parts/systemd.sh install
-	@SYSTEMD_SUITE=bullseye timeout -k 10 150 appliance/testbed/parts/systemd.sh install || echo "no mirror with Debian 11 is reached: its test is skipped" >&2
 	@set -e; for a in $(ARCHS); do $(DISTDO) compile $$a; done
 
 packages-test: ## packages and units in machines with a systemd (root, Debian 12)

@@ -15,10 +15,13 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 umask 022
 what=$1 arch=${2:-}
-dist=${DIST:-build/dist} tags=osusergo,netgo,sqlite_omit_load_extension
+dist=${DIST:-build/dist}
+# The Makefile's flags, and none of the caller's: they would change the bytes.
+GOFLAGS="-buildvcs=false $(grep '^.\?-' packaging/goflags | paste -s -d ' ')"
+export GOFLAGS CGO_CFLAGS=-Os
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
-: "${GZIP_LEVEL:=9}" # 6 takes a third of the time, but the packages then exceed 40 MiB
+: "${GZIP_LEVEL:=6}" # 9 takes three times as long
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 binary=$dist/seikan-linux-$arch name=seikan-$VERSION-linux-$arch stage=build/stage/$what-$VERSION-$arch
 mkdir -p "$dist"
@@ -35,7 +38,7 @@ go_for_arch() { # command argument...
   fi
   # Everything that differs from machine to machine or day to day is left out. sqlite's load_extension
   # needs dlopen, which a static program does not have.
-  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch GOFLAGS= go "$1" -trimpath -buildvcs=false -tags $tags "${@:2}"
+  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch go "$@"
 }
 
 static() {
@@ -46,7 +49,7 @@ static() {
 }
 
 sbom() { # the notices under one name in all packages
-  go run -trimpath ./packaging/sbom "$binary" "$VERSION" "$dist/$name.notices.txt" >"$dist/$name.spdx.json"
+  go run ./packaging/sbom "$binary" "$VERSION" "$dist/$name.notices.txt" >"$dist/$name.spdx.json"
 }
 
 # stage: what nfpm.yaml and the tarball take, besides files of the source tree
@@ -54,7 +57,7 @@ stage() {
   rm -rf "$stage"
   mkdir -p "$stage/scripts"
   install -m 0755 "$binary" "$stage/seikan"
-  GOFLAGS= go run -trimpath -tags $tags ./packaging/man "$VERSION" "$stage/pages" # flags as above: the same compiled packages
+  go run ./packaging/man "$VERSION" "$stage/pages"
   for f in packaging/scripts/*.sh; do
     sed "s/@VERSION@/$VERSION/g" "$f" >"$stage/scripts/$(basename "$f")"
   done
@@ -66,7 +69,7 @@ stage() {
 tools=${TOOLS:-$PWD/build/tools}
 tools() { # installed beside and renamed, since several packages may be built at a time
   [ ! -x "$tools/nfpm" ] || return 0
-  GOBIN=$tools/new.$$ GOFLAGS= go install "$nfpm"
+  GOBIN=$tools/new.$$ GOGC=400 go install -ldflags='-s -w' "$nfpm"
   mv "$tools/new.$$/nfpm" "$tools/nfpm" && rmdir "$tools/new.$$"
 }
 

@@ -21,7 +21,7 @@ build_shell() {
   local d=$PARTS_CACHE/rqlite-shell
   say "go build rqlite's shell $rqlite"
   rm -rf "$d"; mkdir -p "$d" "$PARTS_CACHE/bin"
-  (cd "$d" && export GOFLAGS= && go mod init shell && go get "github.com/rqlite/rqlite/v8/cmd/rqlite@$rqlite" &&
+  (cd "$d" && go mod init shell && go get "github.com/rqlite/rqlite/v8/cmd/rqlite@$rqlite" &&
     go build -trimpath -ldflags='-s -w' -o "$shell" github.com/rqlite/rqlite/v8/cmd/rqlite) >"$d/log" 2>&1 </dev/null ||
     { tail -20 "$d/log" >&2; die "rqlite's shell was not built"; }
   printf %s "$rqlite" >"$shell.version"

@@ -15,8 +15,9 @@ import (
 // buildTags are those of the Makefile, so that the build cache is shared.
 const buildTags = "osusergo,netgo,sqlite_omit_load_extension"
 
-// raceFlags turn off the pointer checks that -race adds, which make SQLite, C translated to Go, several times slower.
-var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-d=checkptr=0"}
+// raceFlags leave SQLite, C translated to Go, without instrumentation, which makes it several times slower to compile and to run.
+// Its memory is outside Go's heap, where the detector sees nothing. The driver above it is instrumented.
+var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-dwarf=false -race=false", "-gcflags=modernc.org/sqlite=-dwarf=false -d=checkptr=0"}
 
 // plan returns the go test commands of a stage, in rounds whose commands run at the same time: one with the race detector and one
 // without, then one for the packages that run alone. Commands without packages are left out.

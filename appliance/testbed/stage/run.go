@@ -23,8 +23,11 @@ type invocation struct {
 // run prints the result of each package and the output of failed tests. err is not nil if go test has failed.
 func (in invocation) run(ctx context.Context) (results, error) {
 	timeout := fmt.Sprintf("-timeout=%dm", seeds.Count(20, 300))
-	c := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json", "-vet=off", timeout}, in.flags, in.packages)...)
-	c.Env, c.Stderr = in.env, os.Stderr
+	// The compiler spends less time collecting garbage. Tests that measure memory need the default.
+	command := []string{"test", "-json", "-vet=off", "-exec=env -u GOGC", timeout}
+	c := exec.CommandContext(ctx, "go", slices.Concat(command, in.flags, in.packages)...)
+	c.Env = append(slices.Clone(in.env), "GOGC=400")
+	c.Stderr = os.Stderr
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) } // with the nodes that tests have started
 	events, err := c.StdoutPipe()
