@@ -24,7 +24,7 @@ func TestAKillAtEveryDurableStepLosesAndDoublesNothing(t *testing.T) {
 		for _, point := range fault.Points {
 			passes := []int{0}
 			// Replacing differs from appending in the commit, so it gets the third pass only there.
-			if repeats(point) && (to.old == nil || strings.HasPrefix(point, "commit.")) || seeds.Soak() {
+			if repeats(point) && (to.old == nil || strings.HasPrefix(point, "commit.")) || seeds.ReleaseCheck() {
 				passes = append(passes, 2)
 			}
 			for _, nth := range passes {

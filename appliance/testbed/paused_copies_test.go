@@ -14,7 +14,7 @@ import (
 // same time. A node that wakes up must not write what another one has written since. (P1, P2, P3)
 func pauseCopies(t *testing.T, pairs []pair) {
 	t.Parallel()
-	if !seeds.Soak() {
+	if !seeds.ReleaseCheck() {
 		pairs = pairs[:1]
 	}
 	seeds.Each(t, 1, 100, func(t *testing.T, seed uint64) {

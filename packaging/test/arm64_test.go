@@ -10,11 +10,14 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // TestPackagesForTheOtherArchitectureHoldTheSame compares them with those for this one, and looks at
 // the program in them.
 func TestPackagesForTheOtherArchitectureHoldTheSame(t *testing.T) {
+	seeds.Variation(t)
 	asked(t)
 	if runtime.GOARCH != "amd64" {
 		t.Skip("it is what is tried everywhere")

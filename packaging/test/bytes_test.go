@@ -15,6 +15,7 @@ import (
 // TestTwoBuildsAreTheSameBytes builds in another directory, zone, language and umask, and compares
 // all that is handed out. With SEIKAN_SOAK nothing that was compiled before is used.
 func TestTwoBuildsAreTheSameBytes(t *testing.T) {
+	seeds.Variation(t)
 	asked(t)
 	for _, kind := range []string{"deb", "rpm", "tarball"} {
 		build(t, kind, older)
@@ -67,6 +68,7 @@ func glob(t *testing.T, pattern string) []string {
 
 // TestTheProgramForTheOtherArchitectureRuns starts it under qemu, and runs a job of one row.
 func TestTheProgramForTheOtherArchitectureRuns(t *testing.T) {
+	seeds.Variation(t)
 	asked(t)
 	if runtime.GOARCH != "amd64" {
 		t.Skip("this machine is one itself")

@@ -8,10 +8,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // The oldest systemd that a node has to run with: that of RHEL 8. Ubuntu 20.04 has 245, Debian 11 247.
@@ -73,7 +76,7 @@ func TestUnitsNeedNoNewerSystemd(t *testing.T) {
 // TestProgramsNeedNoLibrary: they are static, so the age of a system's C library does not matter.
 func TestProgramsNeedNoLibrary(t *testing.T) {
 	asked(t)
-	for _, arch := range []string{"amd64", "arm64"} {
+	for _, arch := range seeds.Plus([]string{runtime.GOARCH}, "arm64") {
 		f, err := elf.Open(program(t, older, arch))
 		if err != nil {
 			t.Fatal(err)
@@ -100,9 +103,10 @@ const youngCalls = "pidfd_send_signal io_uring_setup io_uring_enter io_uring_reg
 // TestDebianElevenRunsANode has systemd 247, apt without zstd, and, for the node, no system call that
 // is younger than RHEL 8's kernel.
 func TestDebianElevenRunsANode(t *testing.T) {
+	seeds.Variation(t)
 	asked(t)
 	eleven := []string{"SYSTEMD_SUITE=bullseye", "SYSTEMD_EXTRA="}
-	c := exec.CommandContext(t.Context(), "timeout", "-k", "10", "150", part, "install") // as in `make packages-ready`
+	c := exec.CommandContext(t.Context(), "timeout", "-k", "10", "150", part, "install")
 	c.Env = append(os.Environ(), eleven...)
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Skipf("no mirror with Debian 11 is reached: %v\n%s", err, out)

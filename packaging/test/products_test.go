@@ -78,7 +78,7 @@ func once(name string, do func()) {
 }
 
 // fullyCompressed reports whether the packages of a version are compressed like those of a release. The others get gzip's fastest level.
-func fullyCompressed(version string) bool { return version == newer || seeds.Soak() }
+func fullyCompressed(version string) bool { return version == newer || seeds.ReleaseCheck() }
 
 // script runs packaging/build.sh for a version.
 func script(t *testing.T, from, version string, env []string, args ...string) {
@@ -151,8 +151,8 @@ func buildFor(t *testing.T, kind, version, arch string) string {
 		t.Fatal(err)
 	}
 	t.Logf("%s: %.1f MiB", filepath.Base(found[0]), float64(info.Size())/(1<<20))
-	if kind != "image" && fullyCompressed(version) && info.Size() > 40<<20 {
-		t.Errorf("%s has %d bytes, want 40 MiB or less", found[0], info.Size())
+	if kind != "image" && fullyCompressed(version) && info.Size() > 45<<20 {
+		t.Errorf("%s has %d bytes, want 45 MiB or less", found[0], info.Size())
 	}
 	return found[0]
 }

@@ -103,7 +103,7 @@ func TestFilesKeepTheContract(t *testing.T) {
 	})
 	t.Run("HdfsFile", func(t *testing.T) {
 		t.Parallel()
-		e := parts.Own(t, "hdfs").Env // storage/hdfs tests restarts
+		e := parts.Env(t, "hdfs", "HDFS_ADDR", "HDFS_USER", "WEBHDFS_URL") // storage/hdfs tests restarts
 		home := "/user/" + e["HDFS_USER"]
 		c := fileCase(`HdfsFile { fs.defaultFS = "hdfs://@ADDR@", remote_user = `+e["HDFS_USER"], "hdfs://@ADDR@"+home, "")
 		get := func(path, op string) (string, error) {

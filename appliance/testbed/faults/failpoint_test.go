@@ -50,9 +50,9 @@ func parts(point string) []part {
 	return []part{worker, both}
 }
 
-// inTurn returns the part whose turn it is at the ith failpoint, or all parts in a soak test.
+// inTurn returns the part whose turn it is at the ith failpoint, or all parts in a release check.
 func inTurn(i int, all []part) []part {
-	if seeds.Soak() {
+	if seeds.ReleaseCheck() {
 		return all
 	}
 	return []part{all[i%len(all)]}

@@ -16,13 +16,13 @@ const (
 	mutualTLS       = "mutual TLS"
 )
 
-// inSetup runs a test in one setup, and in all of them in a soak test.
+// inSetup runs a test in one setup, and in all of them in a release check.
 func inSetup(t *testing.T, usual string, base testbed.Options, test func(*testing.T, testbed.Options)) {
 	t.Parallel()
 	private, tls := base, base
 	private.PrivateData, tls.TLS = true, true
 	for name, o := range map[string]testbed.Options{sharedDirectory: base, ownDirectories: private, mutualTLS: tls} {
-		if name == usual || seeds.Soak() {
+		if name == usual || seeds.ReleaseCheck() {
 			t.Run(name, func(t *testing.T) { test(t, o) })
 		}
 	}

@@ -11,13 +11,8 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// The commits to upgrade from.
-const (
-	firstRelease = "031d948"
-	lastRelease  = "001bff20"
-	// olderSchema is an unreleased commit that cannot read today's schema of the state store, as both releases can.
-	olderSchema = "a5a11f9"
-)
+// olderSchema is an unreleased commit that cannot read today's schema of the state store, as all releases can.
+const olderSchema = "a5a11f9"
 
 // Indexes of the programs below.
 const (
@@ -29,8 +24,8 @@ const (
 func upgradeFrom(t *testing.T, commit string, first int) testbed.Options {
 	t.Helper()
 	netns.Require(t)
-	if commit == olderSchema && !seeds.Soak() {
-		t.Skip("builds a third program: make soak")
+	if commit != testbed.Previous {
+		seeds.Variation(t)
 	}
 	o := calm()
 	o.Programs, o.Program = []string{testbed.At(t, commit), testbed.Failpoints(t)}, first
@@ -70,7 +65,7 @@ func upgrading(t *testing.T, commit string, to Target, upgrade func(*scene)) {
 // downgrades one in between.
 func TestNodesAreUpgradedOneByOne(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{firstRelease, lastRelease} {
+	for _, release := range testbed.Releases() {
 		t.Run(release, func(t *testing.T) {
 			upgrading(t, release, fileTarget(), func(s *scene) {
 				third := s.Others(s.home)[1]
@@ -86,7 +81,7 @@ func TestNodesAreUpgradedOneByOne(t *testing.T) {
 
 // TestUpgradeCanBeRolledBack upgrades all nodes but one, and then downgrades each of them.
 func TestUpgradeCanBeRolledBack(t *testing.T) {
-	upgrading(t, lastRelease, sqliteTarget(), func(s *scene) {
+	upgrading(t, testbed.Previous, sqliteTarget(), func(s *scene) {
 		changed := []*testbed.Node{s.home, s.Others(s.home)[0]}
 		for _, program := range []int{newProgram, oldProgram} {
 			for _, n := range changed {

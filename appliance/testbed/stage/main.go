@@ -50,7 +50,7 @@ func dispatch(ctx context.Context, args []string) error {
 
 // needs returns the servers of a stage.
 func (s stage) needs() []string {
-	if seeds.Soak() {
+	if seeds.ReleaseCheck() {
 		return slices.Concat(s.servers, s.versions)
 	}
 	return s.servers

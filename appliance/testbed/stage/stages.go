@@ -10,7 +10,7 @@ type stage struct {
 	unraced []string
 	// alone are packages whose tests depend on timeouts of a few seconds. They run after the others, with nothing beside them.
 	alone []string
-	// servers are parts of appliance/testbed/parts. versions are additional ones for a soak test.
+	// servers are parts of appliance/testbed/parts. versions are additional ones for a release check.
 	servers, versions []string
 	// own are parts that tests start themselves, and whose installation takes long.
 	own   []string
@@ -36,8 +36,9 @@ var stages = map[string]stage{
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed"}},
-	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders"}, own: []string{"hive", "hiveserde", "influxdb", "mongodb", "rabbitmq"}, flags: []string{"-parallel=4"}},
-	"models":     {servers: []string{"models"}},
+	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders", "hdfs", "s3", "oss", "swift"},
+		own: []string{"hive", "hiveserde", "influxdb", "mongodb", "rabbitmq"}, flags: []string{"-parallel=4"}},
+	"models": {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},

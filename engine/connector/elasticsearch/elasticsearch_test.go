@@ -90,7 +90,7 @@ func (s server) withLogin(t *testing.T) string {
 }
 
 func TestElasticsearch(t *testing.T) {
-	for _, part := range []string{"elasticsearch8", "elasticsearch", "opensearch"} {
+	for _, part := range seeds.Plus([]string{"elasticsearch8", "opensearch"}, "elasticsearch") {
 		t.Run(part, func(t *testing.T) {
 			own := parts.Own(t, part)
 			s := server(own.Env[strings.ToUpper(part)+"_ADDR"])
@@ -98,7 +98,7 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("options", s.options)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
 			checks := []string{"types", "changes", "rejected row", "save modes"}
-			if part == "elasticsearch8" || seeds.Soak() {
+			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				checks = nil
 			}
 			contract.Run(t, contract.Case{Sink: block + ", primary_keys = [id]", Source: block + ", parallelism = 2", Addr: s.withLogin(t), Password: "her-secret", Keyed: true, SaveModes: true,

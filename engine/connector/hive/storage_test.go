@@ -40,7 +40,7 @@ func (s *site) roundTrip(table, format, location, connection string) {
 }
 
 func objectStores(s *site) {
-	e := parts.Own(s.t, "s3").Env
+	e := parts.Env(s.t, "s3", "S3_BUCKET", "S3_ENDPOINT", "S3_ACCESS_KEY", "S3_SECRET_KEY")
 	for scheme, settings := range map[string]string{
 		"s3a":  `fs.s3a.endpoint = %q, fs.s3a.access.key = %q, fs.s3a.secret.key = %q`,
 		"cosn": `fs.cosn.bucket.endpoint_suffix = %q, fs.cosn.userinfo.secretId = %q, fs.cosn.userinfo.secretKey = %q, fs.cosn.bucket.region = us-east-1`,
@@ -52,13 +52,13 @@ func objectStores(s *site) {
 	if s.Must(err); strings.Count(listing, ".parquet<") != 1 || !strings.Contains(listing, "<Key>s3a/name=a%3Ab/T_") || strings.Contains(s.Output(), e["S3_SECRET_KEY"]) {
 		s.t.Error(listing, s.Output())
 	}
-	e = parts.Own(s.t, "oss").Env
+	e = parts.Env(s.t, "oss", "OSS_BUCKET", "OSS_ENDPOINT", "OSS_ACCESS_KEY_ID", "OSS_ACCESS_KEY_SECRET")
 	s.roundTrip("oss", "text", "oss://"+e["OSS_BUCKET"]+"/oss", fmt.Sprintf(`hive.hadoop.conf { fs.oss.endpoint = %q, fs.oss.accessKeyId = %q, fs.oss.accessKeySecret = %q }`,
 		e["OSS_ENDPOINT"], e["OSS_ACCESS_KEY_ID"], e["OSS_ACCESS_KEY_SECRET"]))
 }
 
 func onHDFS(s *site) {
-	e := parts.Own(s.t, "hdfs").Env
+	e := parts.Env(s.t, "hdfs", "HDFS_URL", "WEBHDFS_URL")
 	_, err := contract.Client("curl", "-fsS", "-X", "PUT", e["WEBHDFS_URL"]+"/orders?op=MKDIRS&user.name=root&permission=777")
 	s.Must(err)
 	s.roundTrip("hdfs", "orc", e["HDFS_URL"]+"/orders", fmt.Sprintf("remote_user = ann, hdfs_site_path = %q", s.File(".xml", siteXML("dfs.blocksize", "2097152"))))
@@ -66,7 +66,7 @@ func onHDFS(s *site) {
 	if s.Must(err); !strings.Contains(listing, `"blockSize":2097152`) || !strings.Contains(listing, `"owner":"ann"`) {
 		s.t.Error(listing)
 	}
-	if !seeds.Soak() {
+	if !seeds.ReleaseCheck() {
 		return
 	}
 	e = parts.Own(s.t, "hdfs", "HDFS_KERBEROS=1").Env // in another realm, so the metastore cannot create the directory

@@ -48,8 +48,8 @@ func TestHadoopCatalogOnEachStorage(t *testing.T) {
 	} {
 		t.Run(part, func(t *testing.T) {
 			s := newSite(t)
-			e := parts.Own(t, part).Env
-			expand := func(text string) string { return os.Expand(text, func(name string) string { return e[name] }) }
+			variable := func(name string) string { return parts.Env(t, part, name)[name] }
+			expand := func(text string) string { return os.Expand(text, variable) }
 			s.useHadoop(expand(c.warehouse)).catalog += expand(", hadoop.config { " + c.settings + " }")
 			options := keyed + expireAll
 			if part == "swift" {
@@ -65,7 +65,7 @@ func TestHadoopCatalogOnEachStorage(t *testing.T) {
 			s.Must(s.read("t", "", want))
 			switch part {
 			case "hdfs":
-				files := fileio.New(hadoop.Settings{Site: map[string]string{"fs.defaultFS": e["HDFS_URL"]}})
+				files := fileio.New(hadoop.Settings{Site: map[string]string{"fs.defaultFS": variable("HDFS_URL")}})
 				if err := files.CreateIfAbsent(t.Context(), s.name("t")+"/metadata/v1.metadata.json", []byte("late")); !errors.Is(err, fs.ErrExist) {
 					t.Errorf("creating an existing file: %v", err)
 				}
@@ -73,7 +73,7 @@ func TestHadoopCatalogOnEachStorage(t *testing.T) {
 			case "s3":
 				s.Must(contract.Equal(s.python("t", expand(`keys = {"s3.endpoint": "$S3_ENDPOINT", "s3.access-key-id": "$S3_ACCESS_KEY", "s3.secret-access-key": "$S3_SECRET_KEY", "s3.region": "$S3_REGION"}
 for row in StaticTable.from_metadata(T, keys).scan().to_arrow().to_pylist(): print(json.dumps(row))`)), want))
-				s.catalog = strings.Replace(s.catalog, e["S3_ENDPOINT"], proxy(t, e["S3_ENDPOINT"], ignoreCondition).URL, 1)
+				s.catalog = strings.Replace(s.catalog, variable("S3_ENDPOINT"), proxy(t, variable("S3_ENDPOINT"), ignoreCondition).URL, 1)
 				s.Fails("no atomic create-if-absent", s.Writes("", s.block("unconditional", "")))
 			}
 		})

@@ -33,7 +33,7 @@ type server struct {
 }
 
 // versions are the parts with the versions to test.
-var versions = seeds.Plus([]string{"postgres", "postgres18"}, "postgres17")
+var versions = seeds.Plus([]string{"postgres"}, "postgres17", "postgres18")
 
 func everywhere(t *testing.T, test func(t *testing.T, s *server)) {
 	cdctest.Everywhere(t, versions, newServer, test)

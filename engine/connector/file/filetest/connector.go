@@ -42,11 +42,11 @@ func (c Case) connected(t testing.TB) Case {
 	return c
 }
 
-// turn reports whether a connector gets a numbered case. On servers, each gets a third, unless SEIKAN_SOAK is set. The second letters of
+// turn reports whether a connector gets a numbered case. On servers, each gets a third, except in a release check. The second letters of
 // their names are such that each third is tested on a file server and on an object store.
 func (c Case) turn(number int) bool {
 	gets := func(name string) bool { return number%3 == int(name[1])%3 }
-	return c.Connector.NodeBound != "" || seeds.Soak() || gets(c.Connector.Name) || slices.ContainsFunc(c.StandsFor, gets)
+	return c.Connector.NodeBound != "" || seeds.ReleaseCheck() || gets(c.Connector.Name) || slices.ContainsFunc(c.StandsFor, gets)
 }
 
 // Folder is a Dir for servers, at the root of their files.
@@ -68,9 +68,9 @@ func Connector(t *testing.T, c Case) {
 	}
 }
 
-// Variant tests a connector that differs from another one only in its options, see Case.StandsFor. A soak test runs the whole suite.
+// Variant tests a connector that differs from another one only in its options, see Case.StandsFor. A release check runs the whole suite.
 func Variant(t *testing.T, c Case) {
-	if seeds.Soak() {
+	if seeds.ReleaseCheck() {
 		Connector(t, c)
 		return
 	}

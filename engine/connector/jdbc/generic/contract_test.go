@@ -128,7 +128,7 @@ func TestDrivers(t *testing.T) {
 		{"MySQL", my, mysql.contract("c_boolean", "c_instant"), nil},
 	} {
 		checks := append(d.faults, "types", "changes", "rejected row")
-		if d.Restart = func() { d.part.Kill(); d.part.Start() }; seeds.Soak() {
+		if d.Restart = func() { d.part.Kill(); d.part.Start() }; seeds.ReleaseCheck() {
 			checks = nil
 		}
 		t.Run(d.name, func(t *testing.T) { contract.Run(t, d.Case, checks...) })
