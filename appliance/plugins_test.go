@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"
+	"seikan/engine/release"
 )
 
 func seikan(t *testing.T, args ...string) string {
@@ -180,6 +181,10 @@ func undescribed(t *testing.T, owner string, options []option.Option) {
 	for _, o := range options {
 		if o.Description() == "" {
 			t.Errorf("%s: option %s has no doc", owner, o.Key)
+		}
+		released := release.Before(release.Unreported, o.Since) && !release.Before(release.Current, o.Since)
+		if o.Since != "" && !released {
+			t.Errorf("%s: option %s has Since %q, which is not after %s and up to release.Current", owner, o.Key, o.Since, release.Unreported)
 		}
 		undescribed(t, owner+": "+o.Key, o.Fields)
 	}

@@ -15,7 +15,8 @@ type About struct {
 	Addr        string   `json:"addr"`
 	Role        string   `json:"role"`
 	Version     string   `json:"version"`
-	Master      string   `json:"master"` // address; empty: no master at the moment
+	Release     string   `json:"release,omitempty"` // release.Current; empty up to 0.2.0
+	Master      string   `json:"master"`            // address; empty: no master at the moment
 	Ready       bool     `json:"ready"`
 	Draining    bool     `json:"draining,omitempty"`
 	HTTP        string   `json:"http,omitempty"` // address of REST V2

@@ -185,6 +185,9 @@ func notes(o *option.Option, rules []option.Rule) []string {
 		}
 		out = append(out, lead+strings.Join(o.Aliases, ", "))
 	}
+	if o.Since != "" {
+		out = append(out, "since "+o.Since)
+	}
 	return out
 }
 

@@ -189,6 +189,9 @@ func optionTable(b *strings.Builder, options []option.Option, rules []option.Rul
 			}
 			doc += lead + strings.Join(o.Aliases, "`, `") + "`."
 		}
+		if o.Since != "" {
+			doc += " Since " + o.Since + "."
+		}
 		if len(o.Fields) > 0 {
 			doc += " Its options are below."
 		}

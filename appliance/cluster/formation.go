@@ -17,6 +17,7 @@ import (
 	"seikan/appliance/mux"
 	"seikan/engine/clock"
 	"seikan/engine/fault"
+	"seikan/engine/release"
 )
 
 // Formation finds the cluster that this node belongs to, or forms it. Package member makes the decisions.
@@ -201,7 +202,7 @@ func (f *Formation) Follow(ctx context.Context, d member.Decision) error {
 // meet starts gossip and keeps connecting to nodes that gossip does not know yet.
 func (g *Gossip) meet(ctx context.Context, d member.Decision) {
 	self := member.Member{NodeID: g.Raft.ID(), Role: member.Role(g.Config.Role), RaftAddr: g.Network.Advertised(), HTTPAddr: g.HTTPAddr, Version: g.Version,
-		Incarnation: g.Incarnation, ClusterID: g.Disk.ClusterID(), BackupCount: &g.Config.BackupCount}
+		Release: release.Current, Incarnation: g.Incarnation, ClusterID: g.Disk.ClusterID(), BackupCount: &g.Config.BackupCount}
 	list, err := member.Start(member.Config{Port: g.Network.Port, ClusterName: g.Config.ClusterName, Self: self, Own: g.Network.addrs, Log: g.Log})
 	if err != nil {
 		g.Log.Error("cannot start gossip", "error", err)

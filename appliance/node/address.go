@@ -1,6 +1,9 @@
 package node
 
-import "seikan/engine/rpc"
+import (
+	"seikan/engine/release"
+	"seikan/engine/rpc"
+)
 
 func (s *Server) info() rpc.NodeInfo {
 	slots := s.Config.Slots.Num
@@ -8,6 +11,6 @@ func (s *Server) info() rpc.NodeInfo {
 		slots = 0
 	}
 	folder := s.folder.current()
-	return rpc.NodeInfo{CheckpointFolder: folder.identity, Waits: folder.waits, LowDisk: s.diskRoom().Warning(), ID: s.Raft.ID(), Incarnation: s.Incarnation, Addr: s.Raft.Addr(), Role: string(s.Config.Role), Version: s.Version, Commit: s.commit,
+	return rpc.NodeInfo{CheckpointFolder: folder.identity, Waits: folder.waits, LowDisk: s.diskRoom().Warning(), ID: s.Raft.ID(), Incarnation: s.Incarnation, Addr: s.Raft.Addr(), Role: string(s.Config.Role), Version: s.Version, Release: release.Current, Commit: s.commit,
 		Tags: s.placement.tags.get(), Slots: slots, MemoryBytes: memoryLimit(s.Config), Draining: s.placement.draining.Load(), Files: s.files, StateBlobs: true, ReplacesAtCommit: true, Completes: true, Resyncs: true, SavedJobs: true}
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/db/raft"
 	"seikan/db/state"
 	"seikan/engine/master"
+	"seikan/engine/release"
 	"seikan/web/rest"
 )
 
@@ -36,7 +37,7 @@ func (c *clusterAPI) about(ctx context.Context) api.About {
 	ready := c.Ready(ctx) // first, so that the identity below is complete if the node is ready
 	id := c.formation.Identity()
 	a := api.About{ClusterName: id.ClusterName, ClusterID: id.ClusterID, Node: id.NodeID, Addr: id.Addr, Role: id.Role, Version: id.Version,
-		Master: c.MasterAddr(), Ready: ready, Draining: c.placement.draining.Load(), HTTP: c.HTTPAddr}
+		Release: release.Current, Master: c.MasterAddr(), Ready: ready, Draining: c.placement.draining.Load(), HTTP: c.HTTPAddr}
 	if members, err := c.Raft.Members(); err == nil {
 		for _, m := range members {
 			a.Members = append(a.Members, m.Addr)

@@ -22,6 +22,7 @@ type jobAPI struct {
 	*core
 	keys  *cluster.Keyring
 	peers *cluster.Peers
+	gate  *upgradeGate
 
 	ids     *state.JobIDs
 	warm    *connpool.Pool  // connections shared between jobs; nil: each job opens its own

@@ -102,7 +102,7 @@ func (s *Server) compareJob(ctx context.Context, q api.CompareRequest) (api.Comp
 
 // compare begins to compare source and target of a job, unless the operation has begun already.
 func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison, error) {
-	file, err := consoleControl{s}.File(ctx, q.ID)
+	file, common, err := consoleControl{s}.ofRun(ctx, q.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		}
 		within, cancel := context.WithTimeout(running, limit)
 		defer cancel()
-		record, results := compared(within, file, consoleControl{s}.Plugins(), q, rate, s.network.Alone)
+		record, results := compared(within, file, common, q, rate, s.network.Alone)
 		message, detail := record.Event()
 		err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail)
 		switch {

@@ -41,6 +41,18 @@ func (c consoleControl) File(ctx context.Context, id string) (*job.File, error) 
 	return c.s.jobAPI.opened(row)
 }
 
+// ofRun returns what is needed to plan a job outside its tasks, with the defaults of its current run.
+func (c consoleControl) ofRun(ctx context.Context, id string) (*job.File, plugin.Job, error) {
+	common := c.Plugins()
+	row, err := c.s.jobs.Job(ctx, id)
+	if err != nil {
+		return nil, common, err
+	}
+	file, oldest, err := c.s.jobAPI.asPlanned(row)
+	common.OldestRelease = oldest
+	return file, common, err
+}
+
 // Stop implements consoleapi.Control.
 func (c consoleControl) Stop(ctx context.Context, id string, savepoint bool) error {
 	return restBackend(c).Stop(ctx, id, savepoint)

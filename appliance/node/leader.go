@@ -21,6 +21,7 @@ type leader struct {
 	quorum    *cluster.Quorum
 	storages  *storages
 	uploads   *stateBackups
+	gate      *upgradeGate
 	goodbyes  leavingNodes
 	schedules func(context.Context, *state.Jobs) // sends the alerts of scheduled jobs
 	full      bool                               // the disk was too full to become master, which has been logged
@@ -82,6 +83,7 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 		}
 		return
 	}
+	wg.Go(func() { l.gate.record(ctx) })
 	wg.Go(func() { l.uploads.backUp(ctx) })
 	wg.Go(func() { l.storages.keepStorages(ctx) })
 	l.keepHistory(ctx, &wg)

@@ -29,11 +29,10 @@ func (s *Server) changeRejected(ctx context.Context, r rejected.Request) (out re
 
 // retryRejected is rejected.Service.Write.
 func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejected.Row) (problems map[string]error, _ error) {
-	file, err := consoleControl{s}.File(ctx, jobID)
+	file, common, err := consoleControl{s}.ofRun(ctx, jobID)
 	if err != nil {
 		return nil, err
 	}
-	common := consoleControl{s}.Plugins()
 	common.Log = slog.New(slog.DiscardHandler)
 	p, err := plan.Build(ctx, file, common)
 	if err == nil {

@@ -32,10 +32,10 @@ func (s *Server) startServices() {
 		return nil, s.keys.MissingError()
 	}
 	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
-		Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
+		Admit: s.jobAPI.gate.admit, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
-	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded}
+	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
 }
 

@@ -26,6 +26,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/delivered"
 	"seikan/engine/fault"
+	"seikan/engine/job"
 	"seikan/engine/master"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -97,6 +98,9 @@ func (a *jobAPI) submit(ctx context.Context, j *submit.Job) (row state.Job, err 
 	if full != nil && !j.Restore { // a restore needs no more space, and the job may have been stopped only briefly
 		a.figures.pool.reject()
 		return row, full
+	}
+	if err := a.gate.admit(ctx, submit.Additions(j.File)); err != nil {
+		return row, err
 	}
 	if j.ID == "" {
 		j.ID, j.GeneratedID = a.ids.Next(), true
@@ -226,7 +230,18 @@ func (c *clusterAPI) Nodes(ctx context.Context) ([]master.NodeView, error) {
 
 // plan builds a job's plan from its row for the master, and warns if a new job adds rows a second time.
 func (a *jobAPI) plan(ctx context.Context, row state.Job, log *slog.Logger) (*plan.Plan, error) {
-	p, err := a.build(ctx, row, plugin.Job{Log: log})
+	file, err := a.opened(row)
+	if err != nil {
+		return nil, err
+	}
+	oldest, err := a.gate.oldest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := oldest.admit(submit.Additions(file)); err != nil { // an older node may have accepted the job
+		return nil, err
+	}
+	p, err := a.build(ctx, row, file, plugin.Job{Log: log, OldestRelease: oldest.release})
 	if err != nil || row.Status != state.Initializing || row.RestoredFrom != "" {
 		return p, err
 	}
@@ -243,15 +258,25 @@ func (a *jobAPI) plan(ctx context.Context, row state.Job, log *slog.Logger) (*pl
 
 // planStarted builds a job's plan for tasks. The master has planned the job before.
 func (a *jobAPI) planStarted(ctx context.Context, row state.Job, log *slog.Logger) (*plan.Plan, error) {
-	return a.build(ctx, row, plugin.Job{Log: log, Started: true})
-}
-
-func (a *jobAPI) build(ctx context.Context, row state.Job, common plugin.Job) (*plan.Plan, error) {
-	log := common.Log
-	file, err := a.opened(row)
+	file, oldest, err := a.asPlanned(row)
 	if err != nil {
 		return nil, err
 	}
+	return a.build(ctx, row, file, plugin.Job{Log: log, Started: true, OldestRelease: oldest})
+}
+
+// asPlanned returns the file of a job with its secrets, and the plugin.Job.OldestRelease of its current run.
+func (a *jobAPI) asPlanned(row state.Job) (*job.File, string, error) {
+	file, err := a.opened(row)
+	if err != nil {
+		return nil, "", err
+	}
+	oldest, err := plannedRelease(row)
+	return file, oldest, err
+}
+
+func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, common plugin.Job) (*plan.Plan, error) {
+	log := common.Log
 	if err := submit.PlaceAsShown(file); err != nil { // errors then name the line of the stored text
 		log.Debug("the lines of the job file are not known", "error", err)
 	}

@@ -27,6 +27,8 @@ type Service struct {
 	Everywhere func(context.Context, state.Connection) ([]Result, error)
 	// Upgraded returns an error while a node cannot use connections; nil in local mode.
 	Upgraded func(context.Context) error
+	// Admit returns an error while a node would ignore one of the options; nil in local mode.
+	Admit func(context.Context, []option.Addition) error
 }
 
 // View is a connection without its secrets.

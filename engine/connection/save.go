@@ -11,6 +11,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/option"
+	"seikan/engine/release"
 	"seikan/engine/submit"
 )
 
@@ -70,6 +71,12 @@ func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) 
 	values, err := merge(spec, old, r.Options)
 	if err != nil {
 		return out, err
+	}
+	if s.Admit != nil {
+		parsed, _ := spec.Parse(values) // merge has checked them
+		if err := s.Admit(ctx, parsed.AddedAfter(release.Unreported)); err != nil {
+			return out, err
+		}
 	}
 	sealer, err := s.Sealer()
 	if err != nil {

@@ -1,10 +1,13 @@
 package master
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
+
+	"seikan/engine/release"
 )
 
 // nodeCapacity is what a node offers and how much of it is taken.
@@ -86,6 +89,8 @@ func (r *nodeCapacity) excludes(j JobSnapshot) string {
 		return "with an older version, which ignores env.mirror"
 	case j.Summary.VerbatimLog && !i.Resyncs:
 		return "with an older version, which reads the log with other types"
+	case release.Before(cmp.Or(i.Release, release.Unreported), j.Summary.OldestRelease):
+		return "with a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"
 	}
 	return ""
 }

@@ -146,7 +146,7 @@ func pluginsOf(p *plan.Plan, holds func(s *plan.SinkNode) bool) (out []string) {
 // Summarize reduces a plan to what the master needs of it.
 func Summarize(p *plan.Plan) *PlanSummary {
 	s := &PlanSummary{NoPrepare: !task.HasSaveModes(p), Replaces: replaces(p), Mirror: p.Env.Mirror, VerbatimLog: slices.ContainsFunc(p.Pipelines, readsLogVerbatim), RetryTimes: int64(p.Env.RetryTimes), CheckpointTimeoutMS: p.Env.CheckpointTimeout.Milliseconds(), DirtyMaxCount: p.Env.Dirty.MaxCount, RetryWaitMS: p.Env.RetryInterval.Milliseconds(), MemoryBytes: p.Env.MemoryBytes,
-		Tags: p.Env.Tags(), EnvOptions: p.Env.Options(), Dag: dag(p), Flows: p.Flows(), Delivery: deliveryOf(p),
+		Tags: p.Env.Tags(), EnvOptions: p.Env.Options(), Dag: dag(p), Flows: p.Flows(), Delivery: deliveryOf(p), OldestRelease: p.OldestRelease,
 		Overwrites: pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
 		Ledgers:    pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger })}
 	for _, pl := range p.Pipelines {

@@ -126,6 +126,8 @@ type PlanSummary struct {
 	Overwrites []string `json:"overwrites,omitempty"`
 	// Ledgers are the sink plugins that store the positions of their rows in their target.
 	Ledgers []string `json:"ledgers,omitempty"`
+	// OldestRelease is plugin.Job.OldestRelease for all tasks of the run. Masters up to 0.2.0 record none.
+	OldestRelease string `json:"oldest_release,omitempty"`
 }
 
 // PipelineSummary is one pipeline of a plan.

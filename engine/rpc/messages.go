@@ -114,6 +114,8 @@ type NodeInfo struct {
 	Slots       int               `json:"slots"` // 0: dynamic
 	MemoryBytes int64             `json:"memory_bytes"`
 	Draining    bool              `json:"draining,omitempty"`
+	// Release is release.Current of its program; "" up to 0.2.0.
+	Release string `json:"release,omitempty"`
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""
 	// matches no other node.
 	Files string `json:"files,omitempty"`

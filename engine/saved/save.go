@@ -104,6 +104,9 @@ func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, err
 	if err != nil {
 		return state.Submit{}, err
 	}
+	if err := v.Admit(ctx, submit.Additions(j.File)); err != nil {
+		return state.Submit{}, err
+	}
 	if r.Hook == nil {
 		switch r.Name = secret.Mask(cmp.Or(r.Name, j.Identity().Name)); {
 		case submit.Unnamed(r.Name) || r.Name == "SeaTunnel":

@@ -12,6 +12,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/conf"
 	"seikan/engine/job"
+	"seikan/engine/option"
 	"seikan/engine/schedule"
 	"seikan/engine/secret"
 )
@@ -20,11 +21,12 @@ import (
 type Service struct {
 	Jobs     *state.Jobs
 	Seal     func(*conf.Node) (*conf.Node, error)
-	Open     func(state.Job) (*job.File, error)            // reads a stored file with its secrets
-	NewID    func() string                                 // of a job
-	Wake     func(context.Context)                         // tells the master of a change
-	Upgraded func(context.Context) error                   // fails while a node knows only schedules
-	Compare  func(ctx context.Context, jobID string) error // returns when the result is recorded
+	Open     func(state.Job) (*job.File, error)             // reads a stored file with its secrets
+	NewID    func() string                                  // of a job
+	Wake     func(context.Context)                          // tells the master of a change
+	Upgraded func(context.Context) error                    // fails while a node knows only schedules
+	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
+	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
 	Now      func() time.Time
 	Log      *slog.Logger
 }

@@ -320,7 +320,7 @@ func TestAUsualNodeFitsIntoItsPacket(t *testing.T) {
 	t.Parallel()
 	host := strings.Repeat("h", 60) + ".example.com"
 	text, err := encode(Member{NodeID: strings.Repeat("n", 36), Role: Hybrid, RaftAddr: host + ":5801", RPCAddr: host + ":5801", HTTPAddr: host + ":8080",
-		Version: "10.11.12-rc.13", Incarnation: strings.Repeat("i", 36), ClusterID: strings.Repeat("c", 36)})
+		Version: "10.11.12-rc.13", Release: "10.11.12", Incarnation: strings.Repeat("i", 36), ClusterID: strings.Repeat("c", 36)})
 	if err != nil {
 		t.Errorf("%v: %s", err, text)
 	}

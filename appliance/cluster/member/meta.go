@@ -34,6 +34,8 @@ type Member struct {
 	// or if the node's version does not send it.
 	HTTPAddr string `json:"h,omitempty"`
 	Version  string `json:"v,omitempty"`
+	// Release is release.Current; empty if the node's version does not send it.
+	Release string `json:"e,omitempty"`
 	// Incarnation changes with each start of the process.
 	Incarnation string `json:"i,omitempty"`
 	// ClusterID is empty until the node is in a cluster.
