@@ -54,21 +54,48 @@ func Unescape(pattern string) (literal string, ok bool) {
 	return b.String(), true
 }
 
-// Pattern parses a field_delimiter, which SeaTunnel treats as a Java regular expression. It returns the literal text
-// if the expression can only match one, and otherwise the expression. A single character is always literal, and so is
-// an expression that matches the empty string.
-func Pattern(given string) (literal string, re *regexp.Regexp, err error) {
+// Pattern parses a field_delimiter, which SeaTunnel treats as a Java regular expression, although sinks write it as it is. It returns the
+// literal text if the delimiter is not meant as an expression or can only match one text, and otherwise the expression.
+func Pattern(given string) (literal string, e *Expression, err error) {
 	if len([]rune(given)) == 1 {
 		return given, nil, nil
 	}
 	if s, ok := Unescape(given); ok {
 		return s, nil, nil
 	}
-	if re, err = regexp.Compile(given); err != nil {
+	deliberate := strings.ContainsAny(given, `\[(`) // escapes, classes and groups
+	re, err := regexp.Compile(given)
+	switch {
+	case err != nil && deliberate:
 		return "", nil, err
-	}
-	if re.MatchString("") {
+	case err != nil, re.MatchString(""), !deliberate && repeatsAlternative(given):
 		return given, nil, nil
 	}
-	return "", re, nil
+	e = &Expression{pattern: re}
+	// Rows that " +" splits may well contain that text, as in "1 +2". Only a class or a group never appears by chance.
+	mayBeData := !deliberate && len(re.FindAllString(given, -1)) == 1
+	if !mayBeData && !strings.Contains(given, `\`) {
+		e.written = regexp.MustCompile(regexp.QuoteMeta(given))
+	}
+	return "", e, nil
+}
+
+// repeatsAlternative reports whether a text such as ~|~ has the same on both sides of a bar, which is pointless in an expression.
+func repeatsAlternative(text string) bool {
+	alternatives := strings.Split(text, "|")
+	return len(alternatives) > 1 && alternatives[0] == alternatives[len(alternatives)-1]
+}
+
+// Expression is a delimiter that is a regular expression.
+type Expression struct {
+	pattern *regexp.Regexp
+	written *regexp.Regexp // matches the text of a pattern such as <|>; nil if a row may have that text by chance
+}
+
+// For returns what separates the fields of a row: the delimiter as a sink writes it if the row has that, and otherwise the expression.
+func (e *Expression) For(row []byte) *regexp.Regexp {
+	if e.written != nil && e.written.Match(row) {
+		return e.written
+	}
+	return e.pattern
 }

@@ -3,6 +3,7 @@ package text
 import (
 	"bytes"
 	"context"
+	"regexp"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/option"
@@ -33,33 +34,38 @@ func (Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, de
 	if err != nil {
 		return nil, opts.Problem(delimited.MessageDelimiter.Key, `a string, or a regular expression; write "\\|" for a bar`, "%q is not a regular expression: %v", delim, err)
 	}
-	next := func(s []byte) (from, to int) {
-		from = bytes.Index(s, []byte(literal))
-		return from, from + len(literal)
-	}
-	if re != nil {
-		next = func(s []byte) (from, to int) {
-			if at := re.FindIndex(s); at != nil {
-				return at[0], at[1]
-			}
-			return -1, 0
-		}
-	}
 	m.Scanner = func() delimited.MessageScanner {
-		return fields{next, delimited.Width{Columns: declared.Names(), Delimiter: delim}}
+		return fields{[]byte(literal), re, delimited.Width{Columns: declared.Names(), Delimiter: delim}}
 	}
 	return m, nil
 }
 
-// fields splits messages. next returns where the next delimiter in s is, or a negative from.
+// fields splits messages at an expression or, if that is nil, at a literal.
 type fields struct {
-	next  func(s []byte) (from, to int)
-	width delimited.Width
+	literal    []byte
+	expression *delimited.Expression
+	width      delimited.Width
+}
+
+// next returns where the next delimiter in s is, or a negative from. re is nil for the literal.
+func (f fields) next(s []byte, re *regexp.Regexp) (from, to int) {
+	if re == nil {
+		from = bytes.Index(s, f.literal)
+		return from, from + len(f.literal)
+	}
+	if at := re.FindIndex(s); at != nil {
+		return at[0], at[1]
+	}
+	return -1, 0
 }
 
 // ScanMessage implements delimited.MessageScanner.
 func (f fields) ScanMessage(data []byte, at int, g *delimited.Grid) (int, error) {
 	row := at
+	var re *regexp.Regexp
+	if f.expression != nil {
+		re = f.expression.For(data[row:])
+	}
 	for c := range g.Columns {
 		cell := &g.Cells[c*g.Max+g.Rows]
 		if at < 0 {
@@ -68,7 +74,7 @@ func (f fields) ScanMessage(data []byte, at int, g *delimited.Grid) (int, error)
 		}
 		end, behind := len(data), -1
 		if c < len(f.width.Columns) { // what follows the last column is one cell
-			if from, to := f.next(data[at:]); from >= 0 {
+			if from, to := f.next(data[at:], re); from >= 0 {
 				end, behind = at+from, at+to
 			}
 		}

@@ -2,7 +2,6 @@ package text
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"seikan/engine/format/delimited"
@@ -32,7 +31,7 @@ func Scanner(delim string, end []byte, whole bool) (delimited.Scanner, error) {
 
 // patternScanner splits lines at matches of a regular expression.
 type patternScanner struct {
-	re    *regexp.Regexp
+	re    *delimited.Expression
 	end   []byte // separates the rows, or nil for lines
 	fixed bool   // reject rows with another number of fields than the grid has columns
 }
@@ -41,7 +40,7 @@ type patternScanner struct {
 func (p *patternScanner) AnyWidth() delimited.Splitter { return &patternScanner{re: p.re, end: p.end} }
 
 // Split implements delimited.Splitter.
-func (p *patternScanner) Split(row []byte) []string { return p.re.Split(string(row), -1) }
+func (p *patternScanner) Split(row []byte) []string { return p.re.For(row).Split(string(row), -1) }
 
 // Scan implements delimited.Scanner.
 func (p *patternScanner) Scan(data []byte, last bool, g *delimited.Grid) int {
@@ -71,7 +70,7 @@ func (p *patternScanner) Scan(data []byte, last bool, g *delimited.Grid) int {
 
 func (p *patternScanner) split(data []byte, row, end int, g *delimited.Grid) {
 	start := row
-	matches := p.re.FindAllIndex(data[row:end], -1)
+	matches := p.re.For(data[row:end]).FindAllIndex(data[row:end], -1)
 	missing := false
 	for c := range g.Columns {
 		cell := &g.Cells[c*g.Max+g.Rows]
