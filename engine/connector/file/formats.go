@@ -43,11 +43,6 @@ func findFormat(name string) plugin.Format {
 // lineFormats are compressed as a whole file. The other formats compress their content, or do not compress.
 var lineFormats = []string{"text", "csv", "json", "xml"}
 
-// archiveSuffixes are the file suffixes that each format reads from an archive.
-var archiveSuffixes = map[string][]string{
-	"text": {".txt"}, "csv": {".csv", ".txt"}, "json": {".json"}, "excel": {".xlsx", ".xls"}, "xml": {".xml"},
-}
-
 // mergeOptions joins lists of options. An option that several formats have is listed once, with the choices of all of
 // them; checkChoices checks later whether the format supports the chosen value.
 func mergeOptions(lists ...[]option.Option) []option.Option {

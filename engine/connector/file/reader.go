@@ -87,6 +87,7 @@ type archiveReader struct {
 	split   plugin.Split
 	archive plugin.File
 	entries compress.Entries
+	filter  *entryFilter
 	current plugin.SplitReader
 	place   archivePlace // position in the current or next entry
 	rows    int64        // rows of the split before the next batch
@@ -97,17 +98,19 @@ type archivePlace struct {
 	Entry int    `json:"entry"`           // index among the matching entries
 	Base  int64  `json:"base"`            // rows in the entries before it
 	Token []byte `json:"token,omitempty"` // Token of the format
+	All   bool   `json:"all,omitempty"`   // Entry counts all entries, see readAllEntries
 }
 
 func (t *table) openArchive(ctx context.Context, task plugin.Task, split plugin.Split, f plugin.File) (plugin.SplitReader, error) {
 	a := &archiveReader{table: t, task: task, split: split, archive: f, rows: split.At.Rows}
-	if len(split.At.Token) > 0 {
-		if err := json.Unmarshal(split.At.Token, &a.place); err != nil {
-			return nil, fmt.Errorf("read the position in split %s: %w", split.ID, err)
-		}
+	if len(split.At.Token) == 0 {
+		a.place.All = t.allEntries
+	} else if err := json.Unmarshal(split.At.Token, &a.place); err != nil {
+		return nil, fmt.Errorf("read the position in split %s: %w", split.ID, err)
 	}
+	a.filter = t.entryFilter(a.place.All) // the option may have changed since the position was saved
 	var err error
-	if a.entries, err = compress.Open(ctx, f, t.archive, archiveSuffixes[t.format.Name()]); err != nil {
+	if a.entries, err = compress.Open(ctx, f, t.archive, a.filter.selects); err != nil {
 		return nil, err
 	}
 	for range a.place.Entry {
@@ -130,7 +133,7 @@ func (a *archiveReader) Next(ctx context.Context) (*record.Batch, error) {
 		if err == plugin.ErrEnd {
 			err = a.current.Close()
 			a.current = nil
-			a.place = archivePlace{Entry: a.place.Entry + 1, Base: a.rows}
+			a.place = archivePlace{Entry: a.place.Entry + 1, Base: a.rows, All: a.place.All}
 			if err != nil {
 				return nil, err
 			}
@@ -160,9 +163,10 @@ func (a *archiveReader) Next(ctx context.Context) (*record.Batch, error) {
 func (a *archiveReader) next(ctx context.Context) error {
 	entry, err := a.entries.Next()
 	if err == plugin.ErrEnd {
+		a.filter.warn(a.task.Log, a.archive.Name())
 		if a.place.Entry == 0 {
 			a.task.Log.Warn("no file of the format in the archive; it has no rows",
-				"archive", a.archive.Name(), "expected", archiveSuffixes[a.table.format.Name()])
+				"archive", a.archive.Name(), "expected", a.filter.suffixes)
 		}
 		return err
 	}
@@ -171,7 +175,7 @@ func (a *archiveReader) next(ctx context.Context) error {
 	}
 	inner := a.split
 	inner.At = record.Position{Rows: a.rows - a.place.Base, Token: a.place.Token}
-	a.current, err = a.table.reading.Open(ctx, a.task, inner, compress.File(entry, a.table.codec), plugin.Range{From: 0, To: -1}, a.table.body)
+	a.current, err = a.table.reading.Open(ctx, a.task, inner, a.table.entryContent(entry), plugin.Range{From: 0, To: -1}, a.table.body)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", entry.Name(), err)
 	}

@@ -29,6 +29,8 @@ type table struct {
 	archive string // value of archive_compress_codec, or ""
 	found   listResult
 
+	allEntries bool // see readAllEntries
+
 	onlyNew  bool   // discovery_mode is new
 	onChange string // on_changed_file
 
@@ -60,6 +62,10 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 		if t.archive = kind; archiveSuffixes[t.format.Name()] == nil {
 			return nil, opts.Problem(compress.ArchiveOptionKey, "remove it", "%s files are not read from archives", t.format.Name())
 		}
+	}
+	t.allEntries = opts.Bool(readAllEntries.Key)
+	if t.archive == "" || t.archive == "gz" {
+		opts.Ignore(readAllEntries.Key, "it applies only to zip and tar archives")
 	}
 	files, err := newFilter(opts)
 	if err != nil {
@@ -176,7 +182,7 @@ func (t *table) inputs(ctx context.Context) (files []plugin.File, done func(), e
 	if t.found.files.len() == 0 {
 		return nil, done, nil
 	}
-	entries, err := compress.Open(ctx, t.file(t.found.files.at(0)), t.archive, archiveSuffixes[t.format.Name()])
+	entries, err := compress.Open(ctx, t.file(t.found.files.at(0)), t.archive, t.entryFilter(t.allEntries).selects)
 	if err != nil {
 		return nil, done, err
 	}
@@ -188,15 +194,23 @@ func (t *table) inputs(ctx context.Context) (files []plugin.File, done func(), e
 		}
 		return nil, done, err
 	}
-	return []plugin.File{compress.File(entry, t.codec)}, func() { entries.Close() }, nil
+	return []plugin.File{t.entryContent(entry)}, func() { entries.Close() }, nil
 }
 
 // content returns a file decompressed. If the job names no codec, the first bytes of the file tell it.
-func (t *table) content(f *input) plugin.File {
+func (t *table) content(f plugin.File) plugin.File {
 	if t.codec.None() && slices.Contains(lineFormats, t.format.Name()) {
 		return compress.Detect(f)
 	}
 	return compress.File(f, t.codec)
+}
+
+// entryContent returns an entry of an archive decompressed. Without the rule of suffixes, it may be any file, as in a directory.
+func (t *table) entryContent(entry plugin.File) plugin.File {
+	if t.allEntries {
+		return t.content(entry)
+	}
+	return compress.File(entry, t.codec)
 }
 
 // file returns an input file for a format.

@@ -6,9 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path"
-	"slices"
-	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zip"
@@ -35,16 +32,23 @@ type Entries interface {
 	Close() error
 }
 
-// Open opens the archive f. kind is a value of archive_compress_codec other than none. Only entries whose names end
-// with one of the suffixes, ignoring case, are returned. Hidden files are skipped.
-func Open(ctx context.Context, f plugin.File, kind string, suffixes []string) (Entries, error) {
+// Member describes an entry of an archive that is not a directory.
+type Member struct {
+	Name    string
+	Size    int64
+	Regular bool // it can be read, unlike a link in a tar
+}
+
+// Open opens the archive f. kind is a value of archive_compress_codec other than none. selects is called for each member of a zip or
+// tar, in order. Only the regular ones that it accepts are returned.
+func Open(ctx context.Context, f plugin.File, kind string, selects func(Member) bool) (Entries, error) {
 	var entries Entries
 	var err error
 	switch kind {
 	case "zip":
-		entries, err = openZip(ctx, f, suffixes)
+		entries, err = openZip(ctx, f, selects)
 	case "tar", "tar_gz":
-		entries, err = openTar(ctx, f, kind == "tar_gz", suffixes)
+		entries, err = openTar(ctx, f, kind == "tar_gz", selects)
 	case "gz":
 		gz, _ := Find("gzip")
 		return &single{file: File(f, gz)}, nil
@@ -55,15 +59,6 @@ func Open(ctx context.Context, f plugin.File, kind string, suffixes []string) (E
 		return nil, fmt.Errorf("open %s as %s: %w", f.Name(), kind, err)
 	}
 	return entries, nil
-}
-
-func matches(name string, suffixes []string) bool {
-	base := path.Base(name)
-	if strings.HasPrefix(base, ".") {
-		return false
-	}
-	ext := strings.ToLower(path.Ext(base))
-	return slices.Contains(suffixes, ext)
 }
 
 // single is a gz file, treated as an archive with one file.
@@ -81,13 +76,13 @@ func (s *single) Next() (plugin.File, error) {
 func (s *single) Close() error { return nil }
 
 type zipEntries struct {
-	archive  plugin.File
-	at       plugin.ReaderAtCloser
-	files    []*zip.File
-	suffixes []string
+	archive plugin.File
+	at      plugin.ReaderAtCloser
+	files   []*zip.File
+	selects func(Member) bool
 }
 
-func openZip(ctx context.Context, f plugin.File, suffixes []string) (Entries, error) {
+func openZip(ctx context.Context, f plugin.File, selects func(Member) bool) (Entries, error) {
 	at, err := f.OpenAt(ctx)
 	if err != nil {
 		return nil, err
@@ -97,14 +92,14 @@ func openZip(ctx context.Context, f plugin.File, suffixes []string) (Entries, er
 		at.Close()
 		return nil, err
 	}
-	return &zipEntries{archive: f, at: at, files: r.File, suffixes: suffixes}, nil
+	return &zipEntries{archive: f, at: at, files: r.File, selects: selects}, nil
 }
 
 func (z *zipEntries) Next() (plugin.File, error) {
 	for len(z.files) > 0 {
 		f := z.files[0]
 		z.files = z.files[1:]
-		if f.FileInfo().IsDir() || !matches(f.Name, z.suffixes) {
+		if f.FileInfo().IsDir() || !z.selects(Member{Name: f.Name, Size: int64(f.UncompressedSize64), Regular: true}) {
 			continue
 		}
 		if f.Flags&1 != 0 {
@@ -118,13 +113,13 @@ func (z *zipEntries) Next() (plugin.File, error) {
 func (z *zipEntries) Close() error { return z.at.Close() }
 
 type tarEntries struct {
-	archive  plugin.File
-	tar      *tar.Reader
-	below    *stacked
-	suffixes []string
+	archive plugin.File
+	tar     *tar.Reader
+	below   *stacked
+	selects func(Member) bool
 }
 
-func openTar(ctx context.Context, f plugin.File, gz bool, suffixes []string) (Entries, error) {
+func openTar(ctx context.Context, f plugin.File, gz bool, selects func(Member) bool) (Entries, error) {
 	r, err := f.Open(ctx)
 	if err != nil {
 		return nil, err
@@ -138,7 +133,7 @@ func openTar(ctx context.Context, f plugin.File, gz bool, suffixes []string) (En
 		}
 		below = &stacked{z, []io.Closer{z, r}}
 	}
-	return &tarEntries{archive: f, tar: tar.NewReader(below), below: below, suffixes: suffixes}, nil
+	return &tarEntries{archive: f, tar: tar.NewReader(below), below: below, selects: selects}, nil
 }
 
 func (t *tarEntries) Next() (plugin.File, error) {
@@ -150,7 +145,10 @@ func (t *tarEntries) Next() (plugin.File, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the tar %s: %w", t.archive.Name(), err)
 		}
-		if h.Typeflag != tar.TypeReg || !matches(h.Name, t.suffixes) {
+		if h.Typeflag == tar.TypeDir || h.Typeflag == tar.TypeXGlobalHeader {
+			continue
+		}
+		if m := (Member{Name: h.Name, Size: h.Size, Regular: h.Typeflag == tar.TypeReg}); !t.selects(m) || !m.Regular {
 			continue
 		}
 		opened := false

@@ -250,10 +250,10 @@ func archives(t *testing.T) map[string][]byte {
 	return map[string][]byte{"zip": zb.Bytes(), "tar": tb.Bytes(), "tar_gz": gb.Bytes(), "gz": one.Bytes()}
 }
 
-func TestArchivesGiveTheEntriesOfTheFormat(t *testing.T) {
+func TestArchivesGiveTheSelectedEntries(t *testing.T) {
 	t.Parallel()
 	for kind, data := range archives(t) {
-		entries, err := Open(t.Context(), memory{name: "x", data: data}, kind, []string{".csv", ".txt"})
+		entries, err := Open(t.Context(), memory{name: "x", data: data}, kind, func(m Member) bool { return m.Name != "notes.md" && m.Name != "__MACOSX/._a.csv" })
 		if err != nil {
 			t.Fatal(kind, err)
 		}
@@ -283,7 +283,7 @@ func TestArchivesGiveTheEntriesOfTheFormat(t *testing.T) {
 func TestInvalidArchive(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"zip", "tar", "tar_gz", "gz"} {
-		entries, err := Open(t.Context(), memory{name: "/data/x.bin", data: []byte(strings.Repeat("plain text ", 100))}, kind, []string{".csv"})
+		entries, err := Open(t.Context(), memory{name: "/data/x.bin", data: []byte(strings.Repeat("plain text ", 100))}, kind, func(Member) bool { return true })
 		if err == nil {
 			var f plugin.File
 			if f, err = entries.Next(); err == nil {
