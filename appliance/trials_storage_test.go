@@ -24,9 +24,11 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/orders.db", ` + options + ` } }`
 
 var databaseSource = trial{
 	before: []string{writeDatabase(strings.Replace(orders, "row.num = 100", "row.num = 0", 1), "generate_sink_sql = true, is_exactly_once = false"), writeDatabase(orders, numbered),
-		writeDatabase(people, `generate_sink_sql = true, is_exactly_once = false, data_save_mode = CUSTOM_PROCESSING, custom_sql = "create view keyless as select name from orders"`)},
+		writeDatabase(people, `generate_sink_sql = true, is_exactly_once = false, data_save_mode = CUSTOM_PROCESSING, custom_sql = "create view keyless as select name from orders"`),
+		writeDatabase(people, `generate_sink_sql = true, is_exactly_once = false, data_save_mode = CUSTOM_PROCESSING, custom_sql = "create table times (at datetime); insert into times values (1717243200000)"`)},
 	jobs: []string{
 		readDatabase(`table_path = orders`),
+		readDatabase(`table_path = times`),
 		readDatabase(`table_path = "or.*", use_regex = true`),
 		writeDatabase(`Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table_path = keyless }`, `generate_sink_sql = true, table = names, is_exactly_once = true`),
 		readDatabase(`table_path = orders, split.size = 10`),

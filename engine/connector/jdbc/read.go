@@ -354,6 +354,9 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		return err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+	if s.t.times != nil {
+		rows = s.t.times(ctx, conn, rows, s.r.task.Log)
+	}
 	f := s.newFiller(rows)
 	began := time.Now()
 	for {

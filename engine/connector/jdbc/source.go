@@ -56,6 +56,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err == nil {
 		s.index()
 		s.markLocalTimes()
+		s.readIntegerTimes(job, opts)
 		s.warnOfZone(conn, job.Log)
 		s.readVerbatim(job.TargetSystem)
 		s.allowNulls()

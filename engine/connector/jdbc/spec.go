@@ -3,6 +3,7 @@
 package jdbc
 
 import (
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 )
@@ -70,6 +71,7 @@ func sourceSpec() *option.Spec {
 		{Key: "max_connections", Group: option.Reading, Type: option.Int, Min: 1, Max: 10000, Doc: "Maximum number of connections over which a node reads from this database at the same time. If not set, each reader has one."},
 		{Key: "consistent_snapshot", Group: option.Reading, Type: option.Bool, Default: false, Doc: "All readers see the tables as they were when the job started. PostgreSQL, MySQL and MariaDB only. A job that was interrupted cannot continue with the snapshot, so it fails."},
 		{Key: "resume_without_key", Group: option.Reading, Type: option.Bool, Default: false, Doc: "After a failure, a table without a key is read again and the rows that were written are skipped, so that the job can be exactly-once. The job fails if those rows have changed."},
+		dialect.TimeUnitOption,
 		{Key: "use_select_count", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Count rows instead of using the database's statistics."},
 		{Key: "skip_analyze", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Do not refresh the statistics first."},
 		{Key: "fetch_size", Group: option.Reading, Type: option.Int, Default: int64(0), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},

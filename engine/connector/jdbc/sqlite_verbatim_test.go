@@ -152,7 +152,7 @@ func TestSQLiteRowsWithNormalizedKeysAreNotDoubled(t *testing.T) {
 		if c.existing != "" {
 			exec(t, to, fmt.Sprintf(create, c.existing))
 		}
-		copyInSteps(t, mustSource(t, from, "table_path = t"), to, "")
+		copyInSteps(t, mustSource(t, from, "table_path = t, integer_time_unit = MILLISECONDS"), to, "") // as release 001bff20 wrote it
 		exec(t, from, "UPDATE t SET v = 3000000000")
 		if log := copyInSteps(t, sqliteSource(t, from, "table_path = t"), to, ""); !strings.Contains(log, c.warning) || (log == "") != (c.warning == "") {
 			t.Errorf("%s %s: the log is %q", c.declared, c.key, log)

@@ -55,6 +55,7 @@ type table struct {
 	generated    []string           // columns that the database computes
 	// forms has the first keyForm of each key column by its index, or nil after a warning. Only a database without types has it.
 	forms *sync.Map
+	times dialect.IntegerTimes // nil unless the dialect is an IntegerTimer
 
 	onlyNew bool  // column is incremental_column
 	overlap int64 // incremental_overlap

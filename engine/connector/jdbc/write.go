@@ -19,6 +19,7 @@ type tableWriter struct {
 	described  bool    // s is adapted to the table's definition
 	narrow     []*narrowColumn
 	inspect    dialect.Inspect // see inspectPending
+	keysDated  bool            // checkMisreadKeys has passed
 	statements map[string]*prepared
 
 	pending []*record.Batch
@@ -175,6 +176,9 @@ func (w *tableWriter) writePending(ctx context.Context) error {
 		return errHeldChange
 	}
 	if err := w.inspectPending(ctx); err != nil {
+		return err
+	}
+	if err := w.checkMisreadKeys(ctx); err != nil {
 		return err
 	}
 	if w.folds() {

@@ -205,8 +205,8 @@ func sqliteDecimal(v driver.Value, t record.Type) (decimal128.Num, bool) {
 // julianEpoch is 1970-01-01T00:00 as a Julian day.
 const julianEpoch = 2440587.5
 
-// sqliteMoment returns a date or time as text for its type. Integers are milliseconds since 1970, as stored by
-// sqlite-jdbc, and fractions are Julian days, as in SQLite's own functions.
+// sqliteMoment returns a date or time as text for its type. Integers are milliseconds since 1970 (see
+// integerTimes for other units), and fractions are Julian days, as in SQLite's own functions.
 func sqliteMoment(buf []byte, v driver.Value, t record.Type) ([]byte, bool) {
 	var millis int64
 	switch x := v.(type) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -72,6 +73,9 @@ func (d files) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Ce
 	from := s.Input.Columns[i]
 	if to := s.Existing(i); to != nil && converts(from, *to) {
 		t, _ := sqliteType(from.Source)
+		if t.Kind.Temporal() && !slices.Contains(s.Keys, i) { // a key must keep the form that the old rows have
+			return d.bindNormalized(t, bindMillis(t.Kind))
+		}
 		return d.bindNormalized(t, bindLiterals)
 	}
 	return d.Stored(from)

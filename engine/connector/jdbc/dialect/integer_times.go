@@ -1,0 +1,31 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+
+	"seikan/engine/option"
+)
+
+// The values of TimeUnitOption.
+const (
+	UnitAuto         = "AUTO"
+	UnitSeconds      = "SECONDS"
+	UnitMilliseconds = "MILLISECONDS"
+	UnitJulianDays   = "JULIAN_DAYS"
+)
+
+// TimeUnitOption is the option of a source that says what the integers of an IntegerTimer count.
+var TimeUnitOption = option.Option{Key: "integer_time_unit", Group: option.Reading, Type: option.Enum, Default: UnitAuto, Since: "0.3.0",
+	Choices: []string{UnitAuto, UnitSeconds, UnitMilliseconds, UnitJulianDays},
+	Doc:     "SQLite: what integers in date and time columns count. Seconds and milliseconds start in 1970. AUTO decides by the values of each column, and names its choice in a warning."}
+
+// IntegerTimer is a Dialect whose date and time columns may hold integers.
+type IntegerTimer interface {
+	// IntegerTimes returns how to read them in one table. from is what follows FROM, with the alias tmp.
+	IntegerTimes(table, from, unit string) IntegerTimes
+}
+
+// IntegerTimes makes a reader that ReadRows has returned for a connection apply the units of its table. It is safe for concurrent use.
+type IntegerTimes func(ctx context.Context, conn *sql.Conn, rows RowReader, log *slog.Logger) RowReader

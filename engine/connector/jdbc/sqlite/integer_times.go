@@ -1,0 +1,208 @@
+package sqlite
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"log/slog"
+	"sync"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Ranges of the integers that stand for times.
+const (
+	secondsPerDay = 86400
+	// usualSeconds is in the year 2286. As milliseconds, smaller numbers are within four months of the start of 1970.
+	usualSeconds = 10_000_000_000
+	// lastSecond ends the year 9999, whose last day often stands for "never".
+	lastSecond = 253402300799
+	// The Julian days of the years 1 and 9999. As seconds, they are in the first weeks of 1970.
+	firstJulianDay, lastJulianDay = 1721426, 5373484
+)
+
+// likelyUnit returns the unit that makes an integer a usual value of a column, or "" if the integer does not tell.
+func likelyUnit(n int64, k record.Kind) string {
+	const millisPerDay = secondsPerDay * 1000
+	size := max(n, -n)
+	switch {
+	case n == 0, n > lastSecond-secondsPerDay && n <= lastSecond:
+		return ""
+	case size >= usualSeconds, k == record.Time && size >= secondsPerDay && size <= 2*millisPerDay: // a time of day, in any zone
+		return dialect.UnitMilliseconds
+	case n >= firstJulianDay && n <= lastJulianDay:
+		return dialect.UnitJulianDays
+	}
+	return dialect.UnitSeconds
+}
+
+// unitVotes counts the values of a column by their likelyUnit.
+type unitVotes map[string]int
+
+func (u unitVotes) add(v driver.Value, k record.Kind) {
+	if n, ok := v.(int64); ok {
+		u[likelyUnit(n, k)]++
+	}
+}
+
+// unit returns the unit of most values. Seconds win a tie, because milliseconds are out of their range, and so are rejected.
+func (u unitVotes) unit() string {
+	best := dialect.UnitSeconds
+	for _, other := range []string{dialect.UnitMilliseconds, dialect.UnitJulianDays} {
+		if u[other] > u[best] {
+			best = other
+		}
+	}
+	return best
+}
+
+// asMoment returns an integer of a unit as the value that sqliteMoment takes for the same time. ok is false if it is out of range.
+func asMoment(n int64, unit string) (v driver.Value, ok bool) {
+	switch unit {
+	case dialect.UnitSeconds:
+		return n * 1000, n >= -lastSecond && n <= lastSecond
+	case dialect.UnitJulianDays:
+		return float64(n), n >= firstJulianDay && n <= lastJulianDay
+	}
+	return n, true
+}
+
+// integerTimes has the units of the date and time columns of a table.
+type integerTimes struct {
+	files
+	table, from string
+	given       string // value of the option
+	warned      plugin.WarnOnce
+
+	mu     sync.Mutex
+	chosen map[string]string // by column
+}
+
+// IntegerTimes implements dialect.IntegerTimer.
+func (d files) IntegerTimes(table, from, unit string) dialect.IntegerTimes {
+	t := &integerTimes{files: d, table: table, from: from, given: unit, chosen: map[string]string{}}
+	return t.apply
+}
+
+func (t *integerTimes) apply(ctx context.Context, conn *sql.Conn, rows dialect.RowReader, log *slog.Logger) dialect.RowReader {
+	r := &timedRows{ValueReader: rows.(*dialect.ValueReader), times: t, log: log}
+	r.unitOf = func(c record.Column) (string, error) { return t.unit(ctx, conn, c, log) }
+	for i, c := range r.Schema.Columns {
+		if c.Type.Kind.Temporal() {
+			column := &timedColumn{Column: c, index: i, cell: r.Cells[i]}
+			r.columns = append(r.columns, column)
+			r.Cells[i] = column.add
+		}
+	}
+	if r.columns == nil {
+		return rows
+	}
+	return r
+}
+
+// unitSample is the number of integers that decide the unit of a column.
+const unitSample = 10_000
+
+// unit returns the unit of a column. The sample comes from the whole table, so that all splits and runs agree.
+func (t *integerTimes) unit(ctx context.Context, conn *sql.Conn, c record.Column, log *slog.Logger) (string, error) {
+	if t.given != dialect.UnitAuto {
+		return t.given, nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if unit, known := t.chosen[c.Name]; known {
+		return unit, nil
+	}
+	ask := fmt.Sprintf("SELECT +tmp.%[1]s FROM %[2]s WHERE typeof(tmp.%[1]s) = 'integer' AND tmp.%[1]s <> 0 LIMIT %[3]d", t.Quote(c.Name), t.from, unitSample)
+	votes := unitVotes{}
+	err := dialect.EachRow(ctx, conn, t.files, ask, nil, func(row []driver.Value) bool {
+		votes.add(row[0], c.Type.Kind)
+		return true
+	})
+	if err != nil {
+		return "", err
+	}
+	unit := votes.unit()
+	t.chosen[c.Name] = unit
+	t.warned.Warn(log, "unit "+c.Name, "integers in a date or time column are read as "+unit+", judging by their values; to confirm or change the unit, set "+dialect.TimeUnitOption.Key,
+		"table", t.table, "column", c.Name)
+	return unit, nil
+}
+
+// timedColumn is a date or time column of timedRows.
+type timedColumn struct {
+	record.Column
+	index int
+	cell  func(driver.Value) error // takes integers for milliseconds
+	unit  string                   // "" before the first integer other than zero
+}
+
+func (c *timedColumn) add(v driver.Value) error {
+	n, integer := v.(int64)
+	if !integer || n == 0 { // zero often stands for "not set", and is the start of 1970 in every unit
+		return c.cell(v)
+	}
+	if moment, ok := asMoment(n, c.unit); ok {
+		return c.cell(moment)
+	}
+	_ = c.cell(nil) // appends null
+	return fmt.Errorf("%d is out of range as %s; set %s, or convert the column in a query if it has several units", n, c.unit, dialect.TimeUnitOption.Key)
+}
+
+// timedRows finds the unit of a column when it meets an integer there, so that columns of texts cost no query.
+type timedRows struct {
+	*dialect.ValueReader
+	times   *integerTimes
+	log     *slog.Logger
+	columns []*timedColumn
+	unitOf  func(record.Column) (string, error)
+}
+
+// Next implements dialect.RowReader.
+func (r *timedRows) Next() error {
+	err := r.ValueReader.Next()
+	if err != nil {
+		return err
+	}
+	for _, c := range r.columns {
+		n, _ := r.Row[c.index].(int64)
+		if n == 0 {
+			continue
+		}
+		if c.unit == "" {
+			if c.unit, err = r.unitOf(c.Column); err != nil {
+				return err
+			}
+		}
+		if likely := likelyUnit(n, c.Type.Kind); likely != "" && likely != c.unit && r.times.given == dialect.UnitAuto {
+			r.times.warned.Warn(r.log, "mixed "+c.Name, "some integers in a date or time column look like "+likely+", but are read as "+c.unit+
+				" like most others; if the column has several units, convert it in a query", "table", r.times.table, "column", c.Name)
+		}
+	}
+	return nil
+}
+
+// bindMillis is bindLiterals for a date or time column. It fails for integers unless they look like milliseconds.
+func bindMillis(k record.Kind) func(arrow.Array) dialect.Cell {
+	return func(a arrow.Array) dialect.Cell {
+		stored, votes := bindLiterals(a), unitVotes{}
+		for row := range a.Len() {
+			if v, err := stored(row); a.IsValid(row) && err == nil {
+				votes.add(v, k)
+			}
+		}
+		unit := votes.unit()
+		return func(row int) (driver.Value, error) {
+			v, err := stored(row)
+			if n, _ := v.(int64); n != 0 && unit != dialect.UnitMilliseconds {
+				return nil, fmt.Errorf("the integers look like %s", unit)
+			}
+			return v, err
+		}
+	}
+}
