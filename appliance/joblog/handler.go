@@ -85,6 +85,9 @@ func (h *Handler) origin() string {
 }
 
 func writeAttr(b *strings.Builder, a slog.Attr) {
+	if a.Key == "error" && a.Value.Any() == nil {
+		return
+	}
 	v := secret.Mask(a.Value.Resolve().String())
 	if strings.ContainsAny(v, " \t\n\"") {
 		v = fmt.Sprintf("%q", v)

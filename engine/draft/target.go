@@ -53,9 +53,8 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	block := conf.ObjectOf("path", dir, "file_format_type", kind.format)
 	add := func(pairs ...any) { block.Fields = append(block.Fields, conf.ObjectOf(pairs...).Fields...) }
-	if !p.IsLocal() { // the user may have no rights elsewhere on the server
-		add("tmp_path", path.Join(path.Dir(strings.Split(dir+"/", "${")[0]+"x"), ".seikan-tmp"))
-	}
+	// The default may be on another file system, and the user may have no rights elsewhere.
+	add("tmp_path", path.Join(path.Dir(strings.Split(dir+"/", "${")[0]+"x"), ".seikan-tmp"))
 	if kind.delimiter != "" {
 		add("field_delimiter", kind.delimiter)
 	}

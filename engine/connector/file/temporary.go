@@ -26,6 +26,8 @@ func (s *sink) temporaries() []string {
 	return []string{s.temp, path.Join(path.Dir(cmp.Or(strings.TrimSuffix(s.dir, "/"), "/")), hiddenTemp), path.Join(s.dir, hiddenTemp)}
 }
 
+var errOtherFileSystem = errors.New("they are on different file systems")
+
 // chooseTemporary returns the first of temporaries from which files can be renamed to path.
 func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, error) {
 	volumes, ok := s.sys.(Volumes)
@@ -42,8 +44,8 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 			continue
 		}
 		if i > 0 && task.Subtask == 0 && task.Replica == 0 {
-			task.Log.Warn("files cannot be renamed from tmp_path to path, which is on another file system or not writable; another directory is used",
-				"tmp_path", s.temp, "path", s.dir, "used", dir, "error", last)
+			task.Log.Warn("files cannot be renamed from tmp_path to path, so another directory is used; set tmp_path to a writable directory on the file system of path",
+				"tmp_path", s.temp, "path", s.dir, "used", dir, "reason", cmp.Or(last, errOtherFileSystem))
 		}
 		return dir, nil
 	}
