@@ -44,6 +44,8 @@ type table struct {
 	*Inspection
 	name   string
 	stored plugin.TargetInfo
+	// numbers are the wide decimal columns that the target can store as numbers, see fittingDecimals.
+	numbers []record.Column
 }
 
 // Print returns a job file for the user to keep.
@@ -75,6 +77,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 	}
 	if len(j.tables) == 0 {
 		return nil, errNoColumns
+	}
+	if len(j.tables) == 1 {
+		j.tables[0].numbers = c.fittingDecimals(ctx, j.tables[0], size)
 	}
 	return j, c.write(j, printed)
 }
@@ -124,6 +129,8 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	}
+	target.Keys, target.NumberDigits = c.keys(), t.stored.NumberDigits
+	target.Decimal = c.decimalColumns(ctx, t.stored)
 	if !printed {
 		target.Strictness = convert.Literal
 	}
@@ -133,7 +140,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 			return t, err
 		case t.Source == nil:
 			return t, t.SeveralTables()
-		case t.Partial && !printed && size != plugin.WholeData:
+		case (t.Partial || t.Sampled && t.declared.Respelled) && !printed && size != plugin.WholeData:
 			size = plugin.WholeData
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
@@ -217,8 +224,12 @@ func (c Copy) write(j *Job, printed bool) error {
 	if c.Query == "" && c.flat() {
 		c.Query = first.FlatQuery(first.name, first.stored.Columns)
 	}
-	if c.Query != "" {
-		root.Fields = append(root.Fields, section("transform", "Sql", conf.ObjectOf("query", c.Query)))
+	steps := transforms(c.Query, first.numbers)
+	if len(steps) > 0 {
+		root.Fields = append(root.Fields, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
+	}
+	if len(steps) > 1 {
+		chain(name, slices.Concat([]*conf.Node{source}, steps, []*conf.Node{sink}))
 	}
 	root.Fields = append(root.Fields, section("sink", c.To.Scheme.Plugin, sink))
 	j.Text = conf.Format(root)

@@ -104,7 +104,13 @@ type TargetInfo struct {
 	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
 	// A column may be omitted if the sink checks its conversions.
 	Columns []record.Column
+	// Decimals names the decimal columns that Columns omits.
+	Decimals []string
+	// New indicates that the sink creates the table.
+	New     bool
 	HasRows bool
+	// NumberDigits is the greatest precision of a decimal that a new column stores as a number, or 0 if there is no such limit.
+	NumberDigits int
 	// Holds reports whether a new column of a type keeps all values of that type.
 	Holds func(record.Type) bool
 }

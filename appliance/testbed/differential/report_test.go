@@ -24,10 +24,10 @@ func (r report) warnsOf(table, column string) bool {
 	})
 }
 
-// warningsIn returns the warnings in the log of a job, apart from those for rejected rows.
+// warningsIn returns the warnings in the log of a job, apart from those for rejected rows and those that excuse no difference.
 func warningsIn(log string) (out []string) {
 	for line := range strings.Lines(log) {
-		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") {
+		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") && !strings.Contains(line, "compare as text") {
 			out = append(out, strings.TrimSpace(line))
 		}
 	}

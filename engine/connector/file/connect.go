@@ -147,5 +147,7 @@ func (c Connector) unusable(opts *option.Values, name string, err error) error {
 		}
 		return opts.Problem("path", "a path that exists there", "%s does not exist on this node", name)
 	}
-	return opts.Problem("path", "a path that exists", "%s does not exist", name)
+	missing := opts.Problem("path", "a path that exists", "%s does not exist", name)
+	missing.Cause = err
+	return missing
 }

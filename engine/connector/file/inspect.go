@@ -25,6 +25,9 @@ import (
 	"seikan/engine/record"
 )
 
+// ErrNoFiles is the cause of the error for inspecting a path without data.
+var ErrNoFiles = errors.New("no file to read")
+
 // look returns the function that determines how to read the files at the path of a block.
 func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
@@ -37,7 +40,7 @@ func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 			return nil, err
 		}
 		if l.found.files.len() == 0 {
-			return nil, fmt.Errorf("%s has no file to read: %s", l.root, l.found.leftOut())
+			return nil, fmt.Errorf("%s has %w: %s", l.root, ErrNoFiles, l.found.leftOut())
 		}
 		s, err := l.sight(ctx)
 		if !errors.Is(err, delimited.ErrNotUTF8) {

@@ -150,6 +150,7 @@ func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	info.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	t, err := s.cluster.describe(ctx, s.path)
 	if errors.Is(err, metastore.ErrNotFound) || s.schemaMode == savemode.Recreate {
+		info.New = true
 		return info, nil
 	} else if err != nil {
 		return info, err

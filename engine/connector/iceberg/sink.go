@@ -190,6 +190,7 @@ func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	info.Holds = func(t record.Type) bool { return !t.Nanos() }
 	t, err := s.load(ctx)
 	if errors.Is(err, catalog.ErrNotFound) || s.opts.String("schema_save_mode") == savemode.Recreate {
+		info.New = true
 		return info, nil
 	} else if err != nil {
 		return info, s.fail(err)

@@ -211,7 +211,27 @@ func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []s
 	if d, ok := s.Dialect.(dialect.TableFitter); ok {
 		warnings = append(warnings, d.Fit(t)...)
 	}
-	return t, warnings, nil
+	return t, append(warnings, s.textNumberWarnings()...), nil
+}
+
+// textNumberWarnings names the decimal columns outside of keys that the sink declares as text.
+func (s *sink) textNumberWarnings() []string {
+	d, ok := s.Dialect.(dialect.NumberLimiter)
+	if !ok {
+		return nil
+	}
+	var names []string
+	for i, c := range s.Input.Columns {
+		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > d.NumberDigits()
+		if wide && c.Sink == "" && !s.inKey(i) {
+			names = append(names, s.Columns[i])
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text: %s. "+
+		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", d.NumberDigits(), firstNames(names))}
 }
 
 // columnType returns the type of an input column, regardless of the others.

@@ -71,10 +71,14 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 		declared, err := s.Dialect.Declare(record.Column{Type: t})
 		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)
 	}}
+	if d, ok := s.Dialect.(dialect.NumberLimiter); ok {
+		out.NumberDigits = d.NumberDigits()
+	}
 	c := s.c
 	c.Write, c.Probe, c.pool = false, true, nil
 	file := s.Dialect.File(c.Endpoint)
 	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.schemaMode == recreateSchema {
+		out.New = s.own == nil
 		return out, nil
 	}
 	db, conn, err := connect(ctx, s.Dialect, c)
@@ -82,6 +86,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 		return out, err
 	}
 	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	out.New = info == nil && err == nil
 	if info != nil {
 		out.Columns, out.HasRows = info.Schema.Columns, !s.empty(ctx, conn)
 	}

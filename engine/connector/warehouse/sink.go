@@ -143,9 +143,13 @@ func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil || s.Recreates() {
+		info.New = err == nil
 		return info, err
 	}
 	for _, c := range stored.Columns {
+		if c.Type.Kind == record.Decimal {
+			info.Decimals = append(info.Decimals, c.Name)
+		}
 		if c.Type.Kind == record.String && c.Spell == nil {
 			info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
 		}

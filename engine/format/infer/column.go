@@ -166,6 +166,9 @@ type Type struct {
 	Doubt  string      // why the column is text although it looks like something else, or ""
 	Remedy string      // the option that resolves the doubt, if the values are ambiguous
 	Likely record.Kind // the type that the column may be meant to have, if there is a doubt
+
+	// decimal holds the values of a column that is text only because its numbers differ in their trailing zeros. Otherwise, it is nil.
+	decimal *record.Type
 }
 
 var stringType = record.Of(record.String)

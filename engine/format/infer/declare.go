@@ -28,6 +28,12 @@ type Target struct {
 	Verbatim Verbatim
 	// Holds reports whether a new column of a type keeps all values of the type. It may be nil.
 	Holds func(record.Type) bool
+	// Keys are the columns that identify a row. In them, 1.1 and 1.10 must stay apart.
+	Keys []string
+	// Decimal reports whether a column whose numbers differ in their trailing zeros is a decimal instead of text. It may be nil.
+	Decimal func(column string) bool
+	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
+	NumberDigits int
 	// Strictness is that of the source.
 	Strictness convert.Strictness
 }
@@ -51,6 +57,8 @@ type Declaration struct {
 	Undecided bool
 	// Unproven indicates that some values may not fit a type that the target has decided.
 	Unproven bool
+	// Respelled indicates that a column accepts any spelling of a number, so that a reader would not notice a code such as 12E3 in it.
+	Respelled bool
 }
 
 // AddFormats writes the formats into the block of a source. Those that the block has take precedence.
@@ -150,6 +158,10 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		guess = Type{Type: stringType, Irregular: !v.forms[convert.Untyped]}
 	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{convert.Text: true} && !v.given.converts():
 		guess = Type{Type: stringType}
+	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
+		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
+		d.Respelled = true
+		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), convert.Exact)
 	case d.Holds != nil && !d.Holds(guess.Type):
 		guess.Type, guess.Likely, guess.Doubt = stringType, guess.Kind, "the target would change values of type "+guess.Text()
 	case guess.Kind == record.TimestampTZ && v.times.offsets:
@@ -158,10 +170,26 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		d.Undecided = true
 	}
 	d.noteDoubt(path, guess)
+	guess.Type = d.fitted(v, flat, guess.Type)
 	if guess.Irregular {
 		return d.read(path, guess, guess.Type, convert.Exact)
 	}
 	return d.read(path, guess, guess.Type, convert.Literal)
+}
+
+func (d *declarer) isKey(name string) bool {
+	return slices.ContainsFunc(d.Keys, func(key string) bool { return strings.EqualFold(key, name) })
+}
+
+// fitted returns t, without the spare digits that would make the target store a decimal as text.
+func (d *declarer) fitted(v *value, name string, t record.Type) record.Type {
+	if t.Kind != record.Decimal || d.isKey(name) {
+		return t
+	}
+	if needed := v.narrowest(t).Precision; needed <= d.NumberDigits && d.NumberDigits < t.Precision {
+		return record.DecimalOf(d.NumberDigits, t.Scale)
+	}
+	return t
 }
 
 func (d *declarer) declareNested(v *value, path, flat string, old *record.Column) record.Type {

@@ -154,7 +154,11 @@ func (s *numberStyle) typeOf(typed bool) Type {
 	case s.places == 0 && !s.exponent && !s.beyondBigInt:
 		return Type{Type: record.Of(record.BigInt)}
 	case padded && (s.varies || s.exponent):
-		return Type{Type: stringType, Doubt: "a number would lose the last zero of " + s.padded, Likely: record.Double}
+		text := Type{Type: stringType, Doubt: "a number would lose the last zero of " + s.padded, Likely: record.Double}
+		if fits {
+			text.decimal = &decimal.Type
+		}
+		return text
 	case fits && (s.places == 0 || padded || s.beyondDouble != "" || !typed && !s.varies && s.places > 1 && s.places <= 6):
 		return decimal
 	case s.beyondDouble != "" || padded || s.places == 0 && !s.exponent:
