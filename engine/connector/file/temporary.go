@@ -44,7 +44,7 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 			continue
 		}
 		if i > 0 && task.Subtask == 0 && task.Replica == 0 {
-			task.Log.Warn("files cannot be renamed from tmp_path to path, so another directory is used; set tmp_path to a writable directory on the file system of path",
+			task.Log.Warn("files cannot be renamed from tmp_path to path, so another directory is used; tmp_path must be writable and on the file system of path",
 				"tmp_path", s.temp, "path", s.dir, "used", dir, "reason", cmp.Or(last, errOtherFileSystem))
 		}
 		return dir, nil

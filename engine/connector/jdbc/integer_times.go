@@ -67,9 +67,9 @@ func (w *tableWriter) checkMisreadKeys(ctx context.Context) error {
 			return err
 		}
 		if some {
-			return plugin.Permanent(fmt.Errorf("table %s: all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
+			return plugin.Permanent(fmt.Errorf("all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
 				"so the rows would be doubled; replace them once with data_save_mode = %s (copy --replace), or set %s = %s in the source to keep the wrong dates",
-				s.table(), stored.Name, dropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
+				stored.Name, dropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
 		}
 	}
 	w.keysDated = true
