@@ -30,6 +30,12 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 					if family(from) == "mysql" && family(to) != "mysql" {
 						want = append(want, "ON UPDATE clause of column hired")
 					}
+					if to == "sqlite" && from == "postgres" {
+						want = append(want, "compare as text: pay.")
+					}
+					if to == "sqlite" && family(from) == "mysql" {
+						want = append(want, "compare as text: boss, pay.", "compare as text: manager.")
+					}
 					_, leftOut, _ := strings.Cut(out, "lacks these definitions of the source:\n")
 					if contains(t, leftOut, want...); strings.Count(leftOut, "\n") != len(want) {
 						t.Errorf("more is left out than %q:\n%s", want, leftOut)
