@@ -148,8 +148,10 @@ func (c *completion) addIndexes(ctx context.Context) error {
 // add adds indexes or constraints to the table, and notes those that the database refuses. It tries one statement first, because each
 // one may read or rewrite the whole table.
 func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) error {
-	d := g.s.Dialect
-	alter := "ALTER TABLE " + d.Table(g.s.Path) + " ADD "
+	additions, err := g.withoutSubstituted(ctx, conn, additions)
+	if err != nil {
+		return fmt.Errorf("table %s: %w", g.s.Path, err)
+	}
 	var together []string
 	for _, a := range additions {
 		if a.constraint != "" {
@@ -158,30 +160,62 @@ func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) 
 	}
 	done := false
 	if len(together) > 1 {
-		reason, err := refusal(ctx, conn, d, alter+strings.Join(together, ", ADD "))
+		reason, err := g.refusal(ctx, conn, g.statement(addition{constraint: strings.Join(together, ", ADD ")}))
 		if done = reason == ""; err != nil {
 			return fmt.Errorf("table %s: %w", g.s.Path, err)
 		}
 	}
 	var has map[string]bool
 	for _, a := range additions {
-		if a.constraint != "" {
-			if a.statement = alter + a.constraint; done {
-				continue
-			}
+		if a.constraint != "" && done {
+			continue
 		}
-		reason, err := refusal(ctx, conn, d, a.statement)
+		reason, err := g.refusal(ctx, conn, g.statement(a))
 		if reason != "" && has == nil {
 			has, err = g.s.namesInTarget(ctx, conn)
 		}
 		if err != nil {
 			return fmt.Errorf("table %s: %w", g.s.Path, err)
 		}
-		if reason != "" && !has[a.name] { // or else an earlier attempt has added it
+		if reason == "" || has[a.name] { // an earlier attempt may have added it
+			continue
+		}
+		added, err := g.addSubstitute(ctx, conn, a)
+		if err != nil {
+			return fmt.Errorf("table %s: %w", g.s.Path, err)
+		}
+		if !added {
 			g.leftOut = append(g.leftOut, a.about+": "+reason)
 		}
 	}
 	return nil
+}
+
+// statement returns the one that adds an index or a constraint to the table.
+func (g *design) statement(a addition) string {
+	if a.constraint == "" {
+		return a.statement
+	}
+	return "ALTER TABLE " + g.s.Dialect.Table(g.s.Path) + " ADD " + a.constraint
+}
+
+// refusal is the function refusal for a statement that may run in a transaction, which PostgreSQL aborts after any error.
+func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) (string, error) {
+	d := g.s.Dialect
+	if !g.creating || !d.TransactionalDDL() {
+		return refusal(ctx, conn, d, statement)
+	}
+	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_add"); err != nil {
+		return "", err
+	}
+	reason, err := refusal(ctx, conn, d, statement)
+	if err == nil && reason != "" {
+		err = dialect.ExecAll(ctx, conn, d, "ROLLBACK TO SAVEPOINT seikan_add")
+	}
+	if err != nil {
+		return "", err
+	}
+	return reason, dialect.ExecAll(ctx, conn, d, "RELEASE SAVEPOINT seikan_add")
 }
 
 // namesInTarget returns the names of the table's indexes and constraints.

@@ -21,6 +21,8 @@ type design struct {
 	native  bool
 	flavor  sqltext.Flavor // of the target
 
+	creating bool // the statements run in the transaction of the save modes, if DDL is transactional
+
 	before      []dialect.Object // the table is created
 	parts       []tablePart      // of CREATE TABLE
 	indexes     []addition       // after the load
@@ -46,6 +48,7 @@ type addition struct {
 	about, name string
 	constraint  string // for ALTER TABLE ADD, or ""
 	statement   string // otherwise
+	index       bool
 }
 
 const untranslated = ": it cannot be translated"
@@ -184,7 +187,7 @@ func (g *design) addIndexes() {
 		return
 	}
 	for _, index := range g.source.Indexes {
-		a := addition{about: "index " + index.Name, name: index.Name, constraint: index.Constraint, statement: index.Create.Statement(table)}
+		a := addition{about: "index " + index.Name, name: index.Name, constraint: index.Constraint, statement: index.Create.Statement(table), index: true}
 		plain := slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == index.Name })
 		switch {
 		case g.created(index), g.native && index.Early:
@@ -198,7 +201,7 @@ func (g *design) addIndexes() {
 		if g.native && slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == index.Name }) {
 			continue
 		}
-		a, kind := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1))}, "INDEX "
+		a, kind := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1)), index: true}, "INDEX "
 		if index.Unique {
 			kind = "UNIQUE INDEX "
 		}

@@ -181,6 +181,7 @@ func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
+	g.creating = true
 	for _, o := range g.before {
 		if err := dialect.ExecAll(ctx, conn, d, o.SQL); err != nil {
 			return err

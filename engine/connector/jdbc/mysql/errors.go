@@ -57,6 +57,11 @@ func (family) Duplicate(err error) bool {
 	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
 }
 
+func isMissingTable(err error) bool {
+	var e *mysql.MySQLError
+	return errors.As(err, &e) && e.Number == 1146
+}
+
 // MayCreate implements ledgerCreator. The server checks privileges when it prepares a statement.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	for _, statement := range []string{"CREATE TABLE " + d.Quote(table) + " (attempt BIGINT)", "UPDATE " + d.Quote(table) + " SET attempt = 0"} {
