@@ -113,8 +113,11 @@ type Task struct {
 	FixedColumns bool
 	// Transformed indicates that the rows of a reader pass through transforms, which are made again for each SchemaChange.
 	Transformed bool
-	Log         *slog.Logger
-	Now         func() time.Time
+	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other columns or keys. Schema
+	// changes precede the rows then.
+	Redefined bool
+	Log       *slog.Logger
+	Now       func() time.Time
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits
 	// (env.dirty) allow one more rejected row, else the error to fail with.
 	Dirty func(ctx context.Context, row DirtyRow) error
@@ -125,6 +128,8 @@ type Task struct {
 	Prunes func(table string) []string
 	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
 	Shares func(table string) bool
+	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to prepare targets. It may be nil.
+	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
 	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	History DeliveryHistory
 }

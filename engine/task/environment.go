@@ -38,6 +38,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		Interval: p.Env.CheckpointInterval, Timeout: e.CheckpointTimeout(p), StateBlobLimit: stateBlobLimit, Log: t.Log,
 		Rows: checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt), TickOrigin: e.Jobs.TickOrigin(), Blobs: e.Blobs, StoreTables: e.storeTables(t),
 		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) }}
+	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)
 	if cfg.Interval == 0 && p.Env.Streaming {
 		cfg.Interval = e.Interval
 	}

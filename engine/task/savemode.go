@@ -28,10 +28,12 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 
 // SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
+	identity.Pipeline = pipeline.ID
+	identity.Prepared = preparedBefore(jobs, pipeline, identity)
 	for i, s := range preparing(p, pipeline) {
 		task := identity
-		task.Pipeline, task.Parallelism, task.Action = pipeline.ID, pipeline.Parallelism, s.Action
-		if err := saveModesOfSink(ctx, jobs, s, task, allowed); err != nil {
+		task.Parallelism, task.Action = pipeline.Parallelism, s.Action
+		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed); err != nil {
 			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
@@ -63,7 +65,7 @@ func hasSaveModes(s *plan.SinkNode) bool {
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.
 const tablesPerSaveMode = 50
 
-func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
+func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
 	if !hasSaveModes(s) {
 		return nil
 	}
@@ -83,15 +85,18 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, s *plan.SinkNode, ta
 			if err := allowed(); err != nil {
 				return err
 			}
-			fault.Point("savemode.before")
-			err := prepareTables(ctx, s, g, task, tables, allowed)
-			fault.Point("savemode.after")
-			if err != nil {
-				return err
-			}
 			names := make([]string, len(tables))
 			for i, index := range tables {
 				names[i] = s.Tables[g.Tables[index]].Table
+			}
+			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
+				fault.Point("savemode.before")
+				err := prepareTables(ctx, s, g, task, tables, allowed)
+				fault.Point("savemode.after")
+				return err
+			})
+			if err != nil {
+				return err
 			}
 			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
 		}

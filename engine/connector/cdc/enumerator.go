@@ -28,6 +28,7 @@ type progress struct {
 	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
 	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
+	Left    []*record.Schema          `json:"left,omitempty"`    // definitions that those targets may have, see leave
 	Stopped bool                      `json:"stopped,omitempty"`
 
 	// Tables, Kept and these are copies of the newest section's, for TableReport and for the section after the tables that are read.
@@ -77,20 +78,24 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 			return fmt.Errorf("prepare the database's log: %w", err)
 		}
 	}
+	first := &section{From: e.From, Tables: e.Tables, Unread: true}
+	if err := e.reconcile(ctx, first, e.Tables, e.s.start == nil); err != nil {
+		return err
+	}
 	if e.s.start != nil {
 		if e.From.Offset, err = e.s.start(ctx, e.From.Offset); err != nil {
 			return err
 		}
+		e.Kept = first.Kept
 		return e.follow(ctx)
 	}
-	first := &section{From: e.From, Tables: e.Tables, Unread: true}
 	for _, t := range e.Tables { // the target of a mirror may have other rows
 		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.s.rules(e.task, name, false).clears() {
 			first.States.set(name, tableState{Pass: 1, Prune: true})
 			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
 		}
 	}
-	if len(first.Actions) > 0 {
+	if len(first.Actions) > 0 || len(first.Kept) > 0 {
 		e.Next = first
 		return nil
 	}

@@ -45,6 +45,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 		}
 	}
 	e.Paused = nil
+	e.noteOmittedChanges(&last, end.Omitted)
 	if last.Unread { // requests wait until the tables have been read
 		return e.readBefore(ctx, &next, next.Tables)
 	}
@@ -105,11 +106,14 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 			tables = append(tables, t)
 		} else if next.States[t.Table()].Failure == "" && !slices.Contains(e.Removed, t.Table()) {
 			e.Removed = append(e.Removed, t.Table())
+			e.leave(t)
+			e.warnIfGone(next, t.Table())
 		}
 	}
 	staying := byName(tables)
 	for _, name := range next.States.names() {
 		if e.s.planned[name] == nil || staying[name] == nil && next.States[name].Failure == "" {
+			e.leave(next.States[name].Target)
 			delete(next.States, name)
 			delete(next.From.Pages, name)
 		}
@@ -126,6 +130,9 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 		if _, err := e.s.db.Prepare(ctx, tables); err != nil {
 			return fmt.Errorf("add tables to the database's log: %w", err)
 		}
+	}
+	if err := e.reconcile(ctx, next, added, true); err != nil {
+		return err
 	}
 	for _, t := range added {
 		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
@@ -145,6 +152,13 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	e.Next = next
 	return nil
+}
+
+// warnIfGone tells the user of a table that the pattern no longer finds, unless the log has reported that already.
+func (e *enumerator) warnIfGone(next *section, table string) {
+	if e.s.pattern != nil && e.s.planned[table] == nil && next.States[table].Differs == "" {
+		e.log.Warn("the table was dropped, renamed or excluded; its target keeps its rows and gets no more changes", "table", table)
+	}
 }
 
 // issue returns the split of the next section.

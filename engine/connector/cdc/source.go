@@ -90,8 +90,11 @@ func (s *source) Tables() []*record.Schema {
 
 func (s *source) Traits() plugin.SourceTraits {
 	return plugin.SourceTraits{Unbounded: s.stop == nil, Replayable: s.db.Exact() && s.capture.Traits().Replayable, Live: true, Stored: true, Varies: true,
-		FindsTables: s.pattern != nil, Evolves: s.changes == Evolve && s.records == nil, Resyncs: true}
+		FindsTables: s.pattern != nil, Evolves: s.evolves(), Resyncs: true}
 }
+
+// evolves reports whether the targets get the schema changes.
+func (s *source) evolves() bool { return s.changes == Evolve && s.records == nil }
 
 // Release implements plugin.Releaser.
 func (s *source) Release(ctx context.Context, saved bool) error {

@@ -167,6 +167,11 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	default:
 		p.task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
 	}
+	if p.task.Redefined {
+		unchecked := *s
+		unchecked.redefined = true
+		s = &unchecked
+	}
 	if p.ledger == nil || s.stages() || fenced && (s.dataMode == appendData || s.dataMode == upsertData) { // repeating these does no harm
 		return s.saveModes(ctx, p.conn, info)
 	}

@@ -81,7 +81,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 				return err
 			}
 		}
-	case exists:
+	case exists && !s.redefined:
 		if err := s.fits(info); err != nil {
 			return plugin.Permanent(err)
 		}

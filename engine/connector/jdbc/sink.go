@@ -67,6 +67,8 @@ type sink struct {
 	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
 	runLog *slog.Logger // for warnings outside a task; may be nil
 
+	redefined bool // see plugin.Task.Redefined
+
 	schemaMode, dataMode, customSQL string
 	evolves                         bool // see evolveTable
 	index, constraints              bool

@@ -1,0 +1,122 @@
+package cdc
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// A table joins the log with its present definition, but its target may have an older one: the job has started again before its first
+// checkpoint with the table, or the table was away for a while, as after a rename. The section then begins with the difference.
+
+// maxLeft limits the definitions that a checkpoint keeps of tables which have left the job.
+const maxLeft = 100
+
+// reconcile notes in a section the definitions that the targets of joining tables have. copied indicates that their rows are read.
+func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*record.Schema, copied bool) error {
+	if !e.s.evolves() || !e.task.Completes || e.task.Prepared == nil || len(tables) == 0 {
+		return nil
+	}
+	prepared, err := e.task.Prepared(ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range tables {
+		name, now := t.Table(), e.s.capture.Visible(t)
+		replaced := copied && e.s.rules(e.task, name, false).clears() // no value that the target has now will remain
+		candidates := prepared[name]
+		if left := e.takeLeft(name); left != nil || slices.Contains(e.Removed, name) {
+			if !replaced { // the table may be another one, and the target keeps the rows of both
+				continue
+			}
+			candidates = left
+		}
+		before := former(candidates, now)
+		if before == nil {
+			continue
+		}
+		changes := schemadiff.Between(before, now)
+		mayRename := schemadiff.Has(changes, record.DropColumn) && schemadiff.Has(changes, record.AddColumn)
+		if mayRename && !replaced {
+			e.log.Warn("a column may have been renamed while the job was starting, so the target is not altered", "table", name,
+				"change", schemadiff.Describe(changes), "help", "alter the target like the source, and restore the job")
+			continue
+		}
+		next.keep(before)
+	}
+	return nil
+}
+
+// leave notes a definition that the target of a table may have when the table returns to the job. t may be nil.
+func (e *enumerator) leave(t *record.Schema) {
+	if t == nil || !e.s.evolves() {
+		return
+	}
+	plain := *e.s.capture.Visible(t)
+	plain.Options = nil
+	e.Left = append(e.Left, &plain)
+	e.Left = e.Left[max(0, len(e.Left)-maxLeft):]
+}
+
+// noteOmittedChanges notes the definitions that targets keep because a section has omitted their tables.
+func (e *enumerator) noteOmittedChanges(last *section, omitted []string) {
+	for _, name := range omitted {
+		e.leave(cmp.Or(last.Kept[name], last.changedFrom(name)))
+	}
+}
+
+// takeLeft returns and forgets what leave has noted of a table.
+func (e *enumerator) takeLeft(table string) (definitions []*record.Schema) {
+	var others []*record.Schema
+	for _, t := range e.Left {
+		if t.Table() == table {
+			definitions = append(definitions, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	e.Left = others
+	return definitions
+}
+
+// former returns a definition whose changes to now include those of every candidate, or nil if there are none. Sinks skip the changes that
+// their target already has, so it does not matter which of the candidates that is.
+func former(candidates []*record.Schema, now *record.Schema) *record.Schema {
+	var out *record.Schema
+	for _, c := range candidates {
+		switch changes := schemadiff.Between(c, now); {
+		case len(changes) == 0:
+		case out == nil:
+			out = c
+		default:
+			out = reverted(out, c, changes)
+		}
+	}
+	return out
+}
+
+// reverted returns t with the columns and keys that another definition had before its changes.
+func reverted(t, other *record.Schema, changes []record.ColumnChange) *record.Schema {
+	out := *t
+	columns := slices.Clone(t.Columns)
+	for _, c := range changes {
+		name := cmp.Or(c.OldName, c.Column.Name)
+		at := slices.IndexFunc(columns, func(column record.Column) bool { return column.Name == name })
+		switch {
+		case c.Kind == record.ChangeKey:
+			out.PrimaryKey = other.PrimaryKey
+		case c.Kind == record.DropUnique:
+			out.Constraints = slices.Concat(t.Constraints, other.Constraints)
+		case c.Kind == record.DropColumn && at < 0:
+			columns = append(columns, other.Columns[other.Index(name)])
+		case c.Kind == record.AddColumn && at >= 0:
+			columns = slices.Delete(columns, at, at+1)
+		case c.Kind == record.ModifyColumn && at >= 0:
+			columns[at] = other.Columns[other.Index(name)]
+		}
+	}
+	return out.WithColumns(columns)
+}
