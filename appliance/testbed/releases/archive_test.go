@@ -6,11 +6,13 @@ import (
 	"archive/tar"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -80,6 +82,18 @@ func (s *site) unpack(file string) {
 	}
 	s.configure()
 	s.renewLocalJobs()
+	s.renewRejectedRows()
+}
+
+// renewRejectedRows moves the files of rejected rows to the present. They expire 30 days after the time in their names.
+func (s *site) renewRejectedRows() {
+	s.t.Helper()
+	files, err := filepath.Glob(s.path("checkpoints", "seikan-rejected", "*", "*.json"))
+	must(s.t, err)
+	for _, file := range files {
+		_, rest, _ := strings.Cut(filepath.Base(file), "-")
+		must(s.t, os.Rename(file, fmt.Sprintf("%s/%d-%s", filepath.Dir(file), time.Now().UnixMilli(), rest)))
+	}
 }
 
 // renewLocalJobs moves the ends of the local jobs to the present. They expire after 90 days, which no setting
@@ -87,7 +101,7 @@ func (s *site) unpack(file string) {
 func (s *site) renewLocalJobs() {
 	s.t.Helper()
 	file := filepath.Join(localState, "local.db")
-	if _, err := os.Stat(s.path(file)); errors.Is(err, fs.ErrNotExist) {
+	if !s.exists(file) {
 		return
 	}
 	db := s.sqlite(file)

@@ -11,50 +11,89 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// TestLiveCopyContinues lets the previous release start a CDC job, because a replication slot or a position in a
+// States of tables.
+const (
+	following = "following"
+	outOfSync = "out_of_sync"
+)
+
+// writeCDCJob creates the table items in both databases, and writes a job that copies it.
+func writeCDCJob(s *site, product string, source, target *database) string {
+	for _, db := range []*database{source, target} {
+		db.exec("CREATE TABLE items (id INT PRIMARY KEY, name VARCHAR(20))")
+	}
+	opening := "MySQL-CDC {"
+	if product == "postgres" {
+		opening = "Postgres-CDC { slot.name = " + source.name + ","
+	}
+	return s.write("live.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = live, checkpoint.interval = 300 }
+source { %s base-url = %q, username = %q, password = %q, table-names = ["%s.%sitems"] } }
+sink { %s }`, opening, source.url, source.user, source.password, source.name, source.prefix, target.sink("items", "")))
+}
+
+// waitForItems returns when a process has brought the table items to these IDs and names.
+func (d *database) waitForItems(p *process, rows ...string) {
+	d.t.Helper()
+	wait.Equal(d.t, "the target", func() string {
+		p.mustRun()
+		return difference(d.rows("SELECT id, name FROM items"), rows)
+	})
+}
+
+// TestLiveCopyContinues lets an earlier release start a CDC job, because a replication slot or a position in a
 // binary log cannot be stored as a sample.
 func TestLiveCopyContinues(t *testing.T) {
 	t.Parallel()
-	for product, plugin := range map[string]string{"postgres": "Postgres-CDC", "mysql": "MySQL-CDC"} {
+	for _, product := range []string{"postgres", "mysql"} {
 		t.Run(product, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, testbed.At(t, previous))
-			source, target := s.newDatabase(product), s.newDatabase("postgres")
-			for _, db := range []*database{source, target} {
-				db.exec("CREATE TABLE items (id INT PRIMARY KEY, name VARCHAR(20))")
-			}
-			slot := ""
-			if product == "postgres" {
-				slot = "slot.name = " + source.name
-			}
-			conf := s.write("job.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = live, checkpoint.interval = 300 }
-source { %s { base-url = %q, username = %q, password = %q, table-names = ["%s.%sitems"], %s } }
-sink { %s }`, plugin, source.url, source.user, source.password, source.name, source.prefix, slot, target.sink("items", "")))
-			holds := func(p *process, rows ...string) {
-				t.Helper()
-				wait.Equal(t, "the target", func() string {
-					p.mustRun()
-					return difference(target.rows("SELECT id, name FROM items"), rows)
-				})
-			}
+			eachRelease(t, sinceCDC, func(t *testing.T, s *site) {
+				source, target := s.newDatabase(product), s.newDatabase("postgres")
+				conf := writeCDCJob(s, product, source, target)
 
-			source.exec("INSERT INTO items VALUES (1, 'a'), (2, 'b'), (3, 'c')")
-			old := s.start("run", conf, "--job-id", "1")
-			holds(old, "1,a", "2,b", "3,c")
-			source.exec("INSERT INTO items VALUES (4, 'd')")
-			holds(old, "1,a", "2,b", "3,c", "4,d")
-			s.waitForCheckpoint("1")
-			old.stop(syscall.SIGKILL)
+				source.exec("INSERT INTO items VALUES (1, 'a'), (2, 'b'), (3, 'c')")
+				old := s.start("run", conf, "--job-id", "1")
+				target.waitForItems(old, "1,a", "2,b", "3,c")
+				source.exec("INSERT INTO items VALUES (4, 'd')")
+				target.waitForItems(old, "1,a", "2,b", "3,c", "4,d")
+				s.waitForCheckpoint("1")
+				old.stop(syscall.SIGKILL)
 
-			// A new snapshot would overwrite the mark and miss the delete.
-			target.exec("UPDATE items SET name = 'mark' WHERE id = 2")
-			source.exec("DELETE FROM items WHERE id = 1")
-			source.exec("UPDATE items SET name = 'changed' WHERE id = 3")
-			s.program = testbed.Seikan(t)
-			current := s.start("run", conf, "--restore", "last")
-			holds(current, "2,mark", "3,changed", "4,d")
-			source.exec("INSERT INTO items VALUES (5, 'e')")
-			holds(current, "2,mark", "3,changed", "4,d", "5,e")
+				// A new snapshot would overwrite the mark and miss the delete.
+				target.exec("UPDATE items SET name = 'mark' WHERE id = 2")
+				source.exec("DELETE FROM items WHERE id = 1")
+				source.exec("UPDATE items SET name = 'changed' WHERE id = 3")
+				s.program = testbed.Seikan(t)
+				current := s.start("run", conf, "--restore", "last")
+				target.waitForItems(current, "2,mark", "3,changed", "4,d")
+				source.exec("INSERT INTO items VALUES (5, 'e')")
+				target.waitForItems(current, "2,mark", "3,changed", "4,d", "5,e")
+			})
 		})
 	}
+}
+
+// TestATableStaysOutOfSyncUntilItsResync checks the table states in a checkpoint. savedSample has those in a node's state.
+func TestATableStaysOutOfSyncUntilItsResync(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, sinceConnectors, func(t *testing.T, s *site) {
+		source, target := s.newDatabase("postgres"), s.newDatabase("postgres")
+		conf := writeCDCJob(s, "postgres", source, target)
+		source.exec("INSERT INTO items VALUES (1, 'a')")
+		old := s.start("run", conf, "--job-id", "1")
+		s.waitForJob("1", "follows changes", hasTable("items", following))
+		source.exec("TRUNCATE items")
+		s.waitForJob("1", "reports the table", hasTable("items", outOfSync))
+		old.stop(syscall.SIGKILL)
+
+		source.exec("INSERT INTO items VALUES (2, 'b')")
+		s.program = testbed.Seikan(t)
+		current := s.start("run", conf, "--restore", "1")
+		target.waitForItems(current, "1,a", "2,b")
+		s.waitForCheckpoint("1")
+		s.waitForJob("1", "still reports the table", hasTable("items", outOfSync))
+		s.run("jobs", "resync", "1", "items", "--yes")
+		target.waitForItems(current, "2,b")
+		s.waitForJob("1", "follows changes", hasTable("items", following))
+	})
 }

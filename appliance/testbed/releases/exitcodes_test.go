@@ -59,6 +59,16 @@ func TestExitCodesOfLocalCommands(t *testing.T) {
 		{"jobs show 9", 5},
 		{"connectors Nothing", 5},
 		{"sql --local -c nonsense", 1},
+		{"connection set", 2},
+		{"connection set db --type Nothing url=x", 3},
+		{"connection set db --type Jdbc url=jdbc:sqlite:none/none.db", 1},
+		{"connection test db", 5},
+		{"connection set db --type Jdbc url=jdbc:sqlite:none/none.db --force", 0},
+		{"connection test db", 1},
+		{"connection remove db", 0},
+		{"connection remove db", 5},
+		{"copy sqlite:none.db sqlite:copy.db", 3},
+		{"jobs resync 9 items --yes", 5},
 		{"seatunnel.sh -m local -c good.conf", 0},
 		{"verify good.conf", 1}, // the row was written twice
 		{"verify invalid.conf", 3},
@@ -68,6 +78,17 @@ func TestExitCodesOfLocalCommands(t *testing.T) {
 		{"seatunnel.sh -m local -can 9", 0},
 		{"seatunnel.sh --help", 234},
 		{"seatunnel.sh -m nowhere", 234},
+	})
+}
+
+func TestExitCodesOfRetries(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testbed.Seikan(t))
+	checkExitCodes(s, []exitCase{
+		{"run " + writePricesJob(s) + " --job-id 1", 0},
+		{"jobs rejected 1 --retry", 1}, // the rows are rejected again
+		{"jobs rejected 1 --discard", 0},
+		{"jobs rejected 1 --retry", 0},
 	})
 }
 
@@ -83,6 +104,21 @@ func TestExitCodesOfClusterCommands(t *testing.T) {
 		{"job diff 1 failing.conf", 1},
 		{"job show 9", 5},
 		{fmt.Sprint("cluster remove 127.0.0.1:", s.http), 5}, // not the address of a node
+		{"job resync 1 items --yes", 1},                      // it has ended
+		{"job save good.conf -n good", 0},
+		{"job save invalid.conf -n invalid", 3},
+		{"job versions good", 0},
+		{"job run none", 5},
+		{"job pause none", 5},
+		{"job remove none", 5},
+		{"export exported", 0},
+		{"apply exported --dry-run", 0},
+		{"apply . --dry-run", 3}, // invalid.conf
+		{"alert rule set slow --kind lag --threshold 30s", 0},
+		{"alert rule set slow --kind nonsense", 3},
+		{"alert rule remove none", 5},
+		{"alert channel test none", 5},
+		{"connection test none -m cluster", 5},
 		{"seatunnel.sh -c good.conf", 0},
 		{"seatunnel.sh -c failing.conf", 1},
 	})

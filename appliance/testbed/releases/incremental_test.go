@@ -26,7 +26,7 @@ func recordIncremental(s *site, file string) {
 	source.exec("CREATE TABLE log (id INTEGER PRIMARY KEY, changed TIMESTAMP); INSERT INTO log VALUES (1, '2026-01-01 10:00:00')")
 	must(s.t, source.Close())
 	for _, column := range incrementalColumns {
-		s.run("run", "-q", writeIncrementalJob(s, "by_"+column, `Jdbc { url = "jdbc:sqlite:source.db", table_path = log, incremental_column = `+column+` }`))
+		s.run("run", "-q", writeIncrementalJob(s, "by_"+column, `Jdbc { url = "jdbc:sqlite:`+siteDir+`/source.db", table_path = log, incremental_column = `+column+` }`))
 	}
 	s.pack(file, homeDir)
 }
@@ -43,17 +43,18 @@ func TestNextRunReadsOnlyNewRows(t *testing.T) {
 	})
 }
 
-// TestNextRunReadsOnlyNewFiles lets the previous release do the first run, because delivered files are remembered by
+// TestNextRunReadsOnlyNewFiles lets an earlier release do the first run, because delivered files are remembered by
 // their absolute paths.
 func TestNextRunReadsOnlyNewFiles(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testbed.At(t, previous))
-	conf := writeIncrementalJob(s, "files", `LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int } } }`)
-	s.write("in/1.csv", "1\n")
-	s.run("run", "-q", conf)
+	eachRelease(t, sinceCDC, func(t *testing.T, s *site) {
+		conf := writeIncrementalJob(s, "files", `LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int } } }`)
+		s.write("in/1.csv", "1\n")
+		s.run("run", "-q", conf)
 
-	s.write("in/2.csv", "2\n")
-	s.program = testbed.Seikan(t)
-	s.run("run", "-q", conf)
-	sameRows(t, "files", s.csvRows("files"), []string{"1", "2"})
+		s.write("in/2.csv", "2\n")
+		s.program = testbed.Seikan(t)
+		s.run("run", "-q", conf)
+		sameRows(t, "files", s.csvRows("files"), []string{"1", "2"})
+	})
 }

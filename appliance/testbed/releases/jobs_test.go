@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/appliance/testbed/wait"
@@ -21,6 +22,7 @@ type job struct {
 		ID     int
 		Status string
 	}
+	Tables []struct{ Table, State string }
 }
 
 func (j job) String() string {
@@ -39,6 +41,18 @@ func (j job) checkpoint() (newest int) {
 		}
 	}
 	return newest
+}
+
+// hasTable returns the condition that the table whose name ends in suffix is in a state.
+func hasTable(suffix, state string) func(job) bool {
+	return func(j job) bool {
+		for _, t := range j.Tables {
+			if strings.HasSuffix(t.Table, suffix) {
+				return t.State == state
+			}
+		}
+		return false
+	}
 }
 
 // jobs lists the jobs of the node or the local ones, depending on the site's state.

@@ -17,11 +17,15 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// TestKafkaCheckpointContinues lets the previous release begin, because a checkpoint has the ID of its topic, which
+// TestKafkaCheckpointContinues lets an earlier release begin, because a checkpoint has the ID of its topic, which
 // the broker chooses. One pipeline writes files, so only its checkpoint has the offsets. The other one writes a topic
 // exactly once, with positions in the broker.
 func TestKafkaCheckpointContinues(t *testing.T) {
 	t.Parallel()
+	eachRelease(t, sinceCDC, continueKafka)
+}
+
+func continueKafka(t *testing.T, s *site) {
 	const partitions = 3
 	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
 	name := uniqueName()
@@ -40,7 +44,6 @@ func TestKafkaCheckpointContinues(t *testing.T) {
 	}
 	client.AddConsumeTopics(to)
 
-	s := newSite(t, testbed.At(t, previous))
 	conf := s.write("job.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = topics, checkpoint.interval = 300 }
 source {
   Kafka { plugin_output = a, %[1]s }

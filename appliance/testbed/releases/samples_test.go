@@ -11,8 +11,11 @@ import (
 	"seikan/appliance/testbed"
 )
 
-// previous is the newest release. Its program begins the work that cannot be stored as a sample.
-const previous = "001bff20"
+// The releases that introduced what the live tests use.
+const (
+	sinceCDC        = "001bff20"
+	sinceConnectors = "284b0770"
+)
 
 var (
 	recordHome   = flag.String("home", "", "TestRecord: the SEATUNNEL_HOME of a release")
@@ -46,12 +49,41 @@ func TestRecord(t *testing.T) {
 	for _, product := range ledgerProducts {
 		record(ledgerSample(product), func(s *site, file string) { recordLedger(s, product, file) })
 	}
+	record(savedSample, recordSaved)
+	record(bridgeSample, recordBridge)
+	for name, source := range continuedSources {
+		record(sourceSample(name), source.record)
+	}
+	for name, source := range enumeratedSources {
+		record(enumerationSample(name), func(s *site, file string) { recordEnumeration(s, source(s), file) })
+	}
+	for name, target := range loadTargets {
+		record(loadSample(name), func(s *site, file string) { recordLoad(s, target(s), file) })
+	}
+	for mode := range icebergModes {
+		record(icebergSample(mode), func(s *site, file string) { recordIceberg(s, mode, file) })
+	}
+}
+
+// eachRelease runs check in parallel for each release whose program this run tests, back to oldest. The site has that
+// program, which begins the work that cannot be stored as a sample.
+func eachRelease(t *testing.T, oldest string, check func(t *testing.T, s *site)) {
+	t.Helper()
+	for _, commit := range testbed.Releases() {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			check(t, newSite(t, testbed.At(t, commit)))
+		})
+		if commit == oldest {
+			return
+		}
+	}
 }
 
 // eachSample runs check in parallel for each release that has the sample.
 func eachSample(t *testing.T, name string, check func(t *testing.T, file string)) {
 	t.Helper()
-	_, err := os.Stat(filepath.Join("testdata", previous, name))
+	_, err := os.Stat(filepath.Join("testdata", testbed.Previous, name))
 	must(t, err)
 	files, err := filepath.Glob(filepath.Join("testdata", "*", name))
 	must(t, err)

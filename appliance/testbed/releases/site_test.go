@@ -29,6 +29,10 @@ const (
 	localState = "local"     // state directory of seikan run
 )
 
+// siteDir is an absolute path that leads each command to its site. It is for paths that a sample stores, such as that of an
+// incremental source or those in Iceberg's metadata.
+const siteDir = "/proc/self/cwd"
+
 // site is an installation in a temporary directory. Commands run there, and jobs name their files relative to it, so
 // a site still works after it was packed and unpacked elsewhere.
 type site struct {
@@ -37,6 +41,7 @@ type site struct {
 	dir        string
 	state      string // nodeState or localState
 	port, http int
+	env        []string // more variables for commands
 }
 
 // newSite returns a site that uses its local state.
@@ -81,6 +86,19 @@ func (s *site) read(name string) string {
 	return string(text)
 }
 
+func (s *site) exists(name string) bool {
+	_, err := os.Stat(s.path(name))
+	return err == nil
+}
+
+// storedName returns a name for something on a shared server. A sample keeps it, because its checkpoints have it.
+func (s *site) storedName() string {
+	if !s.exists("name") {
+		s.write("name", uniqueName())
+	}
+	return s.read("name")
+}
+
 // csvRows returns the lines of the CSV files in a folder.
 func (s *site) csvRows(folder string) (rows []string) {
 	s.t.Helper()
@@ -104,6 +122,7 @@ func (s *site) command(ctx context.Context, args ...string) *exec.Cmd {
 		return slices.Contains(inherited, name)
 	})
 	c.Env = append(c.Env, "SEATUNNEL_HOME="+s.path(homeDir), "SEIKAN_STATE_DIR="+s.path(s.state))
+	c.Env = append(c.Env, s.env...)
 	return c
 }
 

@@ -56,9 +56,13 @@ func addNode(s *site, found surface) {
 
 	// The counters of a running job appear late, and a busy node leaves them out of an answer. The comparison with the
 	// samples reports what is still missing after the wait.
-	expected := slices.DeleteFunc(readSurface(s.t, filepath.Join("testdata", previous, surfaceSample)), func(line string) bool {
-		return !liveLine.MatchString(line)
-	})
+	samples, err := filepath.Glob(filepath.Join("testdata", "*", surfaceSample))
+	must(s.t, err)
+	var expected []string
+	for _, file := range samples {
+		expected = append(expected, readSurface(s.t, file)...)
+	}
+	expected = slices.DeleteFunc(expected, func(line string) bool { return !liveLine.MatchString(line) })
 	_ = wait.Poll(func() error {
 		for _, api := range []restAPI{v2, v1} {
 			for _, path := range restReads {

@@ -40,7 +40,7 @@ var stages = map[string]stage{
 		own: []string{"hive", "hiveserde", "influxdb", "mongodb", "rabbitmq"}, flags: []string{"-parallel=4"}},
 	"models": {servers: []string{"models"}},
 
-	"releases":   {servers: []string{"postgres", "mysql", "kafka"}, flags: []string{"-parallel=8"}},
+	"releases":   {servers: []string{"postgres", "mysql", "kafka", "clickhouse", "influxdb", "jdbc", "lakereaders", "mongodb", "rabbitmq", "redis"}, flags: []string{"-parallel=8"}},
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
 	"processes":  {flags: []string{"-parallel=6"}},
 	"faults":     {flags: []string{"-parallel=6"}},

@@ -96,6 +96,7 @@ func TestElasticsearch(t *testing.T) {
 			s := server(own.Env[strings.ToUpper(part)+"_ADDR"])
 			t.Run("foreign documents", s.foreignDocuments)
 			t.Run("options", s.options)
+			t.Run("released checkpoints", s.releasedCheckpoints)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
 			checks := []string{"types", "changes", "rejected row", "save modes"}
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
