@@ -197,3 +197,31 @@ func TestACheckpointThatCompletesDuringACopyIsComplete(t *testing.T) {
 	c.pass()
 	c.expect("SELECT job_runs.status, checkpoints.status FROM job_runs LEFT JOIN checkpoints USING (run_id) WHERE job_runs.job_id = '7'", "FINISHED COMPLETED")
 }
+
+func TestARunAfterASavepointHasThatStartType(t *testing.T) {
+	t.Parallel()
+	c := newCopied(t, 1)
+	ctx, j := t.Context(), c.past.rows(c.past.store)
+	check := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	job := state.Submit{ID: "7", Name: "a", Mode: "STREAMING", Text: "{}", TextFormat: "json"}
+	check(j.CreateJob(ctx, job, "first"))
+	for _, s := range []state.Status{state.Created, state.Pending, state.Running} {
+		check(j.SetStatus(ctx, "7", nil, s))
+	}
+	p, err := j.StartAttempt(ctx, "7", 1)
+	check(p, err)
+	check(j.SetStatus(ctx, "7", nil, state.DoingSavepoint))
+	savepoint, err := j.BeginCheckpoint(ctx, "7", 1, p.Attempt, state.Savepoint, 0)
+	check(savepoint, err)
+	check(nil, j.CompleteCheckpoint(ctx, savepoint.Key, state.Manifest{Name: "a", Size: 10, Settled: true}))
+	check(j.SetStatus(ctx, "7", nil, state.SavepointDone))
+	job.RestoredFrom = "latest"
+	check(j.Restart(ctx, job, "second"))
+	c.pass()
+	c.expect("SELECT start_type, restored_checkpoint_id FROM job_runs WHERE job_id = '7' AND is_latest", "SAVEPOINT savepoint 1")
+}

@@ -87,6 +87,35 @@ func TestRestartFromTheNewestNumberKeepsTheRun(t *testing.T) {
 	}
 }
 
+func TestARunRecordsThatItStartsFromASavepoint(t *testing.T) {
+	t.Parallel()
+	for want, c := range map[string]struct {
+		kinds []Kind
+		from  int64
+	}{
+		"savepoint 2":              {[]Kind{Periodic, Savepoint}, 0},
+		"savepoint 1":              {[]Kind{Savepoint}, 1},
+		"latest":                   {[]Kind{Savepoint, Periodic}, 0},
+		"checkpoint 1":             {[]Kind{Periodic, Savepoint}, 1},
+		"checkpoint 1 (savepoint)": {[]Kind{Savepoint, Periodic}, 1},
+	} {
+		j, ctx := newJobs(t), t.Context()
+		running(t, j, "1")
+		p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
+		for _, kind := range c.kinds {
+			begun := must[Checkpoint](t)(j.BeginCheckpoint(ctx, "1", p.ID, p.Attempt, kind, 0))
+			ok(t, j.CompleteCheckpoint(ctx, begun.Key, Manifest{Name: begun.Key.String(), Size: 1, Checksum: "x"}))
+		}
+		must[Job](t)(j.Move(ctx, "1", Move{To: Failing, Error: "boom"}))
+		must[Job](t)(j.FinishJob(ctx, "1", Failed, "", ""))
+		s := submit("1")
+		s.RestoredFrom, s.From = "latest", c.from
+		if got := must[Job](t)(j.Restart(ctx, s, "again")).RestoredFrom; got != want {
+			t.Errorf("%+v: restored from %q, want %q", c, got, want)
+		}
+	}
+}
+
 func TestRestartFromMissingCheckpointChangesNothing(t *testing.T) {
 	t.Parallel()
 	j, ctx := newJobs(t), t.Context()

@@ -93,6 +93,18 @@ func NewerCheckpoints(all []Checkpoint, pipelines []Pipeline, n int64) ([]Checkp
 	return newer, nil
 }
 
+// savepointAt returns the number of the checkpoint from which a job is restored if that is a savepoint, else 0. from is the
+// requested number, or 0 for the newest. A pipeline that has finished does not count, since it takes no savepoint.
+func (j *Jobs) savepointAt(ctx context.Context, jobID string, from int64) (int64, error) {
+	found, err := j.listCheckpoints(ctx, `job_id = ? AND status = 'COMPLETED' AND ? IN (0, id)
+		AND pipeline_id NOT IN (SELECT pipeline_id FROM checkpoint WHERE job_id = ? AND status = 'COMPLETED' AND kind = ?)
+		ORDER BY id DESC, pipeline_id LIMIT 1`, jobID, from, jobID, string(CompletedPoint))
+	if err != nil || len(found) == 0 || found[0].Kind != Savepoint {
+		return 0, err
+	}
+	return found[0].ID, nil
+}
+
 // discardNewer returns the statements that discard the checkpoints of an ended job after number n,
 // with a guard that n still exists. It returns nothing if n is the newest of every pipeline.
 func (j *Jobs) discardNewer(ctx context.Context, jobID string, n int64) ([]db.Statement, error) {

@@ -168,6 +168,16 @@ func (j *Jobs) restart(ctx context.Context, s Submit, op string) (d decision[str
 			runID = j.newID()
 		}
 	}
+	savepoint, err := j.savepointAt(ctx, s.ID, s.From)
+	switch {
+	case err != nil:
+		return d, err
+	case savepoint == 0 || restoredFrom == "":
+	case len(back) > 0: // nodes of all releases tell from the first word that newer checkpoints were discarded
+		restoredFrom += " (savepoint)"
+	default:
+		restoredFrom = fmt.Sprintf("savepoint %d", savepoint)
+	}
 	d.statements = append(db.Guard("(SELECT version FROM job WHERE id = ?) = ?", s.ID, job.Version), j.keepSource(ctx, s)...)
 	d.statements = append(d.statements,
 		db.S(`UPDATE job SET name = ?, mode = ?, status = ?, desired = ?, run_no = run_no + 1, run_id = ?,

@@ -63,7 +63,7 @@ export default function RunsTab({ job }: { job: JobDetails }) {
 /** "savepoint 12" in the language of the page. */
 function Restored({ from }: { from?: string }) {
   const t = useText()
-  const [, kind, id] = /^(savepoint|checkpoint) (\d+)$/.exec(from ?? '') ?? []
+  const [, id] = /^(?:savepoint|checkpoint) (\d+)(?: \(savepoint\))?$/.exec(from ?? '') ?? []
   if (!id) return from || '–'
-  return t(kind === 'savepoint' ? 'fromSavepoint' : 'fromCheckpoint', { id })
+  return t(from?.includes('savepoint') ? 'fromSavepoint' : 'fromCheckpoint', { id })
 }
