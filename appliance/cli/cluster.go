@@ -7,10 +7,12 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/api"
+	"seikan/db/state"
 )
 
 func clusterCommand(t *terminal) *cobra.Command {
@@ -48,7 +50,30 @@ func findNode(ctx context.Context, t *terminal, p clusterTarget, name string) (a
 	if i := indexNode(ctx, net.DefaultResolver, s.Nodes, name); i >= 0 {
 		return s.Nodes[i], nil
 	}
-	return api.NodeStatus{}, coded{exitNotFound, fmt.Errorf("no node %q in cluster %s; seikan node list shows its nodes", name, s.Name)}
+	advice := "seikan node list shows its nodes"
+	if s.Master != "" { // otherwise the state cannot be read
+		if at, found := removedAt(ctx, t, p, name); found {
+			advice = fmt.Sprintf("it was already removed at %s (the master removes an offline voter automatically if enough other nodes can vote)", at.Local().Format(boxTime))
+		}
+	}
+	return api.NodeStatus{}, coded{exitNotFound, fmt.Errorf("no node %q in cluster %s; %s", name, s.Name, advice)}
+}
+
+// removedAt returns when a node with an id or address was last removed from the cluster.
+func removedAt(ctx context.Context, t *terminal, p clusterTarget, name string) (at time.Time, found bool) {
+	var removed []state.RemovedNode
+	if err := ask(ctx, t, p, "cluster.removed", api.Empty{}, &removed); err != nil { // nodes of 0.2.0 do not tell
+		return at, false
+	}
+	nodes := make([]api.NodeStatus, len(removed))
+	for i, n := range removed {
+		nodes[i] = api.NodeStatus{ID: n.ID, Addr: n.Node}
+	}
+	i := indexNode(ctx, net.DefaultResolver, nodes, name)
+	if i < 0 {
+		return at, false
+	}
+	return removed[i].At, true
 }
 
 // resolver looks up the addresses of a host; *net.Resolver is one.

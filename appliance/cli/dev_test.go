@@ -14,6 +14,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/ports"
+	"seikan/appliance/testbed/wait"
 )
 
 // cluster is what seikan dev starts.
@@ -115,6 +116,22 @@ func TestDevPrintsCommandsAndJobSurvivesTheMaster(t *testing.T) {
 	if !strings.Contains(c.dev.err.String(), "stopped (signal: killed); to restart it, run in another terminal: /") || !strings.Contains(c.dev.err.String(), " server --home ") {
 		t.Errorf("dev says %q of the node that was killed", c.dev.err.String())
 	}
+	c.removeTwice(regexp.MustCompile(fmt.Sprintf(`pid %d  (\S+)`, first)).FindStringSubmatch(c.dev.out.String())[1])
+}
+
+// removeTwice removes a node that was killed, and expects the second try to say that this has been done.
+func (c *cluster) removeTwice(addr string) {
+	c.t.Helper()
+	wait.For(c.t, "the master has recorded that the node is offline", func() bool {
+		query := c.command("seikan", "sql", "-c", "SELECT event_type FROM events")
+		query.Env = append(query.Env, "SEIKAN_STATE_DIR=") // the history of the node, not that of local jobs
+		return strings.Contains(c.finish(query).out, "node_offline")
+	})
+	c.run("cluster", "remove", addr).check(c.t, 0, []string{"removed"}, nil)
+	wait.For(c.t, "cluster remove says that the node was already removed", func() bool {
+		r := c.run("cluster", "remove", addr)
+		return r.code == 5 && strings.Contains(r.err, "it was already removed at ")
+	})
 }
 
 func TestDevRefusesPortsOfOtherClusters(t *testing.T) {

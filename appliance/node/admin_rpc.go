@@ -118,6 +118,7 @@ func (s *Server) handlers() map[string]adminHandler {
 		"cluster.backup":    to(s.uploads.backUpNow),
 		"cluster.join":      to(s.formation.Join),
 		"cluster.remove":    to(s.clusterAPI.removeNode),
+		"cluster.removed":   to(func(ctx context.Context, _ api.Empty) ([]state.RemovedNode, error) { return s.jobs.RemovedNodes(ctx) }),
 		"cluster.transfer":  to(s.clusterAPI.transfer),
 		"cluster.bootstrap": to(s.formation.Force),
 		"node.drain":        to(s.placement.drainNode),

@@ -15,6 +15,7 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
+	"seikan/db/state"
 )
 
 func (c *testCluster) voters() (ids []string) {
@@ -172,11 +173,20 @@ func TestALostVoterIsReplacedAndJoinsAgain(t *testing.T) {
 		}
 	}
 	id := c.nodes[lost].Raft.ID()
+	other := c.nodes[(lost+1)%4]
+	wait.For(c.t, "the master has recorded all nodes", func() bool {
+		events, err := other.jobs.Events(t.Context(), "", 0, 100)
+		return err == nil && slices.ContainsFunc(events, func(e state.Event) bool { return e.Message == state.NodeJoined && strings.Contains(e.Detail, id) })
+	})
 	c.nodes[lost].close() // without draining
 	c.nodes[lost] = nil
 	wait.For(c.t, "the fourth node votes in its place", func() bool {
 		ids := c.voters()
 		return len(ids) == 3 && !strings.Contains(fmt.Sprint(ids), id)
+	})
+	wait.For(c.t, "the removal is known", func() bool {
+		removed, err := other.jobs.RemovedNodes(t.Context())
+		return err == nil && len(removed) == 1 && removed[0].ID == id && removed[0].Node == loopback(c.ports[lost])
 	})
 	c.start(lost)
 	wait.For(c.t, "the lost node is a member again", func() bool {
