@@ -196,6 +196,7 @@ func TestDeliveryOfSinks(t *testing.T) {
 		"Jdbc":      {Usual: plugin.Ledger, Best: plugin.Ledger},
 		"LocalFile": {Usual: plugin.TwoPhaseCommit, Best: plugin.TwoPhaseCommit},
 		"Kafka":     {Best: plugin.Ledger, Key: "semantics", Value: "EXACTLY_ONCE"},
+		"Doris":     {Best: plugin.TwoPhaseCommit, Key: "sink.enable-2pc", Value: "true"},
 		"Console":   {},
 	} {
 		f, _ := plugin.FindSink(name)

@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/option"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/catalog"
 	"seikan/storage/open"
 )
 
@@ -28,7 +31,53 @@ func matrixPage() string {
 		r := rows[name]
 		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", name, r.source, r.sink, r.delivery)
 	}
+	return b.String() + guaranteesSection()
+}
+
+// guaranteesSection returns the table of what the planner guarantees for each sink and kind of source. Sinks with the same cells share a row.
+func guaranteesSection() string {
+	var ends []string // of the rows, after the names of the sinks
+	sinks := map[string][]string{}
+	add := func(s *option.Spec, end string) {
+		if sinks[end] == nil {
+			ends = append(ends, end)
+		}
+		sinks[end] = append(sinks[end], fmt.Sprintf("[%s](%s)", s.Name, pageName(s)))
+	}
+	for _, s := range plugin.Specs("sink") {
+		f, _ := plugin.FindSink(s.Name)
+		d := catalog.DeliveryOf(f)
+		add(s, guaranteeCells(d.Usual, false))
+		if d.Key != "" && d.Best >= plugin.TwoPhaseCommit {
+			add(s, fmt.Sprintf(" with `%s = %s`%s", d.Key, d.Value, guaranteeCells(d.Best, true)))
+		}
+	}
+	var b strings.Builder
+	b.WriteString("\n## Guarantees\n\nThe guarantee of a job depends on its sink and on [how its source continues](../guarantees.md#sources) after a failure. " +
+		"The table shows the best case;\n`seikan check` also considers the tables and privileges of a job.\n\n" +
+		"| Sink | Replayable source | Resumable source | Rereading source |\n|---|---|---|---|\n")
+	for _, end := range ends {
+		fmt.Fprintf(&b, "| %s%s\n", strings.Join(sinks[end], ", "), end)
+	}
 	return b.String()
+}
+
+// guaranteeCells returns a cell for each kind of source. requested says that the job asks for the guarantee with an option.
+func guaranteeCells(g plugin.Guarantee, requested bool) string {
+	cells := " |"
+	for _, source := range []plugin.SourceTraits{{Replayable: true, Stored: true}, {Stored: true}, {Rereads: true}} {
+		switch once := plan.Deliver(source, g).ExactlyOnce; {
+		case once && source.Replayable:
+			cells += " exactly once |"
+		case once:
+			cells += " exactly once if the source does not change |"
+		case requested && g == plugin.Ledger:
+			cells += " rejected |"
+		default:
+			cells += " at least once |"
+		}
+	}
+	return cells
 }
 
 // storageKeysPage returns the reference page for the keys of each kind of storage.

@@ -34,18 +34,23 @@ func (p *Pipeline) ExactlyOnce() bool {
 func (p *Pipeline) Deliver(s *SinkNode) Delivery {
 	t := p.Source.Source.Traits()
 	t.Replayable = p.replayable(s.Replicas)
+	return Deliver(t, s.Guarantee)
+}
+
+// Deliver returns the guarantee for a source with the traits t and a sink that promises g.
+func Deliver(t plugin.SourceTraits, g plugin.Guarantee) Delivery {
 	switch {
 	case t.Rereads:
 		return Delivery{Reason: "the source reads some rows again after a failure"}
 	case !t.Stored && !t.Replayable:
 		return Delivery{Reason: "the source keeps no position: a restart reads again from its beginning or loses in-flight rows"}
-	case s.Guarantee == plugin.TwoPhaseCommit:
+	case g == plugin.TwoPhaseCommit:
 		return Delivery{ExactlyOnce: true, Reason: "rows are staged and published by the checkpoint that saves the source's position"}
-	case s.Guarantee == plugin.Ledger && t.Replayable:
+	case g == plugin.Ledger && t.Replayable:
 		return Delivery{ExactlyOnce: true, Reason: "the target keeps each split's position in the transaction that writes its rows"}
-	case s.Guarantee == plugin.Ledger:
+	case g == plugin.Ledger:
 		return Delivery{Reason: "the source cannot replay the same rows from a position, so a ledger in the target cannot tell them apart"}
-	case s.Guarantee == plugin.Idempotent:
+	case g == plugin.Idempotent:
 		return Delivery{Reason: "rows since the last checkpoint may be written again, as idempotent upserts"}
 	}
 	return Delivery{Reason: "rows since the last checkpoint may be written again after a failure"}

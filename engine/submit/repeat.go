@@ -83,8 +83,12 @@ func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSu
 				g = f.Guarantee(o)
 			}
 		}
+		overwrote := slices.Contains(last.Overwrites, f.Spec.Name)
+		if g == plugin.TwoPhaseCommit && overwrote && last.Delivery == "at-least-once" { // some sinks stage only tables without a key
+			g = plugin.Idempotent
+		}
 		to := &r.Repeats
-		if g == plugin.Idempotent || g != plugin.TwoPhaseCommit && slices.Contains(last.Overwrites, f.Spec.Name) {
+		if g == plugin.Idempotent || g != plugin.TwoPhaseCommit && overwrote {
 			to = &r.Overwrites
 		}
 		if t := target(f.Spec.Name, block); w.repeats(g) && !slices.Contains(*to, t) {

@@ -9,6 +9,7 @@ import (
 	"seikan/db/state"
 	_ "seikan/engine/connector/jdbc"
 	_ "seikan/engine/connector/localfile"
+	_ "seikan/engine/connector/streamload"
 )
 
 // TestWhichRowsARestoreWritesAgain has one sink of each guarantee, and the runs before the restore.
@@ -68,6 +69,21 @@ func TestWhichRowsARestoreWritesAgain(t *testing.T) {
 				t.Errorf("with --no-repeat: %v", err)
 			}
 		})
+	}
+}
+
+func TestASinkThatStagesOnlyTablesWithoutAKeyRepeatsNoRows(t *testing.T) {
+	t.Parallel()
+	for shape, overwrites := range map[string]int{
+		`{"pipelines": [], "delivery": "exactly-once"}`:                           0,
+		`{"pipelines": [], "delivery": "at-least-once", "overwrites": ["Doris"]}`: 1,
+	} {
+		h := History{Job: state.Job{ID: "7", Status: state.Failed, TextFormat: "json", Shape: shape,
+			Text: `{"env": {}, "source": [{"plugin_name": "FakeSource"}], "sink": [{"plugin_name": "Doris", "table": "t", "sink.enable-2pc": true}]}`},
+			Runs: []state.Run{{Status: state.Failed, Started: time.Unix(1, 0), Finished: time.Unix(2, 0)}}}
+		if r, err := CanRestore(h, 0, nil); err != nil || len(r.Repeats) > 0 || len(r.Overwrites) != overwrites {
+			t.Errorf("%s: %+v, %v", shape, r, err)
+		}
 	}
 }
 

@@ -48,6 +48,14 @@ func init() {
 	starRocks.register(`nodeUrls = ["localhost:8030"]`)
 }
 
+// guarantee is what the options allow. Tables with a unique key are never staged, see server.ExactlyOnce.
+func guarantee(opts *option.Values) plugin.Guarantee {
+	if opts.Bool(twoPhaseKey) {
+		return plugin.TwoPhaseCommit
+	}
+	return plugin.AtLeastOnce
+}
+
 func (p *product) register(exampleNodes string) {
 	name, scheme := string(p.name), strings.ToLower(string(p.name))
 	spec := option.Spec{Name: name, Doc: untested, Options: p.connectionOptions(), Rules: []option.Rule{option.Required(p.nodesKey, "username")},
@@ -55,7 +63,7 @@ func (p *product) register(exampleNodes string) {
 	spec.Summary = "Reads tables through the MySQL port. Not tested against a real server."
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(p.sourceOptions(), option.OneOf("table", "table_list")), New: p.newSource, Connect: p.connect})
 	spec.Summary = "Writes tables with Stream Load. Not tested against a real server."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), New: p.newSink, Connect: p.connect, MultiTable: true})
+	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: name, Names: []string{scheme}, Form: scheme + "://HOST/DATABASE/TABLE", Parse: p.parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: strings.ToUpper(name) + "_PASSWORD", Write: copyOptions,
 		Read: func(table string) *conf.Node { return conf.ObjectOf("table", table) }})
