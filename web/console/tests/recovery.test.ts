@@ -1,6 +1,7 @@
 import { type ChildProcess, execFileSync } from 'node:child_process'
 import { createServer, connect, type Socket } from 'node:net'
 
+import type { Route } from 'playwright-core'
 import { afterAll, inject, test } from 'vitest'
 
 import { settled, useBrowser, visit } from './browser'
@@ -59,13 +60,19 @@ test('the event stream reconnects', async () => {
   await listen()
   try {
     const { page } = await open()
+    // The code of charts loads after the page's data, if there are values to draw. The connection is cut at that worst moment.
+    await page.route('**/api/v1/metrics?*', route => route.fulfill({ json: { from_ms: Date.now(), step_ms: 60_000, values: { slots_used: [1, 2] } } }))
+    const chartCode = new Promise<Route>(done => void page.route('**/Plot-*.js', done, { times: 1 }))
     await page.goto(`http://${target.hostname}:${port}/console/nodes`)
     const state = page.locator('.link-state')
     const data = page.getByRole('link', { name: cluster.nodes[0]?.addr, exact: true }).first()
     await data.waitFor() // the stream may be live before the page has loaded
     await state.getByText('Live', { exact: true }).waitFor()
+    const held = await chartCode
     cut()
+    await held.continue()
     await state.getByText('Reconnecting').waitFor()
+    await page.getByText("Couldn't load the chart").waitFor()
     await data.waitFor() // it stays on screen
     await listen()
     await state.getByText('Live', { exact: true }).waitFor()

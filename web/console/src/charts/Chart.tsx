@@ -1,6 +1,6 @@
 import './chart.css'
 
-import { lazy, Suspense } from 'react'
+import { type ComponentType, lazy, Suspense } from 'react'
 
 import { type Formats, useFormat } from '../i18n/format'
 import { useText } from './text'
@@ -43,7 +43,17 @@ export interface ChartProps {
   sync?: string
 }
 
-const Plot = lazy(() => import('./Plot'))
+// The page is on screen by the time this loads. If the node is out of reach just then, the rest of the page must stay.
+const Plot = lazy<ComponentType<ChartProps & { height: number }>>(() => import('./Plot').catch(() => ({ default: Unloaded })))
+
+function Unloaded({ height }: { height: number }) {
+  const t = useText()
+  return (
+    <p className="no-plot" style={{ height }}>
+      {t('unloaded')}
+    </p>
+  )
+}
 
 /** A line chart. uPlot is loaded with the first one. */
 export function Chart(props: ChartProps) {
@@ -53,7 +63,7 @@ export function Chart(props: ChartProps) {
   const told = props.lines.map(line => extremes(props, line, format)).map(e => (e ? t('extremes', e) : t('none')))
   if (!props.lines.some(line => line.values.some(value => value !== null))) {
     return (
-      <p className="plot none" style={{ height }}>
+      <p className="plot no-plot" style={{ height }}>
         {t('none')}
       </p>
     )
