@@ -1,3 +1,5 @@
+import './events.css'
+
 import { createElement, type ReactNode } from 'react'
 import { Link } from 'react-router'
 
@@ -41,9 +43,9 @@ export function EventText({ event }: { event: Event }) {
 
 /** An event with the icon of its type, colored if someone should look at it. */
 export function EventLine({ event }: { event: Event }) {
-  const look = { error: 'event failed', warning: 'event waiting' }[event.severity] ?? 'event'
+  const className = { error: 'event failed', warning: 'event waiting' }[event.severity] ?? 'event'
   return (
-    <span className={look}>
+    <span className={className}>
       {createElement(iconOf(event.event_type), { className: 'i', 'aria-hidden': true })}
       <span>
         <EventText event={event} />

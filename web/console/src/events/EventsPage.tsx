@@ -1,5 +1,3 @@
-import './events.css'
-
 import { SearchIcon } from 'lucide-react'
 
 import { Empty, Failure } from '../components/Blank'

@@ -30,7 +30,7 @@ export function Labeled({ option, path, error, action, hint, children }: Props) 
         {action}
       </span>
       {children({ id, 'aria-invalid': !!error, 'aria-required': option.required || undefined, 'aria-describedby': `${id}-about` })}
-      <span id={`${id}-about`} className="about">
+      <span id={`${id}-about`} className="option-about">
         <Wrong error={error} />
         <span className="hint">{hint ?? <Doc text={option.doc} />}</span>
       </span>

@@ -22,7 +22,7 @@ export function useSummaryColumns(): Column<JobSummary>[] {
   return useMemo(
     () => [
       { id: 'status', title: t('state'), cell: job => <SummaryStatus job={job} /> },
-      { id: 'job', title: t('job'), className: 'about', cell: job => <Name job={job} /> },
+      { id: 'job', title: t('job'), className: 'job-about', cell: job => <Name job={job} /> },
       { id: 'plugins', title: t('plugins'), className: 'wide2', cell: ({ last }) => !!last?.source_plugins.length && <Plugins sources={last.source_plugins} sinks={last.sink_plugins} /> },
       { id: 'trigger', title: t('trigger'), className: 'wide', cell: job => <TriggerText {...job.saved} /> },
       { id: 'runs', title: t('lastRuns'), className: 'wide', cell: job => <LastRuns job={job} /> },

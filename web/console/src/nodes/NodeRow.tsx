@@ -107,7 +107,7 @@ function OfflineRow({ node, name }: { node: Node; name: string }) {
   const waiting = node.tasks[0]
   const command = <code>seikan doctor</code>
   return (
-    <tr className="off">
+    <tr className="node-offline">
       <td className="nd">
         <Link className="name" to={`/nodes/${node.addr}`} translate="no">
           {name}

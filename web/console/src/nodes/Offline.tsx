@@ -17,7 +17,7 @@ export function Offline({ node, name, health }: { node: Node; name: string; heal
   return (
     <>
       <Head node={node} name={name} />
-      <div className="cols ruled">
+      <div className="cols offline-help">
         <div className="stack">
           <div className="verdict">
             <UnplugIcon className="i" aria-hidden />

@@ -15,7 +15,7 @@ export function ClusterFacts({ nodes, admin }: { nodes: Node[]; admin: boolean }
   return (
     <section>
       <h2>{t('cluster')}</h2>
-      <ul className="ready">
+      <ul className="ready with-links">
         <Ready>{slots ? t('nodesFree', { count: online.length, slots }) : t('nodesOnline', { count: online.length })}</Ready>
         {admin && online[0] && <Checkpoints node={online[0].addr} />}
         {admin && <Users />}

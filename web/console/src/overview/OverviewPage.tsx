@@ -73,7 +73,7 @@ function Events({ events }: { events: Overview['events'] }) {
           {t('allEvents')}
         </Link>
       </header>
-      <ol className="events">
+      <ol className="events with-links">
         {events.slice(0, 4).map(event => (
           <li key={event.event_id}>
             <time dateTime={new Date(event.at_ms).toISOString()} title={format.exact(event.at_ms)}>

@@ -33,11 +33,11 @@ export function AskBar({ text, running, run, cancel, sideOpen, toggleSide }: Pro
   return (
     <div className="ask-bar">
       <h2 className="clip">{titleOf(text) || t('untitled')}</h2>
-      <button className="btn quiet only-narrow" aria-expanded={sideOpen} onClick={toggleSide}>
+      <button className="btn quiet side-toggle" aria-expanded={sideOpen} onClick={toggleSide}>
         <Table2Icon className="i" aria-hidden />
         <span>{t('tables')}</span>
       </button>
-      <button className="btn quiet link" onClick={copy}>
+      <button className="btn quiet copy-link" onClick={copy}>
         <LinkState className="i" aria-hidden />
         <span>{copied ? t('copied') : t('copyLink')}</span>
       </button>

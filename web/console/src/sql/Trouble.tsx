@@ -16,7 +16,7 @@ interface Props {
 export function Trouble({ problem, place, go }: Props) {
   const t = useText()
   return (
-    <div className="problem" role="alert">
+    <div className="query-problem" role="alert">
       <OctagonXIcon className="i failed" aria-hidden />
       <div>
         <b>{problem.unreachable ? t('unreachable') : problem.body.code === 'result_too_large' ? t('tooLarge') : problem.message}</b>

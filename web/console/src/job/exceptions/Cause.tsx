@@ -38,7 +38,7 @@ export function Cause({ exception: e, time, outcome }: { exception: Exception; t
           <Code text={e.excerpt.join('\n')} format="hocon" from={e.excerpt_from ?? 1} marked={e.line} mark={e.resolved ? 'odd' : 'bad'} label={t('jobFile')} />
         </div>
       )}
-      <dl className="at">
+      <dl className="cause-place">
         {e.vertex && <At name={t('vertex')}>{e.subtask_index === undefined ? e.vertex : t('vertexSubtask', { vertex: e.vertex, subtask: String(e.subtask_index) })}</At>}
         {e.node && (
           <At name={t('node')}>
@@ -54,7 +54,7 @@ export function Cause({ exception: e, time, outcome }: { exception: Exception; t
         {e.error_code && <At name={t('code')}><ErrorCode code={e.error_code} /></At>}
       </dl>
       {e.stack && (
-        <details>
+        <details className="trace">
           <summary>{t('stackTrace')}</summary>
           {/* eslint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the keyboard scrolls it */}
           <pre className="code stacktrace" tabIndex={0}>
