@@ -175,7 +175,7 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	limitGarbage()
 	m := *l.Master
 	m.Log = l.log.With("job", j.ID)
-	old, err := checkpoint.OldTypes(ctx, l.Jobs, m.Blobs, j.ID)
+	dialect, err := checkpoint.DialectOf(ctx, l.Jobs, m.Blobs, j.ID)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -189,7 +189,8 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	if err := rejected.Expire(ctx, m.Blobs, time.Now()); err != nil {
 		m.Log.Debug("old rejected rows are deleted later", "error", err)
 	}
-	common := plugin.Job{ID: j.ID, Log: m.Log, OldTypes: old, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
+	common := plugin.Job{ID: j.ID, Log: m.Log, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
+	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
 	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err

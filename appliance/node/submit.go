@@ -280,11 +280,12 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	if err := submit.PlaceAsShown(file); err != nil { // errors then name the line of the stored text
 		log.Debug("the lines of the job file are not known", "error", err)
 	}
-	old, err := checkpoint.OldTypes(ctx, a.jobs, a.Blobs, row.ID)
+	dialect, err := checkpoint.DialectOf(ctx, a.jobs, a.Blobs, row.ID)
 	if err != nil {
 		return nil, err
 	}
-	common.ID, common.OldTypes, common.Guard, common.Connections = row.ID, old, a.private, a.warm
+	common.ID, common.Guard, common.Connections = row.ID, a.private, a.warm
+	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
 	common.FindConnection, common.ReadUpload = a.services.Connections.Find, a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
 	common.Identity = func(ctx context.Context) (string, error) {

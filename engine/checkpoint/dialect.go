@@ -9,17 +9,31 @@ import (
 	"seikan/storage"
 )
 
-// Dialect is the version of the rules that give computed columns their types. A run keeps the rules under which it
-// first wrote rows, because files and tables have those types. Manifests of release 031d948 have no version.
-const Dialect = 2
+// Dialect is the version of the rules that decide what a job writes. A pipeline keeps the rules under which it first wrote rows,
+// because its targets have those types and keys.
+type Dialect int
 
-// OldTypes reports whether a job continues from a checkpoint of release 031d948, so that its computed columns keep the
-// types of then.
-func OldTypes(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) (bool, error) {
+// The dialects, by the release that introduced them. Manifests of release 031d948 have none.
+const (
+	// TypesDialect, of release 001bff20, changed the types of computed columns.
+	TypesDialect Dialect = 2
+	// KeysDialect, of release 0.3.0, changed the default keys and upserts of sinks.
+	KeysDialect Dialect = 3
+)
+
+// OldTypes returns plugin.Job.OldTypes for a job with this dialect.
+func (d Dialect) OldTypes() bool { return d < TypesDialect }
+
+// OldDefaults returns plugin.Job.OldDefaults for a job with this dialect.
+func (d Dialect) OldDefaults() bool { return d < KeysDialect }
+
+// DialectOf returns the oldest dialect of the checkpoints from which a job continues, or the newest dialect if there are none.
+func DialectOf(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) (Dialect, error) {
 	all, err := jobs.Checkpoints(ctx, jobID, maxCheckpoints)
 	if err != nil {
-		return false, fmt.Errorf("list the checkpoints of job %s: %w", jobID, err)
+		return 0, fmt.Errorf("list the checkpoints of job %s: %w", jobID, err)
 	}
+	oldest := KeysDialect
 	seen := map[int64]bool{}
 	for _, c := range all { // the newest first
 		if c.Status != state.CheckpointCompleted || seen[c.PipelineID] {
@@ -30,11 +44,10 @@ func OldTypes(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID 
 		case errors.Is(err, ErrDamaged), errors.Is(err, storage.ErrNotExist), errors.Is(err, state.ErrNotFound):
 			continue // the restore reports it, and takes an older one
 		case err != nil:
-			return false, fmt.Errorf("read checkpoint %d of job %s: %w", c.ID, jobID, err)
-		case m.Dialect < Dialect:
-			return true, nil
+			return 0, fmt.Errorf("read checkpoint %d of job %s: %w", c.ID, jobID, err)
 		}
+		oldest = min(oldest, m.Dialect)
 		seen[c.PipelineID] = true
 	}
-	return false, nil
+	return oldest, nil
 }

@@ -38,8 +38,8 @@ type Manifest struct {
 	// anything else.
 	Commits  []Commit         `json:"commits,omitempty"`
 	Counters map[string]int64 `json:"counters,omitempty"`
-	Owner    *Owner           `json:"owner,omitempty"`   // nil: see incarnations.foreign
-	Dialect  int              `json:"dialect,omitempty"` // see the constant Dialect
+	Owner    *Owner           `json:"owner,omitempty"` // nil: see incarnations.foreign
+	Dialect  Dialect          `json:"dialect,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }

@@ -64,6 +64,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	}
 	plan.Warnings, plan.UsesConnections, plan.connections = problems, b.connections != nil, b.connections
 	plan.OldestRelease = common.OldestRelease
+	plan.OldDefaults = common.OldDefaults
 	return plan, nil
 }
 
@@ -295,6 +296,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	}
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
+	histories := p.histories()
 	for _, t := range tables {
 		block := job.ResolvePlaceholders(n.block, t, excluded(f.Spec))
 		o, ok := b.parse(f.Spec, block)
@@ -307,6 +309,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		j := b.job(p.Parallelism)
 		j.Tables, j.AllowsRejected = paths, b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
 		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
+		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		if len(n.parents) == 1 && inputs[0] == 0 {
 			j.Source = p.Source.Source
 		}

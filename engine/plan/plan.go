@@ -19,6 +19,8 @@ type Plan struct {
 
 	// OldestRelease is plugin.Job.OldestRelease.
 	OldestRelease string
+	// OldDefaults is plugin.Job.OldDefaults.
+	OldDefaults bool
 
 	Env       Env
 	Pipelines []*Pipeline

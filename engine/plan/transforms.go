@@ -28,6 +28,7 @@ type TransformTable struct {
 	Input   *record.Schema
 	Options *option.Values   // nil if the table passes unchanged
 	Outputs []*record.Schema // none if the transform drops the table
+	history bool             // the transform is a plugin.HistoryTransform
 }
 
 // Output returns the schemas of the tables that leave the transform.
@@ -166,6 +167,7 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 		return out, err
 	}
 	out.Outputs = plugin.Schemas(t)
+	_, out.history = t.(plugin.HistoryTransform)
 	for _, s := range out.Outputs {
 		s.Freeze()
 	}

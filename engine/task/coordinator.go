@@ -80,7 +80,10 @@ type target struct {
 // NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
 func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	if cfg.Manifest == nil {
-		cfg.Manifest = &checkpoint.Manifest{Dialect: checkpoint.Dialect}
+		cfg.Manifest = &checkpoint.Manifest{Dialect: checkpoint.KeysDialect}
+		if p := cfg.Plan; p != nil && (p.OldDefaults || !p.Upgraded("0.3.0")) {
+			cfg.Manifest.Dialect = checkpoint.TypesDialect
+		}
 	}
 	return &PipelineCoordinator{cfg: cfg, committers: map[target]plugin.Committer{}, subtasks: make([]SubtaskHandle, cfg.Pipeline.Parallelism),
 		answers: map[int]map[string]int64{}, completed: make(chan int64, 1)}

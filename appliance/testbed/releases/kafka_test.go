@@ -5,6 +5,7 @@ package releases
 import (
 	"context"
 	"fmt"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -89,4 +90,64 @@ sink {
 	delivered(current)
 	produce() // repeated messages would come before these
 	delivered(current)
+}
+
+// TestRestoredChangesStayWithoutAKey restores twice, because the job's later checkpoints must remember how it began.
+func TestRestoredChangesStayWithoutAKey(t *testing.T) {
+	t.Parallel()
+	broker, topic := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"], uniqueName()
+	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
+	must(t, err)
+	t.Cleanup(client.Close)
+	admin := kadm.NewClient(client)
+	_, err = admin.CreateTopic(t.Context(), 2, 1, nil, topic)
+	must(t, err)
+	t.Cleanup(func() {
+		_, err := admin.DeleteTopic(context.Background(), topic)
+		must(t, err)
+	})
+	client.AddConsumeTopics(topic)
+
+	s := newSite(t, testbed.At(t, previous))
+	source := s.newDatabase("mysql")
+	source.exec("CREATE TABLE items (id INT PRIMARY KEY, name VARCHAR(20))")
+	conf := s.write("job.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = changes, checkpoint.interval = 300 }
+source { MySQL-CDC { base-url = %q, username = %q, password = %q, table-names = ["%s.items"] } }
+sink { Kafka { bootstrap.servers = %q, topic = %s, format = debezium_json } }`, source.url, source.user, source.password, source.name, broker, topic))
+	rows := 0
+	keyOfNextRow := func(id string, args ...string) (key string) {
+		t.Helper()
+		rows++
+		name, found := fmt.Sprint("row ", rows), false
+		source.exec(fmt.Sprintf("INSERT INTO items VALUES (%d, '%s')", rows, name))
+		p := s.start(append([]string{"run", conf}, args...)...)
+		wait.For(t, name+" is in the topic", func() bool {
+			p.mustRun()
+			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			defer cancel()
+			client.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
+				if strings.Contains(string(r.Value), name) {
+					key, found = string(r.Key), true
+				}
+			})
+			return found
+		})
+		s.waitForCheckpoint(id)
+		p.stop(syscall.SIGKILL)
+		return key
+	}
+
+	keyOfNextRow("1", "--job-id", "1")
+	s.program = testbed.Seikan(t)
+	for range 2 {
+		if key := keyOfNextRow("1", "--restore", "last"); key != "" {
+			t.Errorf("the restored job writes the key %s", key)
+		}
+	}
+	s.state = "new"
+	for _, args := range [][]string{{"--job-id", "2"}, {"--restore", "last"}} {
+		if key := keyOfNextRow("2", args...); key != fmt.Sprintf(`{"id":%d}`, rows) {
+			t.Errorf("a new job writes the key %q with %s", key, args)
+		}
+	}
 }

@@ -12,7 +12,9 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 	"seikan/engine/retry"
 )
 
@@ -39,16 +41,18 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if err != nil {
 		return nil, err
 	}
-	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)},
-		Upsert: opts.Bool("support_upsert") || job.Captured, KeyHint: "set primary_key"}
+	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}, KeyHint: "set primary_key"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		if name = strings.Trim(name, " `"); table.Index(name) < 0 {
 			return nil, opts.Problem("primary_key", strings.Join(table.Names(), ", "), "the table has no column %q", name)
 		}
 		c.KeyNames = append(c.KeyNames, name)
 	}
-	if c.KeyNames == nil && (c.Upsert || job.Streaming) && table.PrimaryKey != nil {
-		c.KeyNames, c.Upsert = table.PrimaryKey.Columns, true
+	inheritsKey := c.KeyNames == nil && table.PrimaryKey != nil
+	mayChange := job.Captured && c.KeyNames != nil || inheritsKey && (job.Captured || job.Streaming)
+	c.Upsert = bulk.Upserts(job, table.Table(), opts, "support_upsert", mayChange)
+	if inheritsKey && (c.Upsert || mayChange && !job.History) {
+		c.KeyNames = table.PrimaryKey.Columns
 	}
 	_, _ = opts.Bool("is_exactly_once"), opts.String("ledger_table") // ExactlyOnce reads them; see option.Values.Unused
 	return warehouse.NewSink(job, table, opts, &server{client: client, rows: min(int(opts.Int("bulk_size")), maxRows)}, c)
@@ -119,11 +123,22 @@ func warnOfMerges(t *warehouse.Sink) {
 	if t.Stored == nil || t.Recreates() || !storageOf(t.Stored).replaces() {
 		return
 	}
+	if t.Job.History && !t.Upsert && !sortsBeyondKey(t) {
+		t.Job.Log.Warn("a ReplacingMergeTree keeps one row for each sorting key, so each change replaces the earlier ones of its row; write the history to a MergeTree",
+			"table", t.Path.String())
+	}
 	for _, name := range t.KeyNames {
 		if c := t.Stored.Find(name); c != nil && !slices.Contains(t.Stored.Key, c.Name) {
 			t.Job.Log.Warn("the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other", "table", t.Path.String(), "column", name)
 		}
 	}
+}
+
+// sortsBeyondKey reports whether the sorting key of a table has more than the primary key of its input.
+func sortsBeyondKey(t *warehouse.Sink) bool {
+	return slices.ContainsFunc(t.Stored.Key, func(sorted string) bool {
+		return !slices.ContainsFunc(schemadiff.Key(t.Input), func(name string) bool { return strings.EqualFold(name, sorted) })
+	})
 }
 
 func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.MultiTableWriter, error) {

@@ -127,7 +127,7 @@ func (a *alteration) follow(jobID string, change *record.SchemaChange) error {
 			return plugin.Permanent(fmt.Errorf("%s: %w; alter the table yourself, then resync it", schemadiff.Describe(change.Changes), err))
 		}
 	}
-	if schemadiff.Has(change.Changes, record.ChangeKey) && a.keys == nil {
+	if schemadiff.Has(change.Changes, record.ChangeKey) && a.keys == nil && (a.upsert || !a.job.History) {
 		a.key = a.identifiers(a.fields, schemadiff.Key(change.After))
 	}
 	if a.finish(); a.edit.Schema != nil {

@@ -31,15 +31,18 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 	}
-	if err := savemode.New(s.opts, target{s, task.JobID}).PrepareTable(ctx, task); err != nil || s.opts.String("data_save_mode") != upsertData || s.Key() != nil {
+	if err := savemode.New(s.opts, target{s, task.JobID}).PrepareTable(ctx, task); err != nil || s.opts.String("data_save_mode") != upsertData || s.Overwrites() {
 		return err
 	}
 	t, err := s.load(ctx)
 	if err != nil {
 		return err
 	}
-	if found, err := table.HasFiles(ctx, t, s.branch); !found || len(t.Schema().IdentifierFieldIDs) > 0 {
+	if found, err := table.HasFiles(ctx, t, s.branch); !found || s.upsert && len(t.Schema().IdentifierFieldIDs) > 0 {
 		return err
+	}
+	if !s.upsert {
+		return plugin.Permanent(fmt.Errorf("table %s has rows, which %s = false would duplicate; remove that option, or set data_save_mode = APPEND_DATA", s.name, upsertKey))
 	}
 	return plugin.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
 }

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -68,9 +69,11 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		return nil, err
 	}
 	s := &sink{block: &block{connection: c, inputs: map[catalog.Name]int{}}, job: job, opts: opts, input: input,
-		name:   nameOf(opts, opts),
-		upsert: opts.Bool(upsertKey) || job.Captured || opts.String("data_save_mode") == upsertData, equality: opts.String("delete_mode") == "equality",
-		branch: cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
+		name:     nameOf(opts, opts),
+		equality: opts.String("delete_mode") == "equality",
+		branch:   cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
+	s.upsert = opts.String("data_save_mode") == upsertData && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))
+	s.upsert = s.upsert || bulk.Upserts(job, input.Table(), opts, upsertKey, job.Captured)
 	if previous, ok := job.Previous.(*sink); ok {
 		if s.block = previous.block; previous.address != c.address {
 			return nil, opts.Problem(catalogKey, "", "all tables of this sink must be on the same server")

@@ -88,7 +88,7 @@ func sinkOptions() []option.Option {
 		{Key: keysKey, Group: option.Table, Main: true, Doc: "Columns that identify a row, separated by commas. Default: the source's primary key, then the table's identifier fields."},
 		{Key: partitionsKey, Group: option.Table, Main: true, Placeholders: []string{"partition_keys"}, Example: "day(created), bucket(id, 16)",
 			Doc: "Partitions of a new table: columns, or year, month, day, hour, bucket and truncate of them."},
-		{Key: upsertKey, Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Whether an insert replaces the row with its key. Always true for CDC sources."},
+		{Key: upsertKey, Group: option.Writing, Main: true, Type: option.Bool, Doc: "Whether an insert replaces the row with its key. Default: true for CDC sources, except after RowKindExtractor."},
 		{Key: evolutionKey, Group: option.Table, Type: option.Bool, Doc: "true adds and widens columns to fit the input; false never alters the table. Default: follow the schema changes of CDC."},
 		{Key: branchKey, Group: option.Writing, Default: catalog.MainBranch, Doc: "Branch to write. A new one starts from main."},
 		{Key: createPropsKey, Group: option.Table, Type: option.Map, Doc: "Properties of a new table, such as `format-version`."},

@@ -32,10 +32,11 @@ type sink struct {
 	lasting     time.Duration // of a transaction
 	prefix      string        // of transactional IDs and groups
 	columns     columns
-	value, key  plugin.MessageWriting // key is nil without partition_key_fields
+	value, key  plugin.MessageWriting // key is nil without columns.keys
 	partitioner partitioner
 	kinds       bool // the messages say what happened to a row
 	tombstones  bool // deleted rows are messages without a value
+	keyless     bool // nothing keeps the changes of a row in one partition
 	topics      *topics
 	// changed returns the sink for the table with other columns.
 	changed func(ctx context.Context, table *record.Schema) (*sink, error)
@@ -62,10 +63,13 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if s.partitioner, err = partitionerOf(opts); err != nil {
 		return nil, err
 	}
+	format := findFormat(opts.String("format"))
+	needsKey := s.columns.needsKey(opts, format.Name())
+	defaultKey := needsKey && s.columns.usePrimaryKey(job, table, format.Name())
+	s.keyless = needsKey && !defaultKey
 	if s.tombstones && len(s.columns.keys) == 0 && s.columns.key < 0 {
 		return nil, opts.Problem("tombstones", "", "needs partition_key_fields or message_columns.key, because a tombstone deletes a key")
 	}
-	format := findFormat(opts.String("format"))
 	s.kinds = !slices.Contains([]string{"json", "text", "csv", "avro", "protobuf"}, format.Name())
 	if s.value, err = format.Writing(ctx, job, opts, s.columns.valueSchema, s.topic, plugin.ValuePart); err != nil {
 		return nil, err
@@ -79,7 +83,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return next.(*sink), nil
 	}
 	if len(s.columns.keys) > 0 {
-		s.key, err = format.Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
+		s.key, err = s.keyWriting(ctx, job, opts, format, defaultKey)
 	}
 	return s, err
 }

@@ -13,7 +13,7 @@ import (
 
 // columns says what the columns of a table are in a message.
 type columns struct {
-	keys                                      []int // of partition_key_fields
+	keys                                      []int // of partition_key_fields, or of the primary key
 	headerFields                              []int // of kafka_headers_fields
 	key, headers, timestamp, topic, partition int   // -1 if no column has them
 	value                                     []int // nil: all
@@ -35,7 +35,7 @@ var messageColumns = []struct {
 
 func columnsOf(table *record.Schema, opts *option.Values) (c columns, err error) {
 	c = columns{key: -1, headers: -1, timestamp: -1, topic: -1, partition: -1, valueSchema: table}
-	if c.keys, err = listedColumns(table, opts, "partition_key_fields"); err != nil {
+	if c.keys, err = listedColumns(table, opts, keyFields); err != nil {
 		return c, err
 	}
 	if c.headerFields, err = listedColumns(table, opts, "kafka_headers_fields"); err != nil {

@@ -27,6 +27,7 @@ type encoding struct {
 	to             string // the topic of the last message
 	toTopic        topic
 	warned         bool
+	scattered      bool                               // see warnOfScatteredChanges
 	folded         bool                               // a message was moved to another partition
 	headers        []func(dst []byte, row int) []byte // print the headerFields of the current batch
 }
@@ -85,6 +86,7 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 			return nil, err
 		}
 	}
+	e.warnOfScatteredChanges(b)
 	return records[:n], nil
 }
 

@@ -76,5 +76,10 @@ func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*
 
 func (t *transform) Close() error { return nil }
 
+var _ plugin.HistoryTransform = (*transform)(nil)
+
+// RecordsChanges implements plugin.HistoryTransform.
+func (t *transform) RecordsChanges() {}
+
 // Passes implements plugin.KindFilter.
 func (t *transform) Passes(kind record.RowKind) bool { return kind == record.Insert }

@@ -1,0 +1,68 @@
+package kafka
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"seikan/engine/format/registry"
+	"seikan/engine/format/typed"
+	"seikan/engine/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+const keyFields = "partition_key_fields"
+
+// changeFormats have an envelope that says what happened to a row.
+var changeFormats = []string{"debezium_json", "canal_json", "maxwell_json", "ogg_json"}
+
+// wholeFormats bring the keys of their messages.
+var wholeFormats = []string{"native", "compatible_debezium_json"}
+
+// needsKey reports whether only a key would keep the changes of a row in one partition: the job has not chosen keys or partitions.
+func (c *columns) needsKey(opts *option.Values, format string) bool {
+	chosen := opts.Given(keyFields) || opts.Given("partition") || opts.Given("assign_partitions") || c.key >= 0 || c.partition >= 0
+	return !chosen && !slices.Contains(wholeFormats, format)
+}
+
+// usePrimaryKey makes the primary key of a change stream the key of its messages, and reports whether it has done so.
+func (c *columns) usePrimaryKey(job plugin.Job, table *record.Schema, format string) bool {
+	changes := job.Captured || job.Streaming && slices.Contains(changeFormats, format)
+	if !changes || table.PrimaryKey == nil {
+		return false
+	}
+	if job.OldDefaults || !job.Upgraded("0.3.0") { // a key would move a row to another partition, ahead of its earlier changes
+		if job.Log != nil {
+			job.Log.Warn("the job began with an earlier release, so its messages have no key, and the changes of a row may be spread over partitions; "+
+				"set "+keyFields+" once consumers have caught up", "table", table.Table())
+		}
+		return false
+	}
+	for _, name := range table.PrimaryKey.Columns {
+		c.keys = append(c.keys, table.Index(name))
+	}
+	c.keySchema = selected(table, c.keys)
+	return true
+}
+
+// keyWriting returns how to write keys. A default key is JSON if the format has no schema for it.
+func (s *sink) keyWriting(ctx context.Context, job plugin.Job, opts *option.Values, format plugin.MessageFormat, byDefault bool) (plugin.MessageWriting, error) {
+	w, err := format.Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
+	noSchema := plugin.IsPermanent(err) || errors.As(err, new(typed.Missing)) || errors.Is(err, registry.ErrUnknown) || err != nil && s.topic == ""
+	if byDefault && noSchema {
+		return findFormat("json").Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
+	}
+	return w, err
+}
+
+// warnOfScatteredChanges tells once that updates and deletes go to several partitions without a key.
+func (e *encoding) warnOfScatteredChanges(b *record.Batch) {
+	if e.scattered || !e.s.keyless || e.toTopic.partitions < 2 {
+		return
+	}
+	if slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
+		e.scattered = true
+		e.task.Log.Warn("updates and deletes have no key, so consumers may get the changes of a row out of order; set "+keyFields, "table", e.s.table, "topic", e.to)
+	}
+}
