@@ -36,7 +36,9 @@ func (t *TransformNode) Output() []*record.Schema {
 	var out []*record.Schema
 	for _, table := range t.Tables {
 		for _, s := range table.Outputs {
-			if !hasTable(out, s.Table()) {
+			if i := slices.IndexFunc(out, func(o *record.Schema) bool { return o.Table() == s.Table() }); i >= 0 {
+				out[i] = withCommonZones(out[i], s)
+			} else {
 				out = append(out, s)
 			}
 		}
@@ -66,6 +68,20 @@ func (t *TransformNode) within(p *Pipeline, inputs []int) *TransformNode {
 		}
 	}
 	return &out
+}
+
+// withCommonZones returns a table that is merged with another one, without the time zones on which they disagree.
+func withCommonZones(s, other *record.Schema) *record.Schema {
+	if !s.SameRow(other) || s.SameZones(other) {
+		return s
+	}
+	columns := slices.Clone(s.Columns)
+	for i, c := range other.Columns {
+		if !columns[i].SameZone(c) {
+			columns[i].Zone = nil
+		}
+	}
+	return s.WithColumns(columns)
 }
 
 func hasTable(schemas []*record.Schema, name string) bool {
@@ -99,6 +115,8 @@ func (b *builder) inputs(n *node) []*record.Schema {
 			case !out[i].SameRow(t):
 				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: n.title() + ": Transform/Sink don't support processing data with two different structures.", Label: "its inputs differ"})
 				return nil
+			default:
+				out[i] = withCommonZones(out[i], t)
 			}
 		}
 	}

@@ -158,6 +158,8 @@ func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool)
 		t.unrepairable = fmt.Errorf("%s cannot change single rows", t.sink)
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
+	case t.table.shiftedKey != nil:
+		t.retrying, t.unrepairable = r.RetrySink(), t.table.shiftedKey
 	default:
 		t.retrying = r.RetrySink()
 		t.repairing, t.unrepairable = r.RepairSink()
@@ -225,9 +227,7 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 		table.target.readVerbatim(source, columns)
 	}
 	table.compareByMeaning(logical, theirs)
-	if w.Zone != nil {
-		table.compareInZone(w.Zone, logical, theirs)
-	}
+	table.compareInZones(w.Zone, input, logical, theirs)
 	if o.Wait > 0 || o.Repair {
 		table.most = max(table.most, heldKeys)
 	}

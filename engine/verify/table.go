@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -64,6 +65,7 @@ type Table struct {
 	beyond         int64               // number of keys that differ and are not remembered
 	lookup         int                 // the column by which single rows can be read again
 	result         Result
+	shiftedKey     error // why rows cannot be repaired, see noteShiftedKey
 	unreadable     error // why the last row was rejected, in any round
 }
 
@@ -72,14 +74,15 @@ type side struct {
 	index    []int // of the columns in the batches
 	types    []record.Type
 	hash     []hashing
-	literals []plugin.Literals  // nil for most columns
-	special  []convert.Print    // nil unless a column has values that its type lacks, see plugin.VerbatimSource
-	sums     []sum              // by bucket
-	rows     []hashed           // of the wanted buckets
-	values   map[uint64][]cells // of the keys in Table.found
-	keep     bool               // keep the rows, too
-	kept     []*record.Batch    // the rows of the keys in Table.found
-	keys     []uint64           // of the current batch
+	literals []plugin.Literals      // nil for most columns
+	special  []convert.Print        // nil unless a column has values that its type lacks, see plugin.VerbatimSource
+	zones    map[int]*time.Location // of the local times in a column, if the other side has another
+	sums     []sum                  // by bucket
+	rows     []hashed               // of the wanted buckets
+	values   map[uint64][]cells     // of the keys in Table.found
+	keep     bool                   // keep the rows, too
+	kept     []*record.Batch        // the rows of the keys in Table.found
+	keys     []uint64               // of the current batch
 	hashes   []uint64
 }
 

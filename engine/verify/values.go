@@ -40,7 +40,7 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 		for i := range t.columns {
 			col := b.Data.Column(s.index[i])
 			out.hashes = append(out.hashes, one(s.hash[i], col, row))
-			out.texts = append(out.texts, shortened(textOf(s.printer(i), col, row)))
+			out.texts = append(out.texts, s.withZone(i, shortened(textOf(s.printer(i), col, row))))
 		}
 	}
 	s.values[key] = append(held, out)

@@ -63,7 +63,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 			c.release()
 			return nil, ofTable(t.Table(), plugin.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
-		r := &rows{schema: t, decoder: d, output: f.outputs[i]}
+		r := &rows{schema: f.r.s.withZones(t), decoder: d, output: f.outputs[i]}
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {
 				r.key = append(r.key, t.Index(name))

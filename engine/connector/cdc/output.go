@@ -49,7 +49,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	case kept != nil && !evolves:
 		to, change.Changes = kept, nil
 	}
-	to = r.s.capture.Visible(to)
+	to = r.s.withZones(r.s.capture.Visible(to))
 	out.schema = to
 	if len(change.Changes) > 0 && !r.fixed() || !sameShape(known, to) {
 		change.After, out.change = to, &change

@@ -44,6 +44,23 @@ func (s *storage) plain() bool {
 	return slices.Contains([]string{"MergeTree", "ReplicatedMergeTree", "SharedMergeTree"}, s.engine)
 }
 
+// mergedBy returns the columns that decide which rows the engine merges, and which of them it keeps.
+func (s *storage) mergedBy(sortingKey []string) (columns []string) {
+	if s.plain() {
+		return nil
+	}
+	for _, expression := range sortingKey {
+		columns = append(columns, expression)
+		for _, word := range operand.FindAllString(expression, -1) {
+			columns = append(columns, unquote(word))
+		}
+	}
+	if s.version != "" {
+		columns = append(columns, s.version)
+	}
+	return columns
+}
+
 // local reports whether only one server has the table.
 func (s *storage) local() bool {
 	return !s.distributed && !strings.HasPrefix(s.engine, "Replicated") && !strings.HasPrefix(s.engine, "Shared")
@@ -69,7 +86,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	engine, full, sorting, views, zone, definition := found[0][0], found[0][1], found[0][2], found[0][3], found[0][4], found[0][5]
 	s := &storage{path: path, engine: engine, hasViews: views != "0", partitioned: strings.Contains(full, " PARTITION BY ")}
 	t := &warehouse.Table{Path: path, Native: s, Unprunable: strings.HasPrefix(engine, "Replicated")} // the key table would be on one replica
-	columns, err := c.Query(ctx, "SELECT name, type FROM system.columns"+where+" AND table = "+literal(path.Table)+" AND "+condition+" ORDER BY position")
+	columns, err := c.Query(ctx, "SELECT name, type, comment FROM system.columns"+where+" AND table = "+literal(path.Table)+" AND "+condition+" ORDER BY position")
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +110,11 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		if s.deleted != deletedColumn || row[0] != versionColumn && row[0] != deletedColumn {
 			t.Columns = append(t.Columns, parseColumn(row[0], row[1], cmp.Or(c.zone, zone)))
 		}
+		if strings.Contains(row[2], warehouse.ExactInstants) {
+			t.Exact = append(t.Exact, row[0])
+		}
 	}
+	t.Merged = s.mergedBy(t.Key)
 	if found[0][6] == "9999" {
 		allowAllYears(t.Columns)
 	}

@@ -41,7 +41,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if err != nil {
 		return nil, err
 	}
-	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}, KeyHint: "set primary_key"}
+	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}, CreatesInstants: true, KeyHint: "set primary_key"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		if name = strings.Trim(name, " `"); table.Index(name) < 0 {
 			return nil, opts.Problem("primary_key", strings.Join(table.Names(), ", "), "the table has no column %q", name)

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/option"
@@ -72,7 +72,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			job.Log.Warn("the table is read from one host; if the hosts are shards, read a Distributed table", "table", t.schema.Table())
 		}
 		for _, column := range t.columns {
-			if column.Type.Kind == record.Timestamp && column.Zone != nil && dialect.OffsetVaries(column.Zone) {
+			if column.Type.Kind == record.Timestamp && column.Zone != nil && fit.OffsetVaries(column.Zone) {
 				job.Log.Warn("the column is read as local time, which repeats an hour when daylight saving time ends; declare it as timestamp_tz in schema to keep instants",
 					"table", t.schema.Table(), "column", column.Name)
 			}
@@ -137,7 +137,7 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 			}
 		}
 		t.columns, expressions = append(t.columns, column), append(expressions, expression)
-		t.schema.Columns = append(t.schema.Columns, record.Column{Name: column.Name, Type: column.Type, NotNull: stored.NotNull && stored.Type.Kind != record.Null})
+		t.schema.Columns = append(t.schema.Columns, record.Column{Name: column.Name, Type: column.Type, Zone: localZone(column), NotNull: stored.NotNull && stored.Type.Kind != record.Null})
 	}
 	if declared != nil {
 		if i := slices.IndexFunc(declared.Columns, func(c record.Column) bool { return t.schema.Index(c.Name) < 0 }); i >= 0 {
@@ -192,6 +192,29 @@ func readable(stored fit.Column) fit.Column {
 	}
 	c.Name, c.Declared = stored.Name, c.Type.String()+"; declare binary strings as bytes in schema"
 	return c
+}
+
+// localZone returns the zone in which a column shows instants as local times, or nil unless all of its timestamps have the same.
+func localZone(c fit.Column) *time.Location {
+	var zone *time.Location
+	for _, t := range timestamps(c) {
+		if t.Type.Kind != record.Timestamp || t.Zone == nil || zone != nil && zone.String() != t.Zone.String() {
+			return nil
+		}
+		zone = t.Zone
+	}
+	return zone
+}
+
+// timestamps returns a column or its parts, as far as they are timestamps.
+func timestamps(c fit.Column) (out []fit.Column) {
+	if c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ {
+		return []fit.Column{c}
+	}
+	for _, child := range c.Children {
+		out = append(out, timestamps(child)...)
+	}
+	return out
 }
 
 // retyped returns a column of another type, with the time zones of a stored one.

@@ -3,6 +3,7 @@ package iceberg
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -63,6 +64,11 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		if slices.Contains(key, in.Name) || key == nil && slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID) {
 			b.Key, c.NotNull = append(b.Key, i), c.NotNull || s.upsert
 		}
+		if shift, found := c.ShiftOf(in); found && s.job.Upgraded("0.3.0") {
+			findsRows := s.upsert || s.job.Captured && !s.job.History
+			shift.InKey = findsRows && slices.Contains(b.Key, i) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
+			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
+		}
 		b.Columns, b.Schema.Columns, sources[at] = append(b.Columns, c), append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type}), i
 	}
 	if len(b.Key) < cmp.Or(len(key), len(t.Schema().IdentifierFieldIDs)) {
@@ -111,9 +117,15 @@ func checkNested(name string, from, to record.Type) error {
 	return nil
 }
 
+func (b *binding) warnOfShifts(log *slog.Logger, table catalog.Name) {
+	for _, shift := range b.Shifts {
+		shift.Warn(log, table.String())
+	}
+}
+
 // fits reports whether the binding is valid for the rows of a schema.
 func (b *binding) fits(input *record.Schema) bool {
-	return b != nil && (input == b.input || input.SameRow(b.input) && slices.Equal(schemadiff.Key(input), schemadiff.Key(b.input)))
+	return b != nil && (input == b.input || input.SameRow(b.input) && input.SameZones(b.input) && slices.Equal(schemadiff.Key(input), schemadiff.Key(b.input)))
 }
 
 // arrange returns the columns of a converted batch in the order of the fields.

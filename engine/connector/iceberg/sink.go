@@ -236,7 +236,10 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		case err != nil && !plugin.IsPermanent(err) && !s.job.NeedsTargets:
 			return nil
 		case err == nil && mode != savemode.Recreate && !s.adapts():
-			_, err = s.bind(t, s.input)
+			var b *binding
+			if b, err = s.bind(t, s.input); err == nil {
+				b.warnOfShifts(s.job.Log, s.name)
+			}
 		}
 		if err != nil {
 			return s.fail(err)

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
@@ -39,6 +40,7 @@ type output struct {
 	restored string           // UUID of the table in the checkpoint from which the writer continues
 	stored   *catalog.Table   // loaded again after each checkpoint
 	bindings map[int]*binding // by input
+	shifts   []fit.Shift      // of which the writer has warned
 	changed  bool             // there has been an update or delete
 	open     *staging
 	steps    []step
@@ -146,8 +148,16 @@ func (w *writer) bind(ctx context.Context, input int, schema *record.Schema) (_ 
 			return nil, err
 		}
 	}
-	o.bindings[input], err = s.bind(o.stored, schema)
-	return o.bindings[input], err
+	b, err := s.bind(o.stored, schema)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.EqualFunc(o.shifts, b.Shifts, fit.Shift.Equal) {
+		o.shifts = b.Shifts
+		b.warnOfShifts(w.task.Log, s.name)
+	}
+	o.bindings[input] = b
+	return b, nil
 }
 
 // reload closes the files of an output, and edits its table.

@@ -154,6 +154,8 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
-	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: b.RowText(row), Values: b.EncodeRow(row), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+	given := w.asGiven(b, row)
+	defer given.Release()
+	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
 		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 }

@@ -65,10 +65,10 @@ func describeTargets(ctx context.Context, conn *sql.Conn, sinks []*sink) (writer
 
 // warnOfAlteredText names the columns of a table that change values. info is nil if the table does not exist.
 func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
+	s.warnOfShiftedTimes(info, log)
 	if info == nil {
 		return
 	}
-	s.warnOfShiftedTimes(info, log)
 	for _, c := range info.Schema.Columns {
 		if !s.Dialect.AltersText(c) {
 			continue

@@ -98,9 +98,10 @@ func (w *writer) targets() []*sink {
 
 // bufferedBatch is a buffered batch. The rows of batches with the same window are in the order of their ordinals.
 type bufferedBatch struct {
-	table  *tableWriter
-	batch  *record.Batch
-	window int
+	table     *tableWriter
+	batch     *record.Batch
+	window    int
+	corrected bool // see correctInstants
 }
 
 // unit is a table, or some that are tied, with their buffered batches.

@@ -88,16 +88,18 @@ func TestPostgresUsesTheZoneOfTheURL(t *testing.T) {
 	}
 }
 
-func TestShiftedInstantsAreAWarning(t *testing.T) {
+func TestInstantsThatStayShiftedAreAWarning(t *testing.T) {
 	t.Parallel()
 	from := mysqlServer(t, "mysql", "CREATE TABLE t (at timestamp NULL, local datetime)")
-	to := postgresDB(t, "CREATE TABLE t (at timestamptz, local timestamptz)")
+	to := postgresDB(t, "CREATE TABLE t (at timestamptz PRIMARY KEY, local timestamptz)")
 	for _, c := range []struct {
 		source, sink string
 		warnings     int
 	}{
 		{"&serverTimezone=Asia/Shanghai", "", 1},
 		{"&serverTimezone=Asia/Shanghai", "&options=-c+TimeZone=Asia/Shanghai", 0},
+		{"&serverTimezone=Asia/Shanghai", "&options=-c+TimeZone=UTC-8", 0},
+		{"&serverTimezone=UTC", "&options=-c+TimeZone=Asia/Shanghai", 1},
 		{"&serverTimezone=UTC", "", 0},
 		{"", "", 0},
 	} {

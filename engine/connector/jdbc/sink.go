@@ -75,6 +75,8 @@ type sink struct {
 	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
 	block                           *block
 
+	correctsInstants bool // see instants.go
+
 	exactKey    bool   // see key
 	joins       bool   // another of these sinks replaces the old rows
 	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
@@ -99,6 +101,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
 	s.rounding, s.runLog, s.UpdatesKey = opts.String("rounding"), job.Log, s.dataMode == upsertData
+	s.correctsInstants = job.Upgraded("0.3.0")
 	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))

@@ -22,6 +22,9 @@ type tableWriter struct {
 	keysDated  bool            // checkMisreadKeys has passed
 	statements map[string]*prepared
 
+	shifts   []shift        // that the writer corrects, see instants.go
+	shiftsOf *record.Schema // the input for which they were found
+
 	pending []*record.Batch
 	rows    int
 

@@ -153,7 +153,7 @@ func (w *writer) add(table int, b *record.Batch) {
 	}
 	b.Retain()
 	b = t.s.rekeyed(b)
-	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, bufferedBatch{t, b, w.window}), w.changes || isChanges(b)
+	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window}), w.changes || isChanges(b)
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes
@@ -278,6 +278,9 @@ func (w *writer) flush(ctx context.Context) error {
 	err := w.revive(ctx)
 	if err == nil {
 		err = w.openTables(ctx)
+	}
+	if err == nil {
+		err = w.correctInstants(ctx)
 	}
 	if err == nil && w.changes {
 		err = w.tie(ctx)

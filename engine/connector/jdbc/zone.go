@@ -10,9 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -35,19 +37,38 @@ func (c connection) storesInstants(column record.Column) bool {
 	return column.Type.Kind == record.TimestampTZ || c.Target.Product.MySQLProtocol() && strings.HasPrefix(column.Source, "timestamp")
 }
 
+// localZone returns the zone in which the connection reads a column of instants as local times, or nil.
+func (c connection) localZone(column record.Column) *time.Location {
+	if c.Target == nil || column.Type.Kind != record.Timestamp || !c.storesInstants(column) {
+		return nil
+	}
+	return c.Target.Zone
+}
+
 // markLocalTimes notes the zone in the columns that show instants as local times.
 func (s *source) markLocalTimes() {
-	zone := s.c.zone()
-	if zone == nil {
-		return
-	}
 	for _, t := range s.tables {
-		for i, c := range t.schema.Columns {
-			if c.Type.Kind == record.Timestamp && s.c.storesInstants(c) {
-				t.schema.Columns[i].Zone = zone
+		for _, schema := range []*record.Schema{t.schema, cmp.Or(t.logged, t.schema)} {
+			for i, c := range schema.Columns {
+				schema.Columns[i].Zone = s.c.localZone(c)
 			}
 		}
 	}
+}
+
+var _ cdc.ZoneMarker = (*Capture)(nil)
+
+// WithZones implements cdc.ZoneMarker.
+func (c *Capture) WithZones(t *record.Schema) *record.Schema {
+	unmarked := func(column record.Column) bool { return column.Zone == nil && c.c.localZone(column) != nil }
+	if !slices.ContainsFunc(t.Columns, unmarked) {
+		return t
+	}
+	columns := slices.Clone(t.Columns)
+	for i, column := range columns {
+		columns[i].Zone = c.c.localZone(column)
+	}
+	return t.WithColumns(columns)
 }
 
 // warnOfZone says where the zone of a source's sessions is not exact.
@@ -60,7 +81,7 @@ func (s *source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
 		return
 	}
 	for _, t := range s.tables {
-		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && dialect.OffsetVaries(s.c.zone()) {
+		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && fit.OffsetVaries(s.c.zone()) {
 			log.Warn("the server compares incremental_column as a local time, so rows of the hour that repeats when daylight saving time ends can be missed; "+
 				"set incremental_overlap = 3600", "table", t.schema.Table())
 		}
@@ -114,26 +135,4 @@ func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
 // inputOf returns the index of the input column with the name of a column of the target, or -1.
 func (s *sink) inputOf(c record.Column) int {
 	return slices.IndexFunc(s.Columns, func(name string) bool { return strings.EqualFold(name, c.Name) })
-}
-
-// warnOfShiftedTimes names the columns that would take the local times of the source's zone for those of another zone.
-func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
-	if s.c.Target == nil {
-		return
-	}
-	zone, parameter := s.c.zone().String(), "options=-c%20TimeZone="
-	if s.c.Target.Product.MySQLProtocol() {
-		parameter = "serverTimezone="
-	}
-	for _, c := range info.Schema.Columns {
-		i := s.inputOf(c)
-		if i < 0 || !s.c.storesInstants(c) {
-			continue
-		}
-		if in := s.Input.Columns[i]; in.Type.Kind == record.Timestamp && in.Zone != nil && in.Zone.String() != zone {
-			log.Warn("the source returns local times in one time zone and the target interprets them in another, which shifts them; "+
-				"remove the zone from the source, or name the same one with "+parameter+" in the sink's url",
-				"table", info.Schema.Path.Table, "column", c.Name, "source_zone", in.Zone.String(), "target_zone", zone)
-		}
-	}
 }

@@ -176,6 +176,9 @@ func (e evolution) rebuild(ctx context.Context) error {
 		from = nil
 	}
 	next := target{e.workTable("new")}
+	if from != nil {
+		next.rebuilt = t
+	}
 	if err := next.Drop(ctx); err != nil {
 		return err
 	}

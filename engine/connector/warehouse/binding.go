@@ -33,6 +33,9 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 			return nil, plugin.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
 		}
 		c := stored.For(in.Type)
+		if shift, found := s.shiftOf(t, in, c); found {
+			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
+		}
 		c.NotNull = c.NotNull || slices.Contains(b.Key, i)
 		b.Columns, b.Schema.Columns = append(b.Columns, c), append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type})
 	}

@@ -57,6 +57,10 @@ type Table struct {
 	Path    record.TablePath
 	Columns []fit.Column // those that a load can set. A type that cannot be written is NULL
 	Key     []string     // columns that cannot be altered, because rows are sorted or replaced by them
+	// Merged are the columns by which the server itself merges rows.
+	Merged []string
+	// Exact are the columns whose comment has ExactInstants.
+	Exact []string
 	// Rebuildable indicates that the default template would create an equivalent table.
 	Rebuildable bool
 	// Unprunable indicates that Server.Prune does not support the table.

@@ -26,6 +26,8 @@ type Config struct {
 	KeyHint string
 	// LowerCase indicates that new columns get names in lower case.
 	LowerCase bool
+	// CreatesInstants indicates that the server declares a TIMESTAMP as instants in UTC.
+	CreatesInstants bool
 	// Zone is the time zone in which the target stores instants as local times; nil for UTC.
 	Zone *time.Location
 }
@@ -42,7 +44,8 @@ type Sink struct {
 	Stored *Table
 
 	block      *block
-	followsKey bool // KeyNames were the primary key of the planned input
+	rebuilt    *Table // whose rows the table that s creates will get; or nil
+	followsKey bool   // KeyNames were the primary key of the planned input
 }
 
 // block has what the tables of a sink block share.
@@ -207,6 +210,12 @@ func (j joined) CheckTarget(context.Context) error {
 	for _, s := range j {
 		if err := s.check(s.Stored); err != nil {
 			return err
+		}
+		if s.Stored == nil || s.Recreates() {
+			continue
+		}
+		if b, err := s.bind(s.Stored); err == nil {
+			b.warnOfShifts(s.Job.Log)
 		}
 	}
 	return nil

@@ -116,6 +116,9 @@ func (s *Sink) definition(name, template string, keys map[string][]string) (stri
 	}
 	c := s.Input.Columns[i]
 	declared, err := s.declare(c, key)
+	if key && s.createsExact(c) {
+		c.Comment = strings.TrimSpace(c.Comment + " " + ExactInstants)
+	}
 	if c.Comment != "" {
 		declared += " COMMENT " + Literal(c.Comment)
 	}

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 	"seikan/engine/retry"
@@ -54,6 +55,7 @@ type input struct {
 	queue    *queue
 	bound    *binding // nil until the next batch
 	seen     *record.Schema
+	shifts   []fit.Shift // of which the writer has warned
 	buffered atomic.Int64
 }
 
@@ -117,7 +119,7 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 
 // binding returns how to convert the rows of a schema. Another writer may have altered the table for it.
 func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) (*binding, error) {
-	if in.bound != nil && (schema == in.seen || schema.Version == in.seen.Version && schema.SameRow(in.seen) && slices.Equal(schemadiff.Key(schema), schemadiff.Key(in.seen))) {
+	if in.bound != nil && (schema == in.seen || schema.Version == in.seen.Version && schema.SameRow(in.seen) && schema.SameZones(in.seen) && slices.Equal(schemadiff.Key(schema), schemadiff.Key(in.seen))) {
 		return in.bound, nil
 	}
 	in.sink, in.seen = in.sink.with(schema), schema
@@ -128,6 +130,10 @@ func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) 
 		}
 		return err
 	})
+	if err == nil && !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
+		in.shifts = in.bound.Shifts
+		in.bound.warnOfShifts(w.task.Log)
+	}
 	return in.bound, in.sink.fail(err)
 }
 

@@ -16,6 +16,7 @@ type Table struct {
 	Columns []Column       // by input column
 	Schema  *record.Schema // of converted batches
 	Key     []int          // the input columns that identify a row, or nil
+	Shifts  []Shift        // of the columns for instants
 	KeyHint string         // how to get a key, for the error of an update or delete without one
 }
 

@@ -68,6 +68,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 	}
 	c := input.Columns[i]
 	c.Source, c.Length = "", nil // what the system had declared does not hold for the new text
+	c.Zone = nil
 	t := &transform{schema: input, layout: column.Put(input, c), field: i, text: column.Text(c.Type)}
 	if c.Type.Kind != record.String {
 		t.parse = convert.Appender(c.Type, convert.Options{})

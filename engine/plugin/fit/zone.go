@@ -1,0 +1,147 @@
+package fit
+
+import (
+	"cmp"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/record"
+)
+
+// Shift describes a column for instants whose input has them as local times of another zone than the target assumes.
+type Shift struct {
+	Column   string         // in the target
+	From, To *time.Location // record.Column.Zone of the input, and the zone in which the target interprets local times
+	// InKey indicates that the target identifies rows by the column. Earlier releases have stored shifted values in it, and the right ones
+	// would duplicate these rows. So the values stay shifted.
+	InKey bool
+}
+
+// ShiftOf returns the shift of an input in a column for instants that interprets local times in a zone, with nil for UTC. It returns
+// false if there is none.
+func ShiftOf(in record.Column, column string, to *time.Location) (Shift, bool) {
+	s := Shift{Column: column, From: in.Zone, To: cmp.Or(to, time.UTC)}
+	return s, s.From != nil && s.From.String() != s.To.String()
+}
+
+// Equal reports whether both shifts have the same column, zones and treatment.
+func (s Shift) Equal(o Shift) bool {
+	return s.Column == o.Column && s.InKey == o.InKey && s.From.String() == o.From.String() && s.To.String() == o.To.String()
+}
+
+// Moves reports whether the zones differ for current times. Asia/Shanghai and GMT+8 do not.
+func (s Shift) Moves() bool {
+	now := time.Now()
+	_, from := now.In(s.From).Zone()
+	_, to := now.In(s.To).Zone()
+	return from != to || OffsetVaries(s.From) || OffsetVaries(s.To)
+}
+
+// exactSource says how a source delivers instants as such.
+const exactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
+
+// Warn logs what stays wrong in the column, if anything does. log may be nil.
+func (s Shift) Warn(log *slog.Logger, table string) {
+	if log == nil || !s.Moves() {
+		return
+	}
+	log = log.With("table", table, "column", s.Column, "source_zone", s.From.String(), "target_zone", s.To.String())
+	switch {
+	case s.InKey:
+		log.Warn("the instants in a key column are shifted by the difference between two time zones, as in earlier releases, because correcting them would duplicate rows; " +
+			"to repair the table, " + exactSource + ", then empty the table and copy it again")
+	case OffsetVaries(s.From):
+		log.Warn("instants are restored from local times, so those of the hour that repeats when daylight saving time ends can be an hour off; " + exactSource)
+	}
+}
+
+// OffsetVaries reports whether a zone has had daylight saving time or another offset since 1992, when China gave up the former.
+func OffsetVaries(zone *time.Location) bool {
+	now := time.Now().In(zone)
+	_, offset := now.Zone()
+	for year := 1992; year <= now.Year()+1; year++ {
+		_, winter := time.Date(year, 1, 1, 0, 0, 0, 0, zone).Zone()
+		_, summer := time.Date(year, 7, 1, 0, 0, 0, 0, zone).Zone()
+		if winter != offset || summer != offset {
+			return true
+		}
+	}
+	return false
+}
+
+// ShiftOf returns the shift of an input in c, or false if there is none or c has no instants.
+func (c Column) ShiftOf(in record.Column) (Shift, bool) {
+	if c.Type.Kind == record.TimestampTZ {
+		return ShiftOf(in, c.Name, c.Zone)
+	}
+	for _, child := range c.Children {
+		if s, found := child.ShiftOf(in); found {
+			s.Column = c.Name
+			return s, true
+		}
+	}
+	return Shift{}, false
+}
+
+// Correcting returns c with the zone of a shift's input for local times, unless the shift is in a key.
+func (c Column) Correcting(s Shift) Column {
+	if s.InKey {
+		return c
+	}
+	if c.Type.Kind == record.TimestampTZ {
+		c.Zone = s.From
+	}
+	c.Children = slices.Clone(c.Children)
+	for i, child := range c.Children {
+		c.Children[i] = child.Correcting(s)
+	}
+	return c
+}
+
+// Rezone returns the local times that one zone has at the local times of another. It converts the timestamps at any depth, and takes
+// instants for local times of UTC. The caller releases the result.
+func Rezone(values arrow.Array, from, to *time.Location) arrow.Array {
+	if times, ok := values.(*array.Timestamp); ok {
+		return rezoneTimes(times, from, to)
+	}
+	var children []arrow.ArrayData
+	for _, data := range values.Data().Children() {
+		child := array.MakeFromData(data)
+		defer child.Release()
+		converted := Rezone(child, from, to)
+		defer converted.Release()
+		children = append(children, converted.Data())
+	}
+	return relabel(values.Data(), values.DataType(), children...)
+}
+
+// zeroDate is MySQL's 0000-00-00 00:00:00 in seconds since 1970. It is the same in every zone.
+var zeroDate = time.Date(0, 0, 0, 0, 0, 0, 0, time.UTC).Unix()
+
+func rezoneTimes(times *array.Timestamp, from, to *time.Location) arrow.Array {
+	t := times.DataType().(*arrow.TimestampType)
+	perSecond := int64(time.Second / t.Unit.Multiplier())
+	b := array.NewTimestampBuilder(memory.DefaultAllocator, t)
+	defer b.Release()
+	b.Reserve(times.Len())
+	for row := range times.Len() {
+		if times.IsNull(row) {
+			b.AppendNull()
+			continue
+		}
+		v := times.Value(row)
+		local := v.ToTime(t.Unit)
+		infinite := t.Unit != arrow.Nanosecond && (v <= -1<<62 || v >= 1<<62)
+		if !infinite && local.Unix() != zeroDate {
+			moved := withZone(withZone(local, from).In(to), time.UTC)
+			v += arrow.Timestamp((moved.Unix() - local.Unix()) * perSecond)
+		}
+		b.Append(v)
+	}
+	return b.NewArray()
+}
