@@ -144,7 +144,9 @@ sink { Kafka { bootstrap.servers = %q, topic = %s, format = debezium_json } }`, 
 			t.Errorf("the restored job writes the key %s", key)
 		}
 	}
-	s.state = "new"
+	job := s.read(conf)
+	s = newSite(t, s.program)
+	s.write(conf, job)
 	for _, args := range [][]string{{"--job-id", "2"}, {"--restore", "last"}} {
 		if key := keyOfNextRow("2", args...); key != fmt.Sprintf(`{"id":%d}`, rows) {
 			t.Errorf("a new job writes the key %q with %s", key, args)

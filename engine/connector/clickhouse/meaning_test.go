@@ -31,7 +31,7 @@ func (s site) instants() {
 		s.returns("SELECT toUnixTimestamp(at), toUnixTimestamp(utc), toUnixTimestamp(list[1]) FROM "+table, "1714528800 1714528800 1714528800")
 	}
 	s.sql("TRUNCATE TABLE other", "INSERT INTO other SETTINGS insert_deduplicate = 0 VALUES (1, 1714557600, 1714528800, [1714528800])")
-	s.Fails("T10:00:00 Asia/Shanghai in the source, 2024-05-01T10:00:00 UTC in the target", s.Run("verify", s.Job("", s.block("table_path = events"), s.block("table = other"))))
+	s.Fails("T10:00:00 Asia/Shanghai .*only in the source\n.*T10:00:00 UTC .*only in the target", s.Run("verify", s.Job("", s.block("table_path = events"), s.block("table = other"))))
 }
 
 func (s site) instantsInKeys() {

@@ -3,10 +3,10 @@ package kafka
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"seikan/engine/format/registry"
-	"seikan/engine/format/typed"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -49,11 +49,14 @@ func (c *columns) usePrimaryKey(job plugin.Job, table *record.Schema, format str
 // keyWriting returns how to write keys. A default key is JSON if the format has no schema for it.
 func (s *sink) keyWriting(ctx context.Context, job plugin.Job, opts *option.Values, format plugin.MessageFormat, byDefault bool) (plugin.MessageWriting, error) {
 	w, err := format.Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
-	noSchema := plugin.IsPermanent(err) || errors.As(err, new(typed.Missing)) || errors.Is(err, registry.ErrUnknown) || err != nil && s.topic == ""
-	if byDefault && noSchema {
+	if err == nil || !byDefault {
+		return w, err
+	}
+	noSchema := !opts.Given("schema_registry_url") || s.topic == "" || errors.Is(err, registry.ErrUnknown)
+	if noSchema {
 		return findFormat("json").Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
 	}
-	return w, err
+	return nil, fmt.Errorf("the primary key as the key of the messages (set %s = [] for none): %w", keyFields, err)
 }
 
 // warnOfScatteredChanges tells once that updates and deletes go to several partitions without a key.
