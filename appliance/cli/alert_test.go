@@ -27,7 +27,7 @@ func TestAFailureIsReportedOnceAndResolved(t *testing.T) {
 	received := func(pattern string) {
 		t.Helper()
 		node.waitFor("a message", func() bool { return len(messages) > 0 })
-		if got := <-messages; !regexp.MustCompile(pattern).MatchString(got) {
+		if got := <-messages; !regexp.MustCompile(pattern).MatchString(got) || strings.Contains(got, "PRIVATE") {
 			t.Errorf("%s does not match %s", got, pattern)
 		}
 	}
@@ -52,4 +52,13 @@ func TestAFailureIsReportedOnceAndResolved(t *testing.T) {
 	received(`Resolved: Job load works again`)
 	node.waitFor("the alert in SQL", func() bool { return h.query("node/state/history.db", "SELECT count(resolved_ms) FROM alerts") == "1" })
 	h.searchFiles("node")
+
+	h.file("in.txt", `O' PRIVATE "x`)
+	h.file("load.conf", fmt.Sprintf(`env { job.name = load, job.retry.times = 0 }
+source { LocalFile { path = %q, file_format_type = text, schema { fields { id = int } } } }
+sink { Console {} }`, h.dir+"/in.txt"))
+	h.output(0, "job", "save", "load.conf")
+	h.output(0, "job", "run", "load")
+	received(`Job load failed.*more rows were rejected than the job allows \(LocalFile, line \d+ of the job file\)`)
+	h.says(anyCode, "PRIVATE", "doctor")
 }

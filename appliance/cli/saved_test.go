@@ -2,10 +2,13 @@ package cli_test
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -70,6 +73,10 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", driver = "org.sqlite.JDBC", generate_s
 	rows(1)
 	h.file("other.conf", stream[:strings.Index(stream, "sink")]+"sink { Console {} }")
 	h.says(3, "cannot resume from its position", "job", "save", "other.conf", "-i", "rate=10")
+	h.file("other.conf", stream+"\n"+`transform { Sql { query = "select misspelled as id from dual" } }`)
+	h.says(3, "cannot be planned.*misspelled", "job", "save", "other.conf", "-i", "rate=10")
+	h.says(3, "cannot be planned.*misspelled", "job", "save", "other.conf", "-i", "rate=10", "--apply", "start_over")
+	h.says(0, `clicks +1 .*RUNNING`, "job", "saved")
 	h.output(0, "job", "save", "clicks.conf", "-i", "rate=100000")
 	rows(2000)
 	h.output(0, "job", "pause", "clicks")
@@ -78,4 +85,50 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", driver = "org.sqlite.JDBC", generate_s
 	h.expect("node/state/history.db", "SELECT count(DISTINCT job_id) FROM job_runs", "1")
 	h.output(0, "job", "run", "clicks", "--start-over")
 	rows(4000)
+}
+
+func TestAContinuousJobOutlastsAnOutage(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	var available atomic.Bool
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if !available.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	defer server.Close()
+	save := func(name, env, source string) {
+		h.file("job.conf", fmt.Sprintf(`env { job.name = %s, job.mode = STREAMING, checkpoint.interval = 100, job.retry.interval.seconds = 0, %s }
+source { %s }
+sink { Http { url = %q, retry = 0 } }`, name, env, source, server.URL))
+		h.output(0, "job", "save", "job.conf", "--trigger", "continuous")
+	}
+	shows := func(pattern string, args ...string) {
+		t.Helper()
+		node.waitFor(pattern, func() bool { return regexp.MustCompile(pattern).MatchString(h.output(0, args...)) })
+	}
+	h.output(0, "alert", "rule", "set", "stalled", "--kind", "stalled")
+	const oneRow = "FakeSource { row.num = 1, schema { fields { id = int } } }"
+	save("limited", "job.retry.times = 3", oneRow)
+	save("unplanned", "", fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://%s/shop", user = ann, query = "select 1" }`, refusing(t)))
+	idOf := func(name string) string {
+		return h.query("node/state/history.db", "SELECT job_id FROM job_runs WHERE job_name = '"+name+"'")
+	}
+	waits := func(name string) {
+		node.waitFor("a waiting job", func() bool {
+			return strings.Contains(h.output(anyCode, "job", "show", idOf(name)), "waiting: retrying until this error is resolved")
+		})
+	}
+	waits("unplanned")
+	h.output(0, "job", "pause", "unplanned")
+	shows(`(?s)limited[^\n]*FAILED.*unplanned[^\n]*CANCELED`, "job", "saved")
+
+	save("patient", "", oneRow)
+	shows(`patient.*keeps failing`, "alert", "list")
+	waits("patient")
+	available.Store(true)
+	node.waitFor("the end of the alert", func() bool {
+		return h.query("node/state/history.db", "SELECT count(resolved_ms) FROM alerts WHERE subject = 'patient'") == "1"
+	})
+	h.says(0, `patient.*RUNNING`, "job", "saved")
 }

@@ -150,7 +150,7 @@ func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config
 		opened()
 		return errors.Join(err, logs.Close())
 	}
-	s, err := node.Start(ctx, node.StartOptions{Config: cfg, Blobs: blobs, Backups: backups, Version: Version, Commit: Commit, Log: log, Logs: logs, ShowLink: showLink(t), SQLWorker: SQLWorker, Fatal: func(err error) {
+	s, err := node.Start(ctx, node.StartOptions{Config: cfg, Blobs: blobs, Backups: backups, Version: Version, Commit: Commit, Log: log, Logs: logs, ShowLink: showLink(t), SQLWorker: SQLWorker, RecordCrashes: true, Fatal: func(err error) {
 		log.Error("fatal error; the node stops", "error", err)
 		startFailed(err)
 		fmt.Fprintln(t.err, "error:", err)

@@ -140,7 +140,7 @@ func (l *State) Reap(ctx context.Context) error {
 		if err != nil {
 			continue // the process is still running
 		}
-		message := fmt.Sprintf("the process that ran the job ended before the job did; to resume from its latest checkpoint: %s", l.resume(ctx, j.ID))
+		message := fmt.Sprintf("%s; to resume from its latest checkpoint: %s", state.ProcessEnded, l.resume(ctx, j.ID))
 		if j.Status != state.Failing {
 			_, err = l.Jobs.Move(ctx, j.ID, state.Move{To: state.Failing, Error: message})
 		}

@@ -11,6 +11,7 @@ import (
 	"seikan/db/views"
 	"seikan/engine/alert"
 	"seikan/engine/connection"
+	"seikan/engine/crash"
 	"seikan/engine/rejected"
 	"seikan/engine/saved"
 	"seikan/engine/upload"
@@ -24,7 +25,8 @@ type core struct {
 	*cluster.Env
 	jobs     *state.Jobs // forwards to the leader
 	worker   *worker.Worker
-	logs     *joblog.Logs // nil: this node writes no log files
+	crashes  *crash.Recorder // nil: crashes are not recorded
+	logs     *joblog.Logs    // nil: this node writes no log files
 	figures  nodeMetrics
 	services consoleapi.Services
 	serving  sync.WaitGroup // servers, which stop after all background work has ended

@@ -23,6 +23,7 @@ import (
 	"seikan/appliance/unit"
 	"seikan/db/query"
 	"seikan/db/state"
+	"seikan/engine/crash"
 	"seikan/engine/master"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/worker"
@@ -79,6 +80,8 @@ type StartOptions struct {
 	ShowLink func(url string)
 	// SQLWorker is the command that runs query.Work. nil: the node's own process runs users' queries.
 	SQLWorker []string
+	// RecordCrashes lets the node find the job that has crashed it. The node must be the only one in its process.
+	RecordCrashes bool
 	// Fatal ends the process after an error from which the node cannot recover.
 	Fatal func(error)
 }
@@ -88,6 +91,9 @@ type StartOptions struct {
 func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s = assemble(&core{Env: &cluster.Env{Config: o.Config, Log: o.Log, Version: o.Version, Incarnation: cluster.RandomID(8), Blobs: o.Blobs, Backups: o.Backups, Fatal: o.Fatal}, started: time.Now(), logs: o.Logs})
 	s.commit, s.files = o.Commit, filesSeen()
+	if o.RecordCrashes {
+		s.crashes = crash.NewRecorder(s.Incarnation)
+	}
 	s.figures.size.limits.Store(&o.Config.State)
 	s.figures.size.log = o.Log
 	if err := s.openSQL(o.SQLWorker); err != nil {
@@ -148,10 +154,10 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.jobs = forwarding.FailFast()
 	s.jobAPI.ids = state.NewJobIDs(time.Now, nodeNumber(s.Raft.ID()))
 	s.startServices()
-	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks,
+	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
 		Node: s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
 	s.worker = worker.New(worker.Config{Info: s.info, Volume: volumeOf, Jobs: forwarding, Blobs: s.Blobs, Owner: s.Owner, Plan: s.jobAPI.planStarted, Dial: s.peers.Dial, Master: s.MasterAddr, MasterChanges: s.Raft.LeaderChanges,
-		Explain: unit.Explain, Event: s.record.event(s.taskEvents()), Ended: s.record.ended, JobLog: s.jobLog, Log: s.Log, Interval: s.Config.Checkpoint.Interval, Timeout: s.Config.Checkpoint.Timeout, Retained: s.Config.Checkpoint.MaxRetained})
+		Explain: unit.Explain, Crashes: s.crashes, Event: s.record.event(s.taskEvents()), Ended: s.record.ended, JobLog: s.jobLog, Log: s.Log, Interval: s.Config.Checkpoint.Interval, Timeout: s.Config.Checkpoint.Timeout, Retained: s.Config.Checkpoint.MaxRetained})
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	s.stop = stop
 	s.untilStop = func(do func(context.Context)) { s.Background.Go(func() { do(running) }) }
@@ -176,6 +182,8 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		s.Background.Go(func() { s.storages.tryAgain(running, p) })
 	}
 	s.Background.Go(func() { s.leader.leadWhenElected(running) })
+	s.Background.Go(func() { s.crashes.Watch(running, s.worker.QueuedBytes) })
+	s.Background.Go(func() { s.startRecordingCrashes(running) })
 	if s.Config.Role != config.Master {
 		s.Background.Go(func() {
 			if err := s.worker.Run(running); err != nil {

@@ -32,7 +32,7 @@ func (s *Server) startServices() {
 		return nil, s.keys.MissingError()
 	}
 	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
-		Admit: s.jobAPI.gate.admit, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
+		Admit: s.jobAPI.gate.admit, TryPlan: s.jobAPI.tryPlan, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
@@ -48,6 +48,7 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		}),
 		"saved.show":   to(jobs.Show),
 		"saved.save":   to(jobs.Save),
+		"saved.plan":   to(s.jobAPI.tryPlanHere),
 		"saved.act":    to(jobs.Act),
 		"saved.remove": done(jobs.Remove),
 

@@ -276,6 +276,7 @@ func (a *jobAPI) asPlanned(row state.Job) (*job.File, string, error) {
 }
 
 func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, common plugin.Job) (*plan.Plan, error) {
+	defer a.crashes.Enter(row.ID)()
 	log := common.Log
 	if err := submit.PlaceAsShown(file); err != nil { // errors then name the line of the stored text
 		log.Debug("the lines of the job file are not known", "error", err)

@@ -99,7 +99,7 @@ func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func
 	if err != nil || s.Alert == "" {
 		return err
 	}
-	status, problem, err := Outcome(ctx, jobs, s)
+	status, _, err := Outcome(ctx, jobs, s)
 	if err != nil || !status.Ended() {
 		return err
 	}
@@ -111,11 +111,29 @@ func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func
 	if err != nil {
 		return err
 	}
-	if err := alert.SendHook(ctx, to, messageOf(s, status, problem, where)); err != nil {
+	cause := ""
+	if status == state.Failed {
+		if cause, err = causeOf(ctx, jobs, s); err != nil {
+			return err
+		}
+	}
+	if err := alert.SendHook(ctx, to, messageOf(s, status, cause, where)); err != nil {
 		return err
 	}
 	_, err = jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Alerted = failed; return nil })
 	return err
+}
+
+// causeOf says why the newest start of a schedule has failed, without the text of its error, which may quote a row.
+func causeOf(ctx context.Context, jobs *state.Jobs, s state.SavedJob) (string, error) {
+	j, err := jobs.Job(ctx, s.JobID)
+	if errors.Is(err, state.ErrNotFound) {
+		return "the job did not start", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return alert.CauseOf(ctx, jobs, j.ID, j.RunNo, j.Error)
 }
 
 func messageOf(s state.SavedJob, status state.Status, problem, where string) alert.HookMessage {
@@ -127,7 +145,7 @@ func messageOf(s state.SavedJob, status state.Status, problem, where string) ale
 	case state.Canceled:
 		m.Text = fmt.Sprintf("Seikan job %s on %s was canceled.", s.Name, where)
 	default:
-		m.Text = fmt.Sprintf("Seikan job %s on %s failed: %s", s.Name, where, problem)
+		m.Text = fmt.Sprintf("Seikan job %s on %s failed: %s. `seikan schedule list -o json` has the full error.", s.Name, where, problem)
 	}
 	return m
 }

@@ -23,6 +23,7 @@ const (
 // FailureHistory counts the attempts of a pipeline that ended early in its current run.
 type FailureHistory struct {
 	Failures, Offline, Moved int64
+	Panics                   int64 // among Failures
 	Last                     FailureReason
 }
 
@@ -46,7 +47,19 @@ type Failure struct {
 	// Line of the job file as submit.Shown formats it, from 1: of the option that is wrong, or else of the plugin's block.
 	Line      int  `json:"line,omitempty"`
 	Permanent bool `json:"permanent,omitempty"` // a retry cannot fix it
+	// Summary says what kind of error it is. Alerts show it, so it never quotes an error or a row.
+	Summary string `json:"summary,omitempty"`
+	Option  string `json:"option,omitempty"`  // of the job file, if the error is about one
+	Crashed string `json:"crashed,omitempty"` // the process of Node that the job has crashed
 }
+
+// How the errors of some runs begin.
+const (
+	// CrashesNodes is the error of a run that was stopped because it crashed nodes.
+	CrashesNodes = "the job has crashed nodes"
+	// ProcessEnded is the error of a run without a cluster whose process was killed.
+	ProcessEnded = "the process that ran the job ended before the job did"
+)
 
 // attemptFailure is the detail of an event of a pipeline. FailureHistory relies on the order of the fields.
 type attemptFailure struct {
@@ -71,7 +84,7 @@ func (j *Jobs) failureEvent(p Pipeline, f FailureReason) db.Statement {
 
 // FailureHistory counts the attempts that ended early since a time.
 func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64, since time.Time) (FailureHistory, error) {
-	rows, err := j.query(ctx, `SELECT kind, count(*) FROM event WHERE job_id = ? AND at_ms >= ? AND kind IN (?, ?, ?) AND detail LIKE ?
+	rows, err := j.query(ctx, `SELECT kind, count(*), sum(instr(detail, '"stack":') > 0) FROM event WHERE job_id = ? AND at_ms >= ? AND kind IN (?, ?, ?) AND detail LIKE ?
 		AND run_no = (SELECT run_no FROM job WHERE id = ?) GROUP BY kind ORDER BY max(id)`,
 		jobID, since.UnixMilli(), string(ReasonFailure), string(ReasonOffline), string(ReasonMoved), failureDetail(pipeline)+"%", jobID)
 	var out FailureHistory
@@ -79,7 +92,7 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 		out.Last = FailureReason(r.text())
 		switch n := r.number(); out.Last {
 		case ReasonFailure:
-			out.Failures = n
+			out.Failures, out.Panics = n, r.number()
 		case ReasonOffline:
 			out.Offline = n
 		case ReasonMoved:
@@ -89,18 +102,58 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 	return out, err
 }
 
+// AddFailure records an error of the job's current run that belongs to no pipeline and does not end the run.
+func (j *Jobs) AddFailure(ctx context.Context, jobID, message string, f Failure) error {
+	return j.AddEvent(ctx, jobID, string(ReasonFailure), message, detailOf(f))
+}
+
+// AddCrash records that the job's current run has crashed the process f.Crashed, and returns how many processes the run has crashed
+// from a window before that until now. A process counts once, however often it is recorded.
+func (j *Jobs) AddCrash(ctx context.Context, jobID string, at time.Time, f Failure, window time.Duration) (int64, error) {
+	event := Event{JobID: jobID, At: at, Kind: string(ReasonOffline), Message: f.RootCause, Detail: detailOf(f)}
+	if err := j.AddEvents(ctx, []Event{event}); err != nil {
+		return 0, err
+	}
+	rows, err := j.query(ctx, `SELECT count(DISTINCT iif(json_valid(detail), json_extract(detail, '$.crashed'), NULL)) FROM event
+		WHERE job_id = ? AND kind = ? AND at_ms >= ? AND run_no = (SELECT run_no FROM job WHERE id = ?)`,
+		jobID, string(ReasonOffline), at.Add(-window).UnixMilli(), jobID)
+	if err != nil {
+		return 0, err
+	}
+	return rows[0].number(), nil
+}
+
+// RecentFailures returns the details of up to limit failures of a run since a time, the newest first.
+func (j *Jobs) RecentFailures(ctx context.Context, jobID string, runNo int64, since time.Time, limit int) ([]Failure, error) {
+	return list(ctx, j, scanFailure, "SELECT detail FROM event WHERE job_id = ? AND run_no = ? AND kind = ? AND at_ms >= ? ORDER BY id DESC LIMIT ?",
+		jobID, runNo, string(ReasonFailure), since.UnixMilli(), int64(limit))
+}
+
+// FailureOf returns the details of the error with which a run has ended, or zero if none were recorded.
+func (j *Jobs) FailureOf(ctx context.Context, jobID string, runNo int64, message string) (Failure, error) {
+	found, err := list(ctx, j, scanFailure, "SELECT detail FROM event WHERE job_id = ? AND run_no = ? AND kind = ? AND instr(?, message) > 0 ORDER BY id DESC LIMIT 1",
+		jobID, runNo, string(ReasonFailure), message)
+	if len(found) == 0 {
+		return Failure{}, err
+	}
+	return found[0], err
+}
+
+func scanFailure(r *row) Failure {
+	var f Failure
+	if json.Unmarshal([]byte(r.text()), &f) != nil {
+		return Failure{}
+	}
+	return f
+}
+
 // Cause returns one line that says why a run ended with an error: the root cause if it is recorded, otherwise the start of the error.
 func (j *Jobs) Cause(ctx context.Context, jobID string, runNo int64, message string) (string, error) {
 	if message == "" {
 		return "", nil
 	}
-	rows, err := j.query(ctx, "SELECT detail FROM event WHERE job_id = ? AND run_no = ? AND kind = ? AND instr(?, message) > 0 ORDER BY id DESC LIMIT 1",
-		jobID, runNo, string(ReasonFailure), message)
-	var f Failure
-	if len(rows) > 0 && json.Unmarshal([]byte(rows[0].text()), &f) == nil && f.RootCause != "" {
-		message = f.RootCause
-	}
-	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
+	f, err := j.FailureOf(ctx, jobID, runNo, message)
+	line, _, _ := strings.Cut(strings.TrimSpace(cmp.Or(f.RootCause, message)), "\n")
 	return line, err
 }
 

@@ -65,3 +65,30 @@ func TestFailureIsRecordedWithItsDetails(t *testing.T) {
 		t.Errorf("%d failures of pipeline 1", got.Failures)
 	}
 }
+
+func TestCrashesCountOnceAndForAWindow(t *testing.T) {
+	t.Parallel()
+	ctx, j := t.Context(), newJobs(t)
+	running(t, j, "1")
+	p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
+	p.Status, p.Error = PipelineFailed, "node a was lost"
+	must[Pipeline](t)(j.SavePipeline(ctx, p, ReasonOffline))
+	began := j.now()
+	for _, c := range []struct {
+		process string
+		after   time.Duration
+		want    int64
+	}{{"a.1", 0, 1}, {"a.1", 0, 1}, {"b.1", 30 * time.Minute, 2}, {"a.2", 61 * time.Minute, 2}, {"a.3", 62 * time.Minute, 3}} {
+		crash := Failure{RootCause: "panic", Stack: "main.main()", Crashed: c.process}
+		if got := must[int64](t)(j.AddCrash(ctx, "1", began.Add(c.after), crash, time.Hour)); got != c.want {
+			t.Errorf("%+v: %d crashes", c, got)
+		}
+	}
+	p = must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
+	p.Status, p.Error, p.Failure = PipelineFailed, "a caught panic", &Failure{Stack: "main.main()"}
+	must[Pipeline](t)(j.SavePipeline(ctx, p, ReasonFailure))
+	want := FailureHistory{Failures: 1, Panics: 1, Offline: 1, Last: ReasonFailure}
+	if got := must[FailureHistory](t)(j.FailureHistory(ctx, "1", 1, time.Time{})); got != want {
+		t.Errorf("%+v, not %+v", got, want)
+	}
+}

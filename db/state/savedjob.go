@@ -108,6 +108,15 @@ func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
 	return all[0], nil
 }
 
+// IsContinuous reports whether a job is the newest start of a saved job with the trigger continuous.
+func (j *Jobs) IsContinuous(ctx context.Context, jobID string) (bool, error) {
+	found, _, err := j.savedJobs(ctx, savedColumns, "WHERE job_id = ?", jobID)
+	if errors.Is(err, ErrUpgrading) {
+		return false, nil
+	}
+	return len(found) > 0 && found[0].Continuous, err
+}
+
 // SaveJob lets edit change a saved job, whose Version is 0 if it is new. A changed Job becomes the next version. A changed schedule
 // has its first start after now. edit is called again after a concurrent change.
 func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error) (SavedJob, error) {

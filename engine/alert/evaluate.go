@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -12,7 +13,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Facts are what the rules are applied to.
+// Facts are what the rules are applied to. Their texts become part of alerts, so none may quote an error or a row.
 type Facts struct {
 	Now       time.Time
 	Jobs      map[string]*JobFacts     // by name: the saved and running jobs, and those with an alert or a rule
@@ -31,6 +32,7 @@ type JobFacts struct {
 	Unsynced          int             // tables that need a resync
 	Difference        string          // one that the last comparison has found
 	Recovered         bool            // the streaming run has completed a checkpoint
+	Outage            string          // what keeps failing, once a run that is retried without limit has used up the usual retries
 }
 
 func (j *JobFacts) running() bool { return j.Run.ID != "" && !j.Run.Status.Ended() }
@@ -125,7 +127,7 @@ func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func
 func afterRun(r state.AlertRule, e EndedRun) verdict {
 	switch {
 	case r.Kind == Failed && e.Status == state.Failed:
-		return verdict{cause: cmp.Or(withoutValues(e.Cause), "unknown")}
+		return verdict{cause: cmp.Or(e.Cause, "unknown")}
 	case r.Kind == RejectedRows && e.Rejected > r.Threshold && e.Status == state.Finished:
 		return holds("rejected rows: %d", e.Rejected)
 	}
@@ -138,7 +140,7 @@ func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.T
 	case j.Saved.Paused:
 		return moot("the job is paused")
 	case r.Kind == OutOfSync && j.Difference != "":
-		return verdict{cause: withoutValues(j.Difference)}
+		return verdict{cause: j.Difference}
 	case r.Kind == OutOfSync && j.Run.Mode == "BATCH":
 		return verdict{clear: true}
 	case r.Kind == MissedStart:
@@ -181,11 +183,18 @@ func missedStart(j *JobFacts) verdict {
 	return verdict{clear: true}
 }
 
+// keepsFailing begins the cause of an alert about JobFacts.Outage.
+const keepsFailing = "the job keeps failing, and is retried until it works: "
+
 // whileRunning clears a threshold only well below it, so that a value near it does not send message after message.
 func whileRunning(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 	span := func(ms int64) time.Duration { return (time.Duration(ms) * time.Millisecond).Round(time.Second) }
 	switch {
 	case r.Kind == Failed:
+		return verdict{clear: j.Recovered}
+	case r.Kind == Stalled && j.Outage != "":
+		return verdict{cause: keepsFailing + j.Outage}
+	case r.Kind == Stalled && strings.HasPrefix(open.Cause, keepsFailing): // an attempt may run for a while before it fails, too
 		return verdict{clear: j.Recovered}
 	case r.Kind == OutOfSync && j.Unsynced > 0:
 		return holds("tables that may differ from the source: %d", j.Unsynced)

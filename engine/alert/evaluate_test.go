@@ -1,14 +1,19 @@
 package alert
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"net"
 	"strings"
 	"testing"
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/conf"
 	"seikan/engine/master"
 	"seikan/engine/plugin"
+	"seikan/engine/task"
 )
 
 func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
@@ -61,16 +66,42 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 	}
 }
 
+func TestAnOutageEndsWithACheckpoint(t *testing.T) {
+	t.Parallel()
+	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
+	rule := state.AlertRule{Kind: Stalled}
+	open := state.Alert{Cause: whileRunning(rule, &JobFacts{Run: run, Outage: "away"}, state.Alert{}).cause}
+	if !strings.HasSuffix(open.Cause, "away") {
+		t.Fatalf("the cause is %q", open.Cause)
+	}
+	attempt := JobFacts{Run: run, Rate: &master.JobRate{}, Counted: true, Written: 5}
+	if whileRunning(rule, &attempt, open).clear {
+		t.Error("the next attempt has resolved the alert")
+	}
+	if attempt.Recovered = true; !whileRunning(rule, &attempt, open).clear {
+		t.Error("a checkpoint has not resolved the alert")
+	}
+}
+
+type serverError struct{ code, text string }
+
+func (e serverError) Error() string    { return e.text }
+func (e serverError) SQLState() string { return e.code }
+
 func TestCausesHaveNoRowData(t *testing.T) {
 	t.Parallel()
-	for cause, kept := range map[string]string{
-		`duplicate key value violates unique constraint "users_pkey"; DETAIL: Key (mail)=(PRIVATE) already exists.`: `constraint "users_pkey"`,
-		`Error 1062 (23000): Duplicate entry 'PRIVATE' for key 'users.PRIMARY'`:                                     `key 'users.PRIMARY'`,
-		`line 3: column "age": "PRIVATE" is not an int`:                                                             `column "age"`,
-		`connect to postgres://etl:PRIVATE@db/shop: refused`:                                                        "refused",
+	for want, err := range map[string]error{
+		"a row violates a constraint (SQLSTATE 23505)":   serverError{"23505", `duplicate key value violates unique constraint "users_pkey"; DETAIL: Key (mail)=(PRIVATE) already exists.`},
+		"the database rejected a value (SQLSTATE 22P02)": serverError{"22P02", `invalid input syntax for type integer: "a "PRIVATE" b"`},
+		"an error occurred (SQLSTATE P0001)":             serverError{"P0001", "PRIVATE is not allowed"},
+		"an error occurred":                              errors.New(`Error 1062 (23000): Duplicate entry 'O' PRIVATE' for key 'users.PRIMARY'`),
+		"a file or directory does not exist":             &fs.PathError{Op: "open", Path: "/out/city=PRIVATE", Err: fs.ErrNotExist},
+		"a server cannot be reached":                     fmt.Errorf("connect to postgres://etl:PRIVATE@db/shop: %w", &net.OpError{Op: "dial", Err: errors.New("refused")}),
+		"a source, transform or sink cannot work as configured (LocalFile, option schema, line 7 of the job file, CFG-040)": conf.Diagnostic{
+			Code: "CFG-040", Plugin: "source/LocalFile", Option: "schema", Pos: conf.Pos{Line: 7}, Message: `line 3: column "age": "PRIVATE" is not an int`},
 	} {
-		if got := withoutValues(cause); strings.Contains(got, "PRIVATE") || !strings.Contains(got, kept) {
-			t.Errorf("%s becomes %s", cause, got)
+		if got := describe(*task.Describe(err), ""); got != want {
+			t.Errorf("%v becomes %q, not %q", err, got, want)
 		}
 	}
 }

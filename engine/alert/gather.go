@@ -21,8 +21,9 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 	saved, savedErr := m.Jobs.SavedJobHeads(ctx)
 	runs, runsErr := m.Jobs.JobHeads(ctx)
 	tables, tablesErr := m.Jobs.CountTables(ctx)
+	waiting, waitingErr := m.Master.Waiting()
 	rates, err := m.Master.Rates()
-	if err = cmp.Or(savedErr, runsErr, tablesErr, err); err != nil {
+	if err = cmp.Or(savedErr, runsErr, tablesErr, waitingErr, err); err != nil {
 		return f, err
 	}
 	job := func(name string) *JobFacts {
@@ -59,12 +60,20 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 		if rate, known := rates[run.ID]; known {
 			j.Rate = &rate
 		}
+		if master.IsRetrying(waiting[run.ID]) {
+			if j.Outage, err = m.outage(ctx, run, f.Now); err != nil {
+				return f, err
+			}
+		}
 	}
 	differences, err := m.Jobs.Differences(ctx)
 	if err != nil {
 		return f, err
 	}
 	for _, d := range differences {
+		if d.Table == state.AllTables { // its text quotes the error
+			d.Difference = "the scheduled comparison failed"
+		}
 		job(d.Job).Difference = d.Difference
 	}
 	for _, a := range slices.Backward(firing) { // the newest alert of a job decides
@@ -88,8 +97,10 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 	}
 	for _, run := range cursor.Ended {
 		e := EndedRun{Name: nameOf(run.JobID, run.Name), JobID: run.JobID, Status: run.Status}
-		if e.Cause, err = m.Jobs.Cause(ctx, run.JobID, run.RunNo, run.Error); err != nil {
-			return f, err
+		if run.Status == state.Failed {
+			if e.Cause, err = CauseOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error); err != nil {
+				return f, err
+			}
 		}
 		var counters map[string]int64
 		if json.Unmarshal([]byte(run.Metrics), &counters) == nil {
@@ -106,6 +117,18 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 		return f, errors.New("the members of the cluster are unknown")
 	}
 	return f, nil
+}
+
+// outageFailures is how many failures within an hour end a job with the default job.retry.times.
+const outageFailures = 4
+
+// outage returns JobFacts.Outage of a run that waits for a retry.
+func (m *Monitor) outage(ctx context.Context, run state.Job, now time.Time) (string, error) {
+	failures, err := m.Jobs.RecentFailures(ctx, run.ID, run.RunNo, now.Add(-time.Hour), outageFailures)
+	if len(failures) < outageFailures {
+		return "", err
+	}
+	return describe(failures[0], ""), err
 }
 
 func (m *Monitor) offline(now time.Time) map[string]time.Duration {

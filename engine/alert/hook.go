@@ -21,8 +21,8 @@ type HookMessage struct {
 	Job    string    `json:"job"`
 	ID     string    `json:"id,omitempty"` // of the run; empty if it did not start
 	Status string    `json:"status"`
-	Error  string    `json:"error,omitempty"`
-	Start  time.Time `json:"start"` // as planned
+	Error  string    `json:"error,omitempty"` // see CauseOf
+	Start  time.Time `json:"start"`           // as planned
 	Text   string    `json:"text"`
 }
 

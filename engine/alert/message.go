@@ -2,13 +2,11 @@ package alert
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/secret"
 )
 
 // Message is what a channel receives. A webhook gets it as JSON.
@@ -59,20 +57,4 @@ func clip(text string, bytes int) string {
 		return text
 	}
 	return strings.ToValidUTF8(text[:bytes], "") + "…"
-}
-
-var (
-	rowDetail  = regexp.MustCompile(`(?is)[\s,;:]*(?:\bdetail:|failing row|\bkey \(.*\)=\(|\brow: |\bvalue: |\{).*`)
-	quotedText = regexp.MustCompile(`(?i)(\b(?:table|relation|column|field|user|role|constraint|database|schema|option|topic|slot|publication|connection|for key) )?(?:"(?:[^"\\]|\\.)*"|\B'.*?'\B)`)
-)
-
-// withoutValues removes from an error what may be row data: details about the row, and quoted text other than the names of objects.
-func withoutValues(cause string) string {
-	cause = quotedText.ReplaceAllStringFunc(cause, func(quoted string) string {
-		if quoted[0] == '"' || quoted[0] == '\'' {
-			return `"…"`
-		}
-		return quoted
-	})
-	return clip(rowDetail.ReplaceAllString(secret.Mask(cause), " …"), maxCause)
 }

@@ -44,8 +44,8 @@ type Kind struct {
 
 // Kinds are the kinds of rules by name.
 var Kinds = map[string]Kind{
-	Failed:       {"", 0, "Job %s failed", "Job %s works again", "Fix the cause, then resume or rerun the job."},
-	Stalled:      {"", 0, "Job %s is stalled", "Job %s is no longer stalled", "Check the target for locks and outages."},
+	Failed:       {"", 0, "Job %s failed", "Job %s works again", "Read the error on the job's page and fix its cause, then resume or rerun the job."},
+	Stalled:      {"", 0, "Job %s is stalled", "Job %s is no longer stalled", "Check the source and the target for locks and outages."},
 	Lag:          {Seconds, 300, "Job %s is lagging", "Job %s has caught up", "Look for the bottleneck in the graph of the job."},
 	OutOfSync:    {"", 0, "Job %s has tables that are out of sync", "The tables of job %s are in sync", "Copy these tables again."},
 	RetainedLog:  {Percent, 80, "The retained log of job %s is near its limit", "The retained log of job %s is below its limit", "Raise the limit on the source before it deletes unread changes."},

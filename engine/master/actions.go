@@ -38,6 +38,12 @@ func (l *leadership) act(ctx context.Context, actions []Action) (acted bool, err
 	l.mu.Unlock()
 	for _, id := range l.waitingLog.due(held, l.now()) {
 		l.cluster.Log.Warn("the job waits", "job", id, "reason", held[id])
+		if !IsRetrying(held[id]) {
+			continue
+		}
+		if err := l.jobs.AddEvent(ctx, id, state.WarningKind, held[id], ""); err != nil {
+			return false, err
+		}
 	}
 	var done atomic.Int64
 	group, inner := errgroup.WithContext(ctx)

@@ -83,7 +83,7 @@ func (d *decider) job(j JobSnapshot, blocked *bool) {
 		case j.Missing != "":
 			d.do(Hold{id, j.Missing})
 		case d.overdue(j):
-			d.fail(j, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)), &state.Failure{})
+			d.failFor(j, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)))
 		case !j.Planning:
 			d.do(Plan{id})
 		}
@@ -103,6 +103,11 @@ func (d *decider) fail(j JobSnapshot, reason string, details *state.Failure) {
 	m := moveTo(j, state.Failing)
 	m.Error, m.Failure = reason, details
 	d.do(Move{j.Job.ID, m})
+}
+
+// failFor is fail for a reason of the master's own, which quotes no error.
+func (d *decider) failFor(j JobSnapshot, reason string) {
+	d.fail(j, reason, &state.Failure{Summary: reason})
 }
 
 // behindAnother is why most jobs of a queue wait.
@@ -135,7 +140,7 @@ func (d *decider) pending(j JobSnapshot, blocked *bool) {
 	case j.Job.Status != state.Pending && j.Job.Status != state.Scheduled:
 		d.queue(j, "") // so that its plan can be inspected
 	default:
-		d.fail(j, "NoEnoughResourceException: "+reason, &state.Failure{})
+		d.failFor(j, "NoEnoughResourceException: "+reason)
 	}
 }
 
@@ -172,7 +177,7 @@ func step(j JobSnapshot, s state.Status) state.Move {
 // stopBeforeStart ends a job that was told to stop before it started.
 func (d *decider) stopBeforeStart(j JobSnapshot) {
 	if j.Job.Desired != state.WantCancel && j.Job.RestoredFrom != "" { // canceling would delete the checkpoints it was restored from
-		d.fail(j, "stopped before it ran; its checkpoints are kept", &state.Failure{})
+		d.failFor(j, "stopped before it ran; its checkpoints are kept")
 		return
 	}
 	d.do(Move{j.Job.ID, moveTo(j, state.Canceling)})
@@ -192,7 +197,7 @@ func (d *decider) running(j JobSnapshot) {
 		return
 	}
 	if limit := j.Summary.DirtyMaxCount; limit > 0 && j.Dirty > limit { // each coordinator sees only its own pipeline
-		d.fail(j, fmt.Sprintf("%d rejected rows in all pipelines exceed env.dirty.max-count = %d", j.Dirty, limit), &state.Failure{})
+		d.failFor(j, fmt.Sprintf("%d rejected rows in all pipelines exceed env.dirty.max-count = %d", j.Dirty, limit))
 		return
 	}
 	_, prepares := j.Pipelines[0]
@@ -230,7 +235,7 @@ func (d *decider) running(j JobSnapshot) {
 // failOverdueSavepoint fails a job whose savepoint takes too long.
 func (d *decider) failOverdueSavepoint(j JobSnapshot) {
 	if j.Job.Status == state.DoingSavepoint && d.overdue(j) {
-		d.fail(j, fmt.Sprintf("the savepoint took longer than %v; restore the job from its latest checkpoint (-r)", timeLimit(j)), &state.Failure{})
+		d.failFor(j, fmt.Sprintf("the savepoint took longer than %v; restore the job from its latest checkpoint (-r)", timeLimit(j)))
 	}
 }
 

@@ -148,6 +148,29 @@ func TestRetriesBackOffAndEnd(t *testing.T) {
 	}
 }
 
+func TestAContinuousJobIsRetriedWithoutLimit(t *testing.T) {
+	t.Parallel()
+	failed := func(ago time.Duration, change func(*JobSnapshot, *PipelineSnapshot)) *table {
+		return facts().node("a").node("b").job("1", state.Running, placed(state.PipelineFailed, ago), func(j *JobSnapshot) {
+			p := j.Pipelines[1]
+			p.Failures = state.FailureHistory{Failures: 50, Last: state.ReasonFailure}
+			p.Outlasts, p.Outage = true, "away"
+			change(j, &p)
+			j.Pipelines[1] = p
+		})
+	}
+	const holds, begins, fails = "1 holds: away", "\n1/1 begins on a:5801 b:5801", "1 is FAILING within 1m30s pipeline 1:"
+	same := func(*JobSnapshot, *PipelineSnapshot) {}
+	failed(time.Minute-time.Millisecond, same).want(t, holds)
+	failed(time.Minute, same).want(t, holds+begins)
+	failed(time.Second, func(j *JobSnapshot, _ *PipelineSnapshot) { j.Summary.RetryWaitMS = 0 }).want(t, holds)
+	failed(0, func(_ *JobSnapshot, p *PipelineSnapshot) { p.Row.Permanent = true }).want(t, holds+"\n"+fails)
+	failed(0, func(_ *JobSnapshot, p *PipelineSnapshot) { p.Failures.Panics = 4 }).want(t, holds+"\n"+fails)
+	failed(0, func(j *JobSnapshot, _ *PipelineSnapshot) {
+		j.Job.Status, j.Job.Desired = state.DoingSavepoint, state.WantSavepoint
+	}).want(t, fails)
+}
+
 func TestPipelineLeavesADrainingNodeFromACheckpoint(t *testing.T) {
 	t.Parallel()
 	on := func(since time.Duration, s state.PipelineStatus) *table {

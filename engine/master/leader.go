@@ -10,7 +10,7 @@
 //
 // Workers connect in session.go: they report their tasks, and each answer renews their lease (lease.go).
 // pipeline.go has the rules for one pipeline, placement.go and capacity.go choose its nodes, stop.go ends a job,
-// retry.go and timelimits.go say when to retry and to give up. local.go runs
+// retry.go, outage.go, crashes.go and timelimits.go say when to retry and to give up. local.go runs
 // a job without a cluster.
 package master
 
@@ -41,6 +41,8 @@ type Cluster struct {
 	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
 	// Missing says what a job needs that this node does not have, "" if nothing; may be nil.
 	Missing func(jobID string) string
+	// Outlasts reports whether a job is retried for as long as its errors are not permanent, instead of job.retry.times; may be nil.
+	Outlasts func(ctx context.Context, jobID string) (bool, error)
 
 	Node  string // this node's ID
 	Lease time.Duration

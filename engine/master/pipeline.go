@@ -18,6 +18,9 @@ func (d *decider) pipeline(j JobSnapshot, p PipelineSummary, tasks []string) boo
 		d.begin(j, p, tasks)
 		return false
 	}
+	if f.Outage != "" && j.Job.Desired == state.WantRun {
+		d.do(Hold{j.Job.ID, f.Outage})
+	}
 	switch f.Row.Status {
 	case state.PipelineFinished:
 		return true
@@ -60,7 +63,7 @@ func (d *decider) save(f PipelineSnapshot, s Save) {
 // restart starts a failed pipeline again once its retry is due and no task of its last attempt can still be
 // running.
 func (d *decider) restart(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, tasks []string) {
-	wait, giveUp := j.Summary.retry().after(f.Failures)
+	wait, giveUp := retryOf(j, f).after(f.Failures)
 	if f.Row.Permanent || giveUp {
 		d.fail(j, fmt.Sprintf("pipeline %d: %s", p.ID, f.Row.Error), nil)
 		return

@@ -5,8 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/clock"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/secret"
 	"seikan/engine/task"
 )
 
@@ -15,6 +17,7 @@ type planning struct {
 	begun, done bool
 	summary     *PlanSummary
 	err         error
+	outage      string // why the job waits, while planning is repeated
 }
 
 // plansAtOnce limits how many plans are made at the same time. Each may connect to the job's systems, and a
@@ -39,47 +42,62 @@ func (p *planner) start(ctx context.Context, id string) {
 	p.plans[id] = work
 	p.mu.Unlock()
 	go func() {
-		select {
-		case p.slots <- struct{}{}:
-		case <-ctx.Done():
-			return
-		}
-		within, cancel := context.WithTimeout(ctx, planWithin)
-		defer cancel()
-		context.AfterFunc(within, func() { <-p.slots }) // even when a plugin ignores its context
-		p.mu.Lock()
-		work.begun = true
-		wanted := p.plans[id] == work
-		p.mu.Unlock()
-		if !wanted { // the job has ended in the meantime
-			return
-		}
-		job, err := p.jobs.Job(within, id)
-		if err != nil { // not the job's fault: a later step plans it again
-			p.cluster.Log.Warn("cannot plan job: the state store does not respond; retrying", "job", id, "error", err)
-			p.forget(id, work)
-			return
-		}
-		var s *PlanSummary
-		err = task.CatchPanic(p.cluster.Log, func() error {
-			built, err := p.cluster.Plan(within, job, p.cluster.Log)
-			if err == nil {
-				for _, w := range built.Warnings {
-					p.cluster.Log.Warn(w.Error(), "job", id)
-				}
-				s = Summarize(built)
-				s.Baseline = baselineFromManifests(within, p.jobs, p.cluster.Blobs, job, built, p.cluster.Log)
+		for failures := int64(1); p.try(ctx, id, work); failures++ {
+			if clock.Sleep(ctx, planRetry.pause(failures)) != nil {
+				return
 			}
-			return err
-		})
-		if ctx.Err() != nil { // leadership has ended, which is not the job's fault either
-			return
 		}
-		p.mu.Lock()
-		work.done, work.summary, work.err = true, s, err
-		p.mu.Unlock()
-		p.wakeUp()
 	}()
+}
+
+// try plans a job once, and reports whether it should be planned again.
+func (p *planner) try(ctx context.Context, id string, work *planning) (again bool) {
+	select {
+	case p.slots <- struct{}{}:
+	case <-ctx.Done():
+		return false
+	}
+	within, cancel := context.WithTimeout(ctx, planWithin)
+	defer cancel()
+	context.AfterFunc(within, func() { <-p.slots }) // even when a plugin ignores its context
+	p.mu.Lock()
+	work.begun = true
+	wanted := p.plans[id] == work
+	p.mu.Unlock()
+	if !wanted { // the job has ended in the meantime
+		return false
+	}
+	job, err := p.jobs.Job(within, id)
+	if err != nil { // not the job's fault: a later step plans it again
+		p.cluster.Log.Warn("cannot plan job: the state store does not respond; retrying", "job", id, "error", err)
+		p.forget(id, work)
+		return false
+	}
+	var s *PlanSummary
+	err = task.CatchPanic(p.cluster.Log, func() error {
+		built, err := p.cluster.Plan(within, job, p.cluster.Log)
+		if err == nil {
+			for _, w := range built.Warnings {
+				p.cluster.Log.Warn(w.Error(), "job", id)
+			}
+			s = Summarize(built)
+			s.Baseline = baselineFromManifests(within, p.jobs, p.cluster.Blobs, job, built, p.cluster.Log)
+		}
+		return err
+	})
+	again = p.waitsOut(ctx, id, err)
+	if ctx.Err() != nil { // leadership has ended, which is not the job's fault either
+		return false
+	}
+	p.mu.Lock()
+	if again {
+		work.outage = retryingAfter(secret.Mask(err.Error()))
+	} else {
+		*work = planning{begun: true, done: true, summary: s, err: err}
+	}
+	p.mu.Unlock()
+	p.wakeUp()
+	return again
 }
 
 func (p *planner) forget(id string, work *planning) {

@@ -64,6 +64,10 @@ type PipelineSnapshot struct {
 	Since     time.Duration        // when this master first saw the row's status
 	// SinceGeneration is the first generation of desired tasks made from that status.
 	SinceGeneration uint64
+	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
+	Outlasts bool
+	// Outage is why such a pipeline waits, from a failure until it runs again.
+	Outage string
 }
 
 func (f PipelineSnapshot) tasks() []string {

@@ -33,6 +33,8 @@ type observedStatus struct {
 	at         time.Duration
 	generation uint64
 	failures   state.FailureHistory
+	outlasts   bool
+	outage     string
 }
 
 func newStateCache(jobs *state.Jobs) *stateCache {
@@ -86,6 +88,9 @@ func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
 			j.Missing = l.cluster.Missing(row.Job.ID)
 		}
 		p := l.planner.plans[row.Job.ID]
+		if p != nil && j.Missing == "" {
+			j.Missing = p.outage
+		}
 		if queued := p != nil && !p.begun; (j.Missing != "" || queued) && j.Job.Status == state.Initializing { // the time limit for planning has not started
 			j.Since = f.Now
 			known[row.Job.ID].since, known[row.Job.ID].snapshot.Since = f.Now, f.Now
@@ -144,10 +149,13 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 		f.Names = slices.Sorted(maps.Keys(f.Placement))
 		s, ok := k.seen[p.ID]
 		if !ok || s.status != p.Status || s.attempt != p.Attempt {
+			before := s
 			s = observedStatus{status: p.Status, attempt: p.Attempt, at: now, generation: l.workers.desired.generation + 1}
+			if starting := !p.Status.Ended() && p.Status != state.PipelineRunning; starting && k.row != nil && k.row.Job.RunNo == p.RunNo {
+				s.outage = before.outage
+			}
 			if out.Summary != nil && (p.Status == state.PipelineFailed || p.Status == state.PipelineCanceled) {
-				var err error
-				if s.failures, err = l.jobs.FailureHistory(ctx, row.Job.ID, p.ID, time.Now().Add(-out.Summary.retry().window())); err != nil {
+				if err := l.observeFailure(ctx, &s, p, out.Summary.retry()); err != nil {
 					return err
 				}
 			}
@@ -157,6 +165,7 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 			}
 		}
 		f.Since, f.SinceGeneration, f.Failures = s.at, s.generation, s.failures
+		f.Outlasts, f.Outage = s.outlasts, s.outage
 		out.Pipelines[int(p.ID)] = f
 	}
 	l.counters.expect(row.Job.ID, out.Pipelines)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"unicode"
@@ -66,6 +67,9 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	if err != nil {
 		return out, err
 	}
+	if err := v.planFirst(ctx, r, run); err != nil {
+		return out, err
+	}
 	var refused error // without the prefix that SaveJob adds
 	_, err = v.Jobs.SaveJob(ctx, r.Name, func(stored *state.SavedJob) error {
 		s := *stored
@@ -88,6 +92,38 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	}
 	out.Job, err = v.advance(ctx, r.Name)
 	return out, err
+}
+
+// planFirst refuses a request that would stop a running job for a version that cannot be planned.
+func (v *Service) planFirst(ctx context.Context, r Request, run state.Submit) error {
+	if run.Mode != streaming {
+		return nil
+	}
+	s, err := v.Jobs.SavedJob(ctx, r.Name)
+	if err != nil && !errors.Is(err, state.ErrNotFound) {
+		return err
+	}
+	before := s
+	if err := v.edit(ctx, &s, r, run); err != nil {
+		return err
+	}
+	restarts := s.Request == state.RequestApply || s.Request == state.RequestStartOver
+	if !restarts || s.Request == before.Request && s.Job == before.Job {
+		return nil
+	}
+	f, err := v.facts(ctx, s)
+	if err != nil || !f.Running {
+		return err
+	}
+	row := state.Job{ID: s.JobID, Name: run.Name, Text: fillStart(run.Text, v.Now()), TextFormat: run.TextFormat}
+	if s.Request == state.RequestStartOver { // without the checkpoints of the present run
+		row.ID = v.NewID()
+	}
+	problem, err := v.TryPlan(ctx, row)
+	if err != nil || problem == "" {
+		return err
+	}
+	return submit.Invalid("the new version cannot be planned, so it was not saved and the job keeps running: %s", problem)
 }
 
 // newVersion returns the version that a request saves, and completes the request's name.

@@ -27,8 +27,10 @@ type Service struct {
 	Upgraded func(context.Context) error                    // fails while a node knows only schedules
 	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
 	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
-	Now      func() time.Time
-	Log      *slog.Logger
+	// TryPlan plans a job without starting it, and returns why that fails, or "".
+	TryPlan func(context.Context, state.Job) (problem string, err error)
+	Now     func() time.Time
+	Log     *slog.Logger
 }
 
 // The triggers.

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -98,6 +99,7 @@ func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action
 	resumable := last.Status == state.Failed || last.Status == state.SavepointDone
 	requested, streaming := request == state.RequestRun || request == state.RequestApply, last.Mode == "STREAMING"
 	lost := s.Continuous && s.JobID != "" && last.ID == "" || streaming && last.Status == state.Canceled && (!last.Started.IsZero() || last.RestoredFrom != "")
+	crashesNodes := strings.HasPrefix(last.Error, state.CrashesNodes)
 	switch {
 	case request == state.RequestStartOver:
 		return Start
@@ -115,7 +117,7 @@ func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action
 	case request == state.RequestCatchUp && last.Status == state.Finished && !s.Paused:
 		*start = s.Done
 		return Start
-	case s.Continuous && last.Status == state.Failed && Resumes(*s, false) && s.Problem == "" && f.Now.Sub(last.Finished) >= resumeDelay:
+	case s.Continuous && last.Status == state.Failed && Resumes(*s, false) && s.Problem == "" && !crashesNodes && f.Now.Sub(last.Finished) >= resumeDelay:
 		return Resume
 	}
 	return Wait

@@ -14,6 +14,8 @@ func TestDecide(t *testing.T) {
 		return state.Job{ID: "1", Mode: mode, Status: status, Desired: state.WantRun, Started: night, Finished: night}
 	}
 	const nightly, batch, stream, resume = "0 2 * * *", "BATCH", "STREAMING", state.ResumeAfterFailure
+	crashing := run(stream, state.Failed)
+	crashing.Error = state.CrashesNodes + ", 3 times"
 	for name, c := range map[string]struct {
 		job     state.SavedJob
 		last    state.Job
@@ -21,23 +23,24 @@ func TestDecide(t *testing.T) {
 		pending state.Request
 		lost    bool
 	}{
-		"manual":                 {},
-		"manual, requested":      {job: state.SavedJob{Request: state.RequestRun}, want: Start},
-		"missed starts":          {job: state.SavedJob{Times: nightly}, want: Start},
-		"paused schedule":        {job: state.SavedJob{Times: nightly, Paused: true}},
-		"still running":          {job: state.SavedJob{Times: nightly}, last: run(batch, state.Running), want: Skip},
-		"after a failure":        {job: state.SavedJob{Times: nightly}, last: run(batch, state.Failed), want: Start},
-		"resume first":           {job: state.SavedJob{Times: nightly, AfterFailure: resume}, last: run(batch, state.Failed), want: Resume, pending: state.RequestCatchUp},
-		"then catch up":          {job: state.SavedJob{Request: state.RequestCatchUp}, last: run(batch, state.Finished), want: Start},
-		"unless it failed again": {job: state.SavedJob{Request: state.RequestCatchUp}, last: run(batch, state.Failed)},
-		"paused stream":          {job: state.SavedJob{Continuous: true, Paused: true}, last: run(stream, state.Running), want: Stop},
-		"edited stream":          {job: state.SavedJob{Request: state.RequestApply}, last: run(stream, state.Running), want: Stop, pending: state.RequestApply},
-		"edited and stopped":     {job: state.SavedJob{Request: state.RequestApply}, last: run(stream, state.SavepointDone), want: Resume},
-		"failed stream":          {job: state.SavedJob{Continuous: true}, last: run(stream, state.Failed)},
-		"failed stream, resume":  {job: state.SavedJob{Continuous: true, AfterFailure: resume}, last: run(stream, state.Failed), want: Resume},
-		"canceled stream":        {job: state.SavedJob{Request: state.RequestRun}, last: run(stream, state.Canceled), lost: true},
-		"expired stream":         {job: state.SavedJob{Continuous: true, Request: state.RequestRun}, lost: true},
-		"start over":             {job: state.SavedJob{Request: state.RequestStartOver}, last: run(stream, state.SavepointDone), want: Start},
+		"manual":                  {},
+		"manual, requested":       {job: state.SavedJob{Request: state.RequestRun}, want: Start},
+		"missed starts":           {job: state.SavedJob{Times: nightly}, want: Start},
+		"paused schedule":         {job: state.SavedJob{Times: nightly, Paused: true}},
+		"still running":           {job: state.SavedJob{Times: nightly}, last: run(batch, state.Running), want: Skip},
+		"after a failure":         {job: state.SavedJob{Times: nightly}, last: run(batch, state.Failed), want: Start},
+		"resume first":            {job: state.SavedJob{Times: nightly, AfterFailure: resume}, last: run(batch, state.Failed), want: Resume, pending: state.RequestCatchUp},
+		"then catch up":           {job: state.SavedJob{Request: state.RequestCatchUp}, last: run(batch, state.Finished), want: Start},
+		"unless it failed again":  {job: state.SavedJob{Request: state.RequestCatchUp}, last: run(batch, state.Failed)},
+		"paused stream":           {job: state.SavedJob{Continuous: true, Paused: true}, last: run(stream, state.Running), want: Stop},
+		"edited stream":           {job: state.SavedJob{Request: state.RequestApply}, last: run(stream, state.Running), want: Stop, pending: state.RequestApply},
+		"edited and stopped":      {job: state.SavedJob{Request: state.RequestApply}, last: run(stream, state.SavepointDone), want: Resume},
+		"failed stream":           {job: state.SavedJob{Continuous: true}, last: run(stream, state.Failed)},
+		"failed stream, resume":   {job: state.SavedJob{Continuous: true, AfterFailure: resume}, last: run(stream, state.Failed), want: Resume},
+		"unless it crashes nodes": {job: state.SavedJob{Continuous: true, AfterFailure: resume}, last: crashing},
+		"canceled stream":         {job: state.SavedJob{Request: state.RequestRun}, last: run(stream, state.Canceled), lost: true},
+		"expired stream":          {job: state.SavedJob{Continuous: true, Request: state.RequestRun}, lost: true},
+		"start over":              {job: state.SavedJob{Request: state.RequestStartOver}, last: run(stream, state.SavepointDone), want: Start},
 	} {
 		c.job.Zone, c.job.JobID, c.job.Done = "UTC", "1", night.AddDate(0, 0, -3)
 		f := Facts{Now: night.Add(time.Hour), Last: c.last, Running: c.last.Status == state.Running}

@@ -52,7 +52,7 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 		if limit > 0 {
 			err = fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d: %w", count, limit, err)
 		}
-		return plugin.Permanent(err)
+		return plugin.Permanent(rejectedError{err})
 	}
 	if b.Log != nil && count <= logged {
 		ctx, cancel := context.WithTimeout(ctx, searchTime)
@@ -103,10 +103,10 @@ func judge(budget plan.Dirty, counters map[string]int64) error {
 		return nil
 	}
 	if budget.MaxCount > 0 && bad > budget.MaxCount {
-		return plugin.Permanent(fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount))
+		return plugin.Permanent(rejectedError{fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount)})
 	}
 	if share := float64(bad) / float64(max(read, bad)); budget.MaxRatio > 0 && share > budget.MaxRatio {
-		return plugin.Permanent(fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio))
+		return plugin.Permanent(rejectedError{fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio)})
 	}
 	return nil
 }

@@ -71,7 +71,10 @@ func Describe(err error) *state.Failure {
 		out.Vertex, out.Plugin, out.Line = vertex.vertex, vertex.plugin, vertex.line
 	}
 	if p, ok := diagnostic(err); ok {
-		out.Code = p.Code
+		out.Code, out.Option = p.Code, p.Option
+		if _, name, ok := strings.Cut(p.Plugin, "/"); ok && out.Plugin == "" {
+			out.Plugin = name
+		}
 		if p.Pos.Line > 0 {
 			out.Line = p.Pos.Line
 		}
@@ -82,10 +85,14 @@ func Describe(err error) *state.Failure {
 	}
 	var bug *panicError
 	if errors.As(err, &bug) {
-		out.Stack = cut(bug.stack, longestStack)
+		out.Stack = CutStack(bug.stack)
 	}
+	out.Summary = summarize(err, out.Code)
 	return out
 }
+
+// CutStack shortens a stack to what state.Failure may hold.
+func CutStack(stack string) string { return cut(stack, longestStack) }
 
 func cut(text string, limit int) string {
 	if len(text) <= limit {

@@ -23,19 +23,20 @@ func (sqlError) SQLState() string { return "40P01" }
 
 func TestDescribeBeginsWithTheRootCause(t *testing.T) {
 	t.Parallel()
+	const noFile = "a file or directory does not exist"
 	missing := &fs.PathError{Op: "open", Path: "/in", Err: syscall.ENOENT}
 	for _, c := range []struct {
 		err  error
 		want state.Failure
 	}{
-		{fmt.Errorf("Sink[0]-Jdbc: table t: %w", sqlError{}), state.Failure{RootCause: sqlError{}.Error(), Code: "SQLSTATE 40P01"}},
-		{fmt.Errorf("Source[0]: %w", plugin.Permanent(fmt.Errorf("list files: %w", missing))), state.Failure{RootCause: "open /in: no such file or directory", Permanent: true}},
-		{fmt.Errorf("Source[0]: %w", fmt.Errorf("line 3 of /in: %w", io.ErrUnexpectedEOF)), state.Failure{RootCause: "line 3 of /in: unexpected EOF"}},
-		{fmt.Errorf("write: %w (the unit has ReadOnlyPaths=/)", missing), state.Failure{RootCause: "write: open /in: no such file or directory (the unit has ReadOnlyPaths=/)"}},
-		{fmt.Errorf("Sink[0]: %w", fmt.Errorf("connect: %w", fmt.Errorf("directory /x not found; create it: %w", missing))), state.Failure{RootCause: "directory /x not found; create it: open /in: no such file or directory"}},
-		{errors.Join(fmt.Errorf("a: %w", missing), errTest), state.Failure{RootCause: "open /in: no such file or directory"}},
+		{fmt.Errorf("Sink[0]-Jdbc: table t: %w", sqlError{}), state.Failure{RootCause: sqlError{}.Error(), Code: "SQLSTATE 40P01", Summary: "the database rolled a transaction back"}},
+		{fmt.Errorf("Source[0]: %w", plugin.Permanent(fmt.Errorf("list files: %w", missing))), state.Failure{RootCause: "open /in: no such file or directory", Permanent: true, Summary: noFile}},
+		{fmt.Errorf("Source[0]: %w", fmt.Errorf("line 3 of /in: %w", io.ErrUnexpectedEOF)), state.Failure{RootCause: "line 3 of /in: unexpected EOF", Summary: "a connection or file ended unexpectedly"}},
+		{fmt.Errorf("write: %w (the unit has ReadOnlyPaths=/)", missing), state.Failure{RootCause: "write: open /in: no such file or directory (the unit has ReadOnlyPaths=/)", Summary: noFile}},
+		{fmt.Errorf("Sink[0]: %w", fmt.Errorf("connect: %w", fmt.Errorf("directory /x not found; create it: %w", missing))), state.Failure{RootCause: "directory /x not found; create it: open /in: no such file or directory", Summary: noFile}},
+		{errors.Join(fmt.Errorf("a: %w", missing), errTest), state.Failure{RootCause: "open /in: no such file or directory", Summary: noFile}},
 		{fmt.Errorf("plan: %w", conf.Diagnostics{{Warning: true, Message: "odd"}, {Code: "CFG-020", Pos: conf.Pos{File: "job.json", Line: 7, Col: 2}, Message: "url is missing"}}),
-			state.Failure{RootCause: "url is missing", Code: "CFG-020", Line: 7, Permanent: true}},
+			state.Failure{RootCause: "url is missing", Code: "CFG-020", Line: 7, Permanent: true, Summary: "a source, transform or sink cannot work as configured"}},
 	} {
 		if got := Describe(c.err); !reflect.DeepEqual(*got, c.want) {
 			t.Errorf("%q: %+v\nwant %+v", c.err, *got, c.want)

@@ -20,6 +20,9 @@ type Budget struct {
 // NewBudget makes a budget of size bytes.
 func NewBudget(size int64) *Budget { return &Budget{sem: semaphore.NewWeighted(size), size: size} }
 
+// Used returns how many bytes the queues hold.
+func (b *Budget) Used() int64 { return b.used.Load() }
+
 // queue carries events from a reader to one writer, in order. Invariant 5: its contents count against the job's
 // budget; a batch larger than the whole budget counts as all of it.
 type queue struct {

@@ -128,3 +128,20 @@ func (w *Worker) forgetPlan(key rpc.TaskKey) {
 	}
 	maps.DeleteFunc(w.plans, func(k planKey, _ *planned) bool { return k.job == key.JobID })
 }
+
+// QueuedBytes returns how many bytes each job holds in its queues on this node.
+func (w *Worker) QueuedBytes() map[string]int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	out := make(map[string]int64, len(w.plans))
+	for key, p := range w.plans {
+		select {
+		case <-p.done:
+			if p.budget != nil {
+				out[key.job] += p.budget.Used()
+			}
+		default:
+		}
+	}
+	return out
+}

@@ -57,7 +57,9 @@ func (w *Worker) start(spec rpc.TaskSpec) *running {
 	shared := w.shared(spec)
 	go func() {
 		var kind record.BarrierKind
+		leave := w.cfg.Crashes.Enter(spec.JobID)
 		err := task.CatchPanic(log, func() (err error) { kind, err = r.run(ctx, shared); return err })
+		leave()
 		r.mu.Lock()
 		worked := r.state == rpc.Running
 		switch {

@@ -18,6 +18,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/checkpoint"
 	"seikan/engine/clock"
+	"seikan/engine/crash"
 	"seikan/engine/plan"
 	"seikan/engine/rpc"
 	"seikan/engine/task"
@@ -51,6 +52,8 @@ type Config struct {
 	Event func(task rpc.TaskSpec, begun bool)
 	// Ended is called with the last report of each task, with its load. It must not block; may be nil.
 	Ended func(rpc.TaskReport)
+	// Crashes learns which goroutines belong to which job; may be nil.
+	Crashes *crash.Recorder
 	// JobLog returns the log of one job.
 	JobLog            func(jobID string) *slog.Logger
 	Log               *slog.Logger

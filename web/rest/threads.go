@@ -84,6 +84,7 @@ func goroutines(text []byte) []thread {
 
 // javaState returns the nearest of Java's thread states.
 func javaState(s string) string {
+	s, _, _ = strings.Cut(s, " labels:")
 	what, _, _ := strings.Cut(s, ",")
 	switch {
 	case what == "running" || what == "runnable" || what == "syscall" || what == "copystack" || what == "preempted":
