@@ -32,7 +32,9 @@ type Case struct {
 	Keyed     bool   // the sink applies updates and deletes
 	SaveModes bool
 	Without   []string // columns of the type check that the connector refuses
-	Program   string   // "" for the usual one with failpoints
+	// WriteOnly are the columns that the source returns in another type. Only Rows checks them.
+	WriteOnly []string
+	Program   string // "" for the usual one with failpoints
 }
 
 // checks are the parts of the contract. Each also fails if the program prints the password.
@@ -41,18 +43,23 @@ var checks = map[string]func(*trial) error{
 	"wrong password": (*trial).wrongPassword, "cut connection": (*trial).cutConnection, "hung call": (*trial).hungCall, "kill": (*trial).kill, "restart": (*trial).restart,
 }
 
-var errInapplicable = errors.New("the check does not apply to this connector")
+// inapplicable is the result of a check that does not apply to a case, and says why.
+type inapplicable string
 
-// Run runs the named checks, or all of them.
+func (reason inapplicable) Error() string { return "does not apply: " + string(reason) }
+
+// Run runs the named checks, or all of them. Those that do not apply are skipped with the reason.
 func Run(t *testing.T, c Case, names ...string) {
 	if names == nil {
 		names = slices.Sorted(maps.Keys(checks))
 	}
 	run := func(name string) {
 		t.Run(name, func(t *testing.T) {
-			if err := Check(t, c, name); err == errInapplicable {
-				t.Log(err)
-			} else if err != nil {
+			err := Check(t, c, name)
+			if reason, ok := err.(inapplicable); ok {
+				t.Skip(reason)
+			}
+			if err != nil {
 				t.Error(err)
 			}
 		})
@@ -77,7 +84,7 @@ func Check(t *testing.T, c Case, name string) error {
 	if r.Password != "" && strings.Contains(output, r.Password) {
 		err = errors.Join(err, errors.New("the output has the password"))
 	}
-	if err != nil && err != errInapplicable {
+	if _, skipped := err.(inapplicable); err != nil && !skipped {
 		return fmt.Errorf("%w\n%s", err, output[max(len(output)-2500, 0):])
 	}
 	return err

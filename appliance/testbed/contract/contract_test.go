@@ -27,25 +27,6 @@ func restarting(s *parts.Server) func() {
 	}
 }
 
-func TestJdbcKeepsTheContract(t *testing.T) {
-	t.Parallel()
-	server := parts.Own(t, "postgres")
-	e := server.Env
-	psql := func(sql string) (string, error) { return Client("psql", e["POSTGRES_URL"], "-Atc", sql) }
-	block := fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://@ADDR@/%s", user = %s, password = "@PASSWORD@", `, e["POSTGRES_DB"], e["POSTGRES_USER"])
-	c := Case{Addr: e["POSTGRES_ADDR"], Password: e["POSTGRES_PASSWORD"], Keyed: true, SaveModes: true, Restart: restarting(server),
-		Sink: block + `table = "public.@TABLE@", generate_sink_sql = true, primary_keys = [id]`, Source: block + `table_path = "public.@TABLE@"`,
-		Without: []string{"c_map", "c_row", "c_vector"}, // they come back as text
-		Rows:    func(table string) (string, error) { return psql("SELECT to_json(t) FROM " + table + " t") },
-		Refuse: func(table string) error {
-			_, err := psql("CREATE TABLE " + table + " (id bigint PRIMARY KEY, name text CHECK (name <> 'bad'))")
-			return err
-		}}
-	Run(t, c)
-	c.Sink, c.Keyed = strings.TrimSuffix(c.Sink, ", primary_keys = [id]"), false // only the ledger prevents duplicates
-	Run(t, c, "kill", "cut connection")
-}
-
 // fileCase is a file connector whose directory dir is at onDisk on this machine.
 func fileCase(block, dir, onDisk string) Case {
 	block += fmt.Sprintf("\nfile_format_type = json, path = %q, ", dir+"/@TABLE@")

@@ -32,15 +32,34 @@ var typed = []struct{ column, kind, low, high string }{
 }
 
 func (r *trial) types() error {
-	schema, low, high := "schema { fields { id = bigint", `{"id":1`, `{"id":2`
-	for _, c := range typed {
-		if !slices.Contains(r.Without, c.column) {
-			schema, low, high = schema+", "+c.column+" = "+c.kind, low+`,"`+c.column+`":`+c.low, high+`,"`+c.column+`":`+c.high
+	if len(r.WriteOnly) > 0 {
+		if err := r.writesTypes(typedRows(r.Without)); err != nil {
+			return err
 		}
+		r.table += "b"
 	}
-	schema, rows := schema+" } }", low+"}\n"+high+"}\n"+`{"id":3}`
+	schema, rows := typedRows(slices.Concat(r.Without, r.WriteOnly))
+	return cmp.Or(r.writesTypes(schema, rows), r.Reads("", r.block(r.Source, schema, ""), rows))
+}
+
+func (r *trial) writesTypes(schema, rows string) error {
 	job := r.writeJob("", schema, rows, "")
-	return cmp.Or(r.Run("check", job), r.Run("run", job), r.holds(rows, false), r.Reads("", r.block(r.Source, schema, ""), rows))
+	return cmp.Or(r.Run("check", job), r.Run("run", job), r.holds(rows, false))
+}
+
+// typedRows returns a schema option, and JSON lines with the low values, the high values and nulls.
+func typedRows(without []string) (schema, rows string) {
+	schema = "schema { fields { id = bigint"
+	low, high := `{"id":1`, `{"id":2`
+	for _, c := range typed {
+		if slices.Contains(without, c.column) {
+			continue
+		}
+		schema += ", " + c.column + " = " + c.kind
+		low += `,"` + c.column + `":` + c.low
+		high += `,"` + c.column + `":` + c.high
+	}
+	return schema + " } }", low + "}\n" + high + "}\n" + `{"id":3}`
 }
 
 // Changes returns a source with the columns id and name. Each change is written like "+I 1 a" or "-D 1 null".
@@ -56,7 +75,7 @@ func Changes(changes ...string) string {
 // changes updates, deletes and rekeys stored rows, and rows of the same batch.
 func (r *trial) changes() error {
 	if !r.Keyed {
-		return errInapplicable
+		return inapplicable("the sink applies no updates or deletes")
 	}
 	source := Changes("-U 1 1", "+U 1 new", "-D 2 2", "-U 3 3", "+U 30 moved", "-U 4 4", "+U 4 null", "-D 5 5", "+I 5 back", "+I 6 a", "-D 6 a", "-D 7 absent")
 	return cmp.Or(r.Run("run", r.writeJob("", SimpleSchema, Numbered(1, 5), "")), r.Run("run", r.Job("", source, r.block(r.Sink, "", ""))),
@@ -92,7 +111,7 @@ func mustFail(what string, err error) error {
 
 func (r *trial) rejectedRow() error {
 	if r.Refuse == nil {
-		return errInapplicable
+		return inapplicable("the target refuses no rows")
 	}
 	rows := Numbered(1, 1) + `{"id":2,"name":"bad"}` + "\n" + Numbered(3, 3)
 	err := cmp.Or(r.Refuse(r.table), mustFail("a refused row", r.Run("run", r.writeJob("", SimpleSchema, rows, ""))))
@@ -106,7 +125,7 @@ func (r *trial) rejectedRow() error {
 
 func (r *trial) saveModes() error {
 	if !r.SaveModes {
-		return errInapplicable
+		return inapplicable("the sink has no save modes")
 	}
 	write := func(id int, mode string) error {
 		return r.Run("run", r.writeJob("", SimpleSchema, Numbered(id, id), mode))

@@ -20,7 +20,7 @@ const faultRows, heldAt = 3000, 2500
 
 func (r *trial) wrongPassword() error {
 	if r.Password == "" {
-		return errInapplicable
+		return inapplicable("the case has no login")
 	}
 	r.Password = "Wr0ng-passw0rd"
 	return cmp.Or(mustFail("the sink's wrong password", r.Run("run", r.writeJob("", SimpleSchema, Numbered(1, 1), ""))),
@@ -60,7 +60,7 @@ func (r *trial) survives(fault func()) error {
 
 func (r *trial) restart() error {
 	if r.Restart == nil {
-		return errInapplicable
+		return inapplicable("the case has no server that it can restart")
 	}
 	return r.survives(r.Restart)
 }
@@ -68,7 +68,7 @@ func (r *trial) restart() error {
 // cutConnection loses a response to the sink, so that the outcome of a write is unknown. It then cuts off the source.
 func (r *trial) cutConnection() error {
 	if r.Addr == "" {
-		return errInapplicable
+		return inapplicable("the case has no connection to a server")
 	}
 	if err := r.survives(func() { r.proxy.cutAfter.Store(1) }); err != nil {
 		return err
@@ -90,7 +90,7 @@ func (r *trial) kill() error {
 
 func (r *trial) hungCall() error {
 	if r.Addr == "" {
-		return errInapplicable
+		return inapplicable("the case has no connection to a server")
 	}
 	_, running, gate, err := r.underway()
 	if err != nil {

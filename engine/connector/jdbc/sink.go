@@ -222,7 +222,7 @@ func (s *sink) chooseKey(opts *option.Values) error {
 			i = exact
 		}
 		if i < 0 {
-			return opts.Problem("primary_keys", "one of "+strings.Join(s.Input.Names(), ", "), "table %s has no column %q", s.Input.Table(), n)
+			return opts.Problem("primary_keys", "one of "+strings.Join(s.Input.Names(), ", "), "table %s has no column %q", s.inputName(), n)
 		}
 		s.Keys = append(s.Keys, i)
 	}
@@ -233,15 +233,23 @@ func (s *sink) chooseKey(opts *option.Values) error {
 	return s.supports(all)
 }
 
+// inputName names the input in a message. One without a name, such as a file, takes that of the target.
+func (s *sink) inputName() string {
+	if name := s.Input.Table(); name != "" {
+		return name
+	}
+	return s.table()
+}
+
 // supports checks that the database supports the types of the columns.
 func (s *sink) supports(columns []int) error {
 	for _, i := range columns {
 		if _, err := s.Dialect.Declare(s.Input.Columns[i]); err != nil {
-			return plugin.Permanent(fmt.Errorf("table %s: %w", s.Input.Table(), err))
+			return plugin.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
 		}
 	}
 	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
-		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.Input.Table(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
+		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
 	}
 	return nil
 }

@@ -1,0 +1,123 @@
+//go:build connectors
+
+package contract
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed/parts"
+)
+
+// databaseCase is the Jdbc connector. block has its connection options, and sql runs a statement with the database's own client.
+func databaseCase(block, table string, sql func(string) (string, error)) Case {
+	return Case{Keyed: true, SaveModes: true,
+		Sink:   fmt.Sprintf("%s, table = %q, generate_sink_sql = true, primary_keys = [id]", block, table),
+		Source: fmt.Sprintf("%s, table_path = %q", block, table),
+		Refuse: func(table string) error {
+			_, err := sql("CREATE TABLE " + table + " (id bigint PRIMARY KEY, name text CHECK (name <> 'bad'))")
+			return err
+		}}
+}
+
+// runDatabase runs all checks, and some again without a key, where only the ledger prevents duplicates.
+func runDatabase(t *testing.T, c Case) {
+	Run(t, c)
+	c.Sink = strings.TrimSuffix(c.Sink, ", primary_keys = [id]")
+	c.Keyed = false
+	t.Run("without a key", func(t *testing.T) { Run(t, c, "kill", "cut connection") })
+}
+
+func TestPostgreSQLKeepsTheContract(t *testing.T) {
+	t.Parallel()
+	server := parts.Own(t, "postgres")
+	e := server.Env
+	psql := func(sql string) (string, error) { return Client("psql", e["POSTGRES_URL"], "-Atc", sql) }
+	block := fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://@ADDR@/%s", user = %s, password = "@PASSWORD@"`, e["POSTGRES_DB"], e["POSTGRES_USER"])
+	c := databaseCase(block, "public.@TABLE@", psql)
+	c.Addr, c.Password = e["POSTGRES_ADDR"], e["POSTGRES_PASSWORD"]
+	c.Restart = restarting(server)
+	c.Without = []string{"c_vector"}
+	c.WriteOnly = []string{"c_map", "c_row"} // they come back as text
+	c.Rows = func(table string) (string, error) { return psql("SELECT to_json(t) FROM " + table + " t") }
+	runDatabase(t, c)
+}
+
+// jsonRows returns the Rows of a database without a function that turns a row into JSON. columns is the query for the
+// names of a table's columns. spellings are the expressions for columns whose values json_object would not spell as JSON lines do.
+func jsonRows(sql func(string) (string, error), columns string, spellings map[string]string) func(string) (string, error) {
+	return func(table string) (string, error) {
+		names, err := sql(fmt.Sprintf(columns, table))
+		if names == "" || err != nil {
+			return "", err
+		}
+		var members []string
+		for name := range strings.FieldsSeq(names) {
+			members = append(members, fmt.Sprintf("'%s', %s", name, cmp.Or(spellings[name], name)))
+		}
+		return sql("SELECT json_object(" + strings.Join(members, ", ") + ") FROM " + table)
+	}
+}
+
+func TestMySQLKeepsTheContract(t *testing.T) {
+	t.Parallel()
+	server := parts.Own(t, "mysql")
+	e := server.Env
+	host, port, _ := net.SplitHostPort(e["MYSQL_ADDR"])
+	mysql := func(sql string) (string, error) {
+		return Client(e["MYSQL_CLIENT"], "--no-defaults", "--default-character-set=utf8mb4", "--raw", "-NB", "-h"+host, "-P"+port,
+			"-u"+e["MYSQL_USER"], "-p"+e["MYSQL_PASSWORD"], e["MYSQL_DB"], "-e", "SET time_zone = '+00:00'; "+sql)
+	}
+	block := fmt.Sprintf(`Jdbc { url = "jdbc:mysql://@ADDR@/%s", user = %s, password = "@PASSWORD@"`, e["MYSQL_DB"], e["MYSQL_USER"])
+	c := databaseCase(block, e["MYSQL_DB"]+".@TABLE@", mysql)
+	c.Addr, c.Password = e["MYSQL_ADDR"], e["MYSQL_PASSWORD"]
+	c.Restart = restarting(server)
+	c.Without = []string{"c_vector"}
+	c.WriteOnly = []string{"c_instant", "c_array", "c_map", "c_row"} // they come back as a timestamp in UTC, and as text
+	c.Rows = jsonRows(mysql, "SELECT column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = '%s'", map[string]string{
+		"c_boolean":   "CAST(ELT(c_boolean + 1, 'false', 'true') AS JSON)",
+		"c_float":     "ROUND(CAST(c_float AS DOUBLE), 7)",
+		"c_bytes":     "TO_BASE64(c_bytes)",
+		"c_time":      "REPLACE(c_time, '.000000', '')",
+		"c_timestamp": "REPLACE(c_timestamp, ' ', 'T')",
+		"c_instant":   "DATE_FORMAT(c_instant, '%Y-%m-%dT%T.%fZ')",
+		"c_array":     "CAST(c_array AS JSON)",
+		"c_map":       "CAST(c_map AS JSON)",
+		"c_row":       "CAST(c_row AS JSON)",
+	})
+	runDatabase(t, c)
+}
+
+func TestSQLiteKeepsTheContract(t *testing.T) {
+	t.Parallel()
+	parts.Own(t, "sqlite") // installs the client
+	file := filepath.Join(t.TempDir(), "shared.db")
+	sqlite := func(sql string) (string, error) { return Client("sqlite3", "-cmd", ".timeout 60000", file, sql) }
+	c := databaseCase(fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s"`, file), "@TABLE@", sqlite)
+	c.Without = []string{"c_vector"}
+	c.WriteOnly = []string{"c_float", "c_array", "c_map", "c_row"} // they come back as a double, and as text
+	c.Rows = jsonRows(sqlite, "SELECT name FROM pragma_table_info('%s')", map[string]string{
+		"c_boolean": "json(CASE c_boolean WHEN 0 THEN 'false' WHEN 1 THEN 'true' END)",
+		"c_float":   "round(c_float, 7)",
+		// SQLite prints the last digit of the lowest double wrongly, so that value is compared by its mantissa and exponent.
+		"c_double":    "json(CASE WHEN c_double = ieee754(-9007199254740991, 971) THEN '-1.7976931348623157e308' WHEN c_double THEN printf('%!.17g', c_double) END)",
+		"c_decimal":   "json(c_decimal)",
+		"c_timestamp": "replace(c_timestamp, ' ', 'T')",
+		"c_array":     "json(c_array)",
+		"c_map":       "json(c_map)",
+		"c_row":       "json(c_row)",
+		"c_bytes":     `iif(c_bytes IS NULL, NULL, '\x' || hex(c_bytes))`,
+	})
+	runDatabase(t, c)
+}
+
+func TestARefusedTypeNamesItsTable(t *testing.T) {
+	t.Parallel()
+	sh := NewShell(t)
+	job := sh.Job("", sh.Input("schema { fields { v = float_vector } }", "{}"), `Jdbc { url = "jdbc:sqlite:a.db", table = points, generate_sink_sql = true }`)
+	sh.Fails("table .*points.*: column v: SQLite has no type", sh.Run("check", job))
+}
