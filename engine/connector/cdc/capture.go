@@ -47,6 +47,7 @@ type Piece struct {
 type Page struct {
 	Batches  []*record.Batch // each has rows
 	Rejected []plugin.DirtyRow
+	Misfit   string // see MisfitDecoder
 	Snapshot string // see Database.Contains
 	Next     []byte // where the next page begins; nil after the last row
 }

@@ -48,6 +48,7 @@ type rows struct {
 	output   output
 	key      []int
 	decoder  Decoder
+	misfits  MisfitDecoder // nil if the decoder is none, or has reported one
 	kinds    []record.RowKind
 	notes    []record.RowNote // up to the last row that has one
 	ordinals []int64
@@ -64,6 +65,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 			return nil, ofTable(t.Table(), plugin.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
 		r := &rows{schema: f.r.s.withZones(t), decoder: d, output: f.outputs[i]}
+		r.misfits, _ = d.(MisfitDecoder)
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {
 				r.key = append(r.key, t.Index(name))
@@ -221,6 +223,10 @@ func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
 		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: plugin.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
 			Table: r.schema.Table(), Split: c.f.split.ID, At: record.Position{Rows: c.f.rows}})
+	}
+	if r.misfits != nil && r.misfits.Misfit() != "" {
+		c.f.noteMisfit(r.schema.Table(), r.misfits.Misfit())
+		r.misfits = nil
 	}
 }
 

@@ -185,6 +185,7 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 			continue
 		}
 		e.Read = append(e.Read, s)
+		e.noteMisfit(s)
 		if string(s.At.Token) == givenUp {
 			if e.Stale == nil {
 				e.Stale = map[string]string{}

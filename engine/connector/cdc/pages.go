@@ -96,6 +96,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	if f.at.Pages[t.Table()] = (page{After: p.Next, Done: p.Next == nil}); p.Next == nil {
 		c.tables, c.done = c.tables[1:], true
 	}
+	f.noteMisfit(t.Table(), p.Misfit)
 	return nil, f.sendPage(ctx, out, table, p)
 }
 

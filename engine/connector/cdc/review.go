@@ -110,17 +110,24 @@ func (e *enumerator) apply(last, next *section, in tableEvent, fixed bool) {
 	if why := e.s.noResync(name); why != "" {
 		advice = why
 	}
+	if in.Misfit {
+		advice = misfitAdvice
+	}
 	switch {
 	case after.Failure != "" && before.Failure == "":
 		e.log.Error("the table has failed and gets no more changes; the other tables continue", "table", name, "error", after.Failure, "help", "fix the cause; then "+advice)
 	case after.Differs != "" && after.Differs != before.Differs:
-		e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", name, "cause", after.Differs, "help", advice)
+		e.warnOutOfSync(name, after.Differs, advice)
 	case in.Cleared && after.Failure == "":
 		e.log.Info("all rows of the table are deleted, as in the source", "table", name, "cause", in.What)
 	}
 	if after.Pass != 0 && after.Pass != before.Pass {
 		e.log.Info("copying the table while the job runs", "table", name, "cause", after.Cause, "deletes leftover rows", after.Prune)
 	}
+}
+
+func (e *enumerator) warnOutOfSync(table, cause, advice string) {
+	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", table, "cause", cause, "help", advice)
 }
 
 // changedFrom returns the definition that a table has before the change with which the section begins, or nil.

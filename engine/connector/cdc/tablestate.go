@@ -39,6 +39,7 @@ type tableEvent struct {
 	Cleared bool   `json:"cleared,omitempty"` // all rows are gone, and the section ends right there
 	Failed  bool   `json:"failed,omitempty"`
 	Differs bool   `json:"differs,omitempty"` // the table is out of sync, and copying it now would not help
+	Misfit  bool   `json:"misfit,omitempty"`  // a value does not fit its column; a pass continues, see misfits.go
 	Missing bool   `json:"missing,omitempty"` // the target lacks rows, because the table is new or its copy was given up
 
 	Request int64 `json:"request,omitempty"` // the number of a request; it asks for a resync unless Failed is set
@@ -69,6 +70,9 @@ func (s tableState) after(in tableEvent, r rules, pass int) tableState {
 		return s
 	case in.Cleared: // the log has all rows from here on
 		return tableState{}
+	case in.Misfit:
+		s.Differs = cmp.Or(s.Differs, in.What)
+		return s
 	case in.Differs || in.Effect&Drops != 0:
 		return tableState{Differs: in.What}
 	}

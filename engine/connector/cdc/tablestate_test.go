@@ -29,6 +29,7 @@ func TestStateAfterAnIncident(t *testing.T) {
 		"and follows rewrites":                  {in: swap, rules: archive, want: tableState{Pass: 7, Cause: "swap"}},
 		"a dropped table keeps its rows":        {in: tableEvent{Effect: Drops, What: "drop"}, rules: mirror, want: tableState{Differs: "drop"}},
 		"an applied TRUNCATE ends a pass":       {before: tableState{Differs: "drop", Pass: 3, Prune: true}, in: tableEvent{Cleared: true}, rules: mirror},
+		"a misfit lets a pass continue":         {before: tableState{Pass: 3, Prune: true}, in: tableEvent{Misfit: true, What: "n"}, rules: mirror, want: tableState{Differs: "n", Pass: 3, Prune: true}},
 		"a failure abandons a pass":             {before: tableState{Pass: 3, Prune: true}, in: tableEvent{Failed: true, What: "bad"}, rules: mirror, want: tableState{Failure: "bad", Abandoned: 3}},
 		"a failed table stays failed":           {before: tableState{Failure: "bad"}, in: swap, rules: mirror, want: tableState{Failure: "bad"}},
 		"until a request": {before: tableState{Failure: "bad"}, in: tableEvent{Request: 1, Prune: true}, rules: shared,

@@ -90,11 +90,33 @@ func (s *Source) Decoder(t *record.Schema) *document.Decoder {
 // emitter takes a batch with the errors of its rejected rows, and the position after it, which is nil unless the table is indexed.
 type emitter func(rows *record.Batch, rejected map[int]error, token []byte) error
 
-// batches reads a range from after a position, which may be nil.
-func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int, emit emitter) error {
-	if len(after) > 0 {
-		b.From = after
+// position is the token of a split or a page.
+type position struct {
+	ID bson.RawValue `bson:"_id"` // of the last document
+	// Misfit is the first result of document.Decoder.Misfit up to here. Only a source whose changes are followed keeps it.
+	Misfit string `bson:"misfit,omitempty"`
+}
+
+// misfitAt returns the Misfit of a token, which may be empty or no position at all.
+func misfitAt(token []byte) string {
+	var at position
+	if bson.Unmarshal(token, &at) != nil {
+		return ""
 	}
+	return at.Misfit
+}
+
+// Misfit implements cdc.MisfitCapture.
+func (s *Source) Misfit(split plugin.Split) string { return misfitAt(split.At.Token) }
+
+// batches reads a range from after a position, which may be nil.
+func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int, emit emitter) (err error) {
+	if len(after) > 0 {
+		if b.From, err = bson.Marshal(position{ID: after.Lookup(document.ID)}); err != nil {
+			return plugin.Permanent(fmt.Errorf("invalid position: %w", err))
+		}
+	}
+	earlier := misfitAt(after)
 	decoder := s.Decoder(t.schema)
 	defer decoder.Release()
 	var last bson.RawValue
@@ -102,7 +124,11 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 	flush := func() (err error) {
 		var token []byte
 		if t.indexed {
-			token, err = bson.Marshal(bson.M{document.ID: last})
+			at := position{ID: last}
+			if s.reading.Followed && s.job.Upgraded("0.3.0") { // release 0.2.0 takes the whole token for a bound of the index
+				at.Misfit = cmp.Or(earlier, decoder.Misfit())
+			}
+			token, err = bson.Marshal(at)
 		}
 		if err == nil {
 			err = emit(record.NewBatch(t.schema, decoder.Build()), rejected, token)
@@ -110,7 +136,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 		rows, size, rejected = 0, 0, map[int]error{}
 		return err
 	}
-	err := s.find(ctx, c, t, s.query(t, b), func(doc bson.Raw) error {
+	err = s.find(ctx, c, t, s.query(t, b), func(doc bson.Raw) error {
 		id := doc.Lookup(document.ID)
 		repeated := len(after) > 0 && id.Equal(after.Lookup(document.ID))
 		if after = nil; repeated {
@@ -168,6 +194,7 @@ func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) 
 	batches := 0
 	collect := func(rows *record.Batch, rejected map[int]error, token []byte) error {
 		defer rows.Release()
+		p.Misfit = misfitAt(token)
 		keep := make([]bool, rows.Rows())
 		for i := range keep {
 			if keep[i] = rejected[i] == nil; !keep[i] {

@@ -157,7 +157,10 @@ type decoder struct {
 	hasID bool
 }
 
-var _ cdc.RowPrinter = decoder{}
+var (
+	_ cdc.RowPrinter    = decoder{}
+	_ cdc.MisfitDecoder = decoder{}
+)
 
 func (d decoder) Add(row [][]byte) error {
 	err := d.Decoder.Add(row[0])

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
@@ -40,15 +41,17 @@ func TestPostgreSQLEqualsMongoDBAfterKills(t *testing.T) {
 		all.mongo.Kill()
 		all.mongo.Start()
 		s.await("for _ in range(20): w.change()")
+		s.py.Run(`db.numbers.insert_one({"_id": -99, "n": 0.5})`) // in case the workload has written no such value
 		s.await("equal(*w.KEYS)")
-		s.state("numbers", "following")
+		s.state("numbers", "out of sync.*do not fit")
 	})
 }
 
 func TestWithServers(t *testing.T) {
 	all := start(t)
 	for name, test := range map[string]func(*site){"mirrored": (*site).aMirrorFollowsDropsAndRenames, "reported": (*site).aReplacedCollectionIsReported,
-		"oversized": (*site).oversizedEvents, "shop": (*site).options, "copies": (*site).copyFollows} {
+		"oversized": (*site).oversizedEvents, "shop": (*site).options, "copies": (*site).copyFollows,
+		"fraction": (*site).aFractionInAnIntegerColumn, "unsampled": (*site).aFractionBeyondTheSample} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(all.site(t, name))
@@ -85,6 +88,43 @@ func (s *site) aReplacedCollectionIsReported() {
 	s.await(`equal("a")`)
 	s.state("a", "following")
 	s.Must(s.Run("verify", s.job))
+}
+
+const misfit = "out of sync.*field n do not fit the type BIGINT"
+
+func (s *site) aFractionInAnIntegerColumn() {
+	s.py.Run(`fill("a"); fill("b")`)
+	s.follow(false, s.source("collection = [a, b]"))
+	s.state("a", "following")
+	s.py.Run(`db.a.insert_one({"_id": 9, "n": 19.5}); db.b.insert_one({"_id": 9, "n": 19.0, "new": 1})`)
+	s.state("a", misfit)
+	s.await(`equal("a", "b"); assert sql("SELECT _extra_fields::json->>'n' FROM a WHERE n IS NULL") == "19.5"`)
+	s.state("b", "following")
+	s.Says("correct these values in the source")
+
+	s.Must(s.Run("jobs", "resync", "test", "a", "--yes")) // it finds the same value
+	wait.For(s.t, "the resync has ended", func() bool { return strings.Contains(s.Output(), "the table is copied") })
+	s.state("a", misfit)
+	s.py.Run(`db.a.update_one({"_id": 9}, {"$set": {"n": 20}})`)
+	s.await(`equal("a")`)
+	s.Must(s.Run("jobs", "resync", "test", "a", "--yes"))
+	s.state("a", "following")
+}
+
+// aFractionBeyondTheSample kills the first copy after it has delivered the value, so only its position knows of it.
+func (s *site) aFractionBeyondTheSample() {
+	s.py.Run(`fill("a", 0, 12500); db.a.update_one({"_id": 10001}, {"$set": {"n": 19.5}})`)
+	gate := testbed.NewGate(s.t, s.Dir, "test")
+	gate.HoldAt(12400) // in the batch after that of the value
+	s.limit = "read_limit.rows_per_second = 5000" // a gate needs a limit
+	s.follow(true, s.source("collection = [a]"))
+	s.await(`assert sql("SELECT _id FROM a WHERE n IS NULL") == "10001"`)
+	s.checkpoints(2)
+	s.kill()
+	gate.Release()
+	s.resume()
+	s.state("a", misfit)
+	s.await(`assert sql("SELECT count(*) FROM a") == "12500"`)
 }
 
 func (s *site) oversizedEvents() {

@@ -160,7 +160,10 @@ func declared(opts *option.Values, selection mongodb.Selection) (func(record.Tab
 // capture is the cdc.Capture of collections. Their columns never change, and their snapshots have no identity.
 type capture struct{ *mongodb.Source }
 
-var _ plugin.SnapshotSource = capture{}
+var (
+	_ plugin.SnapshotSource = capture{}
+	_ cdc.MisfitCapture     = capture{}
+)
 
 func (capture) Order(string) []string { return nil }
 

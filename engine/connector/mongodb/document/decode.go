@@ -26,6 +26,7 @@ type Decoder struct {
 	extra, all int // the column Extra, and the one with the whole document, or -1
 	rest       []byte
 	displaced  func(column string)
+	misfit     string
 }
 
 // appender reports whether a value fits its builder, and appends it if so and if write is set.
@@ -61,7 +62,7 @@ func (d *Decoder) Add(doc []byte) (err error) {
 			d.filled[i] = true
 		case d.extra >= 0 && !(known && string(name) == ID):
 			if d.rest = bsoncore.AppendValueElement(d.rest, string(name), v); known {
-				d.displaced(d.table.Columns[i].Name)
+				d.displace(d.table.Columns[i])
 			}
 		case known && err == nil:
 			err = fmt.Errorf("field %s: the %s %.100s does not fit the type %s; declare a type in schema that holds it, such as string", name, v.Type, v, d.table.Columns[i].Type)
@@ -83,6 +84,16 @@ func (d *Decoder) Add(doc []byte) (err error) {
 	}
 	return nil
 }
+
+func (d *Decoder) displace(c record.Column) {
+	if d.misfit == "" {
+		d.misfit = fmt.Sprintf("values of the field %s do not fit the type %s, so they are only in %s", c.Name, c.Type, Extra)
+	}
+	d.displaced(c.Name)
+}
+
+// Misfit describes the first column whose value went to Extra, without that value. It returns "" if there was none.
+func (d *Decoder) Misfit() string { return d.misfit }
 
 // put fills a column with a document.
 func (d *Decoder) put(column int, doc []byte) (err error) {

@@ -1,0 +1,42 @@
+package cdc
+
+import "seikan/engine/plugin"
+
+// A database without a catalog of columns may have a value that does not fit the column that the job has for it. The row is delivered, but
+// that column is null, so the table is out of sync. The value can turn up in the first copy, in the log, or in a page (Page.Misfit).
+
+// MisfitDecoder is a Decoder that delivers a row although a value does not fit its column.
+type MisfitDecoder interface {
+	// Misfit names a column that a value did not fit since the decoder was made, as the reason for which the table is out of sync.
+	// It returns "" if there is none.
+	Misfit() string
+}
+
+// MisfitCapture is a Capture that delivers a row although a value does not fit its column.
+type MisfitCapture interface {
+	// Misfit is that of a MisfitDecoder, for a split that has ended.
+	Misfit(split plugin.Split) string
+}
+
+// misfitAdvice replaces the usual advice, because a resync alone would find the same values.
+const misfitAdvice = "correct these values in the source and run seikan job resync, or submit the job again with a schema whose types hold them"
+
+// noteMisfit puts a table out of sync, unless reason is "" or it is out of sync already.
+func (f *follower) noteMisfit(table, reason string) {
+	if reason != "" && f.sec.States[table].Differs == "" {
+		f.note(tableEvent{Table: table, Misfit: true, What: reason})
+	}
+}
+
+// noteMisfit puts the table of a split of its first copy out of sync if a value did not fit.
+func (e *enumerator) noteMisfit(split plugin.Split) {
+	c, ok := e.s.capture.(MisfitCapture)
+	state := e.States[split.Table]
+	if !ok || state.Differs != "" {
+		return
+	}
+	if state.Differs = c.Misfit(split); state.Differs != "" {
+		e.States.set(split.Table, state)
+		e.warnOutOfSync(split.Table, state.Differs, misfitAdvice)
+	}
+}
