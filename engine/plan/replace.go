@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -103,6 +104,18 @@ func (b *builder) replacesEarlier(plan *Plan) {
 			}
 		}
 	}
+}
+
+// Replaces reports whether a sink of the pipeline deletes what its target holds.
+func (p *Pipeline) Replaces(ctx context.Context) bool {
+	for _, s := range p.Sinks {
+		for _, t := range s.Tables {
+			if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(ctx)) > 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func preparedSinks(plan *Plan, p *Pipeline) []*SinkNode {

@@ -130,6 +130,8 @@ type Task struct {
 	Shares func(table string) bool
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to prepare targets. It may be nil.
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
+	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
+	Replaces func(ctx context.Context) bool
 	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	History DeliveryHistory
 }

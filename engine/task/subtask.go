@@ -264,6 +264,7 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 		return reject(ctx, row)
 	}
 	task.Transformed, task.Prunes, task.Shares = len(p.Transforms) > 0, p.Prunes, p.Shares
+	task.Replaces = p.Replaces
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
 	c.reader, err = p.Source.Source.Reader(ctx, task)

@@ -123,6 +123,14 @@ func (c *client) send(ctx context.Context, r endpoint.Request) (response endpoin
 	return response, err
 }
 
+// mask is r.Mask for a request that was sent with the client's token.
+func (c *client) mask(r endpoint.Request, text []byte) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r.Secrets = append([]string{c.token}, r.Secrets...)
+	return r.Mask(text)
+}
+
 // bearer returns the current token, or a new one if that has expired or was refused.
 func (c *client) bearer(ctx context.Context, refused string) (_ string, err error) {
 	c.mu.Lock()

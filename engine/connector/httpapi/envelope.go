@@ -3,15 +3,13 @@ package httpapi
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 
 	"seikan/engine/convert"
-	"seikan/engine/plugin/endpoint"
+	"seikan/engine/java/jsonpath"
 )
 
 // members calls visit for the members of a JSON object, and does nothing for any other text.
@@ -23,22 +21,49 @@ func members(text []byte, visit func(name string, value []byte)) {
 
 var blank = regexp.MustCompile(`^(null|false|0|""|\[\s*\]|\{\s*\})$`)
 
-// checkEnvelope fails for a 200 response that stands for an error, and would otherwise be taken for the end of the data.
-func (e extractor) checkEnvelope(response endpoint.Response, rows int) (err error) {
-	if e.json && !e.lines && response.Status != http.StatusNoContent && len(bytes.TrimSpace(response.Body)) == 0 {
-		return errors.New("the response is empty; expected JSON")
-	}
-	if e.content == nil && e.fields == nil {
+// reportedError returns what a response with the status 200 says about an error, or nil. Such a response would otherwise be taken for the end of
+// the data. A response that is itself a row has no place for errors.
+func (e extractor) reportedError(body []byte, rows int) (report []byte) {
+	if e.fields == nil && (e.content == nil || e.content.String() == "$") {
 		return nil
 	}
-	members(response.Body, func(name string, value []byte) {
-		switch {
-		case e.content != nil && strings.Contains(e.content.String(), "error"): // errors are the data
-		case name == "errors" && value[0] == '[' && !blank.Match(value), name == "error" && rows == 0 && !blank.Match(value):
-			err = fmt.Errorf("the response reports an error: %.300s", value)
+	errorsAreData := e.content != nil && strings.Contains(e.content.String(), "error")
+	for _, document := range e.documents(body) {
+		failed := false
+		var details [][]byte
+		members(document, func(name string, value []byte) {
+			switch {
+			case name == "success" || name == "ok":
+				failed = failed || string(bytes.Trim(value, `"`)) == "false" && !e.selects(name)
+			case errorsAreData || blank.Match(value):
+				return
+			case name == "errors" && value[0] == '[', name == "error" && rows == 0:
+				failed = true
+			case !slices.Contains(detailNames, name):
+				return
+			}
+			details = append(details, fmt.Appendf(nil, "%s = %s", name, value))
+		})
+		if failed {
+			return bytes.Join(details, []byte(", "))
 		}
-	})
-	return err
+	}
+	return nil
+}
+
+// detailNames are the members that describe an error.
+var detailNames = []string{"code", "message", "msg", "error", "errors"}
+
+// selects reports whether a path of the job names a member. The members of the rows themselves are not considered.
+func (e extractor) selects(name string) bool {
+	names := func(path *jsonpath.Path) bool {
+		if path == nil {
+			return false
+		}
+		steps := strings.FieldsFunc(path.String(), func(r rune) bool { return strings.ContainsRune(`.[]'"`, r) })
+		return slices.Contains(steps, name)
+	}
+	return names(e.content) || slices.ContainsFunc(e.fields, func(f fieldPath) bool { return names(f.elements) })
 }
 
 // nullMember reports whether the response has null where the rows are expected. Some APIs write an empty list that way, and others a failure.
@@ -55,7 +80,7 @@ var continuation = regexp.MustCompile(`(?i)(^|\.)(has_?(more|next(_?page)?)|next
 func continuationField(body []byte, rows, depth int) (found string) {
 	members(body, func(name string, value []byte) {
 		total, _ := convert.ParseInt(value)
-		if continuation.MatchString(name) && !blank.Match(value) || slices.Contains([]string{"total", "total_count", "totalCount"}, name) && rows > 1 && total > int64(rows) {
+		if continuation.MatchString(name) && !blank.Match(value) || slices.Contains(totalNames, name) && rows > 1 && total > int64(rows) {
 			found = name
 		} else if depth > 0 {
 			found = cmp.Or(found, continuationField(value, rows, depth-1))

@@ -67,6 +67,7 @@ var readOptions = append([]option.Option{
 			{Key: "cursor_response_field", Doc: "JSONPath of the next cursor or URL in a response. Without it, Link uses the Link header."},
 			{Key: "use_placeholder_replacement", Type: option.Bool, NoEffect: "placeholders are always replaced."},
 		}},
+	{Key: "allow_incomplete", Since: "0.3.0", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Let the rows replace a target even if the API announces more of them by `total` or `has_more`."},
 	{Key: "incremental", Group: option.Reading, Type: option.Object, Doc: "Request only what is new since the previous run or poll.",
 		Rules: []option.Rule{option.Required("field", "parameter")}, Fields: []option.Option{
 			{Key: "field", Main: true, Doc: "Field of the rows that grows: a number or a timestamp."},

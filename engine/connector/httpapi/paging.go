@@ -53,6 +53,28 @@ func newPaging(opts *option.Values) (p paging, err error) {
 	return p, nil
 }
 
+// numbered reports whether a page is a place in a list, so that its rows depend on those before it.
+func (p paging) numbered() bool { return p.kind == byNumber || p.kind == byOffset }
+
+// limited reports whether the job asks for only some of the pages. Both 0 and 1 may be the start.
+func (p paging) limited() bool {
+	first, _ := strconv.ParseInt(p.first, 10, 64) // only for numbers and offsets
+	return p.last > 0 || first > 1
+}
+
+// remedy says how to get the rows that a read has missed.
+func (p paging) remedy() string {
+	switch {
+	case p.kind == "":
+		return "set pageing"
+	case p.limited():
+		return "remove start_page_number and total_page_size from pageing to read all pages"
+	case p.size > 0:
+		return "remove pageing.batch_size to read until a page is empty, or run the job again if the API has failed"
+	}
+	return "check the fields and the first page in pageing, or run the job again if the API has failed"
+}
+
 // next returns "" after the last page.
 func (p paging) next(page string, response endpoint.Response, rows int) (next string, err error) {
 	number, _ := strconv.ParseInt(page, 10, 64) // only for numbers and offsets

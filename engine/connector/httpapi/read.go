@@ -8,8 +8,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
+	"net/http"
 	"net/url"
 	"time"
 
@@ -24,17 +24,30 @@ type position struct {
 	Page     string `json:"page,omitempty"`     // to request next; "" is the first
 	Since    string `json:"since,omitempty"`    // the incremental value of this poll
 	Greatest string `json:"greatest,omitempty"` // among its rows so far
+	Tally    *tally `json:"tally,omitempty"`    // of the pages before Page
+}
+
+// restored returns the position in a token, which may be empty. initial is the first incremental value.
+func restored(token []byte, initial string) (position, error) {
+	at := position{Since: initial}
+	if len(token) > 0 {
+		if err := json.Unmarshal(token, &at); err != nil {
+			return at, plugin.Permanent(err)
+		}
+	}
+	if at.Tally == nil {
+		at.Tally = &tally{Resumed: at.Page != ""}
+	}
+	return at, nil
 }
 
 func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
-	at := position{Since: s.initial}
-	if len(split.At.Token) > 0 {
-		if err := json.Unmarshal(split.At.Token, &at); err != nil {
-			return plugin.Permanent(err)
-		}
+	at, err := restored(split.At.Token, s.initial)
+	if err != nil {
+		return err
 	}
-	for log := out.Task.Log; ; log = slog.New(slog.DiscardHandler) { // later polls would repeat the warnings
-		if err := s.poll(ctx, &at, out, log); err != nil || !s.Unbounded {
+	for first := true; ; first = false {
+		if err := s.poll(ctx, &at, out, first); err != nil || !s.Unbounded {
 			return err
 		}
 		select {
@@ -45,8 +58,8 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	}
 }
 
-// poll reads all pages from a position, and advances it.
-func (s *source) poll(ctx context.Context, at *position, out *scan.Output, log *slog.Logger) error {
+// poll reads all pages from a position, and advances it. Only the rows of the first poll can replace those of a target.
+func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first bool) error {
 	seen := map[[sha256.Size]byte]int{}
 	for n := 1; ; n++ {
 		page := cmp.Or(at.Page, s.paging.first)
@@ -69,10 +82,10 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, log *
 			return plugin.Permanent(fmt.Errorf("page %d repeats page %d; check the field names in pageing, or mark the last page with its batch_size or total_page_size", n, seen[digest]))
 		}
 		if seen[digest] = n; at.Page == "" {
-			if hint := s.doubt(response, page, len(rows)); hint != "" {
-				log.Warn("the API may have more rows than were read: " + hint)
+			if err := s.checkComplete(ctx, out.Task, at.Tally, s.doubt(response, page, len(rows)), first); err != nil {
+				return err
 			}
-			*at = position{Since: cmp.Or(at.Greatest, at.Since)}
+			*at = position{Since: cmp.Or(at.Greatest, at.Since), Tally: &tally{}}
 		}
 		token := marshal(at)
 		if s.paging.kind == byLink && at.Page != "" { // a link may contain a secret, which must not be stored
@@ -82,6 +95,29 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, log *
 			return err
 		}
 	}
+}
+
+// checkComplete is called before the last page is delivered. It fails if an incomplete read would replace a target, and otherwise warns.
+func (s *source) checkComplete(ctx context.Context, task plugin.Task, t *tally, doubt string, first bool) error {
+	const incomplete = "the API may have more rows than were read: "
+	if t.Least != t.Most && s.paging.numbered() {
+		s.warnings.Warn(task.Log, "shift", "the API's total changed between pages, so rows may be missing or repeated; run the job again, or page by cursor",
+			"least", t.Least, "most", t.Most)
+	}
+	shortfall := t.shortfall()
+	if shortfall == "" {
+		if doubt != "" {
+			s.warnings.Warn(task.Log, doubt, incomplete+doubt)
+		}
+		return nil
+	}
+	shortfall += "; " + s.paging.remedy()
+	intended := s.allowsIncomplete || s.paging.limited()
+	if first && !intended && task.Replaces != nil && task.Replaces(ctx) {
+		return plugin.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. If these rows are all that you want, set allow_incomplete = true", shortfall))
+	}
+	s.warnings.Warn(task.Log, "shortfall", incomplete+shortfall)
+	return nil
 }
 
 func (s *source) request(page, since string) endpoint.Request {
@@ -101,12 +137,18 @@ func (s *source) parse(response endpoint.Response, page string, at *position) (r
 	if response.Body, err = utf8Body(response, s.encoding); err != nil {
 		return nil, err
 	}
-	if rows, err = s.extractor.rows(response.Body); err != nil {
+	if s.extractor.json && !s.extractor.lines && response.Status != http.StatusNoContent && len(bytes.TrimSpace(response.Body)) == 0 {
+		return nil, errors.New("the response is empty; expected JSON")
+	}
+	rows, err = s.extractor.rows(response.Body)
+	if report := s.extractor.reportedError(response.Body, len(rows)); report != nil {
+		reported := fmt.Errorf("the response reports an error: %.300s", s.mask(s.request(page, at.Since), report))
+		return nil, errors.Join(reported, err)
+	}
+	if err != nil {
 		return nil, err
 	}
-	if err := s.extractor.checkEnvelope(response, len(rows)); err != nil {
-		return nil, err
-	}
+	at.Tally.add(len(rows), s.extractor.announced(response.Body, len(rows)))
 	counted := rows
 	if !s.extractor.json && (s.paging.kind != "" || s.growing != nil) {
 		if elements, err := (extractor{json: true, lines: s.extractor.lines}).rows(response.Body); err == nil {

@@ -77,12 +77,15 @@ func newExtractor(opts *option.Values, isJSON bool) (e extractor, err error) {
 	return e, nil
 }
 
-func (e extractor) rows(body []byte) (rows [][]byte, err error) {
-	documents := [][]byte{body}
+func (e extractor) documents(body []byte) [][]byte {
 	if e.lines {
-		documents = bytes.FieldsFunc(body, func(r rune) bool { return r == '\n' || r == '\r' })
+		return bytes.FieldsFunc(body, func(r rune) bool { return r == '\n' || r == '\r' })
 	}
-	for _, document := range documents {
+	return [][]byte{body}
+}
+
+func (e extractor) rows(body []byte) (rows [][]byte, err error) {
+	for _, document := range e.documents(body) {
 		found := [][]byte{document}
 		if document = bytes.TrimSpace(document); len(document) == 0 {
 			continue

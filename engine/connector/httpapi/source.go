@@ -35,6 +35,9 @@ type source struct {
 	interval  time.Duration
 	sampling  bool // the columns are not known yet
 
+	allowsIncomplete bool
+	warnings         plugin.WarnOnce // later polls would repeat them
+
 	growing            *jsonpath.Path // the incremental field, or nil
 	parameter, initial string
 }
@@ -62,7 +65,7 @@ func (a authenticator) register(spec *option.Spec) {
 
 // textSource returns a source whose rows are not decoded yet.
 func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bool) (s *source, err error) {
-	s = &source{interval: millis(opts, "poll_interval_millis")}
+	s = &source{interval: millis(opts, "poll_interval_millis"), allowsIncomplete: opts.Bool("allow_incomplete")}
 	if s.client, err = a.client(job, opts); err != nil {
 		return nil, err
 	}

@@ -38,6 +38,11 @@ func TestHttpSource(t *testing.T) {
 		{"wrong path", ids + `content_field = "$.data[*]"`, "no value at this path", []string{"GET", `{"error":"quota"}`}},
 		{"error object", ids, "none of the schema's columns", []string{"GET", `{"error":"quota"}`}},
 		{"error envelope", ids + `content_field = "$.data.*"`, "reports an error", []string{"GET", `{"data":null,"errors":[{"message":"timeout"}]}`}},
+		{"no success", ids + `content_field = "$.data.*", pageing {}`, `page 2: the response reports an error: code = 429, success = false, msg = "slow down"`,
+			[]string{`page=1`, `{"success":true,"data":` + one + `}`, `page=2`, `{"code":429,"success":false,"msg":"slow down","data":[]}`}},
+		{"no success with rows", ids + `json_field { id = "$.d[*].id" }, headers { X-Key = her-secret }`, `message = "who is \*+"`, []string{"GET", `{"success":false,"message":"who is her-secret","d":` + one + `}`}},
+		{"success as a column", "schema { fields { success = boolean } }", `{"success":false}`, []string{"GET", `{"success":false}`}},
+		{"success as a field", `schema { fields { a = boolean } }, json_field { a = "$.success" }`, `{"a":false}`, []string{"GET", `{"success":false}`}},
 		{"empty page", ids + "pageing {}", "page 2: the response is empty", []string{"GET", one, "GET", ""}},
 		{"truncated", ids, "not valid JSON", []string{"GET", `[{"id":1},`}},
 		{"charset", ids, `{"name":"Jörg"}`, []string{"GET", "200|Content-Type: application/json; charset=iso-8859-1|{\"name\":\"J\xf6rg\"}"}},
@@ -53,6 +58,41 @@ func TestHttpSource(t *testing.T) {
 			} else {
 				sh.Fails(c.want, err)
 			}
+		})
+	}
+}
+
+func TestAnIncompleteReadReplacesNoTarget(t *testing.T) {
+	const old, replace = `{"id":9}`, "DROP_DATA"
+	page := func(fields, rows string) string { return `{` + fields + `,"data":` + rows + `}` }
+	byTotal := []string{`page=1`, page(`"total":2`, one), `page=2`, page(`"total":2`, "[]")}
+	byFlag := []string{`page=1`, page(`"has_more":true`, `[{"id":1},{"id":2}]`), `page=2`, page(`"has_more":true`, `[{"id":3}]`)}
+	for _, c := range []struct {
+		name, options, mode, says, holds string
+		script                           []string
+	}{
+		{"total", "pageing {}", replace, "must not replace.*total of 2 rows, but 1", old, byTotal},
+		{"has_more", "pageing { batch_size = 2 }", replace, "must not replace.*has_more.*remove pageing.batch_size", old, byFlag},
+		{"no success", "pageing {}", replace, "success = false", old, []string{`page=1`, page(`"success":true`, one), `page=2`, page(`"success":false`, "[]")}},
+		{"appended", "pageing {}", "APPEND_DATA", "more rows than were read.*total of 2 rows, but 1", old + `{"id":1}`, byTotal},
+		{"allowed", "pageing { batch_size = 2 }, allow_incomplete = true", replace, "more rows than were read.*has_more", both + `{"id":3}`, byFlag},
+		{"limited", "pageing { total_page_size = 1 }", replace, "more rows than were read.*total_page_size", `{"id":1}`, byTotal[:2]},
+		{"shifted", "pageing { batch_size = 2 }", replace, "total changed between pages", both + `{"id":4}`,
+			[]string{`page=1`, page(`"total":4`, `[{"id":1},{"id":2}]`), `page=2`, page(`"total":3`, `[{"id":4}]`)}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			sh := contract.NewShell(t)
+			sh.Put(sh.Dir+"/out/old.json", old)
+			source := fmt.Sprintf(`Http { url = %q, content_field = "$.data.*", %s %s }`, scripted(t, c.script...), ids, c.options)
+			sink := "LocalFile { path = out, tmp_path = tmp, file_format_type = json, data_save_mode = " + c.mode + " }"
+			err := sh.Run("run", sh.Job("job.retry.times = 0", source, sink))
+			if c.holds == old {
+				sh.Fails(c.says, err)
+			} else {
+				sh.Must(err)
+				sh.Says(c.says)
+			}
+			sh.Holds(sh.Dir+"/out", c.holds)
 		})
 	}
 }

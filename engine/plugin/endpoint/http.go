@@ -161,6 +161,15 @@ func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response,
 	return nil, plugin.Permanent(err)
 }
 
+// Mask returns a part of the response to r on one line, and without the secrets of r, so that a message can quote it.
+func (r Request) Mask(text []byte) string {
+	u, err := ParseURL(r.URL)
+	if err != nil {
+		return secret.Masked
+	}
+	return r.mask(u, text)
+}
+
 func (r Request) mask(u *url.URL, body []byte) string {
 	const shortestSecret = 6
 	text := string(body[:min(len(body), 16<<10)])

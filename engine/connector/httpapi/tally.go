@@ -1,0 +1,104 @@
+package httpapi
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/convert"
+)
+
+// announcement is what one response says about the rows of all pages.
+type announcement struct {
+	total int64 // 0 if it names none
+	more  *bool // whether another page follows; nil if it does not say
+}
+
+var (
+	totalNames = []string{"total", "total_count", "totalCount"}
+	moreName   = regexp.MustCompile(`(?i)^has_?(more|next(_?page)?)$`)
+	// pagingName matches the objects that describe a page. In others, a total is more likely an amount.
+	pagingName = regexp.MustCompile(`(?i)^_?(meta(_?data)?|pagination|paging|page(_?info)?|info)$`)
+	// selective matches a JSONPath with a filter, an index or a slice, which may leave out rows that a total includes.
+	selective = regexp.MustCompile(`\[\s*[-?:\d]`)
+)
+
+// announced reads the fields around the rows of a response.
+func (e extractor) announced(body []byte, rows int) (a announcement) {
+	if e.lines {
+		return a
+	}
+	e.readAnnouncement(body, 2, &a)
+	// A total that the page itself reaches may count only that page, or the number of pages.
+	if a.total <= int64(rows) || !e.takesWholeList(body, rows) {
+		a.total = 0
+	}
+	return a
+}
+
+func (e extractor) readAnnouncement(object []byte, depth int, a *announcement) {
+	members(object, func(name string, value []byte) {
+		switch {
+		case slices.Contains(totalNames, name) && !e.selects(name):
+			a.total, _ = convert.ParseInt([]byte(strings.Trim(string(value), `"`)))
+		case moreName.MatchString(name):
+			a.more = new(!blank.Match(value) && string(value) != `"false"`)
+		case depth > 0 && (pagingName.MatchString(name) || e.selects(name)):
+			e.readAnnouncement(value, depth-1, a)
+		}
+	})
+}
+
+// takesWholeList reports whether the rows are all elements of a list inside the response, so that a total can refer to them.
+func (e extractor) takesWholeList(body []byte, rows int) bool {
+	path := e.content
+	if e.fields != nil {
+		path = e.fields[0].elements
+	}
+	if path == nil || selective.MatchString(path.String()) {
+		return false
+	}
+	if rows != 1 {
+		return true
+	}
+	value, err := path.Find(body)
+	return err == nil && value[0] == '['
+}
+
+// tally compares the rows of the pages so far with what these pages have announced. It is part of the position.
+type tally struct {
+	Rows int64 `json:"rows,omitempty"`
+	// Least and Most are the extremes of the announced totals, which change if the data does. They are 0 if there was none.
+	Least int64 `json:"least,omitempty"`
+	Most  int64 `json:"most,omitempty"`
+	More  bool  `json:"more,omitempty"` // according to the newest page that says whether another one follows
+	// Resumed indicates that Rows lacks the pages before a position of release 0.2.0.
+	Resumed bool `json:"resumed,omitempty"`
+}
+
+// add counts a page.
+func (t *tally) add(rows int, a announcement) {
+	t.Rows += int64(rows)
+	if a.more != nil {
+		t.More = *a.more
+	}
+	if a.total == 0 {
+		return
+	}
+	if t.Least == 0 || a.total < t.Least {
+		t.Least = a.total
+	}
+	t.Most = max(t.Most, a.total)
+}
+
+// shortfall returns why a read that ends here is incomplete, or "".
+func (t *tally) shortfall() string {
+	switch {
+	case !t.Resumed && t.Rows < t.Least:
+		return fmt.Sprintf("the API announces a total of %d rows, but %d were read", t.Least, t.Rows)
+	case t.More:
+		return "the API announces another page (has_more or has_next), but the read has ended"
+	}
+	return ""
+}
