@@ -27,12 +27,31 @@ const (
 
 // dump is the connection over which the server sends its binary log.
 type dump struct {
-	conn  net.Conn
+	conn  *timedConn
 	in    *bufio.Reader
 	left  int  // bytes of the packet that have not been read
 	more  bool // another packet continues it
 	close func() bool
 	idle  time.Duration // spent waiting since the last packet
+}
+
+func newDump(conn net.Conn) *dump {
+	timed := &timedConn{Conn: conn, timeout: readTimeout}
+	return &dump{conn: timed, in: bufio.NewReaderSize(timed, 1<<16)}
+}
+
+// timedConn gives each read its own deadline, so that the time that the job spends between two reads does not count.
+type timedConn struct {
+	net.Conn
+	timeout time.Duration
+}
+
+// Read implements io.Reader.
+func (c *timedConn) Read(p []byte) (int, error) {
+	if err := c.SetReadDeadline(time.Now().Add(c.timeout)); err != nil {
+		return 0, err
+	}
+	return c.Conn.Read(p)
 }
 
 // dial connects to the first server that answers.
@@ -99,8 +118,7 @@ func (db *database) start(ctx context.Context, from offset, id uint32) (*dump, e
 	if err := conn.WritePacket(db.request(from, set, id)); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	d := &dump{conn: conn.Conn.Conn}
-	d.in = bufio.NewReaderSize(d.conn, 1<<16)
+	d := newDump(conn.Conn.Conn)
 	d.close = context.AfterFunc(ctx, func() { _ = d.conn.Close() })
 	return d, nil
 }
@@ -129,24 +147,17 @@ func (d *dump) Close() error {
 
 // await reports whether a packet begins within wait. Missing heartbeats are an error, so that the caller reconnects.
 func (d *dump) await(wait time.Duration) (bool, error) {
-	if d.in.Buffered() < 5 {
-		if err := d.conn.SetReadDeadline(time.Now().Add(wait)); err != nil {
-			return false, err
-		}
-		_, err := d.in.Peek(5)
-		switch {
-		case errors.Is(err, os.ErrDeadlineExceeded):
-			if d.idle += max(wait, 0); d.idle > readTimeout {
-				return false, fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err)
-			}
-			return false, nil
-		case err != nil:
-			return false, err
-		}
+	d.conn.timeout = wait
+	_, err := d.in.Peek(5)
+	d.conn.timeout = readTimeout
+	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		d.idle = 0
-		return true, d.conn.SetReadDeadline(time.Now().Add(readTimeout))
+		return err == nil, err
 	}
-	return true, nil
+	if d.idle += max(wait, 0); d.idle > readTimeout {
+		return false, fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err)
+	}
+	return false, nil
 }
 
 // next skips the rest of the packet, and begins the next one.

@@ -61,12 +61,15 @@ func (r *recording) read() (events []string, tables [][]*record.Schema, err erro
 		}
 	}()
 	var step []string
+	// Each step has its own time, because some of them search the whole log, which the other tests of the server fill.
+	deadline := time.Now().Add(wait.Timeout)
 	reach := func(place cdc.Offset) {
 		for len(events) < len(r.ends) && r.db.Reached(place, r.ends[len(events)]) {
 			events, tables, step = append(events, strings.Join(step, ", ")), append(tables, append([]*record.Schema{}, now...)), nil
+			deadline = time.Now().Add(wait.Timeout)
 		}
 	}
-	for deadline := time.Now().Add(wait.Timeout); len(events) < len(r.ends); {
+	for len(events) < len(r.ends) {
 		if time.Now().After(deadline) {
 			return events, tables, fmt.Errorf("%s the log reaches %s; it is at %s", wait.TimedOut, r.ends[len(events)], at)
 		}
