@@ -115,7 +115,7 @@ func (s *site) aFractionInAnIntegerColumn() {
 func (s *site) aFractionBeyondTheSample() {
 	s.py.Run(`fill("a", 0, 12500); db.a.update_one({"_id": 10001}, {"$set": {"n": 19.5}})`)
 	gate := testbed.NewGate(s.t, s.Dir, "test")
-	gate.HoldAt(12400) // in the batch after that of the value
+	gate.HoldAt(12400)                            // in the batch after that of the value
 	s.limit = "read_limit.rows_per_second = 5000" // a gate needs a limit
 	s.follow(true, s.source("collection = [a]"))
 	s.await(`assert sql("SELECT _id FROM a WHERE n IS NULL") == "10001"`)
