@@ -15,7 +15,7 @@ import (
 // the released and the current program, each on nodes of both versions.
 func TestCommandLinesOfBothVersionsWorkDuringAnUpgrade(t *testing.T) {
 	t.Parallel()
-	o := upgradeFrom(t, lastRelease, oldProgram)
+	o := upgradeFrom(t, testbed.Previous, oldProgram)
 	o.Name = "seatunnel" // the default of clients
 	c := testbed.StartCluster(t, 3, o)
 	upgraded := c.Nodes[0]
