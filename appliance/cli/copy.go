@@ -30,6 +30,7 @@ type copyRequest struct {
 	tables, exclude  []string
 	noConstraints    bool
 	follows, cutover bool
+	yes              bool
 }
 
 func copyCommand(t *terminal) *cobra.Command {
@@ -46,7 +47,8 @@ func copyCommand(t *terminal) *cobra.Command {
 			"defaults, checks, foreign keys and sequences, and the copy ends with a list of the skipped objects. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
 			"With --follow, the copy of a PostgreSQL, MySQL, MariaDB or MongoDB database stays in sync: changes of rows and columns, and new tables,\n" +
-			"are copied until Ctrl-C, which offers a cutover. Rows deleted from the source are deleted from the target.\n\n" +
+			"are copied until Ctrl-C, which offers a cutover. Rows that the source does not have are deleted from the target's\n" +
+			"tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy 'exports/*.csv' s3://my-bucket/exports.parquet --type zip=string\n" +
@@ -85,6 +87,7 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.run.restart, "restart", false, "restart an interrupted database copy instead of resuming it")
 	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, add constraints, advance sequences and end the copy")
+	f.BoolVarP(&r.yes, "yes", "y", false, "with --follow, do not ask before deleting the target's rows that the source does not have")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	return c
@@ -114,6 +117,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
 	c.Name, c.WriteRequest = r.name(c.From, c.To), plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
+	c.Snapshot = true
 	err = r.copyTable(ctx, t, c)
 	switch failed, reported := errors.AsType[jobError](err); {
 	case err == nil:

@@ -35,7 +35,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
 	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows,
-		Evolve: r.evolve, Env: env}
+		Evolve: r.evolve, Env: env, Snapshot: true}
 	shown := d
 	if r.print {
 		printNotes(t, shown.From.HidePassword("SOURCE_PASSWORD")...)
@@ -89,7 +89,7 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 		return false, err
 	}
 	before, err := submit.ParseStored(row, nil)
-	if err != nil || !bytes.Equal(conf.JSON(submit.Redact(before.Root)), conf.JSON(submit.Redact(file.Root))) {
+	if err != nil || !bytes.Equal(copyDefinition(before), copyDefinition(file)) {
 		return false, nil
 	}
 	events, err := l.Jobs.Events(ctx, id, 0, 100_000)
@@ -97,6 +97,17 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 		var f state.Failure
 		return json.Unmarshal([]byte(e.Detail), &f) == nil && f.Permanent
 	}), err
+}
+
+// copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot.
+func copyDefinition(file *job.File) []byte {
+	root := submit.Redact(file.Root).Clone()
+	if sources := root.Get("source"); sources != nil {
+		for _, source := range sources.Value.Items {
+			source.Remove(draft.SnapshotKey)
+		}
+	}
+	return conf.JSON(root)
 }
 
 // databaseName returns the name of the job. Copies of other tables may run at the same time. One that follows changes is resumed

@@ -16,8 +16,10 @@ import (
 // followRun is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job
 // which catches up and finishes.
 type followRun struct {
-	cutover bool
-	slot    string // of PostgreSQL, or ""
+	cutover  bool
+	yes      bool   // do not ask before rows of the target are deleted
+	replaces bool   // the user has asked to delete all of them
+	slot     string // of PostgreSQL, or ""
 
 	job                 string // its ID, once it has started
 	retained            string // see plugin.Releaser
@@ -26,7 +28,7 @@ type followRun struct {
 
 // follow runs a copy until it is stopped, and then offers the cutover. It returns an exit code.
 func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int {
-	f := &followRun{cutover: r.cutover, slot: slot}
+	f := &followRun{cutover: r.cutover, yes: r.yes, replaces: r.replace, slot: slot}
 	r.run.follow, r.run.byTable = f, false
 	running, stop := context.WithCancel(ctx)
 	defer stop()

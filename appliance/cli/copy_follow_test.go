@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,29 +19,60 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-func TestCtrlCOffersTheCutover(t *testing.T) {
-	e := parts.Env(t, "postgres", "POSTGRES_ADDR", "POSTGRES_USER", "POSTGRES_PASSWORD")
-	b := newBench(t)
-	name := fmt.Sprintf("cutover_%d", os.Getpid())
-	server := fmt.Sprintf("postgres://%s:%s@%s/", e["POSTGRES_USER"], e["POSTGRES_PASSWORD"], e["POSTGRES_ADDR"])
-	exec := func(database, statements string) {
-		t.Helper()
-		c, err := pgx.Connect(context.Background(), server+database)
-		if err == nil {
-			defer c.Close(context.Background())
-			_, err = c.Exec(context.Background(), statements)
-		}
-		if err != nil {
-			t.Fatalf("%s: %v", statements, err)
-		}
-	}
-	exec("postgres", "CREATE DATABASE "+name)
-	t.Cleanup(func() { exec("postgres", "DROP DATABASE "+name+" WITH (FORCE)") })
-	exec(name, "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
+// postgresDatabase is a new database on the shared server.
+type postgresDatabase struct {
+	t         *testing.T
+	name, url string
+	options   string // of Postgres-CDC
+}
 
+func newPostgres(t *testing.T, prefix, script string) postgresDatabase {
+	e := parts.Env(t, "postgres", "POSTGRES_ADDR", "POSTGRES_USER", "POSTGRES_PASSWORD")
+	name := fmt.Sprintf("%s_%d", prefix, os.Getpid())
+	server := fmt.Sprintf("postgres://%s:%s@%s/", e["POSTGRES_USER"], e["POSTGRES_PASSWORD"], e["POSTGRES_ADDR"])
+	admin := postgresDatabase{t: t, url: server + "postgres"}
+	admin.exec("CREATE DATABASE " + name)
+	t.Cleanup(func() {
+		admin.exec("SELECT pg_terminate_backend(active_pid, 60000) FROM pg_replication_slots WHERE database = '" + name + "'")
+		admin.exec("DROP DATABASE " + name + " WITH (FORCE)")
+	})
+	d := postgresDatabase{t: t, name: name, url: server + name,
+		options: fmt.Sprintf(`base-url = "jdbc:postgresql://%s/%s", username = %q, password = %q`, e["POSTGRES_ADDR"], name, e["POSTGRES_USER"], e["POSTGRES_PASSWORD"])}
+	d.exec(script)
+	return d
+}
+
+func (d postgresDatabase) connected(statements string, do func(*pgx.Conn) error) {
+	d.t.Helper()
+	c, err := pgx.Connect(context.Background(), d.url)
+	if err == nil {
+		defer c.Close(context.Background())
+		err = do(c)
+	}
+	if err != nil {
+		d.t.Fatalf("%s: %v", statements, err)
+	}
+}
+
+func (d postgresDatabase) exec(statements string) {
+	d.t.Helper()
+	d.connected(statements, func(c *pgx.Conn) error {
+		_, err := c.Exec(context.Background(), statements)
+		return err
+	})
+}
+
+func (d postgresDatabase) value(query string) (text string) {
+	d.t.Helper()
+	d.connected(query, func(c *pgx.Conn) error { return c.QueryRow(context.Background(), query).Scan(&text) })
+	return text
+}
+
+// onTerminal starts a command on a terminal. shows waits until the screen has a text.
+func onTerminal(b *bench, args ...string) (c *exec.Cmd, person *os.File, shows func(text string)) {
+	t := b.t
 	person, program := openTerminal(t)
-	target := "sqlite:" + filepath.Join(b.dir, "shop.db")
-	c := testbed.Command(t, b.state, "copy", server+name, target, "--follow")
+	c = testbed.Command(t, b.state, args...)
 	c.Stdin, c.Stdout, c.Stderr = program, program, program
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
@@ -48,16 +80,74 @@ func TestCtrlCOffersTheCutover(t *testing.T) {
 	_ = program.Close() // the program has its own
 	var screen watched
 	go func() { _, _ = io.Copy(&screen, person) }() // until the program has ended
-	defer func() {
+	t.Cleanup(func() {
 		if _ = c.Process.Kill(); t.Failed() {
 			t.Log(screen.String())
 		}
-	}()
-	shows := func(text string) { wait.For(t, text, func() bool { return strings.Contains(screen.String(), text) }) }
+	})
+	return c, person, func(text string) { wait.For(t, text, func() bool { return strings.Contains(screen.String(), text) }) }
+}
+
+func TestFollowAsksBeforeItDeletesRowsOfTheTarget(t *testing.T) {
+	b := newBench(t)
+	const tables = "CREATE TABLE orders (id int PRIMARY KEY); CREATE TABLE empty (id int PRIMARY KEY);"
+	source := newPostgres(t, "asks", tables+"INSERT INTO orders VALUES (1), (2)")
+	target := newPostgres(t, "asked", tables+"INSERT INTO orders VALUES (1), (8), (9)")
+	expect := func(want string) {
+		t.Helper()
+		if got := target.value("SELECT string_agg(id::text, ' ' ORDER BY id) FROM orders"); got != want {
+			t.Fatalf("the target has %s, want %s", got, want)
+		}
+	}
+	args := []string{"copy", source.url, target.url, "--follow", "--cutover"}
+	c, person, shows := onTerminal(b, args...)
+	shows("orders: 3 rows")
+	shows("Continue?")
+	_, _ = person.WriteString("\n")
+	shows("nothing was copied or deleted")
+	if _ = c.Wait(); c.ProcessState.ExitCode() != 6 {
+		t.Errorf("exit code %d", c.ProcessState.ExitCode())
+	}
+	expect("1 8 9")
+	created := source.value("SELECT count(*)::text FROM pg_publication") + target.value("SELECT count(*)::text FROM pg_tables WHERE tablename LIKE '%seikan%'")
+	if created != "00" {
+		t.Error("something was created before the answer")
+	}
+
+	for _, answer := range []string{"y", "--yes"} {
+		if answer == "y" {
+			c, person, shows = onTerminal(b, args...)
+			shows("Continue?")
+			_, _ = person.WriteString("y\n")
+		} else {
+			c, _, shows = onTerminal(b, append(args, answer)...)
+		}
+		shows("The cutover is complete")
+		if err := c.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		expect("1 2")
+		target.exec("INSERT INTO orders VALUES (7)")
+	}
+
+	b.run(append(args, "--set", "mirror=false")...).check(t, 0, nil, nil)
+	expect("1 2 7")
+	r := b.run(args...)
+	if r.check(t, 0, nil, []string{"already have rows", "orders: 3 rows"}); strings.Contains(r.err, "empty: ") {
+		t.Errorf("an empty table is listed:\n%s", r.err)
+	}
+	expect("1 2")
+}
+
+func TestCtrlCOffersTheCutover(t *testing.T) {
+	b := newBench(t)
+	source := newPostgres(t, "cutover", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
+	target := "sqlite:" + filepath.Join(b.dir, "shop.db")
+	c, person, shows := onTerminal(b, "copy", source.url, target, "--follow")
 	shows("Following the changes of 1 table")
 	_ = c.Process.Signal(os.Interrupt)
 	shows("Cut over now?")
-	exec(name, "UPDATE orders SET id = 3 WHERE id = 1")
+	source.exec("UPDATE orders SET id = 3 WHERE id = 1")
 	_, _ = person.WriteString("y\n")
 	shows("The cutover is complete")
 	if err := c.Wait(); err != nil {

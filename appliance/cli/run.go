@@ -20,6 +20,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/master"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/submit"
 	"seikan/engine/task"
@@ -244,10 +245,18 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 			return exitFailed
 		}
 	}
-	run, p, release, err := l.Submit(ctx, r.request(), file)
+	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error {
+		if r.follow == nil || r.restore != "" {
+			return nil
+		}
+		return r.follow.confirmDeletes(ctx, t, p)
+	})
 	recorded()
 	var problems conf.Diagnostics
 	switch {
+	case errors.Is(err, errDeclined):
+		fmt.Fprintln(t.err, err)
+		return exitCanceled
 	case errors.As(err, &problems):
 		configError(t, log, r, err, file)
 		return exitConfig

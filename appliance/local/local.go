@@ -159,6 +159,12 @@ func (l *State) Reap(ctx context.Context) error {
 
 // Submit plans a job and starts it. The caller must call release when the job has ended.
 func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
+	return l.SubmitIf(ctx, r, file, func(*plan.Plan) error { return nil })
+}
+
+// SubmitIf is Submit for a job that starts only if approve accepts its plan. Otherwise it records and writes nothing, and returns the
+// error of approve.
+func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, approve func(*plan.Plan) error) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
 	if r.ID == "" {
 		r.ID = l.ids.Next()
 	}
@@ -193,6 +199,9 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
 	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
 	if p, err = plan.Build(ctx, file, common); err != nil {
+		return nil, nil, nil, err
+	}
+	if err = approve(p); err != nil {
 		return nil, nil, nil, err
 	}
 	common.Started = true

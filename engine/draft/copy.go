@@ -26,6 +26,7 @@ type Copy struct {
 	plugin.WriteRequest                        // its Table is ignored
 	Types               map[string]record.Type // see infer.Target
 	Query               string                 // of a Sql transform, or ""
+	Snapshot            bool                   // read one snapshot of a database if that takes no lock
 	Env                 []*conf.Field          // options that the user has set
 }
 
@@ -199,6 +200,9 @@ func (c Copy) write(j *Job, printed bool) error {
 			list.Items = append(list.Items, block)
 		}
 		source, c.Table = conf.ObjectOf("tables_configs", list), "${table_name}"
+	}
+	if c.Snapshot && first.Plugin == "Jdbc" {
+		preferSnapshot(source)
 	}
 	for _, f := range c.From.Settings { // such as field_delimiter, for a copy from parquet to csv
 		if c.From.hasFiles() && file.IgnoresOption(first.Format, f.Key) && !c.To.sets(f.Key) && plugin.FindSpec("sink", c.To.Scheme.Plugin).Find(f.Key) != nil {

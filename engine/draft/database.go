@@ -30,6 +30,7 @@ type Database struct {
 	Env             []*conf.Field // options that the user has set
 	Constraints     bool          // see create_constraints
 	Follow          bool          // keep the target in sync afterwards
+	Snapshot        bool          // read one snapshot if that takes no lock
 	Format          string        // of files; "" for csv
 }
 
@@ -150,6 +151,9 @@ func (d Database) Text() ([]byte, error) {
 	name, source, err := d.tablesSource(false)
 	if err != nil {
 		return nil, err
+	}
+	if d.Snapshot && name == "Jdbc" {
+		preferSnapshot(source)
 	}
 	apply(env, d.Env)
 	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", name, source), sink}}), nil

@@ -57,6 +57,7 @@ type (
 		Pruner
 		ReadableSink
 		RepairableSink
+		RowCounter
 		SharedTargetSink
 		TableNamer
 		TablePreparer

@@ -73,6 +73,13 @@ type Pruner interface {
 	Shared() bool
 }
 
+// RowCounter is a Pruner that can tell, before a job starts, how many rows are at stake.
+type RowCounter interface {
+	// CountRows returns the number of rows in the target table, or 0 if it does not exist. The number may include deleted rows that
+	// the target has not yet compacted. It changes nothing.
+	CountRows(ctx context.Context) (int64, error)
+}
+
 // TableActionWriter is a MultiTableWriter that deletes rows without being given their keys.
 type TableActionWriter interface {
 	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.

@@ -40,7 +40,7 @@ func TestTheSameCommandResumes(t *testing.T) {
 			t.Parallel()
 			source, target, state := heldCopy(t, kind)
 			source.run("CREATE TABLE added AS SELECT 1 AS n")
-			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job", "are not read; run the job again for them", "tables=added")
+			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job", "are not read; run the job again for them", "tables=added", "the remaining rows are read later")
 			target.expect("SELECT to_regclass('added') IS NULL", "t")
 			target.expect("SELECT count(*), count(DISTINCT n), sum(n) FROM log", "200000 100000 9999900000")
 			checkShop(target, true)
@@ -78,4 +78,26 @@ CREATE TABLE z (id int PRIMARY KEY, day date); INSERT INTO z VALUES (1, 'infinit
 	source.run("UPDATE z SET day = NULL; UPDATE a SET n = -n")
 	contains(t, seikan(t, state, 0, "copy", source.url, target.url), "its rows are deleted and copied again")
 	target.expect("SELECT count(*), max(n) FROM a; SELECT id FROM z", "20000 -1, 1")
+}
+
+// TestACopyReadsOneSnapshot moves rows to another table while the target holds the copy at its first row.
+func TestACopyReadsOneSnapshot(t *testing.T) {
+	t.Parallel()
+	const tables = "CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE z (id int PRIMARY KEY);"
+	source := newDatabase(t, "postgres", tables+"INSERT INTO a SELECT generate_series(1, 50000); INSERT INTO z VALUES (-1), (-2)")
+	target := newDatabase(t, "postgres", tables+`CREATE TABLE hold (); INSERT INTO hold DEFAULT VALUES; CREATE SEQUENCE seen;
+CREATE FUNCTION pass() RETURNS boolean LANGUAGE plpgsql AS 'BEGIN WHILE EXISTS (SELECT FROM hold) LOOP PERFORM nextval(''seen''), pg_sleep(0.02); END LOOP; RETURN true; END';
+ALTER TABLE a ADD CHECK (id > 1 OR pass())`)
+	c := testbed.Command(t, t.TempDir(), "copy", source.url, target.url, "--set", "parallelism=1", "--set", "split.size=1000", "--set", "batch_size=100")
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = c.Process.Kill() }()
+	wait.For(t, "the copy to reach its first row", func() bool { return target.run("SELECT is_called FROM seen") == "t" })
+	source.run("WITH moved AS (DELETE FROM z RETURNING id) INSERT INTO a SELECT id FROM moved")
+	target.run("DELETE FROM hold")
+	if err := c.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	target.expect("SELECT count(*) FROM a; SELECT count(*) FROM z", "50000, 2")
 }

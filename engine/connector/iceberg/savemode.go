@@ -77,6 +77,18 @@ func (t target) Describe(ctx context.Context) (exists, hasRows bool, _ error) {
 	return true, hasRows, err
 }
 
+// CountRows implements plugin.RowCounter.
+func (s *sink) CountRows(ctx context.Context) (int64, error) {
+	stored, err := s.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	return table.CountRows(ctx, stored, s.branch)
+}
+
 func (t target) Create(ctx context.Context) error {
 	d, err := t.definition()
 	if err == nil {

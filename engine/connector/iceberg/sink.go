@@ -59,6 +59,7 @@ var (
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.RowCounter        = (*sink)(nil)
 	_ plugin.TargetInspector   = (*sink)(nil)
 	_ plugin.TargetChecker     = joined(nil)
 )

@@ -50,6 +50,7 @@ var (
 	_ plugin.Pruner                  = (*sink)(nil)
 	_ plugin.ReadableSink            = (*sink)(nil)
 	_ plugin.RepairableSink          = (*sink)(nil)
+	_ plugin.RowCounter              = (*sink)(nil)
 	_ plugin.SharedTargetSink        = (*sink)(nil)
 	_ plugin.TableNamer              = (*sink)(nil)
 	_ plugin.TablePreparer           = (*sink)(nil)

@@ -64,6 +64,28 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 	return errors.Is(conn.QueryRowContext(ctx, s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)).Scan(&one), sql.ErrNoRows)
 }
 
+// CountRows implements plugin.RowCounter.
+func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
+	c := s.c
+	if file := s.Dialect.File(c.Endpoint); file != "" {
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			return 0, nil
+		}
+		c.Write = false // a writer would change the journal mode
+		c.Probe, c.pool = true, nil
+	}
+	db, conn, err := connect(ctx, s.Dialect, c)
+	if err != nil {
+		return 0, err
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if info != nil {
+		count := "SELECT COUNT(*) FROM " + s.Dialect.Table(s.Path)
+		err = dialect.Failed(s.Dialect, conn.QueryRowContext(ctx, count).Scan(&rows), count)
+	}
+	return rows, errors.Join(err, release(conn, err == nil), db.Close())
+}
+
 // Inspect implements plugin.TargetInspector.
 func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	out := plugin.TargetInfo{Holds: func(t record.Type) bool {

@@ -29,6 +29,7 @@ func (c *Capture) Snapshot(context.Context) (plugin.Source, error) {
 func (s *source) Divide(name string, rows int64) plugin.Selector {
 	out := *s
 	out.snapshot, out.begin = false, nil
+	out.preferred = nil
 	out.how.size, out.how.given = rows, true
 	if t, err := s.find(name); err == nil {
 		divided := *t
@@ -105,6 +106,7 @@ func (s *source) Select(name string, p plugin.RowSubset) (plugin.Source, bool) {
 	out, part := *s, *t
 	part.sorted = ""
 	out.snapshot, out.begin, out.tables = false, nil, []*table{&part}
+	out.preferred = nil
 	all := []bounds{{}}
 	if p.Column != "" {
 		i := slices.IndexFunc(t.schema.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, p.Column) })

@@ -47,6 +47,8 @@ func (r *reader) joined(split plugin.Split) (*shared, error) {
 		return b.Shared, nil
 	case b.Pages != nil:
 		return nil, plugin.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
+	case r.s.preferred != nil:
+		return b.Shared, nil
 	}
 	return nil, nil
 }
@@ -97,6 +99,11 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 			return nil, nil, ctx.Err()
 		}
 	}
+	if s.r.s.preferred != nil {
+		if conn, end := s.preferredConnection(ctx); conn != nil {
+			return conn, end, nil
+		}
+	}
 	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
 	defer cancel()
 	if conn, err = s.r.db.Resource.session(connecting, s.r.s.c.onServer()); err != nil {
@@ -105,7 +112,7 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	switch {
 	case s.r.s.begin != nil:
 		err = s.enter(ctx, conn)
-	case s.shared == nil:
+	case !s.r.s.snapshot:
 		return conn, func(clean bool) error { return release(conn, clean) }, nil
 	default:
 		err = s.r.s.d.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.r.task)
@@ -113,11 +120,16 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	if err != nil {
 		return nil, nil, errors.Join(err, release(conn, false))
 	}
-	return conn, func(clean bool) error {
+	return conn, committing(ctx, conn), nil
+}
+
+// committing returns the function that ends the transaction of a split and releases its session.
+func committing(ctx context.Context, conn *sql.Conn) func(clean bool) error {
+	return func(clean bool) error {
 		if clean {
 			_, err := conn.ExecContext(ctx, "COMMIT")
 			clean = err == nil
 		}
 		return release(conn, clean)
-	}, nil
+	}
 }

@@ -21,8 +21,9 @@ type source struct {
 	byName map[string]int // positions in tables; a copy of the source with other tables may have stale ones
 	how    splitting
 	// snapshot says that all readers see the tables as they were at one moment.
-	snapshot bool
-	begin    func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error) // see CaptureOptions; otherwise nil
+	snapshot  bool
+	preferred *preferredSnapshot                                                                   // nil unless prefer_snapshot applies
+	begin     func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error) // see CaptureOptions; otherwise nil
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
@@ -65,6 +66,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err
+	}
+	if opts.Bool("prefer_snapshot") && job.ID != "" && s.prefersSnapshot() {
+		s.preferred = &preferredSnapshot{}
 	}
 	return s, nil
 }
@@ -125,6 +129,9 @@ type enumerator struct {
 	at   int             // the tables before this one are done
 	from *shared         // nil until the snapshot is taken
 	rest *rest           // of the table that is being planned; nil if there is none
+
+	offered   bool      // offerSnapshot has decided
+	exporting *sql.Conn // holds the snapshot of prefer_snapshot; may be nil
 
 	windows map[*table]*window // of incremental tables
 
@@ -196,6 +203,7 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 	if err := e.share(ctx); err != nil {
 		return out, err
 	}
+	e.offerSnapshot(ctx)
 	for began := time.Now(); e.at < len(e.s.tables); e.at++ {
 		t := e.s.tables[e.at]
 		if w := e.windows[t]; w != nil && w.high == nil && !w.nulls {
@@ -213,12 +221,21 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 		}
 	}
 	out.Done = true
-	return out, nil
+	if e.exporting != nil { // so that the snapshot costs no additional connection while the readers work
+		err = release(e.conn, true)
+		e.conn, e.exporting = e.exporting, nil
+	}
+	return out, err
+}
+
+// holdsSnapshot reports whether conn is the session whose transaction keeps the snapshot alive.
+func (e *enumerator) holdsSnapshot() bool {
+	return e.s.snapshot || e.from != nil && e.from.ID != "" && e.exporting == nil
 }
 
 // reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.
 func (e *enumerator) reconnect(ctx context.Context) error {
-	if e.s.snapshot || !e.s.c.onServer() || time.Since(e.lastUsed) < probeAfter {
+	if e.holdsSnapshot() || !e.s.c.onServer() || time.Since(e.lastUsed) < probeAfter {
 		return nil
 	}
 	if err := release(e.conn, true); err != nil {
@@ -237,7 +254,7 @@ func (e *enumerator) reconnect(ctx context.Context) error {
 // divide returns the next splits of a table. It sets e.rest if there are more.
 func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
 	defer func() { e.lastUsed = time.Now() }()
-	name, p := t.schema.Table(), planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.from != nil}
+	name, p := t.schema.Table(), planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.s.snapshot}
 	all, rows, first, err := e.next(ctx, &p)
 	if err != nil {
 		return nil, fmt.Errorf("splitting table %s: %w", name, err)
@@ -284,7 +301,11 @@ func (e *enumerator) Snapshot() (plugin.State, error) {
 }
 
 func (e *enumerator) Close() error {
-	return errors.Join(release(e.conn, !e.failed && !e.s.ownQuery() && !e.s.snapshot), e.db.Close())
+	err := release(e.conn, !e.failed && !e.s.ownQuery() && !e.holdsSnapshot())
+	if e.exporting != nil {
+		err = errors.Join(err, release(e.exporting, false))
+	}
+	return errors.Join(err, e.db.Close())
 }
 
 // reader reads splits one after another, each with its own connection.
@@ -306,6 +327,9 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	if d, ok := s.d.(dialect.SnapshotSharer); ok && s.snapshot && d.Early() {
 		r.seat = r.takeSeat(ctx, d)
 	}
+	if s.preferred != nil {
+		s.preferred.addReader()
+	}
 	return r, nil
 }
 
@@ -325,6 +349,9 @@ func (r *reader) Close() error {
 	err := r.Reader.Close()
 	if r.seat != nil {
 		err = errors.Join(err, r.seat.close())
+	}
+	if r.s.preferred != nil {
+		err = errors.Join(err, r.s.preferred.removeReader())
 	}
 	return errors.Join(err, r.db.Close())
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -125,6 +126,19 @@ func (s *Sink) Prunable() string {
 		return ""
 	}
 	return s.Path.String()
+}
+
+// CountRows implements plugin.RowCounter.
+func (s *Sink) CountRows(ctx context.Context) (int64, error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil {
+		return 0, err
+	}
+	rows, err := s.Server.Query(ctx, "SELECT count(*) FROM "+QuoteTable(s.Server, s.Path))
+	if err != nil || len(rows) == 0 {
+		return 0, err
+	}
+	return strconv.ParseInt(rows[0][0], 10, 64)
 }
 
 // NameOf implements plugin.TableNamer.

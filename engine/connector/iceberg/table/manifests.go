@@ -96,4 +96,15 @@ func HasFiles(ctx context.Context, t *catalog.Table, branch string) (bool, error
 	return slices.ContainsFunc(list, func(m ice.ManifestFile) bool { return m.ManifestContent() == ice.ManifestContentData && isLive(m) }), err
 }
 
+// CountRows returns the number of rows in the data files of a branch, including those that delete files hide.
+func CountRows(ctx context.Context, t *catalog.Table, branch string) (rows int64, err error) {
+	list, err := Manifests(ctx, t, t.Base(branch))
+	for _, m := range list {
+		if m.ManifestContent() == ice.ManifestContentData && isLive(m) {
+			rows += max(m.AddedRows()+m.ExistingRows(), 1) // format version 1 may omit the numbers
+		}
+	}
+	return rows, err
+}
+
 func isLive(m ice.ManifestFile) bool { return m.HasAddedFiles() || m.HasExistingFiles() }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"errors"
 
 	"seikan/engine/convert"
 	"seikan/engine/plugin"
@@ -148,6 +149,34 @@ type SnapshotSharer interface {
 	// Join lets a reader's session read from the snapshot until its transaction ends.
 	Join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
 }
+
+// SnapshotChecker is a dialect whose sessions can hold a snapshot without blocking anybody, not even changes of definitions.
+type SnapshotChecker interface {
+	// InSnapshot reports whether the snapshot of a session still has the rows of a table, which TRUNCATE or ALTER TABLE may have
+	// replaced. A true result holds until the transaction ends or its tables are unlocked.
+	InSnapshot(ctx context.Context, conn *sql.Conn, table record.TablePath) (bool, error)
+}
+
+// SnapshotExporter is a SnapshotChecker whose sessions can join the snapshot of another session.
+type SnapshotExporter interface {
+	SnapshotChecker
+	// ExportSnapshot takes a snapshot, which lasts until conn is closed.
+	ExportSnapshot(ctx context.Context, conn *sql.Conn) (id string, err error)
+	// Join lets a session read from the snapshot until its transaction ends.
+	Join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
+}
+
+// SnapshotOpener is a SnapshotChecker whose snapshots belong to the sessions that took them.
+type SnapshotOpener interface {
+	SnapshotChecker
+	// OpenSnapshot lets sessions read the same snapshot until they are closed, or returns ErrBlocksWriters.
+	OpenSnapshot(ctx context.Context, sessions []*sql.Conn) error
+	// UnlockTables releases the locks on the tables that a session has read. The session keeps its snapshot.
+	UnlockTables(ctx context.Context, conn *sql.Conn) error
+}
+
+// ErrBlocksWriters means that a snapshot is not possible without a lock.
+var ErrBlocksWriters = errors.New("a snapshot would block writers")
 
 // BulkDescriber is a dialect that reads the definitions of many tables with a fixed number of queries.
 type BulkDescriber interface {

@@ -9,8 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // MySQL cannot hand a snapshot to another session, so all readers take theirs while nobody can write to the tables. They agree on
@@ -106,4 +109,60 @@ func (d server) Join(ctx context.Context, conn *sql.Conn, _ string, task plugin.
 		}
 	}
 	return nil
+}
+
+var _ dialect.SnapshotOpener = server{}
+
+// OpenSnapshot takes a snapshot for one session. Several sessions agree on one only under a lock, see Share.
+func (d server) OpenSnapshot(ctx context.Context, sessions []*sql.Conn) error {
+	if len(sessions) > 1 {
+		return dialect.ErrBlocksWriters
+	}
+	if err := d.allowUnlocking(ctx, sessions[0]); err != nil {
+		return err
+	}
+	for _, s := range []string{"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY", "SAVEPOINT unlocked"} {
+		if _, err := sessions[0].ExecContext(ctx, s); err != nil {
+			return dialect.Failed(d, err, s)
+		}
+	}
+	return nil
+}
+
+// allowUnlocking lets UnlockTables work. MariaDB keeps the metadata locks of a snapshot whose session has the binary log turned on.
+func (d server) allowUnlocking(ctx context.Context, conn *sql.Conn) error {
+	const ask = "SELECT VERSION() LIKE '%MariaDB%' AND @@log_bin AND @@sql_log_bin"
+	var keepsLocks bool
+	if err := conn.QueryRowContext(ctx, ask).Scan(&keepsLocks); err != nil || !keepsLocks {
+		return dialect.Failed(d, err, ask)
+	}
+	const turnOff = "SET SESSION sql_log_bin = 0" // the session only reads, and is not reused
+	_, err := conn.ExecContext(ctx, turnOff)
+	if errors.As(err, new(*mysql.MySQLError)) { // the user lacks BINLOG ADMIN
+		return dialect.ErrBlocksWriters
+	}
+	return dialect.Failed(d, err, turnOff)
+}
+
+// tableDefinitionChanged is the error of InnoDB for a table that was rebuilt after the snapshot.
+const tableDefinitionChanged = 1412
+
+// InSnapshot reads a row, which also takes the table's metadata lock.
+func (d server) InSnapshot(ctx context.Context, conn *sql.Conn, table record.TablePath) (bool, error) {
+	ask := "SELECT 1 FROM " + d.Table(table) + " LIMIT 1"
+	err := conn.QueryRowContext(ctx, ask).Scan(new(int))
+	if refused, ok := errors.AsType[*mysql.MySQLError](err); ok && refused.Number == tableDefinitionChanged {
+		return false, nil
+	}
+	if errors.Is(err, sql.ErrNoRows) {
+		return true, nil
+	}
+	return err == nil, dialect.Failed(d, err, ask)
+}
+
+// UnlockTables releases the metadata locks, which would block ALTER TABLE and all statements that queue behind it.
+func (d server) UnlockTables(ctx context.Context, conn *sql.Conn) error {
+	const unlock = "ROLLBACK TO SAVEPOINT unlocked"
+	_, err := conn.ExecContext(ctx, unlock)
+	return dialect.Failed(d, err, unlock)
 }

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// errDeclined ends a copy whose user does not want rows of the target to be deleted.
+var errDeclined = errors.New("nothing was copied or deleted; to keep these rows, add --set mirror=false, or --exclude their tables")
+
+// confirmDeletes names the tables from which the first snapshot may delete rows. On a terminal, it returns errDeclined unless the user agrees.
+func (f *followRun) confirmDeletes(ctx context.Context, t *terminal, p *plan.Plan) error {
+	if !p.Env.Mirror || f.replaces {
+		return nil
+	}
+	tables := tablesWithRows(ctx, p.Pipelines[0])
+	if len(tables) == 0 || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	fmt.Fprintln(t.err, "warning: these tables of the target already have rows, and --follow deletes those that the source does not have:")
+	for _, table := range tables {
+		fmt.Fprintln(t.err, "  "+withoutControls(table))
+	}
+	asked := &questioner{ctx: ctx, t: t}
+	if f.yes || !asked.possible() || asked.yes("Continue?") {
+		return nil
+	}
+	return errDeclined
+}
+
+// tablesWithRows describes the target tables from which a mirror deletes rows, unless they are known to be empty.
+func tablesWithRows(ctx context.Context, p *plan.Pipeline) (tables []string) {
+	for _, source := range p.Source.Tables {
+		targets := p.Targets(source.Table())
+		for i, name := range p.Prunes(source.Table()) {
+			rows, err := countRows(ctx, p.Sinks[targets[i].Sink].Tables[targets[i].Table].Sink)
+			if err != nil {
+				tables = append(tables, fmt.Sprintf("%s: its rows cannot be counted: %v", name, err))
+			} else if rows > 0 {
+				tables = append(tables, name+": "+counted(rows, "row"))
+			}
+		}
+	}
+	return tables
+}
+
+func countRows(ctx context.Context, sink plugin.Sink) (int64, error) {
+	counter, ok := sink.(plugin.RowCounter)
+	if !ok {
+		return 0, errors.ErrUnsupported
+	}
+	return counter.CountRows(ctx)
+}
