@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -51,6 +52,14 @@ func TestAFailureIsReportedOnceAndResolved(t *testing.T) {
 	h.output(0, "job", "run", "load")
 	received(`Resolved: Job load works again`)
 	node.waitFor("the alert in SQL", func() bool { return h.query("node/state/history.db", "SELECT count(resolved_ms) FROM alerts") == "1" })
+
+	if err := os.Remove(h.dir + "/in.txt"); err != nil {
+		t.Fatal(err)
+	}
+	h.output(0, "job", "run", "load")
+	received(`Job load failed`)
+	h.output(0, "job", "remove", "load", "-m", "cluster")
+	received(`Closed, because the job was removed: Job load failed`)
 	h.searchFiles("node")
 
 	h.file("in.txt", `O' PRIVATE "x`)

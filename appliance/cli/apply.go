@@ -71,7 +71,7 @@ func jobFilesIn(dir string) (files []string, err error) {
 
 func applyCommand(t *terminal) *cobra.Command {
 	var variables []string
-	var dryRun, prune bool
+	var dryRun, prune, keepSlot bool
 	c := &cobra.Command{Use: "apply DIR", Short: "Save all job files of a folder in the cluster", Args: exactlyOne("a folder"),
 		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
 			"A secret that is masked or omitted keeps its stored value. Files and folders whose names begin with _ or . are not jobs.",
@@ -79,7 +79,8 @@ func applyCommand(t *terminal) *cobra.Command {
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the files (repeatable)")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change")
-	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR")
+	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
+	c.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		requests, err := t.readFolder(args[0], variables)
 		if err != nil {
@@ -89,14 +90,21 @@ func applyCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		results, err := applyAll(c.Context(), client, requests, prune, true)
+		remove := func(name string) error {
+			_, err := removeSaved(c.Context(), t, client, saved.RemoveRequest{Name: name, KeepSlot: keepSlot})
+			return err
+		}
+		if !prune {
+			remove = nil
+		}
+		results, err := applyAll(c.Context(), client, requests, remove, true)
 		if err != nil {
 			return withCode(fmt.Errorf("%w\nnothing was saved", err))
 		}
 		if dryRun {
 			printNotes(t, "this is a dry run; nothing was saved")
 		} else {
-			results, err = applyAll(c.Context(), client, requests, prune, false)
+			results, err = applyAll(c.Context(), client, requests, remove, false)
 		}
 		return errors.Join(printChanges(t, results, *output), err)
 	}
@@ -132,8 +140,8 @@ func (t *terminal) readFolder(dir string, variables []string) (requests []saved.
 	return requests, err
 }
 
-// applyAll returns what was done until the first error.
-func applyAll(ctx context.Context, client *api.Client, requests []saved.Request, prune, dryRun bool) (results []saved.Result, err error) {
+// applyAll returns what was done until the first error. remove is nil if the jobs without a request stay.
+func applyAll(ctx context.Context, client *api.Client, requests []saved.Request, remove func(name string) error, dryRun bool) (results []saved.Result, err error) {
 	kept := map[string]bool{}
 	for _, r := range requests {
 		var result saved.Result
@@ -144,7 +152,7 @@ func applyAll(ctx context.Context, client *api.Client, requests []saved.Request,
 		results, kept[result.Name] = append(results, result), true
 	}
 	var all []saved.Job
-	if prune {
+	if remove != nil {
 		err = client.Ask(ctx, "saved.list", api.Empty{}, &all)
 	}
 	for _, j := range all {
@@ -152,7 +160,7 @@ func applyAll(ctx context.Context, client *api.Client, requests []saved.Request,
 			continue
 		}
 		if !dryRun {
-			if err := client.Ask(ctx, "saved.remove", j.Name, nil); err != nil {
+			if err := remove(j.Name); err != nil {
 				return results, err
 			}
 		}

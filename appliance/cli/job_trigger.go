@@ -47,11 +47,17 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 		return startScheduled(ctx, t, name, false)
 	}, act(saved.Run))
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
+	keepSlot := false
+	remove := one("remove", "Remove a saved job and drop its replication slot; its runs stay in the history",
+		func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
+		func(ctx context.Context, name string) error {
+			return removeFromCluster(ctx, t, *s.clusterTarget, saved.RemoveRequest{Name: name, KeepSlot: keepSlot}, *output)
+		})
+	remove.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
 	return []*cobra.Command{run,
 		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(saved.Pause)),
 		one("resume", "Resume a saved job", pause(false), act(saved.Resume)),
-		one("remove", "Remove a saved job; its runs stay in the history", func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
-			tell(t, s.clusterTarget, output, "saved.remove", "job %s removed")),
+		remove,
 		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
 			var all []saved.Job
 			if s.cluster() {

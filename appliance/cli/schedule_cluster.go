@@ -13,6 +13,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/conf"
 	"seikan/engine/job"
+	"seikan/engine/saved"
 	"seikan/engine/schedule"
 )
 
@@ -89,9 +90,11 @@ func pauseOnCluster(ctx context.Context, t *terminal, p clusterTarget, name stri
 }
 
 func removeOnCluster(ctx context.Context, t *terminal, p clusterTarget, name, output string) error {
-	if err := ask(ctx, t, p, "schedule.remove", api.ScheduleRequest{Name: name}, nil); err != nil {
+	var removal saved.Removal
+	if err := ask(ctx, t, p, "schedule.remove", api.ScheduleRequest{Name: name}, &removal); err != nil {
 		return notOnCluster(err, name)
 	}
+	printSlots(t, removal)
 	return printResult(t, output, fmt.Sprintf("job %s is no longer scheduled", name))
 }
 

@@ -43,12 +43,12 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 		}
 		return schedules.Show(ctx, s.jobs, row)
 	})
-	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (api.Empty, error) {
+	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (saved.Removal, error) {
 		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
 		if err != nil {
-			return api.Empty{}, err
+			return saved.Removal{}, err
 		}
-		return api.Empty{}, s.services.Saved.Remove(ctx, name)
+		return s.services.Saved.Remove(ctx, saved.RemoveRequest{Name: name, KeepSlot: true}) // the command only ends a schedule
 	})
 }
 

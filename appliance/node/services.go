@@ -33,6 +33,7 @@ func (s *Server) startServices() {
 	}
 	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
 		Admit: s.jobAPI.gate.admit, TryPlan: s.jobAPI.tryPlan, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
+	s.services.Saved.Plugins = consoleControl{s}.Plugins
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
@@ -50,7 +51,11 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		"saved.save":   to(jobs.Save),
 		"saved.plan":   to(s.jobAPI.tryPlanHere),
 		"saved.act":    to(jobs.Act),
-		"saved.remove": done(jobs.Remove),
+		"saved.delete": to(jobs.Remove),
+		// The command line of release 0.2.0 has no --keep-slot, and would not say that a slot was dropped.
+		"saved.remove": to(func(ctx context.Context, name string) (saved.Removal, error) {
+			return jobs.Remove(ctx, saved.RemoveRequest{Name: name, KeepSlot: true})
+		}),
 
 		"connection.list":   to(func(ctx context.Context, _ api.Empty) ([]connection.View, error) { return connection.List(ctx, s.jobs) }),
 		"connection.save":   to(connections.Save),

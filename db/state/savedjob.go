@@ -297,3 +297,19 @@ func (j *Jobs) RunsOf(ctx context.Context, s SavedJob) ([]Job, error) {
 	live, args := Live().where()
 	return list(ctx, j, scanJob, "SELECT "+jobHeadColumns+" FROM job WHERE "+live+" AND name = ? OR id = ?", append(args, s.Name, s.JobID)...)
 }
+
+// RemovedJobs returns when saved jobs were last removed, by name, as far as the audit events after one ID tell. last is the ID to continue from.
+func (j *Jobs) RemovedJobs(ctx context.Context, after int64) (removed map[string]time.Time, last int64, _ error) {
+	rows, err := j.query(ctx, `SELECT id, at_ms, iif(kind = ?1 AND message IN (?2, ?3), detail ->> 'schedule', '') AS name FROM event
+		WHERE job_id = '' AND id > ?4 AND (name <> '' OR id = (SELECT max(id) FROM event WHERE job_id = '')) ORDER BY id`,
+		AuditKind, JobRemoved, ScheduleRemoved, after)
+	removed, last = map[string]time.Time{}, after
+	for _, r := range rows {
+		last = r.number()
+		at := r.time()
+		if name := r.text(); name != "" {
+			removed[name] = at
+		}
+	}
+	return removed, last, err
+}

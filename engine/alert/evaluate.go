@@ -31,6 +31,7 @@ type JobFacts struct {
 	Written, Rejected int64           // in this run
 	Unsynced          int             // tables that need a resync
 	Difference        string          // one that the last comparison has found
+	Removed           bool            // the saved job was removed, and has not run since
 	Recovered         bool            // the streaming run has completed a checkpoint
 	Outage            string          // what keeps failing, once a run that is retried without limit has used up the usual retries
 }
@@ -111,7 +112,7 @@ func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func
 			continue
 		}
 		for _, e := range f.Ended {
-			if j := f.Jobs[e.Name]; applies(e.Name) && (j == nil || !j.Saved.Paused) {
+			if j := f.Jobs[e.Name]; applies(e.Name) && (j == nil || !j.Saved.Paused && !j.Removed) {
 				decide(e.Name, e.JobID, 0, afterRun(r, e))
 			}
 		}
@@ -137,6 +138,8 @@ func afterRun(r state.AlertRule, e EndedRun) verdict {
 // judge applies a rule to the present state of a job. open is its alert, or zero.
 func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
 	switch {
+	case j.Removed:
+		return moot("the job was removed")
 	case j.Saved.Paused:
 		return moot("the job is paused")
 	case r.Kind == OutOfSync && j.Difference != "":

@@ -105,3 +105,21 @@ func TestCausesHaveNoRowData(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAlertsOfARemovedJobEnd(t *testing.T) {
+	t.Parallel()
+	for kind := range Kinds {
+		if kind == NodeLost {
+			continue
+		}
+		rules := []state.AlertRule{{Name: "r", Kind: kind, Job: "orders", Threshold: 1}}
+		f := Facts{Now: time.Now(), Jobs: map[string]*JobFacts{"orders": {Removed: true}}, Ended: []EndedRun{{Name: "orders", Status: state.Failed}}}
+		firing := []state.Alert{{Rule: "r", Kind: kind, Subject: "orders", FiredMS: f.Now.UnixMilli()}}
+		if got := Evaluate(rules, firing, f, state.RandomID); len(got) != 1 || got[0].Moot != "the job was removed" {
+			t.Errorf("%s: %+v", kind, got)
+		}
+		if got := Evaluate(rules, nil, f, state.RandomID); len(got) != 0 {
+			t.Errorf("%s fires again: %+v", kind, got)
+		}
+	}
+}

@@ -113,6 +113,9 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 	maps.DeleteFunc(f.Successes, func(name string, _ int64) bool {
 		return !watched[name] && (!watched[""] || job(name).Saved.Times == "")
 	})
+	if err := m.markRemoved(ctx, f.Jobs); err != nil {
+		return f, err
+	}
 	if f.Offline = m.offline(f.Now); len(f.Offline) == 0 {
 		return f, errors.New("the members of the cluster are unknown")
 	}
@@ -129,6 +132,31 @@ func (m *Monitor) outage(ctx context.Context, run state.Job, now time.Time) (str
 		return "", err
 	}
 	return describe(failures[0], ""), err
+}
+
+// markRemoved tells the jobs that were removed from those that were never saved, whose alerts wait for their next run.
+func (m *Monitor) markRemoved(ctx context.Context, jobs map[string]*JobFacts) error {
+	recent, last, err := m.Jobs.RemovedJobs(ctx, m.removedUntil)
+	if err != nil {
+		return err
+	}
+	if m.removed == nil {
+		m.removed = map[string]time.Time{}
+	}
+	maps.Copy(m.removed, recent)
+	m.removedUntil = last
+	for name, j := range jobs {
+		at, removed := m.removed[name]
+		if !removed || j.Saved.Name != "" || j.running() {
+			continue
+		}
+		newest, err := m.Jobs.SameJob(ctx, name, "", 1)
+		if err != nil {
+			return err
+		}
+		j.Removed = len(newest) == 0 || !newest[0].Submitted.After(at)
+	}
+	return nil
 }
 
 func (m *Monitor) offline(now time.Time) map[string]time.Duration {

@@ -27,8 +27,10 @@ type Monitor struct {
 	Members func() map[string]bool
 	Log     *slog.Logger
 
-	lostSince  map[string]time.Time
-	delivering sync.Map // names of the channels that have a goroutine
+	removed      map[string]time.Time // when saved jobs were removed, by name
+	removedUntil int64                // the last event that removed covers
+	lostSince    map[string]time.Time
+	delivering   sync.Map // names of the channels that have a goroutine
 }
 
 // Run works until ctx ends.

@@ -26,6 +26,8 @@ type SourceFactory struct {
 	Connect ConnectFunc
 	// Inspect is nil if the data is self-describing, as database tables are.
 	Inspect InspectFunc
+	// Slot returns the replication slot that the options name, without connecting. It is nil if the server keeps nothing for a job.
+	Slot func(job Job, opts *option.Values) (ReplicationSlot, error)
 }
 
 // Source reads tables. One Source serves the enumerator and all readers of a node.

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/job"
 	"seikan/engine/option"
+	"seikan/engine/plugin"
 	"seikan/engine/schedule"
 	"seikan/engine/secret"
 )
@@ -27,6 +28,7 @@ type Service struct {
 	Upgraded func(context.Context) error                    // fails while a node knows only schedules
 	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
 	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
+	Plugins  func() plugin.Job                              // what the node provides to plugins
 	// TryPlan plans a job without starting it, and returns why that fails, or "".
 	TryPlan func(context.Context, state.Job) (problem string, err error)
 	Now     func() time.Time
@@ -170,16 +172,4 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
 	out.Versions, err = v.Jobs.JobVersions(ctx, s.Name)
 	return out, err
-}
-
-// Remove deletes a saved job and its versions. A continuous run stops with a savepoint; other runs continue.
-func (v *Service) Remove(ctx context.Context, name string) error {
-	s, err := v.Jobs.SavedJob(ctx, name)
-	if err == nil && s.Continuous {
-		_, err = v.Act(ctx, Action{Name: name, Action: Pause})
-	}
-	if err != nil {
-		return err
-	}
-	return v.Jobs.RemoveSavedJob(ctx, name)
 }

@@ -15,6 +15,8 @@ type Operation struct {
 	Query   []Parameter
 	Body    any // a value of the type of the request's body; nil: it has none
 	Answer  any // a value of the type of the answer; nil: 204 without a body
+	// MayBeEmpty indicates that the answer is 204 without a body if there is nothing to say.
+	MayBeEmpty bool
 	// Types are content types that the answer can have as well, or instead if Answer is nil.
 	Types []string
 	Text  bool // the body may also be text

@@ -105,9 +105,6 @@ var (
 		a.Name = c.Param("name")
 		return s.Saved.Act(c.ctx(), a)
 	})
-	RemoveSavedJob = serviceOperation("Removes a saved job. Its runs stay in the history.", func(c *Call, s Services, _ none) (none, error) {
-		return none{}, s.Saved.Remove(c.ctx(), c.Param("name"))
-	})
 	PreviewSchedule = Operation{Summary: "Lists the next starts of a schedule.", Query: []Parameter{{"schedule", "A cron expression."}, {"timezone", "Default: UTC."}},
 		Answer: NextStarts{}, Do: (*API).nextStarts}
 )

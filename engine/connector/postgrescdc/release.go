@@ -5,6 +5,11 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
+	"strings"
+
+	"seikan/engine/option"
+	"seikan/engine/plugin"
 )
 
 // release drops the slot and the publication of a canceled job, so that the server does not keep its log for nobody. They stay if the job
@@ -27,11 +32,72 @@ func (db *database) release(ctx context.Context, saved bool) error {
 
 // retained says what stays on the server while the job can be restored, and how to drop what release would.
 func (db *database) retained() string {
+	return fmt.Sprintf("PostgreSQL keeps its WAL for replication slot %s until then. To abandon the job, run in the source database: %s", db.slot, db.dropStatement())
+}
+
+// dropStatement returns the statements that drop the slot, and the publication if it exists for that slot.
+func (db *database) dropStatement() string {
 	drop := fmt.Sprintf("SELECT pg_drop_replication_slot(%s);", literal(db.slot))
 	if db.publication.own && db.publication.name == db.slot {
 		drop += " DROP PUBLICATION IF EXISTS " + quoted(db.publication.name) + ";"
 	}
-	return fmt.Sprintf("PostgreSQL keeps its WAL for replication slot %s until then. To abandon the job, run in the source database: %s", db.slot, drop)
+	return drop
+}
+
+// replicationSlot is plugin.SourceFactory.Slot.
+func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlot, error) {
+	db, _, err := newDatabase(job, opts)
+	if err != nil {
+		return plugin.ReplicationSlot{}, err
+	}
+	var addresses []string
+	for _, host := range db.conn.Target.Hosts {
+		addresses = append(addresses, net.JoinHostPort(host.Name, fmt.Sprint(host.Port)))
+	}
+	return plugin.ReplicationSlot{
+		Name:          db.slot,
+		Server:        strings.Join(addresses, ","),
+		Borrowed:      db.keep || !db.publication.own,
+		DropStatement: db.dropStatement(),
+		Inspect:       db.inspectSlot,
+		Drop:          func(ctx context.Context) error { return db.conn.Do(ctx, db.dropIdle) },
+	}, nil
+}
+
+// inspectSlot is plugin.ReplicationSlot.Inspect. A slot of the same name in another database is not that of the job.
+func (db *database) inspectSlot(ctx context.Context) (found plugin.SlotState, err error) {
+	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		const ask = "SELECT count(*) > 0, coalesce(bool_or(active), false) FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()"
+		if err := conn.QueryRowContext(ctx, ask, db.slot).Scan(&found.Exists, &found.Active); err != nil {
+			return db.conn.Failed(err, ask)
+		}
+		owner, _, err := db.owner(ctx, conn)
+		found.Owner = owner.job
+		return err
+	})
+	return found, err
+}
+
+// dropIdle drops the slot, which the server refuses while a session reads it. The publication goes too, unless it may have other readers.
+func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
+	_, others, err := db.owner(ctx, conn)
+	if err != nil {
+		return err
+	}
+	owns, err := db.ownsPublication(ctx, conn)
+	if err != nil {
+		return err
+	}
+	if err := db.exec(ctx, conn, "SELECT pg_drop_replication_slot("+literal(db.slot)+")"); err != nil {
+		return err
+	}
+	if !owns || len(others) > 0 || db.publication.name != db.slot {
+		return nil
+	}
+	if err := db.exec(ctx, conn, "DROP PUBLICATION IF EXISTS "+quoted(db.publication.name)); err != nil && db.log != nil {
+		db.log.Warn("the publication of a dropped replication slot remains", "publication", db.publication.name, "error", err)
+	}
+	return nil
 }
 
 func (db *database) drop(ctx context.Context, conn *sql.Conn) error {

@@ -32,18 +32,19 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, search st
 	return c.Probe(ctx, "table-names", search)
 }
 
-func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+// newDatabase returns the database and the slot that the options name. It does not connect.
+func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbc.CaptureOptions, error) {
 	c, o, err := open(job, opts)
 	if err != nil {
-		return nil, err
+		return nil, o, err
 	}
 	if names := opts.List("database-names"); len(names) > 0 && !slices.Equal(names, []string{c.Target.Database}) {
 		if len(names) > 1 {
-			return nil, opts.Problem("database-names", "one database", "a job reads the log of one database; use a job for each of %s", strings.Join(names, ", "))
+			return nil, o, opts.Problem("database-names", "one database", "a job reads the log of one database; use a job for each of %s", strings.Join(names, ", "))
 		}
 		o.URL = otherDatabase(o.URL, names[0])
 		if c, err = jdbc.CaptureConnection(job, o); err != nil {
-			return nil, opts.Problem("database-names", "", "%v", err)
+			return nil, o, opts.Problem("database-names", "", "%v", err)
 		}
 	}
 	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keep: opts.String("startup.mode") == earliest}
@@ -54,6 +55,15 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 		db.publication.own = d.String("publication.autocreate.mode") != disabled
 	}
+	return db, o, nil
+}
+
+func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	db, o, err := newDatabase(job, opts)
+	if err != nil {
+		return nil, err
+	}
+	c := db.conn
 	if job.Reserve != nil && !job.Reserve(fmt.Sprint("replication slot ", db.slot, " of ", c.Target.Hosts)) {
 		p := opts.Problem("slot.name", "", "another source of the job has slot %s, too", db.slot)
 		p.Help = "give each source its own slot.name, or list all tables in one source"

@@ -9,7 +9,7 @@ import (
 )
 
 func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect})
+	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot})
 }
 
 // The startup modes.

@@ -217,6 +217,9 @@ func (d *document) operation(r *web.APIRoute) (object, error) {
 	}
 	out := object{"summary": r.Do.Summary, "parameters": parameters,
 		"responses": object{status: answer, "default": object{"$ref": "#/components/responses/Problem"}}}
+	if r.Do.MayBeEmpty {
+		out["responses"].(object)["204"] = object{"description": "Done."}
+	}
 	if r.Do.Body != nil {
 		s, err := d.schema(r.Do.Body)
 		if err != nil {
