@@ -111,6 +111,7 @@ func (e *experiment) options(options []option.Option, path []string) {
 
 // needRealServer has the options that matter only with servers that the laboratory lacks. The connectors' servers_test.go try them.
 var needRealServer = map[string][]string{
+	"Jdbc":     {"prefer_snapshot"}, // needs an application that writes meanwhile: see preferred_snapshot_test.go
 	"SftpFile": {"legacy_algorithms"},
 	"FtpFile":  {"control_encoding", "remote_verification_enabled", "tls_truststore_path", "tls_keystore_path"},
 }

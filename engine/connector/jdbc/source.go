@@ -67,6 +67,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err = errors.Join(err, release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
 		return nil, err
 	}
+	if opts.Bool("prefer_snapshot") && s.ownQuery() {
+		opts.Ignore("prefer_snapshot", "it applies to whole tables, not to query or where_condition")
+	}
 	if opts.Bool("prefer_snapshot") && job.ID != "" && s.prefersSnapshot() {
 		s.preferred = &preferredSnapshot{}
 	}
