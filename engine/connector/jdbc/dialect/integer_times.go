@@ -14,12 +14,13 @@ const (
 	UnitSeconds      = "SECONDS"
 	UnitMilliseconds = "MILLISECONDS"
 	UnitJulianDays   = "JULIAN_DAYS"
+	UnitCalendar     = "YYYYMMDD"
 )
 
 // TimeUnitOption is the option of a source that says what the integers of an IntegerTimer count.
 var TimeUnitOption = option.Option{Key: "integer_time_unit", Group: option.Reading, Type: option.Enum, Default: UnitAuto, Since: "0.3.0",
-	Choices: []string{UnitAuto, UnitSeconds, UnitMilliseconds, UnitJulianDays},
-	Doc:     "SQLite: what integers in date and time columns count. Seconds and milliseconds start in 1970. AUTO decides by the values of each column, and names its choice in a warning."}
+	Choices: []string{UnitAuto, UnitSeconds, UnitMilliseconds, UnitJulianDays, UnitCalendar},
+	Doc:     "SQLite: what integers in date and time columns count. Seconds and milliseconds start in 1970. YYYYMMDD is a date such as 20240131, or with a time, 20240131235958. AUTO decides by the values of each column, and names its choice in a warning."}
 
 // IntegerTimer is a Dialect whose date and time columns may hold integers.
 type IntegerTimer interface {

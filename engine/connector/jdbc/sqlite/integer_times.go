@@ -6,7 +6,10 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"log/slog"
+	"math"
+	"strconv"
 	"sync"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -20,6 +23,8 @@ const (
 	secondsPerDay = 86400
 	// usualSeconds is in the year 2286. As milliseconds, smaller numbers are within four months of the start of 1970.
 	usualSeconds = 10_000_000_000
+	// firstFraction is in the year 1973. Smaller fractions are Julian days.
+	firstFraction = 100_000_000
 	// lastSecond ends the year 9999, whose last day often stands for "never".
 	lastSecond = 253402300799
 	// The Julian days of the years 1 and 9999. As seconds, they are in the first weeks of 1970.
@@ -33,12 +38,33 @@ func likelyUnit(n int64, k record.Kind) string {
 	switch {
 	case n == 0, n > lastSecond-secondsPerDay && n <= lastSecond:
 		return ""
+	case k == record.Date && isUsualDate(n):
+		return dialect.UnitCalendar
 	case size >= usualSeconds, k == record.Time && size >= secondsPerDay && size <= 2*millisPerDay: // a time of day, in any zone
 		return dialect.UnitMilliseconds
 	case n >= firstJulianDay && n <= lastJulianDay:
 		return dialect.UnitJulianDays
 	}
 	return dialect.UnitSeconds
+}
+
+// calendarTime returns the time that an integer such as 20240131 or 20240131235958 spells.
+func calendarTime(n int64) (time.Time, bool) {
+	digits, layout := strconv.FormatInt(n, 10), "20060102"
+	if len(digits) > len(layout) {
+		layout += "150405"
+	}
+	at, err := time.Parse(layout, digits)
+	return at, err == nil
+}
+
+// isUsualDate reports whether an integer spells a date from 1900 to 2199, or the last one. As seconds, these are in 1970 and 1973.
+func isUsualDate(n int64) bool {
+	if inRange := n >= 1900_01_01 && n <= 2199_12_31; !inRange {
+		return n == 9999_12_31
+	}
+	_, valid := calendarTime(n)
+	return valid
 }
 
 // unitVotes counts the values of a column by their likelyUnit.
@@ -53,7 +79,7 @@ func (u unitVotes) add(v driver.Value, k record.Kind) {
 // unit returns the unit of most values. Seconds win a tie, because milliseconds are out of their range, and so are rejected.
 func (u unitVotes) unit() string {
 	best := dialect.UnitSeconds
-	for _, other := range []string{dialect.UnitMilliseconds, dialect.UnitJulianDays} {
+	for _, other := range []string{dialect.UnitMilliseconds, dialect.UnitJulianDays, dialect.UnitCalendar} {
 		if u[other] > u[best] {
 			best = other
 		}
@@ -68,6 +94,9 @@ func asMoment(n int64, unit string) (v driver.Value, ok bool) {
 		return n * 1000, n >= -lastSecond && n <= lastSecond
 	case dialect.UnitJulianDays:
 		return float64(n), n >= firstJulianDay && n <= lastJulianDay
+	case dialect.UnitCalendar:
+		at, valid := calendarTime(n)
+		return at.UnixMilli(), valid
 	}
 	return n, true
 }
@@ -95,6 +124,7 @@ func (t *integerTimes) apply(ctx context.Context, conn *sql.Conn, rows dialect.R
 	for i, c := range r.Schema.Columns {
 		if c.Type.Kind.Temporal() {
 			column := &timedColumn{Column: c, index: i, cell: r.Cells[i]}
+			column.fractions = t.given == dialect.UnitAuto || t.given == dialect.UnitSeconds
 			r.columns = append(r.columns, column)
 			r.Cells[i] = column.add
 		}
@@ -140,9 +170,25 @@ type timedColumn struct {
 	index int
 	cell  func(driver.Value) error // takes integers for milliseconds
 	unit  string                   // "" before the first integer other than zero
+
+	fractions bool // a fraction that is too large for a Julian day counts seconds
+}
+
+// fractionalSeconds returns a value such as that of unixepoch('subsec') as the text of a timestamp. A double has about six of its places.
+func (c *timedColumn) fractionalSeconds(v driver.Value) (text string, ok bool) {
+	seconds, _ := v.(float64)
+	timestamp := c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ
+	if !c.fractions || !timestamp || seconds < firstFraction || seconds >= usualSeconds {
+		return "", false
+	}
+	whole, fraction := math.Modf(seconds)
+	return time.Unix(int64(whole), int64(math.Round(fraction*1e6))*1e3).UTC().Format(time.RFC3339Nano), true
 }
 
 func (c *timedColumn) add(v driver.Value) error {
+	if text, ok := c.fractionalSeconds(v); ok {
+		return c.cell(text)
+	}
 	n, integer := v.(int64)
 	if !integer || n == 0 { // zero often stands for "not set", and is the start of 1970 in every unit
 		return c.cell(v)
