@@ -91,12 +91,35 @@ func TestCopyWritesDecimalsToNewColumnarFiles(t *testing.T) {
 	}
 }
 
+func TestCopyContinuesTheDecimalsOfADirectory(t *testing.T) {
+	for _, format := range []string{"parquet", "orc"} {
+		t.Run(format, func(t *testing.T) {
+			b := newBench(t)
+			add := func(rows string, notes ...string) {
+				t.Helper()
+				b.run("copy", b.file("in.csv", rows), b.dir+"/out/", "--format", format).check(t, 0, nil, notes)
+			}
+			add(unevenPrices)
+			add("id,price\n4,1.5\n5,2.25\n")
+			add("id,price\n6,7\n")
+			b.run("copy", b.dir+"/out/", "-").check(t, 0, []string{"3,5.50\n", "4,1.50\n", "6,7.00\n"}, nil)
+			add("id,price\n7,0.125\n8,0.5\n", "wider decimal")
+			b.run("copy", b.dir+"/out/", "-").check(t, 0, []string{"3,5.500\n", "7,0.125\n"}, nil)
+		})
+	}
+}
+
 func TestCopyFindsCodesBeyondTheSampleOfADecimal(t *testing.T) {
 	b := newBench(t)
 	rows := strings.Repeat(strings.Repeat("x", 200)+",1.10\n"+strings.Repeat("x", 200)+",1.5\n", 750)
 	in := b.file("in.csv", "k,v\n"+rows+"odd,12E3\n"+strings.Repeat(rows, 12))
 	b.run("copy", in, b.dir+"/a.parquet").check(t, 0, nil, nil)
 	b.run("copy", b.dir+"/a.parquet", "-", "--query", "select * from a where k = 'odd'").check(t, 0, []string{"odd,12E3"}, nil)
+}
+
+func TestCopyOfAnArchiveAdvisesToUnpackIt(t *testing.T) {
+	b := newBench(t)
+	b.run("copy", b.file("a.zip", "PK\x03\x04"), "-", "--set", "archive_compress_codec=zip").check(t, 1, nil, []string{"unpack the archive"})
 }
 
 func TestCopyStagesBesideItsTarget(t *testing.T) {

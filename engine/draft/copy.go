@@ -131,8 +131,10 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	}
 	target.Keys, target.NumberDigits = c.keys(), t.stored.NumberDigits
-	target.Decimal = c.decimalColumns(ctx, t.stored)
+	described := c.lazyTarget(ctx, t.stored)
+	target.Decimal = c.decimalColumns(described)
 	if !printed {
+		target.InFiles = c.typesInFiles(described)
 		target.Strictness = convert.Literal
 	}
 	for {

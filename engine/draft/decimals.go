@@ -44,15 +44,37 @@ func containsName(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
 }
 
-// decimalColumns returns infer.Target.Decimal. A new target gets decimals. An existing one gets them only where it has them already, so
-// that no column mixes two types.
-func (c Copy) decimalColumns(ctx context.Context, stored plugin.TargetInfo) func(column string) bool {
-	target := sync.OnceValue(func() plugin.TargetInfo { // few copies need to look at the files of the target
+// lazyTarget returns a function that describes the target. It looks at the files of the target when it is first called.
+func (c Copy) lazyTarget(ctx context.Context, stored plugin.TargetInfo) func() plugin.TargetInfo {
+	return sync.OnceValue(func() plugin.TargetInfo {
 		if c.To.hasFiles() {
 			return c.storedFiles(ctx)
 		}
 		return stored
 	})
+}
+
+// typesInFiles returns infer.Target.InFiles.
+func (c Copy) typesInFiles(target func() plugin.TargetInfo) func(column string) record.Type {
+	if !c.To.hasFiles() || c.Replace {
+		return nil
+	}
+	return func(column string) record.Type {
+		if c.Query != "" && !c.queryKeeps(column) {
+			return record.Type{}
+		}
+		for _, old := range target().Columns {
+			if strings.EqualFold(old.Name, column) {
+				return old.Type
+			}
+		}
+		return record.Type{}
+	}
+}
+
+// decimalColumns returns infer.Target.Decimal. A new target gets decimals. An existing one gets them only where it has them already, so
+// that no column mixes two types.
+func (c Copy) decimalColumns(target func() plugin.TargetInfo) func(column string) bool {
 	return func(column string) bool {
 		if c.Query != "" && !c.queryKeeps(column) {
 			return false

@@ -35,6 +35,9 @@ func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 		if err := l.use(block); err != nil {
 			return nil, err
 		}
+		if kind := l.opts.String(compress.ArchiveOptionKey); kind != "none" && kind != "gz" {
+			return nil, plugin.Permanent(errors.New("the columns of files in an archive cannot be detected; unpack the archive, or read it with a job file that has a schema"))
+		}
 		var err error
 		if l.sys, l.root, l.found, err = c.find(ctx, job, l.opts); err != nil {
 			return nil, err

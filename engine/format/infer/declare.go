@@ -32,6 +32,8 @@ type Target struct {
 	Keys []string
 	// Decimal reports whether a column whose numbers differ in their trailing zeros is a decimal instead of text. It may be nil.
 	Decimal func(column string) bool
+	// InFiles returns the type of a column in the files to which the rows are added, or the zero Type. It may be nil.
+	InFiles func(column string) record.Type
 	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
 	NumberDigits int
 	// Strictness is that of the source.
@@ -158,6 +160,8 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		guess = Type{Type: stringType, Irregular: !v.forms[convert.Untyped]}
 	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{convert.Text: true} && !v.given.converts():
 		guess = Type{Type: stringType}
+	case d.continuesDecimal(v, guess, path):
+		return d.read(path, guess, d.continueDecimal(v, guess, path), convert.Exact)
 	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
 		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
 		d.Respelled = true
@@ -175,6 +179,31 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		return d.read(path, guess, guess.Type, convert.Exact)
 	}
 	return d.read(path, guess, guess.Type, convert.Literal)
+}
+
+// continuesDecimal reports whether the values are numbers that a decimal holds, and the files of the target have the column as one.
+func (d *declarer) continuesDecimal(v *value, guess Type, path string) bool {
+	if d.InFiles == nil || !guess.Kind.Numeric() && guess.decimal == nil {
+		return false
+	}
+	stored := d.InFiles(path)
+	if stored.Kind != record.Decimal {
+		return false
+	}
+	wider := record.Wider(stored, v.narrowest(guess.Type))
+	return wider.Kind == record.Decimal && !v.numbers[v.notation()].exceeds(wider)
+}
+
+// continueDecimal returns the type of a column for which continuesDecimal is true. Readers of a directory expect one type in all files.
+func (d *declarer) continueDecimal(v *value, guess Type, path string) record.Type {
+	stored := d.InFiles(path)
+	wider := record.Wider(stored, v.narrowest(guess.Type))
+	if !wider.Equal(stored) {
+		d.share(path, "The new files need a wider decimal than the existing ones in %s. Some readers require one type: "+
+			"to get it, copy all rows again with --replace and --type COLUMN=TYPE.")
+	}
+	d.Respelled = true
+	return wider
 }
 
 func (d *declarer) isKey(name string) bool {
