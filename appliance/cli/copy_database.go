@@ -99,12 +99,18 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 	}), err
 }
 
-// copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot.
+// copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot, and staged
+// local files elsewhere.
 func copyDefinition(file *job.File) []byte {
 	root := submit.Redact(file.Root).Clone()
 	if sources := root.Get("source"); sources != nil {
 		for _, source := range sources.Value.Items {
 			source.Remove(draft.SnapshotKey)
+		}
+	}
+	if sinks := root.Get("sink"); sinks != nil {
+		for _, sink := range sinks.Value.Items {
+			sink.Remove("tmp_path")
 		}
 	}
 	return conf.JSON(root)
