@@ -95,6 +95,10 @@ sink {
 // TestRestoredChangesStayWithoutAKey restores twice, because the job's later checkpoints must remember how it began.
 func TestRestoredChangesStayWithoutAKey(t *testing.T) {
 	t.Parallel()
+	eachRelease(t, sinceCDC, restoreChangesWithoutAKey)
+}
+
+func restoreChangesWithoutAKey(t *testing.T, s *site) {
 	broker, topic := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"], uniqueName()
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
 	must(t, err)
@@ -108,7 +112,6 @@ func TestRestoredChangesStayWithoutAKey(t *testing.T) {
 	})
 	client.AddConsumeTopics(topic)
 
-	s := newSite(t, testbed.At(t, previous))
 	source := s.newDatabase("mysql")
 	source.exec("CREATE TABLE items (id INT PRIMARY KEY, name VARCHAR(20))")
 	conf := s.write("job.conf", fmt.Sprintf(`env { job.mode = STREAMING, job.name = changes, checkpoint.interval = 300 }
