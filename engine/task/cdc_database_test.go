@@ -293,7 +293,8 @@ type simulatedLog struct {
 }
 
 func (d *simulatedDatabase) Open(_ context.Context, from cdc.Offset, tables []*record.Schema) (cdc.Log, error) {
-	return &simulatedLog{d: d, at: number(from), told: number(from), tables: slices.Clone(tables), moved: map[string]string{}}, nil
+	keepalive := []*cdc.Event{{Kind: cdc.Idle, Offset: from}} // it may precede a transaction of which the job has read a part
+	return &simulatedLog{d: d, at: number(from), told: number(from), tables: slices.Clone(tables), moved: map[string]string{}, events: keepalive}, nil
 }
 
 func (l *simulatedLog) Confirm(cdc.Offset) {}

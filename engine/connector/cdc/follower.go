@@ -246,12 +246,19 @@ func (f *follower) session(ctx context.Context) (err error) {
 	f.skip, f.seen = f.at.Skip, 0
 	moved, asked, opening := time.Now(), time.Now(), f.finish != ""
 	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
+	resuming := inside // the transaction that was read in part has not begun again
 	for {
 		wait := maxWait
 		if c.rows > 0 || clearing || f.due || f.copier.active() {
 			wait = plugin.Linger
 		}
 		e, err := log.Next(ctx, wait)
+		if resuming && err == nil && e != nil {
+			if e.Kind == Idle { // a keepalive on the way there; moving the position would forget the rows to skip
+				continue
+			}
+			resuming = false
+		}
 		if opening && err == nil && e != nil && (e.Kind == Begin || e.Kind == Commit || e.Kind == Idle) {
 			opening, err = e.Kind == Begin, f.postponeFinish(ctx)
 		}
