@@ -183,7 +183,7 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value = "convert_from(" + value + ", 'UTF8')"
 	case from == record.String && to == record.Bytes:
 		value = "convert_to(" + value + ", 'UTF8')"
-	case from == record.String || from != to && !(from.Numeric() && to.Numeric()) && !(from.Temporal() && to.Temporal()): // most such types have no cast
+	case from == record.String || from != to && !(from.Numeric() && to.Numeric()) && !hasTemporalCast(from, to): // most such types have no cast
 		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
@@ -197,6 +197,12 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		steps = append(steps, column+" DROP NOT NULL")
 	}
 	return "ALTER TABLE " + table + " " + strings.Join(steps, ", ")
+}
+
+// hasTemporalCast reports whether PostgreSQL casts between two kinds of dates and times. It does so only if they have a part in common.
+func hasTemporalCast(from, to record.Kind) bool {
+	disjoint := from == record.Time || from == record.Date && to == record.Time
+	return from.Temporal() && to.Temporal() && !disjoint
 }
 
 // assignable reports whether PostgreSQL converts a default between two types that the engine reads as text.
