@@ -103,13 +103,13 @@ func (w *workload) columnClause(t *liveTable) string {
 	case n == 8:
 		c.notNull = !c.notNull
 		return w.either("ALTER "+name+map[bool]string{true: " SET", false: " DROP"}[c.notNull]+" NOT NULL", "MODIFY "+name+" "+c.name+nullability(*c)+place)
-	case n == 9:
+	case n == 9 && !w.keepsTypes: // PostgreSQL's log may not tell this from a conversion
 		c.columnType, c.notNull = fresh.columnType, false
 		return "DROP COLUMN " + name + ", ADD " + name + " " + c.name + " NULL"
 	case n == 10 && (strings.HasPrefix(c.name, "enum(") || strings.HasPrefix(c.name, "set(")):
 		c.name = strings.Replace(c.name, "(", "('new',", 1)
 		return "MODIFY " + name + " " + c.name + nullability(*c)
-	case n > 12: // another length, scale or precision
+	case n > 12, w.keepsTypes: // another length, scale or precision
 		stem := func(c columnType) string { return strings.Split(c.name, "(")[0] }
 		c.columnType = oneOf(w.r, append(slices.DeleteFunc(slices.Clone(w.types), func(o columnType) bool { return stem(o) != stem(c.columnType) }), c.columnType))
 		return w.either("ALTER "+name+" TYPE "+c.name, "MODIFY "+name+" "+c.name+nullability(*c))

@@ -4,27 +4,26 @@ package differential
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/appliance/testbed/seeds"
 )
 
 func TestChangesArriveInClickHouse(t *testing.T) {
 	t.Parallel()
-	address, total := parts.Own(t, "clickhouse").Env["CLICKHOUSE_HTTP"], countStreams(t)
-	seeds.Each(t, 2, 15, func(t *testing.T, seed uint64) {
+	address := parts.Own(t, "clickhouse").Env["CLICKHOUSE_HTTP"]
+	target := func(_ *testing.T, _, role string) server { return clickHouse{address: address, name: role} }
+	eachStream(t, []streamCase{
+		{mirrored, "postgres", "ClickHouse"},
+		{mirrored, "MySQL", "ClickHouse"},
+		{withoutMirror, "postgres", "ClickHouse"},
+		{duringCopy, "MySQL", "ClickHouse"},
+	}, 8, target)
+	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()
-		for i, product := range []string{"postgres", "MySQL"} {
-			t.Run(product, func(t *testing.T) {
-				t.Parallel()
-				name := fmt.Sprint("c", seed, "_", i)
-				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, name), clickHouse{address: address, name: name}, seed, total)
-			})
-		}
+		alterBeforeFirstCheckpoint(t, newServer(t, "postgres", "early_c"), target(t, "", "early"), "savemode.after", true)
 	})
 }
 

@@ -22,15 +22,17 @@ import (
 
 func TestChangesArriveInIceberg(t *testing.T) {
 	t.Parallel()
-	session, total := startLakeReaders(t, ""), countStreams(t)
-	seeds.Each(t, 2, 15, func(t *testing.T, seed uint64) {
+	session := startLakeReaders(t, "")
+	target := func(t *testing.T, _, _ string) server { return lake{session: session, dir: t.TempDir()} }
+	eachStream(t, []streamCase{
+		{mirrored, "postgres", "Iceberg"},
+		{mirrored, "MySQL", "Iceberg"},
+		{withoutMirror, "postgres", "Iceberg"},
+		{duringCopy, "MySQL", "Iceberg"},
+	}, 8, target)
+	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()
-		for i, product := range []string{"postgres", "MySQL"} {
-			t.Run(product, func(t *testing.T) {
-				t.Parallel()
-				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, fmt.Sprint("i", seed, "_", i)), lake{session: session, dir: t.TempDir()}, seed, total)
-			})
-		}
+		alterBeforeFirstCheckpoint(t, newServer(t, "MySQL", "early_i"), target(t, "", ""), "savemode.after", true)
 	})
 }
 

@@ -22,8 +22,7 @@ type stream struct {
 	from, to server
 	dir      string
 	mirror   bool
-	marks    int  // the newest value in the table progress
-	early    bool // it was killed when it may have had no checkpoint
+	marks    int // the newest value in the table progress
 
 	process *testbed.Background // nil after kill
 }
@@ -80,11 +79,11 @@ func (j *stream) kill() bool {
 		return false
 	}
 	j.process.Kill()
-	j.process, j.early = nil, j.early || j.marks == 0
+	j.process = nil
 	return true
 }
 
-// catchUp waits until the job has read the log to its end. It returns false if the job has failed, which a mirror must not do.
+// catchUp waits until the job has read the log to its end. It returns false if the job has failed for a permitted reason.
 func (j *stream) catchUp() bool {
 	j.start()
 	j.marks++
@@ -94,7 +93,7 @@ func (j *stream) catchUp() bool {
 		return got == fmt.Sprintln(j.marks) || !j.running()
 	})
 	running := j.running()
-	if !running && (j.mirror || j.process.ProcessState.Success() || strings.Contains(j.log(), "panic")) {
+	if !running && (j.mirror || j.process.ProcessState.Success() || strings.Contains(j.log(), "panic") || !j.permits(j.failure())) {
 		j.t.Fatalf("the job has ended: %s", j.failure())
 	}
 	return running

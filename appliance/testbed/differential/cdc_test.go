@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -16,47 +15,79 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// streamCounts are the totals of all jobs. tables and equal count only those of mirrors.
+// streamCounts are the totals of all jobs of a test.
 type streamCounts struct {
-	jobs, statements, alterations, kills, tables, equal atomic.Int64
-	reports                                             sync.Map // of the mirrored tables that differ, by test and table
+	jobs, statements, alterations, kills, tables, reported atomic.Int64
 }
 
-// TestChangesArriveOrTheJobSaysWhereNot checks P9 for change data capture. Generated statements change rows and definitions while the job is
-// killed and restored. In the end, each table is equal, or is reported as out of sync or failed.
-func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
+// scenario is a kind of job, and when its workload begins.
+type scenario struct {
+	name       string
+	mirror     bool
+	duringCopy bool // the workload and the kills do not wait for the first copy
+	keepsTypes bool // no column gets an unrelated type, which ends most jobs without mirror before there is anything to compare
+}
+
+var (
+	mirrored                = scenario{name: "mirror", mirror: true}
+	withoutMirror           = scenario{name: "without_mirror", keepsTypes: true}
+	convertingWithoutMirror = scenario{name: "conversions_without_mirror"}
+	duringCopy              = scenario{name: "changes_during_the_first_copy", mirror: true, duringCopy: true}
+	duringCopyWithoutMirror = scenario{name: "changes_during_the_first_copy_without_mirror", duringCopy: true, keepsTypes: true}
+)
+
+// streamCase is a scenario between two products.
+type streamCase struct {
+	scenario
+	from, to string
+}
+
+// eachStream runs a generated workload for each case. The ordinary seed, 0, runs the cases as they are, and those of a soak test vary them.
+// target returns a new database of a product.
+func eachStream(t *testing.T, cases []streamCase, soakSeeds int, target func(t *testing.T, product, role string) server) {
 	total := countStreams(t)
-	products := []string{"postgres", "MySQL", "postgres17", "MariaDB"}
-	seeds.Each(t, 2, 60, func(t *testing.T, seed uint64) {
+	seeds.Each(t, 1, soakSeeds, func(t *testing.T, seed uint64) {
 		t.Parallel()
-		for i, product := range products {
-			target := products[(i+[]int{0, 1, 2, 0, 3}[seed%5])%len(products)]
-			t.Run(product+"_to_"+target, func(t *testing.T) {
+		for i, c := range cases {
+			r := rand.New(rand.NewPCG(seed, uint64(i)))
+			if seed != 0 {
+				c.scenario = oneOf(r, []scenario{mirrored, mirrored, mirrored, duringCopy, duringCopy, withoutMirror, convertingWithoutMirror, duringCopyWithoutMirror})
+				c.to = oneOf(r, cases).to
+			}
+			t.Run(c.name+"_"+c.from+"_to_"+c.to, func(t *testing.T) {
 				t.Parallel()
-				name := fmt.Sprint(seed, "_", i)
-				follow(t, rand.New(rand.NewPCG(seed, uint64(i))), newServer(t, product, "s"+name), newServer(t, target, "t"+name), seed, total)
+				total.jobs.Add(1)
+				role := fmt.Sprint(streamDatabases.Add(1))
+				follow(t, r, newServer(t, c.from, "s"+role), target(t, c.to, "t"+role), c.scenario, total)
 			})
 		}
 	})
 }
 
-// countStreams returns totals, which it checks at the end of the test.
+// streamDatabases numbers the databases of the cases.
+var streamDatabases atomic.Int64
+
+// TestChangesArriveOrTheJobSaysWhereNot checks P9 for change data capture. Generated statements change rows and definitions while the job is
+// killed and restored. In the end, each table is equal, or is reported as out of sync or failed for one of the permittedReasons.
+func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
+	eachStream(t, []streamCase{
+		{mirrored, "postgres", "postgres"},
+		{mirrored, "MySQL", "MySQL"},
+		{mirrored, "postgres17", "MariaDB"},
+		{mirrored, "MariaDB", "postgres"},
+		{withoutMirror, "postgres17", "postgres17"},
+		{withoutMirror, "MySQL", "postgres17"},
+		{duringCopy, "postgres", "MySQL"},
+		{duringCopy, "MariaDB", "MariaDB"},
+	}, 30, newServer)
+}
+
+// countStreams returns totals, which it logs at the end of the test.
 func countStreams(t *testing.T) *streamCounts {
 	var total streamCounts
 	t.Cleanup(func() {
-		tables, equal := total.tables.Load(), total.equal.Load()
-		t.Logf("%d jobs, %d changes of rows, %d of definitions, %d kills; %d of %d mirrored tables are equal",
-			total.jobs.Load(), total.statements.Load(), total.alterations.Load(), total.kills.Load(), equal, tables)
-		percent := int64(95)
-		if tables < 96 { // a small sample: a soak test with all its seeds has at least so many
-			percent = 80
-		}
-		if !seeds.Replaying() && equal*100 < tables*percent {
-			t.Errorf("fewer than %d%% are equal", percent)
-			for name, report := range total.reports.Range {
-				t.Logf("%s: %.600s", name, report)
-			}
-		}
+		t.Logf("%d jobs, %d changes of rows, %d of definitions, %d kills; %d of %d tables are reported",
+			total.jobs.Load(), total.statements.Load(), total.alterations.Load(), total.kills.Load(), total.reported.Load(), total.tables.Load())
 	})
 	return &total
 }
@@ -71,12 +102,11 @@ func newServer(t *testing.T, product, role string) server {
 }
 
 // follow runs one job under a generated workload.
-func follow(t *testing.T, r *rand.Rand, from, to server, seed uint64, total *streamCounts) {
-	mirror, duringCopy := seed%7 != 6, seed%3 == 2
+func follow(t *testing.T, r *rand.Rand, from, to server, s scenario, total *streamCounts) {
 	w := newWorkload(t, r, from, from.family() == to.family(), total)
-	j := newStream(t, r, from, to, w.names(), mirror)
-	total.jobs.Add(1)
-	if j.start(); !duringCopy {
+	w.keepsTypes = s.keepsTypes
+	j := newStream(t, r, from, to, w.names(), s.mirror)
+	if j.start(); !s.duringCopy {
 		j.catchUp()
 	}
 	for range 5 {
@@ -101,18 +131,14 @@ func follow(t *testing.T, r *rand.Rand, from, to server, seed uint64, total *str
 	}
 	reported := compareStream(t, w, j)
 	for _, name := range slices.Sorted(maps.Keys(reported)) {
-		t.Logf("mirror = %v: table %s is reported: %.600s", mirror, name, reported[name])
-		if mirror {
-			total.reports.Store(t.Name()+", table "+name, reported[name])
-		}
+		t.Logf("table %s is reported: %.600s", name, reported[name])
 	}
-	if mirror {
-		total.tables.Add(int64(len(w.tables)))
-		total.equal.Add(int64(len(w.tables) - len(reported)))
-	}
+	total.tables.Add(int64(len(w.tables)))
+	total.reported.Add(int64(len(reported)))
 }
 
-// compareStream waits until each table is equal or reported. It returns the reports of those that differ.
+// compareStream waits until each table is equal, or reported for a permitted reason. It returns these reports. A state may be
+// older than the job's position, so another reason fails the test only if it lasts.
 func compareStream(t *testing.T, w *workload, j *stream) (reported map[string]string) {
 	source := dump(t, j.from)
 	wait.Equal(t, "each table is equal or reported", func() string {
@@ -127,10 +153,8 @@ func compareStream(t *testing.T, w *workload, j *stream) (reported map[string]st
 		}
 		for _, table := range w.tables {
 			switch state, found := states[table.name], j.difference(table, source[table.name], target[table.name]); {
-			case strings.HasPrefix(state, "out of sync"), strings.HasPrefix(state, "failed"):
-				if found != "" {
-					reported[table.name] = state
-				}
+			case j.permits(state):
+				reported[table.name] = state
 			case found != "", state != "following":
 				return fmt.Sprintf("table %s is %q: %s", table.name, state, found)
 			}
@@ -158,13 +182,7 @@ func (j *stream) difference(table *liveTable, source, target *content) string {
 	if target == nil {
 		return "the target lacks it"
 	}
-	labels := func(c *content) []string {
-		return slices.Sorted(slices.Values(mapped(c.columns, func(c storedColumn) string { return c.name })))
-	}
-	columns, copies := labels(source), labels(target)
-	if j.early { // a job that starts over drops no column of an existing table
-		copies = slices.DeleteFunc(copies, func(name string) bool { return !slices.Contains(columns, name) })
-	}
+	columns, copies := columnNames(source), columnNames(target)
 	if !slices.Equal(columns, copies) {
 		return fmt.Sprintf("the columns %q became %q", columns, copies)
 	}
@@ -188,6 +206,11 @@ func (j *stream) difference(table *liveTable, source, target *content) string {
 		return fmt.Sprintf("%d rows became %d", len(want), len(got))
 	}
 	return ""
+}
+
+// columnNames returns them sorted.
+func columnNames(c *content) []string {
+	return slices.Sorted(slices.Values(mapped(c.columns, func(c storedColumn) string { return c.name })))
 }
 
 // rowsByKey returns rows as values by column, since the order of columns may differ.

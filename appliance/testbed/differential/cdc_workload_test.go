@@ -33,6 +33,8 @@ type workload struct {
 	serial   int  // the newest number of a row or a name
 	total    *streamCounts
 	history  strings.Builder
+
+	keepsTypes bool // see scenario
 }
 
 func newWorkload(t *testing.T, r *rand.Rand, db server, limits bool, total *streamCounts) *workload {
