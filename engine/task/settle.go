@@ -55,14 +55,26 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 		if m.Acknowledged { // the job was restored with fewer tables
 			break
 		}
+		if pc.abandonsVanishedTables() {
+			pc.cfg.Log.Warn("the source no longer has a table, so the last changes to its target are not committed", "table", key.table, "checkpoint", m.Checkpoint)
+			continue
+		}
 		return plugin.Permanent(fmt.Errorf("checkpoint %d has uncommitted work of sink %d, table %s, which the job no longer has: restore it with this table, and stop it with a savepoint before you remove the table", m.Checkpoint, key.sink, key.table))
 	}
-	if m.Checkpoint > 0 {
+	abandoned := len(uncommitted) > 0 && !m.Acknowledged // another restore from this checkpoint may find the table again
+	if m.Checkpoint > 0 && !abandoned {
 		if err := pc.cfg.Rows.Acknowledge(ctx, m.Checkpoint); err != nil {
 			return fmt.Errorf("acknowledge the commits of checkpoint %d: %w", m.Checkpoint, err)
 		}
 	}
 	return nil
+}
+
+// abandonsVanishedTables reports whether the job continues without the uncommitted work of a table that was dropped or renamed. Nobody can
+// restore it with that table, and a mirror copies a table again if it returns.
+func (pc *PipelineCoordinator) abandonsVanishedTables() bool {
+	traits := pc.cfg.Pipeline.Source.Source.Traits()
+	return pc.cfg.Plan.Env.Mirror && traits.FindsTables && traits.Resyncs
 }
 
 // settleEarlierRun does the same for an earlier run with another ID: this run was restored from one of its

@@ -34,6 +34,26 @@ func TestChangesArriveInIceberg(t *testing.T) {
 		t.Parallel()
 		alterBeforeFirstCheckpoint(t, newServer(t, "MySQL", "early_i"), target(t, "", ""), "savemode.after", true)
 	})
+	t.Run("renamed_with_uncommitted_work", func(t *testing.T) {
+		t.Parallel()
+		renameBeforeCommit(t, newServer(t, "postgres", "renamed"), target(t, "", ""))
+	})
+}
+
+// renameBeforeCommit kills a mirror whose checkpoint has uncommitted rows of a table, renames the table, and restores the job.
+func renameBeforeCommit(t *testing.T, from, to server) {
+	s := contract.NewShell(t)
+	from.run(t, "CREATE TABLE parts (id int PRIMARY KEY); INSERT INTO parts VALUES (1), (2)")
+	printed, err := testbed.Command(t, s.Dir, "copy", from.url(), to.url(), "--follow", "--print").Output()
+	job := s.File(".conf", must(t, string(printed), err)+"env { checkpoint.interval = 200 }")
+	s.Must(s.KilledAt("iceberg.commit", 0, "run", job))
+	from.run(t, "ALTER TABLE parts RENAME TO items")
+	s.Start("run", job, "--restore", "last")
+	wait.Arrived(t, "the rows have arrived under the new name", func() bool {
+		sum, _ := to.try("SELECT sum(id) FROM items") // it may not exist yet
+		return sum == "3\n"
+	})
+	s.Says("the last changes to its target are not committed")
 }
 
 func startLakeReaders(t *testing.T, catalogURL string) *lakes.Session {
