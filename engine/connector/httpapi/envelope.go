@@ -48,7 +48,47 @@ func (e extractor) reportedError(body []byte, rows int) (report []byte) {
 			return bytes.Join(details, []byte(", "))
 		}
 	}
+	if rows == 0 && !e.lines {
+		return e.failureOfEmptyPage(body, 0)
+	}
 	return nil
+}
+
+// envelopeDepth is how many levels of objects around the rows are searched for what they say about the page.
+const envelopeDepth = 2
+
+var (
+	successName  = regexp.MustCompile(`(?i)^(success|ok)$`)
+	failedStatus = regexp.MustCompile(`(?i)^(error|fail)$`)
+)
+
+// failureOfEmptyPage returns what an object at the given level of a response without rows says about a failure, or nil. It accepts more spellings
+// and places than reportedError, because none of them can be part of a row.
+func (e extractor) failureOfEmptyPage(object []byte, level int) (report []byte) {
+	var failed, zero, explained bool
+	var details [][]byte
+	members(object, func(name string, value []byte) {
+		text := strings.Trim(string(value), `"`)
+		switch {
+		case successName.MatchString(name) && !e.selects(name):
+			failed = failed || strings.EqualFold(text, "false")
+			zero = zero || text == "0"
+		case level == 0 && strings.EqualFold(name, "status") && !e.selects(name):
+			failed = failed || failedStatus.MatchString(text)
+		case slices.Contains(detailNames, strings.ToLower(name)) && !blank.Match(value):
+			explained = true
+		case report == nil && level < envelopeDepth && (pagingName.MatchString(name) || e.selects(name)):
+			report = e.failureOfEmptyPage(value, level+1)
+			return
+		default:
+			return
+		}
+		details = append(details, fmt.Appendf(nil, "%s = %s", name, value))
+	})
+	if failed || zero && explained { // a zero by itself may be a count of successes
+		return bytes.Join(details, []byte(", "))
+	}
+	return report
 }
 
 // detailNames are the members that describe an error.
@@ -80,7 +120,7 @@ var continuation = regexp.MustCompile(`(?i)(^|\.)(has_?(more|next(_?page)?)|next
 func continuationField(body []byte, rows, depth int) (found string) {
 	members(body, func(name string, value []byte) {
 		total, _ := convert.ParseInt(value)
-		if continuation.MatchString(name) && !blank.Match(value) || slices.Contains(totalNames, name) && rows > 1 && total > int64(rows) {
+		if continuation.MatchString(name) && !blank.Match(value) || totalName.MatchString(name) && rows > 1 && total > int64(rows) {
 			found = name
 		} else if depth > 0 {
 			found = cmp.Or(found, continuationField(value, rows, depth-1))

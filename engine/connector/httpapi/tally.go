@@ -3,7 +3,6 @@ package httpapi
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"seikan/engine/convert"
@@ -16,8 +15,8 @@ type announcement struct {
 }
 
 var (
-	totalNames = []string{"total", "total_count", "totalCount"}
-	moreName   = regexp.MustCompile(`(?i)^has_?(more|next(_?page)?)$`)
+	totalName = regexp.MustCompile(`(?i)^total(_?count)?$`)
+	moreName  = regexp.MustCompile(`(?i)^has_?(more|next(_?page)?)$`)
 	// pagingName matches the objects that describe a page. In others, a total is more likely an amount.
 	pagingName = regexp.MustCompile(`(?i)^_?(meta(_?data)?|pagination|paging|page(_?info)?|info)$`)
 	// selective matches a JSONPath with a filter, an index or a slice, which may leave out rows that a total includes.
@@ -29,7 +28,7 @@ func (e extractor) announced(body []byte, rows int) (a announcement) {
 	if e.lines {
 		return a
 	}
-	e.readAnnouncement(body, 2, &a)
+	e.readAnnouncement(body, envelopeDepth, &a)
 	// A total that the page itself reaches may count only that page, or the number of pages.
 	if a.total <= int64(rows) || !e.takesWholeList(body, rows) {
 		a.total = 0
@@ -40,7 +39,7 @@ func (e extractor) announced(body []byte, rows int) (a announcement) {
 func (e extractor) readAnnouncement(object []byte, depth int, a *announcement) {
 	members(object, func(name string, value []byte) {
 		switch {
-		case slices.Contains(totalNames, name) && !e.selects(name):
+		case totalName.MatchString(name) && !e.selects(name):
 			a.total, _ = convert.ParseInt([]byte(strings.Trim(string(value), `"`)))
 		case moreName.MatchString(name):
 			a.more = new(!blank.Match(value) && string(value) != `"false"`)
