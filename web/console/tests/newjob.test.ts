@@ -124,6 +124,16 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await check()
   await expect.poll(() => seikan('sql', '--format', 'csv', '-c', "SELECT state FROM run_tables WHERE target_table = 'crm.late'")).toContain('following')
 
+  await visit(page, `/jobs/${id}#settings`)
+  await click('Delete job…')
+  expect(await page.getByLabel('Keep the replication slot').isChecked()).toBe(false)
+  await check()
+  await click('Delete job')
+  await page.getByRole('status').getByText('was dropped. These savepoints can no longer be restored: savepoint').waitFor()
+  expect(psql('crm', 'SELECT count(*) FROM pg_replication_slots')).toBe('0')
+  await check()
+  await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
+
   await visit(page, '/new')
   await page.getByLabel('upload a file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer: Buffer.from('id;city\n1;\xcf\xf1\xea\xee\xe2\n2;Nara\n', 'latin1') })
   await row('city').waitFor()

@@ -9,6 +9,7 @@ import { Failure } from '../components/Blank'
 import { FormDialog, Refusal } from '../components/FormDialog'
 import { notify } from '../components/Notice'
 import { RoleButton } from '../components/RoleButton'
+import { RemoveJob } from './RemoveJob'
 import { actOn, savedPath, useSaved } from './saved'
 import { useText } from './text'
 import { type Trigger, TriggerFields } from './Trigger'
@@ -23,7 +24,6 @@ export default function Settings({ name }: { name: string }) {
   const { data: job, error, refetch } = useSaved(name)
   if (!job) return error ? <Failure title={t('loadFailed')} error={error} retry={() => void refetch()} /> : <span className="bone" style={{ width: 240 }} />
   const close = () => setAsked(undefined)
-  const remove = () => api.DELETE('/saved-jobs/{name}', { params: { path: { name } } }).then(() => navigate('/jobs'))
   const startOver = () => actOn(name, 'start_over').then(() => navigate(savedPath(name)))
   return (
     <div>
@@ -51,12 +51,7 @@ export default function Settings({ name }: { name: string }) {
           {t('removeAsk')}
         </RoleButton>
       </Setting>
-      {asked === 'remove' && (
-        <FormDialog title={t('removeTitle', { job: name })} close={close} send={remove} action={t('remove')} keep={t('keepJob')} destructive>
-          <p>{t('removeEffect')}</p>
-          <p>{t('removeHint')}</p>
-        </FormDialog>
-      )}
+      {asked === 'remove' && <RemoveJob job={job} close={close} />}
       {asked === 'startOver' && (
         <FormDialog title={t('startOverTitle', { job: name })} close={close} send={startOver} action={t('apply_start_over')} keep={t('keepPosition')} destructive>
           <p>{t('apply_start_over_hint')}</p>
