@@ -34,10 +34,9 @@ var deaths = map[string]func(r *Recorder){
 			r.Enter("guilty")
 			held <- memory.DefaultAllocator.Allocate(4 * request)
 		}()
-		buffer := <-held
+		kept = append(kept, <-held)
 		r.Enter("neighbor")
 		exhaustMemory()
-		runtime.KeepAlive(buffer)
 	},
 }
 
