@@ -239,6 +239,7 @@ func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
 		b.warnOfFixedColumns(plan)
 		b.guarantees(plan)
 		for i, p := range plan.Pipelines {
+			b.announceKeys(p)
 			if err := b.changes(p); err != nil {
 				b.failed(sources[i], err)
 			}

@@ -9,6 +9,7 @@ type (
 		Source
 
 		ChangeSource
+		CorrectedSource
 		DataReader
 		EndAcknowledger
 		IncrementalSource

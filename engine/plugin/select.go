@@ -58,3 +58,9 @@ type RowSubset struct {
 	Values   []string // nil: the range
 	From, To string   // From <= value < To, for whole numbers and dates such as 2024-12-31; an empty one is open
 }
+
+// CorrectedSource is a Source that may return other values than an earlier release did. In a key, they would put each row next to its old copy.
+type CorrectedSource interface {
+	// UsedAsKey says that a sink finds the rows of an earlier run by some columns of a table. It is called before the source is read.
+	UsedAsKey(table string, columns []string, by Sink)
+}

@@ -25,12 +25,31 @@ func (s *source) readIntegerTimes(job plugin.Job, opts *option.Values) {
 		opts.Ignore(key, "it applies only to SQLite")
 		return
 	}
-	unit := opts.String(key)
+	s.timeUnit = opts.String(key)
 	if !opts.Given(key) && !job.Upgraded("0.3.0") {
-		unit = dialect.UnitMilliseconds
+		s.timeUnit = dialect.UnitMilliseconds
 	}
 	for _, t := range s.tables {
-		t.times = d.IntegerTimes(t.schema.Table(), t.from, unit)
+		t.times = d.IntegerTimes(t.schema.Table(), t.from, s.timeUnit, nil)
+	}
+}
+
+var _ plugin.CorrectedSource = (*source)(nil)
+
+// UsedAsKey implements plugin.CorrectedSource.
+func (s *source) UsedAsKey(table string, columns []string, by plugin.Sink) {
+	d, ok := s.d.(dialect.IntegerTimer)
+	if !ok {
+		return
+	}
+	if own, ok := by.(*sink); ok && !own.c.bridged { // checkMisreadKeys looks at its table instead
+		return
+	}
+	for _, t := range s.tables {
+		if t.schema.Table() == table {
+			t.sinkKeys = append(t.sinkKeys, columns...)
+			t.times = d.IntegerTimes(table, t.from, s.timeUnit, t.sinkKeys)
+		}
 	}
 }
 

@@ -20,6 +20,8 @@ type source struct {
 	tables []*table
 	byName map[string]int // positions in tables; a copy of the source with other tables may have stale ones
 	how    splitting
+	// timeUnit is the unit of integers in date and time columns.
+	timeUnit string
 	// snapshot says that all readers see the tables as they were at one moment.
 	snapshot  bool
 	preferred *preferredSnapshot                                                                   // nil unless prefer_snapshot applies

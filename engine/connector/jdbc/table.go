@@ -54,8 +54,9 @@ type table struct {
 	parent       bool               // other tables inherit from it
 	generated    []string           // columns that the database computes
 	// forms has the first keyForm of each key column by its index, or nil after a warning. Only a database without types has it.
-	forms *sync.Map
-	times dialect.IntegerTimes // nil unless the dialect is an IntegerTimer
+	forms    *sync.Map
+	times    dialect.IntegerTimes // nil unless the dialect is an IntegerTimer
+	sinkKeys []string             // see source.UsedAsKey
 
 	onlyNew bool  // column is incremental_column
 	overlap int64 // incremental_overlap

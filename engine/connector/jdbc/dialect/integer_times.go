@@ -24,8 +24,9 @@ var TimeUnitOption = option.Option{Key: "integer_time_unit", Group: option.Readi
 
 // IntegerTimer is a Dialect whose date and time columns may hold integers.
 type IntegerTimer interface {
-	// IntegerTimes returns how to read them in one table. from is what follows FROM, with the alias tmp.
-	IntegerTimes(table, from, unit string) IntegerTimes
+	// IntegerTimes returns how to read them in one table. from is what follows FROM, with the alias tmp. Earlier releases took every
+	// integer for milliseconds, so choosing another unit is an error in the columns of keys, unless the option names that unit.
+	IntegerTimes(table, from, unit string, keys []string) IntegerTimes
 }
 
 // IntegerTimes makes a reader that ReadRows has returned for a connection apply the units of its table. It is safe for concurrent use.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -105,7 +106,8 @@ func asMoment(n int64, unit string) (v driver.Value, ok bool) {
 type integerTimes struct {
 	files
 	table, from string
-	given       string // value of the option
+	given       string   // value of the option
+	keys        []string // columns by which a sink finds the rows of earlier runs
 	warned      plugin.WarnOnce
 
 	mu     sync.Mutex
@@ -113,8 +115,8 @@ type integerTimes struct {
 }
 
 // IntegerTimes implements dialect.IntegerTimer.
-func (d files) IntegerTimes(table, from, unit string) dialect.IntegerTimes {
-	t := &integerTimes{files: d, table: table, from: from, given: unit, chosen: map[string]string{}}
+func (d files) IntegerTimes(table, from, unit string, keys []string) dialect.IntegerTimes {
+	t := &integerTimes{files: d, table: table, from: from, given: unit, keys: keys, chosen: map[string]string{}}
 	return t.apply
 }
 
@@ -158,6 +160,11 @@ func (t *integerTimes) unit(ctx context.Context, conn *sql.Conn, c record.Column
 		return "", err
 	}
 	unit := votes.unit()
+	if unit != dialect.UnitMilliseconds && slices.Contains(t.keys, c.Name) {
+		return "", plugin.Permanent(fmt.Errorf("column %[1]s of table %[2]s is in the key of a sink, and its integers look like %[3]s, which versions before 0.3.0 read as "+
+			"milliseconds, so rows that they wrote would be doubled; set %[4]s = %[3]s in the source, after emptying the target if such a version has written it",
+			c.Name, t.table, unit, dialect.TimeUnitOption.Key))
+	}
 	t.chosen[c.Name] = unit
 	t.warned.Warn(log, "unit "+c.Name, "integers in a date or time column are read as "+unit+", judging by their values; to confirm or change the unit, set "+dialect.TimeUnitOption.Key,
 		"table", t.table, "column", c.Name)

@@ -1,0 +1,49 @@
+package plan
+
+import (
+	"slices"
+
+	"seikan/engine/plugin"
+)
+
+// announceKeys tells a plugin.CorrectedSource by which of its columns the sinks find existing rows.
+func (b *builder) announceKeys(p *Pipeline) {
+	source, ok := p.Source.Source.(plugin.CorrectedSource)
+	if !ok {
+		return
+	}
+	for _, table := range p.Source.Tables {
+		for _, target := range p.Targets(table.Table()) {
+			to := p.Sinks[target.Sink].Tables[target.Table]
+			key := upsertKey(to)
+			if len(key) == 0 {
+				continue
+			}
+			if replacer, ok := to.Sink.(plugin.DataReplacer); ok && len(replacer.Replaces(b.ctx)) > 0 {
+				continue
+			}
+			renamed := slices.ContainsFunc(key, func(name string) bool { return table.Index(name) < 0 })
+			if renamed {
+				key = slices.Concat(key, keyOf(table))
+			}
+			source.UsedAsKey(table.Table(), key, to.Sink)
+		}
+	}
+}
+
+// upsertKey returns the columns by which a sink overwrites existing rows, or nothing if it only appends.
+func upsertKey(t SinkTable) (names []string) {
+	keyed, ok := t.Sink.(plugin.KeyedSink)
+	if !ok {
+		return nil
+	}
+	if reporter, ok := t.Sink.(plugin.GuaranteeReporter); ok && !reporter.Overwrites() {
+		return nil
+	}
+	for _, column := range keyed.Key() {
+		if column >= 0 { // the sink reports a missing column
+			names = append(names, t.Schema.Columns[column].Name)
+		}
+	}
+	return names
+}
