@@ -54,9 +54,10 @@ func recentJob(options string) string {
 func (c *testCluster) announce(s *Server, name string) {
 	c.t.Helper()
 	wait.For(c.t, "the node takes part in gossip", func() bool { return s.gossip.List() != nil })
-	if err := s.gossip.List().UpdateMeta(c.t.Context(), func(m *member.Member) { m.Release = name }); err != nil {
-		c.t.Fatal(err)
-	}
+	// memberlist discards an update that races with a refutation, as when a restarted node hears that it is dead.
+	wait.NoError(c.t, "the node announces the release", func() error {
+		return s.gossip.List().UpdateMeta(c.t.Context(), func(m *member.Member) { m.Release = name })
+	})
 	for _, other := range c.nodes {
 		wait.For(c.t, "gossip has spread the release", func() bool {
 			return slices.ContainsFunc(other.gossip.Members(), func(m member.Member) bool { return m.NodeID == s.Raft.ID() && m.Release == name })
