@@ -75,7 +75,7 @@ test('events are exported as they are filtered, and open in SQL', async () => {
   const [head, ...rows] = readFileSync(await file.path(), 'utf8').trim().split('\n')
   expect(head).toContain('event_at,event_type,severity,event,actor')
   expect(rows.length).toBeGreaterThan(0)
-  expect(rows.filter(row => !/^\d{4}-[^,]+Z,(signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|schedule_|alert_|rejected_|job_saved)/.test(row))).toEqual([])
+  expect(rows.filter(row => !/^\d{4}-[^,]+Z,(signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|schedule_|alert_|rejected_|job_saved|job_paused|job_removed)/.test(row))).toEqual([])
   await page.getByRole('link', { name: 'Open in SQL' }).click()
   await page.getByText('job_previewed').first().waitFor()
   expect(errors).toEqual([])
