@@ -14,6 +14,7 @@ import (
 	"seikan/engine/draft"
 	"seikan/engine/job"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/engine/submit"
 )
 
@@ -57,7 +58,7 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 	switch {
 	case r.follow != nil:
 		resume = "after fixing the cause, the same command resumes the copy; with --restart, it starts over"
-	case r.text != nil && r.restore != "" && plugin.IsPermanent(err):
+	case r.text != nil && r.restore != "" && retry.IsPermanent(err):
 		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
 	case r.text != nil && plugin.MismatchOf(err) != nil:
 		resume = draft.SkipAdvice

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	rows "seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/rpc"
 	"seikan/engine/submit"
 	"seikan/web"
@@ -104,7 +105,7 @@ func (r *sectionReader) Poll(ctx context.Context) (rows.Event, error) {
 	requests, orders := r.requests(), &r.report.Tables[0]
 	switch last := len(requests) - 1; {
 	case r.stubborn || last < 0 && r.report.Handled == 0:
-		return rows.Event{}, plugin.Permanent(&plugin.TableError{Table: "shop.orders", Err: errors.New("refused for password=hunter2")})
+		return rows.Event{}, retry.Permanent(&plugin.TableError{Table: "shop.orders", Err: errors.New("refused for password=hunter2")})
 	case last >= 0 && requests[last].Number > r.report.Handled:
 		q := requests[last]
 		if r.report.Handled, orders.State, orders.Reason = q.Number, plugin.TableFailed, q.Failure; q.Failure == "" {

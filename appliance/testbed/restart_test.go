@@ -27,6 +27,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	blobs "seikan/storage/local"
 )
 
@@ -113,7 +114,7 @@ func (s *stubborn) plan(retries int) *plan.Plan {
 
 var (
 	errPassing = errors.New("the network is away")
-	errLasting = plugin.Permanent(errors.New("the password is wrong"))
+	errLasting = retry.Permanent(errors.New("the password is wrong"))
 )
 
 // TestOnlyErrorsThatCanHealAreTriedAgain compares the number of attempts with job.retry.times.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"seikan/engine/clock"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // HookMessage says how a job has ended. As JSON, it is what a URL receives. Chat programs show its text.
@@ -60,7 +60,7 @@ func SendHook(ctx context.Context, to string, m HookMessage) error {
 	}
 	for try := 1; ; try++ {
 		_, err := post(ctx, http.DefaultClient, to, body, nil)
-		if err == nil || plugin.IsPermanent(err) || try == tries {
+		if err == nil || retry.IsPermanent(err) || try == tries {
 			return err
 		}
 		if clock.Sleep(ctx, time.Duration(try)*time.Second) != nil {

@@ -25,6 +25,9 @@ type Diagnostic struct {
 // Unwrap returns the cause.
 func (p Diagnostic) Unwrap() error { return p.Cause }
 
+// IsPermanentError implements retry.PermanentError.
+func (Diagnostic) IsPermanentError() {}
+
 // Error returns position, message and label on one line.
 func (p Diagnostic) Error() string {
 	var b strings.Builder
@@ -40,6 +43,9 @@ func (p Diagnostic) Error() string {
 
 // Diagnostics are all problems in a file, as one error.
 type Diagnostics []Diagnostic
+
+// IsPermanentError implements retry.PermanentError.
+func (Diagnostics) IsPermanentError() {}
 
 // Error returns one line for each problem.
 func (ps Diagnostics) Error() string {

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/engine/submit"
 )
 
@@ -119,9 +120,9 @@ func (s *Service) Find(ctx context.Context, name string) (*option.Spec, *conf.No
 	c, err := s.Jobs.Connection(ctx, name)
 	switch {
 	case errors.Is(err, state.ErrNotFound) && s.Upgraded == nil:
-		return nil, nil, plugin.Permanent(fmt.Errorf("%w on this machine; create it with seikan connection set", err))
+		return nil, nil, retry.Permanent(fmt.Errorf("%w on this machine; create it with seikan connection set", err))
 	case errors.Is(err, state.ErrNotFound):
-		return nil, nil, plugin.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster", err))
+		return nil, nil, retry.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster", err))
 	case err != nil:
 		return nil, nil, err
 	}

@@ -18,6 +18,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage"
 )
 
@@ -50,7 +51,7 @@ func (l *List) open(ctx context.Context) error {
 		return err
 	}
 	if name == "" && file == "" {
-		return plugin.Permanent(errors.New("the earlier runs of a job without a name cannot be found: set job.name in env"))
+		return retry.Permanent(errors.New("the earlier runs of a job without a name cannot be found: set job.name in env"))
 	}
 	l.folder = folderOf(name, file)
 	return nil
@@ -201,7 +202,7 @@ func (l *List) unfinished(ctx context.Context, r run) error {
 	if e, found, err := l.Jobs.Command(ctx, r.job.ID); err == nil && found {
 		resume = strings.Replace(e.Message, "seatunnel.sh -m local -c", "seikan run", 1) + " --restore " + r.job.ID
 	}
-	return plugin.Permanent(fmt.Errorf("job %s ended %s and may have delivered a part of the new data already. Resume it first: %s", r.job.ID, r.job.Status, resume))
+	return retry.Permanent(fmt.Errorf("job %s ended %s and may have delivered a part of the new data already. Resume it first: %s", r.job.ID, r.job.Status, resume))
 }
 
 // Check returns an error if an earlier run must be resumed before a new one can start. It is for runs that are not recorded

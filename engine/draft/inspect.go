@@ -14,10 +14,10 @@ import (
 	"seikan/engine/convert"
 	"seikan/engine/format/excel"
 	"seikan/engine/format/infer"
-	"seikan/engine/job"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 )
 
 // Inspection is what is known of the data at a place.
@@ -120,8 +120,8 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 	}
 	s.Notes = append(s.Notes, s.declared.Notes...)
 	s.declared.AddFormats(s.Block)
-	if s.Block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.declared.Columns))); target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
-		s.Block.Put("schema", conf.ObjectOf("columns", job.ColumnsOf(s.declared.Columns)))
+	if s.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.declared.Columns))); target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
+		s.Block.Put("schema", conf.ObjectOf("columns", schemaconf.ColumnsOf(s.declared.Columns)))
 	}
 	s.Source, err = s.newSource(ctx)
 	return err

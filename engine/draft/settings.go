@@ -8,11 +8,11 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/format/compress"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 )
 
 // UsageError is a mistake in what the user has asked for, not in the data.
@@ -28,7 +28,7 @@ func ParseTypes(pairs []string) (map[string]record.Type, error) {
 		if at < 1 {
 			return nil, usage("--type %s: expected COLUMN=TYPE, such as zip=string", pair)
 		}
-		t, err := job.ParseTypeName(pair[at+1:])
+		t, err := schemaconf.ParseTypeName(pair[at+1:])
 		if err != nil {
 			return nil, usage("--type %s: %w", pair, err)
 		}

@@ -20,7 +20,6 @@ const (
 	codeVariable = "CFG-051"
 	codeSQL      = "CFG-052"
 	codeShade    = "CFG-053" // encrypted options
-	codeSchema   = "CFG-054"
 	codeUnset    = "CFG-055" // a variable without a value
 	codeOdd      = "CFG-056" // a value that cannot be meant as it stands
 )
@@ -183,7 +182,7 @@ func (f *File) hocon(opts Options) conf.Options {
 		// Lookup only says what has a value. fill replaces it, as it does inside quotes.
 		out.Lookup = func(name string) (string, bool) {
 			ok := opts.Variables[name] != ""
-			if !ok && opts.Getenv != nil && !reserved(name) {
+			if !ok && opts.Getenv != nil && !IsTablePlaceholder(name) {
 				_, ok = opts.Getenv(name)
 			}
 			return "${" + name + "}", ok

@@ -178,7 +178,7 @@ func (w *filler) replace(text string, v *conf.Node, at valueContext) string {
 // lookup returns the value of a reference: that of -i, then the default, then the environment variable. ok is false if
 // the reference stays as text. An empty value of -i counts only if there is no default.
 func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value string, ok bool) {
-	if reserved(r.name) {
+	if IsTablePlaceholder(r.name) {
 		w.checkTablePart(r, v, at)
 		return "", false
 	}

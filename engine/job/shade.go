@@ -178,7 +178,7 @@ func (f *File) reshaded(opts Options, failure string, change func(shade, string,
 		return nil, problems
 	}
 	c.reshade(func(option, text string) (string, error) {
-		if placeholder.MatchString(text) {
+		if Placeholder.MatchString(text) {
 			return text, nil // a variable: it is decoded after it is filled in
 		}
 		return change(s, option, text)

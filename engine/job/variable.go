@@ -13,7 +13,11 @@ import (
 // placeholders are names that refer to a sink's table. They are not variables.
 var placeholders = []string{"database_name", "schema_name", "table_name", "schema_full_name", "table_full_name", "table_flat_name", "table_short_name", "table_short_flat_name", "primary_key", "unique_key", "field_names"}
 
-func reserved(name string) bool { return slices.Contains(placeholders, name) }
+// Placeholder matches ${name} and ${name:default}.
+var Placeholder = regexp.MustCompile(`\$\{([^:{}]+)(:[^}]*)?\}`)
+
+// IsTablePlaceholder reports whether a name in ${name} refers to a sink's table.
+func IsTablePlaceholder(name string) bool { return slices.Contains(placeholders, name) }
 
 // RunDate and RunTime are the variables that each start of a scheduled job sets, whether the job uses them or not.
 const (
@@ -41,7 +45,7 @@ func ParseVariables(args []string) (map[string]string, conf.Diagnostics) {
 			case v.name == "":
 				warn("expected name=value", "-i %q is ignored", v.value)
 				continue
-			case reserved(v.name):
+			case IsTablePlaceholder(v.name):
 				problems.Add(conf.Diagnostic{Code: codeVariable, Message: "System placeholders cannot be used. Incorrect config parameter: " + v.name,
 					Help: "choose another name: ${" + v.name + "} stands for a part of the sink's table"})
 				continue

@@ -139,9 +139,9 @@ func TestRetriesBackOffAndEnd(t *testing.T) {
 	}
 	failed(state.FailureHistory{Failures: 4, Last: state.ReasonFailure}, time.Hour).want(t, "1 is FAILING within 1m30s pipeline 1:")
 	for _, c := range []struct {
-		r    retry
+		r    restartPolicy
 		want time.Duration
-	}{{retry{3, 3 * time.Second}, time.Hour}, {retry{100, 3 * time.Second}, 2 * (3 + 6 + 12 + 24 + 48 + 95*60) * time.Second}, {retry{3, time.Hour}, 6 * time.Hour}} {
+	}{{restartPolicy{3, 3 * time.Second}, time.Hour}, {restartPolicy{100, 3 * time.Second}, 2 * (3 + 6 + 12 + 24 + 48 + 95*60) * time.Second}, {restartPolicy{3, time.Hour}, 6 * time.Hour}} {
 		if got := c.r.window(); got != c.want {
 			t.Errorf("%+v counts in a window of %v, want %v", c.r, got, c.want)
 		}

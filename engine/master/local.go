@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/rpc"
 	"seikan/engine/task"
 	"seikan/storage"
@@ -235,10 +236,10 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 		if recorded == nil && errors.As(err, new(*task.TableStoppedError)) {
 			continue
 		}
-		again := retry{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
+		again := restartPolicy{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
 		failures, uncounted := r.local.Jobs.FailureHistory(ctx, r.job.ID, int64(p.ID), time.Now().Add(-again.window()))
 		wait, giveUp := again.after(failures)
-		if recorded = errors.Join(recorded, uncounted); plugin.IsPermanent(err) || giveUp || recorded != nil {
+		if recorded = errors.Join(recorded, uncounted); retry.IsPermanent(err) || giveUp || recorded != nil {
 			return end{"", fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(err, recorded))}
 		}
 		log.Warn("pipeline failed; retrying", "error", err, "retry", failures.Failures, "of", again.times, "delay", wait)
@@ -335,7 +336,7 @@ func describe(err error) *state.Failure {
 func withStatus(p state.Pipeline, s state.PipelineStatus, err error) state.Pipeline {
 	p.Status = s
 	if err != nil {
-		p.Error, p.Permanent, p.Failure = err.Error(), plugin.IsPermanent(err), describe(err)
+		p.Error, p.Permanent, p.Failure = err.Error(), retry.IsPermanent(err), describe(err)
 	}
 	return p
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/engine/task"
 )
 
@@ -24,11 +24,11 @@ func retryingAfter(message string) string {
 
 // retryOf returns the retries of a failed pipeline. They have no limit if its job outlasts outages, unless the job was told to stop or
 // keeps panicking.
-func retryOf(j JobSnapshot, f PipelineSnapshot) retry {
+func retryOf(j JobSnapshot, f PipelineSnapshot) restartPolicy {
 	r := j.Summary.retry()
 	endless := f.Outlasts && j.Job.Desired == state.WantRun && f.Failures.Panics <= r.times
 	if endless && f.Failures.Failures > r.times {
-		return retry{times: math.MaxInt64, wait: max(r.wait, leastEndlessWait)}
+		return restartPolicy{times: math.MaxInt64, wait: max(r.wait, leastEndlessWait)}
 	}
 	return r
 }
@@ -44,7 +44,7 @@ func (t *term) outlasts(ctx context.Context, jobID string) (bool, error) {
 }
 
 // observeFailure adds to the status of an attempt that has ended early what decides about the next one.
-func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p state.Pipeline, r retry) (err error) {
+func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p state.Pipeline, r restartPolicy) (err error) {
 	s.failures, err = l.jobs.FailureHistory(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
 	if err != nil || s.failures.Failures == 0 || p.Permanent {
 		return err
@@ -57,11 +57,11 @@ func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p st
 }
 
 // planRetry is the backoff of planning, before the job's own interval is known.
-var planRetry = retry{wait: 3 * time.Second}
+var planRetry = restartPolicy{wait: 3 * time.Second}
 
 // waitsOut reports whether a job whose planning has failed is planned again, and records the failure if so.
 func (p *planner) waitsOut(ctx context.Context, jobID string, cause error) bool {
-	if cause == nil || plugin.IsPermanent(cause) {
+	if cause == nil || retry.IsPermanent(cause) {
 		return false
 	}
 	details := task.Describe(cause)

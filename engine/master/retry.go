@@ -6,14 +6,14 @@ import (
 	"seikan/db/state"
 )
 
-// retry is how often, and after which delay, a failed pipeline is started again.
-type retry struct {
+// restartPolicy is how often, and after which delay, a failed pipeline is started again.
+type restartPolicy struct {
 	times int64 // job.retry.times: failures that it survives in one window
 	wait  time.Duration
 }
 
-func (s *PlanSummary) retry() retry {
-	return retry{s.RetryTimes, time.Duration(s.RetryWaitMS) * time.Millisecond}
+func (s *PlanSummary) retry() restartPolicy {
+	return restartPolicy{s.RetryTimes, time.Duration(s.RetryWaitMS) * time.Millisecond}
 }
 
 const (
@@ -22,7 +22,7 @@ const (
 )
 
 // pause is the delay before the n-th retry in a window, counted from 1. It doubles each time.
-func (r retry) pause(n int64) time.Duration {
+func (r restartPolicy) pause(n int64) time.Duration {
 	if n < 1 {
 		return 0
 	}
@@ -31,7 +31,7 @@ func (r retry) pause(n int64) time.Duration {
 
 // window is the period in which failures are counted together, long enough that a permanent failure uses up all
 // retries.
-func (r retry) window() time.Duration {
+func (r restartPolicy) window() time.Duration {
 	var waits time.Duration
 	for n := int64(1); n <= min(r.times, 20); n++ {
 		waits += r.pause(n)
@@ -43,7 +43,7 @@ func (r retry) window() time.Duration {
 // after returns the delay before the next start, or that the pipeline has no retries left. A lost or draining
 // node is not the job's failure, but repeated losses delay the restart: the job itself may be crashing the
 // nodes.
-func (r retry) after(f state.FailureHistory) (wait time.Duration, giveUp bool) {
+func (r restartPolicy) after(f state.FailureHistory) (wait time.Duration, giveUp bool) {
 	switch {
 	case f.Failures > r.times:
 		return 0, true

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/retry"
 )
 
@@ -61,5 +60,5 @@ func RobotError(body []byte) error {
 	case slices.Contains(rateLimited, code):
 		return retry.After(err, 30*time.Second)
 	}
-	return plugin.Permanent(err)
+	return retry.Permanent(err)
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Mailer sends email through an SMTP server.
@@ -54,7 +54,7 @@ func (s Mailer) Send(ctx context.Context, m Mail, now time.Time) error {
 		err = errors.New("no answer; port 465 needs the security tls, and port 587 starttls")
 	}
 	if refusal, ok := errors.AsType[*smtp.SMTPError](err); ok && !refusal.Temporary() {
-		err = plugin.Permanent(err)
+		err = retry.Permanent(err)
 	}
 	if err != nil {
 		return fmt.Errorf("send the email through %s: %w", s.Server, err)

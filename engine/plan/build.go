@@ -12,6 +12,8 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+	"seikan/engine/retry"
 )
 
 // Build checks a job file and plans the job. It reports as many problems as possible at once. Sources and sinks may
@@ -129,7 +131,7 @@ func schemas(spec *option.Spec, o *option.Values) conf.Diagnostics {
 			continue
 		}
 		if v := o.Tree(opt.Key); v != nil && v.Kind == conf.Object {
-			_, err := job.ParseSchema(v)
+			_, err := schemaconf.ParseSchema(v)
 			problems.AddErr(v.Pos, err)
 		}
 	}
@@ -169,7 +171,7 @@ func (b *builder) sources(nodes []*node) {
 }
 
 func about(n *node, err error) error {
-	if plugin.IsPermanent(err) { // it has its own position, or needs none
+	if retry.IsPermanent(err) { // it has its own position, or needs none
 		return err
 	}
 	return fmt.Errorf("%s: %w", n.title(), err)
@@ -177,11 +179,11 @@ func about(n *node, err error) error {
 
 // failed reports that a plugin cannot be created. A retry may help if the plugin does not say that the error is permanent.
 func (b *builder) failed(n *node, err error) {
-	if err = about(n, err); plugin.IsPermanent(err) {
+	if err = about(n, err); retry.IsPermanent(err) {
 		b.problems.AddErr(n.at, err)
 		return
 	}
-	b.problems.Add(conf.Diagnostic{Pos: n.at, Message: err.Error(), Cause: plugin.Transient(err)})
+	b.problems.Add(conf.Diagnostic{Pos: n.at, Message: err.Error(), Cause: retry.Transient(err)})
 }
 
 func (b *builder) parallelism(n *node) int {
@@ -299,7 +301,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
 	histories := p.histories()
 	for _, t := range tables {
-		block := job.ResolvePlaceholders(n.block, t, excluded(f.Spec))
+		block := schemaconf.ResolvePlaceholders(n.block, t, excluded(f.Spec))
 		o, ok := b.parse(f.Spec, block)
 		if !ok {
 			return nil

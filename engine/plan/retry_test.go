@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // TestAServerThatIsAwayIsTriedAgain plans a job whose server closes each connection. A cluster would otherwise give up a running job
@@ -30,8 +30,8 @@ func TestAServerThatIsAwayIsTriedAgain(t *testing.T) {
 		err := build(t, `env { job.mode = BATCH }
 source { Jdbc { url = "jdbc:postgresql://`+l.Addr().String()+`/x", user = u, password = p, `+options+` } }
 sink { Console {} }`)
-		if err == nil || plugin.IsPermanent(err) != permanent || !permanent && !strings.Contains(err.Error(), "2:10: source(Jdbc): connecting to") {
-			t.Errorf("%s: permanent %v, %v", options, plugin.IsPermanent(err), err)
+		if err == nil || retry.IsPermanent(err) != permanent || !permanent && !strings.Contains(err.Error(), "2:10: source(Jdbc): connecting to") {
+			t.Errorf("%s: permanent %v, %v", options, retry.IsPermanent(err), err)
 		}
 	}
 }

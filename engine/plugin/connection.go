@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
+	"seikan/engine/retry"
 )
 
 // ConnectFunc tests the connection of a block, for the console's forms. opts has the options of the group
@@ -47,8 +48,8 @@ func (j Job) Resolve(ctx context.Context, spec *option.Spec, block *conf.Node) (
 	}
 	of, values, err := j.FindConnection(ctx, name)
 	if err != nil {
-		if problem.Message = err.Error(); !IsPermanent(err) {
-			problem.Cause = Transient(err)
+		if problem.Message = err.Error(); !retry.IsPermanent(err) {
+			problem.Cause = retry.Transient(err)
 		}
 		return nil, conf.Diagnostics{problem}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/option"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // ErrNotSeekable indicates that a file's content comes as a stream only: it is compressed or lies
@@ -69,7 +70,7 @@ func IsRemote(r io.ReaderAt) bool {
 // IsUnavailable reports whether a file could not be opened, rather than its content being wrong. If a format only looks
 // at a file before the job starts, it leaves this to the job, which may retry.
 func IsUnavailable(err error) bool {
-	return !IsPermanent(err) || errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist)
+	return !retry.IsPermanent(err) || errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist)
 }
 
 // Format reads and writes files of one file_format_type.

@@ -2,7 +2,6 @@ package plugin
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -169,40 +168,6 @@ type DirtyRow struct {
 	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not known. It may
 	// read data again. The engine sets it for transforms.
 	Locate func(ctx context.Context) string
-}
-
-type permanent struct{ error }
-
-// Permanent marks an error that a retry cannot fix: a wrong password, a missing table, a row that
-// cannot be read.
-func Permanent(err error) error {
-	if err == nil {
-		return nil
-	}
-	return permanent{err}
-}
-
-func (p permanent) Unwrap() error { return p.error }
-
-type transient struct{ error }
-
-// Transient marks an error that a retry may fix, although it is reported as a problem of the job file: a server that does not answer
-// while a job is planned.
-func Transient(err error) error { return transient{err} }
-
-func (t transient) Unwrap() error { return t.error }
-
-// IsPermanent reports whether an error in the chain was marked by Permanent, is a problem of the job
-// file, or is a path that Job.Guard refused. Errors marked by Transient are not.
-func IsPermanent(err error) bool {
-	if errors.As(err, new(transient)) {
-		return false
-	}
-	var p permanent
-	var refused *pathguard.Error
-	var file conf.Diagnostics
-	var one conf.Diagnostic
-	return errors.As(err, &p) || errors.As(err, &refused) || errors.As(err, &file) || errors.As(err, &one)
 }
 
 // Interrupter is a Reader, Enumerator, Writer or Committer that can be forced to stop. Calls should end

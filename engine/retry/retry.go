@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"seikan/engine/outage"
-	"seikan/engine/plugin"
 )
 
 // Policy says when and how often to retry. Without Attempts and Within, it retries until the context ends.
@@ -17,7 +16,7 @@ type Policy struct {
 	First, Max time.Duration // pause after the first failure, and the limit up to which the pause doubles
 	Attempts   int           // including the first; 0 means no limit
 	Within     time.Duration // since the first failure; 0 means no limit
-	// Retryable reports whether another attempt may succeed. nil accepts all errors that are not plugin.Permanent.
+	// Retryable reports whether another attempt may succeed. nil accepts all errors that are not Permanent.
 	Retryable func(error) bool
 	Log       *slog.Logger // gets one warning per outage; may be nil
 }
@@ -28,9 +27,9 @@ func Outage(log *slog.Logger) Policy {
 }
 
 // Planning is the policy while a job is planned. Whoever submits a job learns of a failure at once; a job that restarts waits.
-func Planning(job plugin.Job) Policy {
-	if job.Started {
-		return Outage(job.Log)
+func Planning(started bool, log *slog.Logger) Policy {
+	if started {
+		return Outage(log)
 	}
 	return Policy{Attempts: 1}
 }
@@ -78,5 +77,5 @@ func (p Policy) retries(err error) bool {
 	if p.Retryable != nil {
 		return p.Retryable(err)
 	}
-	return !plugin.IsPermanent(err)
+	return !IsPermanent(err)
 }

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"seikan/engine/plugin"
 )
 
 func TestBackoff(t *testing.T) {
@@ -20,8 +18,8 @@ func TestBackoff(t *testing.T) {
 		{Policy{First: time.Second, Max: 3 * time.Second, Attempts: 5}, down, "[0s 1s 3s 6s 9s]"},
 		{Policy{First: time.Second, Max: time.Minute, Within: 2 * time.Second}, down, "[0s 1s 3s]"},
 		{Policy{Attempts: 2}, After(down, time.Minute), "[0s 1m0s]"},
-		{Outage(nil), plugin.Permanent(down), "[0s]"},
-		{Planning(plugin.Job{}), down, "[0s]"},
+		{Outage(nil), Permanent(down), "[0s]"},
+		{Planning(false, nil), down, "[0s]"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var attempts []time.Duration

@@ -7,6 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // maxRuns limits how many runs are searched for replication slots.
@@ -32,7 +33,7 @@ func (v *Service) slotsOf(ctx context.Context, row state.Job) (slots []plugin.Re
 			continue
 		}
 		block, err := common.Resolve(ctx, factory.Spec, block)
-		if err != nil && !plugin.IsPermanent(err) {
+		if err != nil && !retry.IsPermanent(err) {
 			return nil, err
 		}
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // crash makes one part of an attempt fail, somewhere, sometime.
@@ -70,7 +71,7 @@ func crashes(t *testing.T, random *rand.Rand) {
 	for _, s := range []*fakeSink{staged, ledger, half} {
 		s.write, s.prepare = hook, hook
 	}
-	staged.commit = func(context.Context) error { return plugin.Permanent(c.step()) }
+	staged.commit = func(context.Context) error { return retry.Permanent(c.step()) }
 	sinks := []*fakeSink{staged, ledger} // without the staged one, rows that ledgers have are not read again
 	if random.IntN(2) == 0 {
 		sinks = sinks[1:]

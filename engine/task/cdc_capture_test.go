@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // simulatedCapture reads the tables of a simulatedDatabase, in splits with random bounds.
@@ -99,7 +100,7 @@ func (c *simulatedCapture) Current(_ context.Context, table string) (*record.Sch
 }
 
 func (c *simulatedCapture) Page(context.Context, *record.Schema, []byte) (*cdc.Page, error) {
-	return nil, plugin.Permanent(errors.New("no simulated table is copied again"))
+	return nil, retry.Permanent(errors.New("no simulated table is copied again"))
 }
 
 func (e *captureEnumerator) Discover(context.Context) (plugin.Discovery, error) {

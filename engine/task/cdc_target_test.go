@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // simulatedTarget has a copy of the tables of a simulatedDatabase. Unless it only promises upserts, each change must fit the rows that
@@ -111,7 +112,7 @@ func (w *simulatedWriter) collect(b *record.Batch) {
 
 func (w *simulatedWriter) Write(_ context.Context, b *record.Batch) error {
 	if !b.Schema.SameRow(w.schema) {
-		return plugin.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
+		return retry.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
 	}
 	if w.collect(b); w.target.guarantee < plugin.TwoPhaseCommit && len(w.rows) > 50 {
 		w.flush()
@@ -206,7 +207,7 @@ func (w *simulatedLedger) Write(ctx context.Context, b *record.Batch) error {
 	}
 	if rest := b.Skip(at.Rows); rest.Rows() > 0 {
 		if !b.Schema.SameRow(w.schema) {
-			return plugin.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
+			return retry.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
 		}
 		w.collect(rest)
 	}

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/storage"
 )
 
@@ -122,7 +123,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Blobs:     pc.cfg.Blobs,
 		Tasks:     pc,
 		Log:       pc.cfg.Log,
-		Permanent: plugin.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit, TickOrigin: pc.cfg.TickOrigin,
+		Permanent: retry.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit, TickOrigin: pc.cfg.TickOrigin,
 	}
 	return nil
 }
@@ -353,7 +354,7 @@ func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	t := pc.cfg.Task
 	t.Action, t.Parallelism, t.Log = action, pc.cfg.Pipeline.Parallelism, pc.cfg.Log
 	t.Overwrites = !slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return !s.Overwrites })
-	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
+	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
 	if pc.cfg.Delivered != nil {
 		t.History = pc.cfg.Delivered
 	}
@@ -410,7 +411,7 @@ func (pc *PipelineCoordinator) Committed(id int64) {
 func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
 	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
 	if errors.Is(err, errBug) { // else it would be retried forever
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }
@@ -420,7 +421,7 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 	for _, key := range slices.SortedFunc(maps.Keys(targets), func(x, y target) int { return x.sink - y.sink }) {
 		c, action := pc.committers[key], pc.sinks()[key.sink].Action
 		if c == nil {
-			return plugin.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
+			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
 		}
 		states, err := pc.StateBlobs().LoadCommits(ctx, targets[key])
 		if err == nil {

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/rejected"
+	"seikan/engine/retry"
 	"seikan/storage"
 )
 
@@ -52,7 +53,7 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 		if limit > 0 {
 			err = fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d: %w", count, limit, err)
 		}
-		return plugin.Permanent(rejectedError{err})
+		return retry.Permanent(rejectedError{err})
 	}
 	if b.Log != nil && count <= logged {
 		ctx, cancel := context.WithTimeout(ctx, searchTime)
@@ -75,7 +76,7 @@ func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, 
 	switch err := b.Kept.Add(ctx, t, row); {
 	case err == nil:
 	case b.Budget.KeepAll && errors.Is(err, rejected.ErrFull):
-		return plugin.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
+		return retry.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
 	case b.Budget.KeepAll:
 		return err
 	default:
@@ -103,10 +104,10 @@ func judge(budget plan.Dirty, counters map[string]int64) error {
 		return nil
 	}
 	if budget.MaxCount > 0 && bad > budget.MaxCount {
-		return plugin.Permanent(rejectedError{fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount)})
+		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount)})
 	}
 	if share := float64(bad) / float64(max(read, bad)); budget.MaxRatio > 0 && share > budget.MaxRatio {
-		return plugin.Permanent(rejectedError{fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio)})
+		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio)})
 	}
 	return nil
 }

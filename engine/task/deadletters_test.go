@@ -18,6 +18,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // letters is the sink that keeps dead letters: the id in each row's bytes.
@@ -78,7 +79,7 @@ func TestDirtyBudget(t *testing.T) {
 			letters := p.dirty(c.budget)
 			_, err := p.run()
 			if c.want != "" {
-				if err == nil || !strings.Contains(err.Error(), c.want) || !plugin.IsPermanent(err) {
+				if err == nil || !strings.Contains(err.Error(), c.want) || !retry.IsPermanent(err) {
 					t.Fatalf("the error is %v, expected a permanent %q", err, c.want)
 				}
 				if n := len(sink.rows()) + len(letters.rows()); n > 0 {

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/option"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // vertexError is an error with the vertex that it comes from. It does not change the text.
@@ -65,7 +65,7 @@ const (
 
 // Describe returns the details of an error that ended a task or the planning of a job.
 func Describe(err error) *state.Failure {
-	out := &state.Failure{RootCause: cut(rootCause(err), longestCause), Permanent: plugin.IsPermanent(err)}
+	out := &state.Failure{RootCause: cut(rootCause(err), longestCause), Permanent: retry.IsPermanent(err)}
 	var vertex *vertexError
 	if errors.As(err, &vertex) {
 		out.Vertex, out.Plugin, out.Line = vertex.vertex, vertex.plugin, vertex.line

@@ -14,6 +14,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 type sqlError struct{}
@@ -30,7 +31,7 @@ func TestDescribeBeginsWithTheRootCause(t *testing.T) {
 		want state.Failure
 	}{
 		{fmt.Errorf("Sink[0]-Jdbc: table t: %w", sqlError{}), state.Failure{RootCause: sqlError{}.Error(), Code: "SQLSTATE 40P01", Summary: "the database rolled a transaction back"}},
-		{fmt.Errorf("Source[0]: %w", plugin.Permanent(fmt.Errorf("list files: %w", missing))), state.Failure{RootCause: "open /in: no such file or directory", Permanent: true, Summary: noFile}},
+		{fmt.Errorf("Source[0]: %w", retry.Permanent(fmt.Errorf("list files: %w", missing))), state.Failure{RootCause: "open /in: no such file or directory", Permanent: true, Summary: noFile}},
 		{fmt.Errorf("Source[0]: %w", fmt.Errorf("line 3 of /in: %w", io.ErrUnexpectedEOF)), state.Failure{RootCause: "line 3 of /in: unexpected EOF", Summary: "a connection or file ended unexpectedly"}},
 		{fmt.Errorf("write: %w (the unit has ReadOnlyPaths=/)", missing), state.Failure{RootCause: "write: open /in: no such file or directory (the unit has ReadOnlyPaths=/)", Summary: noFile}},
 		{fmt.Errorf("Sink[0]: %w", fmt.Errorf("connect: %w", fmt.Errorf("directory /x not found; create it: %w", missing))), state.Failure{RootCause: "directory /x not found; create it: open /in: no such file or directory", Summary: noFile}},

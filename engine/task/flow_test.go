@@ -12,6 +12,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // TestEveryRowReachesEverySinkOnce runs fan-out, a union of two ways and replicas through a
@@ -187,8 +188,8 @@ func TestSchemaChangeNobodyCanFollowFailsForGood(t *testing.T) {
 				p.plan.Pipelines[0].Sinks[0].Inputs = []int{0, 1}
 			}
 			_, err := p.run()
-			if err == nil || !strings.Contains(err.Error(), want) || !plugin.IsPermanent(err) {
-				t.Errorf("the error is %v (permanent: %t), expected a permanent %q", err, plugin.IsPermanent(err), want)
+			if err == nil || !strings.Contains(err.Error(), want) || !retry.IsPermanent(err) {
+				t.Errorf("the error is %v (permanent: %t), expected a permanent %q", err, retry.IsPermanent(err), want)
 			}
 		})
 	}
@@ -230,7 +231,7 @@ func TestConcurrentSourceTakesItsSplitsAtOnce(t *testing.T) {
 // the plugin said about trying again. A panic fails the task and no more.
 func TestErrorSaysWhoFailed(t *testing.T) {
 	t.Parallel()
-	fail := func(context.Context, *fakeWriter) error { return plugin.Permanent(errTest) }
+	fail := func(context.Context, *fakeWriter) error { return retry.Permanent(errTest) }
 	for name, c := range map[string]struct {
 		arrange func(p *pipeline, s *fakeSink)
 		want    string
@@ -251,7 +252,7 @@ func TestErrorSaysWhoFailed(t *testing.T) {
 				if calls++; calls == 1 {
 					return nil
 				}
-				return plugin.Permanent(errTest)
+				return retry.Permanent(errTest)
 			}
 		}, "commit of checkpoint 1: Sink[0]-Fake: made to fail", true},
 		"a bug in the reader": {func(p *pipeline, _ *fakeSink) {
@@ -284,8 +285,8 @@ func TestErrorSaysWhoFailed(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("the error is %v, expected %q", err, c.want)
 			}
-			if plugin.IsPermanent(err) != c.lasting {
-				t.Errorf("the error counts as permanent: %t, expected %t", plugin.IsPermanent(err), c.lasting)
+			if retry.IsPermanent(err) != c.lasting {
+				t.Errorf("the error counts as permanent: %t, expected %t", retry.IsPermanent(err), c.lasting)
 			}
 			if source.open+sink.open != 0 {
 				t.Errorf("%d plugins were not closed", source.open+sink.open)

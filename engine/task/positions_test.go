@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // listeningSource has readers that want to know of completed checkpoints.
@@ -62,7 +63,7 @@ func TestASourceIsAcknowledgedOnlyAfterTheSinksHaveCommitted(t *testing.T) {
 	source := &listeningSource{fakeSource: &fakeSource{schema: table("t"), rounds: splits(1, 10)}}
 	sink := newSink(plugin.TwoPhaseCommit)
 	sink.prepare = func(context.Context, *fakeWriter) error { // not earlier: an attempt begins with a commit
-		sink.commit = func(context.Context) error { return plugin.Permanent(errors.New("a file is in the way")) }
+		sink.commit = func(context.Context) error { return retry.Permanent(errors.New("a file is in the way")) }
 		return nil
 	}
 	p := newPipeline(t, source.fakeSource, 1, sink)

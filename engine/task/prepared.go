@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // Save modes create a target before a checkpoint has the definition of its source table. If the job starts again in between, the source
@@ -47,7 +48,7 @@ func preparedTables(ctx context.Context, jobs *state.Jobs, task plugin.Task) (ma
 	for _, data := range stored {
 		tables, err := decodeTables(data)
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("read the prepared tables: %w", err))
+			return nil, retry.Permanent(fmt.Errorf("read the prepared tables: %w", err))
 		}
 		for _, t := range tables {
 			out[t.Table()] = append(out[t.Table()], t)
@@ -86,7 +87,7 @@ func prepareRecorded(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 		return err
 	}
 	err = prepare(task)
-	if plugin.IsPermanent(err) { // a table that the job has refused remains the user's, with all its columns
+	if retry.IsPermanent(err) { // a table that the job has refused remains the user's, with all its columns
 		return errors.Join(err, jobs.RemovePrepared(ctx, task.JobID, int64(task.Pipeline), data))
 	}
 	return err

@@ -9,13 +9,14 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // processSchemaChange takes a change of the source through the transforms to the sinks.
 func (c *Subtask) processSchemaChange(ctx context.Context, change *record.SchemaChange) error {
 	p, table := c.cfg.Pipeline, change.After.Table()
 	if merges := p.Merges(); merges != "" {
-		return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and %s cannot follow it, because it merges tables", p.Source.Action, table, merges))
+		return retry.Permanent(fmt.Errorf("%s: the schema of table %s changed, and %s cannot follow it, because it merges tables", p.Source.Action, table, merges))
 	}
 	byVertex := [][]*record.SchemaChange{{change}}
 	for i, t := range c.transforms {
@@ -25,7 +26,7 @@ func (c *Subtask) processSchemaChange(ctx context.Context, change *record.Schema
 				changes, err := t.follow(ctx, in)
 				if err != nil {
 					err = fmt.Errorf("%s cannot follow a schema change of table %s: %w; adapt the transform, and restore the job", t.node.Action, table, err)
-					return c.located(&plugin.TableError{Table: table, Err: plugin.Permanent(err)}, i+1)
+					return c.located(&plugin.TableError{Table: table, Err: retry.Permanent(err)}, i+1)
 				}
 				out = append(out, changes...)
 			}
@@ -156,7 +157,7 @@ func (c *Subtask) processAction(ctx context.Context, action *record.TableAction)
 	p := c.cfg.Pipeline
 	if action.Kind != record.AbandonPass && p.Prunes(action.Table) == nil {
 		err := fmt.Errorf("%s: the job was restored with a target from which it cannot delete the rows of table %s; restore it with its old sinks", p.Source.Action, action.Table)
-		return &plugin.TableError{Table: action.Table, Err: plugin.Permanent(err)}
+		return &plugin.TableError{Table: action.Table, Err: retry.Permanent(err)}
 	}
 	for _, t := range p.Targets(action.Table) {
 		out := *action

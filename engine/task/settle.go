@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/fault"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Settle commits the uncommitted work that the restored manifest lists, and removes everything else that
@@ -59,7 +60,7 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 			pc.cfg.Log.Warn("the source no longer has a table, so the last changes to its target are not committed", "table", key.table, "checkpoint", m.Checkpoint)
 			continue
 		}
-		return plugin.Permanent(fmt.Errorf("checkpoint %d has uncommitted work of sink %d, table %s, which the job no longer has: restore it with this table, and stop it with a savepoint before you remove the table", m.Checkpoint, key.sink, key.table))
+		return retry.Permanent(fmt.Errorf("checkpoint %d has uncommitted work of sink %d, table %s, which the job no longer has: restore it with this table, and stop it with a savepoint before you remove the table", m.Checkpoint, key.sink, key.table))
 	}
 	abandoned := len(uncommitted) > 0 && !m.Acknowledged // another restore from this checkpoint may find the table again
 	if m.Checkpoint > 0 && !abandoned {

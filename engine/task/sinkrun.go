@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each group of tables.
@@ -111,7 +112,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	}
 	t := r.find(b.Schema.Table())
 	if t == nil {
-		return plugin.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
+		return retry.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
 	}
 	g := t.group
 	had, rows := g.taken(), int64(b.Rows())
@@ -295,7 +296,7 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 		return nil
 	}
 	if t.group.changer == nil {
-		return plugin.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
+		return retry.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
 	}
 	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
 		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
@@ -307,7 +308,7 @@ func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
 	actor, ok := t.group.plugin.(plugin.TableActionWriter)
 	if !ok { // the job was restored with another sink
-		return plugin.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
+		return retry.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
 	}
 	if err := actor.Act(ctx, t.index, action); err != nil {
 		return r.wrap(t.group, err)

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // SubtaskConfig is what one subtask of a pipeline needs.
@@ -294,7 +295,7 @@ func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica i
 	}
 	if s == c.cfg.Dirty { // dead letters do not count as written, and one that cannot be written is an error
 		r.counters = NewCounters(nil)
-		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return plugin.Permanent(row.Err) }
+		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
 	}
 	if err := r.open(ctx, task); err != nil {
 		r.close()

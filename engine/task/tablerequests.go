@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/secret"
 )
 
@@ -71,11 +72,11 @@ func (e *TableStoppedError) Error() string {
 // of the source, it stores the request to stop that table and returns a *TableStoppedError. Otherwise it returns the error to fail with,
 // which is not permanent if a named connection has changed meanwhile.
 func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin.Task, err error) error {
-	if plugin.IsPermanent(err) && p.ConnectionChanged(ctx) {
-		return plugin.Transient(err)
+	if retry.IsPermanent(err) && p.ConnectionChanged(ctx) {
+		return retry.Transient(err)
 	}
 	var failed *plugin.TableError
-	if ctx.Err() != nil || !p.Env.Mirror || !plugin.IsPermanent(err) || !errors.As(err, &failed) {
+	if ctx.Err() != nil || !p.Env.Mirror || !retry.IsPermanent(err) || !errors.As(err, &failed) {
 		return err
 	}
 	source := p.Pipelines[t.Pipeline-1].Source

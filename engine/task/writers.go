@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // groupWriter is the writer of tables that share one, see plan.SinkGroup.
@@ -126,7 +127,7 @@ func (g *groupWriter) bufferedRows(t *sinkTable) int64 {
 func (r *sinkRunner) restore(ctx context.Context, g *groupWriter, saved []checkpoint.WriterState) error {
 	for _, s := range saved {
 		if g.streams == nil {
-			return plugin.Permanent(r.wrap(g, errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")))
+			return retry.Permanent(r.wrap(g, errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")))
 		}
 		if err := r.subtask.cfg.StateBlobs.RestoreWriter(ctx, s, g.streams); err != nil {
 			return r.wrap(g, fmt.Errorf("restore its state: %w", err))

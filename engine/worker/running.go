@@ -12,6 +12,7 @@ import (
 	"seikan/engine/checkpoint"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/rpc"
 	"seikan/engine/task"
 )
@@ -177,7 +178,7 @@ func (r *running) report() rpc.TaskReport {
 	defer r.mu.Unlock()
 	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
 	if r.err != nil {
-		out.Error, out.Permanent, out.Link = r.err.Error(), plugin.IsPermanent(r.err), errors.Is(r.err, errLink)
+		out.Error, out.Permanent, out.Link = r.err.Error(), retry.IsPermanent(r.err), errors.Is(r.err, errLink)
 		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))
 		out.Failure, out.Replan = r.failure, out.TableStopped || errors.Is(r.err, errOtherTables)
 	}

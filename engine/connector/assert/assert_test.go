@@ -12,6 +12,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func newSink(t *testing.T, job plugin.Job, s *record.Schema, options string) (plugin.Sink, error) {
@@ -109,7 +110,7 @@ func TestFieldRules(t *testing.T) {
 					t.Errorf("%q is not in %v", want, err)
 				}
 			}
-			if !plugin.IsPermanent(err) {
+			if !retry.IsPermanent(err) {
 				t.Error("a failed rule would be tried again")
 			}
 		}
@@ -241,7 +242,7 @@ func TestCountContinuesAfterARestore(t *testing.T) {
 	if err := c.Recover(context.Background(), p.Commits); err != nil {
 		t.Error(err)
 	}
-	if err := w.Write(context.Background(), batch(t, s, `[{"id": 1}]`)); err == nil || !plugin.IsPermanent(err) {
+	if err := w.Write(context.Background(), batch(t, s, `[{"id": 1}]`)); err == nil || !retry.IsPermanent(err) {
 		t.Errorf("a subtask went over MAX_ROW unnoticed: %v", err)
 	}
 }

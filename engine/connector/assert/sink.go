@@ -10,6 +10,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 type sink struct {
@@ -180,5 +181,5 @@ func (c committer) Close() error { return nil }
 
 // failed returns the error for a broken rule. It is permanent, because a retry would not help.
 func failed(format string, args ...any) error {
-	return plugin.Permanent(fmt.Errorf("ErrorCode:[ASSERT-01], ErrorDescription:[Rule validate failed] - "+format, args...))
+	return retry.Permanent(fmt.Errorf("ErrorCode:[ASSERT-01], ErrorDescription:[Rule validate failed] - "+format, args...))
 }

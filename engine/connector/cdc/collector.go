@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // window is what Poll returns next: the rows of all tables between two positions.
@@ -62,7 +63,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		d, err := log.Decoder(i)
 		if err != nil {
 			c.release()
-			return nil, ofTable(t.Table(), plugin.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
+			return nil, ofTable(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
 		r := &rows{schema: f.r.s.withZones(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
@@ -221,7 +222,7 @@ func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
 	r.kinds, r.ordinals, r.times = append(r.kinds, kind), append(r.ordinals, c.f.rows), append(r.times, c.f.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
-		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: plugin.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
+		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
 			Table: r.schema.Table(), Split: c.f.split.ID, At: record.Position{Rows: c.f.rows}})
 	}
 	if r.misfits != nil && r.misfits.Misfit() != "" {

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // progress is the enumerator's state. First, tables are read: their splits are found and read. Then the log is read in sections. New
@@ -136,7 +137,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if e.snapshot != nil {
 		d, err := e.snapshot.Discover(ctx)
 		if err != nil { // a table may have been altered or replaced, which the next plan will see
-			return d, plugin.Transient(err)
+			return d, retry.Transient(err)
 		}
 		tables := byName(e.Tables)
 		for i := range d.Splits {

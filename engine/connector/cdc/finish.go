@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Finish lets the readers that are opened from now on end the source, once all tables are copied and the log has been read to its end.
@@ -25,7 +25,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 		}
 	}
 	if len(differing) > 0 {
-		return plugin.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
+		return retry.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
 	}
 	if c, ok := f.r.s.capture.(Cascader); ok && !f.r.cascadesCopied {
 		tables, err := c.Cascading(ctx)

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/clock"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // follower reads a section of the log. A goroutine reads the log, so that its connection is never idle for long.
@@ -197,7 +198,7 @@ func (f *follower) run(ctx context.Context) {
 		if f.rows > before || lost.IsZero() {
 			lost, pause = time.Now(), 10*time.Millisecond
 		}
-		if plugin.IsPermanent(err) || time.Since(lost) > patient {
+		if retry.IsPermanent(err) || time.Since(lost) > patient {
 			f.send(ctx, &window{err: err})
 			return
 		}

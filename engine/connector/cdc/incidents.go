@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // note records an incident in the position. The section ends at the next end of a transaction, and the enumerator decides what follows.
@@ -74,7 +75,7 @@ func (r *reader) stopped(table string) bool {
 // fail stops a table of a job that mirrors. For other jobs, it returns the error.
 func (f *follower) fail(table string, err error) error {
 	if !f.r.s.mirror {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	f.note(tableEvent{Table: table, Failed: true, What: err.Error()})
 	return nil

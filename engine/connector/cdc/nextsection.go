@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // turn makes what follows a section of the log.
@@ -75,7 +76,7 @@ func (e *enumerator) change(next *section, t *endReason) (ready bool, err error)
 		next.Tables = replace(next.Tables, t.Schema)
 		return true, nil
 	case e.s.changes == Freeze:
-		return false, plugin.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, t.described()))
+		return false, retry.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, t.described()))
 	case e.s.changes == Pause:
 		e.log.Warn("the columns of a table have changed, and the job waits: stop it with a savepoint, and restore it with schema-changes.policy = evolve or discard", "table", name, "change", t.described())
 		return false, nil

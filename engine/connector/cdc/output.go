@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // output is how the rows of a table leave the reader.
@@ -127,7 +127,7 @@ func (f *follower) open() (events []record.Event, err error) {
 		}
 		if p := sec.Pieces[name]; p != nil {
 			if f.judges[i], err = newJudge(r.s.db, t, p); err != nil {
-				return nil, plugin.Permanent(err)
+				return nil, retry.Permanent(err)
 			}
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // A pass copies a table while the log is read. Whenever the log has been read to its end, the next page of the table is delivered between
@@ -75,7 +75,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	switch {
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
-	case plugin.IsPermanent(err):
+	case retry.IsPermanent(err):
 		f.note(tableEvent{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
 		return &endReason{}, nil
 	case err != nil:
@@ -123,7 +123,7 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 	t := f.sec.Tables[table]
 	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)
 	if err != nil {
-		return ofTable(t.Table(), plugin.Permanent(err))
+		return ofTable(t.Table(), retry.Permanent(err))
 	}
 	w := &window{rejected: p.Rejected}
 	for _, b := range p.Batches {

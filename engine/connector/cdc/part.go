@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // part is the Data of a split of a table. All splits of a table are read with the columns that it had at first, also if the job restarts
@@ -60,7 +61,7 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	}
 	to := all.WithColumns(columns)
 	if r.projection, err = project(all, to); err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	if known := r.tables[split.Table]; !sameShape(known, to) {
 		r.change = &record.SchemaChange{Before: known, After: to}
@@ -83,7 +84,7 @@ func (r *reader) reopen(ctx context.Context) error {
 // pollTable returns the next rows of the current split.
 func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	e, err := r.snapshot.Poll(ctx)
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		if !r.fixed() {
 			err = r.giveUpIfColumnIsGone(ctx, err)
 		}
@@ -102,7 +103,7 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 // giveUpIfColumnIsGone returns the cause of a failed read if the table still has all its columns.
 func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
 	now, err := r.s.capture.Current(ctx, r.split.Table)
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		return cause
 	}
 	if err != nil {
@@ -120,7 +121,7 @@ func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
 // only the log knows whether the column was dropped or renamed.
 func (r *reader) giveUp(column string) error {
 	if rules := r.rules(r.split.Table); !rules.evolves || !rules.overwrites || r.task.First > 0 {
-		return plugin.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
+		return retry.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
 	}
 	r.warn("a column was dropped or renamed while its table was copied; the table will be copied again", "table", r.split.Table)
 	r.end(r.split, []byte(givenUp))

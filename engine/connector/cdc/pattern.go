@@ -13,6 +13,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Catalog finds the tables of a job in its database.
@@ -110,7 +111,7 @@ func (p *Pattern) usable(ctx context.Context, tables []CapturedTable, leftOut ma
 	}
 	err := p.inspect(ctx, tables)
 	switch {
-	case !plugin.IsPermanent(err):
+	case !retry.IsPermanent(err):
 		return tables, err
 	case len(tables) == 1:
 		leftOut[tables[0].Path.String()] = err
@@ -129,7 +130,7 @@ func (p *Pattern) checkNotLeftOut(table string) error {
 	if p == nil || p.leftOut[table] == nil {
 		return nil
 	}
-	return plugin.Permanent(fmt.Errorf("table %s can no longer be followed: %w", table, p.leftOut[table]))
+	return retry.Permanent(fmt.Errorf("table %s can no longer be followed: %w", table, p.leftOut[table]))
 }
 
 // changes returns the tables that match now and are not among known, and those among known that are gone.

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // rules returns what applies to a table. fixed says that the targets cannot follow schema changes.
@@ -152,7 +153,7 @@ func (e *enumerator) revive(ctx context.Context, next *section, table string) (r
 	if err == nil {
 		_, err = e.s.db.Prepare(ctx, append(slices.Clip(next.Tables), now))
 	}
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		state.Failure = err.Error()
 		next.States.set(table, state)
 		e.log.Error("the table cannot be resynced", "table", table, "error", err)

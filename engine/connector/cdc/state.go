@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // positionToken is the token of a position in the log: the log continues at Offset, and the first Skip rows there have been read.
@@ -71,7 +72,7 @@ func decode(text []byte, into any, what, split string) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber() // a float64 would round the default of a column
 	if err := d.Decode(into); err != nil {
-		return plugin.Permanent(fmt.Errorf("%s of split %s: %w", what, split, err))
+		return retry.Permanent(fmt.Errorf("%s of split %s: %w", what, split, err))
 	}
 	return nil
 }

@@ -24,6 +24,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const configKey = "clickhouse.config"
@@ -131,7 +132,7 @@ func exception(body []byte) error {
 	if e.code, _ = strconv.Atoi(string(m[1])); slices.Contains(transientCodes, e.code) && !strings.Contains(e.text, "Too many partitions") {
 		return e
 	}
-	return plugin.Permanent(e)
+	return retry.Permanent(e)
 }
 
 func codeOf(err error) int {
@@ -168,7 +169,7 @@ func (c *client) post(ctx context.Context, parameters url.Values, body ...[]byte
 	defer response.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<20)) // the status is enough
 	if err = fmt.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse", u.Host, response.Status, text); response.StatusCode < 500 && response.StatusCode != http.StatusTooManyRequests {
-		err = plugin.Permanent(err)
+		err = retry.Permanent(err)
 	}
 	return nil, cmp.Or(exception(text), err)
 }

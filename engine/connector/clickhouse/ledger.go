@@ -88,7 +88,7 @@ func (l *ledger) attempt(ctx context.Context, key string) (int64, error) {
 func (l *ledger) checkFence(ctx context.Context) error {
 	fence, err := l.attempt(ctx, fenceKey)
 	if err == nil && fence != l.task.Attempt {
-		err = plugin.Permanent(fmt.Errorf("the ledger %s belongs to attempt %d, not %d: a later attempt has taken over, or the request reached another server", l.path, fence, l.task.Attempt))
+		err = retry.Permanent(fmt.Errorf("the ledger %s belongs to attempt %d, not %d: a later attempt has taken over, or the request reached another server", l.path, fence, l.task.Attempt))
 	}
 	return err
 }
@@ -98,7 +98,7 @@ func (l *ledger) positions(ctx context.Context) (map[string]position, error) {
 	out := map[string]position{}
 	for _, row := range rows {
 		var p position
-		err = cmp.Or(err, plugin.Permanent(json.Unmarshal([]byte(row[1]), &p)))
+		err = cmp.Or(err, retry.Permanent(json.Unmarshal([]byte(row[1]), &p)))
 		out[row[0]] = p
 	}
 	return out, err
@@ -160,7 +160,7 @@ func (l *ledger) settle(ctx context.Context, token, version, value string) error
 	var in intent
 	attempt, err := strconv.ParseInt(version, 10, 64)
 	if err = cmp.Or(err, json.Unmarshal([]byte(value), &in)); err != nil {
-		return plugin.Permanent(fmt.Errorf("invalid row in the ledger %s: %w", l.path, err))
+		return retry.Permanent(fmt.Errorf("invalid row in the ledger %s: %w", l.path, err))
 	}
 	data, unread := l.exec(ctx, "SELECT data"+l.from("token = "+literal(token))+" LIMIT 1 FORMAT RawBLOB", nil)
 	stored, unknown := l.positions(ctx)

@@ -19,7 +19,6 @@ import (
 
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/retry"
 )
@@ -48,7 +47,7 @@ func (l *loader) load(ctx context.Context, load warehouse.Load) error {
 func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
 	stored, columns := storageOf(load.Table), load.Rows[0].Schema
 	if !stored.plain() && !stored.replaces() {
-		return plugin.Permanent(fmt.Errorf("upserts and deletes require a MergeTree or ReplacingMergeTree, but the engine is %s", stored.engine))
+		return retry.Permanent(fmt.Errorf("upserts and deletes require a MergeTree or ReplacingMergeTree, but the engine is %s", stored.engine))
 	}
 	var key []string
 	for _, c := range load.Key {
@@ -138,7 +137,7 @@ func refusal(err error, t *warehouse.Table) error {
 		number, _ := strconv.Atoi(m[1])
 		r.Row = number - 1
 	}
-	return plugin.Permanent(r)
+	return retry.Permanent(r)
 }
 
 // encode returns an INSERT and its data, with the columns for the version and the delete marker.
@@ -176,7 +175,7 @@ func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) 
 		data := array.NewRecordBatch(schema, columns, b.Data.NumRows())
 		err := w.Write(data)
 		if data.Release(); err != nil {
-			return "", nil, plugin.Permanent(err)
+			return "", nil, retry.Permanent(err)
 		}
 	}
 	err := w.Close()

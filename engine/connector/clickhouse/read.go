@@ -76,7 +76,7 @@ func (t *sourceTable) emit(data arrow.RecordBatch, out *scan.Output) error {
 	for i := range t.columns {
 		from, err := record.FromArrow(data.Column(i).DataType())
 		if err != nil {
-			return plugin.Permanent(fmt.Errorf("column %s: %w", t.columns[i].Name, err))
+			return retry.Permanent(fmt.Errorf("column %s: %w", t.columns[i].Name, err))
 		}
 		columns[i], _ = t.columns[i].Convert(data.Column(i), from, func(row int, err error) { rejected[row] = err })
 		defer columns[i].Release()

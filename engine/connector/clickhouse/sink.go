@@ -9,11 +9,11 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/warehouse"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 	"seikan/engine/record/schemadiff"
 	"seikan/engine/retry"
 )
@@ -184,7 +184,7 @@ func (*server) ReadBack(s *warehouse.Sink) (string, *conf.Node) {
 		}
 	}
 	if typed != nil {
-		block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(typed)))
+		block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(typed)))
 	}
 	return pluginName, block
 }

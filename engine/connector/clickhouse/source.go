@@ -58,7 +58,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	for _, block := range blocks {
 		var t *sourceTable
-		err := retry.Planning(job).Do(ctx, func() (err error) {
+		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
 			t, err = c.plan(ctx, block)
 			return err
 		})
@@ -86,7 +86,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 func (c *client) checkNoTruncation(ctx context.Context) error {
 	found, err := c.Query(ctx, "SELECT name FROM system.settings WHERE name LIKE '%overflow_mode%' AND value IN ('break', 'any')")
 	if len(found) > 0 {
-		return plugin.Permanent(fmt.Errorf("the setting %s lets ClickHouse return a partial result; make it throw in %s or in the user's profile", found[0][0], configKey))
+		return retry.Permanent(fmt.Errorf("the setting %s lets ClickHouse return a partial result; make it throw in %s or in the user's profile", found[0][0], configKey))
 	}
 	return err
 }

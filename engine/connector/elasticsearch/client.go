@@ -66,14 +66,14 @@ func (c *client) call(ctx context.Context, method, path string, body, result any
 	r := endpoint.Request{Method: method, Header: c.header}
 	if r.Body, _ = body.([]byte); body != nil && r.Body == nil {
 		if r.Body, err = json.Marshal(body); err != nil {
-			return plugin.Permanent(err)
+			return retry.Permanent(err)
 		}
 	}
 	var response endpoint.Response
 	for range c.hosts {
 		n := c.current.Load()
 		r.URL = c.hosts[int(n)%len(c.hosts)].String() + path
-		if response, err = r.Send(ctx, c.http); err != nil && !plugin.IsPermanent(err) {
+		if response, err = r.Send(ctx, c.http); err != nil && !retry.IsPermanent(err) {
 			c.current.CompareAndSwap(n, n+1)
 		}
 		if failure, ok := errors.AsType[*net.OpError](err); !ok || failure.Op != "dial" {
@@ -84,7 +84,7 @@ func (c *client) call(ctx context.Context, method, path string, body, result any
 		return err
 	}
 	if err := json.Unmarshal(response.Body, result); err != nil {
-		return plugin.Permanent(fmt.Errorf("%s: not a response of Elasticsearch: %w", response.URL.Host, err))
+		return retry.Permanent(fmt.Errorf("%s: not a response of Elasticsearch: %w", response.URL.Host, err))
 	}
 	return nil
 }
@@ -218,9 +218,9 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 			case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
 				changes[i].Err = err
 			case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
-				changes[i].Err = plugin.Permanent(err)
+				changes[i].Err = retry.Permanent(err)
 			default: // no other row would succeed either
-				return plugin.Permanent(err)
+				return retry.Permanent(err)
 			}
 		}
 	}

@@ -15,12 +15,12 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/convert"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 	"seikan/engine/retry"
 )
 
@@ -105,7 +105,7 @@ func (s *sink) Overwrites() bool { return s.id != nil }
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block := (&option.Spec{Options: connectionOptions}).Pick(opts.Raw())
 	block.Put("index", indexColumn.ReplaceAllString(s.Name, "*"))
-	block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.target.table.Columns)))
+	block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.target.table.Columns)))
 	return plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys, Updates: s.Overwrites()}, nil
 }
 

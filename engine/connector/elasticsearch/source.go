@@ -68,7 +68,7 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 		t.search["query"] = json.RawMessage(conf.JSON(query))
 	}
 	var indexes map[string]struct{ Mappings mapping }
-	if err := retry.Planning(job).Do(ctx, func() error {
+	if err := retry.Planning(job.Started, job.Log).Do(ctx, func() error {
 		return s.call(ctx, "GET", indexPath(t.index)+"/_mapping?allow_no_indices=false", nil, &indexes)
 	}); err != nil {
 		return fmt.Errorf("index %s: %w", t.index, err)

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/clock"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // reader reads its splits one after another.
@@ -72,7 +73,7 @@ func (r *reader) next(ctx context.Context) (ready bool, err error) {
 	r.split, r.waiting = r.waiting[0], r.waiting[1:]
 	t := r.source.find(r.split.Table)
 	if t == nil {
-		return false, plugin.Permanent(fmt.Errorf("split %s belongs to table %q, which the job file no longer has", r.split.ID, r.split.Table))
+		return false, retry.Permanent(fmt.Errorf("split %s belongs to table %q, which the job file no longer has", r.split.ID, r.split.Table))
 	}
 	var b bounds
 	if err := json.Unmarshal(r.split.Data, &b); err != nil {

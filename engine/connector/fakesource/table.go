@@ -10,10 +10,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/conf"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 )
 
 // maxBatch is the maximum number of rows in a batch.
@@ -32,7 +32,7 @@ type table struct {
 }
 
 func newTable(opts *option.Values, name string) (*table, error) {
-	schema, err := job.ParseSchema(opts.Tree("schema"))
+	schema, err := schemaconf.ParseSchema(opts.Tree("schema"))
 	if err != nil {
 		return nil, err
 	}

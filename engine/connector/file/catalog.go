@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // TableConfig describes the files of a table whose layout comes from a catalog instead of options.
@@ -77,7 +78,7 @@ func (t Table) Affected(commits []plugin.State) (partitions []string, replacesTa
 	all, err := t.sink.decode(commits)
 	for _, tx := range all {
 		if tx.Path != t.sink.dir {
-			return nil, false, plugin.Permanent(fmt.Errorf("the table has moved from %s to %s since its files were written; run the job again", tx.Path, t.sink.dir))
+			return nil, false, retry.Permanent(fmt.Errorf("the table has moved from %s to %s since its files were written; run the job again", tx.Path, t.sink.dir))
 		}
 		partitions = append(partitions, tx.Replace...)
 		for _, f := range tx.Files {

@@ -3,8 +3,8 @@ package file
 import (
 	"context"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // changeSchema gives the next files the new columns.
@@ -23,11 +23,11 @@ func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) 
 	}
 	s.columns, s.layout = nil, nil
 	if err := s.choose(change.After); err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	var err error
 	if s.writing, err = s.format.Writing(s.opts, s.schema); err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	w.sink = &s
 	return nil

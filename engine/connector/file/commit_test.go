@@ -20,6 +20,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // prepared writes rows 1 to 5 and prepares the transaction.
@@ -109,7 +110,7 @@ func TestCommitReportsMissingFiles(t *testing.T) {
 	c, _ := s.Committer(t.Context(), plugintest.Task(t, 1))
 	err := c.Commit(t.Context(), p.Commits)
 	wrong(t, err, "T_900000000000000001", "neither file", dir+"/out")
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		t.Error("it would be tried again")
 	}
 }
@@ -168,7 +169,7 @@ func TestUnwritableTarget(t *testing.T) {
 	s := mustSink(t, plugintest.Schema(), dir, "path = \"$DIR/out/below\"")
 	_, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)
 	wrong(t, err, dir+"/out/below", "not a directory")
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		t.Error("it would be tried again")
 	}
 }
@@ -240,7 +241,7 @@ func TestFullDiskKeepsCommittedFiles(t *testing.T) {
 		err = w.Write(t.Context(), big)
 	}
 	wrong(t, err, mnt+"/tmp/seatunnel", "no space left", "free space")
-	if !errors.Is(err, syscall.ENOSPC) || plugin.IsPermanent(err) {
+	if !errors.Is(err, syscall.ENOSPC) || retry.IsPermanent(err) {
 		t.Errorf("a full disk can be healed: %v", err)
 	}
 	if err := w.Close(); err != nil {

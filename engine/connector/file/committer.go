@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
@@ -106,7 +107,7 @@ func (c *committer) move(ctx context.Context, t *transaction, f written) error {
 	} else if !errors.Is(statErr, fs.ErrNotExist) {
 		return writeError("commit to", to, statErr)
 	}
-	return plugin.Permanent(fmt.Errorf("commit %s to %s: neither file exists, so its rows are lost; check whether something deletes files in tmp_path", from, to))
+	return retry.Permanent(fmt.Errorf("commit %s to %s: neither file exists, so its rows are lost; check whether something deletes files in tmp_path", from, to))
 }
 
 // Recover commits what is pending and deletes all other transactions of earlier attempts of this run,

@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"seikan/engine/option"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Values of publish_mode.
@@ -46,7 +46,7 @@ func (f directFile) Sync() error { return f.publish() }
 
 func (w *writer) createDirect(ctx context.Context, file written) (Handle, error) {
 	if file.At > 0 {
-		return nil, plugin.Permanent(errors.New("a checkpoint occurred in the middle of this binary file, so the uploaded file is incomplete; with publish_mode = direct, run the job without checkpoint.interval"))
+		return nil, retry.Permanent(errors.New("a checkpoint occurred in the middle of this binary file, so the uploaded file is incomplete; with publish_mode = direct, run the job without checkpoint.interval"))
 	}
 	s := w.sink
 	to, err := w.unusedName(ctx, w.transaction.to(file))

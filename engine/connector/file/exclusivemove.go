@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Exclusive is a System that can move a file without ever replacing another one. A System that cannot has a moment in
@@ -41,7 +41,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 		case same:
 			return c.sink.sys.Remove(ctx, from)
 		case f.More:
-			return plugin.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or set data_save_mode = %s", to, dropData))
+			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or set data_save_mode = %s", to, dropData))
 		}
 	}
 	stem, extension := c.sink.naming.split(f.Name)

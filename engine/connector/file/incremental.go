@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Values of discovery_mode and on_changed_file.
@@ -119,7 +120,7 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 		if n := len(changed) - 1; n > 0 {
 			more = fmt.Sprintf(", and so have %d more", n)
 		}
-		return nil, plugin.Permanent(fmt.Errorf(`%s has changed since an earlier run delivered it%s. Set on_changed_file = "read" to read changed files again, with all of their rows, or "skip" to leave them out`, changed[0], more))
+		return nil, retry.Permanent(fmt.Errorf(`%s has changed since an earlier run delivered it%s. Set on_changed_file = "read" to read changed files again, with all of their rows, or "skip" to leave them out`, changed[0], more))
 	}
 	if len(fresh) == 0 {
 		return nil, nil

@@ -23,6 +23,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // ErrNoFiles is the cause of the error for inspecting a path without data.
@@ -36,7 +37,7 @@ func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 			return nil, err
 		}
 		if kind := l.opts.String(compress.ArchiveOptionKey); kind != "none" && kind != "gz" {
-			return nil, plugin.Permanent(errors.New("the columns of files in an archive cannot be detected; unpack the archive, or read it with a job file that has a schema"))
+			return nil, retry.Permanent(errors.New("the columns of files in an archive cannot be detected; unpack the archive, or read it with a job file that has a schema"))
 		}
 		var err error
 		if l.sys, l.root, l.found, err = c.find(ctx, job, l.opts); err != nil {
@@ -219,9 +220,9 @@ func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.R
 		}
 	}
 	if known != "" {
-		return "", nil, plugin.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
+		return "", nil, retry.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
 	}
-	return "", nil, plugin.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(), strings.Join(formatNames(), ", ")))
+	return "", nil, retry.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(), strings.Join(formatNames(), ", ")))
 }
 
 func ignoreEnd(err error) error {

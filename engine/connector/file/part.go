@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Sizes of the buffer between encoder and file: large for a single file, smaller if a writer has many open.
@@ -126,7 +127,7 @@ func writeError(what, path string, err error) error {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
 		return fmt.Errorf("%s %s: %w; free space there or set tmp_path and path to a larger file system; committed files are kept", what, path, err)
 	case permanent(err):
-		return plugin.Permanent(fmt.Errorf("%s %s: %w", what, path, err))
+		return retry.Permanent(fmt.Errorf("%s %s: %w", what, path, err))
 	}
 	return fmt.Errorf("%s %s: %w", what, path, err)
 }

@@ -7,9 +7,9 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/format/delimited"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/record/schemaconf"
 )
 
 // ownFormats are formats whose files have their own schema.
@@ -42,7 +42,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 		set(delimited.UseHeader.Key, true)
 	}
 	if !slices.Contains(ownFormats, kind) {
-		set("schema", &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("fields", job.FieldsOf(s.schema.Columns))}})
+		set("schema", &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("fields", schemaconf.FieldsOf(s.schema.Columns))}})
 	}
 	if pattern := s.naming.pattern(); pattern != "" {
 		set("file_filter_pattern", pattern)

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, error) {
@@ -24,21 +25,21 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 		return nil, fmt.Errorf("read the description of split %s: %w", split.ID, err)
 	}
 	if p.Table < 0 || p.Table >= len(s.tables) {
-		return nil, plugin.Permanent(fmt.Errorf("split %s belongs to table %d of %d: the job file was changed", split.ID, p.Table+1, len(s.tables)))
+		return nil, retry.Permanent(fmt.Errorf("split %s belongs to table %d of %d: the job file was changed", split.ID, p.Table+1, len(s.tables)))
 	}
 	if split.At.Done {
 		return exhaustedReader{}, nil
 	}
 	t, name := s.tables[p.Table], string(p.Path)
 	if len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name)) || t.format.Name() == binaryFormat && !utf8.ValidString(name) {
-		return nil, plugin.Permanent(fmt.Errorf("the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, set control_encoding", name))
+		return nil, retry.Permanent(fmt.Errorf("the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, set control_encoding", name))
 	}
 	info, err := t.sys.Stat(ctx, name)
 	if err != nil {
 		return nil, openError(name, err)
 	}
 	if err := p.unchanged(info, split.At.Rows > 0); err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	f := t.file(info)
 	var r plugin.SplitReader

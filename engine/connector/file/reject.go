@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // withoutRejected returns b without the rows that the format cannot write, which it rejects. The caller owns the result.
@@ -31,7 +32,7 @@ func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.
 		if keep[row] = !rejected; !rejected {
 			continue
 		}
-		err = plugin.Permanent(fmt.Errorf("table %s, row %d: %w", b.Schema.Table(), b.Ordinal(row), err))
+		err = retry.Permanent(fmt.Errorf("table %s, row %d: %w", b.Schema.Table(), b.Ordinal(row), err))
 		if w.task.Dirty == nil {
 			return nil, err
 		}

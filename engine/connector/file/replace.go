@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // How old files are replaced (Invariant 11): they stay until the first commit of the run, which empties the directory and then moves
@@ -220,7 +221,7 @@ func (c *committer) takenOver(dir string, by owner) error {
 	if by.Job != "" {
 		who = "job " + by.Job
 	}
-	return plugin.Permanent(fmt.Errorf("%s has replaced the files in %s since this job (%s) began to replace them, so this job adds nothing more; "+
+	return retry.Permanent(fmt.Errorf("%s has replaced the files in %s since this job (%s) began to replace them, so this job adds nothing more; "+
 		"run one job at a time, and submit this one again if its data is the right one", who, path.Join(c.sink.dir, dir), c.task.JobID))
 }
 

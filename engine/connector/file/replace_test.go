@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const (
@@ -240,7 +241,7 @@ func TestARunThatWasReplacedStops(t *testing.T) {
 		}
 		err := a.committer.Commit(t.Context(), a.prepare(record.CompletedPoint, "a"))
 		wrong(t, err, "has replaced the files in "+dir+"/out", "job (1)")
-		if !plugin.IsPermanent(err) {
+		if !retry.IsPermanent(err) {
 			t.Error("it would be tried again")
 		}
 		if !finished {

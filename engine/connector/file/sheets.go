@@ -9,9 +9,9 @@ import (
 	"seikan/engine/convert"
 	"seikan/engine/format/excel"
 	"seikan/engine/format/infer"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/record/schemaconf"
 )
 
 // sheetSample is how much of each sheet is read to find the types of its columns.
@@ -85,7 +85,7 @@ func inferSheet(ctx context.Context, book plugin.File, spec *option.Spec, block,
 		}
 	}
 	d, err := values.Declare(infer.Target{Strictness: given.Strictness})
-	schema.Set("fields", opts.Pos(), job.FieldsOf(d.Columns))
+	schema.Set("fields", opts.Pos(), schemaconf.FieldsOf(d.Columns))
 	d.AddFormats(block)
 	return true, err
 }

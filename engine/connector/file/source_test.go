@@ -20,6 +20,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 func equal(t *testing.T, got, want []string) {
@@ -92,7 +93,7 @@ func TestMissingPath(t *testing.T) {
 	dir := t.TempDir()
 	_, err := newSource(t, dir, csvSchema+`path = "$DIR/none"`)
 	wrong(t, err, "Get file list from this path ["+dir+"/none] failed", "no such file", "job.conf:3:8")
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		t.Error("it would be tried again")
 	}
 }
@@ -355,7 +356,7 @@ func TestChangedFileIsReported(t *testing.T) {
 			continue
 		}
 		wrong(t, err, c.words...)
-		if !plugin.IsPermanent(err) {
+		if !retry.IsPermanent(err) {
 			t.Errorf("%s: it would be tried again: %v", c.name, err)
 		}
 	}

@@ -13,10 +13,11 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+	"seikan/engine/retry"
 )
 
 // table is one table of a source: a set of files and how to read them.
@@ -113,7 +114,7 @@ func declaration(opts *option.Values, noFiles bool) (*record.Schema, record.Tabl
 		return (&record.Schema{Columns: []record.Column{{Name: delimited.Content, Type: record.Of(record.String)}}}).Freeze(), record.TablePath{}, nil
 	}
 	if tree.Lookup("fields") != nil || tree.Lookup("columns") != nil || tree.Lookup("table") == nil {
-		declared, err := job.ParseSchema(tree)
+		declared, err := schemaconf.ParseSchema(tree)
 		if err != nil {
 			return nil, record.TablePath{}, err
 		}
@@ -241,7 +242,7 @@ func openError(path string, err error) error {
 	}
 	err = fmt.Errorf("read %s: %w", path, err)
 	if permanent(err) {
-		err = plugin.Permanent(err)
+		err = retry.Permanent(err)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // watched is the reader of the last piece of a file. At the end, it checks whether something was writing to the file in
@@ -34,7 +35,7 @@ func (w *watched) Next(ctx context.Context) (*record.Batch, error) {
 		return nil, plugin.ErrEnd // deleted after it was read
 	}
 	if err := w.check(now); err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	return nil, plugin.ErrEnd
 }

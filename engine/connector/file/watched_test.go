@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 // A file that grows while it is read is an error if its last row may be incomplete, and a warning otherwise.
@@ -45,7 +45,7 @@ func TestFilesThatAreStillWrittenAreNoticed(t *testing.T) {
 		}
 		if c.problem != "" {
 			wrong(t, err, "a.csv", c.problem)
-			if !plugin.IsPermanent(err) {
+			if !retry.IsPermanent(err) {
 				t.Errorf("%q: it would be tried again", c.before)
 			}
 		} else if err != nil || !strings.Contains(log.String(), c.warning) || c.warning == "" && log.Len() > 0 {

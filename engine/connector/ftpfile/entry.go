@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/file"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // entry is a line of a listing. The Path of its Info is only the name, and "" if the line describes no file or directory.
@@ -55,7 +55,7 @@ func parseEntry(line string, now time.Time) (e entry, err error) {
 		err = errors.New("unknown format")
 	}
 	if err != nil {
-		return e, plugin.Permanent(fmt.Errorf("cannot parse the line %q of the server's listing: %w; have the server use MLSD or Unix-style listings, or set path to a single file", line, err))
+		return e, retry.Permanent(fmt.Errorf("cannot parse the line %q of the server's listing: %w; have the server use MLSD or Unix-style listings, or set path to a single file", line, err))
 	}
 	return e, nil
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/file"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // maxLinks limits a chain of symbolic links.
@@ -48,7 +48,7 @@ func (c *client) stat(name string) (file.Info, error) {
 		}
 		at = e.target
 	}
-	return file.Info{}, plugin.Permanent(fmt.Errorf("the server does not report the size of %s; allow SIZE, or remove the file if it is a broken link", name))
+	return file.Info{}, retry.Permanent(fmt.Errorf("the server does not report the size of %s; allow SIZE, or remove the file if it is a broken link", name))
 }
 
 // checkDangling returns an error if a link that seems to dangle can be read: a server may follow a link whose target it does not show.
@@ -62,7 +62,7 @@ func (c *client) checkDangling(link string) error {
 	if _, err = data.finish(); err != nil && codeOf(err) == 0 {
 		return err
 	}
-	return plugin.Permanent(fmt.Errorf("the server does not report the size of %s, which is a link; allow SIZE, or replace the link with its file", link))
+	return retry.Permanent(fmt.Errorf("the server does not report the size of %s, which is a link; allow SIZE, or replace the link with its file", link))
 }
 
 // lookup tries MLST, SIZE, CWD and a listing, because servers may lack the first two.
@@ -163,7 +163,7 @@ func (c *client) entries(verb, argument string) ([]entry, error) {
 		return nil, &textproto.Error{Code: codeFileUnavailable, Msg: outcome}
 	}
 	if truncated.MatchString(outcome) {
-		return nil, plugin.Permanent(fmt.Errorf("the server has truncated the listing (%q); raise its limit, or use smaller directories", outcome))
+		return nil, retry.Permanent(fmt.Errorf("the server has truncated the listing (%q); raise its limit, or use smaller directories", outcome))
 	}
 	var out []entry
 	for line := range strings.Lines(string(text)) {
@@ -175,7 +175,7 @@ func (c *client) entries(verb, argument string) ([]entry, error) {
 		case err != nil:
 			return nil, err
 		case strings.Contains(e.Path, "/"):
-			return nil, plugin.Permanent(fmt.Errorf("the server's listing has a path instead of a name: %q", line))
+			return nil, retry.Permanent(fmt.Errorf("the server's listing has a path instead of a name: %q", line))
 		case e.Path != "":
 			out = append(out, e)
 		}

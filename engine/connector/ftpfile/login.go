@@ -18,6 +18,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 	"seikan/storage/interrupt"
 	"seikan/storage/transfer"
 )
@@ -123,7 +124,7 @@ func (c *client) secure() error {
 	switch err := secured.Handshake(); {
 	case err == nil:
 		return nil
-	case plugin.IsPermanent(endpoint.Classify(err)):
+	case retry.IsPermanent(endpoint.Classify(err)):
 		return c.login.opts.Problem("tls_truststore_path", "", "%v", err)
 	case errors.As(err, new(tls.RecordHeaderError)):
 		return c.login.opts.Problem(tlsMode, "tls_mode = explicit", "%v", err)
@@ -184,7 +185,7 @@ func (l *login) explain(key, label string, err error) error {
 	}
 	problem := l.opts.Problem(key, label, "%s", text)
 	if !refuses(err) { // 421: too many connections
-		problem.Cause = plugin.Transient(err)
+		problem.Cause = retry.Transient(err)
 	}
 	return problem
 }

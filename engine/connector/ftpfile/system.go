@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/file/session"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // System is the file system of an FTP server.
@@ -59,7 +60,7 @@ func run(ctx context.Context, s *System, op, name string, f func(c *client, agai
 }
 
 func fail(op, name string, err error) error {
-	if err == nil || plugin.IsPermanent(err) || errors.As(err, new(*fs.PathError)) {
+	if err == nil || retry.IsPermanent(err) || errors.As(err, new(*fs.PathError)) {
 		return err
 	}
 	return &fs.PathError{Op: op, Path: name, Err: err}

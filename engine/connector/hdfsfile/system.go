@@ -11,7 +11,7 @@ import (
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/session"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage"
 	"seikan/storage/hdfs"
 )
@@ -87,7 +87,7 @@ func (s *System) fail(ctx context.Context, op, name string, err error) error {
 	}
 	problem := s.opts.Problem(defaultFS, options.Replace(known.Hint), "cannot connect to hdfs://%s: %v", s.config.Name, known.Err)
 	if hdfs.Lost(err) {
-		problem.Cause = plugin.Transient(err)
+		problem.Cause = retry.Transient(err)
 	}
 	return problem
 }

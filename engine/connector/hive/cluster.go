@@ -14,6 +14,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // cluster is a metastore with the file systems of its tables.
@@ -111,7 +112,7 @@ func (c *cluster) tables(ctx context.Context, selects func(database string) bool
 func (c *cluster) describe(ctx context.Context, p record.TablePath) (*table, error) {
 	stored, err := c.Table(ctx, p.Database, p.Table)
 	if errors.Is(err, metastore.ErrNotFound) {
-		err = plugin.Permanent(fmt.Errorf("table %s %w", p, metastore.ErrNotFound))
+		err = retry.Permanent(fmt.Errorf("table %s %w", p, metastore.ErrNotFound))
 	}
 	if err != nil {
 		return nil, err

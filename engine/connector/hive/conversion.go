@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // conversion turns the rows of files into those of a job, or the reverse. It is not safe for concurrent use.
@@ -86,7 +87,7 @@ func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batc
 		if keep[row] = rejected[row] == nil; keep[row] {
 			continue
 		}
-		err := plugin.Permanent(fmt.Errorf("%s, row %d: %w", c.origin, b.Ordinal(row), rejected[row]))
+		err := retry.Permanent(fmt.Errorf("%s, row %d: %w", c.origin, b.Ordinal(row), rejected[row]))
 		if task.Dirty != nil {
 			err = task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: err, Table: c.schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row) - 1}})
 		}

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, error) {
@@ -25,7 +26,7 @@ func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, err
 			return nil, fmt.Errorf("read the description of split %s: %w", split.ID, err)
 		}
 		if r.scan == nil || len(r.piece.Values) != len(r.scan.PartitionKeys) {
-			return nil, plugin.Permanent(fmt.Errorf("table %s was removed from the job or redefined since the checkpoint; run the job again", split.Table))
+			return nil, retry.Permanent(fmt.Errorf("table %s was removed from the job or redefined since the checkpoint; run the job again", split.Table))
 		}
 		if err := r.open(ctx, split); err != nil {
 			return nil, err

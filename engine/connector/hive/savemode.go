@@ -48,7 +48,7 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 // PrepareTable creates and checks the table. DROP_DATA is left to the first commit, so that a failed job deletes nothing.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if s.conflicts {
-		return plugin.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
+		return retry.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
 	}
 	if err := retry.Outage(task.Log).Do(ctx, func() error { return s.create(ctx) }); err != nil {
 		return err

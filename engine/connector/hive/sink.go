@@ -9,11 +9,11 @@ import (
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/format/compress"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 	"seikan/engine/retry"
 )
 
@@ -65,8 +65,8 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 	if err := s.readTableOptions(); err != nil || s.cluster.offline || len(input.Columns) == 0 { // see plugin.Scheme.Typed
 		return s, err
 	}
-	err = retry.Planning(job).Do(ctx, func() error { return s.plan(ctx) })
-	if s.cluster.offline = err != nil && job.ID == "" && !job.NeedsTargets && !plugin.IsPermanent(err); s.cluster.offline {
+	err = retry.Planning(job.Started, job.Log).Do(ctx, func() error { return s.plan(ctx) })
+	if s.cluster.offline = err != nil && job.ID == "" && !job.NeedsTargets && !retry.IsPermanent(err); s.cluster.offline {
 		return s, nil
 	}
 	return s, err
@@ -166,7 +166,7 @@ func (s *sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 		}
 	}
 	if typed != nil {
-		c.Block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(typed)))
+		c.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(typed)))
 	}
 	return c, nil
 }

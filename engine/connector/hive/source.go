@@ -12,11 +12,11 @@ import (
 	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 	"seikan/engine/retry"
 )
 
@@ -65,7 +65,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 		var tables []*table
 		e := entry{own, opts}
-		if err := retry.Planning(job).Do(ctx, func() (err error) { tables, err = e.tables(ctx, c); return err }); err != nil {
+		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) { tables, err = e.tables(ctx, c); return err }); err != nil {
 			return nil, err
 		}
 		for _, t := range tables {
@@ -173,7 +173,7 @@ func (s *scan) overrideTypes(opts *option.Values) error {
 	if !opts.Given("schema") {
 		return nil
 	}
-	declared, err := job.ParseSchema(opts.Tree("schema"))
+	declared, err := schemaconf.ParseSchema(opts.Tree("schema"))
 	if err != nil {
 		return err
 	}

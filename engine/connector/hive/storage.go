@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func affinity(locations ...hadoop.Location) (a plugin.NodeAffinity) {
@@ -28,7 +29,7 @@ func (c *cluster) system(ctx context.Context, l hadoop.Location) (file.System, e
 	if c.systems[key] == nil {
 		sys, err := c.settings.Open(ctx, l)
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("open %s with the settings of %s: %w", l, confKey, err))
+			return nil, retry.Permanent(fmt.Errorf("open %s with the settings of %s: %w", l, confKey, err))
 		}
 		c.systems[key] = sys
 	}

@@ -18,8 +18,8 @@ import (
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // table is a table whose rows are exactly those in the files of its partitions.
@@ -67,7 +67,7 @@ func (c *cluster) newTable(stored *metastore.Table) (_ *table, err error) {
 func (t *table) String() string { return "table " + t.path.String() }
 
 // problem names the table in a permanent error.
-func (t *table) problem(err error) error { return plugin.Permanent(fmt.Errorf("%s: %w", t, err)) }
+func (t *table) problem(err error) error { return retry.Permanent(fmt.Errorf("%s: %w", t, err)) }
 
 func (t *table) encodingOf(s metastore.Storage) (e encoding, err error) {
 	properties := maps.Clone(s.SerDeParameters)

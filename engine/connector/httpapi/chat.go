@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"seikan/engine/format/json"
 	"seikan/engine/notify"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
@@ -107,7 +108,7 @@ func (r robot) newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts
 	if !opts.Given("request_interval_ms") {
 		c.limiter.SetLimit(rate.Every(r.interval))
 	}
-	sink := c.sink(bulk.JSON)
+	sink := c.sink(json.BulkEncoder)
 	if sink.Name = r.name; r.format != nil {
 		sink.Encode = r.format(opts).encode
 	}

@@ -140,12 +140,12 @@ func (c *client) bearer(ctx context.Context, refused string) (_ string, err erro
 	}
 	var response endpoint.Response
 	for _, login := range c.logins {
-		if response, err = login.Send(ctx, c.http); !plugin.IsPermanent(err) {
+		if response, err = login.Send(ctx, c.http); !retry.IsPermanent(err) {
 			break
 		}
 	}
-	if plugin.IsPermanent(err) { // without its status, which a sink would take for the refusal of a row
-		return "", plugin.Permanent(errors.New(err.Error()))
+	if retry.IsPermanent(err) { // without its status, which a sink would take for the refusal of a row
+		return "", retry.Permanent(errors.New(err.Error()))
 	} else if err != nil {
 		return "", err
 	}
@@ -155,7 +155,7 @@ func (c *client) bearer(ctx context.Context, refused string) (_ string, err erro
 		Seconds json.Number `json:"expires_in"`
 	}
 	if json.Unmarshal(response.Body, &grant) != nil || grant.OAuth+grant.MyHours == "" {
-		return "", plugin.Permanent(errors.New("the response has no access token"))
+		return "", retry.Permanent(errors.New("the response has no access token"))
 	}
 	c.token, c.expires = cmp.Or(grant.OAuth, grant.MyHours), time.Time{}
 	if seconds, err := grant.Seconds.Int64(); err == nil {

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/scan"
+	"seikan/engine/retry"
 )
 
 // position is the token of the split.
@@ -32,7 +33,7 @@ func restored(token []byte, initial string) (position, error) {
 	at := position{Since: initial}
 	if len(token) > 0 {
 		if err := json.Unmarshal(token, &at); err != nil {
-			return at, plugin.Permanent(err)
+			return at, retry.Permanent(err)
 		}
 	}
 	if at.Tally == nil {
@@ -72,14 +73,14 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 		}
 		rows, err := s.parse(response, page, at)
 		if err != nil {
-			return plugin.Permanent(fmt.Errorf("page %d: %w", n, err))
+			return retry.Permanent(fmt.Errorf("page %d: %w", n, err))
 		}
 		digest := sha256.Sum256(bytes.Join(rows, nil))
 		if len(rows) == 0 {
 			digest = sha256.Sum256([]byte(page))
 		}
 		if seen[digest] > 0 {
-			return plugin.Permanent(fmt.Errorf("page %d repeats page %d; check the field names in pageing, or mark the last page with its batch_size or total_page_size", n, seen[digest]))
+			return retry.Permanent(fmt.Errorf("page %d repeats page %d; check the field names in pageing, or mark the last page with its batch_size or total_page_size", n, seen[digest]))
 		}
 		if seen[digest] = n; at.Page == "" {
 			if err := s.checkComplete(ctx, out.Task, at.Tally, s.doubt(response, page, len(rows)), first); err != nil {
@@ -114,7 +115,7 @@ func (s *source) checkComplete(ctx context.Context, task plugin.Task, t *tally, 
 	shortfall += "; " + s.paging.remedy()
 	intended := s.allowsIncomplete || s.paging.limited()
 	if first && !intended && task.Replaces != nil && task.Replaces(ctx) {
-		return plugin.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. If these rows are all that you want, set allow_incomplete = true", shortfall))
+		return retry.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. If these rows are all that you want, set allow_incomplete = true", shortfall))
 	}
 	s.warnings.Warn(task.Log, "shortfall", incomplete+shortfall)
 	return nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/format/json"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -24,7 +25,7 @@ func newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts *option.V
 		return nil, err
 	}
 	t := template{method: opts.String("method"), url: c.url, header: c.header, params: c.params}
-	array, sink := opts.Bool("array_mode"), c.sink(bulk.JSON)
+	array, sink := opts.Bool("array_mode"), c.sink(json.BulkEncoder)
 	if _, sink.Name = c.NameOf(""); array {
 		sink.MaxRows = int(opts.Int("batch_size"))
 	}

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 func TestHttpAndChatSinks(t *testing.T) {
@@ -43,7 +44,7 @@ func TestSlackWithAToken(t *testing.T) {
 	w, _ := sink.(plugin.JoinableSink).Join([]plugin.Sink{sink}).Writer(t.Context(), plugintest.Task(t, 1), nil)
 	defer w.Close()
 	err = cmp.Or(w.Write(t.Context(), 0, plugintest.Batch(plugintest.Schema(), "s", 0, 1)), w.(plugin.Flusher).Flush(t.Context()))
-	if !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "channel_not_found") {
+	if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "channel_not_found") {
 		t.Error(err)
 	}
 }

@@ -13,10 +13,10 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // findName returns the index of a column name, or -1. Unless the job is case-sensitive, another case will do if there is no exact match.
@@ -46,7 +46,7 @@ type binding struct {
 }
 
 func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err error) {
-	defer func() { err = plugin.Permanent(err) }()
+	defer func() { err = retry.Permanent(err) }()
 	b := &binding{input: input, Table: fit.Table{Schema: &record.Schema{Path: input.Path}, KeyHint: "set " + keysKey}}
 	all, sources, key := t.Schema().Fields(), map[int]int{}, s.keyOf(input)
 	if t.Refs[s.branch].Type == "tag" {

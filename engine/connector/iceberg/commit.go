@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const commitVersion = 1
@@ -65,7 +66,7 @@ func unapplied(properties ice.Properties, commits []commit) (out []commit, _ err
 	for _, c := range commits {
 		done, _ := parseMarker(properties[markerProperty+c.Stream])
 		if done == 0 && c.Time <= int64(properties.GetInt(horizonProperty, 0)) {
-			return nil, plugin.Permanent(fmt.Errorf("checkpoint %d is in doubt, because more than %d other runs have written to the table since; compare the table with its source, and start a new job", c.Checkpoint, maxMarkers))
+			return nil, retry.Permanent(fmt.Errorf("checkpoint %d is in doubt, because more than %d other runs have written to the table since; compare the table with its source, and start a new job", c.Checkpoint, maxMarkers))
 		}
 		if c.Checkpoint > done {
 			out = append(out, c)

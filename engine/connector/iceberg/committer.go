@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // committer adds the files of all writers to a table, as one snapshot.
@@ -31,7 +32,7 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 	commits := make([]commit, len(states))
 	for i, s := range states {
 		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || s.Version != commitVersion {
-			return plugin.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
+			return retry.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
 		}
 	}
 	last := slices.MaxFunc(commits, func(a, b commit) int { return cmp.Compare(a.Checkpoint, b.Checkpoint) })
@@ -121,7 +122,7 @@ func (c *committer) applyRun(ctx context.Context, e *table.Edit, first step, cha
 // adopt protects the files of a step from Recover, and checks that they still exist.
 func adopt(ctx context.Context, t *catalog.Table, s step) error {
 	if s.Table != "" && s.Table != t.UUID {
-		return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+		return retry.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
 	}
 	if s.ID == "" {
 		return nil
@@ -131,7 +132,7 @@ func adopt(ctx context.Context, t *catalog.Table, s step) error {
 	}
 	for _, f := range s.Files {
 		if found, err := t.Files.Exists(ctx, f.Path); !found {
-			return cmp.Or(err, plugin.Permanent(fmt.Errorf("the prepared file %s is missing: it was removed as an orphan, or the nodes do not share the directory; start a new job", f.Path)))
+			return cmp.Or(err, retry.Permanent(fmt.Errorf("the prepared file %s is missing: it was removed as an orphan, or the nodes do not share the directory; start a new job", f.Path)))
 		}
 	}
 	return nil

@@ -39,7 +39,7 @@ type enumerator struct {
 func (s *source) Enumerator(_ context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
 	e := &enumerator{source: s, task: task, planned: map[string]*int64{}}
 	if state != nil {
-		return e, plugin.Permanent(json.Unmarshal(state.Data, &e.planned))
+		return e, retry.Permanent(json.Unmarshal(state.Data, &e.planned))
 	}
 	return e, nil
 }
@@ -87,7 +87,7 @@ func (p *planner) plan(ctx context.Context, after *int64) (planned *int64, _ err
 	last, missing := p.last(p.current.Metadata)
 	whole, appends, err := p.next(p.current.Metadata, last, after)
 	if err = cmp.Or(missing, err); err != nil || last == nil {
-		return new(int64), plugin.Permanent(err)
+		return new(int64), retry.Permanent(err)
 	}
 	if whole != nil {
 		err = p.planWhole(ctx, whole)
@@ -128,7 +128,7 @@ func (p *planner) planWhole(ctx context.Context, s *catalog.Snapshot) error {
 func (p *planner) planAppends(ctx context.Context, s *catalog.Snapshot) error {
 	list, err := table.Manifests(ctx, p.current, s)
 	summary, n := s.Properties(), 0
-	inexpressible := plugin.Permanent(fmt.Errorf("snapshot %d (%s) deletes or replaces rows, which an incremental read cannot express; read the whole table again", s.ID, summary["operation"]))
+	inexpressible := retry.Permanent(fmt.Errorf("snapshot %d (%s) deletes or replaces rows, which an incremental read cannot express; read the whole table again", s.ID, summary["operation"]))
 	if summary.GetInt("deleted-data-files", 0) > 0 {
 		return inexpressible
 	}

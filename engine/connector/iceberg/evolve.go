@@ -13,9 +13,9 @@ import (
 
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 const (
@@ -124,7 +124,7 @@ func (a *alteration) follow(jobID string, change *record.SchemaChange) error {
 	}
 	for _, c := range change.Changes {
 		if err := a.apply(change, c); err != nil {
-			return plugin.Permanent(fmt.Errorf("%s: %w; alter the table yourself, then resync it", schemadiff.Describe(change.Changes), err))
+			return retry.Permanent(fmt.Errorf("%s: %w; alter the table yourself, then resync it", schemadiff.Describe(change.Changes), err))
 		}
 	}
 	if schemadiff.Has(change.Changes, record.ChangeKey) && a.keys == nil && (a.upsert || !a.job.History) {
@@ -223,7 +223,7 @@ func (a *alteration) backfill(ctx context.Context, lastID int) error {
 		}
 		var b backfill
 		if err := json.Unmarshal([]byte(a.edit.Property(key)), &b); err != nil {
-			return plugin.Permanent(fmt.Errorf("table property %s: %w", key, err))
+			return retry.Permanent(fmt.Errorf("table property %s: %w", key, err))
 		}
 		to, from := datafile.Index(a.fields, id), datafile.Index(a.fields, b.From)
 		if to >= 0 && (from >= 0 || b.From == 0) {
@@ -250,6 +250,6 @@ func (a *alteration) backfill(ctx context.Context, lastID int) error {
 func converted(values arrow.Array, from, to ice.NestedField) (out arrow.Array, err error) {
 	source, _ := datafile.Column(from) // RewriteAll has checked both
 	target, _ := datafile.Column(to)
-	out, _ = target.Convert(values, source.Type, func(_ int, rejected error) { err = plugin.Permanent(rejected) })
+	out, _ = target.Convert(values, source.Type, func(_ int, rejected error) { err = retry.Permanent(rejected) })
 	return out, err
 }

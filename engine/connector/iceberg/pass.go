@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 
 	"seikan/engine/connector/iceberg/table"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // passProperty, followed by a digest of the job, has the location of a passState.
@@ -38,7 +38,7 @@ func (p pass) take(ctx context.Context) (state *passState, _ error) {
 	p.edit.Set[p.property] = ""
 	p.edit.DiscardLater(location)
 	err = json.Unmarshal(data, &state)
-	return state, plugin.Permanent(err)
+	return state, retry.Permanent(err)
 }
 
 func (p pass) put(ctx context.Context, state *passState) error {

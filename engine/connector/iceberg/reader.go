@@ -43,7 +43,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (_ plugin.SplitRe
 	var data splitData
 	t := r.find(split.Table)
 	if t == nil || json.Unmarshal(split.Data, &data) != nil {
-		return nil, plugin.Permanent(fmt.Errorf("the checkpoint has the table %s, which the job no longer reads", split.Table))
+		return nil, retry.Permanent(fmt.Errorf("the checkpoint has the table %s, which the job no longer reads", split.Table))
 	}
 	if r.current == nil || r.current.Name != t.name || data.Snapshot != r.snapshot || time.Since(r.loaded) > reloadAfter {
 		if r.current, err = r.load(ctx, retry.Outage(r.task.Log), t); err != nil {
@@ -72,7 +72,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (_ plugin.SplitRe
 
 func deletesOf(ctx context.Context, t *catalog.Table, snapshot int64) (*datafile.Deletes, error) {
 	if snapshot != 0 && t.Snapshot(snapshot) == nil {
-		return nil, plugin.Permanent(fmt.Errorf("snapshot %d has expired while the job read it; start a new job", snapshot))
+		return nil, retry.Permanent(fmt.Errorf("snapshot %d has expired while the job read it; start a new job", snapshot))
 	}
 	var files []*datafile.File
 	list, err := table.Manifests(ctx, t, t.Snapshot(snapshot))
@@ -126,7 +126,7 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 			keep[row] = false
 		} else if rejected[row] != nil {
 			keep[row] = false
-			dirty := plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(r.fail(rejected[row])), Table: r.schema.Table(), Split: r.split, At: record.Position{Rows: b.Ordinal(row)}}
+			dirty := plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(r.fail(rejected[row])), Table: r.schema.Table(), Split: r.split, At: record.Position{Rows: b.Ordinal(row)}}
 			if err := r.task.Dirty(ctx, dirty); err != nil {
 				return nil, err
 			}

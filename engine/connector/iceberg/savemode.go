@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/retry"
 )
 
 // replaceProperty, followed by a job's ID, says that the job's next commit first removes all rows. (Invariant 11)
@@ -42,9 +43,9 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		return err
 	}
 	if !s.upsert {
-		return plugin.Permanent(fmt.Errorf("table %s has rows, which %s = false would duplicate; remove that option, or set data_save_mode = APPEND_DATA", s.name, upsertKey))
+		return retry.Permanent(fmt.Errorf("table %s has rows, which %s = false would duplicate; remove that option, or set data_save_mode = APPEND_DATA", s.name, upsertKey))
 	}
-	return plugin.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
+	return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
 }
 
 // target is the savemode.Target of a sink.

@@ -234,7 +234,7 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		switch mode := s.opts.String("schema_save_mode"); {
 		case errors.Is(err, catalog.ErrNotFound) && mode != savemode.ErrorIfMissing:
 			err = nil
-		case err != nil && !plugin.IsPermanent(err) && !s.job.NeedsTargets:
+		case err != nil && !retry.IsPermanent(err) && !s.job.NeedsTargets:
 			return nil
 		case err == nil && mode != savemode.Recreate && !s.adapts():
 			var b *binding

@@ -69,7 +69,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		if t.snapshotRange, err = parseRange(block, job.Streaming); err != nil {
 			return nil, err
 		}
-		stored, err := s.load(ctx, retry.Planning(job), t)
+		stored, err := s.load(ctx, retry.Planning(job.Started, job.Log), t)
 		if errors.Is(err, catalog.ErrNotFound) {
 			return nil, block.Problem("table", "", "table %s does not exist", t.name)
 		} else if err != nil {
@@ -91,7 +91,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 func (s *source) load(ctx context.Context, policy retry.Policy, t *sourceTable) (stored *catalog.Table, err error) {
 	err = policy.Do(ctx, func() error {
 		if stored, err = s.catalog.Load(ctx, t.name); err == nil && t.uuid != "" && stored.UUID != t.uuid {
-			return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+			return retry.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
 		}
 		return err
 	})

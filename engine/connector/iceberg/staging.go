@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const (
@@ -61,7 +62,7 @@ func stage(ctx context.Context, task plugin.Task, t *catalog.Table, fields []ice
 		step: step{ID: fmt.Sprintf("%s-%d-%.16s", streamOf(task), task.Attempt, rand.Text()), Table: t.UUID, LastColumnID: t.LastColumnID}}
 	if key != nil {
 		if t.Version < 2 {
-			return nil, plugin.Permanent(errors.New("updates and deletes need format version 2; set the table's property format-version"))
+			return nil, retry.Permanent(errors.New("updates and deletes need format version 2; set the table's property format-version"))
 		}
 		for _, i := range key {
 			s.Key = append(s.Key, fields[i].ID)

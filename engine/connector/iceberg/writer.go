@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // writerMemory is about what the rows and open files of all tables may take in one writer.
@@ -103,7 +104,7 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	rows, rejected, err := bound.Convert(b, func(string) {})
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
 		if err == nil {
-			err = w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(rejected[row]), Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+			err = w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(rejected[row]), Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 		}
 	}
 	if err != nil || rows.Rows() == 0 {
@@ -174,7 +175,7 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 	}
 	o.restored = ""
 	if o.uuid = cmp.Or(o.uuid, t.UUID); o.uuid != t.UUID {
-		return plugin.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
+		return retry.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
 	}
 	o.stored, o.bindings = t.ForWriting(o.writeProperties), map[int]*binding{}
 	return nil

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 // chunkRows is the number of rows in a chunk of a response.
@@ -55,9 +56,9 @@ func (c *client) write(ctx context.Context, lines []byte) error {
 	response, err := endpoint.Request{Method: http.MethodPost, URL: address, Header: c.header, Body: lines, PublicQuery: true}.Send(ctx, c.http)
 	switch {
 	case err == nil && response.Status != http.StatusNoContent:
-		return plugin.Permanent(fmt.Errorf("%s answered a write with the status %d instead of 204; check that url is the address of InfluxDB", c.base.Host, response.Status))
+		return retry.Permanent(fmt.Errorf("%s answered a write with the status %d instead of 204; check that url is the address of InfluxDB", c.base.Host, response.Status))
 	case err != nil && strings.Contains(err.Error(), "retention policy not found"): // has the status 500
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }
@@ -106,7 +107,7 @@ func readChunks(body io.Reader, each func(series) error) error {
 		limited.N = endpoint.MaxResponse
 		switch err := in.Decode(&chunk); {
 		case limited.N == 0:
-			return plugin.Permanent(fmt.Errorf("a chunk of the result exceeds %d MiB; select fewer fields", endpoint.MaxResponse>>20))
+			return retry.Permanent(fmt.Errorf("a chunk of the result exceeds %d MiB; select fewer fields", endpoint.MaxResponse>>20))
 		case err == io.EOF && complete:
 			return nil
 		case err != nil:
@@ -137,7 +138,7 @@ func queryError(message string) error {
 			return err
 		}
 	}
-	return plugin.Permanent(err)
+	return retry.Permanent(err)
 }
 
 // show returns the rows of a SHOW statement, each with its first two values.

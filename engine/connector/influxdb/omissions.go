@@ -8,7 +8,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // checkOmissions reports the data that the server would leave out of the result without an error.
@@ -34,12 +34,12 @@ func (s *source) checkOmissions(ctx context.Context, log *slog.Logger) error {
 	}
 	if name := s.splitColumn; name != "" && isStored(name) {
 		if !slices.ContainsFunc(types[name], func(t string) bool { return t == "float" || t == "integer" || t == "unsigned" }) {
-			return plugin.Permanent(fmt.Errorf("split_column %s is not a numeric field, so no point is in its ranges; choose such a field, or time", name))
+			return retry.Permanent(fmt.Errorf("split_column %s is not a numeric field, so no point is in its ranges; choose such a field, or time", name))
 		}
 		s.warnings.Warn(log, "split_column", "points that lack split_column or are outside its bounds are not read", "split_column", name)
 	}
 	if s.measurement != "" && s.client.policy == "" {
-		if err := s.checkOtherPolicies(ctx, log); err != nil && !plugin.IsPermanent(err) { // some versions list policies only for administrators
+		if err := s.checkOtherPolicies(ctx, log); err != nil && !retry.IsPermanent(err) { // some versions list policies only for administrators
 			return err
 		}
 	}
@@ -53,7 +53,7 @@ func (s *source) storedTypes(ctx context.Context) (map[string][]string, error) {
 	for _, from := range s.statement.sources {
 		for _, what := range []string{"FIELD", "TAG"} {
 			keys, err := s.client.show(ctx, what+" KEYS"+from)
-			if plugin.IsPermanent(err) { // SHOW accepts fewer sources than SELECT, which reports the real errors
+			if retry.IsPermanent(err) { // SHOW accepts fewer sources than SELECT, which reports the real errors
 				return nil, nil
 			} else if err != nil {
 				return nil, err

@@ -51,7 +51,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.measurement = opts.String("measurement")
 		s.statement = statement{head: "SELECT *" + s.from(), divisible: true, wildcard: true, references: references{sources: []string{s.from()}}}
 		var stored *record.Schema
-		if err := retry.Planning(job).Do(ctx, func() (err error) { stored, err = s.describe(ctx); return err }); err != nil {
+		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) { stored, err = s.describe(ctx); return err }); err != nil {
 			return nil, fmt.Errorf("measurement %s of %s: %w", s.measurement, c, err)
 		}
 		s.table, s.described = cmp.Or(declared, stored), declared == nil
@@ -79,7 +79,7 @@ func (s *source) describe(ctx context.Context) (*record.Schema, error) {
 	if err != nil {
 		return nil, err
 	} else if len(fields) == 0 {
-		return nil, plugin.Permanent(errors.New("it does not exist, or is in another retention policy; check measurement and rp"))
+		return nil, retry.Permanent(errors.New("it does not exist, or is in another retention policy; check measurement and rp"))
 	}
 	tags, err := s.client.show(ctx, "TAG KEYS"+s.from())
 	columns := []record.Column{{Name: timeColumn, Type: record.Type{Kind: record.TimestampTZ, Scale: 9}}}
@@ -92,10 +92,10 @@ func (s *source) describe(ctx context.Context) (*record.Schema, error) {
 	for _, field := range fields {
 		t, known := types[field[1]]
 		if !known {
-			return nil, plugin.Permanent(fmt.Errorf("field %s has the unknown type %s", field[0], field[1]))
+			return nil, retry.Permanent(fmt.Errorf("field %s has the unknown type %s", field[0], field[1]))
 		}
 		if slices.ContainsFunc(columns, func(c record.Column) bool { return c.Name == field[0] }) { // SELECT * would return the values of one type only
-			return nil, plugin.Permanent(fmt.Errorf("field %s has several types, or is also a tag; select each in sql, such as %s::%s", field[0], quote(field[0]), field[1]))
+			return nil, retry.Permanent(fmt.Errorf("field %s has several types, or is also a tag; select each in sql, such as %s::%s", field[0], quote(field[0]), field[1]))
 		}
 		columns = append(columns, record.Column{Name: field[0], Type: t})
 	}
@@ -136,8 +136,8 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		batch, rejected := rows.take()
 		return out.EmitRows(batch, rejected, nil)
 	}
-	policy := retry.Planning(plugin.Job{Started: out.Task.RunID != "", Log: out.Task.Log})
-	policy.Retryable = func(err error) bool { return !began && !plugin.IsPermanent(err) }
+	policy := retry.Planning(out.Task.RunID != "", out.Task.Log)
+	policy.Retryable = func(err error) bool { return !began && !retry.IsPermanent(err) }
 	err := policy.Do(ctx, func() error {
 		if err := s.checkOmissions(ctx, out.Task.Log); err != nil {
 			return err
@@ -145,7 +145,7 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		return s.client.query(ctx, query, func(part series) error {
 			began = true
 			if err := cmp.Or(s.checkColumns(part, out.Task), rows.add(part)); err != nil || rows.count < out.Task.MaxRows()-chunkRows && rows.bytes < plugin.BatchBytes {
-				return plugin.Permanent(err)
+				return retry.Permanent(err)
 			}
 			return emit()
 		})

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // changeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it
@@ -20,7 +20,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 		return nil
 	}
 	if w.s.own != nil {
-		return plugin.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
+		return retry.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
 			w.s.Input.Table(), change.Statement))
 	}
 	if len(change.Changes) == 0 { // the target stays as it is
@@ -43,7 +43,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 		return err
 	}
 	err = w.evolve(ctx, change, after, sharers)
-	if plugin.IsPermanent(err) || w.d.Classify(err) == dialect.RejectedRow {
+	if retry.IsPermanent(err) || w.d.Classify(err) == dialect.RejectedRow {
 		err = w.evolveAgain(ctx, change, after, sharers, err)
 	}
 	if err != nil {
@@ -72,14 +72,14 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse or convert new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
 		return nil
 	}
-	return plugin.Permanent(refused)
+	return retry.Permanent(refused)
 }
 
 // evolve applies the changes of the columns, and then those of the keys. after is the sink for the new definition.
 func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter) error {
 	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && !w.s.namedKey
 	if rekeys && len(sharers) > 0 {
-		return plugin.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
+		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
 	}
 	var first, last []record.ColumnChange
 	for _, c := range change.Changes {
@@ -138,7 +138,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	for _, name := range s.keyAfter(change) {
 		i := change.After.Index(name)
 		if i < 0 {
-			return nil, plugin.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
+			return nil, retry.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
 		}
 		out.Keys = append(out.Keys, i)
 	}
@@ -207,7 +207,7 @@ func (w *tableWriter) definition(ctx context.Context) (*record.Schema, error) {
 		return nil, err
 	}
 	if info == nil {
-		return nil, plugin.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
+		return nil, retry.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
 	}
 	return info.Schema, nil
 }
@@ -234,7 +234,7 @@ func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnC
 	}
 	statements, err := s.alterations(table, c, known)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	return statements, nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the
@@ -60,7 +60,7 @@ func (s *sink) addition(alter string, c record.Column) ([]string, error) {
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
 	if s.c.bridged {
 		if filled {
-			return nil, plugin.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
+			return nil, retry.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
 		}
 		line = alter + " ADD " + s.Dialect.Quote(c.Name) + " " + typ
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // sameKey reports whether the columns of a key of the target are those of the input with these names.
@@ -85,7 +85,7 @@ func (w *tableWriter) keyStatements(ctx context.Context, change *record.SchemaCh
 	if after.sameKey(schemadiff.Key(table), key) || len(after.Keys) == 0 {
 		return nil, nil
 	}
-	cannot := plugin.Permanent(fmt.Errorf("the primary key is now (%s), and the job cannot change a key in %s: change the table yourself, and restore the job", strings.Join(key, ", "), w.d.Name()))
+	cannot := retry.Permanent(fmt.Errorf("the primary key is now (%s), and the job cannot change a key in %s: change the table yourself, and restore the job", strings.Join(key, ", "), w.d.Name()))
 	d, ok := w.d.(dialect.KeyChanger)
 	if !ok {
 		return nil, cannot
@@ -99,7 +99,7 @@ func (w *tableWriter) keyStatements(ctx context.Context, change *record.SchemaCh
 		if _, restricts := w.d.(dialect.KeyDeclarer); restricts {
 			statements, err := after.alterations(table, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c}, known)
 			if err != nil {
-				return nil, plugin.Permanent(err)
+				return nil, retry.Permanent(err)
 			}
 			out = append(out, statements...)
 		}

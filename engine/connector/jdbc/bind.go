@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // cells returns the functions that get the values of some columns.
@@ -18,7 +19,7 @@ func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, err
 	for i, c := range columns {
 		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
+			return nil, retry.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
 		}
 		if d, ok := w.s.Dialect.(dialect.ColumnBinder); ok {
 			if own := d.BindColumn(&w.s.Target, c); own != nil {
@@ -156,6 +157,6 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	}
 	given := w.asGiven(b, row)
 	defer given.Release()
-	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: plugin.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
 		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Capture reads whole tables that change meanwhile, for change data capture. It tells from which snapshot each part of a table was
@@ -193,7 +194,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	t.logged = t.schema.Freeze()
 	if t.schema = o.visible(t.logged); t.schema != t.logged {
 		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
-			return nil, plugin.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
+			return nil, retry.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
 		}
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
@@ -258,7 +259,7 @@ func (t *table) replaceKey(names []string) error {
 	for _, name := range names {
 		i := schema.Index(name)
 		if i < 0 {
-			return plugin.Permanent(fmt.Errorf("the primary key (%s) is not in table %s", name, t.path))
+			return retry.Permanent(fmt.Errorf("the primary key (%s) is not in table %s", name, t.path))
 		}
 		schema.Columns[i].NotNull = true
 		t.key = append(t.key, orderColumn{name: name, typ: schema.Columns[i].Type, index: i})
@@ -285,7 +286,7 @@ func (c *Capture) Pieces(split plugin.Split) ([]cdc.Piece, error) {
 	var b bounds
 	var p positionToken
 	if err := errors.Join(json.Unmarshal(split.Data, &b), json.Unmarshal(split.At.Token, &p)); err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("position of split %s: %w", split.ID, err))
+		return nil, retry.Permanent(fmt.Errorf("position of split %s: %w", split.ID, err))
 	}
 	out := make([]cdc.Piece, len(p.Snapshots))
 	for i, s := range p.Snapshots {
@@ -311,7 +312,7 @@ func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
 	var at positionToken
 	if token := s.split.At.Token; len(token) > 0 {
 		if err := json.Unmarshal(token, &at); err != nil {
-			return plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
+			return retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 		}
 	}
 	snapshot, err := s.r.s.begin(ctx, conn, s.t.schema.Table())

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // authority signs certificates.
@@ -132,7 +132,7 @@ func TestConnectionsAreEncryptedAsTheURLSays(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, _, err = await(t.Context(), d, cc); err == nil || !strings.Contains(err.Error(), one.want) || !plugin.IsPermanent(err) {
+				if _, _, err = await(t.Context(), d, cc); err == nil || !strings.Contains(err.Error(), one.want) || !retry.IsPermanent(err) {
 					t.Errorf("%s%s: %v", one.host, one.parameters, err)
 				}
 			}

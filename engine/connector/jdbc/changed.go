@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // changed adds to an error of a statement that its table has changed since the job started, if that is why it failed.
 func (s *splitReader) changed(ctx context.Context, failed error) (err error) {
 	d := s.r.s.d
-	if !plugin.IsPermanent(failed) || s.t.hasOwnQuery || s.r.seat != nil || d.Hint(failed, "") != "" {
+	if !retry.IsPermanent(failed) || s.t.hasOwnQuery || s.r.seat != nil || d.Hint(failed, "") != "" {
 		return failed
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)

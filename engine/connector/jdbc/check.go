@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // CheckTarget implements plugin.TargetChecker. It connects to the database, if that exists.
@@ -27,7 +27,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	}
 	db, conn, err := connect(ctx, s.Dialect, c)
 	if err != nil {
-		if c.onServer() && (s.needsTarget || plugin.IsPermanent(err)) {
+		if c.onServer() && (s.needsTarget || retry.IsPermanent(err)) {
 			return err
 		}
 		return nil // the job will say why

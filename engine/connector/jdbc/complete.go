@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Complete implements plugin.Completer. It writes the rows that were held back, adds the constraints of the tables that the job has
@@ -62,7 +63,7 @@ func (j *joined) advanceSequences(ctx context.Context, conn *sql.Conn, task plug
 		}
 		return nil, true
 	})
-	if plugin.IsPermanent(err) { // the rows are complete
+	if retry.IsPermanent(err) { // the rows are complete
 		task.Log.Warn("cannot find the sequences of the tables, so they are not advanced and inserts may fail", "reason", err)
 		return nil
 	}
@@ -119,10 +120,10 @@ func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.T
 		}
 		n, err := strconv.ParseInt(cmp.Or(written[l.tableName(s.Input.Table())], "0"), 10, 64)
 		if err != nil {
-			return plugin.Permanent(fmt.Errorf("ledger table %s has an invalid number of rows for table %s: %w", l.name, s.Path, err))
+			return retry.Permanent(fmt.Errorf("ledger table %s has an invalid number of rows for table %s: %w", l.name, s.Path, err))
 		}
 		if rows < n {
-			return plugin.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
+			return retry.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
 		}
 	}
 	return nil

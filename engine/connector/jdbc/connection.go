@@ -21,6 +21,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
+	"seikan/engine/retry"
 )
 
 // serverDialect returns the dialect of a database on a server.
@@ -172,7 +173,7 @@ func (c connection) warnOfParameters(log *slog.Logger) {
 
 // blame makes a permanent error point to the option that must be changed.
 func blame(opts *option.Values, key string, err error) error {
-	if err == nil || !plugin.IsPermanent(err) || errors.As(err, new(conf.Diagnostic)) {
+	if err == nil || !retry.IsPermanent(err) || errors.As(err, new(conf.Diagnostic)) {
 		return err
 	}
 	return opts.Problem(key, "", "%v", err)

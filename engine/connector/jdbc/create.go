@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // createTableOn returns the statements that create the target table and its indexes on this server.
@@ -184,7 +184,7 @@ func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []s
 	for i, c := range s.Input.Columns {
 		typ, err := s.columnType(i)
 		if err != nil {
-			return nil, nil, plugin.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
+			return nil, nil, retry.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
 		}
 		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
 		if !column.Fixed {

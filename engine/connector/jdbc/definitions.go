@@ -9,8 +9,8 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // definitions are those of the stored tables that a source reads, for create_constraints.
@@ -117,7 +117,7 @@ func (j *joined) checkApart() error {
 			name = strings.ToLower(name)
 		}
 		if other := seen[name]; other != nil {
-			return plugin.Permanent(fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name", other.Input.Table(), s.Input.Table(), s.Path))
+			return retry.Permanent(fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name", other.Input.Table(), s.Input.Table(), s.Path))
 		}
 		seen[name] = s
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // evolveTable adds the input columns that the target lacks, and widens those that are narrower than the input's. It returns the new definition.
@@ -58,14 +58,14 @@ func (s *sink) widening(ctx context.Context, conn *sql.Conn, info *dialect.Table
 	})
 	typ, err := s.declared(wide, key)
 	if err != nil || strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	if p := dialect.PrecisionOf(typ, 0); p.Kind == record.String && stored.Length != nil && int64(p.Scale) <= *stored.Length { // the limit of a key
 		return nil, nil
 	}
 	if d, ok := s.Dialect.(dialect.Widener); ok {
 		statements, err := d.Widen(ctx, conn, info, stored.Name, typ)
-		return statements, plugin.Permanent(err)
+		return statements, retry.Permanent(err)
 	}
 	return s.modification(stored, wide, key)
 }

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // filler builds batches from the rows of a query.
@@ -64,7 +65,7 @@ func (f *filler) add() {
 	} else {
 		wrong = fmt.Errorf("table %s, %w", f.s.t.schema.Table(), wrong)
 		f.drop = append(f.drop, f.rows-1)
-		f.bad = append(f.bad, plugin.DirtyRow{Raw: f.text(), Err: plugin.Permanent(wrong), Table: f.s.t.schema.Table(),
+		f.bad = append(f.bad, plugin.DirtyRow{Raw: f.text(), Err: retry.Permanent(wrong), Table: f.s.t.schema.Table(),
 			Split: f.s.split.ID, At: record.Position{Rows: f.at.Rows + int64(f.rows)}})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses it, the rows of its table
@@ -93,7 +94,7 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
 		w.held = true
 		return w.writeTo(held)
-	case plugin.IsPermanent(err): // the row is rejected
+	case retry.IsPermanent(err): // the row is rejected
 		w.task.Log.Warn("rows arrive before the rows they reference, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
 		return nil
 	}
@@ -139,7 +140,7 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 	return err
 }
 
-var errHeldChange = plugin.Permanent(errors.New("updates and deletes cannot be applied to rows staged for a foreign key; write the referenced table first, in its own job"))
+var errHeldChange = retry.Permanent(errors.New("updates and deletes cannot be applied to rows staged for a foreign key; write the referenced table first, in its own job"))
 
 // moveHeld moves the held rows of all tables.
 func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {

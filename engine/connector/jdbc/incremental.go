@@ -15,8 +15,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // window is the range of incremental_column that a run reads.
@@ -110,7 +110,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 		}
 		before, err := lowered(w.low.v, t.overlap)
 		if err != nil {
-			return plugin.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
+			return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
 		}
 		w.low = keep(before)
 	}

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // readIntegerTimes tells the tables how to read integers in date and time columns.
@@ -86,7 +87,7 @@ func (w *tableWriter) checkMisreadKeys(ctx context.Context) error {
 			return err
 		}
 		if some {
-			return plugin.Permanent(fmt.Errorf("all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
+			return retry.Permanent(fmt.Errorf("all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
 				"so the rows would be doubled; replace them once with data_save_mode = %s (copy --replace), or set %s = %s in the source to keep the wrong dates",
 				stored.Name, dropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
 		}

@@ -9,6 +9,7 @@ import (
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 // handles returns how many times this process has a file, its log or its journal open.
@@ -103,7 +104,7 @@ func TestASinkSaysWhyAFileCannotBeOpened(t *testing.T) {
 	} {
 		_, err := mustSink(t, path, plugintest.Schema(), generated).Writer(t.Context(), plugintest.Task(t, 1), nil)
 		wantError(t, err, want, "jdbc:sqlite:"+path)
-		if !plugin.IsPermanent(err) {
+		if !retry.IsPermanent(err) {
 			t.Errorf("%v: would be tried again", err)
 		}
 	}

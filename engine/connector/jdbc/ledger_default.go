@@ -11,6 +11,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // By default, a sink keeps a ledger if its source can continue from a position and if the job's user may create and
@@ -71,7 +72,7 @@ func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
 // lock a user after a few tries; a server that does not answer now may do so later.
 func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 	db, conn, err := connect(ctx, s.Dialect, s.c)
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		return nil, err
 	}
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // splitTable splits the option table into schema and table. Dots in the names of the input table and its schema, which a placeholder has put
@@ -39,7 +39,7 @@ func (s *sink) checkCutNames() error {
 		}
 		for k, other := range s.Columns {
 			if k != i && s.Dialect.SameName(other, s.Columns[i]) {
-				return plugin.Permanent(fmt.Errorf("table %s: the name of column %s is too long for %s, and when truncated collides with %s; rename one in a transform",
+				return retry.Permanent(fmt.Errorf("table %s: the name of column %s is too long for %s, and when truncated collides with %s; rename one in a transform",
 					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // replica is the writer of a job that captures changes. Its tables have the columns id, ref and note, unless a test changes them.
@@ -146,7 +147,7 @@ func TestForeignKeysInTheTarget(t *testing.T) {
 		r.has("items", "1|9|a 3|4|c")
 
 		var failed *plugin.TableError
-		if err := r.apply("0 +I|5|∅|e", "1 +I|5|77|orphan"); !errors.As(err, &failed) || failed.Table != "db.items" || !plugin.IsPermanent(err) {
+		if err := r.apply("0 +I|5|∅|e", "1 +I|5|77|orphan"); !errors.As(err, &failed) || failed.Table != "db.items" || !retry.IsPermanent(err) {
 			t.Errorf("a row without a parent: %v", err)
 		}
 	})

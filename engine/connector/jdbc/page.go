@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/cdc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Limits of a Page, which is held in memory.
@@ -33,7 +34,7 @@ func (c *Capture) NamedKey(table string) bool {
 func (c *Capture) Current(ctx context.Context, name string) (*record.Schema, error) {
 	s, err := c.current(ctx, name, nil)
 	if err == nil && s == nil {
-		err = plugin.Permanent(fmt.Errorf("table %s no longer exists", name))
+		err = retry.Permanent(fmt.Errorf("table %s no longer exists", name))
 	}
 	if err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func (c *Capture) Current(ctx context.Context, name string) (*record.Schema, err
 func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryKey) (out *source, err error) {
 	i, known := c.byName[name]
 	if !known {
-		return nil, plugin.Permanent(fmt.Errorf("the job has no table %s", name))
+		return nil, retry.Permanent(fmt.Errorf("the job has no table %s", name))
 	}
 	wanted := c.options.Tables[i]
 	if wanted.Whole = true; len(wanted.Key) > 0 && key != nil {
@@ -81,10 +82,10 @@ func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*cd
 			return nil, &cdc.ChangedError{Now: now.logged}
 		}
 		if len(now.key) == 0 {
-			return nil, plugin.Permanent(fmt.Errorf("table %s has no key", t.Table()))
+			return nil, retry.Permanent(fmt.Errorf("table %s has no key", t.Table()))
 		}
 		p, err := s.page(ctx, c.Visible(t), after)
-		if try == 3 || !plugin.IsPermanent(err) && (err != nil || len(p.Rejected) == 0 || try > 1) {
+		if try == 3 || !retry.IsPermanent(err) && (err != nil || len(p.Rejected) == 0 || try > 1) {
 			return p, err
 		}
 		if p != nil {
@@ -149,7 +150,7 @@ func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 	}
 	p.Next, err = json.Marshal(positionToken{Key: at.Key})
 	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, func(k stored) bool { return k.v == nil })) {
-		err = plugin.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
+		err = retry.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
 	}
 	return p, err
 }

@@ -11,8 +11,8 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // splitting has the options for splitting tables dynamically.
@@ -152,7 +152,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 			return nil, nil, err
 		}
 		if _, text := minimum.(string); text && !p.d.Typed() {
-			return nil, nil, plugin.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
+			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
 		}
 	}
 	for _, end := range []struct {

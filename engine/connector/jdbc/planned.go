@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // planned is the state of an enumerator.
@@ -72,7 +73,7 @@ func (s *source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
 		return isNew
 	})
 	if len(kept) == 0 {
-		return plugin.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
+		return retry.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
 	}
 	if s.tables = kept; late != nil && job.Log != nil {
 		job.Log.Warn("tables that were created after the job began are not read; run the job again for them", "tables", strings.Join(late, ", "))

@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // positions tracks how far the target has each split, including the buffered rows.
@@ -262,7 +263,7 @@ func (w *writer) writeUnknown(ctx context.Context, table int, b *record.Batch) e
 	case w.bytes <= partsBytes:
 		return nil
 	case w.first.required:
-		return plugin.Permanent(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
+		return retry.Permanent(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
 			partsBytes>>20, b.From.Rows+1))
 	}
 	w.task.Log.Warn("transform output exceeds the transaction limit; after a failure at this point, some of it is written again", "row", b.From.Rows+1)

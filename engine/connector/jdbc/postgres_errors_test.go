@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 // as returns the URL for another user, whom it creates without any privilege but to use the schema.
@@ -27,7 +28,7 @@ func TestPostgresErrorsSayWhatToDo(t *testing.T) {
 	wrong := regexp.MustCompile("password=[^&]*").ReplaceAllLiteralString(db, "password=s3cret")
 	_, err := openSource(t, wrong, "table_path = orders")
 	wantError(t, err, "password authentication failed", "check the options user and password")
-	if !plugin.IsPermanent(err) && !strings.Contains(err.Error(), "test.conf") || strings.Contains(err.Error(), "s3cret") {
+	if !retry.IsPermanent(err) && !strings.Contains(err.Error(), "test.conf") || strings.Contains(err.Error(), "s3cret") {
 		t.Errorf("the job would try again, or the password is shown: %v", err)
 	}
 	_, err = openSource(t, strings.Replace(db, "/parts?", "/nowhere?", 1), "table_path = orders")

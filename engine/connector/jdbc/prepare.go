@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // saveModeSplit is the ledger row for the save modes. Splits never have an empty ID.
@@ -30,7 +31,7 @@ type preparation struct {
 func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
 	first := j.first
 	if first.constraints && !task.Completes {
-		return plugin.Permanent(errors.New("create_constraints needs all nodes of the cluster to be upgraded"))
+		return retry.Permanent(errors.New("create_constraints needs all nodes of the cluster to be upgraded"))
 	}
 	db, conn, err := await(ctx, first.Dialect, first.c)
 	if err != nil {
@@ -158,7 +159,7 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.TableInfo, fenced bool) error {
 	switch {
 	case s.c.bridged && s.joins && s.sharing > 1:
-		return plugin.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
+		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
 	case !s.replaces() || s.stages() || s.own != nil:
 	case s.c.bridged:
 		if info != nil {

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // During a pass of a resync, the key of each row is also written to a key table, in the same transaction. At its end, the rows whose keys
@@ -92,13 +93,13 @@ func (w *writer) act(ctx context.Context) error {
 				failed = append(failed, a)
 				err = &plugin.TableError{Table: a.table.s.Input.Table(), Err: fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), e)}
 				if w.d.Classify(e) == dialect.RejectedRow {
-					err = plugin.Permanent(err)
-				} else if !plugin.IsPermanent(e) {
+					err = retry.Permanent(err)
+				} else if !retry.IsPermanent(e) {
 					break
 				}
 			}
 		}
-		if len(failed) < len(rest) && plugin.IsPermanent(err) {
+		if len(failed) < len(rest) && retry.IsPermanent(err) {
 			err = nil
 		}
 		rest = failed
@@ -118,7 +119,7 @@ func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
 		query := "SELECT 1 FROM " + s.d.Table(k.ChildPath) + " WHERE " + strings.Join(dialect.QuoteAll(s.d, k.Columns), " IS NOT NULL AND ") + " IS NOT NULL"
 		err := dialect.Scan(ctx, s.conn, s.d, s.d.First(query, 1), func([]any) { refers = true })
 		if refers {
-			err = plugin.Permanent(fmt.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s", k.ParentPath, k.OnDelete, k.ChildPath))
+			err = retry.Permanent(fmt.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s", k.ParentPath, k.OnDelete, k.ChildPath))
 		}
 		if err != nil {
 			return &plugin.TableError{Table: emptied[k.To].Input.Table(), Err: err}

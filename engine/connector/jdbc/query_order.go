@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // A query with its own ORDER BY is read in one split and in that order. Its key is appended to the clause, which makes the order total.
@@ -44,7 +45,7 @@ func (t *table) keepsOrder(split plugin.Split) bool {
 	return len(split.At.Token) == 0 || json.Unmarshal(split.At.Token, &p) == nil && p.Last != nil
 }
 
-var errResultChanged = plugin.Permanent(errors.New("cannot resume a query with its own ORDER BY: its result has changed before the saved position, " +
+var errResultChanged = retry.Permanent(errors.New("cannot resume a query with its own ORDER BY: its result has changed before the saved position, " +
 	"or repeats a key there. Run the job from the start; without ORDER BY, it resumes by the key"))
 
 // check is called for each row before covers. It fails unless the rows to skip end with the key in p.last.

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // positionToken is the token of a position: the order columns of the last row, and how many rows with the same values were
@@ -183,7 +184,7 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 	d, t := s.r.s.d, s.t
 	var b bounds
 	if err := json.Unmarshal(s.split.Data, &b); err != nil {
-		return "", nil, skip, plugin.Permanent(fmt.Errorf("bounds of split %s: %w", s.split.ID, err))
+		return "", nil, skip, retry.Permanent(fmt.Errorf("bounds of split %s: %w", s.split.ID, err))
 	}
 	columns := make([]string, 0, len(t.schema.Columns)+1)
 	for _, c := range t.schema.Columns {
@@ -265,7 +266,7 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 	}
 	var p positionToken
 	if err := json.Unmarshal(at.Token, &p); err != nil {
-		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
+		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 	}
 	if s.t.checksummed && p.Key == nil {
 		return "", nil, rowSkipper{rows: at.Rows, sum: &p.Sum}, nil
@@ -274,7 +275,7 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 		return "", nil, rowSkipper{rows: at.Rows, last: p.Last}, nil
 	}
 	if len(p.Key) != len(s.order) {
-		return "", nil, skip, plugin.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
+		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
 	}
 	d := s.r.s.d
 	if _, ok := d.(dialect.Columnwise); ok && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // CheckAllRowsVisible implements plugin.RestrictedSource.
@@ -27,7 +27,7 @@ func (s *source) CheckAllRowsVisible(ctx context.Context, name string) error {
 		if err != nil || !hidden {
 			return err
 		}
-		return plugin.Permanent(fmt.Errorf("row-level security may hide rows of %s from the job's user; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
+		return retry.Permanent(fmt.Errorf("row-level security may hide rows of %s from the job's user; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
 	})
 }
 

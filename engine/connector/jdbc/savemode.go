@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // The save modes.
@@ -47,7 +47,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 		if s.schemaMode == recreateSchema {
 			return nil
 		}
-		return plugin.Permanent(s.fits(info))
+		return retry.Permanent(s.fits(info))
 	}
 	switch s.schemaMode {
 	case recreateSchema:
@@ -60,7 +60,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 	case errorWhenNotExist:
 		if !exists {
 			//lint:ignore ST1005 SeaTunnel's own words
-			return plugin.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s", s.Path, createWhenNotExist))
+			return retry.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s", s.Path, createWhenNotExist))
 		}
 	case ignoreSchema:
 		create = false
@@ -83,7 +83,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 		}
 	case exists && !s.redefined:
 		if err := s.fits(info); err != nil {
-			return plugin.Permanent(err)
+			return retry.Permanent(err)
 		}
 	}
 	if create && s.dataMode == upsertData {
@@ -111,12 +111,12 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 		return dialect.Failed(s.Dialect, err, statement)
 	case s.dataMode == errorWhenDataExists:
 		//lint:ignore ST1005 SeaTunnel's own words
-		return plugin.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
+		return retry.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
 	case !s.Overwrites():
 		if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
 			return err
 		}
-		return plugin.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
+		return retry.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
 			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
 	}
 	s.block.warnedOfRows.Do(func() {

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func TestSaveModes(t *testing.T) {
@@ -53,7 +54,7 @@ func TestSaveModes(t *testing.T) {
 				}
 				if err != nil {
 					wantError(t, err, c.want)
-					if !plugin.IsPermanent(err) {
+					if !retry.IsPermanent(err) {
 						t.Error("would be tried again")
 					}
 					return

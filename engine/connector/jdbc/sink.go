@@ -11,6 +11,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // guarantee returns the guarantee according to the options. If the key comes from the input table, it is not known
@@ -245,11 +246,11 @@ func (s *sink) inputName() string {
 func (s *sink) supports(columns []int) error {
 	for _, i := range columns {
 		if _, err := s.Dialect.Declare(s.Input.Columns[i]); err != nil {
-			return plugin.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
+			return retry.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
 		}
 	}
 	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
-		return plugin.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
+		return retry.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
 	}
 	return nil
 }

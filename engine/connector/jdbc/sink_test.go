@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const generated = "generate_sink_sql = true\n table = t\n"
@@ -208,7 +209,7 @@ func TestBadRowsDoNotStopTheirBatch(t *testing.T) {
 	err := write(t, mustSink(t, path, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), batch(t, in, lines...))
 	wantError(t, err, "table db.t", "SQLite rejected the row", "constraint failed")
 	wantRows(t, rows(t, path, "SELECT count(*) FROM t"), "0")
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		t.Error("a bad row would be tried again")
 	}
 }
@@ -220,7 +221,7 @@ func TestAFailedStatementIsShown(t *testing.T) {
 	exec(t, path, "CREATE TABLE other (id INT)")
 	err := write(t, mustSink(t, path, in, "query = \"insert into missing values (?, ?)\""), plugintest.Task(t, 1), batch(t, in, "+I|1|a"))
 	wantError(t, err, "insert into missing values", "no such table: missing")
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		t.Error("a missing table would be tried again")
 	}
 }
@@ -328,7 +329,7 @@ func TestALockThatIsNotGivenUpSaysWhatToDo(t *testing.T) {
 	text := generated + "properties { busy_timeout = 1 }\n max_retries = 2"
 	err = write(t, mustSink(t, path, plugintest.Schema(), text), plugintest.Task(t, 1), plugintest.Batch(plugintest.Schema(), "s", 0, 5))
 	wantError(t, err, "locked", "journal_mode = WAL")
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		t.Error("a lock counts as permanent")
 	}
 }

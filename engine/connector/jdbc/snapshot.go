@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // shared names the snapshot that a split must be read from. It ends with the attempt that took it.
@@ -31,14 +32,14 @@ func canShare(d dialect.Dialect, c connection, opts *option.Values, parallelism 
 	return nil
 }
 
-var errSnapshotGone = plugin.Permanent(errors.New("the job was interrupted, and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
+var errSnapshotGone = retry.Permanent(errors.New("the job was interrupted, and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
 	"or restore it with consistent_snapshot = false to read the rest as it is now"))
 
 // joined checks that a split can be read, and returns the snapshot to read it from, if any.
 func (r *reader) joined(split plugin.Split) (*shared, error) {
 	var b bounds
 	if err := json.Unmarshal(split.Data, &b); err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("bounds of split %s: %w", split.ID, err))
+		return nil, retry.Permanent(fmt.Errorf("bounds of split %s: %w", split.ID, err))
 	}
 	switch {
 	case r.s.snapshot && (b.Shared == nil || b.Shared.Attempt != r.task.Attempt):
@@ -46,7 +47,7 @@ func (r *reader) joined(split plugin.Split) (*shared, error) {
 	case r.s.snapshot:
 		return b.Shared, nil
 	case b.Pages != nil:
-		return nil, plugin.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
+		return nil, retry.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
 	case r.s.preferred != nil:
 		return b.Shared, nil
 	}

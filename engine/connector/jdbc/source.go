@@ -12,6 +12,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 type source struct {
@@ -121,7 +122,7 @@ func (s *source) find(name string) (*table, error) {
 			return t, nil
 		}
 	}
-	return nil, plugin.Permanent(fmt.Errorf("a split of table %q, which the job does not read", name))
+	return nil, retry.Permanent(fmt.Errorf("a split of table %q, which the job does not read", name))
 }
 
 // enumerator divides the tables one after the other.

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // asUser returns the URL of a database for another user.
@@ -56,7 +57,7 @@ func TestAnErrorOfASourceNamesTheOptionOrTheGrant(t *testing.T) {
 						t.Errorf("%s: the error lacks %q", what, p)
 					}
 				}
-				if !plugin.IsPermanent(err) {
+				if !retry.IsPermanent(err) {
 					t.Errorf("%s: would be tried again: %v", what, err)
 				}
 			}

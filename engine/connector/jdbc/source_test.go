@@ -9,6 +9,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // series returns the statements that fill a table with n rows.
@@ -201,7 +202,7 @@ func TestAValueThatDoesNotFitItsColumnIsABadRow(t *testing.T) {
 	}
 	first := (*bad)[0]
 	wantError(t, first.Err, "table t", "column n", `"twelve"`, "a whole number from")
-	if string(first.Raw) != `id = 2, n = "twelve", d = "2024-01-02"` || first.At.Rows != 2 || first.Split != splits[0].ID || !plugin.IsPermanent(first.Err) {
+	if string(first.Raw) != `id = 2, n = "twelve", d = "2024-01-02"` || first.At.Rows != 2 || first.Split != splits[0].ID || !retry.IsPermanent(first.Err) {
 		t.Errorf("dead letter %q at row %d of %q", first.Raw, first.At.Rows, first.Split)
 	}
 	if _, err := readAll(t, s, plugintest.Task(t, 1), splits...); err == nil {
@@ -351,7 +352,7 @@ func TestWhatIsWrongWithASourceIsSaid(t *testing.T) {
 	} {
 		_, err := openSource(t, path, text)
 		wantError(t, err, want...)
-		if !plugin.IsPermanent(err) {
+		if !retry.IsPermanent(err) {
 			t.Errorf("%v: would be tried again", err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // stager chooses between the staging table and the table itself, for a writer whose sink replaces old rows.
@@ -75,7 +76,7 @@ func (w *tableWriter) choose(ctx context.Context) error {
 		g.direct = true
 		return w.writeTo(g.table)
 	case g.direct:
-		return plugin.Permanent(fmt.Errorf("another job has replaced the rows of table %s since this job (%s) began to replace them, so this job adds nothing more; "+
+		return retry.Permanent(fmt.Errorf("another job has replaced the rows of table %s since this job (%s) began to replace them, so this job adds nothing more; "+
 			"run one job at a time, and submit this one again if its data is the right one", g.table.Path, w.task.JobID))
 	case !g.created:
 		if there, err := g.table.createStaging(ctx, w.conn, g.staging); err != nil || !there {

@@ -15,8 +15,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/spelling"
 )
 
@@ -210,12 +210,12 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		var names []string
 		if err := dialect.Scan(ctx, conn, d, d.Tables(), func(row []any) { names = append(names, fmt.Sprint(row[0])) }); err == nil {
 			if near := cmp.Or(spelling.Nearest(t.path.String(), names), spelling.Nearest(t.path.Table, names)); near == t.path.String() {
-				return plugin.Permanent(fmt.Errorf("table %s has no columns that the user may read; exclude it", t.path))
+				return retry.Permanent(fmt.Errorf("table %s has no columns that the user may read; exclude it", t.path))
 			} else if near != "" {
-				return plugin.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near)})
+				return retry.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near)})
 			}
 		}
-		return plugin.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name())})
+		return retry.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name())})
 	}
 	t.info, t.schema, t.from, t.generated, t.parent = info, info.Schema, d.Table(t.path), info.Generated, info.Parent
 	t.key = notNullKey(info.Schema)
@@ -255,7 +255,7 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 	t.schema = &record.Schema{Catalog: d.Name(), Path: t.path}
 	for _, c := range columns {
 		if t.schema.Index(c.Name) >= 0 {
-			return plugin.Permanent(fmt.Errorf("query has two columns called %s; give one of them another name with AS: %s", c.Name, query))
+			return retry.Permanent(fmt.Errorf("query has two columns called %s; give one of them another name with AS: %s", c.Name, query))
 		}
 		t.schema.Columns = append(t.schema.Columns, c.Column)
 		origin[c.Table] = true

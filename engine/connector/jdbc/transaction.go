@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // commit writes the rows of the waiting tables, or of the only unit that is given, in one transaction.
@@ -50,7 +51,7 @@ func (w *writer) commit(ctx context.Context, only *unit) error {
 
 // blame marks a permanent error as one that concerns only this table, unless w is nil.
 func (w *tableWriter) blame(err error) error {
-	if w == nil || !plugin.IsPermanent(err) {
+	if w == nil || !retry.IsPermanent(err) {
 		return err
 	}
 	return &plugin.TableError{Table: w.s.Input.Table(), Err: err}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // line is a connection to a server that can break.
@@ -128,7 +129,7 @@ func TestACommitWithoutAnAnswerIsNotRepeated(t *testing.T) {
 			_, err = w.Prepare(t.Context(), record.Barrier{Kind: record.CompletedPoint})
 			return at, err
 		}
-		if _, err := attempt(1); err == nil || plugin.IsPermanent(err) {
+		if _, err := attempt(1); err == nil || retry.IsPermanent(err) {
 			t.Fatalf("the job does not try again: %v", err)
 		}
 		if at, err := attempt(2); err != nil || at.Rows != 2 {
@@ -194,7 +195,7 @@ func TestAWrongPasswordIsTriedOnce(t *testing.T) {
 		wrong := regexp.MustCompile("password=[^&]*").ReplaceAllLiteralString(l.through(t, db), "password=s3cret")
 		_, err := defaultSink(t, wrong, plugintest.Schema(), generated).(plugin.GuaranteeReporter).Guarantee(t.Context())
 		wantError(t, err, "check the options user and password")
-		if !plugin.IsPermanent(err) || strings.Contains(err.Error(), "s3cret") || l.connections.Load() != 1 {
+		if !retry.IsPermanent(err) || strings.Contains(err.Error(), "s3cret") || l.connections.Load() != 1 {
 			t.Errorf("%d tries: %v", l.connections.Load(), err)
 		}
 	})
@@ -214,7 +215,7 @@ func TestMySQLSinkErrorsSayWhatToDo(t *testing.T) {
 		} {
 			err := write(t, defaultSink(t, reader, in, text), plugintest.Task(t, 1), batch(t, in, "+I|1|a"))
 			wantError(t, err, want...)
-			if !plugin.IsPermanent(err) {
+			if !retry.IsPermanent(err) {
 				t.Errorf("the job would try again: %v", err)
 			}
 		}

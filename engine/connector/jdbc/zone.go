@@ -13,9 +13,9 @@ import (
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // zone returns the time zone of the connection, or nil for UTC.
@@ -95,7 +95,7 @@ func checkZones(ctx context.Context, conn *sql.Conn, sinks []*sink) error {
 		return nil
 	}
 	if sinks[0].own != nil { // it may write any column
-		return plugin.Permanent(reason)
+		return retry.Permanent(reason)
 	}
 	writers, infos, err := describeTargets(ctx, conn, sinks)
 	for i := 0; i < len(infos) && err == nil; i++ {
@@ -114,7 +114,7 @@ func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
 		return nil
 	}
 	refuse := func(column string) error {
-		return plugin.Permanent(fmt.Errorf("table %s: column %s is a timestamp, and %w", s.table(), column, reason))
+		return retry.Permanent(fmt.Errorf("table %s: column %s is a timestamp, and %w", s.table(), column, reason))
 	}
 	if info == nil || s.schemaMode == recreateSchema {
 		for i, c := range s.Input.Columns {

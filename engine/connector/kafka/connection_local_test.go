@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func opens(t *testing.T, address, config string) error {
@@ -30,7 +30,7 @@ func opens(t *testing.T, address, config string) error {
 // permanently fails the test unless err is permanent, has the texts, and is one line without the password.
 func permanently(t *testing.T, err error, texts ...string) {
 	t.Helper()
-	if err == nil || !plugin.IsPermanent(err) {
+	if err == nil || !retry.IsPermanent(err) {
 		t.Errorf("not a permanent error: %v", err)
 		return
 	}
@@ -67,7 +67,7 @@ func TestNobodyAnswers(t *testing.T) {
 	one, other := closedPort(t), closedPort(t)
 	err := opens(t, one+","+other, "")
 	for _, want := range []string{"bootstrap.servers", one + " refuses connections", other + " refuses connections"} {
-		if err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), want) {
+		if err == nil || retry.IsPermanent(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v lacks %q", err, want)
 		}
 	}
@@ -85,7 +85,7 @@ func TestSilentBroker(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.timeout = 50 * time.Millisecond
-	if _, err := c.open(t.Context()); err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers; check bootstrap.servers") {
+	if _, err := c.open(t.Context()); err == nil || retry.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers; check bootstrap.servers") {
 		t.Error(err)
 	}
 }
@@ -120,7 +120,7 @@ func TestConnectionsAreClosedAtOnce(t *testing.T) {
 	closed := client.Ping(t.Context())
 	permanently(t, c.failed(connecting, closed), "security.protocol")
 	c.answered.Store(true)
-	if err := c.failed(connecting, closed); plugin.IsPermanent(err) || !strings.Contains(err.Error(), "may be restarting") || strings.Contains(err.Error(), "TLS") {
+	if err := c.failed(connecting, closed); retry.IsPermanent(err) || !strings.Contains(err.Error(), "may be restarting") || strings.Contains(err.Error(), "TLS") {
 		t.Errorf("in a running job: %v", err)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"seikan/engine/plugin"
 	"seikan/engine/retry"
 )
 
@@ -35,7 +34,7 @@ func (c *connection) open(ctx context.Context, more ...kgo.Opt) (*kgo.Client, er
 	tried := &attempts{failed: map[string]error{}}
 	client, err := c.client(append(slices.Clone(more), kgo.WithHooks(tried))...)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	limit := c.timeout
 	if c.patient() {
@@ -43,7 +42,7 @@ func (c *connection) open(ctx context.Context, more ...kgo.Opt) (*kgo.Client, er
 	}
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	policy := retry.Policy{First: maxPause / 16, Max: maxPause, Retryable: func(err error) bool { return c.patient() && !plugin.IsPermanent(err) }}
+	policy := retry.Policy{First: maxPause / 16, Max: maxPause, Retryable: func(err error) bool { return c.patient() && !retry.IsPermanent(err) }}
 	err = policy.Do(limited, func() error {
 		if err := tried.reach(limited, client); err != nil {
 			return c.failed(connecting, err)

@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 // secured returns the variables of the test broker's listeners with login and encryption.
@@ -201,7 +201,7 @@ func TestBrokerAwayOrBehindAWrongAddress(t *testing.T) {
 	if err := r.step(); err != nil {
 		t.Fatal(err)
 	}
-	if err := reach(fresh); err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers") {
+	if err := reach(fresh); err == nil || retry.IsPermanent(err) || !strings.Contains(err.Error(), "no broker answers") {
 		t.Errorf("without the broker: %v", err)
 	}
 	opened := make(chan error, 1) // a broker that has answered is waited for, also in the first attempt of a job in local mode

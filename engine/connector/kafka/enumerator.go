@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // enumerator finds the partitions of topics.
@@ -45,7 +46,7 @@ func knownOf(state *plugin.State) (k enumeratorState, err error) {
 		return nil, nil
 	}
 	if state.Version != stateVersion {
-		return nil, plugin.Permanent(fmt.Errorf("the saved state of the Kafka source has version %d, but this program reads only version %d; restore with the version that saved it", state.Version, stateVersion))
+		return nil, retry.Permanent(fmt.Errorf("the saved state of the Kafka source has version %d, but this program reads only version %d; restore with the version that saved it", state.Version, stateVersion))
 	}
 	if err := json.Unmarshal(state.Data, &k); err != nil {
 		return nil, fmt.Errorf("read the saved state of the Kafka source: %w", err)

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/oauth2"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // action is what has failed, and the right that brokers ask for it.
@@ -59,7 +59,7 @@ func (c *connection) failed(a action, err error) error {
 	text, lasting := c.explain(a, err)
 	out := error(&plainError{a.text + ": " + cmp.Or(text, err.Error()), err})
 	if lasting {
-		return plugin.Permanent(out)
+		return retry.Permanent(out)
 	}
 	return out
 }

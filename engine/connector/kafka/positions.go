@@ -16,6 +16,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // positions stores how far each split has been written, as committed offsets of consumer groups that nobody joins. Each split has
@@ -109,7 +110,7 @@ func (p *positions) find(ctx context.Context, split string) (w splitProgress, fo
 	}
 	var n note
 	if err := json.Unmarshal([]byte(metadata), &n); err != nil {
-		return w, false, plugin.Permanent(fmt.Errorf("group %s does not have the position of a split, but %.100q: %w", p.group(split), metadata, err))
+		return w, false, retry.Permanent(fmt.Errorf("group %s does not have the position of a split, but %.100q: %w", p.group(split), metadata, err))
 	}
 	w = splitProgress{at: record.Position{Rows: at, Token: n.Token, Done: n.Done}, rows: n.Rows}
 	return w, !n.Cut && (at > 0 || n.Done), nil

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/clock"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // reader reads the partitions of one subtask with one client.
@@ -87,7 +88,7 @@ func (r *reader) Add(_ context.Context, split plugin.Split) error {
 	}
 	t := r.s.find(split.Table)
 	if t == nil {
-		return plugin.Permanent(fmt.Errorf("a split of table %q, which the job does not read", split.Table))
+		return retry.Permanent(fmt.Errorf("a split of table %q, which the job does not read", split.Table))
 	}
 	a := &progress{partition: p, split: split.ID, at: split.At, table: t}
 	if a.decoder, err = t.reading.Decoder(); err != nil {

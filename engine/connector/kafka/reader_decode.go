@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // decode converts some records of a partition to a batch, and moves the position after them.
@@ -105,7 +106,7 @@ func (r *reader) times(b *record.Batch, rows plugin.Decoded) {
 
 // reject reports a message that cannot be converted.
 func (r *reader) reject(ctx context.Context, a *progress, m *plugin.Message, err error) error {
-	err = plugin.Permanent(fmt.Errorf("%s: %w", a.partition.at(m.Offset), err))
+	err = retry.Permanent(fmt.Errorf("%s: %w", a.partition.at(m.Offset), err))
 	if a.table.skipErrors {
 		r.skipped[a.table]++
 		r.warned.Warn(r.task.Log, "skipped "+a.table.schema.Table(), "a message is skipped, because it cannot be converted; the number of all such messages is logged at the end", "error", err)

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // A reader looks at its partitions after so long without any message.
@@ -59,7 +59,7 @@ func (r *reader) look(ctx context.Context) error {
 
 func (r *reader) missing(topic string) error {
 	if !r.s.streaming {
-		return plugin.Permanent(fmt.Errorf("topic %s was deleted while the job read it", topic))
+		return retry.Permanent(fmt.Errorf("topic %s was deleted while the job read it", topic))
 	}
 	r.warned.Warn(r.task.Log, "missing "+topic, "the topic was deleted; the job continues when it is created again", "topic", topic)
 	return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // failed handles an error of a partition. It returns nil if the reader can continue.
@@ -16,7 +16,7 @@ func (r *reader) failed(ctx context.Context, topic string, n int32, err error) e
 	var loss *kgo.ErrDataLoss
 	switch {
 	case errors.As(err, &loss):
-		return plugin.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has lost messages that the job has read: it was at offset %d, and the partition now ends at %d. "+
+		return retry.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has lost messages that the job has read: it was at offset %d, and the partition now ends at %d. "+
 			"Start a new job, with start_mode = specific_offsets if it should not read all messages again", topic, n, loss.ConsumedTo, loss.ResetTo))
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.InconsistentTopicID):
 		return r.changed(ctx, topic)
@@ -49,7 +49,7 @@ func (r *reader) sameTopic(topic, id string) error {
 				continue
 			}
 			if !r.s.streaming {
-				return plugin.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
+				return retry.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
 			}
 			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and recreated; the job continues with the first message of the new one", "topic", topic)
 			r.end(a)
@@ -74,12 +74,12 @@ func (r *reader) expired(ctx context.Context, topic string, n int32) error {
 	oldest, end := first[topic][n], last[topic][n]
 	for _, a := range r.open[topic][n] {
 		if at := a.at.Rows; at > end {
-			return plugin.Permanent(fmt.Errorf("topic %s, partition %d: the job is at offset %d, but the partition ends at %d: Kafka has lost messages, or start_mode.offsets is too high", topic, n, at, end))
+			return retry.Permanent(fmt.Errorf("topic %s, partition %d: the job is at offset %d, but the partition ends at %d: Kafka has lost messages, or start_mode.offsets is too high", topic, n, at, end))
 		} else if at >= oldest {
 			continue
 		}
 		if begun := a.at.Rows > a.From; (begun || !a.Earliest) && !r.s.skipExpired {
-			return plugin.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, because their retention time has passed. "+
+			return retry.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, because their retention time has passed. "+
 				"Set on_expired_messages = skip to continue with offset %d", topic, n, a.at.Rows, oldest-1, oldest))
 		}
 		r.task.Log.Warn("messages have expired before the job could read them", "topic", topic, "partition", n, "from", a.at.Rows, "to", oldest-1)

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // run is an enumerator with one reader, as the engine runs them.
@@ -121,7 +122,7 @@ func (r *run) fails(want ...string) {
 			r.t.Errorf("the error does not say %q: %v", text, err)
 		}
 	}
-	if !plugin.IsPermanent(err) {
+	if !retry.IsPermanent(err) {
 		r.t.Errorf("a retry cannot fix this: %v", err)
 	}
 }

@@ -16,9 +16,9 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 )
 
 func (c cluster) kerberosLogin(options string) string {
@@ -90,7 +90,7 @@ func (c cluster) kerberos(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := c.logsIn(t, c.keytabLogin()+fmt.Sprintf("java.security.krb5.conf = %q", dir+"/krb5.conf"))
-	if plugin.IsPermanent(err) || !strings.Contains(fmt.Sprint(err), "no KDC answers") {
+	if retry.IsPermanent(err) || !strings.Contains(fmt.Sprint(err), "no KDC answers") {
 		t.Errorf("without a KDC: %v", err)
 	}
 	c.guards(t, c.keytabLogin(), keytab)

@@ -3,15 +3,15 @@ package kafka
 import (
 	"context"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // ChangeSchema implements plugin.SchemaChanger. The next messages have the new columns.
 func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
 	s, err := w.s.changed(ctx, change.After)
 	if err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	e, err := s.encoding(w.task)
 	if err != nil {

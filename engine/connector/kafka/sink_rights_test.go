@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // The sink works with exactly these rights, and names the one that is missing.
@@ -56,7 +57,7 @@ func TestRightsOfTheSink(t *testing.T) {
 				change(r, false)
 				var err error
 				wait.For(t, "the loss of "+r.String(), func() bool { err = try(); return err != nil })
-				if !plugin.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the permission "+strings.ToLower(r.String())) {
+				if !retry.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the permission "+strings.ToLower(r.String())) {
 					t.Errorf("without %s: %v", r, err)
 				}
 				change(r, true)

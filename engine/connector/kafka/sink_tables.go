@@ -14,6 +14,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 var (
@@ -147,7 +148,7 @@ func (w *joinedWriter) encode(ctx context.Context, table int, b *record.Batch) (
 func (w *joinedWriter) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	next, err := w.sinks[table].changed(ctx, change.After)
 	if err != nil {
-		return plugin.Permanent(w.inTable(table, err))
+		return retry.Permanent(w.inTable(table, err))
 	}
 	w.sinks[table], w.encodings[table] = next, nil
 	return nil

@@ -18,6 +18,7 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // newTopic says how a missing topic is created. Without partitions, only a broker with auto.create.topics.enable creates it.
@@ -75,7 +76,7 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 		case !kerr.IsRetriable(err) && !isDisconnected(err):
 			return found, t.c.failed(writeTopic(name), err)
 		case time.Since(began) > topicWithin && missing:
-			return found, plugin.Permanent(fmt.Errorf("topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or set topic_partitions so that the job does", name))
+			return found, retry.Permanent(fmt.Errorf("topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or set topic_partitions so that the job does", name))
 		case time.Since(began) > topicWithin:
 			return found, t.c.failed(writeTopic(name), err)
 		}
@@ -164,10 +165,10 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 func (s *sink) prepare(ctx context.Context, client *kgo.Client) error {
 	found, err := s.topics.find(ctx, client, s.topic)
 	if err == nil && int(s.partitioner.fixed) >= found.partitions {
-		err = plugin.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))
+		err = retry.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))
 	}
 	if err == nil && len(s.partitioner.assigned) >= found.partitions {
-		err = plugin.Permanent(fmt.Errorf("topic %s has %d partitions; assign_partitions with %d texts needs at least one more than that", s.topic, found.partitions, len(s.partitioner.assigned)))
+		err = retry.Permanent(fmt.Errorf("topic %s has %d partitions; assign_partitions with %d texts needs at least one more than that", s.topic, found.partitions, len(s.partitioner.assigned)))
 	}
 	return err
 }

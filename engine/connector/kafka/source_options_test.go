@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func TestStartModes(t *testing.T) {
@@ -124,7 +125,7 @@ func TestMissingTopics(t *testing.T) {
 	b := shared(t)
 	topic := b.topic(1)
 	_, err := b.open(plugin.Job{}, options(topic+"x", ""))
-	if err == nil || !strings.Contains(err.Error(), "did you mean "+topic) || !plugin.IsPermanent(err) {
+	if err == nil || !strings.Contains(err.Error(), "did you mean "+topic) || !retry.IsPermanent(err) {
 		t.Fatal(err)
 	}
 }

@@ -15,10 +15,11 @@ import (
 
 	"seikan/engine/format/changelog"
 	"seikan/engine/java/regex"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+	"seikan/engine/retry"
 	"seikan/engine/spelling"
 )
 
@@ -59,7 +60,7 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	}
 	var declared *record.Schema
 	if tree := opts.Tree("schema"); tree != nil {
-		if declared, err = job.ParseSchema(tree); err != nil {
+		if declared, err = schemaconf.ParseSchema(tree); err != nil {
 			return nil, err
 		}
 	}
@@ -143,8 +144,8 @@ func (t *table) find(ctx context.Context, admin *kadm.Client, running bool) (kad
 func (t *table) missing(ctx context.Context, admin *kadm.Client, topic string) error {
 	if all, err := admin.ListTopics(ctx); err == nil {
 		if near := spelling.Nearest(topic, all.Names()); near != "" {
-			return plugin.Permanent(fmt.Errorf("topic %s does not exist; did you mean %s?", topic, near))
+			return retry.Permanent(fmt.Errorf("topic %s does not exist; did you mean %s?", topic, near))
 		}
 	}
-	return plugin.Permanent(fmt.Errorf("topic %s does not exist, or the user may not see it", topic))
+	return retry.Permanent(fmt.Errorf("topic %s does not exist, or the user may not see it", topic))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"seikan/engine/option"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // defaultGroup is shared by all jobs without consumer.group.
@@ -96,10 +96,10 @@ func (s start) specific(ctx context.Context, l offsetLister, of offsets) error {
 		topic, number, _ := cutLast(name, "-")
 		n, _ := strconv.Atoi(number) // startOf has checked it
 		if _, ok := l.topics[topic].Partitions[int32(n)]; !ok {
-			return plugin.Permanent(fmt.Errorf("start_mode.offsets names %s, but topic %s has no partition %d", name, topic, n))
+			return retry.Permanent(fmt.Errorf("start_mode.offsets names %s, but topic %s has no partition %d", name, topic, n))
 		}
 		if last, known := end.of(topic, int32(n)); known && offset > last {
-			return plugin.Permanent(fmt.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d", name, offset, last))
+			return retry.Permanent(fmt.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d", name, offset, last))
 		}
 		of[topic][int32(n)] = offset
 	}
@@ -133,7 +133,7 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 			case ok && at.Err != nil:
 				return s.c.failed(useGroup(s.group), at.Err)
 			case ok && known && at.At > last:
-				return plugin.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
+				return retry.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
 					"Reset the group's offsets, or use another consumer.group", topic, n, s.group, at.At, last))
 			case ok && at.At >= 0:
 				skipped += max(0, at.At-partitions[n])
@@ -141,7 +141,7 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 			case known && s.c.offsetReset == latest:
 				partitions[n] = last
 			case s.c.offsetReset == "none":
-				return plugin.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
+				return retry.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
 			}
 		}
 	}

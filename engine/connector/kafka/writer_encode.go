@@ -15,6 +15,7 @@ import (
 	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // encoding makes messages of rows.
@@ -95,7 +96,7 @@ func (e *encoding) reject(ctx context.Context, b *record.Batch, i int, err error
 	if failed := (*failure)(nil); errors.As(err, &failed) {
 		return failed.error
 	}
-	return e.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: plugin.Permanent(fmt.Errorf("row %d: %w", b.Ordinal(i), err)),
+	return e.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(fmt.Errorf("row %d: %w", b.Ordinal(i), err)),
 		Table: e.s.table, Split: b.Split, At: record.Position{Rows: b.Ordinal(i) - 1}})
 }
 

@@ -113,7 +113,7 @@ func (s *Source) Misfit(split plugin.Split) string { return misfitAt(split.At.To
 func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int, emit emitter) (err error) {
 	if len(after) > 0 {
 		if b.From, err = bson.Marshal(position{ID: after.Lookup(document.ID)}); err != nil {
-			return plugin.Permanent(fmt.Errorf("invalid position: %w", err))
+			return retry.Permanent(fmt.Errorf("invalid position: %w", err))
 		}
 	}
 	earlier := misfitAt(after)
@@ -161,13 +161,13 @@ func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	t, after := s.tables[split.Table], split.At.Token
 	var b bounds
 	if err := json.Unmarshal(split.Data, &b); err != nil {
-		return plugin.Permanent(fmt.Errorf("split %s: %w", split.ID, err))
+		return retry.Permanent(fmt.Errorf("split %s: %w", split.ID, err))
 	}
 	if b.Plan != s.planOf(t) {
 		return fmt.Errorf("collection %s was split with other columns or options than this node has; submit the job again, with a schema if the first documents keep changing", t.Path)
 	}
 	policy, resumable := retry.Outage(out.Task.Log), true
-	policy.Retryable = func(err error) bool { return resumable && !plugin.IsPermanent(err) }
+	policy.Retryable = func(err error) bool { return resumable && !retry.IsPermanent(err) }
 	attempt := func(c Client) error {
 		err := s.batches(ctx, c, t, b, after, out.Task.MaxRows(), func(rows *record.Batch, rejected map[int]error, token []byte) error {
 			after, resumable = token, t.indexed
@@ -178,7 +178,7 @@ func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		}
 		now, err := Lookup(ctx, c, t.Path) // find takes a missing collection for an empty one
 		if err == nil && (now == nil || now.uuid != b.UUID) {
-			return plugin.Permanent(fmt.Errorf("collection %s was dropped, renamed or replaced while it was read; run the job again", t.Path))
+			return retry.Permanent(fmt.Errorf("collection %s was dropped, renamed or replaced while it was read; run the job again", t.Path))
 		}
 		return err
 	}
@@ -198,7 +198,7 @@ func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) 
 		keep := make([]bool, rows.Rows())
 		for i := range keep {
 			if keep[i] = rejected[i] == nil; !keep[i] {
-				p.Rejected = append(p.Rejected, plugin.DirtyRow{Raw: rows.RowText(i), Err: plugin.Permanent(rejected[i]), Table: schema.Table()})
+				p.Rejected = append(p.Rejected, plugin.DirtyRow{Raw: rows.RowText(i), Err: retry.Permanent(rejected[i]), Table: schema.Table()})
 			}
 		}
 		if len(rejected) < len(keep) {

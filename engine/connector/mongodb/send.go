@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/mongodb/document"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
+	"seikan/engine/retry"
 )
 
 // The operations, as bulk.Change.Shard, in the order in which they are sent: plain inserts are older than all other changes, and deletes
@@ -137,7 +138,7 @@ func (s *sender) write(ctx context.Context, collection *mongo.Collection, change
 	}
 	for _, e := range failed.WriteErrors {
 		c := changes[e.Index]
-		switch c.Err = plugin.Permanent(e.WriteError); {
+		switch c.Err = retry.Permanent(e.WriteError); {
 		case e.Code != duplicateKey:
 		case c.Shard != insertOne:
 			c.Err = fmt.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended", c.Err)

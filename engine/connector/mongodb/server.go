@@ -24,6 +24,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 // address is a connection string in parts, which are still percent-encoded. net/url does not take several hosts.
@@ -128,7 +129,7 @@ func (s *Server) open(ctx context.Context) (Client, error) {
 	}})
 	c, err := mongo.Connect(o)
 	if err != nil && !errors.As(err, new(*net.DNSError)) {
-		err = plugin.Permanent(err)
+		err = retry.Permanent(err)
 	}
 	if err != nil {
 		return Client{}, err
@@ -186,11 +187,11 @@ func HasCode(err error, codes ...int) bool {
 
 func classify(err error) error {
 	if login, _ := errors.AsType[driver.Error](err); login.Code == authenticationFailed {
-		return plugin.Permanent(errors.New("authentication with MongoDB failed; check the user and the password, and add authSource=admin to the URI if the user is defined there"))
+		return retry.Permanent(errors.New("authentication with MongoDB failed; check the user and the password, and add authSource=admin to the URI if the user is defined there"))
 	}
 	refusal, refused := errors.AsType[mongo.ServerError](err)
 	if refused && slices.ContainsFunc(refusal.ErrorCodes(), func(code int) bool { return code != 0 }) && !HasCode(err, transientCodes...) && !mongo.IsNetworkError(err) {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return endpoint.Classify(err)
 }

@@ -15,12 +15,12 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/connector/mongodb/document"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 	"seikan/engine/retry"
 )
 
@@ -139,7 +139,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block := (&option.Spec{Options: ConnectionOptions}).Pick(opts.Raw())
 	block.Put("database", s.path.Database)
 	block.Put("collection", s.path.Table)
-	block.Put("schema", conf.ObjectOf("fields", job.FieldsOf(s.table.Columns)))
+	block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.table.Columns)))
 	return plugin.ReadBackConfig{Plugin: pluginName, Block: block, Name: "collection " + s.Name, Key: s.keys, Updates: s.upserts}, nil
 }
 

@@ -133,7 +133,7 @@ func NewSource(ctx context.Context, job plugin.Job, server *Server, r Reading, c
 		}
 		return err
 	}
-	return s, retry.Planning(job).Do(ctx, func() error { return server.Do(ctx, plan) })
+	return s, retry.Planning(job.Started, job.Log).Do(ctx, func() error { return server.Do(ctx, plan) })
 }
 
 func (s *Source) add(ctx context.Context, c Client, collection Collection) (err error) {
@@ -246,7 +246,7 @@ func (e enumerator) Snapshot() (plugin.State, error) {
 
 func decodeState(state *plugin.State) (saved savedState, _ error) {
 	if state != nil && json.Unmarshal(state.Data, &saved) != nil {
-		return saved, plugin.Permanent(errors.New("the checkpoint is not that of a MongoDB source"))
+		return saved, retry.Permanent(errors.New("the checkpoint is not that of a MongoDB source"))
 	}
 	return saved, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // target is the collection of a sink, as a savemode.Target.
@@ -70,7 +71,7 @@ func (t *target) checkUpserts(ctx context.Context, log *slog.Logger) error {
 	if t.keyless {
 		_, hasRows, err := t.Describe(ctx)
 		if err == nil && hasRows {
-			return plugin.Permanent(fmt.Errorf("collection %s has documents, and the rows have no key for upserts; set primary-key, or replace the documents", t.path))
+			return retry.Permanent(fmt.Errorf("collection %s has documents, and the rows have no key for upserts; set primary-key, or replace the documents", t.path))
 		}
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/connector/mongodb/document"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const invalidate = "invalidate"
@@ -82,7 +82,7 @@ func (t *translator) translate(change bson.Raw) (err error) {
 		case operation == "update":
 			e.Gone = !hasDocument // a delete, a drop or a rename follows
 		case !hasDocument:
-			return plugin.Permanent(fmt.Errorf("an event of the type %s for %s has no document", operation, from))
+			return retry.Permanent(fmt.Errorf("an event of the type %s for %s has no document", operation, from))
 		case operation == "insert":
 			e.Kind = cdc.Insert
 		}

@@ -8,7 +8,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // position is a place in the change stream. A stream is opened at the cluster time of its token, and events up to the token are dropped.
@@ -37,7 +37,7 @@ func parsePosition(at cdc.Offset) (p position, err error) {
 			return p, nil
 		}
 	}
-	return position{}, plugin.Permanent(fmt.Errorf("the resume token %.40q does not have the format of MongoDB 4.2 and later", p.token))
+	return position{}, retry.Permanent(fmt.Errorf("the resume token %.40q does not have the format of MongoDB 4.2 and later", p.token))
 }
 
 func positionOf(token bson.Raw) (position, error) {

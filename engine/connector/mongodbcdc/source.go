@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func serverOf(job plugin.Job, opts *option.Values) (*mongodb.Server, error) {
@@ -177,7 +178,7 @@ func (c capture) Current(_ context.Context, table string) (*record.Schema, error
 	if t := c.Table(table); t != nil {
 		return t, nil
 	}
-	return nil, plugin.Permanent(fmt.Errorf("the job does not have the collection %s", table))
+	return nil, retry.Permanent(fmt.Errorf("the job does not have the collection %s", table))
 }
 
 func (c capture) Snapshot(context.Context) (plugin.Source, error) { return c.Source, nil }

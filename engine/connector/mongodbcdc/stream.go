@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/mongodb/document"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // heartbeat is how long the server waits for an event before it answers with its position. Only that answer shows that the last
@@ -48,7 +49,7 @@ func (db *database) watch(ctx context.Context, c mongodb.Client, o *options.Chan
 	// With its description, the update of a large document would exceed the limit of an event.
 	stream, err := open(ctx, []bson.M{{"$match": bson.M{"$or": wanted}}, {"$project": bson.M{"updateDescription": 0}}}, o)
 	if mongodb.HasCode(err, unauthorized) {
-		err = plugin.Permanent(fmt.Errorf("the user may not open the change stream; grant the role %s", scope))
+		err = retry.Permanent(fmt.Errorf("the user may not open the change stream; grant the role %s", scope))
 	}
 	return stream, err
 }
@@ -63,7 +64,7 @@ func (db *database) probe(ctx context.Context, from position) error {
 			err = stream.Err()
 		}
 		if mongodb.HasCode(err, historyLost) {
-			return plugin.Permanent(errors.New("the oplog no longer has the changes since startup.timestamp; use startup.mode = initial"))
+			return retry.Permanent(errors.New("the oplog no longer has the changes since startup.timestamp; use startup.mode = initial"))
 		}
 		return err
 	})

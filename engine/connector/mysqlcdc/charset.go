@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // The log has the bytes of a text column, while a snapshot gets what the server converts them to. The server's tables differ from the standard
@@ -94,7 +94,7 @@ type codeTable struct {
 // codeTable lets the server convert each sequence of bytes that is a character.
 func (db *database) codeTable(ctx context.Context, name string) (*codeTable, error) {
 	if _, known := db.charsets[name]; !known {
-		return nil, plugin.Permanent(fmt.Errorf("the server does not have the character set %s", name))
+		return nil, retry.Permanent(fmt.Errorf("the server does not have the character set %s", name))
 	}
 	digits := "(SELECT 0 n"
 	for n := 1; n < 16; n++ {

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // statement reports what a statement does to the tables of the job.
@@ -86,7 +86,7 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 	if known {
 		return nil
 	}
-	return plugin.Permanent(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, as through a function, a view or a trigger. That is usually %s, and %s",
+	return retry.Permanent(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, as through a function, a view or a trigger. That is usually %s, and %s",
 		st.verb, l.at.place(), cause, again))
 }
 

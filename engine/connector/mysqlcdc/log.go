@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // log implements cdc.Log.
@@ -165,13 +165,13 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 		l.open, l.compound = true, true // also if the log was opened inside a transaction
 		return l.describe(ctx, e)
 	case incidentEvent:
-		return plugin.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), again))
+		return retry.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), again))
 	default:
 		if how, ok := rowEvents[e.kind]; ok {
 			return l.change(e, how)
 		}
 		if !harmlessEvents[e.kind] && !e.ignorable {
-			return plugin.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d after %s, which may have changed any table; %s", e.kind, l.at.place(), again))
+			return retry.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d after %s, which may have changed any table; %s", e.kind, l.at.place(), again))
 		}
 	}
 	return err

@@ -13,7 +13,7 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // On a busy server, some transactions end while MySQL takes a snapshot, and nothing says which of them it contains. But the log has
@@ -60,7 +60,7 @@ func (db *database) settle(ctx context.Context, conn *sql.Conn) (from offset, er
 // that is not in within.
 func (db *database) resolve(ctx context.Context, conn *sql.Conn, table string, from offset, before, within string) (_ string, err error) {
 	defer func() {
-		if plugin.IsPermanent(err) { // a table has other columns than in the plan, and can be read anyway
+		if retry.IsPermanent(err) { // a table has other columns than in the plan, and can be read anyway
 			err = fmt.Errorf("%w: %w", errUnresolved, err)
 		}
 	}()

@@ -8,8 +8,8 @@ import (
 	"io"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // rowEvents are the events with rows.
@@ -62,7 +62,7 @@ func (l *log) change(e *event, how rowEvent) error {
 	}
 	n := c.length()
 	if !mapped && n > 0 { // an event without columns only ends a statement
-		return plugin.Permanent(fmt.Errorf("the log has rows without the name of their table after %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
+		return retry.Permanent(fmt.Errorf("the log has rows without the name of their table after %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
 	}
 	if t == nil {
 		return nil

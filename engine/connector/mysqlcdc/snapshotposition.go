@@ -11,8 +11,8 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // A transaction appears in the log before others see its changes. So the end of the log does not say what a snapshot contains:
@@ -71,7 +71,7 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 		return o, db.conn.Failed(err, ask)
 	}
 	if len(rows) == 0 {
-		return o, plugin.Permanent(errors.New("the server has no binary log"))
+		return o, retry.Permanent(errors.New("the server has no binary log"))
 	}
 	if o.file = rows[0][0]; o.gtids == "" || db.marked {
 		o.server = db.server()
@@ -254,10 +254,10 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if at.gtids == "" {
 			if !byFile && at.server == db.server() {
-				return plugin.Permanent(fmt.Errorf("the server has deleted the file %s of its binary log, from which the job has to continue; "+
+				return retry.Permanent(fmt.Errorf("the server has deleted the file %s of its binary log, from which the job has to continue; "+
 					"submit the job again to copy the tables again, and keep the log for longer (binlog_expire_logs_seconds)", at.file))
 			} else if !byFile {
-				return plugin.Permanent(fmt.Errorf("this is a different server (%s) from the one that the job has read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
+				return retry.Permanent(fmt.Errorf("this is a different server (%s) from the one that the job has read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
 					db.server(), at.server))
 			}
 			return nil
@@ -268,7 +268,7 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		}
 		have, want := parseGTIDs(now, db.mariadb), resumePoint(at.gtids, db.mariadb)
 		if want != nil && (have == nil || !have.Contain(want)) {
-			return plugin.Permanent(fmt.Errorf("the server does not have all transactions that the job has read (up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
+			return retry.Permanent(fmt.Errorf("the server does not have all transactions that the job has read (up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
 				"submit the job again to copy the tables again", at.gtids, now))
 		}
 		return nil

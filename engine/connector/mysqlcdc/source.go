@@ -16,6 +16,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // open checks the connection options. It does not connect.
@@ -62,7 +63,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
-	if db.planned, err = db.End(ctx); err != nil && !plugin.IsPermanent(err) {
+	if db.planned, err = db.End(ctx); err != nil && !retry.IsPermanent(err) {
 		return nil, err
 	} else if err != nil { // the inspection says what is missing
 		db.planned = ""

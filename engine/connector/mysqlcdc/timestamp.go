@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // firstSince returns the position of the first transaction in or after the second of a time, or the end of the log if there is none.
@@ -20,7 +20,7 @@ func (db *database) firstSince(ctx context.Context, since time.Time) (cdc.Offset
 		return "", err
 	}
 	if len(future) > 0 {
-		return "", plugin.Permanent(fmt.Errorf("startup.timestamp (%s) is in the future by the server's clock; use startup.mode = latest for the next change", since))
+		return "", retry.Permanent(fmt.Errorf("startup.timestamp (%s) is in the future by the server's clock; use startup.mode = latest for the next change", since))
 	}
 	end, err := db.End(ctx)
 	if err != nil {
@@ -57,7 +57,7 @@ func (db *database) fileAt(ctx context.Context, at time.Time) (string, error) {
 			return file, err
 		}
 	}
-	return "", plugin.Permanent(fmt.Errorf("the binary log begins at %s, so it may lack changes since startup.timestamp (%s, in milliseconds since 1970); "+
+	return "", retry.Permanent(fmt.Errorf("the binary log begins at %s, so it may lack changes since startup.timestamp (%s, in milliseconds since 1970); "+
 		"use startup.mode = initial to copy the tables, or earliest for the changes that the log still has", created.UTC(), at))
 }
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/postgres"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // entry is what the catalog says about a table now.
@@ -119,7 +119,7 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	members, version := members15, s.conn.ParameterStatus("server_version")
 	var major int
 	if _, _ = fmt.Sscanf(version, "%d", &major); major < 14 {
-		return nil, "", plugin.Permanent(fmt.Errorf("the server is PostgreSQL %s; change data capture requires 14 or newer", version))
+		return nil, "", retry.Permanent(fmt.Errorf("the server is PostgreSQL %s; change data capture requires 14 or newer", version))
 	} else if major == 14 {
 		members = members14
 	}

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // missing is an update whose log entry lacks large values that it has not changed.
@@ -136,7 +137,7 @@ func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []mi
 	var equal []string
 	for i, k := range l.key {
 		if equal = append(equal, fmt.Sprintf("%s = k.column%d", columns[k], i+2)); columns[k] == "NULL" && table != "" {
-			return plugin.Permanent(fmt.Errorf("its key column %s has been dropped since", l.definition.schema.Columns[k].Name))
+			return retry.Permanent(fmt.Errorf("its key column %s has been dropped since", l.definition.schema.Columns[k].Name))
 		}
 	}
 	found := make([]bool, len(updates))

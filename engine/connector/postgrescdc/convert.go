@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // foreign is a value that the log has in a different format than a query, and that only the server can convert.
@@ -96,7 +96,7 @@ func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 		return s.db.conn.Failed(cause, s.db.statement(from, s.text))
 	}
 	s.db.text.Store(true)
-	return plugin.Transient(fmt.Errorf("%s; from here on the log is read as text, which is slower", cause.Message))
+	return retry.Transient(fmt.Errorf("%s; from here on the log is read as text, which is slower", cause.Message))
 }
 
 // arrayText returns the text of an array whose elements are texts in binary format, too. The server would reject the label of an enum

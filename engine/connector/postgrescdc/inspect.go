@@ -9,8 +9,8 @@ import (
 
 	"seikan/engine/connector/cdc"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // inspection finds out before a job starts what the server or its tables lack. Each finding has the statement that helps.
@@ -50,7 +50,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 // tables checks the tables, and returns all that was found.
 func (i *inspection) tables(ctx context.Context, tables []*record.Schema, entries []*entry) error {
 	if at := slices.Index(entries, nil); at >= 0 {
-		return plugin.Permanent(fmt.Errorf("table %s no longer exists", tables[at].Table()))
+		return retry.Permanent(fmt.Errorf("table %s no longer exists", tables[at].Table()))
 	}
 	i.oids = map[uint32]bool{}
 	for _, e := range entries {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // lsn is a place in the write-ahead log. An offset has it as PostgreSQL writes it: 16/B374D848.
@@ -20,7 +20,7 @@ func parseLSN(text cdc.Offset) (lsn, error) {
 	a, err := strconv.ParseUint(high, 16, 32)
 	b, too := strconv.ParseUint(low, 16, 32)
 	if err != nil || too != nil {
-		return 0, plugin.Permanent(fmt.Errorf("%q is not a valid PostgreSQL LSN", text))
+		return 0, retry.Permanent(fmt.Errorf("%q is not a valid PostgreSQL LSN", text))
 	}
 	return lsn(a<<32 | b), nil
 }

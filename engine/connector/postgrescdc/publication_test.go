@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // TestAJobNeverBlocksTheApplication compares the job's decision with the server's: a table is rejected exactly if publishing it makes
@@ -81,7 +82,7 @@ func TestAJobNeverBlocksTheApplication(t *testing.T) {
 				cdctest.WantError(t, checked, c.want)
 				cdctest.WantError(t, published, "UPDATE and DELETE")
 				s.exec("CREATE PUBLICATION " + c.name + " FOR TABLE t")
-				if _, err := s.conn.Exec(t.Context(), "UPDATE t SET n = 2").ReadAll(); err == nil || !plugin.IsPermanent(published) {
+				if _, err := s.conn.Exec(t.Context(), "UPDATE t SET n = 2").ReadAll(); err == nil || !retry.IsPermanent(published) {
 					t.Errorf("rejected (%v), but the server says: %v", published, err)
 				}
 			})

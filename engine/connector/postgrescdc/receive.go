@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // receiver turns messages into events.
@@ -55,7 +55,7 @@ func (r *receiver) data(message []byte) error {
 		}
 		return r.change(input{rest: r.chunk.keep(in.rest)})
 	default:
-		return plugin.Permanent(fmt.Errorf("the server has sent a replication message of the unknown kind %q", kind))
+		return retry.Permanent(fmt.Errorf("the server has sent a replication message of the unknown kind %q", kind))
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *receiver) change(in input) error {
 		return r.truncate(&in)
 	case originMessage, typeMessage, textMessage: // they change no table, and the catalog says more about a type
 	default:
-		return plugin.Permanent(fmt.Errorf("pgoutput has sent a message of the unknown kind %q, which may concern any table", kind))
+		return retry.Permanent(fmt.Errorf("pgoutput has sent a message of the unknown kind %q, which may concern any table", kind))
 	}
 	return in.err()
 }
@@ -102,7 +102,7 @@ func (r *receiver) known(id uint32) (*knownRelation, error) {
 	if k := r.relations[id]; k != nil {
 		return k, nil
 	}
-	return nil, plugin.Permanent(fmt.Errorf("a change of table %d, which the log has not described", id))
+	return nil, retry.Permanent(fmt.Errorf("a change of table %d, which the log has not described", id))
 }
 
 func (r *receiver) truncate(in *input) error {

@@ -10,7 +10,7 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // reserve returns where the log of the slot begins. It creates the slot if it does not exist, or if the same job has left it behind.
@@ -20,7 +20,7 @@ func (db *database) reserve(ctx context.Context, conn *sql.Conn) (at cdc.Offset,
 		return "", err
 	}
 	if why, help := db.refusal(s); why != "" {
-		return "", plugin.Permanent(errors.New(why + "; " + help))
+		return "", retry.Permanent(errors.New(why + "; " + help))
 	}
 	if db.continues(s) {
 		if db.keep { // it stays what it was: a slot that somebody else manages

@@ -14,7 +14,7 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // patience is how long a job waits for a slot that is in use.
@@ -91,13 +91,13 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 	case err != nil || too != nil:
 		return errors.Join(err, too)
 	case slot[1] == "":
-		return plugin.Permanent(fmt.Errorf("the slot no longer exists, so changes after %s are lost. The slot was dropped, or lost in a failover; %s", from, again))
+		return retry.Permanent(fmt.Errorf("the slot no longer exists, so changes after %s are lost. The slot was dropped, or lost in a failover; %s", from, again))
 	case slot[1] == "lost":
-		return plugin.Permanent(fmt.Errorf("the server has deleted the log after %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
+		return retry.Permanent(fmt.Errorf("the server has deleted the log after %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
 	case confirmed > from:
-		return plugin.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs its own slot.name; %s", confirmed, from, again))
+		return retry.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs its own slot.name; %s", confirmed, from, again))
 	case from > end:
-		return plugin.Permanent(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: after a failover, the new server lacks the last changes; %s", end, from, again))
+		return retry.Permanent(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: after a failover, the new server lacks the last changes; %s", end, from, again))
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ FROM pg_replication_slots s JOIN pg_stat_activity a ON a.pid = s.active_pid WHER
 		return err
 	}
 	if user[1] != db.mark() {
-		return plugin.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs its own slot.name", user[1], user[3], user[2], user[0]))
+		return retry.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs its own slot.name", user[1], user[3], user[2], user[0]))
 	}
 	_, err = catalog.row(ctx, "SELECT pg_terminate_backend($1)", user[0])
 	return err

@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/connector/cdc/cdctest"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // occupy reads the slot in place of a job.
@@ -54,7 +55,7 @@ func TestASlotThatIsInUse(t *testing.T) {
 		r.Stop()
 		s.occupy("Debezium")
 		err := s.follow(one, saved).Err()
-		if cdctest.WantError(t, err, "in use by Debezium", "user parts", "slot.name"); !plugin.IsPermanent(err) {
+		if cdctest.WantError(t, err, "in use by Debezium", "user parts", "slot.name"); !retry.IsPermanent(err) {
 			t.Error("another attempt cannot help")
 		}
 	})

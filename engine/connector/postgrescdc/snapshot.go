@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Begin is the jdbc.CaptureOptions.Begin of the database. A snapshot knows which transactions it sees: xmin:xmax:those that are running.
@@ -23,7 +23,7 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, _ string) (snapsh
 // Contains implements cdc.Database.
 func (db *database) Contains(snapshot string) (func(t *cdc.Transaction) bool, error) {
 	parts := strings.Split(snapshot, ":")
-	wrong := plugin.Permanent(fmt.Errorf("%q is not a valid PostgreSQL snapshot", snapshot))
+	wrong := retry.Permanent(fmt.Errorf("%q is not a valid PostgreSQL snapshot", snapshot))
 	if len(parts) != 3 {
 		return nil, wrong
 	}

@@ -17,7 +17,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/cdc/cdctest"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // documents creates a table whose long bodies are TOAST values.
@@ -142,7 +142,7 @@ func TestTOASTUnderRowLevelSecurity(t *testing.T) {
 		saved := r.Checkpoint()
 		s.exec("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "UPDATE t SET state = 'ready' WHERE id = 1")
 		err := r.Err()
-		if cdctest.WantError(t, err, "row-level security", "BYPASSRLS"); !plugin.IsPermanent(err) {
+		if cdctest.WantError(t, err, "row-level security", "BYPASSRLS"); !retry.IsPermanent(err) {
 			t.Error("another attempt cannot help")
 		}
 		r.Stop()

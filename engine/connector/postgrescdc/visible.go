@@ -11,7 +11,7 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // slowCommit is how long a commit may be invisible before the job says that it waits.
@@ -55,5 +55,5 @@ func (s *session) checkAllRowsVisible(ctx context.Context, table string) error {
 	if err != nil || row[0] != "t" {
 		return err
 	}
-	return plugin.Permanent(fmt.Errorf("row-level security may hide a changed row from user %s; run ALTER ROLE %s BYPASSRLS, and restore the job", row[1], quoted(row[1])))
+	return retry.Permanent(fmt.Errorf("row-level security may hide a changed row from user %s; run ALTER ROLE %s BYPASSRLS, and restore the job", row[1], quoted(row[1])))
 }

@@ -12,8 +12,8 @@ import (
 
 	"seikan/engine/clock"
 	"seikan/engine/connector/cdc"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // The receiver compares the definitions of the tables with the catalog. The catalog is ahead of the log, so a difference is reported only
@@ -191,7 +191,7 @@ func (r *receiver) catchUp(table int) error {
 		switch {
 		case err == nil:
 			return r.query(table, table+1)
-		case !plugin.IsPermanent(err):
+		case !retry.IsPermanent(err):
 			return err
 		}
 		gaps = append(gaps, gap{text: fmt.Sprintf("the log lacks the changes of table %s", quoted(t.schema.Path.Schema, t.schema.Path.Table)), help: err.Error()})

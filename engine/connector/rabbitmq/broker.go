@@ -19,6 +19,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 // closeTimeout limits each step of an orderly disconnect.
@@ -203,12 +204,12 @@ func classify(err error) error {
 		if strings.Contains(e.Reason, "timed out") {
 			return fmt.Errorf("%w; set checkpoint.interval below the broker's consumer_timeout", err)
 		}
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	case amqp.AccessRefused, amqp.NotAllowed, amqp.NotImplemented:
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	case amqp.NotFound:
 		if strings.HasPrefix(e.Reason, "NOT_FOUND - no ") { // otherwise, the queue's node is down
-			return plugin.Permanent(err)
+			return retry.Permanent(err)
 		}
 	}
 	return err

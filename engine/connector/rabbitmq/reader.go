@@ -54,7 +54,7 @@ func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	if r.session != nil { // a preview takes the splits of all consumers
 		return nil
 	}
-	err := retry.Planning(plugin.Job{Started: r.task.RunID != "", Log: r.task.Log}).Do(ctx, func() (err error) {
+	err := retry.Planning(r.task.RunID != "", r.task.Log).Do(ctx, func() (err error) {
 		r.session, err = r.source.broker.open(ctx)
 		return err
 	})
@@ -71,7 +71,7 @@ func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		return nil
 	}
 	if err = fmt.Errorf("queue %s: %w", r.source.queue, r.session.explain(err)); r.browsing {
-		return plugin.Permanent(err) // another attempt would miss the messages that the broker still holds for this one
+		return retry.Permanent(err) // another attempt would miss the messages that the broker still holds for this one
 	}
 	return err
 }
@@ -84,7 +84,7 @@ func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) er
 	case err != nil:
 		return err
 	case r.session.typeOf(s.queue) == streamQueue: // each subscription would start at its end
-		return plugin.Permanent(errors.New("it is a stream, which is not supported; use a classic or quorum queue"))
+		return retry.Permanent(errors.New("it is a stream, which is not supported; use a classic or quorum queue"))
 	case s.flags.autoDelete || s.flags.exclusive || r.session.isAutoDelete(s.queue, s.flags.durable):
 		r.task.Log.Warn("an auto-delete or exclusive queue loses its messages when the job stops or restarts", "queue", s.queue)
 	}

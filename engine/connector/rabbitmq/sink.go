@@ -16,6 +16,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // separator ends the queue, the exchange and the routing key, which precede the body in a bulk.Change.
@@ -105,7 +106,7 @@ func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error)
 	}
 	if len(p.returned) > 0 { // a return precedes the confirm of its message
 		r := <-p.returned
-		return plugin.Permanent(fmt.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q", r.Exchange, r.RoutingKey))
+		return retry.Permanent(fmt.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q", r.Exchange, r.RoutingKey))
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 // server is a single node or a cluster.
@@ -75,7 +76,7 @@ func classify(addr string, err error) error {
 		return nil
 	}
 	if reply, ok := errors.AsType[redis.Error](err); ok && !transient.MatchString(string(reply)) {
-		err = plugin.Permanent(err)
+		err = retry.Permanent(err)
 	}
 	return fmt.Errorf("%s: %w", addr, err)
 }
@@ -87,7 +88,7 @@ const slotCount = 16384
 // masters returns the address of the master of each hash slot.
 func (s *server) masters(ctx context.Context) (bySlot []string, err error) {
 	for _, addr := range s.seeds {
-		if bySlot, err = s.askSlots(ctx, addr); err == nil || plugin.IsPermanent(err) {
+		if bySlot, err = s.askSlots(ctx, addr); err == nil || retry.IsPermanent(err) {
 			break
 		}
 	}
@@ -101,7 +102,7 @@ func (s *server) askSlots(ctx context.Context, addr string) ([]string, error) {
 	}
 	defer c.Close()
 	ranges, err := redis.Values(c.Do("CLUSTER", "SLOTS"))
-	if plugin.IsPermanent(classify(addr, err)) && !s.cluster && !strings.HasPrefix(err.Error(), "NOAUTH") {
+	if retry.IsPermanent(classify(addr, err)) && !s.cluster && !strings.HasPrefix(err.Error(), "NOAUTH") {
 		return slices.Repeat([]string{addr}, slotCount), nil
 	}
 	bySlot := make([]string, slotCount)

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/connector/file/session"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage/interrupt"
 	"seikan/storage/transfer"
 )
@@ -192,7 +193,7 @@ func (l *login) explain(err error) error {
 		why = err.Error()
 	}
 	problem = l.opts.Problem(host, "an SFTP server", "cannot connect to %s: %s", l.address, why)
-	problem.Cause = plugin.Transient(err)
+	problem.Cause = retry.Transient(err)
 	return problem
 }
 

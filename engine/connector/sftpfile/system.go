@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/file/session"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // connections is how many connections a source or sink has at most. Each encrypts on one core.
@@ -60,7 +61,7 @@ func run(ctx context.Context, s *System, op, path string, f func(c *client, agai
 func fail(op, path string, err error) error {
 	var status *sftp.StatusError
 	switch {
-	case err == nil, plugin.IsPermanent(err):
+	case err == nil, retry.IsPermanent(err):
 		return err
 	case errors.As(err, new(*fs.PathError)):
 		return err

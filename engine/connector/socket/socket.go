@@ -11,6 +11,7 @@ import (
 	"net"
 	"time"
 
+	"seikan/engine/format/json"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -73,7 +74,7 @@ func newSource(_ context.Context, job plugin.Job, opts *option.Values) (plugin.S
 		}
 		switch {
 		case errors.Is(chunks.Err(), bufio.ErrTooLong):
-			return plugin.Permanent(fmt.Errorf("%s: a line exceeds %d MiB", addr, maxLine>>20))
+			return retry.Permanent(fmt.Errorf("%s: a line exceeds %d MiB", addr, maxLine>>20))
 		case chunks.Err() == nil && job.Streaming:
 			return fmt.Errorf("%s closed the connection", addr)
 		}
@@ -95,7 +96,7 @@ func completeLines(data []byte, atEOF bool) (int, []byte, error) {
 
 func newSink(_ context.Context, _ plugin.Job, _ *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	addr := address(opts)
-	return &bulk.Sink{Server: addr, Name: addr, AppendOnly: true, Encode: bulk.JSON,
+	return &bulk.Sink{Server: addr, Name: addr, AppendOnly: true, Encode: json.BulkEncoder,
 		Retry: &retry.Policy{First: 500 * time.Millisecond, Max: 5 * time.Second, Attempts: int(opts.Int("max_retries")) + 1},
 		Open: func(ctx context.Context) (bulk.Sender, error) {
 			conn, err := endpoint.Dial(ctx, addr, nil)

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 const stateVersion = 1
@@ -21,9 +22,9 @@ func encodeState(value any) plugin.State {
 
 func decodeState(state plugin.State, into any) error {
 	if state.Version != stateVersion {
-		return plugin.Permanent(fmt.Errorf("the checkpoint has the unknown sink state version %d; upgrade Seikan", state.Version))
+		return retry.Permanent(fmt.Errorf("the checkpoint has the unknown sink state version %d; upgrade Seikan", state.Version))
 	}
-	return plugin.Permanent(json.Unmarshal(state.Data, into))
+	return retry.Permanent(json.Unmarshal(state.Data, into))
 }
 
 // end commits or aborts a transaction.
@@ -89,7 +90,7 @@ func (c committer) commit(ctx context.Context, t transaction) error {
 		c.task.Log.Warn("a prepared load is skipped: "+problem, "label", t.Label, "table", t.Table)
 		return nil
 	}
-	return plugin.Permanent(fmt.Errorf("%s; copy the table again, or check it with seikan verify and restore the job with %s = false", problem, twoPhaseKey))
+	return retry.Permanent(fmt.Errorf("%s; copy the table again, or check it with seikan verify and restore the job with %s = false", problem, twoPhaseKey))
 }
 
 // Recover leaves other transactions to the writers, whose states have their labels.

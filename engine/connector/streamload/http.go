@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"seikan/engine/connector/warehouse"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 	"seikan/engine/secret"
 )
 
@@ -72,7 +72,7 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 		case status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect:
 			next, err := endpoint.ParseURL(loginInURL.ReplaceAllString(response.Header.Get("Location"), "//"))
 			if err != nil || node.Scheme == "https" && next.Scheme != "https" {
-				return a, plugin.Permanent(errors.New("the redirect is invalid or leads from HTTPS to HTTP; check the proxy, or connect to the backends directly"))
+				return a, retry.Permanent(errors.New("the redirect is invalid or leads from HTTPS to HTTP; check the proxy, or connect to the backends directly"))
 			}
 			node, location = next, next.String()
 		case status == http.StatusOK && json.Unmarshal(body, &a) == nil:
@@ -80,7 +80,7 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 		case status == http.StatusOK || status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
 			return a, fmt.Errorf("unexpected response: %s %s", response.Status, s.excerpt(string(body)))
 		default:
-			return a, plugin.Permanent(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body))))
+			return a, retry.Permanent(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body))))
 		}
 	}
 	return a, errors.New("too many redirects")
@@ -151,9 +151,9 @@ func (s *server) failure(ctx context.Context, a answer) error {
 	switch {
 	case busy.MatchString(text): // Doris may call it an ANALYSIS_ERROR
 	case badRows.MatchString(text):
-		return plugin.Permanent(&warehouse.Refusal{Row: -1, Err: err})
+		return retry.Permanent(&warehouse.Refusal{Row: -1, Err: err})
 	case lasting.MatchString(text):
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/warehouse"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // The states of a label.
@@ -88,11 +88,11 @@ func (u *upload) attempt(ctx context.Context) error {
 		}
 		return u.checkCounts(ctx, a)
 	case taken && u.staged && !repeated:
-		return plugin.Permanent(errors.New("another load has this label; restore the job to get new labels"))
+		return retry.Permanent(errors.New("another load has this label; restore the job to get new labels"))
 	default:
 		err = u.failure(ctx, a)
 	}
-	if plugin.IsPermanent(err) {
+	if retry.IsPermanent(err) {
 		if u.explicit() {
 			_ = u.abort(ctx, u.transaction) // or else it expires
 		}
@@ -149,7 +149,7 @@ func (u *upload) send(ctx context.Context) (answer, error) {
 // checkCounts fails unless the server accounts for every row. Only the job's own headers allow it to leave some out.
 func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	if a.NumberLoadedRows == nil {
-		return plugin.Permanent(errors.New("the answer has no row count; check that the address is the HTTP port of a frontend"))
+		return retry.Permanent(errors.New("the answer has no row count; check that the address is the HTTP port of a frontend"))
 	}
 	own, accounted := u.settings[u.rows.Table.Path], *a.NumberLoadedRows
 	if own["where"] != "" {
@@ -160,7 +160,7 @@ func (u *upload) checkCounts(ctx context.Context, a answer) error {
 		u.log.Warn("the server has dropped rows, as max_filter_ratio allows", "table", u.rows.Table.Path.String(), "rows", a.NumberFilteredRows, "reason", u.errorLog(ctx, a.ErrorURL))
 	}
 	if accounted != u.rows.Len() {
-		return plugin.Permanent(fmt.Errorf("the server has loaded %d of %d rows; compare the table with its source", *a.NumberLoadedRows, u.rows.Len()))
+		return retry.Permanent(fmt.Errorf("the server has loaded %d of %d rows; compare the table with its source", *a.NumberLoadedRows, u.rows.Len()))
 	}
 	return nil
 }

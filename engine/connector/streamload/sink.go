@@ -104,7 +104,7 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 func (s *server) plannedModel(ctx context.Context, job plugin.Job, path record.TablePath, input *record.Schema, opts *option.Values) (model, error) {
 	if !s.unreachable && opts.String("schema_save_mode") != savemode.Recreate {
 		var stored *model
-		err := retry.Planning(job).Do(ctx, func() (err error) {
+		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
 			stored, err = s.storedModel(ctx, path)
 			return err
 		})

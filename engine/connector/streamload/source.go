@@ -8,9 +8,9 @@ import (
 	"seikan/engine/conf"
 	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
 	"seikan/engine/connector/warehouse"
-	jobfile "seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/record/schemaconf"
 )
 
 // newSource translates the options to those of the Jdbc source.
@@ -54,7 +54,7 @@ func (c *connection) jdbcTable(table, block *option.Values) (*conf.Node, error) 
 	if c.product == doris {
 		names = splitNames(table.String("doris.read.field"))
 	} else if table.Given("schema") {
-		schema, err := jobfile.ParseSchema(table.Tree("schema"))
+		schema, err := schemaconf.ParseSchema(table.Tree("schema"))
 		if err != nil {
 			return nil, err
 		}

@@ -13,7 +13,6 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/retry"
 )
@@ -43,7 +42,7 @@ func parseModel(create string) model {
 func (s *server) show(ctx context.Context, statement string, columns int) ([][]string, error) {
 	rows, err := s.Query(ctx, statement)
 	if len(rows) > 0 && len(rows[0]) < columns {
-		return nil, plugin.Permanent(fmt.Errorf("%s has an unexpected result; check that the server is %s", statement, s.name))
+		return nil, retry.Permanent(fmt.Errorf("%s has an unexpected result; check that the server is %s", statement, s.name))
 	}
 	return rows, err
 }
@@ -174,9 +173,9 @@ func (s *server) Alter(ctx context.Context, t *warehouse.Table, a warehouse.Alte
 	case err != nil || after.id == before.id:
 		return cmp.Or(refused, err)
 	case refused != nil: // a writer on another node was first
-		return plugin.Transient(refused)
+		return retry.Transient(refused)
 	case after.state != "FINISHED":
-		return plugin.Permanent(fmt.Errorf("the server has canceled the change: %s", after.message))
+		return retry.Permanent(fmt.Errorf("the server has canceled the change: %s", after.message))
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/warehouse"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // writer adds two-phase commit to the shared writer.
@@ -80,7 +81,7 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
 	m, before := l.Table.Native.(model), 0
 	if l.Key != nil && !m.replaces() {
-		return plugin.Permanent(errors.New("the table does not have the unique key that the job was planned with; start the job again"))
+		return retry.Permanent(errors.New("the table does not have the unique key that the job was planned with; start the job again"))
 	}
 	for _, b := range l.Rows {
 		row := slices.Index(b.Kinds, record.Delete)
@@ -132,7 +133,7 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	// Buffered counts a load until it has ended, so prepared is only read at rest.
 	if staging := w.stages[table]; staging != nil && (w.Buffered(table) > 0 || len(staging.prepared) > 0) {
-		return plugin.Permanent(fmt.Errorf("a table cannot be altered while it has uncommitted loads; restore the job with %s = false", twoPhaseKey))
+		return retry.Permanent(fmt.Errorf("a table cannot be altered while it has uncommitted loads; restore the job with %s = false", twoPhaseKey))
 	}
 	return w.Writer.ChangeSchema(ctx, table, change)
 }

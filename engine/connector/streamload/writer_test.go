@@ -23,10 +23,10 @@ import (
 	stub "seikan/appliance/testbed/streamloadstub"
 	"seikan/engine/conf"
 	_ "seikan/engine/connector/streamload"
-	jobfile "seikan/engine/job"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 )
 
 func must[T any](value T, err error) T {
@@ -42,7 +42,7 @@ func parse(text string) *conf.Node {
 
 const keyed = ", primaryKey { name = k, columnNames = [id] }"
 
-func schemaOf(text string) *record.Schema { return must(jobfile.ParseSchema(parse(text))).Freeze() }
+func schemaOf(text string) *record.Schema { return must(schemaconf.ParseSchema(parse(text))).Freeze() }
 
 func batchOf(schema *record.Schema, rows string) *record.Batch {
 	data, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema.Arrow(), strings.NewReader(rows), array.WithMultipleDocs())

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -43,7 +42,7 @@ type evolution struct {
 }
 
 func manually(problem string, args ...any) error {
-	return plugin.Permanent(fmt.Errorf(problem+"; alter the table yourself, then resync it", args...))
+	return retry.Permanent(fmt.Errorf(problem+"; alter the table yourself, then resync it", args...))
 }
 
 func (e evolution) apply(ctx context.Context) error {

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // binding maps the columns of an input to those of its target.
@@ -22,15 +22,15 @@ type binding struct {
 func (s *Sink) bind(t *Table) (*binding, error) {
 	b := &binding{sink: s, table: t, Table: fit.Table{Key: s.Key(), KeyHint: s.KeyHint, Schema: &record.Schema{Path: s.Input.Path}}}
 	if slices.Contains(b.Key, -1) {
-		return nil, plugin.Permanent(fmt.Errorf("table %s lacks a column of the key (%s)", s.Input.Table(), strings.Join(s.KeyNames, ", ")))
+		return nil, retry.Permanent(fmt.Errorf("table %s lacks a column of the key (%s)", s.Input.Table(), strings.Join(s.KeyNames, ", ")))
 	}
 	for i, in := range s.Input.Columns {
 		stored := t.Find(in.Name)
 		switch {
 		case stored == nil || b.Schema.Index(stored.Name) >= 0:
-			return nil, plugin.Permanent(fmt.Errorf("table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform", t.Path, in.Name))
+			return nil, retry.Permanent(fmt.Errorf("table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform", t.Path, in.Name))
 		case stored.Type.Kind == record.Null:
-			return nil, plugin.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
+			return nil, retry.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
 		}
 		c := stored.For(in.Type)
 		if shift, found := s.shiftOf(t, in, c); found {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/retry"
 )
@@ -55,7 +54,7 @@ func (s *Sink) act(ctx context.Context, kind record.ActionKind, keys *Sink) erro
 	for _, name := range s.KeyNames {
 		c := t.Find(name)
 		if c == nil || t.Unprunable {
-			return plugin.Permanent(errors.New("rows that the source lacks cannot be deleted from this table; empty it, then resync"))
+			return retry.Permanent(errors.New("rows that the source lacks cannot be deleted from this table; empty it, then resync"))
 		}
 		columns = append(columns, c.Name)
 	}

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // TemplateKey is the option with the statement that creates a table.
@@ -87,7 +88,7 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		if found, err := s.hasRows(ctx); !found {
 			return err
 		}
-		return plugin.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.Path))
+		return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.Path))
 	}
 	return nil
 }
@@ -101,7 +102,7 @@ func (s *Sink) hasRows(ctx context.Context) (bool, error) {
 func (s *Sink) describe(ctx context.Context) (*Table, error) {
 	t, err := s.Server.Describe(ctx, s.Path)
 	if t == nil && err == nil {
-		err = plugin.Permanent(fmt.Errorf("table %s does not exist", s.Path))
+		err = retry.Permanent(fmt.Errorf("table %s does not exist", s.Path))
 	}
 	return t, err
 }

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Server is a product and the connection to it. It is safe for concurrent use, and marks errors with plugin.Permanent unless a retry may help.
+// Server is a product and the connection to it. It is safe for concurrent use, and marks errors with retry.Permanent unless a retry may help.
 type Server interface {
 	// Address identifies the server, without secrets.
 	Address() string

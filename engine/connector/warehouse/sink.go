@@ -84,7 +84,7 @@ func (s *Sink) Guarantee(ctx context.Context) (g plugin.Guarantee, err error) {
 	if s.block.guarantee != nil {
 		return *s.block.guarantee, nil
 	}
-	err = retry.Planning(s.Job).Do(ctx, func() (err error) {
+	err = retry.Planning(s.Job.Started, s.Job.Log).Do(ctx, func() (err error) {
 		for _, t := range s.Tables() {
 			if t.Stored, err = s.Server.Describe(ctx, t.Path); err != nil {
 				return err
@@ -93,7 +93,7 @@ func (s *Sink) Guarantee(ctx context.Context) (g plugin.Guarantee, err error) {
 		g, err = s.Server.ExactlyOnce(ctx, s.Tables())
 		return err
 	})
-	if err != nil && (s.Job.ID != "" || s.Job.NeedsTargets || plugin.IsPermanent(err)) {
+	if err != nil && (s.Job.ID != "" || s.Job.NeedsTargets || retry.IsPermanent(err)) {
 		return g, err
 	}
 	if g == plugin.AtLeastOnce && !slices.ContainsFunc(s.Tables(), func(t *Sink) bool { return !t.Upsert }) {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/retry"
 )
 
 // SplitCall divides SQL at its first parentheses outside quotes. items are separated by commas, and nil if there are no parentheses.
@@ -109,7 +109,7 @@ func (s *Sink) templateKeys() map[string][]string {
 func (s *Sink) definition(name, template string, keys map[string][]string) (string, error) {
 	i, key := s.Input.Index(name), slices.Contains(s.KeyNames, name)
 	if i < 0 {
-		return "", plugin.Permanent(fmt.Errorf("table %s has no key column %s", s.Input.Table(), name))
+		return "", retry.Permanent(fmt.Errorf("table %s has no key column %s", s.Input.Table(), name))
 	}
 	for placeholder, columns := range keys {
 		key = key || slices.Contains(columns, name) && strings.Contains(template, placeholder)
@@ -132,7 +132,7 @@ func (s *Sink) declare(c record.Column, key bool) (string, error) {
 	}
 	c.NotNull = key || c.NotNull && !s.Job.Captured
 	declared, err := s.Server.Declare(c, key)
-	return declared, plugin.Permanent(err)
+	return declared, retry.Permanent(err)
 }
 
 func (s *Sink) cased(name string) string {

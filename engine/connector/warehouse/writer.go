@@ -178,7 +178,7 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, reason error) error {
 	w.rejecting.Lock()
 	defer w.rejecting.Unlock()
-	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: plugin.Permanent(fmt.Errorf("table %s, %w", target, reason)),
+	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
 		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
 }
 
@@ -261,7 +261,7 @@ func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
 	case !refused:
 		return err
 	case refusal.Row >= n, refusal.Row < 0 && n > 1 && !w.allowsRejected:
-		return plugin.Permanent(refusal.Err)
+		return retry.Permanent(refusal.Err)
 	case refusal.Row < 0 && n > 1:
 		if err := w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row < n/2 }); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/format/typed"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // registered returns how to read messages with a schema of a registry. declared are the columns of the job, if it names them.
@@ -72,7 +73,7 @@ func newRegistered(ctx context.Context, job plugin.Job, schemas *registry.Regist
 	}
 	n, err := parse(latest)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	w, err := n.writing(table)
 	if errors.As(err, new(typed.Missing)) && schemas.Register && len(latest.References) == 0 {
@@ -83,7 +84,7 @@ func newRegistered(ctx context.Context, job plugin.Job, schemas *registry.Regist
 		return added(schemas, subject, wider, table)
 	}
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	w.Prefix = registry.Known(latest.ID)
 	return w, nil
@@ -101,7 +102,7 @@ func writingOf(s *avro.Schema, table *record.Schema) (*typed.Writing, error) {
 func added(schemas *registry.Registry, subject string, s *avro.Schema, table *record.Schema) (plugin.MessageWriting, error) {
 	w, err := writingOf(s, table)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	w.Prefix = schemas.Adding(subject, sr.TypeAvro, s.String())
 	return w, nil

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func TestRegistryThatDoesNotAnswer(t *testing.T) {
@@ -17,7 +18,7 @@ func TestRegistryThatDoesNotAnswer(t *testing.T) {
 	defer broken.Close()
 	options := formattest.Options(t, Messages{}.ReadOptions(), fmt.Sprintf("schema_registry_url = %q", broken.URL))
 	_, err := Messages{}.Reading(t.Context(), plugin.Job{}, options, formattest.Schema(t, "id int"), "t")
-	if err == nil || plugin.IsPermanent(err) || !strings.Contains(err.Error(), "the schema registry at "+broken.URL+" does not answer") {
+	if err == nil || retry.IsPermanent(err) || !strings.Contains(err.Error(), "the schema registry at "+broken.URL+" does not answer") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/format/registry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // topic returns a client of the real registry, a topic of its own for the test, and the options that name the registry.
@@ -112,7 +113,7 @@ func TestColumnsComeFromRegistry(t *testing.T) {
 	if _, err := writeTopic(t, options+"schema_registry_register = false", topic, formattest.Batch(t, formattest.Schema(t, "size int"), "1")); err == nil || !strings.Contains(err.Error(), `no field for column "size"`) {
 		t.Errorf("error %v", err)
 	}
-	if _, err := writeTopic(t, options, topic, formattest.Batch(t, formattest.Schema(t, "id boolean"), "true")); err == nil || !plugin.IsPermanent(err) || !strings.Contains(err.Error(), `field "id"`) {
+	if _, err := writeTopic(t, options, topic, formattest.Batch(t, formattest.Schema(t, "id boolean"), "true")); err == nil || !retry.IsPermanent(err) || !strings.Contains(err.Error(), `field "id"`) {
 		t.Errorf("error %v", err)
 	}
 }

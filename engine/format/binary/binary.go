@@ -18,6 +18,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // PartSize is the default number of bytes in a part. Only the last part of a file may be shorter.
@@ -72,7 +73,7 @@ func rows() *record.Schema {
 func (Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
 	schema := rows()
 	if len(columns) > 0 && !slices.Equal(columns, schema.Names()) {
-		return nil, plugin.Permanent(fmt.Errorf("%s: binary files have the columns %v, all of which are read; remove read_columns", opts.Owner(), schema.Names()))
+		return nil, retry.Permanent(fmt.Errorf("%s: binary files have the columns %v, all of which are read; remove read_columns", opts.Owner(), schema.Names()))
 	}
 	if declared != nil {
 		if schema.Path = declared.Path; declared.Path.Table == "" {
@@ -215,7 +216,7 @@ func (r *reader) read() ([]byte, error) {
 }
 
 func (r *reader) tooLarge() error {
-	return plugin.Permanent(fmt.Errorf("%s is larger than %d MiB, the limit for a file in one row; remove %s to read it in parts", r.name, maxFile>>20, completeFiles.Key))
+	return retry.Permanent(fmt.Errorf("%s is larger than %d MiB, the limit for a file in one row; remove %s to read it in parts", r.name, maxFile>>20, completeFiles.Key))
 }
 
 // position returns the position of the next part.
@@ -240,7 +241,7 @@ func (r *reader) Close() error {
 // Writing implements plugin.Format.
 func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
 	if !schema.SameRow(rows()) {
-		return nil, plugin.Permanent(fmt.Errorf("%s: binary files are written from the rows of a source with file_format_type = binary, whose columns are %v; the input has %v",
+		return nil, retry.Permanent(fmt.Errorf("%s: binary files are written from the rows of a source with file_format_type = binary, whose columns are %v; the input has %v",
 			opts.Owner(), rows().Names(), schema.Names()))
 	}
 	return writing{}, nil
@@ -266,9 +267,9 @@ func (e *encoder) Write(b *record.Batch) error {
 	for i := range b.Rows() {
 		switch {
 		case data.IsNull(i) || index.IsNull(i):
-			return plugin.Permanent(fmt.Errorf("binary file %s: part %d is null", names.ValueStr(i), e.next))
+			return retry.Permanent(fmt.Errorf("binary file %s: part %d is null", names.ValueStr(i), e.next))
 		case index.Value(i) != e.next:
-			return plugin.Permanent(fmt.Errorf("binary file %s: part %d comes where part %d was expected. The parts of a file have to reach one writer in order; "+
+			return retry.Permanent(fmt.Errorf("binary file %s: part %d comes where part %d was expected. The parts of a file have to reach one writer in order; "+
 				"transforms must not drop or reorder them", names.ValueStr(i), index.Value(i), e.next))
 		}
 		if _, err := e.w.Write(data.Value(i)); err != nil {

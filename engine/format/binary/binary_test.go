@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // below is a file that knows its path relative to the source's path.
@@ -135,7 +136,7 @@ func TestWholeFilesHaveALimit(t *testing.T) {
 	t.Parallel()
 	f := formattest.File("large.iso", make([]byte, maxFile+1))
 	err := formattest.Read(t.Context(), plugintest.Task(t, 1), formattest.Reading(t, Format{}, "binary_complete_file_mode = true", nil), f, plugin.Range{To: -1}, record.Position{}, func(*record.Batch) {})
-	if err == nil || !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "large.iso is larger than 256 MiB") {
+	if err == nil || !retry.IsPermanent(err) || !strings.Contains(err.Error(), "large.iso is larger than 256 MiB") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -147,7 +148,7 @@ func TestPartsOutOfOrder(t *testing.T) {
 		"late": {b.Slice(1, 4)}, "gap": {b.Slice(0, 1), b.Slice(2, 4)}, "twice": {b, b},
 	} {
 		_, err := formattest.Write(mustWrite(t), parts...)
-		if err == nil || !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "a.bin") || !strings.Contains(err.Error(), "was expected") {
+		if err == nil || !retry.IsPermanent(err) || !strings.Contains(err.Error(), "a.bin") || !strings.Contains(err.Error(), "was expected") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // parser finds the rows in messages of one format. It is used by one goroutine.
@@ -35,7 +36,7 @@ type reading struct {
 // newReading returns the reading for a format. The rows have the columns of schema.
 func newReading(opts *option.Values, schema *record.Schema, newParser func() parser) (plugin.MessageReading, error) {
 	if schema == nil {
-		return nil, plugin.Permanent(fmt.Errorf(`%s: this format needs a schema { fields { name = type } }`, opts.Owner()))
+		return nil, retry.Permanent(fmt.Errorf(`%s: this format needs a schema { fields { name = type } }`, opts.Owner()))
 	}
 	written, err := convert.FromSourceOptions(opts)
 	if err != nil {

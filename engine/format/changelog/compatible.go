@@ -11,6 +11,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // CompatibleDebezium is the format compatible_debezium_json: whole messages of Debezium in the columns topic, key and value.
@@ -76,7 +77,7 @@ func (f CompatibleDebezium) Writing(_ context.Context, _ plugin.Job, opts *optio
 	w := wholeWriting{schema.Index("key"), schema.Index("value")}
 	for _, i := range []int{w.key, w.value} {
 		if i < 0 || schema.Columns[i].Type.Kind != record.String {
-			return nil, plugin.Permanent(fmt.Errorf("%s: %s needs the STRING columns key and value, as a CDC source with the same format has them; use debezium_json for other rows",
+			return nil, retry.Permanent(fmt.Errorf("%s: %s needs the STRING columns key and value, as a CDC source with the same format has them; use debezium_json for other rows",
 				opts.Owner(), f.Name()))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Connect is the format compatible_kafka_connect_json, which the JsonConverter of Kafka Connect writes. It is only for sources.
@@ -31,7 +32,7 @@ func (Connect) Reading(_ context.Context, _ plugin.Job, opts *option.Values, dec
 
 // Writing implements plugin.MessageFormat.
 func (f Connect) Writing(_ context.Context, _ plugin.Job, opts *option.Values, _ *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
-	return nil, plugin.Permanent(fmt.Errorf("%s: %s is only for sources; json writes the same rows", opts.Owner(), f.Name()))
+	return nil, retry.Permanent(fmt.Errorf("%s: %s is only for sources; json writes the same rows", opts.Owner(), f.Name()))
 }
 
 // Infer implements plugin.MessageInferrer.

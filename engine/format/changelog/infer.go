@@ -7,6 +7,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // schemaOf returns the columns of rows with a schema, and their key if the keys of the messages have the same columns.
@@ -39,7 +40,7 @@ func errNoSchema(opts *option.Values, topic string, messages int) error {
 	if messages > 0 {
 		found = fmt.Sprintf("its first %d messages do not have one either", messages)
 	}
-	return plugin.Permanent(fmt.Errorf("%s: the job has no schema for topic %q, and %s. Add schema { fields { name = type } }, or let Kafka Connect write schemas "+
+	return retry.Permanent(fmt.Errorf("%s: the job has no schema for topic %q, and %s. Add schema { fields { name = type } }, or let Kafka Connect write schemas "+
 		"(value.converter.schemas.enable = true)", opts.Owner(), topic, found))
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Source reads the bytes of a file. It remembers whether the storage failed, to distinguish a damaged file from a
@@ -23,7 +24,7 @@ func OpenSource(ctx context.Context, format string, f plugin.File) (*Source, err
 	s := &Source{Name: format + " file " + f.Name()}
 	file, err := f.OpenAt(ctx)
 	if errors.Is(err, plugin.ErrNotSeekable) {
-		return nil, plugin.Permanent(fmt.Errorf("%s is in an archive or compressed as a whole, and %s needs random access; unpack it first", s.Name, format))
+		return nil, retry.Permanent(fmt.Errorf("%s is in an archive or compressed as a whole, and %s needs random access; unpack it first", s.Name, format))
 	}
 	s.file = file
 	return s, err
@@ -50,7 +51,7 @@ func (s *Source) Fail(err error) error {
 	if s.failed.Load() {
 		return err
 	}
-	return plugin.Permanent(err)
+	return retry.Permanent(err)
 }
 
 // Guard runs f and converts a panic to an error, because libraries panic on damaged files.

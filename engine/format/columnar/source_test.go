@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 type brokenFile struct {
@@ -39,8 +40,8 @@ func TestOnlyDamageIsPermanent(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = s.ReadAt(nil, 0)
-		if err = s.Fail(err); plugin.IsPermanent(err) != c.permanent || !strings.Contains(err.Error(), "parquet file /data/x") {
-			t.Errorf("%s: permanent %v: %v", name, plugin.IsPermanent(err), err)
+		if err = s.Fail(err); retry.IsPermanent(err) != c.permanent || !strings.Contains(err.Error(), "parquet file /data/x") {
+			t.Errorf("%s: permanent %v: %v", name, retry.IsPermanent(err), err)
 		}
 	}
 }
@@ -48,7 +49,7 @@ func TestOnlyDamageIsPermanent(t *testing.T) {
 func TestStreamsAreRejected(t *testing.T) {
 	t.Parallel()
 	_, err := OpenSource(context.Background(), "orc", brokenFile{err: plugin.ErrNotSeekable})
-	if !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "unpack it first") {
+	if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "unpack it first") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Each footer costs at least one request, so the schema comes from a few files: the first, the last, and others at equal
@@ -69,7 +70,7 @@ func (r *Reading) Schema(ctx context.Context, files []plugin.File) (*record.Sche
 		if len(files) > searched {
 			which += fmt.Sprintf(" first %d", searched)
 		}
-		return nil, plugin.Permanent(fmt.Errorf("%s %s files, such as %s, has column %s; the job names %s, but the files have %s",
+		return nil, retry.Permanent(fmt.Errorf("%s %s files, such as %s, has column %s; the job names %s, but the files have %s",
 			which, r.Format, files[0].Name(), list(lost), list(s.names()), list(namesOf(s.fields))))
 	}
 	if s.schema != nil {

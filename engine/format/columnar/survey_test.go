@@ -14,6 +14,7 @@ import (
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // folder is a Reading of files that only have columns, each written as "name type" and separated by semicolons.
@@ -96,7 +97,7 @@ func TestSchemaOfSeveralFiles(t *testing.T) {
 		r, files := folder(t, c.projection, c.files...)
 		s, err := r.Schema(context.Background(), files)
 		if err != nil {
-			if !strings.Contains(err.Error(), c.want) || !plugin.IsPermanent(err) {
+			if !strings.Contains(err.Error(), c.want) || !retry.IsPermanent(err) {
 				t.Errorf("%s: error %v, want a permanent one with %q", name, err, c.want)
 			}
 			continue

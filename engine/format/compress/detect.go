@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // signatures are the first bytes of files that are not text: the codec that decompresses them, or what to do.
@@ -44,14 +45,14 @@ func recognize(head []byte) (Codec, error) {
 		return codec, nil
 	}
 	if len(head) > 262 && string(head[257:262]) == "ustar" {
-		return Codec{}, plugin.Permanent(errors.New("it is a tar archive; set archive_compress_codec = tar, or tar_gz if it is compressed"))
+		return Codec{}, retry.Permanent(errors.New("it is a tar archive; set archive_compress_codec = tar, or tar_gz if it is compressed"))
 	}
 	for _, s := range signatures {
 		if !strings.HasPrefix(string(head[:min(len(head), len(s.start))]), s.start) {
 			continue
 		}
 		if s.codec == "" {
-			return Codec{}, plugin.Permanent(errors.New(s.advice))
+			return Codec{}, retry.Permanent(errors.New(s.advice))
 		}
 		codec, _ := Find(s.codec)
 		return codec, nil
@@ -121,7 +122,7 @@ func (d *detected) unpack(below io.ReadCloser) (io.ReadCloser, error) {
 	}
 	content, inner, err := peek(r) // for example a tar in gzip
 	if err == nil && !inner.None() {
-		err = plugin.Permanent(fmt.Errorf("it is compressed twice, with %s in %s; unpack it first", inner.Name, codec.Name))
+		err = retry.Permanent(fmt.Errorf("it is compressed twice, with %s in %s; unpack it first", inner.Name, codec.Name))
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.Close())

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func packWith(t *testing.T, name string, data []byte) []byte {
@@ -61,7 +62,7 @@ func TestFilesThatAreNoTextSayWhatTheyAre(t *testing.T) {
 		string(packWith(t, "gzip", packWith(t, "zstd", []byte("x")))): "compressed twice",
 	} {
 		_, err := Detect(memory{name: "data/x.csv", data: []byte(start)}).Open(t.Context())
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "data/x.csv") || !plugin.IsPermanent(err) {
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "data/x.csv") || !retry.IsPermanent(err) {
 			t.Errorf("%.10q: got %v; want %s", start, err, want)
 		}
 	}

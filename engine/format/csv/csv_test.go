@@ -12,6 +12,7 @@ import (
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func schema(columns ...record.Column) *record.Schema {
@@ -247,7 +248,7 @@ func TestLinesAreCountedFromTheStartOfTheFileInEveryPiece(t *testing.T) {
 	t.Parallel()
 	f := formattest.File("f", []byte("1,\"\n\n\",1\n2,b,2\nx,c,3\n"))
 	err := formattest.Read(context.Background(), plugin.Task{}, formattest.Reading(t, Format{}, "", mixd), f, plugin.Range{From: 9, To: -1}, record.Position{}, func(*record.Batch) {})
-	if err == nil || !strings.Contains(err.Error(), "f, line 5, column \"id\"") || !plugin.IsPermanent(err) {
+	if err == nil || !strings.Contains(err.Error(), "f, line 5, column \"id\"") || !retry.IsPermanent(err) {
 		t.Errorf("got %v", err)
 	}
 	f = formattest.File("f", []byte("1,\n,1||2,b,2||x,c,3"))

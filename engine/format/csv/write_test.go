@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // batch returns a batch of STRING columns. nil stands for null.
@@ -115,7 +116,7 @@ func TestUnencodableCharacter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := formattest.Write(w, batch(s, []any{"a 名"})); err == nil || !strings.Contains(err.Error(), want) || !plugin.IsPermanent(err) {
+		if _, err := formattest.Write(w, batch(s, []any{"a 名"})); err == nil || !strings.Contains(err.Error(), want) || !retry.IsPermanent(err) {
 			t.Errorf("%s: got %v", encoding, err)
 		}
 	}

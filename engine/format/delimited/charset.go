@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"seikan/engine/option"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Charset is a character set. A nil Charset is UTF-8.
@@ -105,7 +105,7 @@ func (w charsetWriter) Write(p []byte) (int, error) {
 
 // errNotInCharset returns the error for text with characters that are not in a character set.
 func errNotInCharset(name string, text []byte) error {
-	return plugin.Permanent(fmt.Errorf("%s lacks a character of %.40q; name another encoding in the option %q", name, text, Encoding.Key))
+	return retry.Permanent(fmt.Errorf("%s lacks a character of %.40q; name another encoding in the option %q", name, text, Encoding.Key))
 }
 
 func (w charsetWriter) Close() error { return w.w.Close() }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 const (
@@ -67,7 +68,7 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 	in.findLineEnds()
 	head := Head{File: f}
 	if err := s.checkEnd(in.data()); err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 	}
 	skipped, err := s.skipHeader(ctx, in)
 	if err != nil {
@@ -91,7 +92,7 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 			break
 		}
 		if err != ErrShortHead {
-			return nil, plugin.Permanent(plugin.Mismatch(fmt.Errorf("%s: %w", f.Name(), err)))
+			return nil, retry.Permanent(plugin.Mismatch(fmt.Errorf("%s: %w", f.Name(), err)))
 		}
 		if err := in.fill(); err != nil {
 			return nil, fmt.Errorf("reading %s: %w", f.Name(), err)

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // MessageScanner finds the rows of a message.
@@ -69,7 +70,7 @@ func (m *Messages) Texts() (*MessageDecoder, error) {
 	layout.Width = max(m.Cells, layout.Width)
 	b, err := s.builder(m.Rows, layout, nil)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	d := &MessageDecoder{builder: b, scanner: m.Scanner(), find: m.Text}
 	if m.Charset.recodes() {

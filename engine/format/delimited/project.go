@@ -7,8 +7,8 @@ import (
 
 	"seikan/engine/convert"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Content is the name of the single column if a job declares no schema.
@@ -31,7 +31,7 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o c
 	for i, name := range columns {
 		at := declared.Index(name)
 		if at < 0 {
-			return nil, nil, plugin.Permanent(fmt.Errorf("%s: column %q to be read is not in the schema, which has %s", opts.Owner(), name, strings.Join(cells, ", ")))
+			return nil, nil, retry.Permanent(fmt.Errorf("%s: column %q to be read is not in the schema, which has %s", opts.Owner(), name, strings.Join(cells, ", ")))
 		}
 		picked[i] = declared.Columns[at]
 	}
@@ -42,7 +42,7 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o c
 func Supported(schema *record.Schema, o convert.Options) error {
 	for _, c := range schema.Columns {
 		if err := convert.Supports(c.Type, o); err != nil {
-			return plugin.Permanent(fmt.Errorf("column %q: %w", c.Name, err))
+			return retry.Permanent(fmt.Errorf("column %q: %w", c.Name, err))
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/format/infer"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // ReadHead returns the start of a file in UTF-8, as long as necessary to be enough, and its character set: that of the options or of a
@@ -58,7 +59,7 @@ func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Li
 	}
 	delim, rows, err := h.fields(given, 100+max(wanted.Skip, 0))
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 	}
 	if len(rows) > 0 && separatorLine([][]byte{[]byte(strings.Join(rows[0], delim))}) {
 		rows[0] = nil

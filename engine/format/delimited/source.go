@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/header"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Source is a plugin.FileReading for formats with one row per line.
@@ -74,7 +75,7 @@ func (s *Source) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	}
 	var err error
 	if r.builder, err = s.builder(schema, r.layout, f); err != nil {
-		return nil, errors.Join(plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err)), r.Close())
+		return nil, errors.Join(retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err)), r.Close())
 	}
 	r.builder.charset = r.in.charset
 	if err := r.skip(ctx, skip); err != nil {
@@ -151,7 +152,7 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 			}
 			if stop := r.grid.stop; stop != nil {
 				place, err := r.place(ctx, stop.at)
-				return 0, false, cmp.Or(err, plugin.Permanent(fmt.Errorf("%s: %w", place, stop.err)))
+				return 0, false, cmp.Or(err, retry.Permanent(fmt.Errorf("%s: %w", place, stop.err)))
 			}
 		}
 		if r.in.eof {
@@ -172,7 +173,7 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 			if s.End != nil {
 				missing = fmt.Sprintf("the row_delimiter %q", s.End)
 			}
-			return 0, false, plugin.Permanent(fmt.Errorf("%s, byte %d: the row is longer than %d MiB; %s is missing, or a closing quote",
+			return 0, false, retry.Permanent(fmt.Errorf("%s, byte %d: the row is longer than %d MiB; %s is missing, or a closing quote",
 				place, r.in.offset, MaxRow>>20, missing))
 		}
 		if err := r.in.fill(); err != nil {
@@ -260,7 +261,7 @@ func (r *reader) end() error {
 	}
 	note, err := r.layout.End(r.file)
 	if err != nil {
-		return plugin.Permanent(fmt.Errorf("%s: %w", r.file.Name(), err))
+		return retry.Permanent(fmt.Errorf("%s: %w", r.file.Name(), err))
 	}
 	if note != nil {
 		r.source.warned.Warn(r.task.Log, note.Kind, note.Text, note.Attrs...)
@@ -319,7 +320,7 @@ func (r *reader) reject(ctx context.Context, row int, data []byte) error {
 	}
 	err = plugin.Mismatch(failed.at(place))
 	if r.task.Dirty == nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return r.task.Dirty(ctx, plugin.DirtyRow{
 		Raw: bytes.Clone(data[span.From : span.From+span.N]), Err: err, Table: r.schema.Table(), Split: r.split.ID,

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/format/biff"
 	"seikan/engine/format/numfmt"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // book is an open workbook.
@@ -140,10 +141,10 @@ func (b *book) read(at io.ReaderAt, size int64) error {
 	case isXML2003(start):
 		err = b.xml2003(at, size)
 	default:
-		err = plugin.Permanent(foreign(start))
+		err = retry.Permanent(foreign(start))
 	}
 	if err == nil && len(b.sheets) == 0 {
-		err = plugin.Permanent(errors.New("the workbook has no worksheet"))
+		err = retry.Permanent(errors.New("the workbook has no worksheet"))
 	}
 	return err
 }
@@ -161,7 +162,7 @@ func (b *book) find(name string) (*sheet, error) {
 	if name == "" {
 		return &b.sheets[0], nil
 	}
-	return nil, plugin.Permanent(fmt.Errorf("the workbook has no sheet %q; it has %s", name, strings.Join(names, ", ")))
+	return nil, retry.Permanent(fmt.Errorf("the workbook has no sheet %q; it has %s", name, strings.Join(names, ", ")))
 }
 
 var general = numfmt.Parse(numfmt.General)

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/workbook"
 )
 
@@ -61,7 +62,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	if declared == nil {
-		return nil, plugin.Permanent(fmt.Errorf(`%s: excel needs a schema { fields { name = type } }`, opts.Owner()))
+		return nil, retry.Permanent(fmt.Errorf(`%s: excel needs a schema { fields { name = type } }`, opts.Owner()))
 	}
 	rows, cells, err := delimited.Project(opts, declared, columns, convert.Options{})
 	if err != nil {
@@ -135,7 +136,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 		return nil, opts.Problem(SheetName.Key, "up to 31 characters without : \\ / ? * [ ], no quote at an end", "%q is not a valid sheet name", w.sheet)
 	}
 	if n := len(schema.Columns); n > maxColumns {
-		return nil, plugin.Permanent(fmt.Errorf("%s: a sheet has at most %d columns, the table has %d", opts.Owner(), maxColumns, n))
+		return nil, retry.Permanent(fmt.Errorf("%s: a sheet has at most %d columns, the table has %d", opts.Owner(), maxColumns, n))
 	}
 	return w, delimited.Supported(schema, convert.Options{})
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // read reads a whole file and returns the valid rows, the errors of the invalid ones and the error of the file.
@@ -192,7 +193,7 @@ func TestSheetsAreFoundByName(t *testing.T) {
 	} {
 		rows, _, err := read(t, f, options, formattest.Schema(t, "n int"), nil, 0)
 		if got := fmt.Sprint(rows); err != nil {
-			if !strings.Contains(err.Error(), want) || !plugin.IsPermanent(err) {
+			if !strings.Contains(err.Error(), want) || !retry.IsPermanent(err) {
 				t.Errorf("%s: %v, want %s", options, err, want)
 			}
 		} else if got != want {
@@ -292,7 +293,7 @@ func TestDamagedWorkbook(t *testing.T) {
 		"old workbook":  {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
 	} {
 		_, bad, err := read(t, formattest.File("in.xls", c.data), "", formattest.Schema(t, "a string", "b int"), nil, 0)
-		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || err != nil && !plugin.IsPermanent(err) {
+		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || err != nil && !retry.IsPermanent(err) {
 			t.Errorf("%s: %s, want %q", name, got, c.want)
 		}
 	}

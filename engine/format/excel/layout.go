@@ -11,6 +11,7 @@ import (
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/header"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // layout says where a workbook has the columns of the declared schema.
@@ -100,7 +101,7 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 	}
 	m, err := header.Find(r.names, first, r.mode)
 	if err != nil {
-		return nil, nil, plugin.Permanent(err)
+		return nil, nil, retry.Permanent(err)
 	}
 	l.fields, l.header = m.Fields, m.Header
 	if m.Skip > 0 {
@@ -207,7 +208,7 @@ func (r *reading) complete(ctx context.Context, f plugin.File, l *layout, missin
 		return err
 	}
 	if len(none) > 0 {
-		return plugin.Permanent(delimited.NoColumn(none, l.header, r.names))
+		return retry.Permanent(delimited.NoColumn(none, l.header, r.names))
 	}
 	l.note("column "+strings.Join(lacking, ","), "columns that other files have are missing in a file; they are null",
 		"file", f.Name(), "columns", strings.Join(lacking, ", "))

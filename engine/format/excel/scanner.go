@@ -8,8 +8,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // scanner is the rowwise.Rows of a sheet.
@@ -53,7 +53,7 @@ func (s *scanner) Next() error {
 		}
 		err := s.rows.next(&s.row)
 		if err == io.EOF && s.row.number < s.reading.skip {
-			return plugin.Permanent(fmt.Errorf("skip_header_row_number is %d, but the sheet has only %d rows", s.reading.skip, s.row.number))
+			return retry.Permanent(fmt.Errorf("skip_header_row_number is %d, but the sheet has only %d rows", s.reading.skip, s.row.number))
 		}
 		if err != nil || s.row.filled && s.row.number >= s.first {
 			return err

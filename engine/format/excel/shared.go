@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // shared has the texts that cells share, one after another. They are read when a cell needs them, because a look at
@@ -45,7 +45,7 @@ func (s *shared) next() {
 			s.text, err = s.parser.runs(s.text, "si")
 		}
 		if err == nil && len(s.text) > maxTexts {
-			err = plugin.Permanent(fmt.Errorf("the workbook's strings exceed %d MiB; split the workbook", maxTexts>>20))
+			err = retry.Permanent(fmt.Errorf("the workbook's strings exceed %d MiB; split the workbook", maxTexts>>20))
 		}
 		if err == nil {
 			s.ends = append(s.ends, len(s.text))

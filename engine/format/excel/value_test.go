@@ -13,7 +13,7 @@ import (
 
 	"seikan/engine/format/biff/bifftest"
 	"seikan/engine/format/formattest"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // formatted returns a workbook with one row of numbers, each with a number format.
@@ -188,7 +188,7 @@ func TestFilesThatAreNoWorkbooks(t *testing.T) {
 		"password": bifftest.Compound("EncryptedPackage", nil), "OpenDocument": packed("mimetype"), ".xlsb": packed("xl/workbook.bin"), "no part _rels/.rels": packed("word/document.xml"), "it is not an .xlsx or .xls workbook": {1, 0, 2, 0},
 	} {
 		_, _, err := read(t, formattest.File("in.xls", data), "", formattest.Schema(t, "a string"), nil, 0)
-		if err == nil || !strings.Contains(err.Error(), want) || !plugin.IsPermanent(err) {
+		if err == nil || !strings.Contains(err.Error(), want) || !retry.IsPermanent(err) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}

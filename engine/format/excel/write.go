@@ -10,8 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/workbook"
 )
 
@@ -37,7 +37,7 @@ func newEncoder(w *writing, out io.Writer) (*encoder, error) {
 	e := &encoder{book: book, delimiter: w.delimiter}
 	for _, c := range w.schema.Columns {
 		if e.buf, err = workbook.AppendText(e.buf, c.Name); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("the name of column %q: %w", c.Name, err))
+			return nil, retry.Permanent(fmt.Errorf("the name of column %q: %w", c.Name, err))
 		}
 	}
 	return e, e.end()
@@ -56,7 +56,7 @@ func widths(schema *record.Schema) []float64 {
 // end writes the row.
 func (e *encoder) end() error {
 	if e.book.Rows() == workbook.MaxRows {
-		return plugin.Permanent(fmt.Errorf("a sheet has at most %d rows, the first being the names of the columns; set batch_size to %d or less", workbook.MaxRows, workbook.MaxRows-1))
+		return retry.Permanent(fmt.Errorf("a sheet has at most %d rows, the first being the names of the columns; set batch_size to %d or less", workbook.MaxRows, workbook.MaxRows-1))
 	}
 	err := e.book.Row(e.buf)
 	e.buf = e.buf[:0]
@@ -77,7 +77,7 @@ func (e *encoder) Write(b *record.Batch) error {
 			}
 			var err error
 			if e.buf, err = cell(e.buf, row); err != nil {
-				return plugin.Permanent(fmt.Errorf("writing row %d of the sheet, column %q: %w", e.book.Rows()+1, b.Schema.Columns[i].Name, err))
+				return retry.Permanent(fmt.Errorf("writing row %d of the sheet, column %q: %w", e.book.Rows()+1, b.Schema.Columns[i].Name, err))
 			}
 		}
 		if err := e.end(); err != nil {

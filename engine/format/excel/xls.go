@@ -9,7 +9,7 @@ import (
 
 	"seikan/engine/format/biff"
 	"seikan/engine/format/numfmt"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // xls reads an .xls workbook.
@@ -17,9 +17,9 @@ func (b *book) xls(at io.ReaderAt, size int64) error {
 	w, err := biff.Open(at, size)
 	switch {
 	case errors.Is(err, biff.ErrPassword), errors.Is(err, biff.ErrOld):
-		return plugin.Permanent(fmt.Errorf("%w; open it in Excel and save it as .xlsx without a password", err))
+		return retry.Permanent(fmt.Errorf("%w; open it in Excel and save it as .xlsx without a password", err))
 	case err != nil:
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	b.since1904 = w.Since1904
 	known := map[string]*numfmt.Format{}
@@ -30,7 +30,7 @@ func (b *book) xls(at io.ReaderAt, size int64) error {
 		b.sheets = append(b.sheets, sheet{s.Name, s.Hidden, func() (rowReader, error) {
 			cells, err := w.Cells(s)
 			if err != nil {
-				return nil, plugin.Permanent(err)
+				return nil, retry.Permanent(err)
 			}
 			return &sheetBIFF{w, cells}, nil
 		}})

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/numfmt"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Limits for the parts of a workbook that are kept in memory.
@@ -33,13 +33,13 @@ func (b *book) xlsx(at io.ReaderAt, size int64) error {
 	files, err := zip.NewReader(at, size)
 	if err != nil {
 		if errors.Is(err, zip.ErrFormat) {
-			err = plugin.Permanent(fmt.Errorf("it is not an .xlsx workbook: %w", err))
+			err = retry.Permanent(fmt.Errorf("it is not an .xlsx workbook: %w", err))
 		}
 		return err
 	}
 	x := &xlsx{b, files}
 	if err := x.foreign(); err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	main, err := x.target("", "officeDocument")
 	if err != nil {
@@ -74,7 +74,7 @@ func (b *xlsx) open(part string) (io.ReadCloser, error) {
 			return toUTF8(in), nil
 		}
 	}
-	return nil, plugin.Permanent(fmt.Errorf("the workbook has no part %s; it is damaged", part))
+	return nil, retry.Permanent(fmt.Errorf("the workbook has no part %s; it is damaged", part))
 }
 
 // directory parses a small part as a whole.
@@ -91,7 +91,7 @@ func (b *xlsx) directory(part string, into any) error {
 		if limit.N == 0 {
 			err = fmt.Errorf("it is longer than %d MiB", maxDirectory>>20)
 		}
-		return plugin.Permanent(fmt.Errorf("part %s: %w", part, err))
+		return retry.Permanent(fmt.Errorf("part %s: %w", part, err))
 	}
 	return nil
 }
@@ -128,7 +128,7 @@ func (b *xlsx) target(part, kind string) (string, error) {
 		}
 	}
 	if err == nil {
-		err = plugin.Permanent(fmt.Errorf("it is not an .xlsx workbook: it has no %s", kind))
+		err = retry.Permanent(fmt.Errorf("it is not an .xlsx workbook: it has no %s", kind))
 	}
 	return "", err
 }

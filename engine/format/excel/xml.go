@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/delimited"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // token is a kind of XML token.
@@ -287,7 +287,7 @@ func local(name []byte) []byte {
 }
 
 func damaged(err error) error {
-	return plugin.Permanent(fmt.Errorf("the workbook is damaged: %w", err))
+	return retry.Permanent(fmt.Errorf("the workbook is damaged: %w", err))
 }
 
 // appendChars appends the current characters. Line ends become "\n".

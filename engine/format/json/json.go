@@ -10,6 +10,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 var rowField = option.Option{Key: "json_row_field", Type: option.String, Example: "data",
@@ -45,7 +46,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	if declared == nil {
-		return nil, plugin.Permanent(fmt.Errorf(`%s: json needs a schema { fields { name = type } }`, opts.Owner()))
+		return nil, retry.Permanent(fmt.Errorf(`%s: json needs a schema { fields { name = type } }`, opts.Owner()))
 	}
 	rows, _, err := delimited.Project(opts, declared, columns, convert.Options{})
 	if err != nil {

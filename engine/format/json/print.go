@@ -5,6 +5,7 @@ import (
 
 	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 )
 
@@ -34,4 +35,13 @@ func Printer(b *record.Batch, o convert.Options) delimited.RowPrinter {
 	}
 	around[len(parts)] += "}"
 	return delimited.Interleave(parts, around)
+}
+
+// BulkEncoder is a bulk.Sink.Encode that writes each row as an object.
+func BulkEncoder(b *record.Batch) (bulk.Encoder, error) {
+	printRow := Printer(b, convert.Options{})
+	encode := func(dst []byte, row int, _ bool) (bulk.Change, error) {
+		return bulk.Change{Data: printRow(dst, row)}, nil
+	}
+	return encode, nil
 }

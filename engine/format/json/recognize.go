@@ -13,6 +13,7 @@ import (
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Recognize implements plugin.Recognizer. The columns are those of the first rows; see Observe for the others.
@@ -32,7 +33,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	if field != "" {
 		r.Options, r.Notes = []*conf.Field{conf.Entry(rowField.Key, field)}, outerNotes(h, i, field)
 		if i, err = enter(h.Text, i, field); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 		}
 	}
 	names, rows, err := firstRows(h.Text, i)
@@ -47,7 +48,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	case errors.Is(err, convert.ErrJSONEnd) && !h.Last:
 		err = fmt.Errorf("it is longer than %d MiB", delimited.MaxRow>>20)
 	}
-	return nil, plugin.Permanent(fmt.Errorf("%s, first row: %w", f.Name(), err))
+	return nil, retry.Permanent(fmt.Errorf("%s, first row: %w", f.Name(), err))
 }
 
 // hasRow reports whether the start of a file shows how its rows are arranged.

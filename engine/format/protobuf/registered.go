@@ -16,6 +16,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // maxIndexDepth limits how deeply the type of a message may be nested in its schema.
@@ -128,7 +129,7 @@ func newRegistered(ctx context.Context, job plugin.Job, schemas *registry.Regist
 	}
 	file, err := compile(ctx, text, nil)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	w, m, err := of(file, name, table)
 	if err != nil {
@@ -141,7 +142,7 @@ func newRegistered(ctx context.Context, job plugin.Job, schemas *registry.Regist
 func existing(s *registry.Schema, name string, table *record.Schema) (plugin.MessageWriting, error) {
 	file, err := parse(s)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	w, m, err := of(file, name, table)
 	if err != nil {
@@ -154,11 +155,11 @@ func existing(s *registry.Schema, name string, table *record.Schema) (plugin.Mes
 func of(file protoreflect.FileDescriptor, name string, table *record.Schema) (*typed.Writing, protoreflect.MessageDescriptor, error) {
 	m, err := find(file, name)
 	if err != nil {
-		return nil, nil, plugin.Permanent(err)
+		return nil, nil, retry.Permanent(err)
 	}
 	w, err := writing(m, table)
 	if err != nil {
-		return nil, nil, plugin.Permanent(err)
+		return nil, nil, retry.Permanent(err)
 	}
 	return w, m, nil
 }

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/format/typed"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Reading is the plugin.MessageReading of messages that have the number of their schema in front.
@@ -27,7 +28,7 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 		return out, nil
 	}
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("the columns come from the schema registry: %w, or schema", err))
+		return nil, retry.Permanent(fmt.Errorf("the columns come from the schema registry: %w, or schema", err))
 	}
 	latest, err := r.Latest(ctx, name)
 	switch {
@@ -36,7 +37,7 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 	case columns && errors.Is(err, ErrUnknown):
 		return out, nil // the schemas may have other names
 	case errors.Is(err, ErrUnknown):
-		return nil, plugin.Permanent(fmt.Errorf("%w. Set schema or %s", err, subject))
+		return nil, retry.Permanent(fmt.Errorf("%w. Set schema or %s", err, subject))
 	}
 	if err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 	}
 	found, err := typed.Columns(out.latest)
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("schema %q: %w. Set schema to read only other columns", name, err))
+		return nil, retry.Permanent(fmt.Errorf("schema %q: %w. Set schema to read only other columns", name, err))
 	}
 	if out.table == nil {
 		out.table = &record.Schema{Path: record.TablePath{Table: topic}}
@@ -58,11 +59,11 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 func fieldsOf(s *Schema, parse func(*Schema) (Layouts, error)) ([]typed.Field, error) {
 	schema, err := parse(s)
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("schema %d: %w", s.ID, err))
+		return nil, retry.Permanent(fmt.Errorf("schema %d: %w", s.ID, err))
 	}
 	l, _, err := schema.Layout(nil)
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("schema %d: %w", s.ID, err))
+		return nil, retry.Permanent(fmt.Errorf("schema %d: %w", s.ID, err))
 	}
 	return l.Fields(), nil
 }

@@ -91,7 +91,7 @@ func (r *Registry) Add(ctx context.Context, subject string, t sr.SchemaType, tex
 	})
 	var answer *sr.ResponseError
 	if errors.As(err, &answer) && answer.StatusCode == http.StatusConflict {
-		return 0, plugin.Permanent(fmt.Errorf("the columns are incompatible with the earlier versions of the schema %q at %s: %w. Change the columns, or the compatibility of the schema in the registry",
+		return 0, retry.Permanent(fmt.Errorf("the columns are incompatible with the earlier versions of the schema %q at %s: %w. Change the columns, or the compatibility of the schema in the registry",
 			subject, r.url, err))
 	}
 	return id, err
@@ -142,7 +142,7 @@ const maxWait = 20 * time.Second
 // ask sends a request, repeatedly if the registry does not answer.
 func (r *Registry) ask(ctx context.Context, request func() error) error {
 	policy := retry.Outage(nil)
-	policy.Within, policy.Retryable = maxWait, func(err error) bool { return r.patient && !errors.Is(err, ErrUnknown) && !plugin.IsPermanent(err) }
+	policy.Within, policy.Retryable = maxWait, func(err error) bool { return r.patient && !errors.Is(err, ErrUnknown) && !retry.IsPermanent(err) }
 	return policy.Do(ctx, func() error { return r.explain(request()) })
 }
 
@@ -155,15 +155,15 @@ func (r *Registry) explain(err error) error {
 	case !errors.As(err, &answer):
 		return fmt.Errorf("the schema registry at %s does not answer: %w", r.url, err)
 	case answer.StatusCode == http.StatusUnauthorized:
-		return plugin.Permanent(fmt.Errorf("the schema registry at %s refuses the login; check %s and %s", r.url, user, password))
+		return retry.Permanent(fmt.Errorf("the schema registry at %s refuses the login; check %s and %s", r.url, user, password))
 	case answer.StatusCode == http.StatusForbidden:
-		return plugin.Permanent(fmt.Errorf("the user is not authorized to do this at the schema registry at %s: %w", r.url, err))
+		return retry.Permanent(fmt.Errorf("the user is not authorized to do this at the schema registry at %s: %w", r.url, err))
 	case answer.StatusCode == http.StatusNotFound && answer.ErrorCode >= 40400:
 		return ErrUnknown
 	case answer.StatusCode == http.StatusNotFound:
-		return plugin.Permanent(fmt.Errorf("there is no schema registry at %s: %w. The address may need a path, such as /apis/ccompat/v7", r.url, err))
+		return retry.Permanent(fmt.Errorf("there is no schema registry at %s: %w. The address may need a path, such as /apis/ccompat/v7", r.url, err))
 	case answer.StatusCode < 500 && answer.StatusCode != http.StatusTooManyRequests && answer.StatusCode != http.StatusRequestTimeout:
-		return plugin.Permanent(fmt.Errorf("the schema registry at %s: %w", r.url, err))
+		return retry.Permanent(fmt.Errorf("the schema registry at %s: %w", r.url, err))
 	}
 	return fmt.Errorf("the schema registry at %s: %w", r.url, err)
 }

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Rows are the rows of one file, in order.
@@ -100,7 +101,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 
 // reject passes row n of the batch to the task as rejected.
 func (r *reader) reject(ctx context.Context, n int64, err error) error {
-	err = plugin.Permanent(fmt.Errorf("%s, %s: %w", r.file, r.rows.Location(), err))
+	err = retry.Permanent(fmt.Errorf("%s, %s: %w", r.file, r.rows.Location(), err))
 	if r.task.Dirty == nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // numbers returns rows 1 to last, followed by the error end. Every tenth row is invalid.
@@ -78,7 +79,7 @@ func TestRejectedRowFailsTaskWithoutDeadLetters(t *testing.T) {
 	t.Parallel()
 	r := rowwise.New(plugin.Task{}, plugin.Split{}, "f", plugintest.Schema(), &numbers{last: 25, end: io.EOF})
 	defer r.Close()
-	if _, err := r.Next(t.Context()); err == nil || !plugin.IsPermanent(err) {
+	if _, err := r.Next(t.Context()); err == nil || !retry.IsPermanent(err) {
 		t.Errorf("error %v", err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/format/rowwise"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // maxDepth is the maximum nesting of elements.
@@ -134,31 +135,31 @@ func (s *scanner) Next() error {
 		if err == io.EOF {
 			switch {
 			case len(s.path) > 0:
-				return plugin.Permanent(fmt.Errorf("the file ends inside element %s", s.path[len(s.path)-1]))
+				return retry.Permanent(fmt.Errorf("the file ends inside element %s", s.path[len(s.path)-1]))
 			case s.found == 0 && s.decoder.InputOffset() > 0 && !s.began():
-				return plugin.Permanent(errors.New("the file is not xml: it has no element"))
+				return retry.Permanent(errors.New("the file is not xml: it has no element"))
 			}
 			if err := s.check(); err != nil {
-				return plugin.Permanent(err)
+				return retry.Permanent(err)
 			}
 			return io.EOF
 		}
 		if err != nil {
 			var syntax *xml.SyntaxError
 			if errors.As(err, &syntax) || errors.Is(err, rowwise.ErrTooLong) {
-				err = plugin.Permanent(err)
+				err = retry.Permanent(err)
 			}
 			return err
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
 			if err := s.start(t); err != nil {
-				return plugin.Permanent(err)
+				return retry.Permanent(err)
 			}
 		case xml.EndElement:
 			done, err := s.end(t)
 			if err != nil {
-				return plugin.Permanent(err)
+				return retry.Permanent(err)
 			}
 			if done {
 				return nil

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/format/infer"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // element is what all elements with the same path have in common.
@@ -76,7 +77,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	path := strings.Split(tag, "/")
 	rows := root.find(path)
 	if rows == nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: no rows were found; set xml_row_tag to the name of elements with attributes or child elements", f.Name()))
+		return nil, retry.Permanent(fmt.Errorf("%s: no rows were found; set xml_row_tag to the name of elements with attributes or child elements", f.Name()))
 	}
 	out := describe(root, rows, len(path)-1)
 	out.Options = slices.Insert(out.Options, 0, conf.Entry(readRowTag.Key, tag))
@@ -106,7 +107,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 		}
 		if err != nil {
 			if declared {
-				return nil, plugin.Permanent(err)
+				return nil, retry.Permanent(err)
 			}
 			return nil, nil
 		}
@@ -121,7 +122,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 		case xml.StartElement:
 			parent := path[len(path)-1]
 			if len(path) > maxDepth {
-				return nil, plugin.Permanent(fmt.Errorf("elements are nested deeper than %d", maxDepth))
+				return nil, retry.Permanent(fmt.Errorf("elements are nested deeper than %d", maxDepth))
 			}
 			if parent == top && top.count > 0 {
 				return nil, nil
@@ -144,7 +145,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 				}
 			}
 			if names > infer.MaxColumns {
-				return nil, plugin.Permanent(infer.ErrTooWide)
+				return nil, retry.Permanent(infer.ErrTooWide)
 			}
 			path = append(path, e)
 		case xml.EndElement:

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // chunk is the number of bytes to collect before writing.
@@ -47,7 +47,7 @@ func (e *encoder) Write(b *record.Batch) error {
 			}
 			var err error
 			if e.buf, err = escape(e.buf, e.text); err != nil {
-				return plugin.Permanent(fmt.Errorf("writing xml, row %d of the file, column %q: %w", e.rows, c.Name, err))
+				return retry.Permanent(fmt.Errorf("writing xml, row %d of the file, column %q: %w", e.rows, c.Name, err))
 			}
 			if e.attributes {
 				e.buf = append(e.buf, '"')

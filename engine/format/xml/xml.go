@@ -13,6 +13,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Options for xml files.
@@ -57,7 +58,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	if declared == nil {
-		return nil, plugin.Permanent(fmt.Errorf(`%s: xml needs a schema { fields { name = type } }`, opts.Owner()))
+		return nil, retry.Permanent(fmt.Errorf(`%s: xml needs a schema { fields { name = type } }`, opts.Owner()))
 	}
 	tag := opts.String(readRowTag.Key)
 	if tag == "" {
@@ -135,7 +136,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	}
 	for _, c := range schema.Columns {
 		if !isName(c.Name) {
-			return nil, plugin.Permanent(fmt.Errorf("%s: column %q cannot be the name of an xml element or attribute; rename it in a transform", opts.Owner(), c.Name))
+			return nil, retry.Permanent(fmt.Errorf("%s: column %q cannot be the name of an xml element or attribute; rename it in a transform", opts.Owner(), c.Name))
 		}
 	}
 	return w, nil

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // read reads a whole text and returns the valid rows, the errors of the invalid ones and the error of the text.
@@ -149,7 +150,7 @@ func TestMalformedFile(t *testing.T) {
 		"<x>" + strings.Repeat("y", 33<<20):                "longer than 32 MiB",
 	} {
 		_, _, err := read(t, []byte(text), elements, formattest.Schema(t, "id int"), 0)
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "in.xml, ") || !plugin.IsPermanent(err) && want != "klingon" {
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "in.xml, ") || !retry.IsPermanent(err) && want != "klingon" {
 			t.Errorf("%.60q: %v lacks %q", text, err, want)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 
 	"seikan/engine/convert"
-	"seikan/engine/format/json"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -73,12 +72,6 @@ type Sink struct {
 
 // ReplicaOption is accepted by all sinks that SeaTunnel runs for several tables.
 var ReplicaOption = option.Option{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."}
-
-// JSON is a Sink.Encode that writes each row as an object.
-func JSON(b *record.Batch) (Encoder, error) {
-	printRow := json.Printer(b, convert.Options{})
-	return func(dst []byte, row int, _ bool) (Change, error) { return Change{Data: printRow(dst, row)}, nil }, nil
-}
 
 // Texts returns a function that prints the values of a row of b. Nested values are JSON, and bytes are Base64.
 func Texts(b *record.Batch, null string) func(row int) []string {

@@ -56,7 +56,7 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	s := w.tables[table]
 	encode, err := s.Encode(b)
 	if err != nil {
-		return plugin.Permanent(fmt.Errorf("%s: %w", s.Name, err))
+		return retry.Permanent(fmt.Errorf("%s: %w", s.Name, err))
 	}
 	for row := range b.Rows() {
 		kind := b.Kind(row)
@@ -167,7 +167,7 @@ func (w *writer) failures(changes []Change) (again []Change, err error) {
 	for i := range changes {
 		switch c := &changes[i]; {
 		case c.Err == nil:
-		case plugin.IsPermanent(c.Err):
+		case retry.IsPermanent(c.Err):
 			w.rejected = append(w.rejected, *c)
 		default:
 			again, err = append(again, *c), c.Err
@@ -205,7 +205,7 @@ func (w *writer) await(ctx context.Context) (err error) {
 
 func (w *writer) reject(ctx context.Context, c Change) error {
 	b := c.batch
-	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(c.row), Err: plugin.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
+	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(c.row), Err: retry.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
 		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(c.row)}})
 }
 
@@ -232,7 +232,7 @@ func (w *writer) Buffered(table int) int64 { return w.buffered[table] }
 func (w *writer) ChangeSchema(_ context.Context, table int, change *record.SchemaChange) error {
 	s := w.tables[table]
 	if len(s.KeyColumns) > 0 && slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool { return c.Kind == record.ChangeKey }) {
-		return plugin.Permanent(fmt.Errorf("%s: the primary key of %s has changed; copy the table again with the new key", s.Name, change.After.Table()))
+		return retry.Permanent(fmt.Errorf("%s: the primary key of %s has changed; copy the table again with the new key", s.Name, change.After.Table()))
 	}
 	w.task.Log.Warn("the columns of a table have changed; rows that are already in the target keep their old fields", "table", change.After.Table(), "target", s.Name)
 	return nil

@@ -18,7 +18,6 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/retry"
 	"seikan/engine/secret"
 )
@@ -57,7 +56,7 @@ func SameOrigin(a, b *url.URL) bool {
 func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(strings.ReplaceAll(text, " ", "%20"))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, plugin.Permanent(errors.New("invalid URL: expected http://HOST/PATH or https://HOST/PATH"))
+		return nil, retry.Permanent(errors.New("invalid URL: expected http://HOST/PATH or https://HOST/PATH"))
 	}
 	return u, nil
 }
@@ -118,7 +117,7 @@ func readBody(response *http.Response) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", host, err)
 	case len(body) > MaxResponse:
-		return nil, plugin.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", host, MaxResponse>>20))
+		return nil, retry.Permanent(fmt.Errorf("%s: the response exceeds %d MiB; request smaller pages", host, MaxResponse>>20))
 	}
 	return body, nil
 }
@@ -131,7 +130,7 @@ func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response,
 	}
 	request, err := http.NewRequestWithContext(ctx, r.Method, u.String(), bytes.NewReader(r.Body))
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	if r.Body != nil {
 		request.Header.Set("Content-Type", "application/json")
@@ -158,7 +157,7 @@ func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response,
 	if status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status == http.StatusForbidden && pause > 0 {
 		return nil, retry.After(err, pause)
 	}
-	return nil, plugin.Permanent(err)
+	return nil, retry.Permanent(err)
 }
 
 // Mask returns a part of the response to r on one line, and without the secrets of r, so that a message can quote it.

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/java/keystore"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // TLSOptions returns the options that TLS reads.
@@ -75,7 +76,7 @@ func ReadTruststore(job plugin.Job, path, password string) (*x509.CertPool, erro
 // Classify marks TLS errors that a retry cannot fix as permanent.
 func Classify(err error) error {
 	if errors.As(err, new(*tls.CertificateVerificationError)) || errors.As(err, new(x509.UnknownAuthorityError)) || errors.Is(err, http.ErrSchemeMismatch) {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }

@@ -31,6 +31,9 @@ type Error struct {
 // Unwrap returns the error as the file system would give it.
 func (e *Error) Unwrap() error { return &e.PathError }
 
+// IsPermanentError implements retry.PermanentError.
+func (*Error) IsPermanentError() {}
+
 // Of returns the given paths with links resolved, and /proc: it shows the environment of processes,
 // which may hold secrets.
 func Of(paths ...string) Paths { return Paths{{path: "/proc"}}.with(paths, false) }

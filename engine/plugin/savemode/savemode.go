@@ -75,7 +75,7 @@ func (m Modes) apply(ctx context.Context) error {
 	case err != nil:
 		return err
 	case !exists && m.schema == ErrorIfMissing:
-		return plugin.Permanent(errors.New("the target does not exist, and schema_save_mode is " + ErrorIfMissing))
+		return retry.Permanent(errors.New("the target does not exist, and schema_save_mode is " + ErrorIfMissing))
 	case !exists && m.schema != Ignore:
 		return m.target.Create(ctx)
 	case m.schema == Recreate:
@@ -84,7 +84,7 @@ func (m Modes) apply(ctx context.Context) error {
 		}
 		return m.target.Create(ctx)
 	case hasRows && m.data == ErrorIfData:
-		return plugin.Permanent(errors.New("the target has data, and data_save_mode is " + ErrorIfData))
+		return retry.Permanent(errors.New("the target has data, and data_save_mode is " + ErrorIfData))
 	case hasRows && m.data == DropData:
 		return m.target.Truncate(ctx)
 	}

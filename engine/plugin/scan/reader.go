@@ -10,6 +10,7 @@ import (
 	"seikan/engine/clock"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Item is the text of one row, or of several if its format allows that.
@@ -107,7 +108,7 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 		if keep[i] = reason == nil; keep[i] {
 			continue
 		}
-		if err := r.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: plugin.Permanent(reason), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}); err != nil {
+		if err := r.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(reason), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}); err != nil {
 			return nil, err
 		}
 	}
@@ -159,7 +160,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 			continue
 		}
 		r.split.At.Rows++
-		row := plugin.DirtyRow{Raw: item.Text, Err: plugin.Permanent(fmt.Errorf("%s: %w", item.Where, item.Err)), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}
+		row := plugin.DirtyRow{Raw: item.Text, Err: retry.Permanent(fmt.Errorf("%s: %w", item.Where, item.Err)), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}
 		if err := r.task.Dirty(ctx, row); err != nil {
 			b.Release()
 			return nil, err

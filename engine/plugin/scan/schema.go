@@ -18,10 +18,10 @@ import (
 
 	"seikan/engine/convert"
 	"seikan/engine/format/infer"
-	"seikan/engine/job"
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
 )
 
 // defaultTable is SeaTunnel's name for a table without one.
@@ -37,7 +37,7 @@ func Declared(opts *option.Values) (*record.Schema, error) {
 	if !opts.Given("schema") {
 		return nil, nil
 	}
-	table, err := job.ParseSchema(opts.Tree("schema"))
+	table, err := schemaconf.ParseSchema(opts.Tree("schema"))
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (s *Source) Enumerator(_ context.Context, task plugin.Task, state *plugin.S
 	e := &enumerator{source: s, task: task}
 	if state != nil {
 		if err := json.Unmarshal(state.Data, e); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("invalid state of the source: %w", err))
+			return nil, retry.Permanent(fmt.Errorf("invalid state of the source: %w", err))
 		}
 	}
 	if s.OnlyNew && task.History != nil {
@@ -90,7 +90,7 @@ func (s *Source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, err
 	return plugin.SequentialReader(func(ctx context.Context, split plugin.Split) (plugin.SplitReader, error) {
 		i := slices.IndexFunc(s.Readings, func(r plugin.MessageReading) bool { return r.Schema().Table() == split.Table })
 		if i < 0 {
-			return nil, plugin.Permanent(fmt.Errorf("the checkpoint has the table %s, which the job no longer reads", split.Table))
+			return nil, retry.Permanent(fmt.Errorf("the checkpoint has the table %s, which the job no longer reads", split.Table))
 		}
 		decoder, err := s.Readings[i].Decoder()
 		if err != nil {

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/transform/transformtest"
 )
 
@@ -94,7 +95,7 @@ func TestAServiceThatRefusesFailsTheJob(t *testing.T) {
 	input := transformtest.Schema(t, "a string")
 	tr := transformtest.MustOpen(t, "Embedding", input, "model_provider = LOCAL\nmodel = m\napi_path = \""+s.URL+"\"\nvectorization_fields { v = a }")
 	_, err := tr.Apply(t.Context(), plugintest.Task(t, 1), transformtest.Batch(t, input, `[{"a": "x"}]`))
-	if err == nil || !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "404") {
+	if err == nil || !retry.IsPermanent(err) || !strings.Contains(err.Error(), "404") {
 		t.Error(err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/retry"
 	"seikan/engine/transform/transformtest"
 )
 
@@ -62,7 +63,7 @@ func TestRealModelLosesNoRow(t *testing.T) {
 		t.Errorf("%d rows came out, rejected %q", out.Rows(), rejected)
 	}
 	for want, options := range map[string]string{"check api_key": options(e["MODELS_CHAT"], "wrong"), "'nobody' not found": options("nobody", e["MODELS_KEY"])} {
-		if _, err := transformtest.MustOpen(t, "LLM", input, options).Apply(t.Context(), task, in); !plugin.IsPermanent(err) || !strings.Contains(err.Error(), want) {
+		if _, err := transformtest.MustOpen(t, "LLM", input, options).Apply(t.Context(), task, in); !retry.IsPermanent(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, expected %q", err, want)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/conf"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Each splits n items into requests of at most size items and calls ask for each range [from, to), several at a time.
@@ -73,7 +73,7 @@ func (c *Client) Answer(ctx context.Context, prompt, input string, several bool)
 	if c.parse != nil {
 		found, err := c.parse.Find(answer)
 		if err != nil {
-			return "", plugin.Permanent(fmt.Errorf("looking for custom_response_parse in the response of %s: %w: %s", c, err, c.excerpt(answer)))
+			return "", retry.Permanent(fmt.Errorf("looking for custom_response_parse in the response of %s: %w: %s", c, err, c.excerpt(answer)))
 		}
 		return firstText(found), nil
 	}
@@ -87,7 +87,7 @@ func (c *Client) Answer(ctx context.Context, prompt, input string, several bool)
 		} `json:"choices"`
 	}
 	if err := json.Unmarshal(answer, &found); err != nil || len(found.Choices) == 0 {
-		return "", plugin.Permanent(fmt.Errorf("the response of %s has no choices[0].message.content: %s", c, c.excerpt(answer)))
+		return "", retry.Permanent(fmt.Errorf("the response of %s has no choices[0].message.content: %s", c, c.excerpt(answer)))
 	}
 	choice := found.Choices[0]
 	if choice.Message.Content == "" {
@@ -165,7 +165,7 @@ func (c *Client) Embed(ctx context.Context, inputs []string) ([][]float32, error
 		return nil, Refuse(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
 	}
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
+		return nil, retry.Permanent(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
 	}
 	return vectors, nil
 }

@@ -17,7 +17,7 @@ import (
 	"seikan/engine/clock"
 	"seikan/engine/conf"
 	"seikan/engine/java/jsonpath"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 const (
@@ -76,7 +76,7 @@ func (c *Client) post(ctx context.Context, body []byte, several bool) ([]byte, e
 		pause := f.pauseAfter(try)
 		switch {
 		case pause > maxLimited:
-			return nil, plugin.Permanent(fmt.Errorf("%w; it accepts requests again in %s, and the longest wait is %s", f.error, pause.Round(time.Second), maxLimited))
+			return nil, retry.Permanent(fmt.Errorf("%w; it accepts requests again in %s, and the longest wait is %s", f.error, pause.Round(time.Second), maxLimited))
 		case f.kind == limited:
 			c.pace.hold(c.log, pause, err)
 		default:

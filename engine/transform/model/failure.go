@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // kind says what can be done about a request that failed.
@@ -123,7 +123,7 @@ func (f failure) verdict(several bool) error {
 	case f.kind == refused, f.kind == slow && several:
 		return Refuse(f.error)
 	case f.kind == hopeless:
-		return plugin.Permanent(f.error)
+		return retry.Permanent(f.error)
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 
 	"seikan/engine/conf"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func client(t *testing.T, task Task, options string) (*Client, error) {
@@ -132,7 +132,7 @@ func TestAWrongQianfanKeyFailsAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := m.Embed(t.Context(), []string{"x", "y"}); !plugin.IsPermanent(err) || !strings.Contains(err.Error(), "invalid_client") || strings.Contains(err.Error(), "ak") {
+	if _, err := m.Embed(t.Context(), []string{"x", "y"}); !retry.IsPermanent(err) || !strings.Contains(err.Error(), "invalid_client") || strings.Contains(err.Error(), "ak") {
 		t.Error(err)
 	}
 	if len(s.requests) != 2 || !strings.HasPrefix(s.requests[1], "/tok") { // GET, then POST
@@ -149,7 +149,7 @@ func TestWhatCannotHealIsNotTriedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = m.Answer(t.Context(), "p", "in", false)
-		if err == nil || !plugin.IsPermanent(err) || len(s.requests) != 1 {
+		if err == nil || !retry.IsPermanent(err) || len(s.requests) != 1 {
 			t.Errorf("%s: %d requests, %v", answer, len(s.requests), err)
 		}
 		if strings.Contains(fmt.Sprint(err), "sekret") {

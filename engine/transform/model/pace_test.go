@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"seikan/engine/clock"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // transport is a service without a network, for tests with a fake clock. It returns a status, headers ("name: value") and
@@ -264,7 +264,7 @@ func TestOneRefusedItemIsRejectedAlone(t *testing.T) {
 	if err := m.Each(t.Context(), 1000, 100, refuse, func(int, error) error { calls++; return limit }); !errors.Is(err, limit) || calls > 4 {
 		t.Errorf("%d rows were rejected beyond the limit: %v", calls, err)
 	}
-	if err := m.Each(t.Context(), 8, 8, func(context.Context, int, int) error { calls++; return plugin.Permanent(limit) }, nil); !plugin.IsPermanent(err) {
+	if err := m.Each(t.Context(), 8, 8, func(context.Context, int, int) error { calls++; return retry.Permanent(limit) }, nil); !retry.IsPermanent(err) {
 		t.Error(err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/expr"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // transform is a compiled statement.
@@ -171,7 +172,7 @@ func (r *badRows) origins(n int) []int {
 
 // dirty rejects row i of the input.
 func (r *badRows) dirty(ctx context.Context, i int, err error) error {
-	err = plugin.Permanent(err)
+	err = retry.Permanent(err)
 	if r.task.Dirty == nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // NewCapture is cdc.NewCapture for the tables of a connection.
@@ -89,7 +90,7 @@ func ChooseTables(ctx context.Context, conn *jdbc.Connection, opts *option.Value
 		}
 	}
 	if len(out) == 0 {
-		return nil, plugin.Permanent(fmt.Errorf("none of the %d tables in %s matches table-pattern %s", len(names), conn.Shown(), text))
+		return nil, retry.Permanent(fmt.Errorf("none of the %d tables in %s matches table-pattern %s", len(names), conn.Shown(), text))
 	}
 	return out, nil
 }

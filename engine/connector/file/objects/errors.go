@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage"
 	"seikan/storage/open"
 	"seikan/storage/transfer"
@@ -25,18 +25,18 @@ func (s *System) wrap(err error) error {
 	case errors.Is(err, storage.ErrExist):
 		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrExist}
 	case errors.Is(err, transfer.ErrTruncated):
-		return plugin.Permanent(fmt.Errorf("%s: %w", where, failed.Err))
+		return retry.Permanent(fmt.Errorf("%s: %w", where, failed.Err))
 	case failed.Hint == "":
 		return fmt.Errorf("%s: %w", where, failed.Err)
 	}
 	err = fmt.Errorf("%s: %w (%s)", where, failed.Err, s.names.Replace(failed.Hint))
 	if failed.Denied {
-		return plugin.Permanent(denied{fmt.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)", where, failed.Err)})
+		return retry.Permanent(denied{fmt.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)", where, failed.Err)})
 	}
 	if open.IsTransient(failed.Err) || errors.Is(err, context.Canceled) {
 		return err
 	}
-	return plugin.Permanent(err)
+	return retry.Permanent(err)
 }
 
 // denied is a missing permission.

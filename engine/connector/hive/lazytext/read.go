@@ -19,6 +19,7 @@ import (
 	"seikan/engine/format/rowwise"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Reading reads the files of a table. As in Hive, missing fields at the end of a row are null. Invalid and extra fields reject the row.
@@ -56,7 +57,7 @@ func (r Reading) Cut(ctx context.Context, f plugin.File, target int64) ([]plugin
 // Open reads the columns of schema, which are among Columns, from a range.
 func (r Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split, f plugin.File, piece plugin.Range, schema *record.Schema) (plugin.SplitReader, error) {
 	if err := r.checkDepth(schema); err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	l := &lines{Dialect: r.Dialect, end: piece.To, skip: r.HeaderLines, fields: make([][]byte, len(r.Columns))}
 	for _, c := range schema.Columns {
@@ -121,7 +122,7 @@ func (l *lines) Next() error {
 	for l.end < 0 || l.next < l.end {
 		switch found, err := l.scanner.Scan(), l.scanner.Err(); { // after an error, Scan returns an incomplete line
 		case errors.Is(err, bufio.ErrTooLong):
-			return plugin.Permanent(fmt.Errorf("the next row is longer than %d MiB", delimited.MaxRow>>20))
+			return retry.Permanent(fmt.Errorf("the next row is longer than %d MiB", delimited.MaxRow>>20))
 		case err != nil:
 			return err
 		case !found:

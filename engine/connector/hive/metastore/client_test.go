@@ -12,7 +12,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/ports"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 func expect(t *testing.T, err, want error) {
@@ -96,10 +96,10 @@ func TestClient(t *testing.T) {
 		for _, protection := range []string{"", "authentication", "integrity", "privacy"} {
 			expect(t, list(env["HIVE_PRINCIPAL"], map[string]string{"hadoop.rpc.protection": protection}), nil)
 		}
-		if err := list("stranger", nil); !plugin.IsPermanent(err) {
+		if err := list("stranger", nil); !retry.IsPermanent(err) {
 			t.Errorf("an unknown user: %v", err)
 		}
-		if err := list(env["HIVE_PRINCIPAL"], map[string]string{"hive.metastore.kerberos.principal": "other/_HOST@PARTS"}); !plugin.IsPermanent(err) {
+		if err := list(env["HIVE_PRINCIPAL"], map[string]string{"hive.metastore.kerberos.principal": "other/_HOST@PARTS"}); !retry.IsPermanent(err) {
 			t.Errorf("an unknown service: %v", err)
 		}
 		if err := list("", nil); err == nil || !strings.Contains(err.Error(), "kerberos_principal") {

@@ -18,7 +18,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/krberror"
 	"github.com/jcmturner/gokrb5/v8/spnego"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage/kerberos"
 )
 
@@ -38,11 +38,11 @@ type securityContext struct {
 func initiate(c Config, host string) (*securityContext, error) {
 	conf, err := kerberos.LoadConfig(cmp.Or(c.Krb5, os.Getenv("KRB5_CONFIG"), "/etc/krb5.conf"))
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	keys, err := kerberos.LoadKeytab(c.Keytab)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	name, realm, _ := strings.Cut(c.Principal, "@")
 	client := krb.NewWithKeytab(name, cmp.Or(realm, conf.LibDefaults.DefaultRealm), keys, conf, krb.DisablePAFXFAST(true))
@@ -77,7 +77,7 @@ func classify(err error) error {
 	if strings.Contains(err.Error(), krberror.NetworkingError) {
 		return err
 	}
-	return plugin.Permanent(err)
+	return retry.Permanent(err)
 }
 
 // Flags of a wrap token.

@@ -8,7 +8,7 @@ import (
 	"net"
 	"strings"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage/interrupt"
 )
 
@@ -70,7 +70,7 @@ func chooseLayer(offered byte, allowed string) (byte, error) {
 			return layer, nil
 		}
 	}
-	return 0, plugin.Permanent(fmt.Errorf("the server does not offer hadoop.rpc.protection = %q; use the server's setting", allowed))
+	return 0, retry.Permanent(fmt.Errorf("the server does not offer hadoop.rpc.protection = %q; use the server's setting", allowed))
 }
 
 func (s *saslStream) negotiate(request []byte, want byte) ([]byte, error) {

@@ -18,13 +18,13 @@ import (
 
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Errors to test for with errors.Is.
 var (
 	// ErrNotFound means that a table does not exist. It is permanent.
-	ErrNotFound = plugin.Permanent(errors.New("the table does not exist"))
+	ErrNotFound = retry.Permanent(errors.New("the table does not exist"))
 	// ErrConflict means that another writer has changed or created the table first.
 	ErrConflict = errors.New("another writer has changed the table")
 )
@@ -134,7 +134,7 @@ func read(ctx context.Context, c Catalog, files *fileio.Files, name Name, locati
 	}
 	m, invalid := Parse(data)
 	if err = cmp.Or(err, invalid); err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", location, err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", location, err))
 	}
 	return &Table{Metadata: m, Name: name, Catalog: c, Files: files, metadataLocation: location}, nil
 }

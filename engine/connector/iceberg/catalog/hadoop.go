@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 	"seikan/storage"
 )
 
@@ -103,7 +103,7 @@ func (h *hadoop) search(ctx context.Context, n Name) (string, error) {
 	}
 	last := slices.MaxFunc(names, func(a, b string) int { return versionOf(a, "v") - versionOf(b, "v") })
 	if versionOf(last, "v") == 0 {
-		return "", plugin.Permanent(fmt.Errorf("%s belongs to a REST, Hive or other catalog; connect to that catalog", h.dir(n)))
+		return "", retry.Permanent(fmt.Errorf("%s belongs to a REST, Hive or other catalog; connect to that catalog", h.dir(n)))
 	}
 	return h.dir(n) + "/metadata/" + last, nil
 }
@@ -123,7 +123,7 @@ func (h *hadoop) create(ctx context.Context, location string, data []byte) error
 	err := h.files.CreateIfAbsent(ctx, location, data)
 	if errors.Is(err, storage.ErrNotSupported) {
 		if !h.unsafe {
-			return plugin.Permanent(fmt.Errorf("%s has no atomic create-if-absent, so two writers of a Hadoop catalog could lose a commit; "+
+			return retry.Permanent(fmt.Errorf("%s has no atomic create-if-absent, so two writers of a Hadoop catalog could lose a commit; "+
 				"use a REST or Hive catalog, or set allow_unsafe_commits = true if this job is the only writer", h.warehouse))
 		}
 		if found, err := h.files.Exists(ctx, location); found || err != nil {
@@ -143,7 +143,7 @@ func (h *hadoop) hint(ctx context.Context, n Name, version int) error {
 
 func (h *hadoop) Commit(ctx context.Context, base *Table, u *Update) (*Table, error) {
 	if !fileio.Contains(h.dir(base.Name), base.Location+"/") {
-		return nil, plugin.Permanent(fmt.Errorf("the table is in %s, but its files are in %s; a moved or copied table cannot be changed", h.dir(base.Name), base.Location))
+		return nil, retry.Permanent(fmt.Errorf("the table is in %s, but its files are in %s; a moved or copied table cannot be changed", h.dir(base.Name), base.Location))
 	}
 	version, codec := versionOf(base.metadataLocation, "v")+1, ""
 	if strings.EqualFold(base.Properties["write.metadata.compression-codec"], "gzip") { // all writers must compete for the same name

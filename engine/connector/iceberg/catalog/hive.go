@@ -16,7 +16,7 @@ import (
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/fileio"
 	"seikan/engine/fault"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // hive keeps the location of each table's metadata in a Hive metastore, and replaces it under a lock.
@@ -44,7 +44,7 @@ func (h *hive) entry(ctx context.Context, n Name) (*metastore.Table, error) {
 	if errors.Is(err, metastore.ErrNotFound) {
 		return nil, ErrNotFound
 	} else if err == nil && !strings.EqualFold(t.Parameters["table_type"], "iceberg") {
-		err = plugin.Permanent(errors.New("this is not an Iceberg table; use the Hive connector"))
+		err = retry.Permanent(errors.New("this is not an Iceberg table; use the Hive connector"))
 	}
 	return t, err
 }
@@ -76,7 +76,7 @@ func classify(err error) error {
 	case errors.Is(err, metastore.ErrExists):
 		return ErrConflict
 	case errors.Is(err, metastore.ErrInvalid):
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }

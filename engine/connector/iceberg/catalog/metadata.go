@@ -13,7 +13,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Names that Iceberg defines.
@@ -184,7 +184,7 @@ func (m *Metadata) KeyFields(ids []int) ([]ice.NestedField, error) {
 		}
 	}
 	if len(ids) == 0 || slices.ContainsFunc(out, func(f ice.NestedField) bool { return f.Type == nil }) {
-		return nil, plugin.Permanent(fmt.Errorf("the key has the field IDs %v, but only top-level columns that are not nested can identify a row", ids))
+		return nil, retry.Permanent(fmt.Errorf("the key has the field IDs %v, but only top-level columns that are not nested can identify a row", ids))
 	}
 	return out, nil
 }

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 // rest is a client of Iceberg's REST catalog API.
@@ -69,7 +69,7 @@ func (r *rest) login(ctx context.Context) (http.Header, ice.Properties, error) {
 		}
 		var given struct{ Defaults, Overrides ice.Properties }
 		if err := r.send(ctx, request, &given); endpoint.Status(err) == http.StatusNotFound {
-			return nil, nil, plugin.Permanent(fmt.Errorf("no catalog was found; check uri and warehouse: %v", err))
+			return nil, nil, retry.Permanent(fmt.Errorf("no catalog was found; check uri and warehouse: %v", err))
 		} else if err != nil {
 			return nil, nil, err
 		}
@@ -103,7 +103,7 @@ func (r *rest) refresh(ctx context.Context) (err error) {
 	r.token, err = c.Token(context.WithValue(ctx, oauth2.HTTPClient, r.HTTP))
 	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok { // its text may repeat the secret
 		if err = fmt.Errorf("the OAuth server answered %s; check credential and scope", refused.Response.Status); refused.Response.StatusCode < http.StatusTooManyRequests {
-			return plugin.Permanent(err)
+			return retry.Permanent(err)
 		}
 	}
 	return err
@@ -112,7 +112,7 @@ func (r *rest) refresh(ctx context.Context) (err error) {
 func (r *rest) send(ctx context.Context, request endpoint.Request, result any) error {
 	response, err := request.Send(ctx, r.HTTP)
 	if err == nil && result != nil && json.Unmarshal(response.Body, result) != nil {
-		return plugin.Permanent(errors.New("the response is not that of an Iceberg REST catalog; check uri"))
+		return retry.Permanent(errors.New("the response is not that of an Iceberg REST catalog; check uri"))
 	}
 	return err
 }
@@ -134,7 +134,7 @@ func (r *rest) call(ctx context.Context, method, path string, body, result any) 
 		err = ErrConflict
 	case http.StatusUnauthorized, 419: // the token has expired early
 		if r.mu.Lock(); r.token != nil {
-			r.token, err = nil, plugin.Transient(err)
+			r.token, err = nil, retry.Transient(err)
 		}
 		r.mu.Unlock()
 	}
@@ -182,7 +182,7 @@ func (r *rest) Load(ctx context.Context, n Name) (*Table, error) {
 	}
 	m, err := Parse(loaded.Metadata)
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	properties := merged(session, loaded.Config)
 	for _, c := range loaded.Credentials {

@@ -10,7 +10,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 	"github.com/google/uuid"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 type object = map[string]any
@@ -97,7 +97,7 @@ func (u *Update) apply(m *Metadata, location string) (data []byte, old []string,
 	}
 	out["metadata-log"] = log
 	data, failed := json.Marshal(out)
-	return data, old, plugin.Permanent(cmp.Or(err, failed))
+	return data, old, retry.Permanent(cmp.Or(err, failed))
 }
 
 func (u *Update) expire(m *Metadata, out object) {

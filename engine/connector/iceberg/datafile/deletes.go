@@ -10,7 +10,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/catalog"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // maxEqualityDeletes limits the keys that a Deletes holds in memory, at about 50 bytes each.
@@ -106,7 +106,7 @@ func (d *Deletes) addPositions(ctx context.Context, f, data *File, to *Positions
 
 func (d *Deletes) loadKeys(ctx context.Context, f *File, group string, fields []ice.NestedField) error {
 	if d.held += f.Rows; d.held > maxEqualityDeletes {
-		return plugin.Permanent(fmt.Errorf("more than %d equality deletes apply to one partition; compact the table first", maxEqualityDeletes))
+		return retry.Permanent(fmt.Errorf("more than %d equality deletes apply to one partition; compact the table first", maxEqualityDeletes))
 	}
 	if d.keys[group] == nil {
 		d.keys[group] = map[Key]int64{}

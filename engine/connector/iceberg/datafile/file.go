@@ -9,7 +9,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // File describes a data or delete file. Checkpoints store it as JSON. Maps are by field ID, and their values are for Decode.
@@ -46,7 +46,7 @@ func FromEntry(e ice.ManifestEntry, columns []int) (*File, error) {
 		}
 		var err error
 		if f.Partition[id], err = appendValue([]byte{}, v); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Path, err))
+			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Path, err))
 		}
 	}
 	if len(columns) > 0 {

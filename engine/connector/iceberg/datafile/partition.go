@@ -10,8 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Partition is a subset of the rows of a batch.
@@ -33,7 +33,7 @@ func CheckSpec(spec ice.PartitionSpec, fields []ice.NestedField) error {
 	for _, f := range spec.Fields() {
 		_, unknown := f.Transform.(ice.UnknownTransform)
 		if i := Index(fields, f.SourceID()); !f.Transform.Equals(ice.VoidTransform{}) && (unknown || i < 0 || !f.Transform.CanTransform(fields[i].Type)) {
-			return plugin.Permanent(fmt.Errorf("cannot compute the partition field %s: %s needs a top-level column of a suitable type", f.Name, f.Transform))
+			return retry.Permanent(fmt.Errorf("cannot compute the partition field %s: %s needs a top-level column of a suitable type", f.Name, f.Transform))
 		}
 	}
 	fixed := map[string]bool{} // iceberg-go gives these types one name in Avro
@@ -43,7 +43,7 @@ func CheckSpec(spec ice.PartitionSpec, fields []ice.NestedField) error {
 		}
 	}
 	if len(fixed) > 1 {
-		return plugin.Permanent(errors.New("partition values of two different decimal or fixed types are not supported; use bucket for one of them"))
+		return retry.Permanent(errors.New("partition values of two different decimal or fixed types are not supported; use bucket for one of them"))
 	}
 	return nil
 }
@@ -68,7 +68,7 @@ func Divide(spec ice.PartitionSpec, fields []ice.NestedField, columns []arrow.Ar
 			if v := Transform(transforms[i], Value(fields[source].Type, columns[source], int(row))); v != nil {
 				start := len(key) + 1
 				if key, err = appendValue(append(key, 1), v); err != nil {
-					return nil, plugin.Permanent(err)
+					return nil, retry.Permanent(err)
 				}
 				values[i] = key[start:]
 			}

@@ -15,6 +15,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Positions is a set of rows of a data file.
@@ -36,7 +37,7 @@ func ReadPositions(ctx context.Context, t *catalog.Table, f *File) (map[string]*
 			return nil, err
 		}
 		if out[f.Target], err = dv.DeserializeDV(data, f.Rows); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("%s: %w", f.Path, err))
+			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Path, err))
 		}
 		return out, nil
 	}

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/parquet"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Reader reads some fields of a Parquet file.
@@ -49,7 +50,7 @@ func (i input) OpenAt(ctx context.Context) (plugin.ReaderAtCloser, error) {
 // Open opens a file. A field that it lacks has its partition value or its initial default. ctx must last until Close.
 func Open(ctx context.Context, t *catalog.Table, f *File, fields []ice.NestedField) (*Reader, error) {
 	if f.Format != ice.ParquetFile {
-		return nil, plugin.Permanent(fmt.Errorf("%s has the format %s, but only Parquet is supported; rewrite the table's data files", f.Path, f.Format))
+		return nil, retry.Permanent(fmt.Errorf("%s has the format %s, but only Parquet is supported; rewrite the table's data files", f.Path, f.Format))
 	}
 	source, err := columnar.OpenSource(ctx, "parquet", input{files: t.Files, path: f.Path})
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 
 	"seikan/engine/codec/parquet"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 var primitives = []struct {
@@ -100,7 +100,7 @@ func Column(f ice.NestedField) (c fit.Column, _ error) {
 			}
 		}
 		if c.Type.Kind == record.Null {
-			return c, plugin.Permanent(fmt.Errorf("column %s has the unsupported type %s", f.Name, t))
+			return c, retry.Permanent(fmt.Errorf("column %s has the unsupported type %s", f.Name, t))
 		}
 	}
 	if c.Name, c.Declared, c.NotNull = f.Name, f.Type.String(), f.Required; f.Required {

@@ -14,8 +14,8 @@ import (
 	ice "github.com/apache/iceberg-go"
 	"github.com/google/uuid"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // appendValue encodes a partition value. Numbers take eight bytes, so that a type promotion does not change the encoding.
@@ -124,7 +124,7 @@ func Parse(f ice.NestedField, text string) (arrow.Array, error) {
 	}
 	b := array.NewStringBuilder(memory.DefaultAllocator)
 	b.Append(text)
-	value, _ := c.Convert(b.NewArray(), record.Of(record.String), func(_ int, rejected error) { err = plugin.Permanent(rejected) })
+	value, _ := c.Convert(b.NewArray(), record.Of(record.String), func(_ int, rejected error) { err = retry.Permanent(rejected) })
 	return value, err
 }
 
@@ -137,11 +137,11 @@ func Default(f ice.NestedField, value any) (arrow.Array, error) {
 	text := fmt.Sprint(value)
 	switch {
 	case c.Children != nil:
-		return nil, plugin.Permanent(fmt.Errorf("the default of column %s is not supported", f.Name))
+		return nil, retry.Permanent(fmt.Errorf("the default of column %s is not supported", f.Name))
 	case c.Type.Kind == record.Bytes:
 		data, err := hex.DecodeString(text)
 		if text = string(data); err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("the default of column %s: %w", f.Name, err))
+			return nil, retry.Permanent(fmt.Errorf("the default of column %s: %w", f.Name, err))
 		}
 	}
 	return Parse(f, text)

@@ -15,8 +15,8 @@ import (
 	"seikan/engine/codec/parquet"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 var codecs = map[string]parquet.Codec{"zstd": parquet.Zstd, "snappy": parquet.Snappy, "gzip": parquet.Gzip, "brotli": parquet.Brotli,
@@ -41,13 +41,13 @@ func Create(ctx context.Context, t *catalog.Table, f File, fields []ice.NestedFi
 	name := t.Properties.Get("write.parquet.compression-codec", "zstd")
 	codec, known := codecs[strings.ToLower(name)]
 	if !known {
-		return nil, plugin.Permanent(fmt.Errorf("write.parquet.compression-codec is %q; expected one of %s", name, slices.Sorted(maps.Keys(codecs))))
+		return nil, retry.Permanent(fmt.Errorf("write.parquet.compression-codec is %q; expected one of %s", name, slices.Sorted(maps.Keys(codecs))))
 	}
 	if w.schema, err = Schema(fields); err == nil {
 		w.Writer, err = parquet.NewWriter(w.out, w.schema, parquet.Options{Codec: codec, Message: "table", Fields: parquetFields(fields),
 			Fastest: t.Properties.GetInt("write.parquet.compression-level", 1) <= 1})
 	}
-	return w, plugin.Permanent(err)
+	return w, retry.Permanent(err)
 }
 
 // Write adds rows. The columns have the types that Schema returns.

@@ -10,6 +10,7 @@ import (
 	"path"
 
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // MaxRead is the size limit of a file that is read whole, such as a manifest.
@@ -22,7 +23,7 @@ func (f *Files) do(ctx context.Context, location string, operation func(sys syst
 		err = operation(sys, path)
 	}
 	if errors.Is(err, fs.ErrPermission) {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return err
 }
@@ -45,7 +46,7 @@ func (f *Files) Read(ctx context.Context, location string) (data []byte, err err
 		}
 		defer r.Close()
 		if data, err = io.ReadAll(io.LimitReader(r, MaxRead)); len(data) == MaxRead {
-			return plugin.Permanent(fmt.Errorf("%s exceeds %d MiB; expire snapshots or rewrite the manifests", location, MaxRead>>20))
+			return retry.Permanent(fmt.Errorf("%s exceeds %d MiB; expire snapshots or rewrite the manifests", location, MaxRead>>20))
 		}
 		return err
 	})

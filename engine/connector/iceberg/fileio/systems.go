@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/file"
 	"seikan/engine/connector/file/hadoop"
 	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // system is the part of a file.System that tables need.
@@ -90,7 +91,7 @@ func Contains(dir, location string) bool {
 func (f *Files) resolve(ctx context.Context, location string) (_ system, path string, err error) {
 	l := hadoop.ParseLocation(f.Qualify(location))
 	if l.IsLocal() && l.Authority != "" && l.Authority != "localhost" {
-		return nil, "", plugin.Permanent(fmt.Errorf("%s is not a local path; write file:///PATH", location))
+		return nil, "", retry.Permanent(fmt.Errorf("%s is not a local path; write file:///PATH", location))
 	}
 	key := fmt.Sprintln(l.Scheme, l.Authority, f.overrides)
 	f.mu.Lock()
@@ -107,7 +108,7 @@ func (f *Files) resolve(ctx context.Context, location string) (_ system, path st
 		sys, err = settings.Open(ctx, l)
 	}
 	if err != nil {
-		return nil, "", plugin.Permanent(fmt.Errorf("open %s with the settings of hadoop.config: %w", location, err))
+		return nil, "", retry.Permanent(fmt.Errorf("open %s with the settings of hadoop.config: %w", location, err))
 	}
 	if len(f.open) == maxSystems {
 		clear(f.open)

@@ -13,7 +13,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Manifests returns the manifests of a snapshot, and none for nil.
@@ -22,7 +22,7 @@ func Manifests(ctx context.Context, t *catalog.Table, s *catalog.Snapshot) ([]ic
 		return nil, nil
 	}
 	if s.ManifestList == "" {
-		return nil, plugin.Permanent(fmt.Errorf("snapshot %d has no manifest list; rewrite the table's manifests", s.ID))
+		return nil, retry.Permanent(fmt.Errorf("snapshot %d has no manifest list; rewrite the table's manifests", s.ID))
 	}
 	data, err := t.Files.Read(ctx, s.ManifestList)
 	if err != nil {
@@ -33,7 +33,7 @@ func Manifests(ctx context.Context, t *catalog.Table, s *catalog.Snapshot) ([]ic
 		err = checkComplete(s, list)
 	}
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", s.ManifestList, err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", s.ManifestList, err))
 	}
 	return list, nil
 }
@@ -54,7 +54,7 @@ func Entries(ctx context.Context, t *catalog.Table, m ice.ManifestFile, columns 
 	}
 	r, err := ice.NewManifestReader(m, bytes.NewReader(data))
 	if err != nil {
-		return plugin.Permanent(fmt.Errorf("%s: %w", m.FilePath(), err))
+		return retry.Permanent(fmt.Errorf("%s: %w", m.FilePath(), err))
 	}
 	defer r.Close()
 	for n := int32(0); ; n++ {
@@ -62,7 +62,7 @@ func Entries(ctx context.Context, t *catalog.Table, m ice.ManifestFile, columns 
 		if errors.Is(err, io.EOF) && n >= m.AddedDataFiles()+m.ExistingDataFiles() {
 			return nil
 		} else if err != nil {
-			return plugin.Permanent(fmt.Errorf("%s is damaged: %v", m.FilePath(), err))
+			return retry.Permanent(fmt.Errorf("%s is damaged: %v", m.FilePath(), err))
 		}
 		f, err := datafile.FromEntry(entry, columns)
 		if err == nil {

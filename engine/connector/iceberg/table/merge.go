@@ -13,7 +13,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // Changes are rows that a writer has stored, but that are not part of the table yet.
@@ -94,7 +94,7 @@ func (e *Edit) Retain(ctx context.Context, changes []Changes) error {
 		return e.Clear(ctx)
 	}
 	if slices.ContainsFunc(changes, func(c Changes) bool { return c.Log == nil || !slices.Equal(c.Key, changes[0].Key) }) {
-		return plugin.Permanent(errors.New("the key of the table has changed during its resync; start the job again without a restore"))
+		return retry.Permanent(errors.New("the key of the table has changed during its resync; start the job again without a restore"))
 	}
 	key, err := e.Table.KeyFields(changes[0].Key)
 	if err != nil {
@@ -143,7 +143,7 @@ func (e *Edit) join(ctx context.Context, changes []Changes, stored []*datafile.F
 	}
 	for i := 0; i < len(stored) && err == nil; i++ {
 		if stored[i].Rows > math.MaxUint32 {
-			return plugin.Permanent(fmt.Errorf("%s has more than %d rows; rewrite it as smaller files", stored[i].Path, uint32(math.MaxUint32)))
+			return retry.Permanent(fmt.Errorf("%s has more than %d rows; rewrite it as smaller files", stored[i].Path, uint32(math.MaxUint32)))
 		}
 		err = datafile.Scan(ctx, e.Table, stored[i], key, func(position int64, columns []arrow.Array) error {
 			for row, k := range datafile.Keys(columns) {

@@ -16,7 +16,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 const (
@@ -68,7 +68,7 @@ func (e *Edit) writeSnapshot(ctx context.Context) error {
 		err = ice.WriteManifestList(t.Version, &content, s.ID, s.Parent, &s.Sequence, t.NextRowID, list)
 	}
 	if err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return t.Files.Write(ctx, s.ManifestList, content.Bytes())
 }
@@ -165,7 +165,7 @@ func (w *manifestWriter) write(ctx context.Context, status func(*ice.ManifestWri
 		err = status(w.open, entry)
 	}
 	if w.entries++; err != nil || w.entries%fullManifest != 0 {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	return w.flush(ctx)
 }
@@ -178,7 +178,7 @@ func (w *manifestWriter) flush(ctx context.Context) error {
 	_ = w.open.Close() // ToManifestFile returns its error
 	m, err := w.open.ToManifestFile(location, int64(w.buffer.Len()))
 	if err != nil {
-		return plugin.Permanent(err)
+		return retry.Permanent(err)
 	}
 	w.done, w.open = append(w.done, withEmptyBounds(m)), nil
 	return w.edit.Table.Files.Write(ctx, location, w.buffer.Bytes())

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"seikan/engine/plugin"
+	"seikan/engine/retry"
 )
 
 // WrongCertificate reports whether a connection has failed because the server's certificate is not the expected one.
@@ -88,7 +88,7 @@ func Annotate(d Dialect, err error, statement, format string, args ...any) error
 		wrapped = fmt.Errorf("%w; %s", wrapped, hint)
 	}
 	if kind := d.Classify(err); kind == Permanent || kind == RejectedRow {
-		return plugin.Permanent(wrapped)
+		return retry.Permanent(wrapped)
 	}
 	return wrapped
 }

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/sqltext"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Outside stands for the index of a table that is not among those that were asked for.
@@ -168,9 +168,9 @@ func (m Moves) findOrphan(ctx context.Context, conn *sql.Conn, k ForeignKey, chi
 	row := fmt.Sprintf("row of table %s with (%s) = (%s)", k.ChildPath, strings.Join(k.Columns, ", "), strings.Join(values, ", "))
 	key := strings.TrimSpace("foreign key " + k.Name)
 	if isNew {
-		return plugin.Permanent(fmt.Errorf("a new %s violates the %s: table %s lacks that key; copy that table too, or correct the source", row, key, k.ParentPath))
+		return retry.Permanent(fmt.Errorf("a new %s violates the %s: table %s lacks that key; copy that table too, or correct the source", row, key, k.ParentPath))
 	}
-	return plugin.Permanent(fmt.Errorf("a %s refers by the %s to a row that the new data of table %s lacks, and the job changes no other table; "+
+	return retry.Permanent(fmt.Errorf("a %s refers by the %s to a row that the new data of table %s lacks, and the job changes no other table; "+
 		"replace both tables in one sink, or delete such rows first", row, key, k.ParentPath))
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // RowReader has the rows of a query. Only one row at a time is valid.
@@ -45,7 +45,7 @@ func ReadValues(ctx context.Context, conn *sql.Conn, d Dialect, statement string
 	for i, c := range schema.Columns {
 		cell, err := reader(c.Type, into.Field(i))
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+			return nil, retry.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
 		}
 		r.Cells = append(r.Cells, cell)
 	}

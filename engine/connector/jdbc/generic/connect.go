@@ -15,8 +15,8 @@ import (
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 	"seikan/engine/secret"
 )
 
@@ -77,7 +77,7 @@ func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
 		}
 	}
 	if err := config.Check(); err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	if !d.tested && c.Log != nil {
 		c.Log.Warn("the SQL for this database has not been tested against a real server; check the result with seikan verify", "database", d.name)

@@ -15,8 +15,8 @@ import (
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // reader appends the values of a result to builders.
@@ -38,7 +38,7 @@ func (d *database) ReadRows(ctx context.Context, conn *sql.Conn, statement strin
 	}
 	for i, c := range schema.Columns {
 		if d.kindOf(r.Described[i]) == record.Null {
-			return nil, errors.Join(plugin.Permanent(fmt.Errorf("column %s: the type %s is not supported; convert it to text in a query", c.Name, r.Described[i].TypeName)), r.Close())
+			return nil, errors.Join(retry.Permanent(fmt.Errorf("column %s: the type %s is not supported; convert it to text in a query", c.Name, r.Described[i].TypeName)), r.Close())
 		}
 		r.Tags[i], r.cells = tagOf(c), append(r.cells, appender(c, into.Field(i)))
 	}

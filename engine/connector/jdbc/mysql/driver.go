@@ -17,8 +17,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/retry"
 )
 
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
@@ -35,7 +35,7 @@ func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
 				continue
 			}
 		}
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
 	}
 	return sql.OpenDB(out), nil
 }

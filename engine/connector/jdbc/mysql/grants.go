@@ -11,8 +11,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // mayHide reports whether a table exists and may have triggers, or foreign keys that refer to it, which information_schema does not
@@ -57,7 +57,7 @@ func (d family) clearAlone(ctx context.Context, conn *sql.Conn, r dialect.Replac
 	}
 	after, err := d.modifications(ctx, conn)
 	if err == nil && after > before+1 {
-		err = plugin.Permanent(fmt.Errorf("table %s has a DELETE trigger that changes other rows, and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
+		err = retry.Permanent(fmt.Errorf("table %s has a DELETE trigger that changes other rows, and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
 			"so that only rows that are gone are deleted", r.Table))
 	}
 	return err

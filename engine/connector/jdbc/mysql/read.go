@@ -17,8 +17,8 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/convert"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // mysqlReader has the rows of a query. Its texts are those of the driver's buffer.
@@ -29,7 +29,7 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 	for i, c := range schema.Columns {
 		cell, err := d.reader(schema, c, into.Field(i))
 		if err != nil {
-			return nil, plugin.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+			return nil, retry.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
 		}
 		r.Cells = append(r.Cells, cell)
 	}

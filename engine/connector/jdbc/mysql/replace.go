@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // In MySQL, CREATE, DROP and RENAME end the transaction. So the new rows replace the old ones by RENAME TABLE, which swaps two
@@ -92,7 +92,7 @@ func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Repl
 		case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
 			return d.exchange(ctx, conn, r, more, nil, d.Move)
 		case recreate && references:
-			return plugin.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
+			return retry.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
 		case !recreate && (triggers || references):
 			return d.exchange(ctx, conn, r, more, nil, d.rowsOf)
 		case !recreate && hidden:

@@ -16,8 +16,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // New returns the dialect of PostgreSQL, or of a database with its protocol.
@@ -65,7 +65,7 @@ var pgOwnSettings = map[jdbcurl.Product]string{jdbcurl.Redshift: "SET extra_floa
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
 	config, err := pgConfig(c)
 	if err != nil {
-		return nil, plugin.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
+		return nil, retry.Permanent(fmt.Errorf("%s: %w", c.Shown(), err))
 	}
 	return sql.OpenDB(pgConnector{config, d.settings(c), c.Target.Product == jdbcurl.PostgreSQL}), nil
 }

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Ranges of the integers that stand for times.
@@ -161,7 +162,7 @@ func (t *integerTimes) unit(ctx context.Context, conn *sql.Conn, c record.Column
 	}
 	unit := votes.unit()
 	if unit != dialect.UnitMilliseconds && slices.Contains(t.keys, c.Name) {
-		return "", plugin.Permanent(fmt.Errorf("column %[1]s of table %[2]s is in the key of a sink, and its integers look like %[3]s, which versions before 0.3.0 read as "+
+		return "", retry.Permanent(fmt.Errorf("column %[1]s of table %[2]s is in the key of a sink, and its integers look like %[3]s, which versions before 0.3.0 read as "+
 			"milliseconds, so rows that they wrote would be doubled; set %[4]s = %[3]s in the source, after emptying the target if such a version has written it",
 			c.Name, t.table, unit, dialect.TimeUnitOption.Key))
 	}

@@ -20,9 +20,9 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 func init() {
@@ -121,14 +121,14 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 	uri, mode := "file::memory:", "memory"
 	switch {
 	case file == "" && !strings.Contains(c.URL, ":memory:"):
-		return nil, plugin.Permanent(fmt.Errorf("%s names no file; write jdbc:sqlite:/data/shop.db", c.Shown()))
+		return nil, retry.Permanent(fmt.Errorf("%s names no file; write jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file == "" && c.Write:
-		return nil, plugin.Permanent(fmt.Errorf("%s is an in-memory database: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
+		return nil, retry.Permanent(fmt.Errorf("%s is an in-memory database: its rows are lost when the writer closes; name a file, as in jdbc:sqlite:/data/shop.db", c.Shown()))
 	case file != "":
 		info, err := os.Stat(file)
 		if !c.Write {
 			if err != nil {
-				return nil, plugin.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), location.ExplainRelative(err)))
+				return nil, retry.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), location.ExplainRelative(err)))
 			}
 			pragmas["query_only"] = "1"
 		} else if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
@@ -146,7 +146,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 	}
 	properties, err := c.Parameters()
 	if err != nil {
-		return nil, plugin.Permanent(err)
+		return nil, retry.Permanent(err)
 	}
 	for k, v := range properties {
 		switch {
@@ -155,7 +155,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 				c.Log.Warn("a property of the SQLite connection is not used", "property", k, "known", sqlitePragmas)
 			}
 		case !pragmaValue.MatchString(v):
-			return nil, plugin.Permanent(fmt.Errorf("property %s of %s: %q is not a word or a number", k, c.Shown(), v))
+			return nil, retry.Permanent(fmt.Errorf("property %s of %s: %q is not a word or a number", k, c.Shown(), v))
 		case !c.Probe: // some pragmas, such as journal_mode, change the file
 			pragmas[k] = v
 		}

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/retry"
 )
 
 // Suite has the tests that every columnar format must pass.
@@ -230,7 +231,7 @@ func (s Suite) damagedFile(t *testing.T) {
 	f := Write(t, s.Format, "compress_codec = snappy", Random(s.Schema, 500, 100, 1))
 	for _, n := range []int{0, 4, 11, len(f) / 2, len(f) - 1} {
 		_, err := Read(Reading(t, s.Format, nil), f[:n], Whole, 0, nil)
-		if err == nil || !strings.Contains(err.Error(), "/data/test") || !plugin.IsPermanent(err) {
+		if err == nil || !strings.Contains(err.Error(), "/data/test") || !retry.IsPermanent(err) {
 			t.Errorf("cut at byte %d: error %v", n, err)
 		}
 	}

@@ -1,16 +1,13 @@
-package job
+package schemaconf
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"seikan/engine/conf"
+	"seikan/engine/job"
 	"seikan/engine/record"
 )
-
-// placeholder matches ${name} and ${name:default}.
-var placeholder = regexp.MustCompile(`\$\{([^:{}]+)(:[^}]*)?\}`)
 
 // ResolvePlaceholders returns a copy of a sink's options in which placeholders such as ${table_name} are replaced
 // with values from schema, in top-level strings and in top-level lists of one element. excluded keys are not changed.
@@ -33,7 +30,7 @@ func ResolvePlaceholders(options *conf.Node, schema *record.Schema, excluded []s
 
 // resolveOnly resolves the single element of a list.
 func resolveOnly(item *conf.Node, schema *record.Schema) []*conf.Node {
-	m := placeholder.FindStringSubmatch(item.Text)
+	m := job.Placeholder.FindStringSubmatch(item.Text)
 	if m == nil || m[0] != item.Text || !slices.Contains([]string{"primary_key", "unique_key", "field_names"}, m[1]) {
 		item.Text = resolveText(item.Text, schema)
 		return []*conf.Node{item}
@@ -50,9 +47,9 @@ func resolveOnly(item *conf.Node, schema *record.Schema) []*conf.Node {
 }
 
 func resolveText(text string, schema *record.Schema) string {
-	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
-		m := placeholder.FindStringSubmatch(match)
-		if !reserved(m[1]) {
+	return job.Placeholder.ReplaceAllStringFunc(text, func(match string) string {
+		m := job.Placeholder.FindStringSubmatch(match)
+		if !job.IsTablePlaceholder(m[1]) {
 			return match
 		}
 		if separator, short := shortNames[m[1]]; short {

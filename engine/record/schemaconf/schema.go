@@ -1,4 +1,6 @@
-package job
+// Package schemaconf connects schemas with job files: it reads and writes the schema block, and fills placeholders such as
+// ${table_name} from a schema.
+package schemaconf
 
 import (
 	"fmt"
@@ -11,6 +13,9 @@ import (
 	"seikan/engine/option"
 	"seikan/engine/record"
 )
+
+// codeSchema is the code of all problems in a schema block.
+const codeSchema = "CFG-054"
 
 // ParseSchema reads the content of a schema block. The error is conf.Diagnostics with all problems.
 func ParseSchema(v *conf.Node) (*record.Schema, error) {

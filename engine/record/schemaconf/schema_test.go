@@ -1,7 +1,9 @@
-package job
+package schemaconf
 
 import (
 	"bytes"
+	"flag"
+	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -9,6 +11,8 @@ import (
 	"seikan/engine/conf"
 	"seikan/engine/record"
 )
+
+var update = flag.Bool("update", false, "rewrite the golden file")
 
 func schemaOf(t *testing.T, text string) (*record.Schema, error) {
 	t.Helper()
@@ -91,7 +95,16 @@ constraintKeys = [ { constraintName = c, constraintType = UNIQ, constraintColumn
 	if err := conf.Render(&got, problems, func(string) []byte { return []byte(text) }, false); err != nil {
 		t.Fatal(err)
 	}
-	compare(t, "testdata/schema_problems.txt", got.Bytes())
+	const golden = "testdata/schema_problems.txt"
+	if *update {
+		if err := os.WriteFile(golden, got.Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(golden)
+	if err != nil || !bytes.Equal(got.Bytes(), want) {
+		t.Errorf("%v\ngot\n%s\nwant\n%s", err, got.Bytes(), want)
+	}
 }
 
 func TestSchemaMistakes(t *testing.T) {
