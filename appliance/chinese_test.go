@@ -12,7 +12,7 @@ import (
 	"testing"
 	"unicode"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"

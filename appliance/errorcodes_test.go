@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // TestEveryErrorCodeIsDescribed fails for a code that the program uses and conf.Codes does not explain, and for one that
@@ -34,7 +34,7 @@ func TestEveryErrorCodeIsDescribed(t *testing.T) {
 	}
 	for i, c := range conf.Codes {
 		if used[c.ID] == "" {
-			t.Errorf("%s is described in engine/conf/codes.go and not used", c.ID)
+			t.Errorf("%s is described in engine/jobfile/conf/codes.go and not used", c.ID)
 		}
 		delete(used, c.ID)
 		if c.Title == "" || c.Cause == "" || c.Fix == "" {
@@ -50,6 +50,6 @@ func TestEveryErrorCodeIsDescribed(t *testing.T) {
 	}
 	slices.Sort(undescribed)
 	if len(undescribed) > 0 {
-		t.Errorf("describe these codes in engine/conf/codes.go: %s", strings.Join(undescribed, ", "))
+		t.Errorf("describe these codes in engine/jobfile/conf/codes.go: %s", strings.Join(undescribed, ", "))
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )

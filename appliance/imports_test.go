@@ -22,24 +22,24 @@ func TestImportsFollowTheArrows(t *testing.T) {
 		"db":         {"db", "storage", "migrations"},
 		"migrations": {"migrations"},
 	}
-	plugins := []string{"engine/connector/", "engine/transform/", "engine/format/", "engine/expr"}
-	machinery := []string{"engine/task", "engine/master", "engine/worker", "engine/checkpoint", "engine/plan", "engine/rpc"}
+	plugins := []string{"engine/connector/", "engine/transform/", "engine/format/", "engine/transform/expr"}
+	machinery := []string{"engine/runtime/task", "engine/runtime/master", "engine/runtime/worker", "engine/runtime/checkpoint", "engine/plan", "engine/runtime/rpc"}
 	// Packages that may import no more of ours than is named: each can be read, and tested, alone.
 	alone := map[string][]string{
-		"engine/clock":            nil,
-		"engine/outage":           nil,
-		"engine/platform":         nil,
-		"engine/release":          nil,
-		"engine/secret":           nil,
-		"engine/spelling":         nil,
-		"engine/workbook":         nil,
-		"engine/java/regex":       nil,
-		"engine/java/datepattern": nil,
-		"engine/conf":             nil,
-		"engine/codec/":           {"engine/codec/", "engine/record"},
-		"engine/convert":          {"engine/option", "engine/record", "engine/conf", "engine/java/"},
-		"engine/plugin/connpool":  nil,
-		"engine/plugin/pathguard": nil,
+		"engine/foundation/clock":              nil,
+		"engine/foundation/outage":             nil,
+		"engine/foundation/platform":           nil,
+		"engine/foundation/release":            nil,
+		"engine/foundation/secret":             nil,
+		"engine/foundation/spelling":           nil,
+		"engine/foundation/workbook":           nil,
+		"engine/record/javacompat/regex":       nil,
+		"engine/record/javacompat/datepattern": nil,
+		"engine/jobfile/conf":                  nil,
+		"engine/format/codec/":                 {"engine/format/codec/", "engine/record"},
+		"engine/record/textvalue":              {"engine/jobfile/option", "engine/record", "engine/jobfile/conf", "engine/record/javacompat/"},
+		"engine/plugin/connpool":               nil,
+		"engine/plugin/pathguard":              nil,
 	}
 	// The parts of a node do not know the node that starts them.
 	parts := []string{"appliance/api/", "appliance/certs/", "appliance/cluster/", "appliance/history/", "appliance/joblog/", "appliance/local/"}
@@ -77,7 +77,7 @@ func TestImportsFollowTheArrows(t *testing.T) {
 			if strings.HasPrefix(name+"/", "appliance/testbed/") && (strings.HasSuffix(rel, "_test.go") || strings.HasSuffix(filepath.Dir(rel), "test")) {
 				continue // tests anywhere, and packages that only tests import, may use the test bed
 			}
-			if name == "engine/clock" || name == "engine/outage" || name == "engine/platform" || name == "engine/secret" || name == "engine/spelling" || name == "engine/workbook" {
+			if name == "engine/foundation/clock" || name == "engine/foundation/outage" || name == "engine/foundation/platform" || name == "engine/foundation/secret" || name == "engine/foundation/spelling" || name == "engine/foundation/workbook" {
 				continue // they import nothing: every package may use them
 			}
 			if !contains(allowed, to) {

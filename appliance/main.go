@@ -8,7 +8,7 @@ import (
 	_ "time/tzdata" // zones by name on hosts without zone files
 
 	"seikan/appliance/cli"
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 )
 
 func main() {

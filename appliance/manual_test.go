@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"seikan/engine/format/messages"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"

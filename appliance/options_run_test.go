@@ -22,12 +22,12 @@ import (
 	"github.com/dlclark/regexp2"
 
 	"seikan/appliance/local"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
+	"seikan/engine/runtime/master"
 )
 
 // outcome is everything that a user can see of a job that has run: how it ended, its warnings and log lines (a Console

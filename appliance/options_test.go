@@ -8,11 +8,11 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/record/textvalue"
 )
 
 // TestEveryOptionCounts sets each option of each spec to a value other than its default and expects that a user notices:

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 )
 

@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"seikan/appliance/cli"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"
-	"seikan/engine/release"
 )
 
 func seikan(t *testing.T, args ...string) string {

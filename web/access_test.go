@@ -18,7 +18,7 @@ import (
 	"seikan/db/query"
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 	"seikan/web"
 	"seikan/web/api"
 	"seikan/web/auth"

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/web"
 	"seikan/web/api"
 	"seikan/web/auth"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // CheckpointDetails is a checkpoint and what is in its manifest.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // Job returns a job without its secrets.

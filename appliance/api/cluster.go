@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // About describes a node and its view of the cluster.

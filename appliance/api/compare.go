@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"seikan/engine/verify"
+	"seikan/engine/manage/verify"
 )
 
 // CompareRequest compares source and target of a job on a node, which has the secrets of the job.

@@ -12,9 +12,9 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/master"
 	"seikan/web/rest"
 )
 

@@ -2,7 +2,7 @@ package api
 
 import (
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // Empty is a request or a response without content.

@@ -7,9 +7,9 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/testbed/wiretest"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 	"seikan/web/rest"
 )
 

@@ -1,6 +1,6 @@
 package api
 
-import "seikan/engine/submit"
+import "seikan/engine/manage/submit"
 
 // ScheduleRequest schedules a job, or names one.
 type ScheduleRequest struct {

@@ -17,7 +17,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/alert"
+	"seikan/engine/manage/alert"
 )
 
 func alertCommand(t *terminal) *cobra.Command {

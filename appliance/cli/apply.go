@@ -18,8 +18,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"seikan/appliance/api"
-	"seikan/engine/conf"
-	"seikan/engine/saved"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/savedjob"
 )
 
 // manifestFile has the settings of the job files in a folder.

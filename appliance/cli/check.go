@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 func checkCommand(t *terminal) *cobra.Command {

@@ -15,8 +15,8 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
 )
 
 // clusterTarget is the cluster, or the node of it, that a command talks to.

@@ -14,12 +14,12 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/unit"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // clusterRun is a job to be run by a cluster.

@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/doctor"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 func configCommand(t *terminal) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/local"
-	"seikan/engine/conf"
-	"seikan/engine/connection"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/connection"
 )
 
 func connectionCommand(t *terminal) *cobra.Command {

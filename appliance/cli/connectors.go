@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"
 )

@@ -1,6 +1,6 @@
 package cli
 
-import "seikan/engine/option"
+import "seikan/engine/jobfile/option"
 
 // specView is a plugin as -o json prints it.
 type specView struct {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/draft"
-	"seikan/engine/job"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
 )
 
 // copyRequest is a copy from one place to another.

@@ -12,12 +12,12 @@ import (
 
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/draft"
-	"seikan/engine/job"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.

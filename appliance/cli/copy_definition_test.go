@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
 )
 
 func TestACopyResumesWithAnotherStagingDirectory(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/clock"
-	"seikan/engine/master"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
 )
 
 // followRun is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job

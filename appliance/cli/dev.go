@@ -21,7 +21,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 	"seikan/web/auth"
 	"seikan/web/console"
 )

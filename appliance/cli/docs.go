@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"

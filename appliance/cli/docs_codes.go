@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // codesPage explains every error code.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/expr"
+	"seikan/engine/transform/expr"
 )
 
 // functionsPage has every function of the Sql transform.

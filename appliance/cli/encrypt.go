@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 func shadeCommand(t *terminal, action string) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"seikan/engine/conf"
-	"seikan/engine/draft"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/jobgen"
 )
 
 // findPassword gives a place the password that the user keeps for the database's own client.

@@ -15,8 +15,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"seikan/appliance/api"
-	"seikan/engine/job"
-	"seikan/engine/saved"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
 )
 
 func exportCommand(t *terminal) *cobra.Command {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/conf"
-	"seikan/engine/draft"
-	"seikan/engine/format/infer"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/record/infer"
 )
 
 func initCommand(t *terminal) *cobra.Command {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/conf"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
 )
 
 func diffCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 func allJobs(ctx context.Context, l jobStore) ([]state.Job, error) {

@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/submit"
+	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/rejected"
-	"seikan/engine/submit"
-	"seikan/engine/verify"
+	"seikan/engine/runtime/rejected"
 )
 
 // rejectedCommand works with the kept rows of a job. with opens the jobs that have this one.

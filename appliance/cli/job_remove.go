@@ -7,7 +7,7 @@ import (
 	"log/slog"
 
 	"seikan/appliance/api"
-	"seikan/engine/saved"
+	"seikan/engine/manage/savedjob"
 )
 
 // keepSlotUsage describes --keep-slot.

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/saved"
-	"seikan/engine/submit"
 )
 
 func afterFailureFlag(c *cobra.Command) *string {

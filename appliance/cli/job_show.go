@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 // jobView is a job as -o json prints it. Times are null until they are known.

@@ -8,7 +8,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/delivered"
+	"seikan/engine/plugin/incremental"
 )
 
 // jobStore has the jobs of this user's local mode, or of a cluster.

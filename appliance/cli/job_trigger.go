@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/saved"
+	"seikan/engine/manage/savedjob"
 )
 
 // triggerCommands list, start, pause and remove saved jobs. Without a cluster, these are the jobs of seikan schedule.

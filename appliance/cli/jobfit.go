@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 // reviewRestore says what restoring a job comes to, line by line, or why it cannot be restored. file is

@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/draft"
-	"seikan/engine/format/infer"
-	"seikan/engine/profile"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/profile"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 )
 
 // lookSize is how many bytes of large data look reads. It takes about a quarter of a second.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"seikan/engine/profile"
+	"seikan/engine/manage/profile"
 )
 
 // print writes what look has found, for people.

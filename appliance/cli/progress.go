@@ -9,8 +9,8 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"seikan/engine/master"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // progressEvery is SeaTunnel's shipped print-job-metrics-info-interval.

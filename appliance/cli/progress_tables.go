@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 const (

@@ -17,13 +17,13 @@ import (
 	"seikan/appliance/joblog"
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // runRequest is a job to run, from seikan or seatunnel.sh.

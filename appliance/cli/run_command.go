@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 // remember notes which variables of the run may be shown.

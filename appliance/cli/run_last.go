@@ -9,10 +9,10 @@ import (
 
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/submit"
+	"seikan/engine/runtime/master"
 )
 
 // restoreLast is the argument of --restore for the last run of the same job.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"syscall"
 
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // wait runs a job to its end. The end of ctx cancels it, except that SIGTERM suspends a streaming job: service managers send it at

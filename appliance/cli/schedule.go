@@ -17,12 +17,12 @@ import (
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
-	"seikan/engine/alert"
-	"seikan/engine/job"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/schedule"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
 )
 
 func scheduleCommand(t *terminal) *cobra.Command {

@@ -11,10 +11,10 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/saved"
-	"seikan/engine/schedule"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
 )
 
 func (p *scope) list(ctx context.Context, t *terminal, output string) error {

@@ -21,8 +21,8 @@ import (
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
-	"seikan/engine/saved"
-	"seikan/engine/schedule"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
 )
 
 func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command {

@@ -9,8 +9,8 @@ import (
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
-	"seikan/engine/schedule"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/schedule"
 )
 
 // scrubSchedules renames the schedules that earlier releases stored under a name with a password, and replaces their timers,

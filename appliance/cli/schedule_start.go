@@ -16,7 +16,7 @@ import (
 	"seikan/appliance/schedules"
 	"seikan/appliance/unit"
 	"seikan/db/state"
-	"seikan/engine/schedule"
+	"seikan/engine/manage/schedule"
 )
 
 // errNotDue: nothing has to be started.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/submit"
 )
 
 // compatUsageCode is SeaTunnel's exit code for help and wrong options. Later errors exit with 1.

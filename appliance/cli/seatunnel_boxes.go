@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/master"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // SeaTunnel's boxes have 47 stars, labels of 26 characters and values of 19. Ours are identical.

@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/draft"
-	"seikan/engine/job"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
-	"seikan/engine/submit"
 )
 
 const rule = "==============================================================================="

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // compatFlag is a flag of seatunnel.sh: one dash and several letters, or two dashes.

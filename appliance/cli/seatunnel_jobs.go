@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 func compatList(ctx context.Context, t *terminal, l jobStore) error {

@@ -16,8 +16,8 @@ import (
 	"seikan/appliance/joblog"
 	"seikan/appliance/testbed"
 	"seikan/db/state"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/runtime/master"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -13,8 +13,8 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/node"
 	"seikan/appliance/unit"
-	"seikan/engine/clock"
-	"seikan/engine/conf"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/jobfile/conf"
 )
 
 // service reports the state of a node to systemd, feeds the watchdog and reloads the configuration.

@@ -21,7 +21,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/doctor"
 	"seikan/appliance/setup"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
 	"seikan/storage/open"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/setup"
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 	"seikan/storage/open"
 )
 

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // compatStop is stop-seatunnel-cluster.sh. It sends SIGTERM to the nodes on this host that run the same program file in the

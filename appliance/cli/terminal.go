@@ -15,8 +15,8 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"seikan/appliance/unit"
-	"seikan/engine/conf"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
 )
 
 // terminal has the streams of a command. While progress bars are shown, output to a screen appears above

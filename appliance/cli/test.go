@@ -15,9 +15,9 @@ import (
 
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/job"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/task"
 )
 
 func testCommand(t *terminal) *cobra.Command {

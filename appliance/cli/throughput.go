@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // throughput measures the progress and speed of a pipeline.

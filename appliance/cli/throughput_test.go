@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"seikan/engine/master"
-	"seikan/engine/option"
-	"seikan/engine/task"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 func TestThroughputEstimatesTheRemainingTime(t *testing.T) {

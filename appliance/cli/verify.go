@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/submit"
+	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/submit"
-	"seikan/engine/verify"
 )
 
 func verifyCommand(t *terminal) *cobra.Command {

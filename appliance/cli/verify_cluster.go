@@ -10,7 +10,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/verify"
+	"seikan/engine/manage/verify"
 )
 
 // onCluster returns a client if what is the ID of a job of a cluster, and neither a file nor a job that ran here.

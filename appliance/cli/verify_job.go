@@ -10,8 +10,8 @@ import (
 
 	"seikan/appliance/local"
 	"seikan/db/state"
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 // loadJob reads a job file or, if there is no such file, the job that ran here under this ID or name.

@@ -19,8 +19,8 @@ import (
 	"seikan/db/backup"
 	"seikan/db/durable"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
 

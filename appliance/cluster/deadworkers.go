@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster/member"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 const (

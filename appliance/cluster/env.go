@@ -11,7 +11,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
 	"seikan/db/raft"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 	"seikan/storage"
 )
 

@@ -15,9 +15,9 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
-	"seikan/engine/clock"
-	"seikan/engine/fault"
-	"seikan/engine/release"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/release"
 )
 
 // Formation finds the cluster that this node belongs to, or forms it. Package member makes the decisions.

@@ -14,8 +14,8 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/db/durable"
-	"seikan/engine/checkpoint"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // Membership is the record on disk of the cluster that this node belongs to. It is written before any other

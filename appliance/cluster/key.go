@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"seikan/appliance/mux"
-	"seikan/engine/job"
-	"seikan/engine/rpc"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/runtime/rpc"
 )
 
 // Keyring holds the cluster key, which proves membership and seals the values of sensitive options. The node

@@ -18,7 +18,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/mux"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // Peers keeps one gRPC connection to each node. The port below it handles the handshake, authentication, and

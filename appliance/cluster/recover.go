@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/durable"
 	"seikan/db/raft"
-	"seikan/engine/checkpoint"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // Recover turns the stopped node on this host into the only voter of its cluster when it starts next. The

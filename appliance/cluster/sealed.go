@@ -12,12 +12,12 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db"
-	"seikan/engine/clock"
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
+	"seikan/engine/runtime/rpc"
 )
 
 // A node whose key file is missing runs without it. Jobs with sealed values wait until the key is back, and

@@ -6,7 +6,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/mux"
 	"seikan/db/raft"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // joinStep turns the steps of the state store into failpoints, since the store does not know about failpoints.

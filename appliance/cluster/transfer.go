@@ -12,7 +12,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/cluster/member"
 	"seikan/db/raft"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // transferCandidate is a node that might become leader.

@@ -10,7 +10,7 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/db/raft"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // Quorum maintains, on the leader, the set of voters. It also detects dead workers and transfers leadership.

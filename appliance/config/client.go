@@ -1,6 +1,6 @@
 package config
 
-import "seikan/engine/option"
+import "seikan/engine/jobfile/option"
 
 // client reads hazelcast-client.yaml. On a node, only commands that users run need it, so its errors are
 // warnings there.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 const dockerMembers = "ST_DOCKER_MEMBER_LIST"

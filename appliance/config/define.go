@@ -3,7 +3,7 @@ package config
 import (
 	"maps"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 func text(key, def, doc string) option.Option {

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 )
 
 // Setting is one effective setting and where its value came from.

@@ -3,7 +3,7 @@ package config
 import (
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // History limits the history of jobs, in addition to HistoryJobExpire.

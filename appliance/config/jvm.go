@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // word is one JVM option and where it was given.

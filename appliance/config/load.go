@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // Options say which files to read. The zero value uses the environment of the process.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // home finds SEATUNNEL_HOME from the flags, the environment or the program's bin directory.

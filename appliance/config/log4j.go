@@ -5,8 +5,8 @@ import (
 	"io/fs"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 const log4jFile = "log4j2.properties"

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // Member is an entry of a member list.

@@ -3,7 +3,7 @@ package config
 import (
 	"slices"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // overridesVariable holds YAML that overrides the files, for containers. Its top-level keys are those of the files.

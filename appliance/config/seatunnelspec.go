@@ -3,7 +3,7 @@ package config
 import (
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 var seatunnelSpec = &option.Spec{

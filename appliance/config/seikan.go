@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // stateDirProperty is the name of the state directory in ${…}. A worker without a directory of its own uses

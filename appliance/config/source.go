@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // maxImports is the limit of imported files, including the file itself.

@@ -3,8 +3,8 @@ package config
 import (
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // SQL configures queries of the job history.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // The place of a mistake in YAML is the line that has to be changed, not the one where the mapping

@@ -12,7 +12,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // The codes of problems in configuration files, in addition to those of package option.

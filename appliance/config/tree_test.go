@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 func TestPositionsSurviveYAML(t *testing.T) {

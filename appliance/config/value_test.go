@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 func TestSizesOfTheJVM(t *testing.T) {

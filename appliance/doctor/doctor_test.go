@@ -10,7 +10,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/appliance/unit"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/storage/open"
 )
 

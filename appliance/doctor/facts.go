@@ -7,7 +7,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/appliance/unit"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // Facts are what is known about this host and its cluster.

@@ -18,8 +18,8 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/unit"
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 )
 
 // Request says which node to examine.

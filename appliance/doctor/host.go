@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"seikan/appliance/config"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // Examine runs all checks, those of this host first.

@@ -7,7 +7,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/alert"
+	"seikan/engine/manage/alert"
 )
 
 // JobFacts are the failed jobs and the alerts of a cluster.

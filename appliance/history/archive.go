@@ -11,9 +11,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/codec/parquet"
+	"seikan/engine/format/codec/parquet"
 	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/conf"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/submit"
+	"seikan/engine/runtime/master"
 )
 
 func ms(t time.Time) int64 {

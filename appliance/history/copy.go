@@ -11,7 +11,7 @@ import (
 	"seikan/db"
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // Copy keeps the history database of this node up to date with the replicated state. It reads only this node's copy of

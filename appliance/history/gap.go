@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"seikan/db/views"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // Gap is what a node has missed, since it joined late or was offline, and gets from another node.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"seikan/db/views"
-	"seikan/engine/clock"
-	"seikan/engine/master"
-	"seikan/engine/outage"
-	"seikan/engine/rpc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 )
 
 // Keeper keeps the history database of a node: it copies the replicated state, records what the node's tasks do, exchanges

@@ -7,7 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // A node that has just started gets the reports of the others before it knows their jobs.

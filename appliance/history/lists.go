@@ -11,8 +11,8 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/connection"
-	"seikan/engine/saved"
+	"seikan/engine/manage/connection"
+	"seikan/engine/manage/savedjob"
 )
 
 // listsEvery is how often the lists are read without a new event: skipped starts and deliveries record none.

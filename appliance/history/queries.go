@@ -11,7 +11,7 @@ import (
 
 	"seikan/db/query"
 	"seikan/db/state"
-	"seikan/engine/outage"
+	"seikan/engine/foundation/outage"
 )
 
 // QueryLog records users' queries of the history in the audit log. Dashboards repeat theirs all day, so a repeated query

@@ -16,8 +16,8 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/clock"
-	"seikan/engine/outage"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
 )
 
 // Reporter posts job events to the URL in event-report-http. Events are rows in the state anyway, so jobs never

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/clock"
-	"seikan/engine/fault"
-	"seikan/engine/outage"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
 

@@ -20,7 +20,7 @@ import (
 	"seikan/db"
 	"seikan/db/local"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 	blobs "seikan/storage/local"
 )

@@ -10,8 +10,8 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/rpc"
-	"seikan/engine/task"
+	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
 )
 
 // The steps in which a node records what its tasks do.

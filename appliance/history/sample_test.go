@@ -10,7 +10,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // shown lists samples as vertex, table, rows and ratios.

@@ -8,7 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // tableProgress returns the rows of views.TableProgress.

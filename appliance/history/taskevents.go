@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/outage"
-	"seikan/engine/rpc"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/runtime/rpc"
 )
 
 // TaskEvents records the starts and ends of this node's tasks as events for event-report-http. Tasks never wait

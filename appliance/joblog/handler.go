@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // Layout is the format of log lines.

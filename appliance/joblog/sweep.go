@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"seikan/appliance/config"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // keptLog is a log file on disk.

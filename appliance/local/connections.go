@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 
 	"seikan/db/state"
-	"seikan/engine/connection"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/connection"
 )
 
 // Connections returns the service for this user's named connections.

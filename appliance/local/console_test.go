@@ -10,8 +10,8 @@ import (
 
 	_ "seikan/engine/connector/console"
 	_ "seikan/engine/connector/fakesource"
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 // TestConsoleShowsAJobWithoutACluster opens the link as a browser does, before and after the job.

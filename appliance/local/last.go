@@ -17,10 +17,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"seikan/db/state"
-	"seikan/engine/delivered"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
+	"seikan/engine/plugin/incremental"
 )
 
 // Last returns the last run of the same job, and false if it has not run before.

@@ -6,9 +6,9 @@ import (
 
 	"seikan/appliance/scrub"
 	"seikan/db/views"
-	"seikan/engine/conf"
-	"seikan/engine/delivered"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin/incremental"
 )
 
 // redact stands in for sealing, for which local mode has no key. A restore reads the secrets from the job file again.

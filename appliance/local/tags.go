@@ -1,7 +1,7 @@
 package local
 
 import (
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
 )
 

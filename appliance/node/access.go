@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	consoleapi "seikan/web/api"
 	"seikan/web/auth"
 	"seikan/web/console"

@@ -1,8 +1,8 @@
 package node
 
 import (
-	"seikan/engine/release"
-	"seikan/engine/rpc"
+	"seikan/engine/foundation/release"
+	"seikan/engine/runtime/rpc"
 )
 
 func (s *Server) info() rpc.NodeInfo {

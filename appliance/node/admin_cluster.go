@@ -16,8 +16,8 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/raft"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/release"
+	"seikan/engine/foundation/release"
+	"seikan/engine/runtime/master"
 	"seikan/web/rest"
 )
 

@@ -11,10 +11,10 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/state"
-	"seikan/engine/delivered"
-	"seikan/engine/master"
 	"seikan/engine/plugin/connpool"
+	"seikan/engine/plugin/incremental"
 	"seikan/engine/plugin/pathguard"
+	"seikan/engine/runtime/master"
 )
 
 // jobAPI submits, shows, and plans jobs.

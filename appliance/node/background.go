@@ -10,7 +10,7 @@ import (
 	"seikan/appliance/history"
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 func policyOf(c *config.Config) state.RetentionPolicy {

@@ -10,8 +10,8 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/db/backup"
 	"seikan/db/state"
-	"seikan/engine/clock"
-	"seikan/engine/master"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/runtime/master"
 )
 
 // stateBackups copies the state of the cluster to the map-store while this node is master.

@@ -16,7 +16,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // zeros is an endless body that counts how much of it is read.

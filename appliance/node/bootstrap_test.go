@@ -18,7 +18,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
 	"seikan/db/backup"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/storage"
 )
 

@@ -16,7 +16,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/web/rest"
 )
 

@@ -14,9 +14,9 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/db/durable"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/clock"
-	"seikan/engine/master"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/master"
 	"seikan/storage"
 	"seikan/storage/local"
 )

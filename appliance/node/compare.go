@@ -10,12 +10,12 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/job"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/saved"
-	"seikan/engine/secret"
-	"seikan/engine/verify"
 )
 
 const (

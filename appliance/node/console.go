@@ -9,7 +9,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/db/query"
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 	consoleapi "seikan/web/api"
 	"seikan/web/rest"
 )

@@ -6,10 +6,10 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
 	consoleapi "seikan/web/api"
 )
 

@@ -16,7 +16,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/joblog"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/web"
 	consoleapi "seikan/web/api"
 )

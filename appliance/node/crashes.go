@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/crash"
-	"seikan/engine/master"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/runtime/crash"
+	"seikan/engine/runtime/master"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/raft"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // diskRoom measures the disk that holds the state. Without an answer, nothing is said to be short.

@@ -9,7 +9,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // TestADrainedNodeIsLeftWithoutARowReadTwice drains every node that has tasks, including the master. The job

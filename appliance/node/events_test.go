@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/history"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 func TestTasksOfAJobAreReported(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/config"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 func TestIgnoredSettingsTakeOneLine(t *testing.T) {

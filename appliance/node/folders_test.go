@@ -9,7 +9,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 func TestJobsAreLimitedToTheAllowedFolders(t *testing.T) {

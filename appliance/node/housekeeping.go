@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"time"
 
-	"seikan/engine/checkpoint"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 	"seikan/storage/open"
 )

@@ -12,7 +12,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
 	"seikan/web"
 	consoleapi "seikan/web/api"
 )

@@ -9,7 +9,7 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/db/raft"
 	"seikan/db/state"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // leader is what this node does while it leads the cluster.

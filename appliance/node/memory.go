@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"seikan/appliance/config"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // watchMemory writes one heap profile when live memory comes close to the limit. It stands in for

@@ -7,8 +7,8 @@ import (
 
 	"seikan/appliance/testbed/wait"
 
-	"seikan/engine/checkpoint"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/checkpoint"
 )
 
 const small = `{"env":{},"source":[{"plugin_name":"FakeSource","row.num":1,"schema":{"fields":{"id":"bigint"}}}],"sink":[{"plugin_name":"Assert","rules":{"row_rules":[{"rule_type":"MIN_ROW","rule_value":1}]}}]}`

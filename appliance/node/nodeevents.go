@@ -10,8 +10,8 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/history"
 	"seikan/db/views"
-	"seikan/engine/clock"
-	"seikan/engine/outage"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
 )
 
 // leavingNodes are the nodes that have said that they stop. Every node remembers them, since the master itself may stop.

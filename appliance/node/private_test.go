@@ -10,7 +10,7 @@ import (
 	"seikan/db/state"
 	_ "seikan/engine/connector/console"
 	_ "seikan/engine/connector/localfile"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // TestAJobCannotReachTheNodesOwnFiles: jobs run with the permissions of the node's user, who can read the

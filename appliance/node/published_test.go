@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 func TestAFailedJobSaysWhatIsInItsTarget(t *testing.T) {

@@ -19,10 +19,10 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/views"
-	"seikan/engine/clock"
-	"seikan/engine/master"
-	"seikan/engine/outage"
-	"seikan/engine/rpc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 	"seikan/web/rest"
 )
 

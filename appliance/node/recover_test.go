@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // stopAt stops a node without a drain or a transfer of leadership.

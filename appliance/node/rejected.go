@@ -5,11 +5,11 @@ import (
 	"log/slog"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/submit"
+	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
-	"seikan/engine/rejected"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
-	"seikan/engine/verify"
+	"seikan/engine/runtime/rejected"
 )
 
 // rejectedChange is a retry or a discard that a node passes to the master.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/platform"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/platform"
 )
 
 // shedEvery is how often a witness returns memory.

@@ -16,9 +16,9 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 	"seikan/web/rest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // TestAChangedFileThatDoesNotFitIsRefusedByTheNode: the check applies to every client, including REST.

@@ -8,8 +8,8 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 )
 
 // resync requests a resync, unless a node that would ignore it could run the job.

@@ -7,8 +7,8 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // Retention fails on a follower; what the leader deletes disappears on all nodes.

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/plugin"
-	"seikan/engine/release"
-	"seikan/engine/saved"
-	"seikan/engine/secret"
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 // outlasts is master.Cluster.Outlasts. Like every changed default, it applies once all nodes are upgraded.

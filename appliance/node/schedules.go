@@ -11,14 +11,14 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
-	"seikan/engine/alert"
-	"seikan/engine/clock"
-	"seikan/engine/conf"
-	"seikan/engine/delivered"
-	"seikan/engine/job"
-	"seikan/engine/saved"
-	"seikan/engine/schedule"
-	"seikan/engine/submit"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin/incremental"
 )
 
 // scheduleHandlers adds the methods for scheduled jobs. The master starts them.

@@ -15,8 +15,8 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
-	"seikan/engine/alert"
-	"seikan/engine/submit"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/submit"
 )
 
 // TestTheMasterStartsScheduledJobs with the date of the start, once, and reports a failure.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"seikan/appliance/scrub"
-	"seikan/engine/clock"
-	"seikan/engine/outage"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
 )
 
 // scrubState removes the passwords that earlier releases stored, while this node is master. It does so again every hour,

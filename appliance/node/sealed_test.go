@@ -13,10 +13,10 @@ import (
 	"seikan/appliance/api"
 	"seikan/db/backup"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/rpc"
 )
 
 // submitSealed submits a job that does not end and has a sealed value.

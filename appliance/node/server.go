@@ -23,10 +23,10 @@ import (
 	"seikan/appliance/unit"
 	"seikan/db/query"
 	"seikan/db/state"
-	"seikan/engine/crash"
-	"seikan/engine/master"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/worker"
+	"seikan/engine/runtime/crash"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/worker"
 	"seikan/storage"
 )
 

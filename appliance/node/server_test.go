@@ -20,7 +20,7 @@ import (
 	_ "seikan/engine/connector/assert"
 	_ "seikan/engine/connector/fakesource"
 	_ "seikan/engine/connector/localfile"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	blobs "seikan/storage/local"
 )
 

@@ -11,7 +11,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // stateSize monitors the size of the state database on this node.

@@ -8,7 +8,7 @@ import (
 
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	"seikan/storage"
 	"seikan/storage/open"
 )

@@ -6,7 +6,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // Changes of a node's tags, and the end of its drain, apply to the next job that is submitted: the master knows

@@ -12,11 +12,11 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
 	"seikan/db/state"
-	"seikan/engine/clock"
-	"seikan/engine/master"
-	"seikan/engine/option"
-	"seikan/engine/outage"
-	"seikan/engine/release"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/runtime/master"
 )
 
 // upgradeGate holds back the options and defaults of a release until all members of the cluster run it.

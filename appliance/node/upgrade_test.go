@@ -12,12 +12,12 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
-	"seikan/engine/connection"
-	"seikan/engine/option"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/connection"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/release"
-	"seikan/engine/saved"
-	"seikan/engine/submit"
 )
 
 // upgradedInTasks has, by job ID, what plugin.Job.Upgraded told the source Recent in each plan for tasks.

@@ -19,7 +19,7 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/db/views"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/web/auth"
 )
 

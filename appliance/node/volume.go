@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // mount is a line of /proc/self/mountinfo; see proc_pid_mountinfo(5).

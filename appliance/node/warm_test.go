@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/state"
 	_ "seikan/engine/connector/jdbc"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // sqliteOpened records the data source names of all connections that the driver has opened.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // StoredName returns the name under which the schedule of a job is stored, or is to be stored. Passwords in names are masked,

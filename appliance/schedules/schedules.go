@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/alert"
-	"seikan/engine/schedule"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/schedule"
 )
 
 // View is a scheduled job for users.

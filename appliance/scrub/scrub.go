@@ -12,11 +12,11 @@ import (
 
 	"seikan/appliance/schedules"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/delivered"
-	"seikan/engine/job"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin/incremental"
 	"seikan/storage"
 )
 

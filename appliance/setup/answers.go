@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"seikan/appliance/config"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/storage"
 	"seikan/storage/open"
 )

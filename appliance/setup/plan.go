@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"seikan/appliance/config"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/storage"
 	"seikan/storage/open"
 )

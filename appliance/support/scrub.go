@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 const masked = secret.Masked

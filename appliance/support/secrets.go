@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"seikan/appliance/config"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
 	"seikan/storage/open"
 )
 

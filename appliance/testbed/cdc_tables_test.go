@@ -14,7 +14,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 var tableNames = regexp.MustCompile(`table-names = \[.*?\]`)

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // reportLines is how many lines of each node's log a failed test shows.

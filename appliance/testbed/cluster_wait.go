@@ -9,7 +9,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // Answer repeats a request until it succeeds, because a node may be busy or have no master.

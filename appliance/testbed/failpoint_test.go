@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/seeds"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // TestAKillAtEveryDurableStepLosesAndDoublesNothing kills the process when it reaches each failpoint for the

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // Gate holds a job at a known row, so that the job cannot end before the test has injected its fault. Checkpoints continue

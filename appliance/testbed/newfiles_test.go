@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // inbox is a folder from which a job takes new files.

@@ -14,9 +14,9 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
 )
 
 // numberedJob is a STREAMING job whose rows have a number and a checksum. The cluster assumes that only one

@@ -22,12 +22,12 @@ import (
 	"seikan/appliance/testbed/lacking"
 	"seikan/db/local"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/runtime/master"
 	blobs "seikan/storage/local"
 )
 

@@ -15,7 +15,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
-	"seikan/engine/checkpoint"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 	"seikan/storage/open"
 )

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // Explain adds to an error the setting of the unit that caused it, or the unit's user if that user has no

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"time"
 )
 

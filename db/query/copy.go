@@ -16,7 +16,7 @@ import (
 	"modernc.org/sqlite"
 
 	"seikan/db/views"
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 )
 
 // Copy is a copy of the whole history, which other programs can open. It vanishes when everybody has closed it.

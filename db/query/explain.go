@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"seikan/db/views"
-	"seikan/engine/spelling"
+	"seikan/engine/foundation/spelling"
 )
 
 // explain adds to SQLite's message what to do, and where the error is if SQLite doesn't say so.

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 )
 
 // process is a worker as the gateway sees it.

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 
 	"modernc.org/libc"
 	sqlite3 "modernc.org/sqlite/lib"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	"seikan/migrations"
 )
 

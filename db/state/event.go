@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // Event is something that happened to a job. Changes of the status, the desired state and the owner

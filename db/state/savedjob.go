@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // SavedJob is a job file with its trigger: a schedule if it has Times, else continuous or manual.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"seikan/db"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // column is a text column that a scrub rewrites.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // TableState says how the target of a source's table relates to that table. The values are those of plugin.TableState.

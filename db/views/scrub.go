@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // markScrubbed is set in a file that has no passwords of earlier releases any more.

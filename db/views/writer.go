@@ -13,7 +13,7 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 //go:embed tables_v1.sql

@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
 )
 
 // Build checks a job file and plans the job. It reports as many problems as possible at once. Sources and sinks may

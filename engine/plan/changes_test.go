@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"

@@ -3,8 +3,8 @@ package plan
 import (
 	"slices"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 )
 
 // Check reports problems that can be found without creating plugins: in names, edges, options and schemas. It does

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
 

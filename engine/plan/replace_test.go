@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // TestAServerThatIsAwayIsTriedAgain plans a job whose server closes each connection. A cluster would otherwise give up a running job

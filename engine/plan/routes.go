@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/secret"
 )
 
 // System is where a source reads or a sink writes.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
 )
 
 // TransformNode is a transform. Transforms[i] is vertex i+1 of its pipeline.

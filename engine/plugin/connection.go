@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // ConnectFunc tests the connection of a block, for the console's forms. opts has the options of the group

@@ -6,9 +6,9 @@ import (
 	"io"
 	"io/fs"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // ErrNotSeekable indicates that a file's content comes as a stream only: it is compressed or lies

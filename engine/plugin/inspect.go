@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"math"
 
-	"seikan/engine/conf"
-	"seikan/engine/format/infer"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 )
 
 // InspectFunc detects how to read the data that a block names, in order to generate a job. It reads about size bytes, or

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
 )
 

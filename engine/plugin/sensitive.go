@@ -3,7 +3,7 @@ package plugin
 import (
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // Sensitive reports whether an option of a plugin holds a secret; the parts of key, joined by dots, lead

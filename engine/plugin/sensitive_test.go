@@ -3,7 +3,7 @@ package plugin
 import (
 	"testing"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 func init() {

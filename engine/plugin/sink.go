@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

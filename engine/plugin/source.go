@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

@@ -5,12 +5,12 @@ import (
 	"log/slog"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/record"
-	"seikan/engine/release"
 )
 
 // Job describes the job for which a plugin is created, and holds the node's services.

@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/cli"
 	"seikan/appliance/config"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 )
 

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	"seikan/storage"
 )
 

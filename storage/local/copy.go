@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 )
 
 const (

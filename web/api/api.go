@@ -15,7 +15,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 	"seikan/web/auth"
 )
 

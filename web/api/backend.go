@@ -10,8 +10,8 @@ import (
 
 	"seikan/db/query"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 	"seikan/web/auth"
 	"seikan/web/rest"
 )

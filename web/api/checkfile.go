@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/saved"
-	"seikan/engine/secret"
-	"seikan/engine/submit"
 )
 
 // The formats of a job file.

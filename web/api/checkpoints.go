@@ -7,7 +7,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // checkpoints lists the checkpoints of all pipelines of a job, the newest first.

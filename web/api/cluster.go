@@ -1,6 +1,6 @@
 package api
 
-import "seikan/engine/rpc"
+import "seikan/engine/runtime/rpc"
 
 // Overview is what needs attention, and how the cluster is doing.
 type Overview struct {

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"seikan/db/state"
-	"seikan/engine/verify"
+	"seikan/engine/manage/verify"
 )
 
 // Comparisons are the results of comparing source and target of a job.

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"seikan/db/state"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
 )
 
 // Control changes jobs and nodes. Errors of the state, such as state.ErrNotFound and state.ErrConflict, say why something

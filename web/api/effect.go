@@ -8,7 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // The codes of lines of an Effect of a job.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 func TestWhatCanBeDoneWithAJob(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/master"
 	"seikan/engine/plan"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // entry is a job with what lists need of it. It is immutable.

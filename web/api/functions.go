@@ -1,6 +1,6 @@
 package api
 
-import "seikan/engine/expr"
+import "seikan/engine/transform/expr"
 
 // Function is a function of the Sql transform.
 type Function struct {

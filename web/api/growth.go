@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // growth remembers counters of the last seconds, to tell how fast they grow.

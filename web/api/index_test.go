@@ -12,7 +12,7 @@ import (
 	"seikan/db/local"
 	"seikan/db/query"
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // alone is the backend of a node without history, logs or a master.

@@ -14,8 +14,8 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
 )
 
 func atoi(text string) int {

@@ -7,8 +7,8 @@ import (
 	"net/http"
 
 	"seikan/db"
-	"seikan/engine/master"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/master"
 )
 
 // find returns the job that the path names.

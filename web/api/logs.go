@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // LogSearch says which entries of the logs to read. From has the positions at which to start, by node ID: 0 is the newest

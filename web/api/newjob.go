@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/http"
 
-	"seikan/engine/conf"
-	"seikan/engine/draft"
-	"seikan/engine/format/infer"
-	"seikan/engine/upload"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/upload"
+	"seikan/engine/record/infer"
 )
 
 // The operations of New job.

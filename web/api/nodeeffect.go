@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 // The codes of lines of an Effect of a node.

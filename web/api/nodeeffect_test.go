@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // effect writes what users would read.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 func (a *API) nodeList(c *Call) (NodeFacts, []Node, error) {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/option"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/submit"
 )
 
 // omittedSecret stands for a secret in a draft that the console has kept. Unlike job.Masked, it never takes the value of the

@@ -3,7 +3,7 @@ package api
 import (
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/record"
-	"seikan/engine/submit"
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 // previewJob implements PreviewJob. The rows go to the caller alone.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"seikan/engine/saved"
+	"seikan/engine/manage/savedjob"
 )
 
 // RemoveSavedJob removes a saved job.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 // rewritten is what a job has written to a table since a checkpoint. If it resumes there, it writes that again.

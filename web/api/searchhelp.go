@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/web/docs"

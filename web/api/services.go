@@ -10,12 +10,12 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/alert"
-	"seikan/engine/connection"
-	"seikan/engine/rejected"
-	"seikan/engine/saved"
-	"seikan/engine/schedule"
-	"seikan/engine/upload"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/connection"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/manage/upload"
+	"seikan/engine/runtime/rejected"
 )
 
 // Services manage saved jobs, connections and alerts. The command line uses the same ones.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 )
 
 const (

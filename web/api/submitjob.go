@@ -8,9 +8,9 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 )
 
 // control returns what changes jobs and nodes.

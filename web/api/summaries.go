@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"seikan/db"
-	"seikan/engine/saved"
-	"seikan/engine/submit"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 )
 
 // JobSummary is a job with all runs of its name.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"seikan/db/state"
-	"seikan/engine/master"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/master"
 )
 
 // withRoutes adds the names in source and target to the tables, and the tables that have no counters yet. A table that a transform

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"seikan/db/state"
-	"seikan/engine/master"
 	"seikan/engine/plan"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 )
 
 func TestProgressOfACopy(t *testing.T) {

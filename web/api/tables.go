@@ -10,8 +10,8 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // jobTables lists the tables of a job.

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/connection"
-	"seikan/engine/job"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/connection"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
 )
 
 // connects returns how a plugin's connection is tested, or nil.

@@ -18,9 +18,9 @@ import (
 
 	"seikan/db/state"
 	_ "seikan/engine/connector/jdbc"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/submit"
 	_ "seikan/engine/transform/llm"
 	"seikan/web/rest/resttest"
 )

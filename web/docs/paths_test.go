@@ -11,7 +11,7 @@ import (
 // guides are the pages that lead through the code.
 var guides = []string{
 	"web/docs/architecture.md", ".github/CONTRIBUTING.md",
-	"engine/DESIGN.md", "engine/expr/DESIGN.md", "db/DESIGN.md",
+	"engine/DESIGN.md", "engine/transform/expr/DESIGN.md", "db/DESIGN.md",
 }
 
 // TestGuidesNameExistingFiles fails for a file or folder that a guide names in backquotes and the repository does not
@@ -27,7 +27,7 @@ func TestGuidesNameExistingFiles(t *testing.T) {
 			continue
 		}
 		found := named.FindAllStringSubmatch(string(text), -1)
-		if len(found) < 3 && page != "engine/expr/DESIGN.md" {
+		if len(found) < 3 && page != "engine/transform/expr/DESIGN.md" {
 			t.Errorf("%s names only %d paths", page, len(found))
 		}
 		for _, m := range found {

@@ -16,8 +16,8 @@ import (
 	"github.com/labstack/echo/v4"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"seikan/engine/clock"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/secret"
 )
 
 // Config configures the API. The zero Config suits tests and small machines.

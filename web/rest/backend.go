@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/master"
 )
 
 // Backend is what the API needs from its node. Every node implements all of it: a node that is not the master asks the

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 const (

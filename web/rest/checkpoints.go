@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 type jobCheckpoints struct {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/master"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/master"
 )
 
 // diagnostics says when a running job and its pipelines reached their states, and how often they were restarted.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 )
 
 // EncryptConfig returns the job in the body with its secrets encrypted as its env.shade.identifier says.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/task"
+	"seikan/engine/runtime/task"
 )
 
 // jobMetrics are a job's counters in the form of SeaTunnel's REST API: as text, in total and per table.

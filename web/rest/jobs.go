@@ -15,9 +15,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/job"
-	"seikan/engine/master"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/runtime/master"
 )
 
 type runningJob struct {

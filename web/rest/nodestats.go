@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/platform"
+	"seikan/engine/foundation/platform"
 
 	"golang.org/x/sys/unix"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/master"
-	"seikan/engine/task"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // interval is the time that a response covers, in steps of a bucket. All values are milliseconds.

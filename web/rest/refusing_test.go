@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"seikan/engine/submit"
+	"seikan/engine/manage/submit"
 	"seikan/web/rest/resttest"
 )
 

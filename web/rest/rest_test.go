@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/master"
+	"seikan/engine/runtime/master"
 )
 
 func TestDoubleFormatsLikeJava(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // StopJob cancels a job or stops it with a savepoint. It returns before the job has ended.

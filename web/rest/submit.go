@@ -11,8 +11,8 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/conf"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
 )
 
 type submitted struct {

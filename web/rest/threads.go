@@ -97,7 +97,7 @@ func javaState(s string) string {
 	return "WAITING"
 }
 
-// packageOf returns the package of a function: seikan/engine/task for "seikan/engine/task.(*Subtask).Run".
+// packageOf returns the package of a function: seikan/engine/runtime/task for "seikan/engine/runtime/task.(*Subtask).Run".
 func packageOf(function string) string {
 	dir, last := path.Split(function)
 	name, _, _ := strings.Cut(last, ".")

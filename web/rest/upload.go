@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // fileField is the field of the form with the job file.

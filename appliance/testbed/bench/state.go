@@ -16,12 +16,12 @@ import (
 
 	dblocal "seikan/db/local"
 	"seikan/db/state"
-	"seikan/engine/checkpoint"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/task"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/task"
 	"seikan/storage"
 )
 

@@ -18,7 +18,7 @@ import (
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // death is a failpoint at which a node dies, and the node's part in the cluster.

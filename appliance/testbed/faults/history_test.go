@@ -19,7 +19,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"seikan/appliance/testbed"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // TestAMasterMayDieWhileHistoryLeaves kills the master at every failpoint at which expired runs move from the

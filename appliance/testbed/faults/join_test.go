@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // TestANodeMayDieAtEveryStepOfJoining gives a node an empty disk and kills it, or the leader that adds it, at

@@ -14,8 +14,8 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/alert"
-	"seikan/engine/saved"
+	"seikan/engine/manage/alert"
+	"seikan/engine/manage/savedjob"
 )
 
 // withoutNamespaces starts a cluster that can reach the servers of the test.

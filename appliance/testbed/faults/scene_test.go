@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 func TestMain(m *testing.M) {

@@ -9,7 +9,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
-	"seikan/engine/rpc"
+	"seikan/engine/runtime/rpc"
 )
 
 // spreadText returns a job whose tasks may run on any node. One sink counts the rows, and the other prints them. Half of the

@@ -20,7 +20,7 @@ type stage struct {
 // connectors have the sources and sinks, whose readers and writers run concurrently.
 var connectors = []string{"seikan/engine/connector/"}
 
-// objectStores are the connectors that share engine/connector/file/objects with S3File.
+// objectStores are the connectors that share engine/connector/framework/file/objects with S3File.
 var objectStores = []string{"seikan/engine/connector/cosfile", "seikan/engine/connector/obsfile", "seikan/engine/connector/ossfile"}
 
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
@@ -28,7 +28,7 @@ var stages = map[string]stage{
 	"unit": {packages: []string{"./..."}, flags: []string{"-p=3"}},
 	// With several processors, the race runtime of Go 1.26 can crash in a synctest bubble. One is enough to find races, because
 	// the detector orders accesses by synchronization and not by time.
-	"race": {raced: []string{"seikan/"}, flags: []string{"-short", "-cpu=1"}, packages: []string{"./engine/task", "./engine/worker", "./engine/master", "./engine/checkpoint",
+	"race": {raced: []string{"seikan/"}, flags: []string{"-short", "-cpu=1"}, packages: []string{"./engine/runtime/task", "./engine/runtime/worker", "./engine/runtime/master", "./engine/runtime/checkpoint",
 		"./engine/plugin/connpool", "./engine/plugin/bulk", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "sqlite", "pgbouncer", "toxiproxy"}, raced: connectors},

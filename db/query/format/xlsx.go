@@ -9,7 +9,7 @@ import (
 	"unicode/utf16"
 
 	"seikan/db/query"
-	"seikan/engine/workbook"
+	"seikan/engine/foundation/workbook"
 )
 
 // xlsxWriter writes an Excel workbook, in which nothing depends on how a program reads text: IDs keep all digits, text never

@@ -9,10 +9,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/conf"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func newSink(t *testing.T, job plugin.Job, s *record.Schema, options string) (plugin.Sink, error) {

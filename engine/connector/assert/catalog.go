@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

@@ -10,11 +10,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
-	"seikan/engine/limit"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/limit"
+	"seikan/engine/record/textvalue"
 )
 
 // fieldRule is a rule for all values of a column.

@@ -3,7 +3,7 @@ package assert
 import (
 	"fmt"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

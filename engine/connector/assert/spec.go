@@ -3,7 +3,7 @@
 package assert
 
 import (
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/record"
 )
 

@@ -13,9 +13,9 @@ import (
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
-	"seikan/engine/conf"
-	"seikan/engine/fault"
-	"seikan/engine/option"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

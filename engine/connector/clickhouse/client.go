@@ -19,12 +19,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 const configKey = "clickhouse.config"

@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"strconv"
 
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // ClickHouse has no transactions, so the ledger is a write-ahead log. An insert takes these steps:

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"sync"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -17,10 +17,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/convert"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // keysPerDelete limits the size of a DELETE statement.

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 const (

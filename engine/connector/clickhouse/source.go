@@ -12,14 +12,14 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/connector/jdbc/sqltext"
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // splitsPerReader balances partitions of different sizes.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 )

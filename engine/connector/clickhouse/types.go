@@ -14,7 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"

@@ -6,8 +6,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // cell appends the value of col at row, which is not null, to dst.

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/option"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/secret"
 )
 
 // The import in appliance/builtin.go runs init, which makes the sink known to job files.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 // TestConformance uses another store with the same protocol.

@@ -17,11 +17,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 type object = map[string]any

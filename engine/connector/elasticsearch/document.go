@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // idField is the column for the ID of a document.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/releases"
-	"seikan/engine/conf"
 	_ "seikan/engine/connector/elasticsearch" // registers the source
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )

@@ -13,15 +13,15 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 type sink struct {

@@ -10,15 +10,15 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
-	"seikan/engine/format/infer"
 	jsonformat "seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 type source struct {

@@ -9,11 +9,11 @@ import (
 	"net/http"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // target is the index of a sink, as a savemode.Target.

@@ -7,9 +7,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 var allocator = memory.DefaultAllocator

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // reader reads its splits one after another.

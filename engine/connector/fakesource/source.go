@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -5,7 +5,7 @@ package fakesource
 import (
 	"math"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/file/session"
+	"seikan/engine/connector/framework/file/session"
 )
 
 // Reply codes of RFC 959.

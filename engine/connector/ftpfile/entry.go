@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/retry"
 )
 
 // entry is a line of a listing. The Path of its Info is only the name, and "" if the line describes no file or directory.

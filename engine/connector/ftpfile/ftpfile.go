@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 )

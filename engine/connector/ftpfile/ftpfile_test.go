@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/filetest"
 	"seikan/engine/plugin/plugintest"
 )
 

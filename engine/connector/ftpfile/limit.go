@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"seikan/engine/connector/file/session"
+	"seikan/engine/connector/framework/file/session"
 )
 
 // connections is the most that a System uses, apart from one per download.

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/retry"
 )
 
 // maxLinks limits a chain of symbolic links.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 func TestAMissingEntryDoesNotHideLaterOnes(t *testing.T) { // not parallel, see pauses

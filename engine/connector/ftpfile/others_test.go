@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 	"seikan/storage/interrupt"
 )
 

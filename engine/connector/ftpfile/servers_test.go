@@ -14,7 +14,7 @@ import (
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 func TestMain(m *testing.M) { contract.Main(m) }

@@ -8,11 +8,11 @@ import (
 	"path"
 	"sync/atomic"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/session"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/session"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // System is the file system of an FTP server.

@@ -8,7 +8,7 @@ import (
 	"path"
 	"sync"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 )
 
 // chunkSize is how much of a file is collected before it is sent.

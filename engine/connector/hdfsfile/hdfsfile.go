@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/storage"
 	"seikan/storage/hdfs"

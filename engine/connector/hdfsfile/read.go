@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/plugin"
 	"seikan/storage/hdfs"
 )

@@ -8,10 +8,10 @@ import (
 	"path"
 	"strings"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/session"
-	"seikan/engine/option"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/session"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/storage"
 	"seikan/storage/hdfs"
 )

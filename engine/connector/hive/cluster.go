@@ -7,14 +7,14 @@ import (
 	"strings"
 	"sync"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // cluster is a metastore with the file systems of its tables.

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {

@@ -13,10 +13,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 const (

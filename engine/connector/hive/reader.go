@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, error) {

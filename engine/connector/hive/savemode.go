@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"log/slog"
 
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func (s *sink) creates() bool {

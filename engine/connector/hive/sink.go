@@ -5,16 +5,16 @@ import (
 	"errors"
 	"slices"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/format/compress"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
 )
 
 // sink writes one table. Its writers and committer look the table up again, because the save modes run after the plan is made.

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
 )
 
 type source struct {

@@ -8,7 +8,7 @@ import (
 
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/format/compress"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )

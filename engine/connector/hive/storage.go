@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 func affinity(locations ...hadoop.Location) (a plugin.NodeAffinity) {

@@ -13,13 +13,13 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // table is a table whose rows are exactly those in the files of its partitions.

@@ -10,13 +10,13 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/convert"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // target is a table with the mapping of a sink's rows to its files.

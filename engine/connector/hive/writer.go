@@ -6,11 +6,11 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // Writer fails: the engine writes through Join.

@@ -12,11 +12,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"seikan/engine/format/json"
-	"seikan/engine/notify"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/notify"
 	"seikan/engine/record"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 // client sends the requests of a block. It is safe for concurrent use.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/jsonpath"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 )
 
 // members calls visit for the members of a JSON object, and does nothing for any other text.

@@ -7,7 +7,7 @@ import (
 
 	"seikan/engine/format/json"
 	"seikan/engine/format/messages"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"

@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 )
 
 // The values of page_type.

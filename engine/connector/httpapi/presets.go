@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
 )
 

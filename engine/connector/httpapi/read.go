@@ -13,11 +13,11 @@ import (
 	"net/url"
 	"time"
 
-	"seikan/engine/java/jsonpath"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/scan"
-	"seikan/engine/retry"
+	"seikan/engine/record/javacompat/jsonpath"
 )
 
 // position is the token of the split.

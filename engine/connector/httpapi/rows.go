@@ -14,11 +14,11 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 )
 
 type object = map[string]any

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
-	"seikan/engine/conf"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 )
 
 func TestHttpAndChatSinks(t *testing.T) {

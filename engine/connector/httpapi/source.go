@@ -13,16 +13,16 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
-	"seikan/engine/format/infer"
 	jsonformat "seikan/engine/format/json"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 )
 
 type source struct {

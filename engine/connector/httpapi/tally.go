@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // announcement is what one response says about the rows of all pages.

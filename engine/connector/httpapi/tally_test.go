@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/java/jsonpath"
+	"seikan/engine/record/javacompat/jsonpath"
 )
 
 func TestShortfall(t *testing.T) {

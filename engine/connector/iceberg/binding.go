@@ -12,11 +12,11 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 // findName returns the index of a column name, or -1. Unless the job is case-sensitive, another case will do if there is no exact match.

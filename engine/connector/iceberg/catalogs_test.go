@@ -17,7 +17,7 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/iceberg/fileio"
 )
 

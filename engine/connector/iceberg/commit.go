@@ -12,9 +12,9 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 const commitVersion = 1

@@ -11,7 +11,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/fileio"
 )

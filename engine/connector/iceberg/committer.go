@@ -13,8 +13,8 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // committer adds the files of all writers to a table, as one snapshot.

@@ -9,11 +9,11 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/storage"

@@ -13,8 +13,8 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // splitSize is the size above which several readers share a file.

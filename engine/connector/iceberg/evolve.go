@@ -13,9 +13,9 @@ import (
 
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // passProperty, followed by a digest of the job, has the location of a passState.

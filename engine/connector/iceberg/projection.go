@@ -9,13 +9,13 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // project chooses the columns and rows of a table from the options schema and query.

@@ -8,9 +8,9 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
 	"seikan/engine/record"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // pruner skips manifests and files in which no row can satisfy a condition. The zero pruner skips none.

@@ -15,10 +15,10 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
-	"seikan/engine/expr"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/transform/expr"
 )
 
 // reloadAfter is the age at which a reader loads its table again, for new storage credentials.

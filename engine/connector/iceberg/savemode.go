@@ -16,9 +16,9 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
-	"seikan/engine/retry"
 )
 
 // replaceProperty, followed by a job's ID, says that the job's next commit first removes all rows. (Invariant 11)

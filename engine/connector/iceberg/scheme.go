@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )

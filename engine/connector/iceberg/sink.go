@@ -10,17 +10,17 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 // maintenanceProperty marks the tables that Seikan has created.

@@ -11,7 +11,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/catalog"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // snapshotRange says which snapshots a source reads. IDs and times are nil unless the job gives them.

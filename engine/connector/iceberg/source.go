@@ -10,12 +10,12 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/catalog"
-	"seikan/engine/expr"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/transform/expr"
 )
 
 type source struct {

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/iceberg/catalog"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"

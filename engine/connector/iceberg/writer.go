@@ -11,11 +11,11 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // writerMemory is about what the rows and open files of all tables may take in one writer.

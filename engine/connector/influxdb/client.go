@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 // chunkRows is the number of rows in a chunk of a response.

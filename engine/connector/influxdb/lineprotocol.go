@@ -14,10 +14,10 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // The characters that the line protocol escapes with a backslash.

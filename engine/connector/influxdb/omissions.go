@@ -8,7 +8,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // checkOmissions reports the data that the server would leave out of the result without an error.

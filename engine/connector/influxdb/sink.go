@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

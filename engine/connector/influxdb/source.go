@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 type source struct {

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 // changeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it

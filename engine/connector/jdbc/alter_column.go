@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the

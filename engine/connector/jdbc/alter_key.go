@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 // sameKey reports whether the columns of a key of the target are those of the input with these names.

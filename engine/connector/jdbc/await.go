@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // await is connect for a running job: within the same timeout, it waits for a server that is being restarted or has no free

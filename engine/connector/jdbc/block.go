@@ -3,7 +3,7 @@ package jdbc
 import (
 	"sync"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/plugin"
 )
 

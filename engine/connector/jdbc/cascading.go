@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"slices"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // authority signs certificates.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // changed adds to an error of a statement that its table has changed since the job started, if that is why it failed.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // CheckTarget implements plugin.TargetChecker. It connects to the database, if that exists.

@@ -10,8 +10,8 @@ import (
 	"strconv"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // Complete implements plugin.Completer. It writes the rows that were held back, adds the constraints of the tables that the job has

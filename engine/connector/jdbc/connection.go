@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/generic"
@@ -18,10 +17,11 @@ import (
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/connector/jdbc/sqlite"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/retry"
 )
 
 // serverDialect returns the dialect of a database on a server.

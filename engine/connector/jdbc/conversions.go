@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

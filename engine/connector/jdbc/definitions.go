@@ -8,9 +8,9 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // definitions are those of the stored tables that a source reads, for create_constraints.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // evolveTable adds the input columns that the target lacks, and widens those that are narrower than the input's. It returns the new definition.

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses it, the rows of its table

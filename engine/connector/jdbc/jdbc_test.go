@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqlite"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"

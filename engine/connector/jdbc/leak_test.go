@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 )
 
 // handles returns how many times this process has a file, its log or its journal open.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

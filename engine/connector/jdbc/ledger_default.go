@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // By default, a sink keeps a ledger if its source can continue from a position and if the job's user may create and

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // splitTable splits the option table into schema and table. Dots in the names of the input table and its schema, which a placeholder has put

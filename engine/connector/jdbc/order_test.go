@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // replica is the writer of a job that captures changes. Its tables have the columns id, ref and note, unless a test changes them.

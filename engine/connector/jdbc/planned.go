@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // planned is the state of an enumerator.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // positions tracks how far the target has each split, including the buffered rows.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 )
 
 // as returns the URL for another user, whom it creates without any privilege but to use the schema.

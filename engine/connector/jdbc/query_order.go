@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // A query with its own ORDER BY is read in one split and in that order. Its key is appended to the clause, which makes the order total.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // The save modes.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func TestSaveModes(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
-	"seikan/engine/secret"
 )
 
 func init() {

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // valuesPerSplit is the number of values that a statement looks for.

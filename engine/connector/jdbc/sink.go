@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // guarantee returns the guarantee according to the options. If the key comes from the input table, it is not known

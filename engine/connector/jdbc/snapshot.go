@@ -9,9 +9,9 @@ import (
 	"sync"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // shared names the snapshot that a split must be read from. It ends with the attempt that took it.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // asUser returns the URL of a database for another user.

@@ -7,7 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // With resume_without_key, a table without a key is read in the order in which it is stored, and a position has the checksum of the rows

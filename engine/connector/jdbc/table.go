@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/spelling"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
-	"seikan/engine/spelling"
 )
 
 // orderColumn is one of the columns by which a split is sorted.

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // commit writes the rows of the waiting tables, or of the only unit that is given, in one transaction.

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // line is a connection to a server that can break.

@@ -2,7 +2,7 @@ package jdbc
 
 import (
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // possible reports an option that asks for something that the database cannot do, before the job starts.

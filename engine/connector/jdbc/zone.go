@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // zone returns the time zone of the connection, or nil for UTC.

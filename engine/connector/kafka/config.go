@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // config is the content of the option kafka.config.

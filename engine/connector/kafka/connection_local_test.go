@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 func opens(t *testing.T, address, config string) error {

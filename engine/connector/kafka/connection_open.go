@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // How long to wait until a broker answers. Brokers that restart take up to a minute.

@@ -1,6 +1,6 @@
 package kafka
 
-import "seikan/engine/option"
+import "seikan/engine/jobfile/option"
 
 // connectionOptions are the options of source and sink that say where the brokers are and who connects.
 var connectionOptions = []option.Option{

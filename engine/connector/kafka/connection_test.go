@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 )
 
 // secured returns the variables of the test broker's listeners with login and encryption.

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/oauth2"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // action is what has failed, and the right that brokers ask for it.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // partitioner chooses the partition of each message, which is Record.Partition if it is not negative. Otherwise, a message with a key

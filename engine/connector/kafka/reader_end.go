@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // A reader looks at its partitions after so long without any message.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // failed handles an error of a partition. It returns nil if the reader can continue.

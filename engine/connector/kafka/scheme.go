@@ -6,10 +6,10 @@ import (
 	"errors"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
+	"seikan/engine/record/textvalue"
 )
 
 func init() {

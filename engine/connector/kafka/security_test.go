@@ -16,9 +16,9 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 )
 
 func (c cluster) kerberosLogin(options string) string {

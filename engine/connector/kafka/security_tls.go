@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/java/keystore"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record/javacompat/keystore"
 )
 
 // tls returns what the properties ssl.* say.

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
-	"seikan/engine/java/keystore"
 	"seikan/engine/plugin"
+	"seikan/engine/record/javacompat/keystore"
 )
 
 // tokenError is a failure to get a token for the login.

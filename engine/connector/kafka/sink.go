@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -3,8 +3,8 @@ package kafka
 import (
 	"context"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // ChangeSchema implements plugin.SchemaChanger. The next messages have the new columns.

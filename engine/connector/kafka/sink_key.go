@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/registry"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

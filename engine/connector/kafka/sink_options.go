@@ -3,7 +3,7 @@ package kafka
 import (
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // The values of semantics.

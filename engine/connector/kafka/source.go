@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

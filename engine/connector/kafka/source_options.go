@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/changelog"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

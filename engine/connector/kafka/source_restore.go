@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -14,13 +14,13 @@ import (
 	"regexp"
 
 	"seikan/engine/format/changelog"
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/spelling"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
-	"seikan/engine/spelling"
 )
 
 // table is one table of a source: some topics and how to read them.

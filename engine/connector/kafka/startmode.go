@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"seikan/engine/option"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 )
 
 // defaultGroup is shared by all jobs without consumer.group.

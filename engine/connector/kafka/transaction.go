@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 )
 
 // transactionTimeout is the default of transaction.timeout.ms: how long a broker keeps a transaction of a writer that has disappeared. Until then, consumers with

@@ -4,8 +4,8 @@ import (
 	"os"
 	"testing"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 // inMemory returns a directory in memory if possible, because disks are slow.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"net/url"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/plugin/location"
 )
 

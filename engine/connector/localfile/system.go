@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
 	"seikan/engine/plugin/pathguard"

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

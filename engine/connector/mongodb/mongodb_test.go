@@ -16,9 +16,9 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/pymongo"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/conf"
 	_ "seikan/engine/connector/mongodbcdc"
-	"seikan/engine/draft"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/jobgen"
 	"seikan/engine/plugin"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"seikan/engine/connector/mongodb/document"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"

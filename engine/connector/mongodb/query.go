@@ -9,7 +9,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"seikan/engine/connector/mongodb/document"
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // constructors are the functions of the mongo shell, with their keys in Extended JSON.

@@ -11,12 +11,12 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // errEnough ends find without an error.

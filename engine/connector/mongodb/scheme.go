@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )

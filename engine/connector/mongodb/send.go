@@ -16,9 +16,9 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
-	"seikan/engine/retry"
 )
 
 // The operations, as bulk.Change.Shard, in the order in which they are sent: plain inserts are older than all other changes, and deletes

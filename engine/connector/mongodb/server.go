@@ -20,11 +20,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 // address is a connection string in parts, which are still percent-encoded. net/url does not take several hosts.

@@ -13,15 +13,15 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/mongodb/document"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/retry"
 )
 
 type sink struct {

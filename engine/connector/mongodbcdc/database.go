@@ -9,7 +9,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/connector/mongodb/document"
 	"seikan/engine/plugin"

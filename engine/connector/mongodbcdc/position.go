@@ -7,8 +7,8 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // position is a place in the change stream. A stream is opened at the cluster time of its token, and events up to the token are dropped.

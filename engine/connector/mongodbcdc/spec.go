@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"seikan/engine/connector/mongodb"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"seikan/appliance/testbed/seeds"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 )
 

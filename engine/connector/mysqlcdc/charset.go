@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // The log has the bytes of a text column, while a snapshot gets what the server converts them to. The server's tables differ from the standard

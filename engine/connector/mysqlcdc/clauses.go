@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 )
 
 // alteration is what CREATE TABLE or ALTER TABLE says. The server does not apply its clauses one by one: all refer to the table as it was.

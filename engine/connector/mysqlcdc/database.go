@@ -16,7 +16,7 @@ import (
 
 	"github.com/go-mysql-org/go-mysql/mysql"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"

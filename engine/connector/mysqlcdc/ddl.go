@@ -6,9 +6,9 @@ import (
 	"regexp"
 	"slices"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // statement reports what a statement does to the tables of the job.

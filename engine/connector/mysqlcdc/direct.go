@@ -10,7 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // direct returns a function that appends a value without a detour through the values of the driver, or nil. It reports whether it

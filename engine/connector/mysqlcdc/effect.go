@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 )
 

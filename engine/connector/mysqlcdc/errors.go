@@ -9,7 +9,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/mysql"
 	driver "github.com/go-sql-driver/mysql"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Numbers of errors that the server sends in place of the log.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/seeds"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
 // copied is a copy of a table with a key and a text, made of the changes of a source. It notices each change that is missing, repeated

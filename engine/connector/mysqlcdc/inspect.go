@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // log implements cdc.Log.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/record"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-mysql-org/go-mysql/mysql"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 )
 
 // offset is a place in the binary log, between two transactions. GTIDs name it on all servers, a file only on one.

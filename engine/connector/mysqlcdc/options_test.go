@@ -10,7 +10,7 @@ import (
 
 	"seikan/appliance/testbed/wait"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/plugintest"
 )

@@ -11,9 +11,9 @@ import (
 
 	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 
-	"seikan/engine/clock"
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 )
 
 // On a busy server, some transactions end while MySQL takes a snapshot, and nothing says which of them it contains. But the log has

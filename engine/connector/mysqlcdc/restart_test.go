@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
 // TestTheLogContinuesAfterACrash kills the server, and then takes away what the job has not read.

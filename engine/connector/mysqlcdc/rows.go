@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"io"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // rowEvents are the events with rows.

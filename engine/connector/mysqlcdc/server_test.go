@@ -16,7 +16,7 @@ import (
 	_ "github.com/go-sql-driver/mysql"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/connector/jdbc"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // A transaction appears in the log before others see its changes. So the end of the log does not say what a snapshot contains:

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/cdc/relational"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/framework/cdc/relational"
 	"seikan/engine/connector/jdbc"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // open checks the connection options. It does not connect.

@@ -3,8 +3,8 @@
 package mysqlcdc
 
 import (
-	"seikan/engine/connector/cdc"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // firstSince returns the position of the first transaction in or after the second of a time, or the end of the log if there is none.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 )
 
 // The log has rows that were undone if their transaction also changed a table without transactions, or was prepared with XA. The job has

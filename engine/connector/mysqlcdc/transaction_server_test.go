@@ -8,7 +8,7 @@ import (
 
 	"seikan/appliance/testbed/wait"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 )
 

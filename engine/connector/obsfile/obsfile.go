@@ -6,10 +6,10 @@ import (
 	"os"
 	"regexp"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/objects"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/objects"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

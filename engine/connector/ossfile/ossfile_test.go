@@ -8,7 +8,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 func TestConformance(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )

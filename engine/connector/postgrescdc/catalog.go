@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // entry is what the catalog says about a table now.

@@ -1,7 +1,7 @@
 package postgrescdc
 
 import (
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 )
 
 // chunk has events that were received together. It owns their rows.

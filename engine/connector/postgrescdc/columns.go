@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/record"

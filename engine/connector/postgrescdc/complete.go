@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
-	"seikan/engine/retry"
 )
 
 // missing is an update whose log entry lacks large values that it has not changed.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // foreign is a value that the log has in a different format than a query, and that only the server can convert.

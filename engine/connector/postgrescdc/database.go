@@ -8,7 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc"
 	"seikan/engine/record"
 )

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
 // copied is a target that rejects each change that does not fit: each must arrive once, in order.

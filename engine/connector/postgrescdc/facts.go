@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/record"
 )
 

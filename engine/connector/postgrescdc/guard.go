@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/plugin"
 )
 

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // inspection finds out before a job starts what the server or its tables lack. Each finding has the statement that helps.

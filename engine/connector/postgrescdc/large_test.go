@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
 // large is a value that the server stores outside its row, and leaves out of the log if it has not changed.

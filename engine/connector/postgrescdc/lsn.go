@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // lsn is a place in the write-ahead log. An offset has it as PostgreSQL writes it: 16/B374D848.

@@ -10,7 +10,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
 // TestTheManual runs the statements of connectors/postgres-cdc.md as an administrator, and its job as the user that they create.

@@ -1,7 +1,7 @@
 package postgrescdc
 
 import (
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
 )
 
 var _ cdc.Database = (*database)(nil)

@@ -9,7 +9,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/plugin"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // publication says which tables the log has for a job. It never has all tables of the database: in one without a key, the statements of

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // TestAJobNeverBlocksTheApplication compares the job's decision with the server's: a table is rejected exactly if publishing it makes

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // receiver turns messages into events.

@@ -8,7 +8,7 @@ import (
 	"net"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

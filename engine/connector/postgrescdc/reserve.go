@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 )
 
 // reserve returns where the log of the slot begins. It creates the slot if it does not exist, or if the same job has left it behind.

@@ -16,9 +16,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/conf"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/retry"
 )
 
 // Begin is the jdbc.CaptureOptions.Begin of the database. A snapshot knows which transactions it sees: xmin:xmax:those that are running.

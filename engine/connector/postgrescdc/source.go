@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/cdc/relational"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/framework/cdc/relational"
 	"seikan/engine/connector/jdbc"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

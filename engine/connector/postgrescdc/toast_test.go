@@ -16,8 +16,8 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/cdc/cdctest"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/retry"
 )
 
 // documents creates a table whose long bodies are TOAST values.

@@ -9,9 +9,9 @@ import (
 
 	"seikan/engine/connector/jdbc/postgres"
 
-	"seikan/engine/clock"
-	"seikan/engine/connector/cdc"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 )
 
 // slowCommit is how long a commit may be invisible before the job says that it waits.

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/connector/cdc"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // The receiver compares the definitions of the tables with the catalog. The catalog is ahead of the log, so a difference is reported only

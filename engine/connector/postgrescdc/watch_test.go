@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/connector/cdc"
-	"seikan/engine/connector/cdc/cdctest"
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/record"
 )
 

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/json"
 	"seikan/engine/format/messages"
 	"seikan/engine/format/text"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record/textvalue"
 )
 
 var formats = []plugin.MessageFormat{json.Messages{}, text.Messages{}}

@@ -15,9 +15,9 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
-	"seikan/engine/retry"
 )
 
 // reader keeps its session beyond the end of its split, because only the channel that received a message can acknowledge it. For the

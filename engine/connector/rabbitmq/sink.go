@@ -12,11 +12,11 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/engine/format/messages"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // separator ends the queue, the exchange and the routing key, which precede the body in a bulk.Change.

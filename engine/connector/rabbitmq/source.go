@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 
-	"seikan/engine/conf"
 	"seikan/engine/format/messages"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 )

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/conf"
 	"seikan/engine/format/json"
 	"seikan/engine/format/messages"
 	"seikan/engine/format/text"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"

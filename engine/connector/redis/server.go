@@ -16,10 +16,10 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 // server is a single node or a cluster.

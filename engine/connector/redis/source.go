@@ -14,13 +14,13 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/messages"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 type source struct {

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 // unreliable returns a proxy for a server that is busy every now and then, loses responses and cuts connections.

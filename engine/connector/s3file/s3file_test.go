@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 // options returns those of the connection to the real server.

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // negotiable returns the library's default and secure algorithms, followed by the weak ones that the job allows.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/filetest"
 )
 
 func TestSystem(t *testing.T) {

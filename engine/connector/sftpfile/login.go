@@ -13,11 +13,11 @@ import (
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
 
-	"seikan/engine/conf"
-	"seikan/engine/connector/file/session"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file/session"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 	"seikan/storage/interrupt"
 	"seikan/storage/transfer"
 )

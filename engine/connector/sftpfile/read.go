@@ -9,8 +9,8 @@ import (
 
 	"github.com/pkg/sftp"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/session"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/session"
 	"seikan/engine/plugin"
 )
 

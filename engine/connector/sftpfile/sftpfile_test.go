@@ -13,7 +13,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"seikan/appliance/testbed/parts"
-	"seikan/engine/connector/file/filetest"
+	"seikan/engine/connector/framework/file/filetest"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/plugintest"
 )

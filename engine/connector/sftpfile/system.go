@@ -12,11 +12,11 @@ import (
 
 	"github.com/pkg/sftp"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/session"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/session"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // connections is how many connections a source or sink has at most. Each encrypts on one core.

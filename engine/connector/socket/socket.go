@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 var connection = []option.Option{

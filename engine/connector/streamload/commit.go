@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"strings"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 const stateVersion = 1

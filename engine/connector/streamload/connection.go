@@ -14,11 +14,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"seikan/engine/conf"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/mysql"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"

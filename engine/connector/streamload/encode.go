@@ -9,10 +9,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/convert"
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 type printer = func(dst []byte, row int) []byte

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
-	"seikan/engine/secret"
 )
 
 // answer has the fields of all responses. Their case varies, which the decoder ignores.

@@ -11,8 +11,8 @@ import (
 	"net/http"
 	"slices"
 
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/retry"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
 )
 
 // The states of a label.

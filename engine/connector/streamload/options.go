@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 )

@@ -5,10 +5,10 @@ import (
 	"context"
 	"strings"
 
-	"seikan/engine/conf"
+	"seikan/engine/connector/framework/warehouse"
 	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record/schemaconf"
 )

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/warehouse"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // model says how a table treats rows with the same key. It is the warehouse.Table.Native.

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/warehouse"
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // writer adds two-phase commit to the shared writer.

@@ -21,8 +21,8 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	stub "seikan/appliance/testbed/streamloadstub"
-	"seikan/engine/conf"
 	_ "seikan/engine/connector/streamload"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"

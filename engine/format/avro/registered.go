@@ -10,9 +10,9 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // registered returns how to read messages with a schema of a registry. declared are the columns of the job, if it names them.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 func TestRegistryThatDoesNotAnswer(t *testing.T) {

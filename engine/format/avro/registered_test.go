@@ -15,9 +15,9 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/format/formattest"
 	"seikan/engine/format/registry"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // topic returns a client of the real registry, a topic of its own for the test, and the options that name the registry.

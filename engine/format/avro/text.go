@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // appendText appends the next value as it appears in a STRING column.

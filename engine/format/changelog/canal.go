@@ -3,10 +3,10 @@ package changelog
 import (
 	"context"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Canal is the format canal_json.

@@ -8,13 +8,13 @@ package changelog
 import (
 	"fmt"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // parser finds the rows in messages of one format. It is used by one goroutine.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // Connect is the format compatible_kafka_connect_json, which the JsonConverter of Kafka Connect writes. It is only for sources.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strconv"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // connectType is a type of Kafka Connect, as its JsonConverter writes it.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // dataParser finds the rows in messages of Canal and Maxwell: {"type":"UPDATE","data":{…},"old":{…}}. Either may be one row or a list.

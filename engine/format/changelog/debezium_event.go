@@ -3,7 +3,7 @@ package changelog
 import (
 	"fmt"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // debeziumEvent has the parts of an event as JSON. They are nil if missing.

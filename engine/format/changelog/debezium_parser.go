@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // debeziumParser finds the rows in messages of Debezium: change events, and the rows that its ExtractNewRecordState makes of them.

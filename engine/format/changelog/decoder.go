@@ -7,10 +7,10 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // decoder is the plugin.MessageDecoder of all formats.

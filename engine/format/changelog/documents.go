@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"fmt"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // documents replaces rows that are the text of a JSON object, as the connector for MongoDB writes them.

@@ -8,12 +8,12 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // envelope is what a format writes around rows. The time of the change follows the last part, and then a brace.

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // form is how the values of a column are written.

@@ -3,11 +3,11 @@ package changelog
 import (
 	"fmt"
 
-	"seikan/engine/format/header"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/header"
 )
 
 // schemaOf returns the columns of rows with a schema, and their key if the keys of the messages have the same columns.

@@ -3,10 +3,10 @@ package changelog
 import (
 	"context"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Maxwell is the format maxwell_json.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/header"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // mysql returns the rowForm for rows of Canal. types has the types of the columns in MySQL as a JSON object, or is nil. Canal writes

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // OGG is the format ogg_json, of Oracle GoldenGate.

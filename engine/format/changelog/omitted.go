@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"slices"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // reportOmitted warns once of each column that a new row image lacks. Old images often have only the key. Only nulls are looked up

@@ -1,6 +1,6 @@
 package changelog
 
-import "seikan/engine/option"
+import "seikan/engine/jobfile/option"
 
 var (
 	includeSchema = option.Option{Key: "debezium_record_include_schema", Type: option.Bool, Default: true, Group: option.Format,

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
+	"seikan/engine/record/textvalue"
 )
 
 // tableName has the parts of a table's name as a message writes them, in JSON. Missing parts are nil.

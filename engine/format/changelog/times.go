@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"fmt"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 const day = 24 * 60 * 60

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/format/header"
 	"seikan/engine/format/json"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
 )
 
 // OnTombstone is the option that WithTombstones reads.

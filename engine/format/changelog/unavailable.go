@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // Debezium writes this instead of large values of PostgreSQL and Oracle that an update has not changed, for binary columns in Base64.

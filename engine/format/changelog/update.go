@@ -3,8 +3,8 @@ package changelog
 import (
 	"bytes"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // updateKinds returns the kinds of the old and the new row of an update. If the key has changed, the update is a delete and an insert,

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/header"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // values writes rows as the format json reads them. Dates may be numbers of days, for example, and decimals Base64.

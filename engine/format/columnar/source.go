@@ -7,8 +7,8 @@ import (
 	"io"
 	"sync/atomic"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // Source reads the bytes of a file. It remembers whether the storage failed, to distinguish a damaged file from a

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 type brokenFile struct {

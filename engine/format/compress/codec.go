@@ -15,7 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // OptionKey is the option that names a codec.

@@ -8,8 +8,8 @@ import (
 	"io"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // signatures are the first bytes of files that are not text: the codec that decompresses them, or what to do.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 func packWith(t *testing.T, name string, data []byte) []byte {

@@ -9,7 +9,7 @@ import (
 	"hash/crc32"
 	"io"
 
-	"seikan/engine/codec/lzo"
+	"seikan/engine/format/codec/lzo"
 )
 
 // The container format of the lzop program and Hadoop's LzopCodec: a header, then blocks of [uncompressed

@@ -6,9 +6,9 @@ import (
 	"path"
 	"strings"
 
-	"seikan/engine/conf"
 	"seikan/engine/format/delimited"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -10,9 +10,9 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func schema(columns ...record.Column) *record.Schema {

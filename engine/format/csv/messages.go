@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"seikan/engine/format/delimited"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

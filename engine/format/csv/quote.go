@@ -8,10 +8,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // plainText has the bytes that occur in numbers, dates, true and false.

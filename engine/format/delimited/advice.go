@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/infer"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 // wrongWidth explains why a row with another number of fields is rejected.

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/encoding/ianaindex"
 	"golang.org/x/text/transform"
 
-	"seikan/engine/option"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 )
 
 // Charset is a character set. A nil Charset is UTF-8.

@@ -10,9 +10,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/codec/blocks"
-	"seikan/engine/convert"
+	"seikan/engine/format/codec/blocks"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // block is a grid with the bytes that its cells refer to.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/codec/blocks"
+	"seikan/engine/format/codec/blocks"
 	"seikan/engine/record"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
-	"seikan/engine/codec/blocks"
-	"seikan/engine/convert"
+	"seikan/engine/format/codec/blocks"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // usualCells converts cells that are spelled in the most common way, which every convert.Strictness allows. It stops at the first other

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/header"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // UseHeader is the option that says how the fields of a file are assigned to the columns of the schema.

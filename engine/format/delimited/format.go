@@ -3,10 +3,10 @@ package delimited
 import (
 	"io"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Options of several formats.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // cutFractions finds values that lose their fractions of a second, because the job has left their format at SeaTunnel's default.

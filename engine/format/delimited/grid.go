@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // Cell is the position of a value's text in a block: N bytes at offset From. The zero Cell is null.

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Options of several formats of messages.

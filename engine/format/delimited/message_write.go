@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/text/transform"
 
-	"seikan/engine/codec/blocks"
+	"seikan/engine/format/codec/blocks"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

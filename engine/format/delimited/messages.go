@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/text/transform"
 
-	"seikan/engine/convert"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // MessageScanner finds the rows of a message.

@@ -1,7 +1,7 @@
 package delimited
 
 import (
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // NullFormat is the option for the text that stands for null.

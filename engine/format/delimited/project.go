@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // Content is the name of the single column if a job declares no schema.

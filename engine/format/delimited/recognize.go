@@ -9,11 +9,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"seikan/engine/conf"
-	"seikan/engine/format/infer"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
+	"seikan/engine/record/infer"
 )
 
 // ReadHead returns the start of a file in UTF-8, as long as necessary to be enough, and its character set: that of the options or of a

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // RowEnd is the option of sources for what separates rows.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/header"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // Source is a plugin.FileReading for formats with one row per line.

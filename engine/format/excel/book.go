@@ -8,10 +8,10 @@ import (
 	"os"
 	"strings"
 
-	"seikan/engine/format/biff"
+	"seikan/engine/format/codec/biff"
 	"seikan/engine/format/numfmt"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // book is an open workbook.

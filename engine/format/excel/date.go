@@ -3,9 +3,9 @@ package excel
 import (
 	"math"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/numfmt"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Days from serial number 0 to 1970-01-01 in both date systems.

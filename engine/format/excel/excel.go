@@ -10,15 +10,15 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
 	"seikan/engine/format/rowwise"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/workbook"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
-	"seikan/engine/workbook"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // AllSheets is the value of sheet_name for a table from each sheet. The file connectors read such workbooks sheet by sheet.

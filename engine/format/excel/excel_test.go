@@ -12,12 +12,12 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // read reads a whole file and returns the valid rows, the errors of the invalid ones and the error of the file.

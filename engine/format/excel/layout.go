@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
+	"seikan/engine/record/header"
 )
 
 // layout says where a workbook has the columns of the declared schema.

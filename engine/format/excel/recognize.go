@@ -9,13 +9,13 @@ import (
 	"io"
 	"slices"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/infer"
 	"seikan/engine/format/numfmt"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 // Recognize implements plugin.Recognizer.

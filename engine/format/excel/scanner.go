@@ -7,9 +7,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // scanner is the rowwise.Rows of a sheet.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // shared has the texts that cells share, one after another. They are read when a cell needs them, because a look at

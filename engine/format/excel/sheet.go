@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // sheetXML is the rowReader of a sheet in an .xlsx file.

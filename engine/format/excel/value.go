@@ -6,10 +6,10 @@ import (
 	"math"
 	"strconv"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/numfmt"
+	"seikan/engine/foundation/workbook"
 	"seikan/engine/record"
-	"seikan/engine/workbook"
+	"seikan/engine/record/textvalue"
 )
 
 // value returns the value of a cell as text for the type of its column, or nil for null.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"seikan/engine/format/biff/bifftest"
+	"seikan/engine/format/codec/biff/bifftest"
 	"seikan/engine/format/formattest"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // formatted returns a workbook with one row of numbers, each with a number format.

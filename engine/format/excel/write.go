@@ -9,10 +9,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/workbook"
 	"seikan/engine/record"
-	"seikan/engine/retry"
-	"seikan/engine/workbook"
+	"seikan/engine/record/textvalue"
 )
 
 // Limits of a sheet.

@@ -7,9 +7,9 @@ import (
 	"math"
 	"strconv"
 
-	"seikan/engine/format/biff"
+	"seikan/engine/format/codec/biff"
 	"seikan/engine/format/numfmt"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // xls reads an .xls workbook.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/numfmt"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Limits for the parts of a workbook that are kept in memory.

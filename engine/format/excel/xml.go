@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/delimited"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // token is a kind of XML token.

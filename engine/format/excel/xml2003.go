@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"io"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/numfmt"
+	"seikan/engine/record/textvalue"
 )
 
 // xml2003 is an XML Spreadsheet 2003, which some programs write into files that end in .xls: the whole workbook is one

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // reference returns the tokens that encoding/xml finds. ok is false if the text is not well-formed.

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
+	"seikan/engine/record/textvalue"
 )
 
 // usualKey is how the name of a column is usually written: {"id": for the first, and ,"name": for the others.

@@ -4,13 +4,13 @@ package json
 import (
 	"fmt"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/infer"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 var rowField = option.Option{Key: "json_row_field", Type: option.String, Example: "data",

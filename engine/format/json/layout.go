@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // look chooses the scanner for a file: one for a row per line, which is faster and can start

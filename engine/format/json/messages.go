@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Messages is the format json of message queues. A message is an object, an array with the values of a row, or an array of objects

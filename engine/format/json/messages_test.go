@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/formattest"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 func TestMessages(t *testing.T) {

@@ -3,8 +3,8 @@ package json
 import (
 	"errors"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
+	"seikan/engine/record/textvalue"
 )
 
 // objects is the scanner for files whose rows are in one array, or spread over lines. A syntax error ends the file,

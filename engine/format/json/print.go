@@ -3,10 +3,10 @@ package json
 import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Printer returns a function that prints the rows of b as objects with all columns, in order. o has the formats for dates

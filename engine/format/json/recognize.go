@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/infer"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 // Recognize implements plugin.Recognizer. The columns are those of the first rows; see Observe for the others.

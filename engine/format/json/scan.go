@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
-	"seikan/engine/format/infer"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 // rowScanner finds the values of one row. It is used by one reader, because it remembers the names in the file.

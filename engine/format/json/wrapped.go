@@ -3,8 +3,8 @@ package json
 import (
 	"fmt"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/header"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // wrapped finds the rows in answers of web services, such as {"total":2,"data":[{"id":1},{"id":2}]}: if the object at

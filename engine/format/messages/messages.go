@@ -14,7 +14,7 @@ import (
 	"seikan/engine/format/json"
 	"seikan/engine/format/protobuf"
 	textformat "seikan/engine/format/text"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/codec/orc"
+	"seikan/engine/format/codec/orc"
 	"seikan/engine/format/columnar"
 	"seikan/engine/record"
 )

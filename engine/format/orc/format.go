@@ -4,10 +4,10 @@ package orc
 import (
 	"io"
 
-	"seikan/engine/codec/orc"
+	"seikan/engine/format/codec/orc"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/appliance/testbed/lineitem"
-	"seikan/engine/codec/orc"
+	"seikan/engine/format/codec/orc"
 	"seikan/engine/format/columnar/columnartest"
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"

@@ -14,7 +14,7 @@ import (
 	pq "github.com/apache/arrow-go/v18/parquet"
 	pqfile "github.com/apache/arrow-go/v18/parquet/file"
 
-	"seikan/engine/codec/parquet"
+	"seikan/engine/format/codec/parquet"
 )
 
 // flatColumn reads the most common kind of column faster than arrow-go: numbers and texts that are not nested, in the

@@ -11,7 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/codec/blocks"
+	"seikan/engine/format/codec/blocks"
 )
 
 // flatValues decodes the values of a flatColumn that are not null.

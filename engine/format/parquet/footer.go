@@ -12,7 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/schema"
 	"github.com/apache/thrift/lib/go/thrift"
 
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // tailBytes is how much of the end of a file is read first. It holds most footers.

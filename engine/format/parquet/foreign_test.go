@@ -14,7 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 	"github.com/pierrec/lz4/v4"
 
-	"seikan/engine/codec/lzo"
+	"seikan/engine/format/codec/lzo"
 	"seikan/engine/format/columnar/columnartest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/codec/parquet"
-	"seikan/engine/convert"
+	"seikan/engine/format/codec/parquet"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Format is the plugin.Format.

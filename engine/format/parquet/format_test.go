@@ -11,7 +11,7 @@ import (
 	pqfile "github.com/apache/arrow-go/v18/parquet/file"
 
 	"seikan/appliance/testbed/lineitem"
-	"seikan/engine/codec/parquet"
+	"seikan/engine/format/codec/parquet"
 	"seikan/engine/format/columnar/columnartest"
 	"seikan/engine/format/formattest"
 	"seikan/engine/record"

@@ -8,7 +8,7 @@ import (
 	pqcompress "github.com/apache/arrow-go/v18/parquet/compress"
 	"github.com/pierrec/lz4/v4"
 
-	"seikan/engine/codec/lzo"
+	"seikan/engine/format/codec/lzo"
 )
 
 // arrow-go knows neither LZO nor the predecessor of LZ4_RAW, which parquet-format calls LZ4. Hadoop's writers, including

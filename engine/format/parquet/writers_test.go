@@ -14,9 +14,9 @@ import (
 	pqfile "github.com/apache/arrow-go/v18/parquet/file"
 	"github.com/apache/arrow-go/v18/parquet/schema"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/columnar/columnartest"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // leafValues are the values of a column with their definition and repetition levels.

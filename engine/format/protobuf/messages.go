@@ -10,7 +10,7 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

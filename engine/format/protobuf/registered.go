@@ -13,10 +13,10 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // maxIndexDepth limits how deeply the type of a message may be nested in its schema.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // Reading is the plugin.MessageReading of messages that have the number of their schema in front.

@@ -10,12 +10,12 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // defaultDelimiter is the default of field_delimiter.

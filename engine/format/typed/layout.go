@@ -11,9 +11,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/columnar"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Layout is a schema of messages. It is safe for concurrent use.

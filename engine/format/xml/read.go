@@ -11,13 +11,13 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
 )
 
 // maxDepth is the maximum nesting of elements.

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
-	"seikan/engine/format/header"
-	"seikan/engine/format/infer"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/header"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 )
 
 // element is what all elements with the same path have in common.

@@ -7,13 +7,13 @@ import (
 	"io"
 	"strings"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // Options for xml files.

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // read reads a whole text and returns the valid rows, the errors of the invalid ones and the error of the text.

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // Change is an encoded row.

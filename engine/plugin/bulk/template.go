@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Template builds a key or a name from a row. Its even elements are literal text, and its odd elements are names of columns.

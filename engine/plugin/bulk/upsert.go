@@ -1,7 +1,7 @@
 package bulk
 
 import (
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // maxBytes is the size at which a request is sent, whatever its number of rows.

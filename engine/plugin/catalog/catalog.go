@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 

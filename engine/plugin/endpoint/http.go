@@ -18,8 +18,8 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/retry"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
 )
 
 // MaxResponse is the size limit of a response body, in bytes.

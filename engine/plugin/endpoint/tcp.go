@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 )
 
 // The limits of a connection, unless a connector has options for them.

@@ -8,10 +8,10 @@ import (
 	"net/http"
 	"os"
 
-	"seikan/engine/java/keystore"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
+	"seikan/engine/record/javacompat/keystore"
 )
 
 // TLSOptions returns the options that TLS reads.

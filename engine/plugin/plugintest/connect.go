@@ -3,7 +3,7 @@ package plugintest
 import (
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/pathguard"
 )

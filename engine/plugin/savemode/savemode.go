@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // The values of schema_save_mode.

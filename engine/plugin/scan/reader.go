@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // Item is the text of one row, or of several if its format allows that.

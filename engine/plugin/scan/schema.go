@@ -16,12 +16,12 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/convert"
-	"seikan/engine/format/infer"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/textvalue"
 )
 
 // defaultTable is SeaTunnel's name for a table without one.

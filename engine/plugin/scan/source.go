@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // Source is a plugin.Source. A connector may embed it to add optional interfaces.

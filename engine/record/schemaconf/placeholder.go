@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/job"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/record"
 )
 

@@ -3,7 +3,7 @@ package schemaconf
 import (
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
 )
 

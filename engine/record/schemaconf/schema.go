@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

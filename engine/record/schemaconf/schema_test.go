@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/conf"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
 )
 

@@ -1,8 +1,8 @@
 package column
 
 import (
-	"seikan/engine/conf"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // CheckName returns a problem if name, which the option key gives to a column, is empty.

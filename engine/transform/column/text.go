@@ -4,8 +4,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Text returns a function that converts values that are not null to text. It does not copy STRING values, so they are

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/convert"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 	"seikan/engine/transform/column"
 )
 

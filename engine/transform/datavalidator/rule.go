@@ -8,10 +8,10 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/java/regex"
-	"seikan/engine/limit"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
+	"seikan/engine/record/limit"
 	"seikan/engine/transform/column"
 )
 

@@ -1,6 +1,6 @@
 package datavalidator
 
-import "seikan/engine/option"
+import "seikan/engine/jobfile/option"
 
 const (
 	fail  = "FAIL"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/transform/transformtest"
 )
 

@@ -11,10 +11,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 	"seikan/engine/transform/transformtest"
 )
 

@@ -4,7 +4,7 @@ package fieldrename
 import (
 	"context"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/transform/naming"

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/transform/column"

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )

@@ -4,9 +4,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/jsonpath"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 )
 
 // document is the JSON in a column of the current row. It is checked once for all paths.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/jsonpath"
+	"seikan/engine/record/textvalue"
 	"seikan/engine/transform/column"
 )
 

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // thoughts matches the end of what reasoning models write before their answer, if the server does not remove it.

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
-	"seikan/engine/retry"
 	"seikan/engine/transform/transformtest"
 )
 

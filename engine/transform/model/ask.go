@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"seikan/engine/conf"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 )
 
 // Each splits n items into requests of at most size items and calls ask for each range [from, to), several at a time.

@@ -14,10 +14,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/conf"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/record/javacompat/jsonpath"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // kind says what can be done about a request that failed.

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"testing"
 
-	"seikan/engine/conf"
-	"seikan/engine/option"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 func client(t *testing.T, task Task, options string) (*Client, error) {

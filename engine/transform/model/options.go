@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/conf"
-	"seikan/engine/java/jsonpath"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record/javacompat/jsonpath"
 )
 
 // Task is the kind of request that a transform sends.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"seikan/engine/clock"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/plugin"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"seikan/engine/clock"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 )
 
 // transport is a service without a network, for tests with a fake clock. It returns a status, headers ("name: value") and

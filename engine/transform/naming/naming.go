@@ -4,8 +4,8 @@ package naming
 import (
 	"strings"
 
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record/javacompat/regex"
 )
 
 // Options are the options of transforms that change names.

@@ -10,11 +10,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/convert"
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
+	"seikan/engine/record/textvalue"
 	"seikan/engine/transform/column"
 )
 

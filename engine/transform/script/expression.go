@@ -10,8 +10,8 @@ import (
 	"github.com/expr-lang/expr/types"
 	"github.com/expr-lang/expr/vm"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 const (

@@ -3,7 +3,7 @@ package split
 import (
 	"strings"
 
-	"seikan/engine/java/regex"
+	"seikan/engine/record/javacompat/regex"
 )
 
 // cutter splits text into at most limit parts and appends them to dst. The last part has the rest of the text.

@@ -11,10 +11,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	"golang.org/x/sys/unix"
 
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // orders returns a batch with 4096 rows of TPC-H's orders table.

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/lineitem"
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
 	"seikan/engine/format/csv"
 	"seikan/engine/format/formattest"
 	"seikan/engine/plugin"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // BenchmarkCSV compares the CPU time of CSV → Sql → CSV with that of CSV → CSV and reports the ratio.

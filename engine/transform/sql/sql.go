@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/conf"
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 var spec = &option.Spec{

@@ -10,10 +10,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/expr"
-	"seikan/engine/expr/syntax"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // multiplied is a statement with LATERAL VIEWs, which make several rows of one. The rest of the statement is applied to

@@ -4,10 +4,10 @@ package tablefilter
 import (
 	"context"
 
-	"seikan/engine/java/regex"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/javacompat/regex"
 	"seikan/engine/transform/table"
 )
 

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"context"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/transform/table"

@@ -33,7 +33,7 @@ func main() {
 func write() ([]byte, error) {
 	d := document{schemas: object{}, seen: map[reflect.Type]bool{}}
 	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
-	for _, folder := range []string{"./web/api", "./web/auth", "./engine/saved", "./engine/connection", "./engine/alert", "./engine/plan", "./engine/draft", "./engine/rejected", "./db/state"} {
+	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection", "./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)
 		}
@@ -111,7 +111,7 @@ func (d *document) schema(v any) (object, error) {
 
 // nameOf names a schema. The types of the services get the name of their package in front.
 func nameOf(t reflect.Type) string {
-	return map[string]string{"seikan/engine/saved": "Saved", "seikan/engine/connection": "Connection", "seikan/engine/alert": "Alert", "seikan/engine/rejected": "Rejected"}[t.PkgPath()] + t.Name()
+	return map[string]string{"seikan/engine/manage/savedjob": "Saved", "seikan/engine/manage/connection": "Connection", "seikan/engine/manage/alert": "Alert", "seikan/engine/runtime/rejected": "Rejected"}[t.PkgPath()] + t.Name()
 }
 
 // enumeration lists the values of types that are one of several words; nil for other types.

@@ -18,12 +18,12 @@ import (
 	"seikan/db"
 	"seikan/db/local"
 	"seikan/db/state"
-	"seikan/engine/conf"
 	_ "seikan/engine/connector/console" // jobs are checked before they are submitted
 	_ "seikan/engine/connector/fakesource"
-	"seikan/engine/master"
-	"seikan/engine/rpc"
-	"seikan/engine/submit"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/rpc"
 	_ "seikan/engine/transform/sql"
 	"seikan/web/rest"
 )

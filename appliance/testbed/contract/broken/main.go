@@ -12,7 +12,7 @@ import (
 	_ "seikan/engine/connector/fakesource"
 	_ "seikan/engine/connector/localfile"
 	_ "seikan/engine/connector/redis"
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"

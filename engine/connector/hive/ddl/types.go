@@ -11,9 +11,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/convert"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 var scalars = map[string]record.Kind{

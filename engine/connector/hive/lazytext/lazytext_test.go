@@ -13,9 +13,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 type memoryFile struct {

@@ -13,13 +13,13 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/convert"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/retry"
+	"seikan/engine/record/textvalue"
 )
 
 // Reading reads the files of a table. As in Hive, missing fields at the end of a row are null. Invalid and extra fields reject the row.

@@ -12,7 +12,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/ports"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 func expect(t *testing.T, err, want error) {

@@ -18,7 +18,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/krberror"
 	"github.com/jcmturner/gokrb5/v8/spnego"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 	"seikan/storage/kerberos"
 )
 

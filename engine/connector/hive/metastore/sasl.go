@@ -8,7 +8,7 @@ import (
 	"net"
 	"strings"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 	"seikan/storage/interrupt"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Errors to test for with errors.Is.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
 

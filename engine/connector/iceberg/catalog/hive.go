@@ -15,8 +15,8 @@ import (
 
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/fault"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
 )
 
 // hive keeps the location of each table's metadata in a Hive metastore, and replaces it under a lock.

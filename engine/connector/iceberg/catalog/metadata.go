@@ -13,7 +13,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Names that Iceberg defines.

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 // rest is a client of Iceberg's REST catalog API.

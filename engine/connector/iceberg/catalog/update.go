@@ -10,7 +10,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 	"github.com/google/uuid"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 type object = map[string]any

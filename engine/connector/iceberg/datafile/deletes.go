@@ -10,7 +10,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/catalog"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // maxEqualityDeletes limits the keys that a Deletes holds in memory, at about 50 bytes each.

@@ -9,7 +9,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // File describes a data or delete file. Checkpoints store it as JSON. Maps are by field ID, and their values are for Decode.

@@ -14,8 +14,8 @@ import (
 	"github.com/apache/iceberg-go/table/dv"
 
 	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // Positions is a set of rows of a data file.

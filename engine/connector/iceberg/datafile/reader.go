@@ -16,8 +16,8 @@ import (
 	"seikan/engine/connector/iceberg/fileio"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/parquet"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // Reader reads some fields of a Parquet file.

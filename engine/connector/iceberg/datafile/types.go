@@ -10,10 +10,10 @@ import (
 	ice "github.com/apache/iceberg-go"
 	"github.com/google/uuid"
 
-	"seikan/engine/codec/parquet"
+	"seikan/engine/format/codec/parquet"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 var primitives = []struct {

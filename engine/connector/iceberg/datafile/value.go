@@ -14,8 +14,8 @@ import (
 	ice "github.com/apache/iceberg-go"
 	"github.com/google/uuid"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // appendValue encodes a partition value. Numbers take eight bytes, so that a type promotion does not change the encoding.

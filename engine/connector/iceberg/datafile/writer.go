@@ -12,11 +12,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	ice "github.com/apache/iceberg-go"
 
-	"seikan/engine/codec/parquet"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/fileio"
+	"seikan/engine/format/codec/parquet"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 var codecs = map[string]parquet.Codec{"zstd": parquet.Zstd, "snappy": parquet.Snappy, "gzip": parquet.Gzip, "brotli": parquet.Brotli,

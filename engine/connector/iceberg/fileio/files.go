@@ -9,8 +9,8 @@ import (
 	"io/fs"
 	"path"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // MaxRead is the size limit of a file that is read whole, such as a manifest.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/file"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/plugin"
 	"seikan/storage"
 	"seikan/storage/swift"

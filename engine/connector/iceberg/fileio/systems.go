@@ -11,10 +11,10 @@ import (
 	"strings"
 	"sync"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/hadoop"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/hadoop"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/retry"
 )
 
 // system is the part of a file.System that tables need.

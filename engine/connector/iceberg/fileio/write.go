@@ -10,8 +10,8 @@ import (
 	"os"
 	"path"
 
-	"seikan/engine/connector/file"
-	"seikan/engine/connector/file/objects"
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/framework/file/objects"
 	"seikan/engine/connector/hdfsfile"
 	"seikan/engine/connector/localfile"
 	"seikan/storage"

@@ -11,7 +11,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/fault"
+	"seikan/engine/foundation/failpoint"
 )
 
 // Edit collects changes to a branch, which become at most one snapshot.

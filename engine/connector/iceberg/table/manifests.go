@@ -13,7 +13,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Manifests returns the manifests of a snapshot, and none for nil.

@@ -13,7 +13,7 @@ import (
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Changes are rows that a writer has stored, but that are not part of the table yet.

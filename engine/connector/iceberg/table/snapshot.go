@@ -16,7 +16,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 const (

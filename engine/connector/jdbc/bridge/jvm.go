@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 //go:embed bridge.jar

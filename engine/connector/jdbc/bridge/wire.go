@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
+	"seikan/engine/record/textvalue"
 )
 
 // A frame is the number of a session and the length of the rest, both in four bytes, an operation, and values. All numbers are big-endian.

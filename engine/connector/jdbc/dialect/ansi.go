@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
 

@@ -6,9 +6,9 @@ import (
 	"database/sql/driver"
 	"errors"
 
-	"seikan/engine/convert"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // Columnwise is a dialect that cannot compare several columns at once, as in (a, b) >= (1, 2).

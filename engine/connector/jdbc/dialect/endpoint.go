@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // Endpoint is where a database is, and how its sessions are set up.

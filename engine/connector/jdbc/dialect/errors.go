@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // WrongCertificate reports whether a connection has failed because the server's certificate is not the expected one.

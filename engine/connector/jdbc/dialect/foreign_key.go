@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // Outside stands for the index of a table that is not among those that were asked for.

@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"log/slog"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 // The values of TimeUnitOption.

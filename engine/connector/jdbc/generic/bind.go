@@ -17,9 +17,9 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 type binder = func(arrow.Array) dialect.Cell

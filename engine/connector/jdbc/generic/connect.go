@@ -14,10 +14,10 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/option"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
-	"seikan/engine/retry"
-	"seikan/engine/secret"
 )
 
 // Options are what a dialect needs besides a dialect.Endpoint.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/secret"
+	"seikan/engine/foundation/secret"
 )
 
 // Host is a server.

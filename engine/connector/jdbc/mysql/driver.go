@@ -17,8 +17,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/endpoint"
-	"seikan/engine/retry"
 )
 
 func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {

@@ -11,8 +11,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // mayHide reports whether a table exists and may have triggers, or foreign keys that refer to it, which information_schema does not

@@ -14,8 +14,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // maxJSONDepth is the nesting above which the server rejects a document.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 // In MySQL, CREATE, DROP and RENAME end the transaction. So the new rows replace the old ones by RENAME TABLE, which swaps two

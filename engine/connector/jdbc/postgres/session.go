@@ -9,7 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/retry"
+	"seikan/engine/foundation/retry"
 )
 
 // Session opens a connection to PostgreSQL without database/sql, which does not know replication. parameters are those of the

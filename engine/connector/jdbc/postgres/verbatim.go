@@ -10,8 +10,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // System implements dialect.VerbatimReader.

@@ -3,7 +3,7 @@ package sqlite
 import (
 	"strings"
 
-	"seikan/engine/option"
+	"seikan/engine/jobfile/option"
 )
 
 const sqliteDriver = "org.sqlite.JDBC"

@@ -20,9 +20,9 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/location"
 	"seikan/engine/record"
-	"seikan/engine/retry"
 )
 
 func init() {

@@ -15,8 +15,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // misfit returns the error for a stored value that does not match the type of its column. In SQLite, any column can

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"seikan/engine/convert"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 func parsed(t *testing.T, text string) []byte {

@@ -1,0 +1,181 @@
+// Package cdctest runs sources for change data capture in tests, without an engine.
+package cdctest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"seikan/appliance/testbed/wait"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/record"
+)
+
+// Run is a source that is being read by one reader.
+type Run struct {
+	Source plugin.Source
+	// Changes are those of columns so far.
+	Changes []*record.SchemaChange
+	// Done indicates that the source has nothing more to read.
+	Done bool
+	// Outdated indicates that the source wants a new plan.
+	Outdated bool
+
+	t          testing.TB
+	enumerator plugin.Enumerator
+	reader     plugin.Reader
+	splits     []plugin.Split // not yet read to their end; the first one is being read
+	reading    bool
+	ended      []plugin.Split // since the last checkpoint
+	checkpoint int64
+}
+
+// Saved is what a checkpoint has of a Run.
+type Saved struct {
+	State  plugin.State
+	Splits []plugin.Split
+}
+
+// Job is the job of each Run.
+var Job = plugin.Job{ID: "900000000000000001", Streaming: true, Parallelism: 1}
+
+// New makes a source from its block of a job file.
+func New(t testing.TB, job plugin.Job, name, block string) (plugin.Source, error) {
+	t.Helper()
+	tree, err := conf.Parse("job.conf", []byte(block), conf.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, ok := plugin.FindSource(name)
+	if !ok {
+		t.Fatalf("there is no source %s", name)
+	}
+	opts, problems := f.Spec.Parse(tree)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	return f.New(t.Context(), job, opts)
+}
+
+// Start reads a source from its beginning, or from a checkpoint.
+func Start(t testing.TB, name, block string, from *Saved) *Run {
+	t.Helper()
+	return StartJob(t, Job, name, block, from)
+}
+
+// StartJob is Start for a different job than Job.
+func StartJob(t testing.TB, job plugin.Job, name, block string, from *Saved) *Run {
+	t.Helper()
+	source, err := New(t, job, name, block)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &Run{Source: source, t: t}
+	task := plugintest.Task(t, 1)
+	task.ExactlyOnce = true
+	var state *plugin.State
+	if from != nil {
+		state, r.splits = &from.State, slices.Clone(from.Splits)
+	}
+	if r.enumerator, err = source.Enumerator(t.Context(), task, state); err != nil {
+		t.Fatal(err)
+	}
+	if r.reader, err = source.Reader(t.Context(), task); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.Stop)
+	return r
+}
+
+// Stop ends the run, as if its process was stopped. It may be called twice.
+func (r *Run) Stop() {
+	if r.reader == nil {
+		return
+	}
+	for _, c := range []interface{ Close() error }{r.reader, r.enumerator} {
+		if err := c.Close(); err != nil {
+			r.t.Errorf("close: %v", err)
+		}
+	}
+	r.reader = nil
+}
+
+// Rows returns the next n rows as text, see plugintest.Rows.
+func (r *Run) Rows(n int) (out []string) {
+	r.t.Helper()
+	deadline := time.Now().Add(wait.Timeout)
+	for len(out) < n {
+		if time.Now().After(deadline) {
+			r.t.Fatalf("%d rows came, not %d: %q", len(out), n, out)
+		}
+		rows, err := r.Step()
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		out = append(out, rows...)
+	}
+	return out
+}
+
+// Err reads until there is an error. It returns nil if rows come instead.
+func (r *Run) Err() error {
+	for {
+		if rows, err := r.Step(); err != nil || len(rows) > 0 {
+			return err
+		}
+	}
+}
+
+// Step does one thing: it finds splits, or reads the next batch.
+func (r *Run) Step() ([]string, error) {
+	ctx := r.t.Context()
+	if len(r.splits) == 0 {
+		d, err := r.enumerator.Discover(ctx)
+		r.splits, r.Done, r.Outdated = append(r.splits, d.Splits...), d.Done, r.Outdated || d.Replan
+		return nil, err
+	}
+	if !r.reading {
+		r.reading = true
+		if err := r.reader.Add(ctx, r.splits[0]); err != nil {
+			return nil, err
+		}
+	}
+	e, err := r.reader.Poll(ctx)
+	if e.Change != nil {
+		r.Changes = append(r.Changes, e.Change)
+	}
+	if e.Batch == nil {
+		return nil, err
+	}
+	defer e.Batch.Release()
+	var rows []string
+	if e.Batch.Rows() > 0 {
+		rows = plugintest.Rows(e.Batch)
+	}
+	if r.splits[0].At = e.Batch.To; e.Batch.To.Done {
+		done := r.splits[0]
+		r.splits, r.reading, r.ended = r.splits[1:], false, append(r.ended, done)
+		err = r.enumerator.(plugin.SplitListener).SplitsRead(ctx, []plugin.Split{done})
+	}
+	return rows, err
+}
+
+// Checkpoint saves the state, and tells the reader that it is safe.
+func (r *Run) Checkpoint() *Saved {
+	r.t.Helper()
+	state, err := r.enumerator.Snapshot()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.checkpoint++
+	out := &Saved{State: state, Splits: slices.Clone(r.splits)}
+	if l, ok := r.reader.(plugin.CheckpointListener); ok {
+		if err := l.CheckpointComplete(r.t.Context(), r.checkpoint, append(r.ended, r.splits...)); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	r.ended = nil
+	return out
+}

@@ -1,0 +1,307 @@
+package cdc
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// window is what Poll returns next: the rows of all tables between two positions.
+type window struct {
+	events   []record.Event
+	rejected []plugin.DirtyRow
+	err      error
+}
+
+func (w *window) release() {
+	for _, e := range w.events {
+		if e.Batch != nil {
+			e.Batch.Release()
+		}
+	}
+}
+
+// collector turns events of the log into windows.
+type collector struct {
+	f      *follower
+	tables []*rows
+	from   record.Position
+	rows   int
+	bytes  int
+	bad    []plugin.DirtyRow
+
+	changed    []*rows // the tables that have rows in the window, in the order of their first ones
+	most       int     // rows of one of them
+	continues  bool    // the last window has ended within a transaction
+	consistent bool    // the window begins after the snapshots
+}
+
+// rows are those of one table in the current window.
+type rows struct {
+	schema   *record.Schema
+	output   output
+	key      []int
+	decoder  Decoder
+	misfits  MisfitDecoder // nil if the decoder is none, or has reported one
+	kinds    []record.RowKind
+	notes    []record.RowNote // up to the last row that has one
+	ordinals []int64
+	times    []int64 // of the transactions, in milliseconds since 1970
+	rejected []int
+}
+
+func newCollector(f *follower, log Log) (*collector, error) {
+	c := &collector{f: f, continues: f.at.Skip > 0}
+	for i, t := range f.sec.Tables {
+		d, err := log.Decoder(i)
+		if err != nil {
+			c.release()
+			return nil, ofTable(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
+		}
+		r := &rows{schema: f.r.s.withZones(t), decoder: d, output: f.outputs[i]}
+		r.misfits, _ = d.(MisfitDecoder)
+		if t.PrimaryKey != nil {
+			for _, name := range t.PrimaryKey.Columns {
+				r.key = append(r.key, t.Index(name))
+			}
+		}
+		c.tables = append(c.tables, r)
+	}
+	c.consistent = c.passed()
+	var err error
+	c.from, err = c.position(nil)
+	return c, err
+}
+
+func (c *collector) release() {
+	for _, r := range c.tables {
+		r.decoder.Release()
+	}
+}
+
+// passed reports whether the log has been read beyond all snapshots of the tables, and to the end of a transaction.
+func (c *collector) passed() bool {
+	sec := c.f.sec
+	for _, state := range sec.States {
+		if state.Pass != 0 {
+			return false
+		}
+	}
+	return c.f.at.Skip == 0 && !sec.CopyAgain && (sec.Until == "" || c.f.r.s.db.Reached(c.f.at.Offset, sec.Until))
+}
+
+// position returns where the log has been read to.
+func (c *collector) position(end *endReason) (record.Position, error) {
+	at := c.f.at
+	at.Next = end
+	token, err := json.Marshal(at)
+	return record.Position{Rows: c.f.rows, Token: token, Done: end != nil}, err
+}
+
+// A window grows with its tables, because batches and statements with few rows are expensive.
+const (
+	tableBytes   = 16 << 10
+	windowBytes  = 8 * plugin.BatchBytes
+	windowTables = 1024 // a target locks them all in one transaction
+)
+
+// full reports whether the window is large enough. It rather ends between two transactions.
+func (c *collector) full() bool {
+	task := &c.f.r.task
+	rows, maxRows, maxBytes := c.most, task.MaxRows(), min(plugin.BatchBytes+len(c.changed)*tableBytes, windowBytes)
+	if task.BatchRows > 0 { // barriers wait for the whole window
+		rows = c.rows
+	}
+	if c.f.at.Skip > 0 {
+		return rows >= maxRows || c.bytes >= maxBytes+plugin.BatchBytes
+	}
+	return c.continues || rows >= maxRows/2 || c.bytes >= maxBytes || len(c.changed) >= windowTables
+}
+
+// change adds the rows of an event, unless they have been read before.
+func (c *collector) change(e *Event) {
+	r := c.tables[e.Table]
+	if n := e.rows(); c.f.seen+n <= c.f.skip { // perhaps with other columns
+		c.f.seen += n
+		return
+	}
+	before, after := record.UpdateBefore, record.UpdateAfter
+	switch {
+	case e.Kind == Insert:
+		after = record.Insert
+	case e.Kind == Delete:
+		before = record.Delete
+	case e.Before != nil && r.moved(e): // a key that changes is another row
+		before, after = record.Delete, record.Insert
+	}
+	first := len(r.kinds)
+	for _, one := range []struct {
+		kind record.RowKind
+		row  [][]byte
+	}{{before, e.Before}, {after, e.After}} {
+		if one.row == nil {
+			continue
+		}
+		if c.f.seen++; c.f.seen <= c.f.skip {
+			continue
+		}
+		c.f.rows++
+		c.f.at.Skip = c.f.seen
+		if c.f.muted[e.Table] || e.Gone && one.kind != record.Delete {
+			continue
+		}
+		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {
+			if c.add(r, one.kind, one.row); one.kind == record.Delete && e.Survivor != nil && c.f.r.task.Overwrites { // the delete takes it along
+				c.add(r, record.Insert, e.Survivor)
+			}
+		}
+	}
+	switch added := len(r.kinds) - first; {
+	case added == 2 && before == record.Delete && e.Survivor == nil:
+		r.note(first).Moved = true
+	case added > 0 && len(e.Unchanged) > 0:
+		r.note(first + added - 1).Unchanged = r.output.projection.places(e.Unchanged)
+	}
+}
+
+// note returns the note of a row of the window.
+func (r *rows) note(row int) *record.RowNote {
+	if row >= len(r.notes) {
+		r.notes = append(r.notes, make([]record.RowNote, row+1-len(r.notes))...)
+	}
+	return &r.notes[row]
+}
+
+// places returns where the rows of p, which may be nil, have some columns of the log.
+func (p *projection) places(columns []int) (out []int) {
+	if p == nil {
+		return slices.Clone(columns)
+	}
+	for i, c := range p.columns {
+		if slices.Contains(columns, c) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// rows returns the number of rows that an event has.
+func (e *Event) rows() (n int64) {
+	for _, row := range [][][]byte{e.Before, e.After} {
+		if row != nil {
+			n++
+		}
+	}
+	return n
+}
+
+func (r *rows) moved(e *Event) bool {
+	for _, k := range r.key {
+		if !bytes.Equal(e.Before[k], e.After[k]) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
+	for _, v := range row {
+		c.bytes += len(v) + 8
+	}
+	if len(r.kinds) == 0 {
+		c.changed = append(c.changed, r)
+	}
+	c.rows, c.most = c.rows+1, max(c.most, len(r.kinds)+1)
+	r.kinds, r.ordinals, r.times = append(r.kinds, kind), append(r.ordinals, c.f.rows), append(r.times, c.f.current.Time.UnixMilli())
+	if err := r.decoder.Add(row); err != nil {
+		r.rejected = append(r.rejected, len(r.kinds)-1)
+		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
+			Table: r.schema.Table(), Split: c.f.split.ID, At: record.Position{Rows: c.f.rows}})
+	}
+	if r.misfits != nil && r.misfits.Misfit() != "" {
+		c.f.noteMisfit(r.schema.Table(), r.misfits.Misfit())
+		r.misfits = nil
+	}
+}
+
+// text describes a row for the report of a rejected row.
+func (r *rows) text(row [][]byte) []byte {
+	if p, ok := r.decoder.(RowPrinter); ok {
+		return p.RowText(row)
+	}
+	var out []byte
+	for i, c := range r.schema.Columns {
+		if i > 0 {
+			out = append(out, ", "...)
+		}
+		out = fmt.Appendf(out, "%s = %s", c.Name, r.decoder.Text(i, row[i]))
+	}
+	return out
+}
+
+// flush passes on the window. end is why the section ends, or nil.
+func (c *collector) flush(ctx context.Context, end *endReason) error {
+	to, err := c.position(end)
+	if err != nil {
+		return err
+	}
+	w := &window{rejected: c.bad}
+	for _, r := range c.changed {
+		b, err := r.batch()
+		if err != nil {
+			w.release()
+			return err
+		}
+		b.Split, b.From, b.To, b.Continues = c.f.split.ID, c.from, c.from, true
+		w.events = append(w.events, record.Event{Batch: b})
+	}
+	if len(w.events) == 1 {
+		w.events[0].Batch.To = to
+	} else { // the position moves when the rows of all tables are there
+		w.events = append(w.events, record.Event{Batch: &record.Batch{Split: c.f.split.ID, From: c.from, To: to}})
+	}
+	c.continues = c.f.at.Skip > 0 && end == nil
+	w.events[len(w.events)-1].Batch.Continues = c.continues
+	for _, e := range w.events {
+		e.Batch.Consistent = c.consistent
+	}
+	c.consistent = c.consistent || c.passed()
+	c.from, c.rows, c.bytes, c.bad, c.changed, c.most = to, 0, 0, nil, c.changed[:0], 0
+	c.f.send(ctx, w)
+	return ctx.Err()
+}
+
+// batch returns the rows of a table.
+func (r *rows) batch() (*record.Batch, error) {
+	schema, data := r.schema, r.decoder.Build()
+	if p := r.output.projection; p != nil {
+		schema, data = p.to, p.apply(data)
+	}
+	b := record.NewBatch(schema, data)
+	if r.notes != nil {
+		r.note(len(r.kinds) - 1)
+	}
+	b.Kinds, b.Notes, b.Ordinals = r.kinds, r.notes, r.ordinals
+	b.SetTimes(r.times, time.Now())
+	rejected := r.rejected
+	r.kinds, r.notes, r.ordinals, r.times, r.rejected = nil, nil, nil, nil, nil
+	if len(rejected) == 0 {
+		return b, nil
+	}
+	keep := make([]bool, b.Rows())
+	for i := range keep {
+		keep[i] = true
+	}
+	for _, i := range rejected {
+		keep[i] = false
+	}
+	defer b.Release()
+	return record.Filter(b, keep)
+}

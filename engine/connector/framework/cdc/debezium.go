@@ -1,0 +1,162 @@
+package cdc
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/format/changelog"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// debeziumJSON is the format in which each row is a record of Debezium.
+const debeziumJSON = "compatible_debezium_json"
+
+// DebeziumOptions are the fields of the option debezium that all connectors have.
+var DebeziumOptions = []option.Option{
+	{Key: "column.exclude.list", Doc: "Regular expressions for columns that are not copied, separated by commas. They match `database.table.column`, in PostgreSQL `schema.table.column`. A target that has such a column keeps it.", Example: `shop\\.customers\\.password`},
+	{Key: "column.include.list", Doc: "Regular expressions for the only columns to copy. Key columns are always copied.", Example: `shop\\.customers\\.(id|name)`},
+	{Key: "skipped.operations", Doc: "`t` is the same as `bulk-changes = ignore` for TRUNCATE. Use the FilterRowKind transform in place of `c`, `u` and `d`.", Example: "t"},
+	{Key: "database.server.name", Aliases: []string{"topic.prefix"}, AnyName: true, Doc: "With `format = compatible_debezium_json`: the prefix of topic names.", Example: "shop"},
+	{Key: "key.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether keys have a schema and payload envelope."},
+	{Key: "value.converter.schemas.enable", Type: option.Bool, Default: true, Doc: "With `format = compatible_debezium_json`: whether values have a schema and payload envelope."},
+	{Key: "tombstones.on.delete", Type: option.Bool, Default: false, Doc: "With `format = compatible_debezium_json`: whether a tombstone follows each delete."},
+	{Key: "decimal.handling.mode", Type: option.Enum, Choices: []string{"precise", "double", "string"}, Default: "precise", Doc: "With `format = compatible_debezium_json`: the type of decimals. `precise` writes them as JSON numbers with all digits."},
+}
+
+// unsupported is an option of Debezium or SeaTunnel that changes rows, and that no connector has.
+type unsupported struct {
+	key      *regexp.Regexp
+	harmless []string // values
+	instead  string
+	records  bool // it only changes the format compatible_debezium_json
+}
+
+var unsupportedOptions = []unsupported{
+	{key: regexp.MustCompile(`^debezium\.(database|schema|table)\.(include\.list|exclude\.list|whitelist|blacklist)$`), instead: "choose the tables with table-names or table-pattern"},
+	{key: regexp.MustCompile(`^debezium\.column\.(whitelist|blacklist)$`), instead: "use column.include.list or column.exclude.list"},
+	{key: regexp.MustCompile(`^debezium\.column\.(mask|truncate)\.`), instead: "leave the columns out with column.exclude.list, or change them in a transform"},
+	{key: regexp.MustCompile(`^debezium\.message\.key\.columns$`), instead: "name the key with primaryKeys in table-names-config"},
+	{key: regexp.MustCompile(`^debezium\.snapshot\.mode$`), harmless: []string{"initial", "when_needed", "exported"}, instead: "use startup.mode and stop.mode"},
+	{key: regexp.MustCompile(`^debezium\.snapshot\.(select\.statement\.overrides|include\.collection\.list)`), instead: "all rows of all tables are copied; filter them in a transform"},
+	{key: regexp.MustCompile(`^debezium\.(transforms|post\.processors|converters)$`), instead: "use the transforms of the job"},
+	{key: regexp.MustCompile(`^debezium\.time\.precision\.mode$`), harmless: []string{"adaptive", "adaptive_time_microseconds"}, instead: "times are written as with the default", records: true},
+	{key: regexp.MustCompile(`^debezium\.binary\.handling\.mode$`), harmless: []string{"bytes", "base64"}, instead: "bytes are written in Base64", records: true},
+	{key: regexp.MustCompile(`^debezium\.slot\.stream\.params$`), harmless: []string{""}, instead: "the job reads all changes of its tables"},
+	{key: regexp.MustCompile(`^debezium\.replica\.identity\.autoset\.values$`), harmless: []string{""}, instead: "run ALTER TABLE … REPLICA IDENTITY yourself"},
+	{key: regexp.MustCompile(`^debezium\.skip\.messages\.without\.change$`), harmless: []string{"false"}, instead: "every update is passed on"},
+	{key: regexp.MustCompile(`^debezium\.(hstore|interval)\.handling\.mode$`), instead: "such values are written as PostgreSQL prints them", records: true},
+	{key: regexp.MustCompile(`^debezium\.money\.fraction\.digits$`), harmless: []string{"2"}, instead: "money has two decimal places"},
+	{key: regexp.MustCompile(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
+}
+
+// checkUnsupported refuses the options that would change rows if they were understood. A job that is already running only gets a warning.
+func checkUnsupported(job plugin.Job, opts *option.Values) error {
+	var problems conf.Diagnostics
+	refuse := func(at conf.Pos, key, instead string) {
+		p := conf.Diagnostic{Pos: at, Message: opts.Owner() + " does not support " + key + ", which changes the rows", Help: instead}
+		if job.Started {
+			opts.Warn(p)
+		} else {
+			problems.Add(p)
+		}
+	}
+	var walk func(prefix string, block *conf.Node)
+	walk = func(prefix string, block *conf.Node) {
+		for _, f := range block.Fields {
+			key := prefix + f.Key
+			if f.Value.Kind == conf.Object {
+				walk(key+".", f.Value)
+				continue
+			}
+			value := strings.ToLower(f.Value.Text)
+			for _, u := range unsupportedOptions {
+				late := key == "debezium.snapshot.mode" && opts.String("startup.mode") != "initial" && value != "initial_only"
+				if u.key.MatchString(key) && !slices.Contains(u.harmless, value) && !late && (!u.records || WritesRecords(opts)) {
+					refuse(f.KeyPos, key, u.instead)
+				}
+			}
+		}
+	}
+	walk("", opts.Raw())
+	if d := opts.Object("debezium"); d != nil && slices.ContainsFunc(skippedOperations(opts), func(op string) bool { return op != "t" && op != "none" }) {
+		refuse(d.KeyPos("skipped.operations"), "debezium.skipped.operations", "leave out inserts, updates or deletes with the FilterRowKind transform")
+	}
+	return problems.Err()
+}
+
+func skippedOperations(opts *option.Values) []string {
+	if d := opts.Object("debezium"); d != nil {
+		return strings.FieldsFunc(d.String("skipped.operations"), func(r rune) bool { return r == ',' || r == ' ' })
+	}
+	return nil
+}
+
+// excludedColumns returns the function that reports whether a column is left out, or nil if none is.
+func excludedColumns(opts *option.Values) (func(table *record.Schema, column string) bool, error) {
+	d := opts.Object("debezium")
+	if d == nil {
+		return nil, nil
+	}
+	const exclude, include = "column.exclude.list", "column.include.list"
+	key := exclude
+	switch {
+	case d.String(exclude) != "" && d.String(include) != "":
+		return nil, d.Problem(include, "", "cannot be combined with %s", exclude)
+	case d.String(include) != "":
+		key = include
+	case d.String(exclude) == "":
+		return nil, nil
+	}
+	var choices []string
+	for _, text := range option.SplitCommas(d.String(key)) {
+		choices = append(choices, "(?:"+strings.TrimSpace(text)+")")
+	}
+	pattern, err := regexp.Compile("(?i)^(?:" + strings.Join(choices, "|") + ")$")
+	if err != nil {
+		return nil, d.Problem(key, "regular expressions, separated by commas", "%v", err)
+	}
+	return func(t *record.Schema, column string) bool {
+		matches := pattern.MatchString(cmp.Or(t.Path.Schema, t.Path.Database)+"."+t.Path.Table+"."+column) || pattern.MatchString(t.Table()+"."+column)
+		if key == include {
+			return !matches && (t.PrimaryKey == nil || !slices.Contains(t.PrimaryKey.Columns, column))
+		}
+		return matches
+	}, nil
+}
+
+// checkExcluded warns of an option for columns that leaves none out, which may be meant to hide secrets.
+func checkExcluded(opts *option.Values, capture Capture) {
+	d := opts.Object("debezium")
+	if d == nil || d.String("column.exclude.list") == "" || slices.ContainsFunc(capture.Tables(), func(t *record.Schema) bool { return capture.Visible(t) != t }) {
+		return
+	}
+	p := d.Problem("column.exclude.list", "", "matches no column, so all of them are copied")
+	p.Help = `its expressions must match the whole name, such as shop\\.customers\\.password, in PostgreSQL public\\.customers\\.password`
+	opts.Warn(p)
+}
+
+// WritesRecords reports whether rows become records of Debezium. It also takes the options of a connection form, which lack format.
+func WritesRecords(opts *option.Values) bool {
+	return opts.Given("format") && opts.String("format") == debeziumJSON
+}
+
+// recordsOf returns how the rows become records of Debezium, or nil if they stay as they are.
+func recordsOf(opts *option.Values, tables []*record.Schema) *changelog.Records {
+	if !WritesRecords(opts) {
+		return nil
+	}
+	r := &changelog.Records{Connector: "mysql", Prefix: "mysql_binlog_source", KeySchema: true, ValueSchema: true}
+	if len(tables) > 0 && tables[0].Path.Schema != "" {
+		r.Connector, r.Prefix = "postgresql", "postgres_cdc_source"
+	}
+	if d := opts.Object("debezium"); d != nil {
+		r.Prefix, r.Decimals, r.Tombstones = cmp.Or(d.String("database.server.name"), r.Prefix), d.String("decimal.handling.mode"), d.Bool("tombstones.on.delete")
+		r.KeySchema, r.ValueSchema = d.Bool("key.converter.schemas.enable"), d.Bool("value.converter.schemas.enable")
+	}
+	return r
+}

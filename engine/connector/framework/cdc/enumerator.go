@@ -1,0 +1,273 @@
+package cdc
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// progress is the enumerator's state. First, tables are read: their splits are found and read. Then the log is read in sections. New
+// tables are read between two sections.
+type progress struct {
+	From    positionToken             `json:"from"`              // where the log continues after the tables
+	Tables  []*record.Schema          `json:"tables"`            // with their columns there
+	Kept    map[string]*record.Schema `json:"kept,omitempty"`    // see section
+	Reading []string                  `json:"reading,omitempty"` // tables whose snapshots are read now; none while the log is read
+	Plan    *plugin.State             `json:"plan,omitempty"`    // of the enumerator of their splits
+	Planned bool                      `json:"planned,omitempty"` // all of their splits have been found
+	Unread  map[string]bool           `json:"unread,omitempty"`  // IDs of splits
+	Read    []plugin.Split            `json:"read,omitempty"`    // the others, with their ends
+	Section int                       `json:"section,omitempty"` // number of the newest section of the log
+	Next    *section                  `json:"next,omitempty"`    // follows it
+	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
+	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
+	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
+	Left    []*record.Schema          `json:"left,omitempty"`    // definitions that those targets may have, see leave
+	Stopped bool                      `json:"stopped,omitempty"`
+
+	// Tables, Kept and these are copies of the newest section's, for TableReport and for the section after the tables that are read.
+	States  tableStates          `json:"states,omitempty"`
+	Handled int64                `json:"handled,omitempty"`
+	Actions []record.TableAction `json:"actions,omitempty"` // wait for that section
+	Pruning []string             `json:"pruning,omitempty"` // tables whose pass the newest section ends
+}
+
+type enumerator struct {
+	s        *source
+	task     plugin.Task
+	snapshot plugin.Enumerator // nil if all splits of tables have been found
+	outdated bool              // the job needs a new plan
+	log      *slog.Logger
+	progress
+}
+
+func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
+	e := &enumerator{s: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler))}
+	if state == nil {
+		return e, e.start(ctx)
+	}
+	if err := decode(state.Data, &e.progress, "state", "enumerator"); err != nil {
+		return nil, err
+	}
+	if e.Unread == nil { // an empty map is not saved
+		e.Unread = map[string]bool{}
+	}
+	for _, t := range e.Tables {
+		restoreDefaults(t)
+	}
+	for _, t := range e.Kept {
+		restoreDefaults(t)
+	}
+	if e.Next != nil {
+		e.Next.restoreDefaults()
+	}
+	return e, e.plan(ctx)
+}
+
+// start decides where the log begins.
+func (e *enumerator) start(ctx context.Context) (err error) {
+	e.Tables = e.s.capture.Tables()
+	if e.task.First == 0 { // a preview reads only the tables
+		if e.From.Offset, err = e.s.db.Prepare(ctx, e.Tables); err != nil {
+			return fmt.Errorf("prepare the database's log: %w", err)
+		}
+	}
+	first := &section{From: e.From, Tables: e.Tables, Unread: true}
+	if err := e.reconcile(ctx, first, e.Tables, e.s.start == nil); err != nil {
+		return err
+	}
+	if e.s.start != nil {
+		if e.From.Offset, err = e.s.start(ctx, e.From.Offset); err != nil {
+			return err
+		}
+		e.Kept = first.Kept
+		return e.follow(ctx)
+	}
+	for _, t := range e.Tables { // the target of a mirror may have other rows
+		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.s.rules(e.task, name, false).clears() {
+			first.States.set(name, tableState{Pass: 1, Prune: true})
+			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
+		}
+	}
+	if len(first.Actions) > 0 || len(first.Kept) > 0 {
+		e.Next = first
+		return nil
+	}
+	return e.read(ctx, e.Tables)
+}
+
+// read begins to read tables.
+func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
+	e.Reading, e.Plan, e.Planned, e.Unread, e.Read = nil, nil, false, map[string]bool{}, nil
+	for _, t := range tables {
+		e.Reading = append(e.Reading, t.Table())
+	}
+	return e.plan(ctx)
+}
+
+// readBefore reads tables before the next section of the log.
+func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*record.Schema) error {
+	e.From, e.Tables, e.Kept = next.From, next.Tables, next.Kept
+	e.States, e.Handled, e.Actions = next.States, next.Handled, next.Actions
+	return e.read(ctx, tables)
+}
+
+// plan opens the enumerator of the tables that are read now.
+func (e *enumerator) plan(ctx context.Context) (err error) {
+	for _, table := range e.Reading {
+		if e.s.planned[table] == nil {
+			e.From.omit(table)
+		}
+	}
+	if len(e.Reading) == 0 || e.Planned {
+		return nil
+	}
+	e.snapshot, err = e.s.capture.Only(ctx, e.Reading, e.task, e.Plan)
+	return err
+}
+
+func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
+	if e.snapshot != nil {
+		d, err := e.snapshot.Discover(ctx)
+		if err != nil { // a table may have been altered or replaced, which the next plan will see
+			return d, retry.Transient(err)
+		}
+		tables := byName(e.Tables)
+		for i := range d.Splits {
+			if e.Section > 0 { // a table that comes back may get the same splits again
+				d.Splits[i].ID += fmt.Sprintf("@%d", e.Section)
+			}
+			if err := e.wrap(&d.Splits[i], e.s.capture.Visible(tables[d.Splits[i].Table])); err != nil {
+				return d, err
+			}
+			e.Unread[d.Splits[i].ID] = true
+		}
+		if !d.Done {
+			return d, nil
+		}
+		d.Done, e.Planned, e.Plan = false, true, nil
+		err = e.snapshot.Close()
+		if e.snapshot = nil; err != nil || len(e.Unread) > 0 {
+			return d, err
+		}
+		return d, e.follow(ctx)
+	}
+	if e.Paused != nil {
+		if err := e.turn(ctx, *e.Paused); err != nil {
+			return plugin.Discovery{}, err
+		}
+	}
+	if e.Next != nil {
+		split, err := e.issue()
+		return plugin.Discovery{Splits: []plugin.Split{split}, Replan: e.outdated}, err
+	}
+	return plugin.Discovery{Done: e.Stopped, Again: time.Minute}, nil // SplitsRead is called before
+}
+
+// SplitsRead implements plugin.SplitListener.
+func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) error {
+	for _, s := range splits {
+		if s.Table == "" {
+			if err := e.turn(ctx, s); err != nil {
+				return err
+			}
+			continue
+		}
+		delete(e.Unread, s.ID)
+		if e.s.planned[s.Table] == nil || string(s.At.Token) == omittedSplit {
+			e.From.omit(s.Table)
+			continue
+		}
+		e.Read = append(e.Read, s)
+		e.noteMisfit(s)
+		if string(s.At.Token) == givenUp {
+			if e.Stale == nil {
+				e.Stale = map[string]string{}
+			}
+			e.Stale[s.Table] = "due"
+		}
+	}
+	if len(e.Reading) > 0 && e.Planned && len(e.Unread) == 0 {
+		return e.follow(ctx)
+	}
+	return nil
+}
+
+// follow makes the next section of the log, once the tables have been read.
+func (e *enumerator) follow(ctx context.Context) (err error) {
+	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept, States: e.States, Handled: e.Handled, Actions: e.Actions}
+	if len(e.Read) > 0 {
+		if next.Until, err = e.s.db.End(ctx); err != nil {
+			return err
+		}
+	}
+	if len(e.Read) > 0 && e.s.db.Exact() {
+		read := map[string][]Piece{}
+		for _, s := range e.Read {
+			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
+				continue
+			}
+			// Unless each row is written once, the target may have rows that no snapshot had. Changes correct them if it has a key.
+			if e.From.omits(s.Table) || !e.task.ExactlyOnce && e.s.planned[s.Table].PrimaryKey != nil {
+				continue
+			}
+			if _, err := unwrap(&s); err != nil {
+				return err
+			}
+			p, err := e.s.capture.Pieces(s)
+			if err != nil {
+				return err
+			}
+			read[s.Table] = append(read[s.Table], p...)
+		}
+		if len(read) > 0 || e.task.ExactlyOnce {
+			next.Pieces = map[string]*pieces{}
+		}
+		tables := byName(e.Tables)
+		for name, p := range read {
+			if e.s.mirror && e.task.Overwrites && tables[name].HasUniqueKey() { // a row may displace a newer one, which its changes bring back
+				continue
+			}
+			next.Pieces[name] = piecesOf(tables[name], e.s.capture.Order(name), p)
+		}
+	}
+	if e.s.stop != nil {
+		if next.Stop, err = e.s.stop(ctx); err != nil {
+			return err
+		}
+	}
+	for _, name := range e.Reading {
+		if _, stale := e.Stale[name]; !stale && !e.From.omits(name) && next.States[name].Pass != 0 {
+			e.finishPass(next, name)
+		}
+	}
+	next.CopyAgain = len(e.Stale) > 0
+	e.Next, e.Reading, e.Read, e.Actions = next, nil, nil, nil
+	return nil
+}
+
+func (e *enumerator) Snapshot() (plugin.State, error) {
+	if e.snapshot != nil {
+		plan, err := e.snapshot.Snapshot()
+		if err != nil {
+			return plan, err
+		}
+		e.Plan = &plan
+	}
+	data, err := json.Marshal(e.progress)
+	return plugin.State{Version: 1, Data: data}, err
+}
+
+func (e *enumerator) Close() error {
+	if e.snapshot == nil {
+		return nil
+	}
+	return e.snapshot.Close()
+}

@@ -1,0 +1,215 @@
+package cdc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// note records an incident in the position. The section ends at the next end of a transaction, and the enumerator decides what follows.
+func (f *follower) note(in tableEvent) {
+	if in.Failed {
+		f.mute(in.Table)
+	}
+	if !slices.Contains(f.at.Incidents, in) {
+		f.at.Incidents = append(slices.Clip(f.at.Incidents), in)
+	}
+}
+
+// mute omits the rows of a table from here on.
+func (f *follower) mute(table string) {
+	if i := indexOf(f.sec.Tables, table); i >= 0 {
+		f.muted[i] = true
+	}
+}
+
+// noteRequests records the requests that no section has handled, and lets the section end if there are any.
+//
+// A failed table returns to the log with its present definition, which older rows may not have. So its resync waits until the log has been
+// read to its end, unless a table must be stopped first.
+func (f *follower) noteRequests(ctx context.Context) (err error) {
+	if f.r.task.Requests == nil {
+		return nil
+	}
+	requests := slices.DeleteFunc(slices.Clone(f.r.task.Requests()), func(r plugin.TableRequest) bool { return r.Number <= f.sec.Handled })
+	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.sec.States[r.Table].Failure != "" })
+	if revives && !slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" }) {
+		if f.revival == "" {
+			if f.revival, err = f.r.s.db.End(ctx); err != nil {
+				f.revival = ""
+				return err
+			}
+		}
+		if !f.r.s.db.Reached(f.at.Offset, f.revival) {
+			return nil
+		}
+	}
+	for _, r := range requests {
+		f.due = true
+		f.note(tableEvent{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+	}
+	return nil
+}
+
+// stopped reports whether the newest request for a table stops it.
+func (r *reader) stopped(table string) bool {
+	if r.task.Requests == nil {
+		return false
+	}
+	for _, q := range slices.Backward(r.task.Requests()) {
+		if q.Table == table {
+			return q.Failure != ""
+		}
+	}
+	return false
+}
+
+// fail stops a table of a job that mirrors. For other jobs, it returns the error.
+func (f *follower) fail(table string, err error) error {
+	if !f.r.s.mirror {
+		return retry.Permanent(err)
+	}
+	f.note(tableEvent{Table: table, Failed: true, What: err.Error()})
+	return nil
+}
+
+// broken handles an event that the log cannot decode.
+func (f *follower) broken(e *Event) error {
+	if f.muted[e.Table] {
+		return nil
+	}
+	name, err := f.sec.Tables[e.Table].Table(), e.Err
+	if !f.r.s.mirror {
+		err = fmt.Errorf("%w; then submit the job again to copy table %s again", err, name)
+	}
+	return f.fail(name, err)
+}
+
+// repeated reports whether an event without rows lies before the position from which the log was opened.
+func (f *follower) repeated() bool { return f.seen < f.skip }
+
+// cleared handles a TRUNCATE. It reports whether the section must end before the next row.
+func (f *follower) cleared(e *Event) bool {
+	name := f.sec.Tables[e.Table].Table()
+	if f.repeated() || f.muted[e.Table] || f.r.s.ignoresTruncate || slices.Contains(f.at.Cleared, name) {
+		return false
+	}
+	in := tableEvent{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
+	if in.Cleared = f.r.rules(name).clears(); in.Cleared {
+		f.at.Cleared = append(slices.Clip(f.at.Cleared), name)
+	} else {
+		in.Effect = Removes
+	}
+	f.note(in)
+	return in.Cleared
+}
+
+// altered records the effect of a statement on the rows of a table.
+func (f *follower) altered(table int, effect Effect, what string) {
+	name := f.sec.Tables[table].Table()
+	if slices.Contains(f.at.Cleared, name) { // the table is empty
+		effect &= Adds
+	}
+	if effect != 0 && !f.repeated() && !f.muted[table] {
+		f.note(tableEvent{Table: name, Effect: effect, What: abridged(cmp.Or(what, "its rows have changed without row events"))})
+	}
+}
+
+// changed returns the end of the section if a table has another definition from here on.
+func (f *follower) changed(e *Event) *endReason {
+	t := f.sec.Tables[e.Table]
+	same := t.SameRow(e.Schema)
+	if f.repeated() && (!same || len(e.Redefined) == 0) { // the log repeats what is known, also from before a change in the same transaction
+		return nil
+	}
+	after := *e.Schema
+	if f.r.s.capture.NamedKey(t.Table()) && t.PrimaryKey != nil {
+		after.PrimaryKey = renamedKey(t.PrimaryKey, e)
+	}
+	known := slices.Clone(e.Changes)
+	for _, r := range e.Redefined {
+		if !slices.ContainsFunc(known, func(c record.ColumnChange) bool { return c.Column.Name == r.Column.Name }) {
+			known = append(known, r)
+		}
+	}
+	compared := after
+	if e.Adopted {
+		compared.Options = t.Options
+	}
+	if sameDefinition(t, &compared) && len(e.Redefined) == 0 && (e.Offset == "" || len(known) == 0) {
+		f.noteOptions(t, after.Options)
+		f.altered(e.Table, e.Effect, e.Statement)
+		return nil
+	}
+	out := &endReason{Table: e.Table, Before: t, Schema: after.Freeze(), Changes: schemadiff.Complete(t, &after, known), Statement: e.Statement}
+	out.SameRow = same && !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool {
+		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
+	})
+	effect := effectOf(out, e.Effect)
+	if _, visible := f.r.s.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
+		effect |= Rewrites // an excluded column has got a name that is copied
+	}
+	if shares := f.r.task.Shares; shares != nil && shares(t.Table()) && f.r.s.changes == Evolve && schemadiff.Has(out.Changes, record.AddColumn) {
+		effect |= Rewrites // another table may have added the column with another default
+	}
+	f.altered(e.Table, effect, out.described())
+	if name := t.Table(); f.sec.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
+		f.note(tableEvent{Table: name, Missing: true, What: abridged(out.described())})
+	}
+	if t.PrimaryKey != nil && after.PrimaryKey == nil {
+		f.note(tableEvent{Table: t.Table(), Differs: true, What: lostKey})
+	}
+	return out
+}
+
+// lostKey is why a table is out of sync until it has a primary key again.
+const lostKey = "its primary key was dropped, so rows with the same values in these columns replace each other in the target"
+
+// effectOf adds to the effect that the log reports what follows from the changes.
+func effectOf(t *endReason, effect Effect) Effect {
+	key := schemadiff.Key(t.Schema)
+	for _, c := range t.Changes {
+		switch {
+		case c.Kind == record.ChangeKey: // rows may have replaced each other under the old key
+			effect |= Rewrites
+		case c.Kind == record.AddColumn && c.Column.Type.Kind == record.Bytes && (c.Column.Default != nil || c.Column.NotNull): // targets add it without a default
+			effect |= Rewrites
+		case c.Kind == record.ModifyColumn && effect&Rewrites != 0 && slices.Contains(key, c.Column.Name) && !bothIntegers(t.Before, c):
+			effect |= Removes // rows come again under other keys
+		}
+	}
+	return effect
+}
+
+// bothIntegers reports whether a change only gives an integer column another size.
+func bothIntegers(before *record.Schema, c record.ColumnChange) bool {
+	i := before.Index(c.OldName)
+	return i >= 0 && before.Columns[i].Type.Kind.Integer() && c.Column.Type.Kind.Integer()
+}
+
+// renamedKey returns a key that the job names after an event, or nil if one of its columns is gone.
+func renamedKey(key *record.PrimaryKey, e *Event) *record.PrimaryKey {
+	out := &record.PrimaryKey{Name: key.Name}
+	for _, name := range key.Columns {
+		if name = schemadiff.NameAfter(name, e.Changes); e.Schema.Index(name) < 0 {
+			return nil
+		}
+		out.Columns = append(out.Columns, name)
+	}
+	return out
+}
+
+// sameDefinition reports whether the log and the target need not learn of the difference between two definitions.
+func sameDefinition(a, b *record.Schema) bool {
+	return a.SameRow(b) && maps.Equal(a.Options, b.Options) && slices.Equal(schemadiff.Key(a), schemadiff.Key(b)) &&
+		len(schemadiff.Between(a, b))+len(schemadiff.Between(b, a)) == 0 &&
+		slices.EqualFunc(a.Constraints, b.Constraints, func(x, y record.ConstraintKey) bool { return reflect.DeepEqual(x, y) })
+}

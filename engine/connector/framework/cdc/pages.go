@@ -1,0 +1,176 @@
+package cdc
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// A pass copies a table while the log is read. Whenever the log has been read to its end, the next page of the table is delivered between
+// two transactions. The page is at least as new as every change before it, and each newer change follows it in the log, so a target that
+// overwrites rows by their key ends up with the newest version of each row.
+
+// page is how far a pass has copied its table.
+type page struct {
+	After []byte `json:"after,omitempty"` // see Capture.Page
+	Done  bool   `json:"done,omitempty"`
+}
+
+// copier reads the pages of a section's passes, one table after the other.
+type copier struct {
+	tables []int     // that have pages left
+	end    Offset    // the log is read up to here before the next page; "" if that is not known yet
+	began  time.Time // of the section
+	done   bool      // a table has been copied completely
+
+	// awaited is the definition that the first table had in the catalog when the log had not reached it.
+	awaited *record.Schema
+	missing bool // the same for a table that did not exist
+}
+
+// reportAfter is how long a section continues with other tables after one has been copied.
+const reportAfter = 5 * time.Second
+
+func newCopier(f *follower) *copier {
+	c := &copier{began: time.Now()}
+	for i, t := range f.sec.Tables {
+		switch name := t.Table(); {
+		case f.sec.States[name].Pass == 0 || f.muted[i]:
+		case f.at.Pages[name].Done:
+			c.done = true
+		default:
+			c.tables = append(c.tables, i)
+		}
+	}
+	return c
+}
+
+func (c *copier) active() bool { return len(c.tables) > 0 || c.done }
+
+// copyPage delivers a page if the log has been read far enough. It is called between two transactions, and may end the section.
+func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason, err error) {
+	c, db := f.copier, f.r.s.db
+	if c.end == "" {
+		if c.end, err = db.End(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if !db.Reached(f.at.Offset, c.end) {
+		return nil, nil
+	}
+	if c.end = ""; c.done && (len(c.tables) == 0 || time.Since(c.began) > reportAfter) {
+		return &endReason{}, nil
+	}
+	table := c.tables[0]
+	t := f.sec.Tables[table]
+	p, err := f.r.s.capture.Page(ctx, t, f.at.Pages[t.Table()].After)
+	var changed *ChangedError
+	switch {
+	case errors.As(err, &changed):
+		return f.awaitChange(table, changed.Now), nil
+	case retry.IsPermanent(err):
+		f.note(tableEvent{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
+		return &endReason{}, nil
+	case err != nil:
+		return nil, err
+	}
+	defer p.Release()
+	c.awaited, c.missing = nil, false
+	if current, err := f.r.containsDelivered(p.Snapshot); err != nil || !current {
+		return nil, err
+	}
+	if err := out.flush(ctx, nil); err != nil {
+		return nil, err
+	}
+	f.at.Pages = maps.Clone(f.at.Pages)
+	if f.at.Pages == nil {
+		f.at.Pages = map[string]page{}
+	}
+	if f.at.Pages[t.Table()] = (page{After: p.Next, Done: p.Next == nil}); p.Next == nil {
+		c.tables, c.done = c.tables[1:], true
+	}
+	f.noteMisfit(t.Table(), p.Misfit)
+	return nil, f.sendPage(ctx, out, table, p)
+}
+
+// awaitChange lets the log bring a table to the definition that the catalog has, which is nil if the table is gone. If the log has been read
+// to its end without saying so, the section ends with that definition.
+func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
+	c, t := f.copier, f.sec.Tables[table]
+	passed := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
+	c.awaited, c.missing = now, now == nil
+	switch {
+	case !passed:
+		return nil
+	case now == nil:
+		f.note(tableEvent{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
+		return &endReason{}
+	}
+	end := &endReason{Table: table, Before: t, Schema: now, Changes: schemadiff.Between(t, now)}
+	f.note(tableEvent{Table: t.Table(), Missing: true, What: end.described()})
+	return end
+}
+
+// sendPage passes on the rows of a page, and then the position after it.
+func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *Page) error {
+	t := f.sec.Tables[table]
+	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)
+	if err != nil {
+		return ofTable(t.Table(), retry.Permanent(err))
+	}
+	w := &window{rejected: p.Rejected}
+	for _, b := range p.Batches {
+		b.Data.Retain()
+		rows := record.NewBatch(f.outputs[table].schema, b.Data)
+		if projection != nil {
+			rows = projection.batch(rows)
+		}
+		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.
+		rows.Ordinals = slices.Repeat([]int64{math.MaxInt64}, rows.Rows())
+		rows.Split, rows.From, rows.To = f.split.ID, out.from, out.from
+		w.events = append(w.events, record.Event{Batch: rows})
+	}
+	to, err := out.position(nil)
+	if err != nil {
+		w.release()
+		return err
+	}
+	w.events = append(w.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: out.from, To: to}})
+	out.from = to
+	f.send(ctx, w)
+	return ctx.Err()
+}
+
+// maxDelivered limits the transactions that a reader remembers. Only those whose sessions are still waiting can be invisible.
+const maxDelivered = 1024
+
+// deliver remembers a transaction of the log.
+func (r *reader) deliver(t Transaction) {
+	if len(r.delivered) == 2*maxDelivered {
+		r.delivered = r.delivered[:copy(r.delivered, r.delivered[maxDelivered:])]
+	}
+	if t.Number != 0 || t.Name != "" {
+		r.delivered = append(r.delivered, t)
+	}
+}
+
+// containsDelivered reports whether a snapshot has the transactions that the log has given. The log has a commit before other sessions see
+// it, for long if a synchronous standby is late.
+func (r *reader) containsDelivered(snapshot string) (bool, error) {
+	if snapshot == "" || !r.s.db.Exact() {
+		return true, nil
+	}
+	contains, err := r.s.db.Contains(snapshot)
+	if err != nil {
+		return false, err
+	}
+	r.delivered = slices.DeleteFunc(r.delivered, func(t Transaction) bool { return contains(&t) })
+	return len(r.delivered) == 0, nil
+}

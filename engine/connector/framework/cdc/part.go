@@ -1,0 +1,137 @@
+package cdc
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// part is the Data of a split of a table. All splits of a table are read with the columns that it had at first, also if the job restarts
+// after they have changed: the target gets the change from the log.
+type part struct {
+	Columns []string `json:"columns"`
+	Data    []byte   `json:"data"`            // of the Capture
+	Again   bool     `json:"again,omitempty"` // release 001bff20 has planned it for a stale table
+	Pass    int      `json:"pass,omitempty"`  // see record.Batch.Pass
+}
+
+// givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
+const givenUp = `{"given_up":true}`
+
+func (e *enumerator) wrap(split *plugin.Split, t *record.Schema) (err error) {
+	split.Data, err = json.Marshal(part{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].tag()})
+	return err
+}
+
+// unwrap gives a split the Data of the Capture again.
+func unwrap(split *plugin.Split) (p part, err error) {
+	err = decode(split.Data, &p, "data", split.ID)
+	split.Data = p.Data
+	return p, err
+}
+
+// begin starts to read a split of a table.
+func (r *reader) begin(ctx context.Context, split plugin.Split) error {
+	p, err := unwrap(&split)
+	if err != nil {
+		return err
+	}
+	r.split, r.projection, r.pass = split, nil, p.Pass
+	if p.Again || r.stopped(split.Table) {
+		r.end(split, []byte(givenUp))
+		return nil
+	}
+	if r.fixed() {
+		return r.snapshot.Add(ctx, split)
+	}
+	all := r.s.capture.Visible(r.s.planned[split.Table])
+	var columns []record.Column
+	for _, name := range p.Columns {
+		switch i := all.Index(name); {
+		case i >= 0:
+			columns = append(columns, all.Columns[i])
+		case r.s.planned[split.Table].Index(name) < 0: // else the job was restored without it
+			return r.giveUp(name)
+		}
+	}
+	to := all.WithColumns(columns)
+	if r.projection, err = project(all, to); err != nil {
+		return retry.Permanent(err)
+	}
+	if known := r.tables[split.Table]; !sameShape(known, to) {
+		r.change = &record.SchemaChange{Before: known, After: to}
+		r.tables[split.Table] = to
+	}
+	return r.snapshot.Add(ctx, split)
+}
+
+// reopen replaces the reader of tables after an error.
+func (r *reader) reopen(ctx context.Context) error {
+	next, err := r.s.capture.Reader(ctx, r.task)
+	if err != nil {
+		return err
+	}
+	old := r.snapshot
+	r.snapshot = next
+	return old.Close()
+}
+
+// pollTable returns the next rows of the current split.
+func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
+	e, err := r.snapshot.Poll(ctx)
+	if retry.IsPermanent(err) {
+		if !r.fixed() {
+			err = r.giveUpIfColumnIsGone(ctx, err)
+		}
+		return e, ofTable(r.split.Table, err)
+	}
+	if e.Batch == nil {
+		return e, err
+	}
+	r.split.At, e.Batch.Pass = e.Batch.To, r.pass
+	if r.projection != nil && e.Batch.Data != nil {
+		e.Batch = r.projection.batch(e.Batch)
+	}
+	return e, err
+}
+
+// giveUpIfColumnIsGone returns the cause of a failed read if the table still has all its columns.
+func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
+	now, err := r.s.capture.Current(ctx, r.split.Table)
+	if retry.IsPermanent(err) {
+		return cause
+	}
+	if err != nil {
+		return err
+	}
+	for _, name := range r.s.capture.Visible(r.s.planned[r.split.Table]).Names() {
+		if now.Index(name) < 0 {
+			return errors.Join(r.giveUp(name), r.reopen(ctx))
+		}
+	}
+	return cause
+}
+
+// giveUp ends the current split, whose table has lost a column. The rest of its rows cannot be read with the columns that the target has, and
+// only the log knows whether the column was dropped or renamed.
+func (r *reader) giveUp(column string) error {
+	if rules := r.rules(r.split.Table); !rules.evolves || !rules.overwrites || r.task.First > 0 {
+		return retry.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
+	}
+	r.warn("a column was dropped or renamed while its table was copied; the table will be copied again", "table", r.split.Table)
+	r.end(r.split, []byte(givenUp))
+	return nil
+}
+
+// ofTable marks an error, which may be nil, as one of a single table.
+func ofTable(table string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &plugin.TableError{Table: table, Err: err}
+}

@@ -1,0 +1,188 @@
+package cdc
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Catalog finds the tables of a job in its database.
+type Catalog struct {
+	// List returns the tables that the options name, or that match now.
+	List func(ctx context.Context) ([]CapturedTable, error)
+	// Inspect returns a permanent error if one of the tables cannot be followed.
+	Inspect func(ctx context.Context, tables []*record.Schema) error
+}
+
+// Pattern finds the tables of a job with table-pattern. They come and go while the job runs: the log is then read up to its present end, and the
+// job is planned again, as if it was restored.
+type Pattern struct {
+	list    func(ctx context.Context) ([]CapturedTable, error)
+	inspect func(ctx context.Context, tables []CapturedTable) error // see Catalog.Inspect
+	every   time.Duration
+	leftOut map[string]error // of the plan
+	warned  sync.Map         // names of tables
+}
+
+// NewPattern returns the pattern of a database that can follow all tables that it lists. With an interval of 0, a running job does not look for others.
+func NewPattern(list func(ctx context.Context) ([]CapturedTable, error), every time.Duration) *Pattern {
+	return &Pattern{list: list, every: every, inspect: func(context.Context, []CapturedTable) error { return nil }}
+}
+
+// OpenCapture returns what reads some tables. excluded reports whether the job leaves a column out, and may be nil.
+type OpenCapture func(ctx context.Context, tables []CapturedTable, excluded func(table *record.Schema, column string) bool) (Capture, error)
+
+// NewCapture returns what reads the tables of a job, and its pattern, or nil. A job that runs does not fail because somebody has created a
+// table that matches and cannot be followed, such as one without a key: that is left out.
+// opts include Options. missing reports whether an error of open says that a table does not exist.
+func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Catalog, missing func(error) bool, open OpenCapture) (Capture, *Pattern, error) {
+	if err := checkUnsupported(job, opts); err != nil {
+		return nil, nil, err
+	}
+	excluded, err := excludedColumns(opts)
+	if err != nil {
+		return nil, nil, err
+	}
+	var p *Pattern
+	if opts.String("table-pattern") != "" {
+		p = NewPattern(c.List, time.Duration(opts.Int("table-discovery.interval-millis"))*time.Millisecond)
+		p.inspect = func(ctx context.Context, tables []CapturedTable) error {
+			capture, err := open(ctx, tables, excluded)
+			if err != nil {
+				return err
+			}
+			return c.Inspect(ctx, capture.Tables())
+		}
+	}
+	for try := 1; ; try++ {
+		tables, err := c.List(ctx)
+		if err == nil && p != nil && job.Started {
+			tables, err = p.leaveOut(ctx, tables)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		capture, err := open(ctx, tables, excluded)
+		if err == nil {
+			checkExcluded(opts, capture)
+		}
+		vanished := missing(err) && (p != nil || job.Started) || err == nil && p.missesTable(missing)
+		if !vanished || try == listAttempts || clock.Sleep(ctx, listPause) != nil {
+			return capture, p, err
+		}
+	}
+}
+
+// A table may vanish after it was listed, or be missing for a moment while a migration replaces it. The tables are then listed again.
+const (
+	listAttempts = 20
+	listPause    = 100 * time.Millisecond
+)
+
+// leaveOut returns the tables for the plan of a running job.
+func (p *Pattern) leaveOut(ctx context.Context, tables []CapturedTable) ([]CapturedTable, error) {
+	p.leftOut = map[string]error{}
+	tables, err := p.usable(ctx, tables, p.leftOut)
+	if err == nil && len(tables) == 0 && len(p.leftOut) > 0 {
+		err = p.leftOut[slices.Min(slices.Collect(maps.Keys(p.leftOut)))]
+	}
+	return tables, err
+}
+
+// missesTable reports whether a table was left out because it was not found. p may be nil.
+func (p *Pattern) missesTable(missing func(error) bool) bool {
+	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), missing)
+}
+
+// usable returns the tables that can be followed, and notes why the others cannot.
+func (p *Pattern) usable(ctx context.Context, tables []CapturedTable, leftOut map[string]error) ([]CapturedTable, error) {
+	if len(tables) == 0 {
+		return nil, nil
+	}
+	err := p.inspect(ctx, tables)
+	switch {
+	case !retry.IsPermanent(err):
+		return tables, err
+	case len(tables) == 1:
+		leftOut[tables[0].Path.String()] = err
+		return nil, nil
+	}
+	first, err := p.usable(ctx, tables[:len(tables)/2], leftOut)
+	if err != nil {
+		return nil, err
+	}
+	second, err := p.usable(ctx, tables[len(tables)/2:], leftOut)
+	return slices.Concat(first, second), err
+}
+
+// checkNotLeftOut fails the job if the new plan has left out a table that is already being copied. Otherwise its copy would silently go stale.
+func (p *Pattern) checkNotLeftOut(table string) error {
+	if p == nil || p.leftOut[table] == nil {
+		return nil
+	}
+	return retry.Permanent(fmt.Errorf("table %s can no longer be followed: %w", table, p.leftOut[table]))
+}
+
+// changes returns the tables that match now and are not among known, and those among known that are gone.
+func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger) (added, gone []string, err error) {
+	tables, err := p.list(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	missing := map[string]bool{}
+	for _, name := range known {
+		missing[name] = true
+	}
+	tables = slices.DeleteFunc(tables, func(t CapturedTable) bool {
+		old := missing[t.Path.String()]
+		delete(missing, t.Path.String())
+		return old
+	})
+	leftOut := map[string]error{}
+	if tables, err = p.usable(ctx, tables, leftOut); err != nil {
+		return nil, nil, err
+	}
+	for name, why := range leftOut {
+		if _, before := p.warned.LoadOrStore(name, true); !before {
+			log.Warn("a table matches table-pattern, but is not copied", "table", name, "reason", why)
+		}
+	}
+	for _, t := range tables {
+		added = append(added, t.Path.String())
+	}
+	return added, slices.Sorted(maps.Keys(missing)), nil
+}
+
+// watch ends the section once other tables match the pattern.
+func (f *follower) watch(ctx context.Context) {
+	s, log := f.r.s, f.r.task.Log
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	var known []string
+	for _, t := range s.capture.Tables() {
+		known = append(known, t.Table())
+	}
+	for clock.Sleep(ctx, s.pattern.every) == nil {
+		added, gone, err := s.pattern.changes(ctx, known, log)
+		if err == nil && len(added)+len(gone) > 0 {
+			if err = f.regroupAtEnd(ctx); err == nil {
+				log.Info("other tables match table-pattern; the job continues with them", "new", added, "gone", gone)
+				return
+			}
+		}
+		if err != nil && ctx.Err() == nil {
+			log.Warn("cannot look for new tables; retrying", "error", err)
+		}
+	}
+}

@@ -1,0 +1,96 @@
+// Package relational connects change data capture to databases whose tables are read with SQL.
+package relational
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// NewCapture is cdc.NewCapture for the tables of a connection.
+func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbc.Connection, o jdbc.CaptureOptions, c cdc.Catalog) (*jdbc.Capture, *cdc.Pattern, error) {
+	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, jdbc.IsMissingTable, func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
+		some := o
+		some.Tables, some.Excluded = tables, excluded
+		return jdbc.NewCapture(ctx, job, conn, some)
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	return capture.(*jdbc.Capture), pattern, nil
+}
+
+// CaptureOptions returns what the options say about the connection. properties are those that the connector adds.
+func CaptureOptions(opts *option.Values, properties map[string]string) jdbc.CaptureOptions {
+	out := jdbc.CaptureOptions{URL: strings.TrimSpace(opts.String("base-url")), User: opts.String("username"), Password: opts.String("password"),
+		Timeout: time.Duration(opts.Int("connect.timeout.ms")) * time.Millisecond, Properties: properties}
+	if cdc.WritesRecords(opts) { // records have instants in UTC
+		delete(properties, "serverTimezone")
+	}
+	if opts.Given("snapshot.split.size") {
+		out.RangeRows = opts.Int("snapshot.split.size")
+	}
+	return out
+}
+
+// ChooseTables returns the tables that the options name. full returns the name of a table with its database and schema.
+func ChooseTables(ctx context.Context, conn *jdbc.Connection, opts *option.Values, full func(path record.TablePath) record.TablePath, schemaFirst bool) ([]cdc.CapturedTable, error) {
+	keys := map[record.TablePath][]string{}
+	for _, o := range opts.Objects("table-names-config") {
+		path, err := record.ParseTablePath(o.String("table"), schemaFirst)
+		if err != nil {
+			return nil, o.Problem("table", "", "%v", err)
+		}
+		keys[full(path)] = o.List("primaryKeys")
+	}
+	var out []cdc.CapturedTable
+	add := func(path record.TablePath) {
+		path = full(path)
+		if !slices.ContainsFunc(out, func(t cdc.CapturedTable) bool { return t.Path == path }) {
+			out = append(out, cdc.CapturedTable{Path: path, Key: keys[path]})
+		}
+	}
+	for _, name := range opts.List("table-names") {
+		path, err := record.ParseTablePath(strings.TrimSpace(name), schemaFirst)
+		if err != nil {
+			return nil, opts.Problem("table-names", "", "%v", err)
+		}
+		add(path)
+	}
+	text := opts.String("table-pattern")
+	if text == "" {
+		opts.Ignore("table-exclude-pattern", "it applies to the tables that table-pattern finds")
+		return out, nil
+	}
+	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	if err != nil {
+		return nil, opts.Problem("table-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", text)
+	}
+	excluded, err := regexp.Compile("^(?:" + opts.String("table-exclude-pattern") + ")$")
+	if err != nil {
+		return nil, opts.Problem("table-exclude-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", opts.String("table-exclude-pattern"))
+	}
+	names, err := conn.Tables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		if path, err := record.ParseTablePath(name, schemaFirst); err == nil && pattern.MatchString(full(path).String()) && !excluded.MatchString(full(path).String()) {
+			add(path)
+		}
+	}
+	if len(out) == 0 {
+		return nil, retry.Permanent(fmt.Errorf("none of the %d tables in %s matches table-pattern %s", len(names), conn.Shown(), text))
+	}
+	return out, nil
+}

@@ -1,0 +1,215 @@
+package cdc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// rules returns what applies to a table. fixed says that the targets cannot follow schema changes.
+func (s *source) rules(task plugin.Task, table string, fixed bool) rules {
+	r := rules{mirror: s.mirror, evolves: s.changes == Evolve && !fixed, ignoresBulk: s.ignoresBulk, prunable: len(prunes(task, table)) > 0}
+	r.overwrites = (task.Overwrites || r.prunable) && s.noResync(table) == ""
+	return r
+}
+
+func prunes(task plugin.Task, table string) []string {
+	if task.Prunes == nil {
+		return nil
+	}
+	return task.Prunes(table)
+}
+
+// noResync returns why a table cannot be copied while the log is read, or "".
+func (s *source) noResync(table string) string {
+	switch t := s.planned[table]; {
+	case t == nil:
+		return "the job does not have this table"
+	case s.stop != nil:
+		return "the job ends at a position of the log (stop.mode); submit it again"
+	case t.PrimaryKey == nil:
+		return "the table has no key, so its rows would be added a second time; empty the target, remove the table from the job, and add it again"
+	}
+	return ""
+}
+
+// review gives the next section the states that follow from the end of the last one.
+func (e *enumerator) review(ctx context.Context, last, next *section, end positionToken) error {
+	for _, name := range next.States.names() {
+		if s := next.States[name]; s.Pass != 0 && next.From.Pages[name].Done {
+			e.finishPass(next, name)
+		}
+	}
+	for _, in := range end.Incidents {
+		next.Handled = max(next.Handled, in.Request)
+		if e.s.planned[in.Table] == nil {
+			continue
+		}
+		if in.Request > 0 && !in.Failed {
+			ready, err := e.revive(ctx, next, in.Table)
+			if err != nil {
+				return err
+			}
+			if !ready {
+				continue
+			}
+		}
+		e.apply(last, next, in, end.Next.Fixed)
+	}
+	if next.From.Skip == 0 { // within a transaction, the rows of all its tables are counted
+		next.Tables = slices.DeleteFunc(slices.Clone(next.Tables), func(t *record.Schema) bool { return next.States[t.Table()].Failure != "" })
+	}
+	return nil
+}
+
+// finishPass ends the pass of a table whose rows have all been copied.
+func (e *enumerator) finishPass(next *section, table string) {
+	before := next.States[table]
+	after := tableState{Differs: before.Differs}
+	next.States.set(table, after)
+	delete(next.From.Pages, table)
+	next.Actions = append(next.Actions, passActions(table, before, after, true)...)
+	if before.Cause != "" {
+		e.log.Info("the table is copied", "table", table, "cause", before.Cause)
+	}
+}
+
+// apply changes the state of a table, and tells the user.
+func (e *enumerator) apply(last, next *section, in tableEvent, fixed bool) {
+	name, before := in.Table, next.States[in.Table]
+	at := indexOf(next.Tables, name)
+	if at < 0 && !in.Failed {
+		return
+	}
+	after := before.after(in, e.s.rules(e.task, name, fixed), e.Section+1)
+	if after.Failure != "" && before.Failure == "" && at >= 0 {
+		after.Target = cmp.Or(last.changedFrom(name), last.Kept[name], next.changedFrom(name), next.Tables[at])
+		if next.changedFrom(name) != nil {
+			next.Changed = nil
+		}
+	}
+	if in.Cleared && after.Failure == "" {
+		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name})
+		delete(next.Pieces, name) // the target no longer has what the snapshots contain
+	}
+	if after.Pass != before.Pass {
+		delete(next.From.Pages, name)
+	}
+	if after.Failure == "" { // the target of a failed table may refuse every statement
+		next.Actions = append(next.Actions, passActions(name, before, after, false)...)
+	}
+	next.States.set(name, after)
+
+	advice := "seikan job resync copies it again"
+	if why := e.s.noResync(name); why != "" {
+		advice = why
+	}
+	if in.Misfit {
+		advice = misfitAdvice
+	}
+	switch {
+	case after.Failure != "" && before.Failure == "":
+		e.log.Error("the table has failed and gets no more changes; the other tables continue", "table", name, "error", after.Failure, "help", "fix the cause; then "+advice)
+	case after.Differs != "" && after.Differs != before.Differs:
+		e.warnOutOfSync(name, after.Differs, advice)
+	case in.Cleared && after.Failure == "":
+		e.log.Info("all rows of the table are deleted, as in the source", "table", name, "cause", in.What)
+	}
+	if after.Pass != 0 && after.Pass != before.Pass {
+		e.log.Info("copying the table while the job runs", "table", name, "cause", after.Cause, "deletes leftover rows", after.Prune)
+	}
+}
+
+func (e *enumerator) warnOutOfSync(table, cause, advice string) {
+	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", table, "cause", cause, "help", advice)
+}
+
+// changedFrom returns the definition that a table has before the change with which the section begins, or nil.
+func (s *section) changedFrom(table string) *record.Schema {
+	if s.Changed == nil || s.Changed.Schema.Table() != table {
+		return nil
+	}
+	return s.Changed.Before
+}
+
+// revive prepares a requested resync: a failed table returns to the log with its present definition. It reports whether the table can be copied.
+func (e *enumerator) revive(ctx context.Context, next *section, table string) (ready bool, err error) {
+	if why := e.s.noResync(table); why != "" {
+		e.log.Warn("the table cannot be resynced", "table", table, "reason", why)
+		return false, nil
+	}
+	state := next.States[table]
+	if state.Failure == "" || indexOf(next.Tables, table) >= 0 {
+		return true, nil
+	}
+	now, err := e.s.capture.Current(ctx, table)
+	if err == nil {
+		_, err = e.s.db.Prepare(ctx, append(slices.Clip(next.Tables), now))
+	}
+	if retry.IsPermanent(err) {
+		state.Failure = err.Error()
+		next.States.set(table, state)
+		e.log.Error("the table cannot be resynced", "table", table, "error", err)
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("resync table %s: %w", table, err)
+	}
+	next.Tables = append(slices.Clip(next.Tables), now)
+	if delete(next.Kept, table); state.Target != nil && len(schemadiff.Between(state.Target, now)) > 0 {
+		next.keep(state.Target)
+	}
+	return true, nil
+}
+
+// keep notes the definition that the target of a table has, unless an older one is noted.
+func (s *section) keep(t *record.Schema) {
+	if s.Kept[t.Table()] == nil {
+		s.Kept = maps.Clone(s.Kept)
+		if s.Kept == nil {
+			s.Kept = map[string]*record.Schema{}
+		}
+		s.Kept[t.Table()] = t
+	}
+}
+
+// TableReport implements plugin.TableReporter.
+func (e *enumerator) TableReport() plugin.TableReport {
+	out := plugin.TableReport{Handled: e.Handled}
+	current, reading := byName(e.Tables), map[string]bool{}
+	for _, name := range e.Reading {
+		reading[name] = true
+	}
+	for _, t := range e.s.capture.Tables() {
+		name := t.Table()
+		s := e.States[name]
+		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.s.noResync(name)}
+		switch kept := e.Kept[name]; {
+		case s.Failure != "":
+			status.State, status.Reason = plugin.TableFailed, s.Failure
+		case current[name] == nil:
+			status.State = plugin.TableWaiting
+		case s.Pass != 0 || reading[name] || slices.Contains(e.Pruning, name):
+			status.State, status.Reason = plugin.TableCopying, s.Cause
+		case s.Differs != "":
+			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
+		case kept != nil && e.s.changes != Evolve && !e.s.chosePolicy:
+			if changes := schemadiff.Between(e.s.capture.Visible(kept), e.s.capture.Visible(current[name])); len(changes) > 0 {
+				status.State = plugin.TableOutOfSync
+				status.Reason = "the target keeps its columns (" + schemadiff.Describe(changes) + "); restore the job with schema-changes.policy = evolve, or with discard if that is intended"
+			}
+		}
+		if e.Stopped && status.State == plugin.TableFollowing {
+			status.State = plugin.TableDone
+		}
+		out.Tables = append(out.Tables, status)
+	}
+	return out
+}

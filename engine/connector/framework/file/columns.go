@@ -1,0 +1,34 @@
+package file
+
+import (
+	"context"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// changeSchema gives the next files the new columns.
+func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) error {
+	if err := w.findHome(ctx); err != nil { // it depends on the schema that the committer has
+		return err
+	}
+	s := *w.sink
+	if len(w.open) > 0 && !w.rolls() {
+		return s.opts.Problem("single_file_mode", "false", "the columns of table %s have changed, which needs a second file", change.After.Table())
+	}
+	for _, p := range w.open {
+		if err := w.budget.finish(p); err != nil {
+			return err
+		}
+	}
+	s.columns, s.layout = nil, nil
+	if err := s.choose(change.After); err != nil {
+		return retry.Permanent(err)
+	}
+	var err error
+	if s.writing, err = s.format.Writing(s.opts, s.schema); err != nil {
+		return retry.Permanent(err)
+	}
+	w.sink = &s
+	return nil
+}

@@ -1,0 +1,100 @@
+package file
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"seikan/engine/format/binary"
+	"seikan/engine/format/compress"
+	"seikan/engine/format/csv"
+	"seikan/engine/format/excel"
+	"seikan/engine/format/json"
+	"seikan/engine/format/orc"
+	"seikan/engine/format/parquet"
+	"seikan/engine/format/text"
+	"seikan/engine/format/xml"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+)
+
+// formats are the supported values of file_format_type.
+var formats = []plugin.Format{
+	text.Format{}, csv.Format{}, json.Format{}, orc.Format{}, parquet.Format{}, excel.Format{}, xml.Format{}, binary.Format{},
+}
+
+// formatNames returns the values of file_format_type.
+func formatNames() []string {
+	names := make([]string, len(formats))
+	for i, f := range formats {
+		names[i] = f.Name()
+	}
+	return names
+}
+
+func findFormat(name string) plugin.Format {
+	i := slices.IndexFunc(formats, func(f plugin.Format) bool { return strings.EqualFold(f.Name(), name) })
+	if i < 0 {
+		return nil // cannot happen: the option only allows known formats
+	}
+	return formats[i]
+}
+
+// lineFormats are compressed as a whole file. The other formats compress their content, or do not compress.
+var lineFormats = []string{"text", "csv", "json", "xml"}
+
+// mergeOptions joins lists of options. An option that several formats have is listed once, with the choices of all of
+// them; checkChoices checks later whether the format supports the chosen value.
+func mergeOptions(lists ...[]option.Option) []option.Option {
+	var out []option.Option
+	for _, list := range lists {
+		for _, o := range list {
+			i := slices.IndexFunc(out, func(p option.Option) bool { return p.Key == o.Key })
+			if i < 0 {
+				o.Choices = slices.Clone(o.Choices)
+				o.Group = cmp.Or(o.Group, option.Format) // those of formats have no group of their own
+				out = append(out, o)
+				continue
+			}
+			for _, c := range o.Choices {
+				if !slices.Contains(out[i].Choices, c) {
+					out[i].Choices = append(out[i].Choices, c)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// checkChoices reports option values that the chosen format does not support.
+func checkChoices(opts *option.Values, format string, list []option.Option) error {
+	for _, o := range list {
+		if o.Type == option.Enum && opts.Given(o.Key) && !slices.Contains(o.Choices, opts.String(o.Key)) {
+			return opts.Problem(o.Key, "one of "+strings.Join(o.Choices, ", "), "%q is not supported for %s files", opts.String(o.Key), format)
+		}
+	}
+	return nil
+}
+
+func has(list []option.Option, key string) bool {
+	return slices.ContainsFunc(list, func(o option.Option) bool { return o.Key == key })
+}
+
+// codecOf returns the codec for the whole file. There is none if the format handles compress_codec itself, so that it
+// is in own, or does not support it.
+func codecOf(opts *option.Values, format plugin.Format, own []option.Option, known option.Option) (compress.Codec, error) {
+	none, _ := compress.Find("none")
+	name := opts.String(compress.OptionKey)
+	switch {
+	case name == none.Name || has(own, compress.OptionKey):
+		return none, nil
+	case !slices.Contains(lineFormats, format.Name()):
+		opts.Ignore(compress.OptionKey, format.Name()+" files record their own compression, or are never compressed")
+		return none, nil
+	}
+	if err := checkChoices(opts, format.Name(), []option.Option{known}); err != nil {
+		return none, err
+	}
+	codec, _ := compress.Find(name)
+	return codec, nil
+}

@@ -1,0 +1,280 @@
+package file
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"path"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/format/compress"
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
+)
+
+// ErrNoFiles is the cause of the error for inspecting a path without data.
+var ErrNoFiles = errors.New("no file to read")
+
+// look returns the function that determines how to read the files at the path of a block.
+func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
+	return func(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
+		l := &inspector{connector: c, spec: spec, job: job, size: size}
+		if err := l.use(block); err != nil {
+			return nil, err
+		}
+		if kind := l.opts.String(compress.ArchiveOptionKey); kind != "none" && kind != "gz" {
+			return nil, retry.Permanent(errors.New("the columns of files in an archive cannot be detected; unpack the archive, or read it with a job file that has a schema"))
+		}
+		var err error
+		if l.sys, l.root, l.found, err = c.find(ctx, job, l.opts); err != nil {
+			return nil, err
+		}
+		if l.found.files.len() == 0 {
+			return nil, fmt.Errorf("%s has %w: %s", l.root, ErrNoFiles, l.found.leftOut())
+		}
+		s, err := l.sight(ctx)
+		if !errors.Is(err, delimited.ErrNotUTF8) {
+			return s, err
+		}
+		notes, err := l.chooseEncoding(ctx)
+		if err == nil {
+			s, err = l.sight(ctx)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.Notes = append(notes, s.Notes...)
+		return s, nil
+	}
+}
+
+// find lists the files of a block that is not a table yet.
+func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values) (sys System, root string, all listResult, err error) {
+	if root, err = c.sourcePath(opts); err != nil {
+		return nil, root, all, err
+	}
+	files, err := newFilter(opts)
+	if err != nil {
+		return nil, root, all, err
+	}
+	if sys, err = c.Open(ctx, job, opts); err != nil {
+		return nil, root, all, err
+	}
+	all, err = files.list(ctx, sys, root)
+	return sys, root, all, c.unusable(opts, root, err)
+}
+
+// inspector looks at the files of a block.
+type inspector struct {
+	connector Connector
+	spec      *option.Spec
+	job       plugin.Job
+	size      int64
+	opts      *option.Values
+	sys       System
+	root      string
+	found     listResult
+}
+
+// use parses a block that may lack required options.
+func (l *inspector) use(block *conf.Node) error {
+	loose := *l.spec
+	loose.Rules = nil
+	var problems conf.Diagnostics
+	l.opts, problems = loose.Parse(block)
+	return problems.Err()
+}
+
+func (l *inspector) file(i Info) *input {
+	return &input{sys: l.sys, info: i, relative: relative(l.root, i.Path)}
+}
+
+// chooseEncoding sets the character set that all files seem to have. It looks at each of them, because a reader cannot tell that a file is
+// not in a character set such as windows-1252.
+func (l *inspector) chooseEncoding(ctx context.Context) (notes []string, _ error) {
+	var name, example string
+	for f := range l.found.files.all() {
+		switch guess, err := delimited.GuessCharset(ctx, compress.Detect(l.file(f))); {
+		case err != nil:
+			return nil, err
+		case name == "":
+			name, example = guess, f.Path
+		case guess != "" && guess != name:
+			return nil, fmt.Errorf("the files differ in their encoding: %s looks like %s, and %s like %s; copy them separately, or set encoding if they have the same", example, name, f.Path, guess)
+		}
+	}
+	if name = cmp.Or(name, "UTF-8"); name != "UTF-8" {
+		notes = []string{fmt.Sprintf("%s is not in UTF-8. The encoding looks like %s. If characters are garbled, set encoding.", example, name)}
+	}
+	block := l.opts.Raw().Clone()
+	block.Put(delimited.Encoding.Key, name)
+	return notes, l.use(block)
+}
+
+// sight looks at the files, compares them and reads their values.
+func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
+	given, err := convert.FromSourceOptions(l.opts)
+	if err != nil {
+		return nil, err
+	}
+	var all []inspectedFile
+	var skipped []string
+	every := l.found.within(l.size)
+	choices := chosen(&l.found.files, every)
+	probe := plugin.Probe{Options: l.opts, Size: l.size / int64(min(len(choices), samplePieces)), Values: infer.NewTable(given)}
+	for _, choice := range choices {
+		switch format, r, err := recognize(ctx, l.file(choice.Info), probe); {
+		case err == nil:
+			all = append(all, inspectedFile{choice.Info, format, r})
+		case len(choices) == 1 || ctx.Err() != nil || errors.Is(err, delimited.ErrNotUTF8):
+			return nil, err
+		default:
+			skipped = append(skipped, fmt.Sprintf("%s cannot be read: %v.", choice.Path, err))
+		}
+	}
+	if len(all) == 0 {
+		return nil, errors.New(strings.Join(skipped[:min(len(skipped), samplePieces)], "\n"))
+	}
+	if parts := apart(all); parts != nil {
+		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
+	}
+	s := compare(all)
+	s.Notes, s.Files, s.Bytes = append(skipped, s.Notes...), l.found.files.len(), l.found.bytes()
+	if len(choices) < s.Files && (s.Observed || s.Format == "xml" || s.Header > 1) {
+		s.Partial = true
+	}
+	l.complete(s, onlyOf(all, &l.found.files, s.Format))
+	switch {
+	case s.Columns == nil:
+	case len(s.Columns) > infer.MaxColumns:
+		return nil, infer.ErrTooWide
+	case s.Observed || len(s.Columns) == 0:
+		s.Values, s.Sampled = probe.Values, s.Partial
+	default:
+		s.Values = infer.NewTable(given)
+		return s, l.survey(ctx, s)
+	}
+	return s, nil
+}
+
+// complete sets the block of a sight. extension is that of the files to read, or "" for all.
+func (l *inspector) complete(s *plugin.Inspection, extension string) {
+	s.Block = l.opts.Raw().Clone()
+	s.Block.Put("file_format_type", s.Format)
+	if extension != "" && !l.opts.Given("filename_extension") {
+		s.Block.Put("filename_extension", extension)
+		s.Notes = append(s.Notes, fmt.Sprintf("Only the files that end in %s are read. To read others, set filename_extension.", extension))
+	}
+	for _, o := range s.Options {
+		if !l.opts.Given(o.Key) {
+			s.Block.Fields = append(s.Block.Fields, o)
+		}
+	}
+}
+
+// formatsByName are the formats that a file must have if its name says so. As text, they would be read without an error.
+var formatsByName = map[string]string{".json": "json", ".jsonl": "json", ".ndjson": "json", ".geojson": "json", ".xml": "xml"}
+
+// recognize determines the format of a file.
+func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.Recognized, error) {
+	r, err := f.Open(ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	head := make([]byte, 512)
+	n, err := io.ReadFull(r, head)
+	if err = errors.Join(ignoreEnd(err), r.Close()); err != nil {
+		return "", nil, fmt.Errorf("read %s: %w", f.Name(), err)
+	}
+	candidates := []string{"xml", "json", "csv", "text"}
+	known := cmp.Or(p.Options.String("file_format_type"), compress.FormatOf(head[:n]), formatsByName[path.Ext(strings.TrimSuffix(strings.ToLower(f.Name()), ".gz"))])
+	if known != "" {
+		candidates = []string{known}
+	}
+	text := compress.Detect(f)
+	for _, format := range candidates {
+		recognizer, ok := findFormat(format).(plugin.Recognizer)
+		if !ok {
+			return format, &plugin.Recognized{}, nil // it has its own schema
+		}
+		content := text
+		if !slices.Contains(lineFormats, format) {
+			content = f
+		}
+		if found, err := recognizer.Recognize(ctx, content, p); err != nil || found != nil {
+			return format, found, err
+		}
+	}
+	if known != "" {
+		return "", nil, retry.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
+	}
+	return "", nil, retry.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(), strings.Join(formatNames(), ", ")))
+}
+
+func ignoreEnd(err error) error {
+	if err == io.EOF || err == io.ErrUnexpectedEOF {
+		return nil
+	}
+	return err
+}
+
+// survey reads a sample with columns of strings, and adds the values to the sight.
+func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
+	fields := conf.ObjectOf()
+	for _, name := range s.Columns {
+		fields.Fields = append(fields.Fields, conf.Entry(name, "string"))
+	}
+	block := s.Block.Clone()
+	block.Put("schema", conf.ObjectOf("fields", fields))
+	block.Put(convert.StrictnessOption.Key, convert.Exact.String())
+	block.Remove("read_columns")
+	opts, problems := l.spec.Parse(block)
+	if err := problems.Err(); err != nil {
+		return err
+	}
+	t, err := l.connector.newTable(ctx, l.job, opts)
+	if err != nil {
+		return err
+	}
+	var columns []*infer.Column
+	if o, ok := t.reading.(plugin.Observer); ok {
+		o.Observe(s.Values)
+	} else {
+		columns = s.Values.Columns(s.Columns)
+	}
+	s.Values.Hint = map[string]infer.Hint{",": infer.DecimalPoint, ";": infer.DecimalComma}[strings.TrimSpace(s.Delimiter)]
+	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, BatchRows: 512, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+		Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+			if s.Rejects = true; !utf8.Valid(row.Raw) && !l.opts.Given(delimited.Encoding.Key) {
+				return delimited.ErrNotUTF8
+			}
+			return s.Values.Err()
+		}}
+	all, err := plugin.ReadSample(ctx, task, &source{connector: l.connector, tables: []*table{t}}, l.size, func(b *record.Batch) {
+		for i, c := range columns {
+			texts := b.Data.Column(i).(*array.String)
+			data, offsets := texts.ValueBytes(), texts.ValueOffsets()
+			for row := range texts.Len() {
+				c.Add(data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]], convert.Untyped) // null is empty
+			}
+		}
+	})
+	s.Values.DropEmpty(s.Optional)
+	s.Sampled = !all || s.Partial
+	s.Partial = s.Partial || s.Sampled && s.Format == "xml"
+	return cmp.Or(s.Values.Err(), err)
+}

@@ -1,0 +1,136 @@
+package file
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/record/header"
+	"seikan/engine/record/infer"
+)
+
+// inspectedFile is a file that was looked at.
+type inspectedFile struct {
+	Info
+	format string
+	*plugin.Recognized
+}
+
+// compare returns what the files have in common. The most frequent format is read, and all columns of its files.
+func compare(all []inspectedFile) *plugin.Inspection {
+	counts := map[string]int{}
+	for _, f := range all {
+		counts[f.format]++
+	}
+	first := all[0]
+	for _, f := range all {
+		if counts[f.format] > counts[first.format] {
+			first = f
+		}
+	}
+	s := &plugin.Inspection{Format: first.format, Recognized: *first.Recognized}
+	s.Options, s.Columns, s.Notes = slices.Clone(s.Options), slices.Clone(s.Columns), nil
+	files := map[string][]string{} // of each note, which has their name at its start
+	var notes []string
+	for _, f := range all {
+		for _, note := range merge(s, f, first.Path) {
+			note, named := strings.CutPrefix(note, f.Path)
+			if _, known := files[note]; !known {
+				notes, files[note] = append(notes, note), nil
+			}
+			if named {
+				files[note] = append(files[note], f.Path)
+			}
+		}
+	}
+	for _, note := range notes {
+		if paths := files[note]; len(paths) > 1 {
+			note = fmt.Sprintf("%s, like %d more,%s", paths[0], len(paths)-1, note)
+		} else if len(paths) == 1 {
+			note = paths[0] + note
+		}
+		s.Notes = append(s.Notes, note)
+	}
+	return s
+}
+
+// merge adds a file to what is known of the others, and returns the notes about it.
+func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
+	if f.format != s.Format {
+		return []string{fmt.Sprintf("%s is a %s file, not %s.", f.Path, f.format, s.Format)}
+	}
+	notes := f.Notes
+	// What differs is left out, because sources find the header and the delimiter of each file by themselves. Those of xml are needed.
+	s.Options = slices.DeleteFunc(s.Options, func(o *conf.Field) bool {
+		same := slices.ContainsFunc(f.Options, func(p *conf.Field) bool { return p.Key == o.Key && p.Value.Text == o.Value.Text })
+		if !same {
+			notes = append(notes, fmt.Sprintf("%s has a different %s than %s.", f.Path, o.Key, first))
+		}
+		return !same && s.Format != "xml"
+	})
+	if lacks := missing(f.Columns, s.Columns); len(lacks) > 0 && s.Format != "json" {
+		notes = append(notes, fmt.Sprintf("%s lacks %s, which will be null.", f.Path, infer.List(lacks)))
+	}
+	if added := missing(s.Columns, f.Columns); len(added) > 0 {
+		s.Columns, s.Optional = append(s.Columns, added...), 0
+		notes = append(notes, fmt.Sprintf("%s also has %s.", f.Path, infer.List(added)))
+	}
+	if len(f.Sheets) > 0 {
+		s.Sheets, s.Hidden = slices.Concat(s.Sheets, missing(append([]string{f.Sheet}, s.Sheets...), f.Sheets)), slices.Concat(s.Hidden, missing(s.Hidden, f.Hidden))
+	}
+	s.Partial = s.Partial || f.Partial
+	return notes
+}
+
+// missing returns those of the wanted names that are not among names, ignoring case.
+func missing(names, wanted []string) []string {
+	has := map[string]bool{}
+	for _, name := range names {
+		has[header.Fold(name)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(wanted), func(name string) bool { return has[header.Fold(name)] })
+}
+
+// apart describes the files if they have different tables: if some have less than half of their columns in common with the
+// first one of the same format. It lists one file for each set of columns.
+func apart(all []inspectedFile) (parts []string) {
+	first, listed := map[string][]string{}, map[string]bool{}
+	different := false
+	for _, f := range all {
+		if len(first[f.format]) == 0 {
+			first[f.format] = f.Columns
+		}
+		different = different || 2*len(missing(first[f.format], f.Columns)) > len(f.Columns)
+		if about := f.format + ", " + infer.List(f.Columns); !listed[about] || len(all) <= samplePieces {
+			listed[about], parts = true, append(parts, f.Path+": "+about)
+		}
+	}
+	if !different {
+		return nil
+	}
+	return parts
+}
+
+// onlyOf returns the extension that all files of a format have and no others, or "" if all files have the format.
+func onlyOf(all []inspectedFile, files *files, format string) string {
+	extension := ""
+	for _, f := range all {
+		if f.format == format {
+			extension = strings.ToLower(path.Ext(f.Path))
+		}
+	}
+	for _, f := range all {
+		if (f.format == format) != strings.EqualFold(path.Ext(f.Path), extension) {
+			return ""
+		}
+	}
+	for f := range files.all() {
+		if !strings.EqualFold(path.Ext(f.Path), extension) {
+			return extension
+		}
+	}
+	return ""
+}

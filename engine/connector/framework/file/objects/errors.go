@@ -1,0 +1,45 @@
+package objects
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"seikan/engine/foundation/retry"
+	"seikan/storage"
+	"seikan/storage/open"
+	"seikan/storage/transfer"
+)
+
+// wrap makes an error of the bucket one of a file system. Its hint names the options of the connector.
+func (s *System) wrap(err error) error {
+	var failed *storage.Error
+	if !errors.As(err, &failed) {
+		return err
+	}
+	where := failed.Op + " " + failed.Path
+	switch {
+	case errors.Is(err, storage.ErrNotExist):
+		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrNotExist}
+	case errors.Is(err, storage.ErrExist):
+		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrExist}
+	case errors.Is(err, transfer.ErrTruncated):
+		return retry.Permanent(fmt.Errorf("%s: %w", where, failed.Err))
+	case failed.Hint == "":
+		return fmt.Errorf("%s: %w", where, failed.Err)
+	}
+	err = fmt.Errorf("%s: %w (%s)", where, failed.Err, s.names.Replace(failed.Hint))
+	if failed.Denied {
+		return retry.Permanent(denied{fmt.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)", where, failed.Err)})
+	}
+	if open.IsTransient(failed.Err) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	return retry.Permanent(err)
+}
+
+// denied is a missing permission.
+type denied struct{ error }
+
+func (d denied) Unwrap() []error { return []error{d.error, fs.ErrPermission} }

@@ -1,0 +1,195 @@
+package file
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"unicode/utf8"
+
+	"seikan/engine/format/compress"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, error) {
+	return plugin.SequentialReader(func(ctx context.Context, split plugin.Split) (plugin.SplitReader, error) {
+		return s.open(ctx, task, split)
+	}), nil
+}
+
+func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split) (plugin.SplitReader, error) {
+	var p piece
+	if err := json.Unmarshal(split.Data, &p); err != nil {
+		return nil, fmt.Errorf("read the description of split %s: %w", split.ID, err)
+	}
+	if p.Table < 0 || p.Table >= len(s.tables) {
+		return nil, retry.Permanent(fmt.Errorf("split %s belongs to table %d of %d: the job file was changed", split.ID, p.Table+1, len(s.tables)))
+	}
+	if split.At.Done {
+		return exhaustedReader{}, nil
+	}
+	t, name := s.tables[p.Table], string(p.Path)
+	if len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name)) || t.format.Name() == binaryFormat && !utf8.ValidString(name) {
+		return nil, retry.Permanent(fmt.Errorf("the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, set control_encoding", name))
+	}
+	info, err := t.sys.Stat(ctx, name)
+	if err != nil {
+		return nil, openError(name, err)
+	}
+	if err := p.unchanged(info, split.At.Rows > 0); err != nil {
+		return nil, retry.Permanent(err)
+	}
+	f := t.file(info)
+	var r plugin.SplitReader
+	if t.archive == "" {
+		r, err = t.reading.Open(ctx, task, split, t.content(f), p.Range, t.body)
+	} else {
+		r, err = t.openArchive(ctx, task, split, f)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open %s: %w", p.Path, err)
+	}
+	if p.To < 0 {
+		r = &watched{SplitReader: r, file: f, complete: t.complete(), warn: func(text string) {
+			s.warned.Warn(task.Log, "changed", text, "file", name)
+		}}
+	}
+	if len(t.partitions) > 0 {
+		r = &withPartitions{SplitReader: r, schema: t.schema, file: name, names: t.partitions}
+	}
+	return r, nil
+}
+
+// exhaustedReader is the reader of a split that was already read completely.
+type exhaustedReader struct{}
+
+func (exhaustedReader) Next(context.Context) (*record.Batch, error) { return nil, plugin.ErrEnd }
+func (exhaustedReader) Close() error                                { return nil }
+
+// unchanged returns an error if the rows of a piece, or its remaining rows, may have changed since it was planned. If
+// the file has grown, it assumes that lines were appended.
+func (p piece) unchanged(now Info, resumed bool) error {
+	switch {
+	case p.Whole && !resumed, now.Size > p.Size:
+	case now.Size < p.Size:
+		return fmt.Errorf("%s shrank from %d to %d bytes since the job started to read it; rerun the job", p.Path, p.Size, now.Size)
+	case p.Modified != 0 && !now.ModTime.IsZero() && now.ModTime.UnixNano() != p.Modified:
+		return fmt.Errorf("%s was rewritten since the job started to read it; rerun the job", p.Path)
+	}
+	return nil
+}
+
+// archiveReader reads all entries of an archive as one split.
+type archiveReader struct {
+	table   *table
+	task    plugin.Task
+	split   plugin.Split
+	archive plugin.File
+	entries compress.Entries
+	filter  *entryFilter
+	current plugin.SplitReader
+	place   archivePlace // position in the current or next entry
+	rows    int64        // rows of the split before the next batch
+}
+
+// archivePlace is the Token of a position in an archive.
+type archivePlace struct {
+	Entry int    `json:"entry"`           // index among the matching entries
+	Base  int64  `json:"base"`            // rows in the entries before it
+	Token []byte `json:"token,omitempty"` // Token of the format
+	All   bool   `json:"all,omitempty"`   // Entry counts all entries, see readAllEntries
+}
+
+func (t *table) openArchive(ctx context.Context, task plugin.Task, split plugin.Split, f plugin.File) (plugin.SplitReader, error) {
+	a := &archiveReader{table: t, task: task, split: split, archive: f, rows: split.At.Rows}
+	if len(split.At.Token) == 0 {
+		a.place.All = t.allEntries
+	} else if err := json.Unmarshal(split.At.Token, &a.place); err != nil {
+		return nil, fmt.Errorf("read the position in split %s: %w", split.ID, err)
+	}
+	a.filter = t.entryFilter(a.place.All) // the option may have changed since the position was saved
+	var err error
+	if a.entries, err = compress.Open(ctx, f, t.archive, a.filter.selects); err != nil {
+		return nil, err
+	}
+	for range a.place.Entry {
+		if _, err := a.entries.Next(); err != nil {
+			a.entries.Close()
+			return nil, fmt.Errorf("resume at entry %d: %w", a.place.Entry+1, err)
+		}
+	}
+	return a, nil
+}
+
+func (a *archiveReader) Next(ctx context.Context) (*record.Batch, error) {
+	for {
+		if a.current == nil {
+			if err := a.next(ctx); err != nil {
+				return nil, err
+			}
+		}
+		b, err := a.current.Next(ctx)
+		if err == plugin.ErrEnd {
+			err = a.current.Close()
+			a.current = nil
+			a.place = archivePlace{Entry: a.place.Entry + 1, Base: a.rows, All: a.place.All}
+			if err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if err != nil || b == nil {
+			return b, err
+		}
+		b.From = record.Position{Rows: a.rows}
+		if b.To.Rows > 0 {
+			a.rows = a.place.Base + b.To.Rows
+		} else {
+			a.rows += int64(b.Rows())
+		}
+		here := a.place
+		here.Token = b.To.Token
+		token, err := json.Marshal(here)
+		if err != nil {
+			panic(err) // cannot happen: only numbers and bytes
+		}
+		b.To = record.Position{Rows: a.rows, Token: token}
+		return b, nil
+	}
+}
+
+// next opens the next entry. At the end, it returns plugin.ErrEnd.
+func (a *archiveReader) next(ctx context.Context) error {
+	entry, err := a.entries.Next()
+	if err == plugin.ErrEnd {
+		a.filter.warn(a.task.Log, a.archive.Name())
+		if a.place.Entry == 0 {
+			a.task.Log.Warn("no file of the format in the archive; it has no rows",
+				"archive", a.archive.Name(), "expected", a.filter.suffixes)
+		}
+		return err
+	}
+	if err != nil {
+		return err
+	}
+	inner := a.split
+	inner.At = record.Position{Rows: a.rows - a.place.Base, Token: a.place.Token}
+	a.current, err = a.table.reading.Open(ctx, a.task, inner, a.table.entryContent(entry), plugin.Range{From: 0, To: -1}, a.table.body)
+	if err != nil {
+		return fmt.Errorf("open %s: %w", entry.Name(), err)
+	}
+	return nil
+}
+
+func (a *archiveReader) Close() error {
+	var err error
+	if a.current != nil {
+		err = a.current.Close()
+	}
+	if cerr := a.entries.Close(); err == nil {
+		err = cerr
+	}
+	return err
+}

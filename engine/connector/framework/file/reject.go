@@ -1,0 +1,44 @@
+package file
+
+import (
+	"context"
+	"fmt"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// withoutRejected returns b without the rows that the format cannot write, which it rejects. The caller owns the result.
+func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.Batch, error) {
+	checker, ok := w.sink.writing.(plugin.RowChecker)
+	if !ok {
+		b.Retain()
+		return b, nil
+	}
+	body := w.project(b)
+	defer body.Release()
+	bad, warnings := checker.Check(body)
+	for _, warning := range warnings {
+		w.sink.warned.Warn(w.task.Log, warning, warning, "table", b.Schema.Table(), "path", w.sink.dir)
+	}
+	if len(bad) == 0 {
+		b.Retain()
+		return b, nil
+	}
+	keep := make([]bool, b.Rows())
+	for row := range keep {
+		err, rejected := bad[row]
+		if keep[row] = !rejected; !rejected {
+			continue
+		}
+		err = retry.Permanent(fmt.Errorf("table %s, row %d: %w", b.Schema.Table(), b.Ordinal(row), err))
+		if w.task.Dirty == nil {
+			return nil, err
+		}
+		if err := w.task.Dirty(ctx, plugin.DirtyRow{Raw: body.RowText(row), Err: err, Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row) - 1}}); err != nil {
+			return nil, err
+		}
+	}
+	return record.Filter(b, keep)
+}

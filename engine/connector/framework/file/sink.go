@@ -1,0 +1,197 @@
+package file
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"seikan/engine/format/binary"
+	"seikan/engine/format/compress"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// sink writes one table.
+type sink struct {
+	connector        Connector
+	opts             *option.Values
+	sys              System
+	systems          map[string]sharedSystem // of the block, see openSystem
+	dir              string                  // path
+	temp             string                  // tmp_path
+	format           plugin.Format
+	writing          plugin.FileWriting
+	codec            compress.Codec // compresses whole files
+	naming           naming
+	layout           *layout        // nil if there are no partitions
+	columns          []int          // of the table, in file order
+	schema           *record.Schema // of the file
+	warned           *plugin.WarnOnce
+	listable         *sync.Once // see warnIfUnlistable
+	batchSize        int64      // rows per part
+	single           bool       // single_file_mode
+	createEmpty      bool       // create_empty_file_when_no_data
+	direct           bool       // publish_mode
+	replacedByOthers bool       // another sink of the job would delete the files of this direct one
+	replaces         replacing
+	static           string   // the partition of all rows, which is replaced even if there are none
+	confined         bool     // nothing is written next to dir
+	sharing          int      // number of sinks of the job that write to dir, including this one; 0 if not known
+	others           []string // directories of other sinks below dir
+}
+
+func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
+	s := &sink{warned: new(plugin.WarnOnce), listable: new(sync.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
+		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
+		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
+	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
+	if err := s.chooseDirectories(); err != nil {
+		return nil, err
+	}
+	own := s.format.WriteOptions()
+	if err := checkChoices(opts, s.format.Name(), own); err != nil {
+		return nil, err
+	}
+	ignoreOthers(opts, s.format, plugin.Format.WriteOptions)
+	if s.format.Name() == binaryFormat {
+		ignoreForBinary(opts)
+	}
+	var err error
+	if s.codec, err = codecOf(opts, s.format, own, compress.WriteOption()); err != nil {
+		return nil, err
+	}
+	if err := s.choose(table); err != nil {
+		return nil, err
+	}
+	if s.writing, err = s.format.Writing(opts, s.schema); err != nil {
+		return nil, err
+	}
+	if s.format.Name() == binaryFormat && !opts.Bool("custom_filename") {
+		s.naming = naming{} // the rows contain the file names
+	} else if s.naming, err = newNaming(opts, s.codec.Suffix+s.writing.Extension(), s.single); err != nil {
+		return nil, err
+	}
+	s.replaces = s.replacedByOptions()
+	return s, nil
+}
+
+// chooseDirectories reads path and tmp_path.
+func (s *sink) chooseDirectories() (err error) {
+	c, replaces := s.connector, s.replacedByOptions() != replacesNothing
+	if s.dir, err = c.pathOf(s.opts, "path"); err != nil {
+		return err
+	}
+	if s.temp, err = c.pathOf(s.opts, "tmp_path"); err != nil {
+		return err
+	}
+	top := strings.Trim(s.dir, "/. ") == ""
+	switch {
+	case top && (s.dir == "" || c.NodeBound != "" && (!s.single || replaces)):
+		return s.opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", s.dir)
+	case top && replaces:
+		return s.opts.Problem("path", "a directory for these files", "the save mode would delete everything in %q", s.dir)
+	case s.direct && replaces:
+		return s.opts.Problem(publishMode.Key, "", "direct uploads cannot replace existing files; remove DROP_DATA or RECREATE_SCHEMA")
+	case top && c.NodeBound == "" && !s.opts.Given("tmp_path"): // readers of path would see the default directory
+		s.temp = path.Join(s.dir, hiddenTemp)
+	}
+	return nil
+}
+
+// sharedSystem is the System of all tables of a sink block that have the same connection options.
+type sharedSystem struct {
+	sys      System
+	warnings conf.Diagnostics // about these options
+}
+
+// openSystem takes the System of an earlier table of the block, and so its connections, unless placeholders select another server or user.
+func (s *sink) openSystem(ctx context.Context, job plugin.Job, spec *option.Spec) error {
+	if previous, ok := job.Previous.(*sink); ok {
+		s.systems = previous.systems
+	} else {
+		s.systems = map[string]sharedSystem{}
+	}
+	var values []string // placeholders are only replaced in strings and lists
+	for _, f := range s.opts.Raw().Fields {
+		if o := spec.Find(f.Key); o == nil || has(s.connector.Options, o.Key) {
+			values = append(values, f.Key, f.Value.Text)
+			for _, item := range f.Value.Items {
+				values = append(values, item.Text)
+			}
+		}
+	}
+	key := uuidOf(values...)
+	if shared, known := s.systems[key]; known {
+		s.sys = shared.sys
+		for _, w := range shared.warnings { // the plan only shows those that all tables have
+			s.opts.Warn(w)
+		}
+		return nil
+	}
+	var err error
+	job.ReadUpload = nil // read-only
+	if s.sys, err = s.connector.Open(ctx, job, s.opts); err != nil {
+		return err
+	}
+	s.systems[key] = sharedSystem{s.sys, slices.DeleteFunc(s.opts.Unused(), func(w conf.Diagnostic) bool { return !has(s.connector.Options, w.Option) })}
+	return nil
+}
+
+// choose selects the columns for the files and for the directory names.
+func (s *sink) choose(table *record.Schema) error {
+	if s.format.Name() == binaryFormat {
+		s.layout = &layout{columns: []int{table.Index(binary.RelativePath)}, binary: true}
+		if s.layout.columns[0] < 0 {
+			return s.opts.Problem("file_format_type", "a source with file_format_type = binary", "binary files need rows of data, relativePath and partIndex")
+		}
+	} else if s.opts.Bool("have_partition") {
+		var err error
+		if s.layout, err = newLayout(s.opts, table); err != nil {
+			return err
+		}
+	}
+	if named(s.opts) {
+		if err := s.nameFiles(table); err != nil {
+			return err
+		}
+	}
+	names := s.opts.List("sink_columns")
+	if len(names) == 0 {
+		names = table.Names()
+	}
+	var columns []record.Column
+	for _, name := range names {
+		i := table.Index(name)
+		if i < 0 {
+			return unknownColumn(s.opts, "sink_columns", name, table)
+		}
+		if s.layout != nil && !s.layout.binary && slices.Contains(s.layout.columns, i) && !s.opts.Bool("is_partition_field_write_in_file") {
+			continue
+		}
+		s.columns = append(s.columns, i)
+		columns = append(columns, table.Columns[i])
+	}
+	if len(columns) == 0 {
+		return s.opts.Problem("partition_by", "leave a column, or set is_partition_field_write_in_file", "no column is left for the files")
+	}
+	s.schema = table.WithColumns(columns)
+	return nil
+}
+
+func unknownColumn(opts *option.Values, key, name string, table *record.Schema) error {
+	label := "columns are " + strings.Join(table.Names(), ", ")
+	if near := option.Nearest(name, table.Names()); near != "" {
+		label = "did you mean \"" + near + "\"?"
+	}
+	return opts.Problem(key, label, "the table has no column %q", name)
+}
+
+// NodeBound implements plugin.NodeBound. It ignores the temporary directory, which is only used if it is on the same
+// file system as the target.
+func (s *sink) NodeBound() plugin.NodeAffinity { return s.connector.bound(s.dir) }
+
+func (s *sink) binary() bool { return s.layout != nil && s.layout.binary }

@@ -1,0 +1,234 @@
+package file
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sort"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+type source struct {
+	connector Connector
+	tables    []*table
+	warned    plugin.WarnOnce
+}
+
+func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job, *option.Values) (plugin.Source, error) {
+	return func(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+		blocks := []*option.Values{opts}
+		if opts.Given("tables_configs") {
+			if blocks = opts.Objects("tables_configs"); len(blocks) == 0 {
+				return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
+			}
+		}
+		s := &source{connector: c}
+		seen := map[string]bool{}
+		for _, several := range blocks {
+			tables, err := c.perSheet(ctx, job, spec, several)
+			if err != nil {
+				return nil, err
+			}
+			for _, block := range tables {
+				t, err := c.newTable(ctx, job, block)
+				if err != nil {
+					return nil, err
+				}
+				name := t.schema.Table()
+				if seen[name] {
+					return nil, block.Problem("schema", `give each block its own schema { table = "…" }`, "two tables are called %q", name)
+				}
+				seen[name] = true
+				s.tables = append(s.tables, t)
+			}
+		}
+		return s, nil
+	}
+}
+
+func (s *source) Tables() []*record.Schema {
+	out := make([]*record.Schema, len(s.tables))
+	for i, t := range s.tables {
+		out[i] = t.schema
+	}
+	return out
+}
+
+func (s *source) Traits() plugin.SourceTraits {
+	return plugin.SourceTraits{Replayable: true, Stored: true, NodeBound: s.bound(), OnlyNew: slices.ContainsFunc(s.tables, func(t *table) bool { return t.onlyNew })}
+}
+
+func (s *source) bound() plugin.NodeAffinity {
+	var roots []string
+	for _, t := range s.tables {
+		roots = append(roots, t.root)
+	}
+	return s.connector.bound(roots...)
+}
+
+// Files are split into plugin.PiecesPerTask pieces per reader, within these limits. Each piece costs a seek and a reader, but
+// with large pieces, readers are idle at the end.
+const (
+	minPiece       = 8 << 20
+	maxPiece       = 256 << 20
+	filesAtOnce    = 64 // files to split in one Discover
+	filesCutAtOnce = 8
+)
+
+func pieceSize(total int64, parallelism int) int64 {
+	return min(max(total/int64(plugin.PiecesPerTask*max(parallelism, 1)), minPiece), maxPiece)
+}
+
+// discoveryCursor is the progress of discovery: all files of earlier tables, and those of this table up to a path, are
+// assigned.
+type discoveryCursor struct {
+	Table int     `json:"table"`
+	After rawPath `json:"after,omitempty"`
+}
+
+const stateVersion = 1
+
+func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
+	files, err := s.selectFiles(ctx, task, state != nil)
+	if err != nil {
+		return nil, err
+	}
+	e := &enumerator{source: s, task: task, found: files}
+	if state != nil {
+		if state.Version != stateVersion {
+			return nil, fmt.Errorf("the saved state of %s has version %d, but this program reads only version %d; restore with the version that saved it", s.connector.Name, state.Version, stateVersion)
+		}
+		if err := json.Unmarshal(state.Data, &e.at); err != nil {
+			return nil, fmt.Errorf("read the saved state of %s: %w", s.connector.Name, err)
+		}
+		return e, nil
+	}
+	for _, t := range s.tables {
+		if n := len(t.found.underscored); n > 0 {
+			task.Log.Warn("files whose names start with _ are not read; rename them if they have data", slog.Int("files", n), slog.String("first", t.found.underscored[0]))
+		}
+		if n := len(t.found.unfinished); n > 0 {
+			task.Log.Warn("files that are still being written are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.unfinished)))
+		}
+		if n := len(t.found.recent); n > 0 {
+			task.Log.Warn("files younger than min_file_age_seconds are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.recent)))
+		}
+		if t.found.files.len() == 0 {
+			task.Log.Warn("no file to read; the table stays empty",
+				slog.String("path", t.root), slog.String("table", t.schema.Table()), slog.String("files", t.found.leftOut()))
+		}
+	}
+	return e, nil
+}
+
+type enumerator struct {
+	source *source
+	task   plugin.Task
+	found  []listResult // files to read, by table
+	at     discoveryCursor
+}
+
+func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
+	for e.at.Table < len(e.source.tables) && e.found[e.at.Table].files.len() == 0 {
+		e.at = discoveryCursor{Table: e.at.Table + 1} // move on, because a Discover without splits causes a pause
+	}
+	if e.at.Table >= len(e.source.tables) {
+		return plugin.Discovery{Done: true}, nil
+	}
+	t := e.source.tables[e.at.Table]
+	all := &e.found[e.at.Table].files
+	next := 0
+	if e.at.After != "" {
+		next = sort.Search(all.len(), func(i int) bool { return all.at(i).Path > string(e.at.After) })
+	}
+	var files []Info
+	for ; next < all.len() && len(files) < filesAtOnce; next++ {
+		files = append(files, all.at(next))
+	}
+	last := next == all.len()
+	splits, err := e.cut(ctx, t, files)
+	if err != nil {
+		return plugin.Discovery{}, err
+	}
+	if last {
+		e.at = discoveryCursor{Table: e.at.Table + 1}
+	} else {
+		e.at.After = rawPath(files[len(files)-1].Path)
+	}
+	return plugin.Discovery{Splits: splits, Done: e.at.Table >= len(e.source.tables)}, nil
+}
+
+// cut divides files into splits, in order.
+func (e *enumerator) cut(ctx context.Context, t *table, files []Info) ([]plugin.Split, error) {
+	target := pieceSize(e.found[e.at.Table].bytes(), e.task.Parallelism)
+	pieces := make([][]plugin.Range, len(files))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(filesCutAtOnce)
+	for i, f := range files {
+		pieces[i] = []plugin.Range{{From: 0, To: -1}}
+		if t.archive != "" || !t.codec.None() {
+			continue
+		}
+		group.Go(func() error {
+			cut, err := t.reading.Cut(ctx, t.content(t.file(f)), target)
+			if err != nil {
+				return fmt.Errorf("split %s: %w", f.Path, err)
+			}
+			pieces[i] = cut
+			return nil
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	var out []plugin.Split
+	for i, f := range files {
+		for _, r := range pieces[i] {
+			out = append(out, e.split(t, f, r, len(pieces[i])))
+		}
+	}
+	return out, nil
+}
+
+// piece is the Data of a split.
+type piece struct {
+	Table    int     `json:"table"`
+	Path     rawPath `json:"path"`
+	Size     int64   `json:"size"`
+	Modified int64   `json:"modified"` // nanoseconds since 1970, 0 if unknown
+	Whole    bool    `json:"whole"`    // the piece is the whole file
+	plugin.Range
+}
+
+func (e *enumerator) split(t *table, f Info, r plugin.Range, of int) plugin.Split {
+	id := fmt.Sprintf("%s@%d-", printable(relative(t.root, f.Path)), r.From)
+	if r.To >= 0 {
+		id += fmt.Sprint(r.To)
+	}
+	if len(e.source.tables) > 1 {
+		id = fmt.Sprintf("%d:%s", e.at.Table, id)
+	}
+	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Whole: of == 1, Range: r}
+	if !f.ModTime.IsZero() {
+		p.Modified = f.ModTime.UnixNano()
+	}
+	data, err := json.Marshal(p)
+	if err != nil {
+		panic(err) // cannot happen: only numbers and a string
+	}
+	return plugin.Split{ID: id, Table: t.schema.Table(), Data: data, Bytes: f.Size / int64(of)}
+}
+
+func (e *enumerator) Snapshot() (plugin.State, error) {
+	data, err := json.Marshal(e.at)
+	return plugin.State{Version: stateVersion, Data: data}, err
+}
+
+func (e *enumerator) Close() error { return nil }

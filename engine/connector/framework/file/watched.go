@@ -1,0 +1,63 @@
+package file
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// watched is the reader of the last piece of a file. At the end, it checks whether something was writing to the file in
+// the meantime.
+type watched struct {
+	plugin.SplitReader
+	file     *input
+	complete bool // rows are complete if the bytes read end with a line break
+	warn     func(text string)
+}
+
+// complete reports whether files of the table consist of lines, so that what is there can be read while more is added.
+func (t *table) complete() bool {
+	return t.archive == "" && t.codec.None() && slices.Contains([]string{"text", "csv", "json"}, t.format.Name())
+}
+
+// Next implements plugin.SplitReader.
+func (w *watched) Next(ctx context.Context) (*record.Batch, error) {
+	b, err := w.SplitReader.Next(ctx)
+	if err != plugin.ErrEnd {
+		return b, err
+	}
+	now, err := w.file.sys.Stat(ctx, w.file.info.Path)
+	if err != nil {
+		return nil, plugin.ErrEnd // deleted after it was read
+	}
+	if err := w.check(now); err != nil {
+		return nil, retry.Permanent(err)
+	}
+	return nil, plugin.ErrEnd
+}
+
+func (w *watched) check(now Info) error {
+	before := w.file.info
+	w.file.mu.Lock()
+	defer w.file.mu.Unlock()
+	lines := w.complete && w.file.last == '\n'
+	switch {
+	case now.Size == before.Size && now.ModTime.Equal(before.ModTime), w.file.end == 0:
+		return nil
+	case now.Size > before.Size && now.Size == w.file.end && (lines || !w.complete):
+		return nil // all was read
+	case now.Size > before.Size && lines:
+		w.warn("the file grew while it was read; rows added since then are missing")
+		return nil
+	case now.Size > before.Size:
+		return fmt.Errorf("%s is still being written: it grew from %d to %d bytes while it was read, so its last row may be incomplete. Run the job again when the file is complete", before.Path, before.Size, now.Size)
+	case now.Size < before.Size:
+		return fmt.Errorf("%s shrank from %d to %d bytes while it was read; run the job again when the file is complete", before.Path, before.Size, now.Size)
+	}
+	w.warn("the file was written to while it was read; if its content changed, run the job again")
+	return nil
+}

@@ -1,0 +1,159 @@
+package warehouse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
+)
+
+// TemplateKey is the option with the statement that creates a table.
+const TemplateKey = "save_mode_create_template"
+
+const (
+	customProcessing = "CUSTOM_PROCESSING"
+	upsertData       = "UPSERT_DATA"
+)
+
+// Options returns the options that NewSink reads. A connector must also have the option table.
+func Options() []option.Option {
+	modes := savemode.Options()
+	modes[1].Choices = append(modes[1].Choices, customProcessing, upsertData)
+	modes[1].Doc = "What to do with existing rows before the job starts. UPSERT_DATA fails if the table has rows that cannot be replaced by key."
+	return append(modes, bulk.ReplicaOption,
+		option.Option{Key: "custom_sql", Group: option.Table, OnlyWith: "data_save_mode = " + customProcessing, Doc: "Statement to run for each table before the job starts."},
+		option.Option{Key: TemplateKey, Group: option.Table, Excluded: true,
+			Placeholders: []string{"database", "table", "table_name", "comment", "rowtype_fields", "rowtype_primary_key", "rowtype_unique_key", "rowtype_duplicate_key"},
+			Doc:          "CREATE TABLE statement for missing tables, with `${database}`, `${table}`, `${rowtype_fields}`, `${rowtype_primary_key}` and `${comment}`. Columns that it names without a type get theirs."})
+}
+
+// CustomSQLRule belongs to Options.
+var CustomSQLRule = option.RequiredIf("data_save_mode", []string{customProcessing}, "custom_sql")
+
+// CopyOptions returns the options table and data_save_mode for a plugin.Scheme.
+func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
+	block := conf.ObjectOf("table", r.Table)
+	switch {
+	case r.Evolve:
+		return nil, errors.New("--evolve is not supported for this target; add the columns with ALTER TABLE")
+	case r.Replace:
+		block.Put("data_save_mode", savemode.DropData)
+	case r.Repeatable:
+		block.Put("data_save_mode", upsertData)
+	}
+	return block, nil
+}
+
+// Recreates reports whether the job drops and creates the table.
+func (s *Sink) Recreates() bool { return s.Options.String("schema_save_mode") == savemode.Recreate }
+
+// check fails if the rows cannot be written to t or, if that is nil or will be dropped, to a new table.
+func (s *Sink) check(t *Table) (err error) {
+	if t == nil || s.Recreates() {
+		_, err = s.CreateStatement()
+	} else {
+		_, err = s.bind(t)
+	}
+	return err
+}
+
+// PrepareTable applies the save modes. It deletes nothing if the rows could not be written afterwards.
+func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if s.Shared() && s.Job.Saved != nil && s.Stored != nil { // a shard that appears later must not delete the rows of the others
+		if state, err := s.Job.Saved(ctx, task.Pipeline); state != nil || err != nil {
+			return err
+		}
+	}
+	if s.Deletes() {
+		if err := s.check(s.Stored); err != nil {
+			return err
+		}
+	}
+	if err := s.Modes.PrepareTable(ctx, task); err != nil {
+		return err
+	}
+	switch mode := s.Options.String("data_save_mode"); {
+	case mode == customProcessing:
+		return Exec(ctx, s.Server, s.Options.String("custom_sql"))
+	case mode == upsertData && !s.Upsert:
+		if found, err := s.hasRows(ctx); !found {
+			return err
+		}
+		return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.Path))
+	}
+	return nil
+}
+
+func (s *Sink) hasRows(ctx context.Context) (bool, error) {
+	rows, err := s.Server.Query(ctx, "SELECT 1 FROM "+QuoteTable(s.Server, s.Path)+" LIMIT 1")
+	return len(rows) > 0, err
+}
+
+// describe is Server.Describe for a table that must exist.
+func (s *Sink) describe(ctx context.Context) (*Table, error) {
+	t, err := s.Server.Describe(ctx, s.Path)
+	if t == nil && err == nil {
+		err = retry.Permanent(fmt.Errorf("table %s does not exist", s.Path))
+	}
+	return t, err
+}
+
+// Dataset identifies a table, so that a job cannot replace what it reads.
+func Dataset(address string, path record.TablePath) plugin.Dataset {
+	return plugin.Dataset{Name: "table " + path.String(), Within: []string{address + "#" + strings.ToLower(path.String())}} // as in Jdbc
+}
+
+// target is the savemode.Target of a sink.
+type target struct{ *Sink }
+
+func (t target) Dataset(context.Context) plugin.Dataset {
+	address := t.Server.Address()
+	if s, ok := t.Server.(interface{ SourceAddress() string }); ok { // it is read through another port
+		address = s.SourceAddress()
+	}
+	return Dataset(address, t.Path)
+}
+
+func (t target) Describe(ctx context.Context) (exists, hasRows bool, err error) {
+	stored, err := t.Server.Describe(ctx, t.Path)
+	if stored != nil && (t.Deletes() || t.Options.String("data_save_mode") == savemode.ErrorIfData) { // other modes need no right to read
+		hasRows, err = t.hasRows(ctx)
+	}
+	return stored != nil, hasRows, err
+}
+
+func (t target) Create(ctx context.Context) error {
+	statement, err := t.CreateStatement()
+	if err != nil {
+		return err
+	}
+	databases, err := t.Server.Query(ctx, "SHOW DATABASES") // IF NOT EXISTS would need the right to create one
+	if err == nil && !slices.ContainsFunc(databases, func(row []string) bool { return row[0] == t.Path.Database }) {
+		err = Exec(ctx, t.Server, "CREATE DATABASE IF NOT EXISTS "+t.Server.Quote(t.Path.Database))
+	}
+	if err != nil {
+		return err
+	}
+	return Exec(ctx, t.Server, statement)
+}
+
+func (t target) Truncate(ctx context.Context) error {
+	stored, err := t.describe(ctx)
+	if err != nil {
+		return err
+	}
+	return t.Server.Truncate(ctx, stored)
+}
+
+func (t target) Drop(ctx context.Context) error {
+	return Exec(ctx, t.Server, "DROP TABLE IF EXISTS "+QuoteTable(t.Server, t.Path))
+}

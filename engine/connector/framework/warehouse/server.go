@@ -1,0 +1,163 @@
+// Package warehouse is the sink that ClickHouse, Doris and StarRocks share. It creates and alters tables, checks each value against its
+// column, and turns the rows of all tables into large loads with the last change per key. A connector adds a Server.
+package warehouse
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+)
+
+// Server is a product and the connection to it. It is safe for concurrent use, and marks errors with retry.Permanent unless a retry may help.
+type Server interface {
+	// Address identifies the server, without secrets.
+	Address() string
+	// Quote returns an identifier in backticks.
+	Quote(name string) string
+	// Query runs a statement, and returns its rows as text.
+	Query(ctx context.Context, sql string) ([][]string, error)
+	// Describe returns nil if the table or its database does not exist.
+	Describe(ctx context.Context, path record.TablePath) (*Table, error)
+	// Declare returns the type of a new column, with its nullability.
+	Declare(c record.Column, key bool) (string, error)
+	// Template returns the default of save_mode_create_template.
+	Template(s *Sink) string
+	// Alter changes a column, and returns when loads can use it.
+	Alter(ctx context.Context, t *Table, a Alteration) error
+	// Truncate deletes all rows.
+	Truncate(ctx context.Context, t *Table) error
+	// CreateKeyTable creates an empty table with some columns of t, which accepts duplicates.
+	CreateKeyTable(ctx context.Context, t *Table, keys record.TablePath, columns []string) error
+	// Prune deletes the rows of t that have no counterpart in a key table.
+	Prune(ctx context.Context, t, keys *Table) error
+	// ExactlyOnce returns plugin.Ledger or plugin.TwoPhaseCommit if all tables of a block will be written that way, and otherwise
+	// plugin.AtLeastOnce. It is called at most once while the job is planned, unless it fails.
+	ExactlyOnce(ctx context.Context, tables []*Sink) (plugin.Guarantee, error)
+	// Writer returns the result of NewWriter, or a wrapper of it.
+	Writer(ctx context.Context, task plugin.Task, tables []*Sink, states [][]plugin.State) (plugin.MultiTableWriter, error)
+	// Committer is called for each table, and may return nil.
+	Committer(task plugin.Task, s *Sink) plugin.Committer
+	// ReadBack returns the name and the options of the source that reads the table of s.
+	ReadBack(s *Sink) (string, *conf.Node)
+}
+
+// Rebuilder is a Server that can replace a table in order to change its key.
+type Rebuilder interface {
+	// Rebuild fills the columns of the empty table next with those of t that are named in from, unless that is nil. It then swaps the tables.
+	Rebuild(ctx context.Context, t *Table, next record.TablePath, columns, from []string) error
+}
+
+// Table is the definition of a table in the target.
+type Table struct {
+	Path    record.TablePath
+	Columns []fit.Column // those that a load can set. A type that cannot be written is NULL
+	Key     []string     // columns that cannot be altered, because rows are sorted or replaced by them
+	// Merged are the columns by which the server itself merges rows.
+	Merged []string
+	// Exact are the columns whose comment has ExactInstants.
+	Exact []string
+	// Rebuildable indicates that the default template would create an equivalent table.
+	Rebuildable bool
+	// Unprunable indicates that Server.Prune does not support the table.
+	Unprunable bool
+	Native     any // for the Server
+}
+
+// Find returns the column with a name, or else the only one whose name differs in case, or nil.
+func (t *Table) Find(name string) (found *fit.Column) {
+	matches := 0
+	for i := range t.Columns {
+		if c := &t.Columns[i]; c.Name == name {
+			return c
+		} else if strings.EqualFold(c.Name, name) {
+			found, matches = c, matches+1
+		}
+	}
+	if matches > 1 {
+		return nil
+	}
+	return found
+}
+
+// Alteration adds, drops, renames or retypes one column.
+type Alteration struct {
+	Kind     record.ChangeKind
+	Column   string
+	NewName  string
+	Declared string // from Server.Declare
+	Default  string // literal that existing rows get for an added column, or ""
+}
+
+// Load is a set of rows for one table.
+type Load struct {
+	Table *Table
+	Input int // number of one of the writer's tables that has this target
+	// Rows have the same columns, with names and types of Table. Some batches may be empty. Their kinds are Insert and Delete, and the
+	// values of a Delete outside its key are unchecked.
+	Rows []*record.Batch
+	// Key has the columns by which rows replace or delete stored ones. No two rows have the same key. It is nil if rows are appended.
+	Key []int
+}
+
+// Len returns the number of rows.
+func (l Load) Len() (n int) {
+	for _, b := range l.Rows {
+		n += b.Rows()
+	}
+	return n
+}
+
+// LoadFunc writes a load that is not empty, and waits out outages. Loads of different tables may run at the same time.
+type LoadFunc func(ctx context.Context, l Load) error
+
+// Refusal is the error of a load that has stored nothing because of a row. The writer rejects that row and loads the others.
+type Refusal struct {
+	Row int   // among all rows of the load. If it is negative, the writer finds the row by bisection
+	Err error // the server's reason
+}
+
+// Error returns the reason.
+func (r *Refusal) Error() string { return r.Err.Error() }
+
+// Limits shape the loads of a writer.
+type Limits struct {
+	Rows  int   // of a load; the last batch may exceed it
+	Bytes int64 // that all tables have waiting
+	// Paced makes a load wait until a second after the table's previous one. Otherwise, only loads for an idle source keep that distance.
+	Paced bool
+}
+
+var escapes = strings.NewReplacer(`\`, `\\`, `'`, `\'`, "\x00", `\0`)
+
+// Literal quotes a string for SQL with backslash escapes.
+func Literal(text string) string { return "'" + escapes.Replace(text) + "'" }
+
+// QuoteTable returns the qualified name of a table.
+func QuoteTable(s Server, path record.TablePath) string {
+	return s.Quote(path.Database) + "." + s.Quote(path.Table)
+}
+
+// QuoteAll returns a list of identifiers.
+func QuoteAll(s Server, names []string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = s.Quote(name)
+	}
+	return strings.Join(quoted, ", ")
+}
+
+// Exec runs a statement.
+func Exec(ctx context.Context, s Server, sql string) error {
+	_, err := s.Query(ctx, sql)
+	return err
+}
+
+// SameSet reports whether two lists have the same names in any order.
+func SameSet(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}

@@ -1,0 +1,236 @@
+package warehouse
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// Config says where and how the rows of one table are written.
+type Config struct {
+	Path record.TablePath // database and table
+	// KeyNames are the input columns that identify a row. If they are the input's primary key, they follow its changes.
+	KeyNames []string
+	// Upsert indicates that inserts replace the row with their key, as updates do.
+	Upsert bool
+	// KeyHint says how to get a key, in the error for an update or delete without one.
+	KeyHint string
+	// LowerCase indicates that new columns get names in lower case.
+	LowerCase bool
+	// CreatesInstants indicates that the server declares a TIMESTAMP as instants in UTC.
+	CreatesInstants bool
+	// Zone is the time zone in which the target stores instants as local times; nil for UTC.
+	Zone *time.Location
+}
+
+// Sink is the plugin.Sink of one table.
+type Sink struct {
+	Config
+	savemode.Modes
+	Job     plugin.Job
+	Input   *record.Schema
+	Options *option.Values
+	Server  Server
+	// Stored is the target's definition when the job was planned; nil if it did not exist or the server was unreachable.
+	Stored *Table
+
+	block      *block
+	rebuilt    *Table // whose rows the table that s creates will get; or nil
+	followsKey bool   // KeyNames were the primary key of the planned input
+}
+
+// block has what the tables of a sink block share.
+type block struct {
+	tables    []*Sink
+	inputs    map[record.TablePath][]*Sink // by target
+	guarantee *plugin.Guarantee
+	altering  sync.Mutex
+}
+
+// NewSink returns the sink of a table. The tables of a block use the server of the first one.
+func NewSink(job plugin.Job, table *record.Schema, opts *option.Values, server Server, c Config) (*Sink, error) {
+	s := &Sink{Config: c, Job: job, Input: table, Options: opts, Server: server, block: &block{inputs: map[record.TablePath][]*Sink{}}}
+	if previous, ok := job.Previous.(*Sink); ok {
+		if previous.Server.Address() != server.Address() {
+			return nil, opts.Problem("table", "", "all tables of this sink must be on the same server")
+		}
+		s.block, s.Server = previous.block, previous.Server
+	}
+	if c.Path.Database == "" || c.Path.Table == "" {
+		return nil, opts.Problem("table", "", "the target needs a database and a table name")
+	}
+	s.Modes, s.Upsert = savemode.New(opts, target{s}), c.Upsert && len(c.KeyNames) > 0
+	s.followsKey = SameSet(c.KeyNames, schemadiff.Key(table))
+	_, _ = opts.String("custom_sql"), opts.String(TemplateKey) // PrepareTable reads them; see option.Values.Unused
+	s.block.tables, s.block.inputs[c.Path] = append(s.block.tables, s), append(s.block.inputs[c.Path], s)
+	return s, nil
+}
+
+// Tables returns the sinks of all tables of the block.
+func (s *Sink) Tables() []*Sink { return s.block.tables }
+
+// Guarantee implements plugin.GuaranteeReporter for all tables of the block.
+func (s *Sink) Guarantee(ctx context.Context) (g plugin.Guarantee, err error) {
+	if s.block.guarantee != nil {
+		return *s.block.guarantee, nil
+	}
+	err = retry.Planning(s.Job.Started, s.Job.Log).Do(ctx, func() (err error) {
+		for _, t := range s.Tables() {
+			if t.Stored, err = s.Server.Describe(ctx, t.Path); err != nil {
+				return err
+			}
+		}
+		g, err = s.Server.ExactlyOnce(ctx, s.Tables())
+		return err
+	})
+	if err != nil && (s.Job.ID != "" || s.Job.NeedsTargets || retry.IsPermanent(err)) {
+		return g, err
+	}
+	if g == plugin.AtLeastOnce && !slices.ContainsFunc(s.Tables(), func(t *Sink) bool { return !t.Upsert }) {
+		g = plugin.Idempotent
+	}
+	s.block.guarantee = &g
+	return g, nil
+}
+
+// Overwrites implements plugin.GuaranteeReporter.
+func (s *Sink) Overwrites() bool { return s.Upsert }
+
+// Key implements plugin.KeyedSink.
+func (s *Sink) Key() (columns []int) {
+	for _, name := range s.KeyNames {
+		columns = append(columns, s.Input.Index(name))
+	}
+	return columns
+}
+
+// KeepsUnchanged returns false: an update needs all values of its row.
+func (*Sink) KeepsUnchanged() bool { return false }
+
+// Shared implements plugin.Pruner.
+func (s *Sink) Shared() bool { return len(s.block.inputs[s.Path]) > 1 }
+
+// Prunable implements plugin.Pruner.
+func (s *Sink) Prunable() string {
+	if !s.Upsert || s.Shared() || s.Stored != nil && s.Stored.Unprunable {
+		return ""
+	}
+	return s.Path.String()
+}
+
+// CountRows implements plugin.RowCounter.
+func (s *Sink) CountRows(ctx context.Context) (int64, error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil {
+		return 0, err
+	}
+	rows, err := s.Server.Query(ctx, "SELECT count(*) FROM "+QuoteTable(s.Server, s.Path))
+	if err != nil || len(rows) == 0 {
+		return 0, err
+	}
+	return strconv.ParseInt(rows[0][0], 10, 64)
+}
+
+// NameOf implements plugin.TableNamer.
+func (s *Sink) NameOf(string) (system, name string) { return s.Server.Address(), s.Path.String() }
+
+// ReadBack implements plugin.ReadableSink.
+func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
+	c := plugin.ReadBackConfig{Name: "table " + s.Path.String(), Key: s.KeyNames, Updates: s.Upsert, Zone: s.Zone, Columns: s.Input.Names()}
+	for i, name := range c.Columns {
+		if s.Stored != nil && s.Stored.Find(name) != nil {
+			c.Columns[i] = s.Stored.Find(name).Name
+		}
+	}
+	c.Plugin, c.Block = s.Server.ReadBack(s)
+	return c, nil
+}
+
+// Inspect implements plugin.TargetInspector. It reports only the text columns, into which a copy must not reformat dates or numbers.
+func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil || s.Recreates() {
+		info.New = err == nil
+		return info, err
+	}
+	for _, c := range stored.Columns {
+		if c.Type.Kind == record.Decimal {
+			info.Decimals = append(info.Decimals, c.Name)
+		}
+		if c.Type.Kind == record.String && c.Spell == nil {
+			info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
+		}
+	}
+	return info, err
+}
+
+// with returns s for another definition of its input.
+func (s *Sink) with(input *record.Schema) *Sink {
+	next := *s
+	if next.Input = input.Named(s.Input.Path); input.PrimaryKey != nil && s.KeyNames != nil && s.followsKey {
+		next.KeyNames = input.PrimaryKey.Columns
+	}
+	return &next
+}
+
+// Writer fails: the engine writes through Join.
+func (*Sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// Committer implements plugin.Sink.
+func (s *Sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
+	return s.Server.Committer(task, s), nil
+}
+
+// JoinKey implements plugin.JoinableSink.
+func (*Sink) JoinKey() string { return "" }
+
+// Join implements plugin.JoinableSink.
+func (*Sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+	all := make(joined, len(tables))
+	for i, t := range tables {
+		all[i] = t.(*Sink)
+	}
+	return all
+}
+
+type joined []*Sink
+
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+	return j[0].Server.Writer(ctx, task, j, states)
+}
+
+// Finished calls a Server that is a plugin.Finisher.
+func (j joined) Finished(ctx context.Context, task plugin.Task) error {
+	if f, ok := j[0].Server.(plugin.Finisher); ok {
+		return f.Finished(ctx, task)
+	}
+	return nil
+}
+
+// CheckTarget implements plugin.TargetChecker.
+func (j joined) CheckTarget(context.Context) error {
+	for _, s := range j {
+		if err := s.check(s.Stored); err != nil {
+			return err
+		}
+		if s.Stored == nil || s.Recreates() {
+			continue
+		}
+		if b, err := s.bind(s.Stored); err == nil {
+			b.warnOfShifts(s.Job.Log)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,172 @@
+package warehouse
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// SplitCall divides SQL at its first parentheses outside quotes. items are separated by commas, and nil if there are no parentheses.
+func SplitCall(text string) (before string, items []string, after string) {
+	depth, start, quote := 0, 0, byte(0)
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case quote != 0 && c == '\\':
+			i++
+		case quote != 0:
+			if c == quote {
+				quote = 0
+			}
+		case c == '\'' || c == '"' || c == '`':
+			quote = c
+		case c == '(':
+			if depth++; depth == 1 {
+				before, start = text[:i], i+1
+			}
+		case depth == 1 && (c == ',' || c == ')'):
+			if items, start = append(items, strings.TrimSpace(text[start:i])), i+1; c == ')' {
+				return before, items, text[start:]
+			}
+		case c == ')':
+			depth--
+		}
+	}
+	return text, nil, ""
+}
+
+const otherColumns = "${rowtype_fields}"
+
+var (
+	placeholder = regexp.MustCompile(`\$\{\w+\}`)
+	leadingName = regexp.MustCompile("^(?:`([^`]+)`|(\\S+))")
+	plainName   = regexp.MustCompile(`^\w+$`)
+)
+
+// CreateStatement returns the statement that creates the table.
+func (s *Sink) CreateStatement() (string, error) {
+	template := cmp.Or(s.Options.String(TemplateKey), s.Server.Template(s))
+	keys := s.templateKeys()
+	for name, columns := range keys {
+		if len(columns) == 0 && strings.Contains(template, name) {
+			return "", s.Options.Problem(TemplateKey, "", "table %s has no key for %s", s.Input.Table(), name)
+		}
+	}
+	head, items, tail := SplitCall(template)
+	if items == nil {
+		return s.fill(template, keys), nil
+	}
+	var definitions []string
+	var err error
+	defined, others := map[string]bool{}, -1
+	define := func(names ...string) (out []string) {
+		for _, name := range names {
+			if !defined[name] {
+				text, invalid := s.definition(name, template, keys)
+				out, err, defined[name] = append(out, text), cmp.Or(err, invalid), true
+			}
+		}
+		return out
+	}
+	for _, item := range items {
+		switch m := leadingName.FindStringSubmatch(item); {
+		case m == nil:
+		case item == otherColumns:
+			others = len(definitions)
+		case keys[item] != nil:
+			definitions = append(definitions, define(keys[item]...)...)
+		case m[0] == item && s.Input.Index(m[1]+m[2]) >= 0:
+			definitions = append(definitions, define(m[1]+m[2])...)
+		default:
+			definitions, defined[m[1]+m[2]] = append(definitions, s.fill(item, keys)), true
+		}
+	}
+	if others >= 0 {
+		definitions = slices.Insert(definitions, others, define(s.Input.Names()...)...)
+	}
+	return s.fill(head, keys) + "(\n  " + strings.Join(definitions, ",\n  ") + "\n)" + s.fill(tail, keys), err
+}
+
+func (s *Sink) templateKeys() map[string][]string {
+	primary := s.KeyNames
+	if len(primary) == 0 {
+		primary = schemadiff.Key(s.Input)
+	}
+	var unique []string
+	if i := slices.IndexFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Kind == record.UniqueKey }); i >= 0 {
+		for _, c := range s.Input.Constraints[i].Columns {
+			unique = append(unique, c.Name)
+		}
+	}
+	return map[string][]string{"${rowtype_primary_key}": primary, "${rowtype_unique_key}": unique, "${rowtype_duplicate_key}": primary}
+}
+
+func (s *Sink) definition(name, template string, keys map[string][]string) (string, error) {
+	i, key := s.Input.Index(name), slices.Contains(s.KeyNames, name)
+	if i < 0 {
+		return "", retry.Permanent(fmt.Errorf("table %s has no key column %s", s.Input.Table(), name))
+	}
+	for placeholder, columns := range keys {
+		key = key || slices.Contains(columns, name) && strings.Contains(template, placeholder)
+	}
+	c := s.Input.Columns[i]
+	declared, err := s.declare(c, key)
+	if key && s.createsExact(c) {
+		c.Comment = strings.TrimSpace(c.Comment + " " + ExactInstants)
+	}
+	if c.Comment != "" {
+		declared += " COMMENT " + Literal(c.Comment)
+	}
+	return s.Server.Quote(s.cased(name)) + " " + declared, err
+}
+
+// declare leaves the columns of a captured table nullable, because its deletes may have only the key.
+func (s *Sink) declare(c record.Column, key bool) (string, error) {
+	if c.Sink != "" {
+		return c.Sink, nil
+	}
+	c.NotNull = key || c.NotNull && !s.Job.Captured
+	declared, err := s.Server.Declare(c, key)
+	return declared, retry.Permanent(err)
+}
+
+func (s *Sink) cased(name string) string {
+	if s.LowerCase {
+		return strings.ToLower(name)
+	}
+	return name
+}
+
+// fill replaces placeholders. It escapes each value for the quotes that surround it.
+func (s *Sink) fill(text string, keys map[string][]string) string {
+	values := map[string]string{"${database}": s.Path.Database, "${table}": s.Path.Table, "${table_name}": s.Path.Table, "${comment}": s.Input.Comment}
+	var out strings.Builder
+	done := 0
+	for _, at := range placeholder.FindAllStringIndex(text, -1) {
+		name := text[at[0]:at[1]]
+		within := func(quote string) bool { return strings.Count(text[:at[0]], quote)%2 == 1 }
+		value, known := values[name]
+		switch quoted := s.Server.Quote(value); {
+		case keys[name] != nil:
+			value = s.cased(QuoteAll(s.Server, keys[name]))
+		case !known:
+			value = name
+		case within("`"):
+			value = quoted[1 : len(quoted)-1]
+		case within("'"), within(`"`):
+			value = strings.ReplaceAll(escapes.Replace(value), `"`, `\"`)
+		case name == "${comment}":
+			value = Literal(value)
+		case !plainName.MatchString(value):
+			value = quoted
+		}
+		out.WriteString(text[done:at[0]] + value)
+		done = at[1]
+	}
+	return out.String() + text[done:]
+}

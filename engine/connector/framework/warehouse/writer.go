@@ -1,0 +1,325 @@
+package warehouse
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+const (
+	// interval is the least time between two loads of a table, so that the server's compaction keeps up.
+	interval    = time.Second
+	loadsAtOnce = 4
+	// columnOverhead is about the memory that a column of a batch takes besides its values.
+	columnOverhead = 512
+)
+
+// Writer collects rows while its previous loads are in flight. It is a plugin.MultiTableWriter.
+type Writer struct {
+	task           plugin.Task
+	limits         Limits
+	load           LoadFunc
+	inputs         []*input
+	warnings       plugin.WarnOnce
+	allowsRejected bool
+
+	waiting []*queue        // those with rows
+	bytes   int64           // of their rows
+	parts   []*record.Batch // waiting batches whose range of the split continues, see record.Batch.Part
+	full    bool            // a queue has reached Limits.Rows
+
+	ctx       context.Context // of the loads
+	cancel    context.CancelFunc
+	inFlight  chan error // nil if nothing is
+	rejecting sync.Mutex
+}
+
+// input is the state of one table of the job.
+type input struct {
+	sink     *Sink
+	queue    *queue
+	bound    *binding // nil until the next batch
+	seen     *record.Schema
+	shifts   []fit.Shift // of which the writer has warned
+	buffered atomic.Int64
+}
+
+// queue has the waiting rows for one target table, of all its inputs in order.
+type queue struct {
+	pending
+	sharers []*input
+	sent    time.Time // when its last load was dispatched
+	started time.Time // when its last load began; only loads use it
+}
+
+type pending struct {
+	Load
+	bound  *binding
+	rows   int
+	bytes  int64
+	counts map[*input]int64
+}
+
+// NewWriter returns the writer of some tables.
+func NewWriter(ctx context.Context, task plugin.Task, tables []*Sink, limits Limits, load LoadFunc) *Writer {
+	w, queues := &Writer{task: task, limits: limits, load: load, allowsRejected: tables[0].Job.AllowsRejected}, map[record.TablePath]*queue{}
+	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	for _, s := range tables {
+		q := cmp.Or(queues[s.Path], &queue{})
+		in := &input{sink: s, queue: q}
+		w.inputs, q.sharers, queues[s.Path] = append(w.inputs, in), append(q.sharers, in), q
+	}
+	return w
+}
+
+func (s *Sink) fail(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &plugin.TableError{Table: s.Input.Table(), Err: fmt.Errorf("write to %s: %w", s.Path, err)}
+}
+
+// Write implements plugin.MultiTableWriter.
+func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
+	if b.Rows() > 0 {
+		if err := w.enqueue(ctx, table, b); err != nil {
+			return err
+		}
+	}
+	if len(w.parts) > 0 && !b.To.After(b.From) {
+		return nil
+	}
+	for _, part := range w.parts {
+		part.To = b.To
+	}
+	if w.parts = nil; !w.full && w.bytes < w.limits.Bytes {
+		return nil
+	}
+	large := int64(math.MaxInt64)
+	if w.full = false; w.bytes >= w.limits.Bytes {
+		large = w.bytes / int64(2*len(w.waiting))
+	}
+	return w.send(ctx, func(q *queue) bool { return q.rows >= w.limits.Rows || q.bytes >= large })
+}
+
+// binding returns how to convert the rows of a schema. Another writer may have altered the table for it.
+func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) (*binding, error) {
+	if in.bound != nil && (schema == in.seen || schema.Version == in.seen.Version && schema.SameRow(in.seen) && schema.SameZones(in.seen) && slices.Equal(schemadiff.Key(schema), schemadiff.Key(in.seen))) {
+		return in.bound, nil
+	}
+	in.sink, in.seen = in.sink.with(schema), schema
+	err := retry.Outage(w.task.Log).Do(ctx, func() error {
+		t, err := in.sink.describe(ctx)
+		if err == nil {
+			in.bound, err = in.sink.bind(t)
+		}
+		return err
+	})
+	if err == nil && !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
+		in.shifts = in.bound.Shifts
+		in.bound.warnOfShifts(w.task.Log)
+	}
+	return in.bound, in.sink.fail(err)
+}
+
+func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error {
+	in := w.inputs[table]
+	q := in.queue
+	bound, err := w.binding(ctx, in, b.Schema)
+	if err == nil && q.bound != nil && q.bound != bound && !(q.bound.Schema.SameRow(bound.Schema) && slices.Equal(q.bound.Key, bound.Key)) {
+		err = w.send(ctx, func(other *queue) bool { return other == q })
+	}
+	if err != nil {
+		return err
+	}
+	rows, rejected, err := bound.Convert(b, func(column string) {
+		w.warnings.Warn(w.task.Log, in.sink.Path.String()+" "+column, "the target's type cannot be null, so null is stored as an empty value", "table", in.sink.Path.String(), "column", column)
+	})
+	if err != nil {
+		return err
+	}
+	if q.Rows == nil {
+		q.pending, w.waiting = pending{Load: Load{Table: bound.table, Input: table}, bound: bound, counts: map[*input]int64{}}, append(w.waiting, q)
+	}
+	if in.sink.Upsert || rows.Kinds != nil {
+		q.Key = bound.Key
+	}
+	if b.IsPart() {
+		w.parts = append(w.parts, rows)
+	}
+	size := rows.Bytes + int64(columnOverhead*len(bound.Columns))
+	q.Rows, q.rows, q.bytes = append(q.Rows, rows), q.rows+rows.Rows(), q.bytes+size
+	w.bytes, w.full = w.bytes+size, w.full || q.rows >= w.limits.Rows
+	q.counts[in] += int64(rows.Rows())
+	in.buffered.Add(int64(rows.Rows()))
+	for _, row := range slices.Sorted(maps.Keys(rejected)) {
+		if err := w.reject(ctx, in.sink.Path, b, row, rejected[row]); err != nil {
+			return &plugin.TableError{Table: in.sink.Input.Table(), Err: err}
+		}
+	}
+	return nil
+}
+
+func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, reason error) error {
+	w.rejecting.Lock()
+	defer w.rejecting.Unlock()
+	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
+		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+}
+
+// send starts the loads of some queues, after the previous loads have succeeded.
+func (w *Writer) send(ctx context.Context, due func(*queue) bool) error {
+	if err := w.await(ctx); err != nil {
+		return err
+	}
+	loads := map[*queue]pending{}
+	w.waiting = slices.DeleteFunc(w.waiting, func(q *queue) bool {
+		if due(q) {
+			w.parts = slices.DeleteFunc(w.parts, func(b *record.Batch) bool { return slices.Contains(q.Rows, b) })
+			w.bytes -= q.bytes
+			loads[q], q.pending, q.sent = q.pending, pending{}, w.task.Now()
+		}
+		return q.Rows == nil
+	})
+	done := make(chan error, 1)
+	w.inFlight = done
+	go func() {
+		group, ctx := errgroup.WithContext(w.ctx)
+		group.SetLimit(loadsAtOnce)
+		for q, p := range loads {
+			group.Go(func() error { return p.bound.sink.fail(w.deliver(ctx, q, p)) })
+		}
+		done <- group.Wait()
+	}()
+	return nil
+}
+
+func (w *Writer) await(ctx context.Context) error {
+	if w.inFlight == nil {
+		return nil
+	}
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case err := <-w.inFlight:
+		w.inFlight = nil
+		return err
+	}
+}
+
+func (w *Writer) deliver(ctx context.Context, q *queue, p pending) error {
+	defer p.Release()
+	if p.Key != nil {
+		if err := lastPerKey(p.Load); err != nil {
+			return err
+		}
+	}
+	if w.limits.Paced {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(min(interval, q.started.Add(interval).Sub(w.task.Now()))):
+		}
+	}
+	if err := w.recordKeys(ctx, p); err != nil {
+		return err
+	}
+	q.started = w.task.Now()
+	if err := w.loadAccepted(ctx, p.Load); err != nil {
+		return err
+	}
+	for in, n := range p.counts {
+		in.buffered.Add(-n)
+	}
+	return nil
+}
+
+// loadAccepted loads the rows that the server accepts, and rejects the others.
+func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
+	n := l.Len()
+	if n == 0 {
+		return nil
+	}
+	err := w.load(ctx, l)
+	refusal, refused := errors.AsType[*Refusal](err)
+	switch {
+	case !refused:
+		return err
+	case refusal.Row >= n, refusal.Row < 0 && n > 1 && !w.allowsRejected:
+		return retry.Permanent(refusal.Err)
+	case refusal.Row < 0 && n > 1:
+		if err := w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row < n/2 }); err != nil {
+			return err
+		}
+		return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row >= n/2 })
+	}
+	bad := max(refusal.Row, 0)
+	batch, row := 0, bad
+	for ; row >= l.Rows[batch].Rows(); batch++ {
+		row -= l.Rows[batch].Rows()
+	}
+	if err := w.reject(ctx, l.Table.Path, l.Rows[batch], row, refusal.Err); err != nil {
+		return err
+	}
+	return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row != bad })
+}
+
+func (w *Writer) loadSome(ctx context.Context, l Load, wanted func(int, record.RowKind) bool) error {
+	some, err := l.Select(nil, wanted)
+	if err != nil {
+		return err
+	}
+	defer some.Release()
+	return w.loadAccepted(ctx, some)
+}
+
+func (w *Writer) drain(ctx context.Context, due func(*queue) bool) error {
+	if err := w.send(ctx, due); err != nil {
+		return err
+	}
+	return w.await(ctx)
+}
+
+func always(*queue) bool { return true }
+
+// Flush loads the tables that have had no load for a second.
+func (w *Writer) Flush(ctx context.Context) error {
+	return w.drain(ctx, func(q *queue) bool { return w.task.Now().Sub(q.sent).Abs() >= interval })
+}
+
+// Postponed implements plugin.PacedFlusher.
+func (w *Writer) Postponed() bool { return len(w.waiting) > 0 }
+
+// Prepare loads all rows. Its entries are empty.
+func (w *Writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
+	return make([]plugin.Prepared, len(w.inputs)), w.drain(ctx, always)
+}
+
+// Buffered implements plugin.MultiTableBuffered.
+func (w *Writer) Buffered(table int) int64 { return w.inputs[table].buffered.Load() }
+
+// Close cancels the loads in flight, and drops the waiting rows.
+func (w *Writer) Close() error {
+	w.cancel()
+	_ = w.await(context.Background()) // their rows are not part of a checkpoint
+	for _, q := range w.waiting {
+		q.Release()
+	}
+	w.waiting = nil
+	return nil
+}

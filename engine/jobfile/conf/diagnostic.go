@@ -1,0 +1,117 @@
+package conf
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"seikan/engine/foundation/secret"
+)
+
+// Diagnostic is one problem in a file: what is wrong, where, what was expected and how to fix it.
+type Diagnostic struct {
+	Code    string // stable, such as "CFG-012"
+	Pos     Pos
+	Message string // what is wrong, naming the option or token
+	Label   string // printed next to the caret: what was expected
+	Help    string // how to fix it
+	Warning bool   // does not stop the job
+	Cause   error  // that Message quotes; may be nil
+
+	Plugin string // whose options it is about, as kind/name: sink/Jdbc; may be ""
+	Option string // the one it is about, with those around it: schema.fields; may be ""
+}
+
+// Unwrap returns the cause.
+func (p Diagnostic) Unwrap() error { return p.Cause }
+
+// IsPermanentError implements retry.PermanentError.
+func (Diagnostic) IsPermanentError() {}
+
+// Error returns position, message and label on one line.
+func (p Diagnostic) Error() string {
+	var b strings.Builder
+	if p.Pos.File != "" || p.Pos.Line > 0 {
+		fmt.Fprintf(&b, "%s:%d:%d: ", p.Pos.File, p.Pos.Line, p.Pos.Col)
+	}
+	b.WriteString(p.Message)
+	if p.Label != "" {
+		b.WriteString(" (" + p.Label + ")")
+	}
+	return b.String()
+}
+
+// Diagnostics are all problems in a file, as one error.
+type Diagnostics []Diagnostic
+
+// IsPermanentError implements retry.PermanentError.
+func (Diagnostics) IsPermanentError() {}
+
+// Error returns one line for each problem.
+func (ps Diagnostics) Error() string {
+	lines := make([]string, len(ps))
+	for i, p := range ps {
+		lines[i] = p.Error()
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Unwrap returns each problem.
+func (ps Diagnostics) Unwrap() []error {
+	out := make([]error, len(ps))
+	for i, p := range ps {
+		out[i] = p
+	}
+	return out
+}
+
+// Err returns ps as an error, or nil if all problems are warnings.
+func (ps Diagnostics) Err() error {
+	for _, p := range ps {
+		if !p.Warning {
+			return ps
+		}
+	}
+	return nil
+}
+
+// Add appends a problem. It shortens the texts, which may quote the file.
+func (ps *Diagnostics) Add(p Diagnostic) {
+	p.Message, p.Label, p.Help = shorten(secret.Mask(p.Message)), shorten(secret.Mask(p.Label)), shorten(secret.Mask(p.Help))
+	*ps = append(*ps, p)
+}
+
+func shorten(text string) string {
+	const limit = 1000 // bytes
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit], "") + "…"
+}
+
+// AddErr appends the problems inside err, or err itself at pos.
+func (ps *Diagnostics) AddErr(pos Pos, err error) {
+	var many Diagnostics
+	var one Diagnostic
+	switch {
+	case err == nil:
+	case errors.As(err, &many):
+		for _, p := range many {
+			ps.Add(p)
+		}
+	case errors.As(err, &one):
+		ps.Add(one)
+	default:
+		ps.Add(Diagnostic{Pos: pos, Message: err.Error()})
+	}
+}
+
+// Codes for errors in the syntax of a file.
+const (
+	codeSyntax       = "CFG-001" // not valid HOCON or JSON
+	codeLimit        = "CFG-002" // too large, too deep
+	codeInclude      = "CFG-003"
+	codeSubstitution = "CFG-004" // a cycle, or parts that cannot be joined
+	codeSection      = "CFG-005" // a plugin section that does not hold plugins
+	codeDuplicate    = "CFG-006"
+)

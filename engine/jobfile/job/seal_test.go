@@ -1,0 +1,74 @@
+package job
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"seikan/engine/jobfile/conf"
+)
+
+func TestSealedValuesCanOnlyBeOpenedWithTheirKey(t *testing.T) {
+	t.Parallel()
+	v, err := conf.Parse("x", []byte(`source { Jdbc { user = "u", password = "geheim", nested { password = "auch" } } }`), conf.Options{PluginSections: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	secret := func(plugin, key string) bool { return plugin == "Jdbc" && key == "password" }
+	s, err := NewSealer([]byte("key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := s.Seal(v, secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := conf.JSON(stored)
+	if bytes.Contains(text, []byte("geheim")) || bytes.Contains(text, []byte("auch")) || !bytes.Contains(text, []byte(`"u"`)) {
+		t.Fatalf("stored: %s", text)
+	}
+	back, err := s.Open(stored)
+	if err != nil || !bytes.Equal(conf.JSON(back), conf.JSON(v)) {
+		t.Fatalf("opened (%v): %s", err, conf.JSON(back))
+	}
+	other, err := NewSealer([]byte("another"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := other.Open(stored); err == nil || !strings.Contains(err.Error(), "cluster key") {
+		t.Fatalf("opened with another key: %v", err)
+	}
+}
+
+func TestPasswordsInsideValuesAreSealed(t *testing.T) {
+	t.Parallel()
+	file, err := Parse("job.conf", []byte(`env { dirty.sink { S3File { secret_key = s3cret } } }
+source { Kafka { kafka.config { sasl.jaas.config = s3cret } } }
+sink { Jdbc { url = "jdbc:x://h?password=s3cret" } }`), Options{Raw: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sensitive := func(plugin, key string) bool {
+		return plugin == "Kafka" && key == "kafka.config.sasl.jaas.config" || plugin == "S3File" && key == "secret_key"
+	}
+	s, err := NewSealer([]byte("key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, err := s.Seal(file.Root, sensitive)
+	text := conf.JSON(root)
+	if err != nil || bytes.Contains(text, []byte("s3cret")) {
+		t.Fatalf("stored (%v): %s", err, text)
+	}
+	if again, err := s.Seal(root, sensitive); err != nil || !bytes.Equal(conf.JSON(again), text) {
+		t.Errorf("sealed again (%v): %s", err, conf.JSON(again))
+	}
+	opened, err := Stored("job.json", text, s.Open)
+	if err != nil || !bytes.Equal(conf.JSON(opened.Root), conf.JSON(file.Root)) {
+		t.Errorf("opened (%v): %s", err, conf.JSON(opened.Root))
+	}
+	shown, err := Stored("job.json", text, nil)
+	if err != nil || !bytes.Equal(conf.JSON(Redact(shown.Root, sensitive)), conf.JSON(Redact(file.Root, sensitive))) {
+		t.Errorf("shown without the key (%v): %s", err, conf.JSON(shown.Root))
+	}
+}

@@ -1,0 +1,38 @@
+package option
+
+import (
+	"slices"
+
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/conf"
+)
+
+// Addition is an option that a block sets and that older releases do not know.
+type Addition struct {
+	Key   string
+	Owner string // see Values.Owner
+	Since string
+	Pos   conf.Pos
+}
+
+// AddedAfter returns the options that the block and its nested blocks set, and that were introduced after a release.
+func (v *Values) AddedAfter(oldest string) []Addition {
+	var out []Addition
+	for i := range v.options {
+		o := &v.options[i]
+		g := v.given[o.Key]
+		if g == nil {
+			continue
+		}
+		if release.Before(oldest, o.Since) {
+			out = append(out, Addition{Key: o.Key, Owner: v.owner, Since: o.Since, Pos: g.field.KeyPos})
+			continue
+		}
+		for _, nested := range append(slices.Clone(g.objects), g.object) {
+			if nested != nil {
+				out = append(out, nested.AddedAfter(oldest)...)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,98 @@
+package option
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+)
+
+// unread is the reason for options that the plugin has not read.
+const unread = "nothing in this job uses it"
+
+// Ignore says why a given option has no effect in this block, for Unused. Plugins call it when another option or the target
+// makes an option irrelevant.
+func (v *Values) Ignore(key, reason string) {
+	if g := v.given[key]; g != nil {
+		g.ignored = reason
+	}
+}
+
+// Warn adds a warning for Unused: a part of a value changes nothing. The user sees it once, when the job is planned.
+func (v *Values) Warn(p conf.Diagnostic) {
+	p.Code, p.Warning = "CFG-013", true
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if !slices.Contains(v.warnings, p) {
+		v.warnings.Add(p)
+	}
+}
+
+// Unused returns a warning for each option of the job file that changes nothing: those that have no effect according to
+// the spec or to Ignore, and those that no getter has returned. Those of Warn come with them. Call it after the plugin has read its options. An option that
+// is set to its default causes no warning.
+func (v *Values) Unused() conf.Diagnostics {
+	v.mu.Lock()
+	out := slices.Clone(v.warnings)
+	v.mu.Unlock()
+	for i := range v.options {
+		o := &v.options[i]
+		g := v.given[o.Key]
+		if g == nil || g.isDefault(o) {
+			continue
+		}
+		reason := cmp.Or(g.ignored, o.NoEffect, v.lacks(o.OnlyWith))
+		switch {
+		case reason != "":
+		case !g.read.Load():
+			reason = unread
+		default:
+			for _, nested := range append(slices.Clone(g.objects), g.object) {
+				if nested != nil {
+					out = append(out, nested.Unused()...)
+				}
+			}
+			continue
+		}
+		out.Add(conf.Diagnostic{Code: "CFG-013", Pos: g.field.KeyPos, Warning: true, Label: trimDot(reason), Plugin: v.plugin, Option: v.path + o.Key,
+			Message: fmt.Sprintf("option %q of %s has no effect", o.Key, v.owner)})
+	}
+	return out
+}
+
+// lacks returns what an option needs, if setting is not that of the block.
+func (v *Values) lacks(setting string) string {
+	key, value, ok := strings.Cut(setting, " = ")
+	if !ok || strings.EqualFold(v.text(key), value) {
+		return ""
+	}
+	return "it needs " + setting
+}
+
+// isDefault reports whether the value is the option's default.
+func (g *given) isDefault(o *Option) bool {
+	switch d := o.Default.(type) {
+	case string:
+		return g.text == d
+	case bool:
+		return g.flag == d
+	case int:
+		return g.whole == int64(d)
+	case int64:
+		return g.whole == d
+	case float64:
+		return g.number == d
+	case []string:
+		return slices.Equal(g.list, d)
+	}
+	return false
+}
+
+func trimDot(sentence string) string {
+	if n := len(sentence); n > 0 && sentence[n-1] == '.' {
+		return sentence[:n-1]
+	}
+	return sentence
+}

@@ -1,0 +1,60 @@
+package alert
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"time"
+
+	"seikan/engine/plugin/notify"
+)
+
+type object = map[string]any
+
+func encode(v any) []byte {
+	body, _ := json.Marshal(v) // strings and numbers cannot fail
+	return body
+}
+
+func sendSlack(ctx context.Context, s Settings, m Message, _ time.Time) error {
+	_, err := post(ctx, direct, s.URL, encode(object{"text": notify.SlackText.Replace(m.Text), "mrkdwn": false}), nil)
+	return err
+}
+
+func sendDingTalk(ctx context.Context, s Settings, m Message, now time.Time) error {
+	return postToRobot(ctx, notify.SignDingTalk(s.URL, s.Secret, now), object{"msgtype": "text", "text": object{"content": m.Text}})
+}
+
+func sendFeishu(ctx context.Context, s Settings, m Message, now time.Time) error {
+	body := object{"msg_type": "text", "content": object{"text": notify.PlainText.Replace(m.Text)}}
+	if at := strconv.FormatInt(now.Unix(), 10); s.Secret != "" {
+		body["timestamp"], body["sign"] = at, base64.StdEncoding.EncodeToString(notify.Sign(at+"\n"+s.Secret, ""))
+	}
+	return postToRobot(ctx, s.URL, body)
+}
+
+func sendWeCom(ctx context.Context, s Settings, m Message, _ time.Time) error {
+	return postToRobot(ctx, s.URL, object{"msgtype": "text", "text": object{"content": clip(notify.PlainText.Replace(m.Text), 2040)}})
+}
+
+func sendWebhook(ctx context.Context, s Settings, m Message, now time.Time) error {
+	body, header := encode(m), http.Header{}
+	if at := strconv.FormatInt(now.Unix(), 10); s.Secret != "" {
+		header.Set("Seikan-Timestamp", at)
+		header.Set("Seikan-Signature", "sha256="+hex.EncodeToString(notify.Sign(s.Secret, at+"."+string(body))))
+	}
+	_, err := post(ctx, direct, s.URL, body, header)
+	return err
+}
+
+// postToRobot posts to a service that reports errors with the status 200 and a code in the body.
+func postToRobot(ctx context.Context, to string, body object) error {
+	text, err := post(ctx, direct, to, encode(body), nil)
+	if err != nil {
+		return err
+	}
+	return notify.RobotError(text)
+}

@@ -1,0 +1,125 @@
+package alert
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
+)
+
+func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 5, 12, 0, 0, 0, time.UTC)
+	job := func(j JobFacts) Facts { return Facts{Jobs: map[string]*JobFacts{"orders": &j}} }
+	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
+	stream := func(written int64, rate master.JobRate) Facts {
+		return job(JobFacts{Run: run, Rate: &rate, Counted: true, Written: written})
+	}
+	retained := func(bytes int64) Facts {
+		return stream(0, master.JobRate{Log: plugin.RetainedLog{Bytes: bytes, LimitBytes: 100}})
+	}
+	ended := func(status state.Status, rejected int64) Facts {
+		return Facts{Ended: []EndedRun{{Name: "orders", Status: status, Rejected: rejected}}}
+	}
+	nightly := func(skipped int64, success time.Duration) Facts {
+		f := job(JobFacts{Saved: state.SavedJob{Name: "orders", Times: "@daily", JobID: "1", Skipped: skipped}, Run: state.Job{ID: "1", Status: state.Finished}})
+		f.Successes = map[string]int64{"orders": now.Add(-success).UnixMilli()}
+		return f
+	}
+	offline := func(d time.Duration) Facts { return Facts{Offline: map[string]time.Duration{"n1": d}} }
+	cases := map[string]struct{ bad, undecided, good Facts }{
+		Failed:       {ended(state.Failed, 0), job(JobFacts{Run: run}), ended(state.Finished, 0)},
+		Stalled:      {stream(5, master.JobRate{StalledMS: 60_000}), stream(5, master.JobRate{}), stream(6, master.JobRate{})},
+		Lag:          {stream(5, master.JobRate{LagMS: 301_000}), stream(6, master.JobRate{LagMS: 299_000}), stream(7, master.JobRate{})},
+		OutOfSync:    {job(JobFacts{Run: run, Unsynced: 1}), job(JobFacts{}), job(JobFacts{Run: run})},
+		RetainedLog:  {retained(81), retained(79), retained(10)},
+		RejectedRows: {ended(state.Finished, 1), ended(state.Canceled, 0), ended(state.Finished, 0)},
+		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
+		NoSuccess:    {nightly(0, 27*time.Hour), Facts{}, nightly(0, 0)},
+		NodeLost:     {offline(time.Minute), offline(time.Second), offline(0)},
+	}
+	for name, kind := range Kinds {
+		var firing []state.Alert
+		c, got := cases[name], ""
+		for step, f := range []Facts{c.good, c.undecided, c.bad, c.bad, c.undecided, c.good, c.good} {
+			f.Now = now
+			for _, change := range Evaluate([]state.AlertRule{{Name: "r", Kind: name, Threshold: kind.Default}}, firing, f, state.RandomID) {
+				if change.ResolvedMS == 0 {
+					got, firing = got+fmt.Sprint("fired at ", step), append(firing, change.Alert)
+				} else {
+					got, firing = got+fmt.Sprint(", resolved at ", step, change.Moot), nil
+				}
+			}
+		}
+		if got != "fired at 2, resolved at 5" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestAnOutageEndsWithACheckpoint(t *testing.T) {
+	t.Parallel()
+	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
+	rule := state.AlertRule{Kind: Stalled}
+	open := state.Alert{Cause: whileRunning(rule, &JobFacts{Run: run, Outage: "away"}, state.Alert{}).cause}
+	if !strings.HasSuffix(open.Cause, "away") {
+		t.Fatalf("the cause is %q", open.Cause)
+	}
+	attempt := JobFacts{Run: run, Rate: &master.JobRate{}, Counted: true, Written: 5}
+	if whileRunning(rule, &attempt, open).clear {
+		t.Error("the next attempt has resolved the alert")
+	}
+	if attempt.Recovered = true; !whileRunning(rule, &attempt, open).clear {
+		t.Error("a checkpoint has not resolved the alert")
+	}
+}
+
+type serverError struct{ code, text string }
+
+func (e serverError) Error() string    { return e.text }
+func (e serverError) SQLState() string { return e.code }
+
+func TestCausesHaveNoRowData(t *testing.T) {
+	t.Parallel()
+	for want, err := range map[string]error{
+		"a row violates a constraint (SQLSTATE 23505)":   serverError{"23505", `duplicate key value violates unique constraint "users_pkey"; DETAIL: Key (mail)=(PRIVATE) already exists.`},
+		"the database rejected a value (SQLSTATE 22P02)": serverError{"22P02", `invalid input syntax for type integer: "a "PRIVATE" b"`},
+		"an error occurred (SQLSTATE P0001)":             serverError{"P0001", "PRIVATE is not allowed"},
+		"an error occurred":                              errors.New(`Error 1062 (23000): Duplicate entry 'O' PRIVATE' for key 'users.PRIMARY'`),
+		"a file or directory does not exist":             &fs.PathError{Op: "open", Path: "/out/city=PRIVATE", Err: fs.ErrNotExist},
+		"a server cannot be reached":                     fmt.Errorf("connect to postgres://etl:PRIVATE@db/shop: %w", &net.OpError{Op: "dial", Err: errors.New("refused")}),
+		"a source, transform or sink cannot work as configured (LocalFile, option schema, line 7 of the job file, CFG-040)": conf.Diagnostic{
+			Code: "CFG-040", Plugin: "source/LocalFile", Option: "schema", Pos: conf.Pos{Line: 7}, Message: `line 3: column "age": "PRIVATE" is not an int`},
+	} {
+		if got := describe(*task.Describe(err), ""); got != want {
+			t.Errorf("%v becomes %q, not %q", err, got, want)
+		}
+	}
+}
+
+func TestTheAlertsOfARemovedJobEnd(t *testing.T) {
+	t.Parallel()
+	for kind := range Kinds {
+		if kind == NodeLost {
+			continue
+		}
+		rules := []state.AlertRule{{Name: "r", Kind: kind, Job: "orders", Threshold: 1}}
+		f := Facts{Now: time.Now(), Jobs: map[string]*JobFacts{"orders": {Removed: true}}, Ended: []EndedRun{{Name: "orders", Status: state.Failed}}}
+		firing := []state.Alert{{Rule: "r", Kind: kind, Subject: "orders", FiredMS: f.Now.UnixMilli()}}
+		if got := Evaluate(rules, firing, f, state.RandomID); len(got) != 1 || got[0].Moot != "the job was removed" {
+			t.Errorf("%s: %+v", kind, got)
+		}
+		if got := Evaluate(rules, nil, f, state.RandomID); len(got) != 0 {
+			t.Errorf("%s fires again: %+v", kind, got)
+		}
+	}
+}

@@ -1,0 +1,129 @@
+package alert
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/runtime/master"
+)
+
+// Monitor applies the rules and delivers messages on the master. Everything that it must not forget is in the state.
+type Monitor struct {
+	*Service
+	Master *master.Cluster
+	// Members returns whether each member of the cluster is lost, by address. A node that was stopped on request is not.
+	Members func() map[string]bool
+	Log     *slog.Logger
+
+	removed      map[string]time.Time // when saved jobs were removed, by name
+	removedUntil int64                // the last event that removed covers
+	lostSince    map[string]time.Time
+	delivering   sync.Map // names of the channels that have a goroutine
+}
+
+// Run works until ctx ends.
+func (m *Monitor) Run(ctx context.Context) {
+	var deliveries sync.WaitGroup
+	defer deliveries.Wait()
+	failures := outage.Log{To: m.Log, Tolerate: 3, What: "alert rules cannot be applied; retrying"}
+	for clock.Sleep(ctx, time.Second) == nil {
+		failed := m.evaluate(ctx)
+		channels, err := m.Jobs.AlertChannels(db.Stale(ctx))
+		failures.Note(ctx, errors.Join(failed, err))
+		for _, c := range channels {
+			if c.Queued == 0 {
+				continue
+			}
+			if _, busy := m.delivering.LoadOrStore(c.Name, true); !busy {
+				deliveries.Go(func() {
+					defer m.delivering.Delete(c.Name)
+					m.deliver(ctx, c.Name)
+				})
+			}
+		}
+	}
+}
+
+func (m *Monitor) evaluate(ctx context.Context) error {
+	own := db.Stale(ctx) // RecordAlerts refuses what rests on an outdated cursor
+	if rules, err := m.Jobs.AlertRules(own); len(rules) == 0 {
+		return err
+	}
+	cursor, cursorErr := m.Jobs.AlertCursor(own)
+	rules, rulesErr := m.Jobs.AlertRules(own)
+	firing, firingErr := m.Jobs.Alerts(own, 0)
+	channels, err := m.Jobs.AlertChannels(own)
+	if err = cmp.Or(cursorErr, rulesErr, firingErr, err); err != nil {
+		return err
+	}
+	facts, err := m.gather(own, cursor, rules, firing)
+	if err != nil {
+		return err
+	}
+	var alerts []state.Alert
+	var messages []state.AlertMessage
+	for _, change := range Evaluate(rules, firing, facts, state.RandomID) {
+		alerts = append(alerts, change.Alert)
+		message := m.messageOf(change)
+		for _, c := range channels {
+			if len(change.Channels) == 0 || slices.Contains(change.Channels, c.Name) {
+				messages = append(messages, state.AlertMessage{ID: message.ID, Channel: c.Name, Body: string(encode(message))})
+			}
+		}
+		fault.Point("alert.record.before")
+	}
+	return m.Jobs.RecordAlerts(ctx, cursor, alerts, messages)
+}
+
+const (
+	maxBackoff = 30 * time.Second
+	// retryFor is how long a message may hold up the later ones of its channel.
+	retryFor = 24 * time.Hour
+)
+
+// deliver sends the queued messages of a channel in order and at its rate. A message is removed after it was sent, so a master that
+// dies in between causes a duplicate instead of a loss.
+func (m *Monitor) deliver(ctx context.Context, name string) {
+	var backoff time.Duration
+	for {
+		queued, err := m.Jobs.NextAlertMessage(ctx, name)
+		if err != nil {
+			return
+		} // Run starts again if messages remain
+		var message Message
+		c, err := m.channel(ctx, name)
+		if err = cmp.Or(err, json.Unmarshal([]byte(queued.Body), &message)); err == nil {
+			fault.Point("alert.send.before")
+			err = m.send(ctx, c, message)
+		}
+		problem, done := "", err == nil || m.Now().Sub(queued.Queued) > retryFor
+		if backoff = min(2*backoff+time.Second, maxBackoff); done {
+			backoff = 0
+		}
+		if err != nil {
+			problem = c.Settings.explain(err)
+		}
+		if done || problem != c.Problem {
+			if err != nil && ctx.Err() == nil {
+				m.Log.Warn("an alert was not delivered", "channel", name, "error", problem, "retrying", !done)
+			}
+			for m.Jobs.NoteDelivery(ctx, queued, problem, done) != nil && clock.Sleep(ctx, time.Second) == nil {
+			}
+		}
+		if clock.Sleep(ctx, max(transports[c.Kind].every, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,161 @@
+package alert
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+)
+
+// Service manages the channels and rules of a cluster.
+type Service struct {
+	Jobs     *state.Jobs
+	Sealer   func() (*job.Sealer, error)
+	Upgraded func(context.Context) error // fails while a node knows no alerts
+	Cluster  string                      // its name
+	Console  func() string               // URL of the console, for links; may be empty
+	Now      func() time.Time
+}
+
+// Channel is where alerts are sent.
+type Channel struct {
+	Name     string   `json:"name"`
+	Kind     string   `json:"kind"`              // email, slack, dingtalk, feishu, wecom or webhook
+	Settings Settings `json:"settings"`          // masked values keep the stored ones
+	SentMS   int64    `json:"sent_ms,omitempty"` // of the last delivery
+	Problem  string   `json:"problem,omitempty"` // why the last delivery failed
+	Queued   int64    `json:"queued,omitempty"`  // messages that are not delivered yet
+}
+
+// Overview has the rules, the channels, the firing alerts and the last resolved ones.
+type Overview struct {
+	Alerts   []state.Alert     `json:"alerts"`
+	Rules    []state.AlertRule `json:"rules"`
+	Channels []Channel         `json:"channels"`
+}
+
+// List returns the overview, without secrets.
+func List(ctx context.Context, jobs *state.Jobs) (Overview, error) {
+	alerts, alertsErr := jobs.Alerts(ctx, 50)
+	rules, rulesErr := jobs.AlertRules(ctx)
+	channels, err := jobs.AlertChannels(ctx)
+	out := Overview{alerts, rules, make([]Channel, len(channels))}
+	for i, c := range channels {
+		out.Channels[i] = Channel{Name: c.Name, Kind: c.Kind, SentMS: c.SentMS, Problem: c.Problem, Queued: c.Queued}
+		err = cmp.Or(err, json.Unmarshal([]byte(c.Shown), &out.Channels[i].Settings))
+	}
+	return out, cmp.Or(alertsErr, rulesErr, err)
+}
+
+// channel returns a channel with its secrets, or state.ErrNotFound.
+func (s *Service) channel(ctx context.Context, name string) (Channel, error) {
+	all, err := s.Jobs.AlertChannels(ctx)
+	i := slices.IndexFunc(all, func(c state.AlertChannel) bool { return c.Name == name })
+	if i < 0 {
+		return Channel{}, cmp.Or(err, fmt.Errorf("channel %q %w", name, state.ErrNotFound))
+	}
+	out := Channel{Name: name, Kind: all[i].Kind, Problem: all[i].Problem}
+	sealer, err := s.Sealer()
+	if err != nil {
+		return out, err
+	}
+	text, err := sealer.OpenText("channel "+name, all[i].Sealed)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &out.Settings)
+	}
+	return out, err
+}
+
+// complete checks a channel from a request and fills in its secrets. Without a kind, it is the stored channel.
+func (s *Service) complete(ctx context.Context, c Channel) (Channel, error) {
+	old, err := s.channel(ctx, c.Name)
+	if c.Kind == "" || err != nil && !errors.Is(err, state.ErrNotFound) {
+		return old, err
+	}
+	c.Settings, err = c.Settings.unmask(old.Settings)
+	return c, cmp.Or(err, submit.CheckName(c.Name), c.Settings.check(c.Kind))
+}
+
+// SaveChannel creates or replaces a channel. The first one comes with rules for all jobs.
+func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
+	c, invalid := s.complete(ctx, c)
+	all, unreadable := List(ctx, s.Jobs)
+	sealer, err := s.Sealer()
+	if err = cmp.Or(invalid, unreadable, err, s.Upgraded(ctx)); err != nil {
+		return err
+	}
+	var rules []state.AlertRule
+	if len(all.Channels) == 0 {
+		rules = slices.DeleteFunc(defaultRules(), func(r state.AlertRule) bool {
+			return slices.ContainsFunc(all.Rules, func(own state.AlertRule) bool { return own.Name == r.Name || own.Kind == r.Kind && own.Job == "" })
+		})
+	}
+	return s.Jobs.SaveAlertChannel(ctx, state.AlertChannel{Name: c.Name, Kind: c.Kind, Shown: string(encode(c.Settings.masked())),
+		Sealed: sealer.SealText("channel "+c.Name, string(encode(c.Settings)))}, rules)
+}
+
+// sendTimeout limits a delivery.
+const sendTimeout = 15 * time.Second
+
+func (s *Service) send(ctx context.Context, c Channel, m Message) error {
+	t, known := transports[c.Kind]
+	if !known {
+		return fmt.Errorf("this version of Seikan cannot send to %s; upgrade this node", c.Kind)
+	}
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	return t.send(ctx, c.Settings, m, s.Now())
+}
+
+// TestChannel sends a test message to a channel, which need not be saved.
+func (s *Service) TestChannel(ctx context.Context, c Channel) error {
+	c, err := s.complete(ctx, c)
+	if err != nil {
+		return err
+	}
+	if err := s.send(ctx, c, s.message(state.RandomID(), "test", "Test message", "/alerts", "Channel "+c.Name+" works.")); err != nil {
+		return submit.Invalid("%s", c.Settings.explain(err))
+	}
+	return nil
+}
+
+// RemoveChannel deletes a channel that no rule names.
+func (s *Service) RemoveChannel(ctx context.Context, name string) error {
+	rules, err := s.Jobs.AlertRules(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range rules {
+		if slices.Contains(r.Channels, name) {
+			return submit.Conflict("rule %s sends to channel %s; change or remove the rule first", r.Name, name)
+		}
+	}
+	return s.Jobs.RemoveAlertChannel(ctx, name)
+}
+
+// SaveRule creates or replaces a rule. A threshold of 0 stands for the default.
+func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
+	r.Threshold = cmp.Or(r.Threshold, Kinds[r.Kind].Default)
+	if err := cmp.Or(checkRule(r), s.Upgraded(ctx)); err != nil {
+		return err
+	}
+	for _, name := range r.Channels {
+		if _, err := s.channel(ctx, name); err != nil {
+			return err
+		}
+	}
+	if r.Job != "" { // a misspelled name would never fire
+		_, unsaved := s.Jobs.SavedJob(ctx, r.Job)
+		if runs, err := s.Jobs.SameJob(ctx, r.Job, "", 1); err == nil && len(runs) == 0 && errors.Is(unsaved, state.ErrNotFound) {
+			return submit.Invalid("there is no job named %.70q; save or submit it first", r.Job)
+		}
+	}
+	return s.Jobs.SaveAlertRule(ctx, r)
+}

@@ -1,0 +1,82 @@
+package connection
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/pathguard"
+)
+
+// Result is the test of a connection from one node.
+type Result struct {
+	Node   string `json:"node"`             // its address
+	System string `json:"system,omitempty"` // what answered, with its version
+	TookMS int64  `json:"took_ms"`
+	Error  string `json:"error,omitempty"`
+}
+
+// ProbeTimeout limits the test of a connection.
+const ProbeTimeout = 15 * time.Second
+
+// Test tests a stored connection from all nodes and records the result.
+func (s *Service) Test(ctx context.Context, name string) (out Outcome, err error) {
+	c, err := s.Jobs.Connection(ctx, name)
+	if err == nil {
+		out.Results, err = s.Everywhere(ctx, c)
+	}
+	if err != nil {
+		return out, err
+	}
+	c.Problem = out.Problem()
+	return out, s.Jobs.NoteConnectionTest(ctx, c)
+}
+
+// Probe tests a connection from this process.
+func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard.Paths) Result {
+	spec, values, err := s.open(c)
+	if err != nil {
+		return Result{Error: err.Error()}
+	}
+	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
+	defer cancel()
+	factory, _ := plugin.FindSource(spec.Name)
+	block, began := asBlock(spec, values), time.Now()
+	if factory.Spec.Find("path") != nil {
+		block.Put("path", "/")
+	}
+	var found plugin.Connection
+	options, problems := factory.Spec.ForConnection().Parse(block)
+	if err = problems.Err(); err == nil {
+		found, err = factory.Connect(ctx, plugin.Job{Guard: guard, Env: conf.ObjectOf(), Log: slog.New(slog.DiscardHandler)}, options, "")
+	}
+	out := Result{System: found.System, TookMS: time.Since(began).Milliseconds()}
+	switch {
+	case err == nil:
+	case ctx.Err() != nil:
+		out.Error = fmt.Sprintf("no answer within %s", ProbeTimeout)
+	default:
+		out.Error = Explain(err, block)
+	}
+	return out
+}
+
+// inOption is how errors of options begin, see option.Values.Problem.
+var inOption = regexp.MustCompile(`^option "[^"]+" of [^:]+: `)
+
+// Explain returns why a block cannot connect, without its secrets, for someone who has the block in view.
+func Explain(err error, block *conf.Node) string {
+	text := err.Error()
+	if at, ok := errors.AsType[conf.Diagnostic](err); ok {
+		text = inOption.ReplaceAllString(at.Message, "")
+	}
+	return cmp.Or(submit.HideSecrets(text, block), "the connection failed")
+}

@@ -1,0 +1,61 @@
+package draft
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record/infer"
+)
+
+// flagsFor has the advice for job files that has its own flag.
+var flagsFor = strings.NewReplacer(
+	"set evolve_schema = true", "use --evolve",
+	"set data_save_mode = DROP_DATA", "use --replace",
+	`data_save_mode = "DROP_DATA" in the sink`, "use --replace",
+	`discovery_mode = "new" in the source`, "use --set discovery_mode=new",
+	"name another in primary_keys", "name another with --key",
+	"widen the column,", "widen the column with --evolve,",
+	"in a Sql transform", "in --query", "with a Sql transform", "with --query", "in a transform", "in --query",
+	"with read_columns", "with --set read_columns=COLUMN,…",
+	"in the sink", "for the target",
+)
+
+const optionValue = `( = ("(?:[^"\\]|\\.)*"|\w+))?`
+
+var (
+	setAdvice    = regexp.MustCompile(`((?:^|[^-\w])(?:or |and )?)([Ss]et|and|or) ([a-z]\w*(?:[.-]\w+)*)` + optionValue)
+	optionAdvice = regexp.MustCompile(`in the option "([\w.]+)"`)
+	typeAdvice   = regexp.MustCompile(`declare the column as (\w+)( in schema)?`)
+	columnName   = regexp.MustCompile(`(?:column|field) "([^"\\]+)"`)
+)
+
+// AsFlags rewrites the advice in a message, which connectors give for job files, so that it names the flags of copy and look.
+func AsFlags(message string) string {
+	message = setAdvice.ReplaceAllStringFunc(flagsFor.Replace(message), func(advice string) string {
+		m := setAdvice.FindStringSubmatch(advice)
+		verb, key, value := m[2], m[3], m[5]
+		if value == "" && !strings.EqualFold(verb, "set") || !slices.ContainsFunc(plugin.Specs(""), func(s *option.Spec) bool { return s.At(key) != nil }) {
+			return advice
+		}
+		if plain, err := strconv.Unquote(value); err == nil && !strings.ContainsFunc(plain, unicode.IsControl) {
+			value = plain
+		} else {
+			value = cmp.Or(strings.Trim(value, `"`), "VALUE")
+		}
+		return m[1] + cmp.Or(map[string]string{"set": "use", "Set": "Use"}[verb], verb) + " --set " + infer.ShellWord(key+"="+value)
+	})
+	message = optionAdvice.ReplaceAllString(message, "with --set $1=VALUE")
+	var path []string
+	for _, m := range columnName.FindAllStringSubmatch(message, -1) {
+		path = append(path, m[1])
+	}
+	return typeAdvice.ReplaceAllStringFunc(message, func(advice string) string {
+		return "use --type " + infer.ShellWord(cmp.Or(strings.Join(path, "."), "COLUMN")+"="+typeAdvice.FindStringSubmatch(advice)[1])
+	})
+}

@@ -1,0 +1,243 @@
+package draft
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/format/excel"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
+	"seikan/engine/transform/expr/syntax"
+)
+
+// Copy copies one table, or the sheets of a workbook, from one place to another.
+type Copy struct {
+	Name                string // of the job
+	From, To            Endpoint
+	plugin.WriteRequest                        // its Table is ignored
+	Types               map[string]record.Type // see infer.Target
+	Query               string                 // of a Sql transform, or ""
+	Snapshot            bool                   // read one snapshot of a database if that takes no lock
+	Env                 []*conf.Field          // options that the user has set
+}
+
+// Job is the job file of a copy.
+type Job struct {
+	Text  []byte
+	Notes []string
+	// Provisional indicates that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
+	Provisional bool
+
+	tables []table
+}
+
+// table is one table of a copy.
+type table struct {
+	*Inspection
+	name   string
+	stored plugin.TargetInfo
+	// numbers are the wide decimal columns that the target can store as numbers, see fittingDecimals.
+	numbers []record.Column
+}
+
+// Print returns a job file for the user to keep.
+func (c Copy) Print(ctx context.Context) (*Job, error) {
+	if c.To.Stream {
+		c.To.Path = "${folder}/"
+	}
+	return c.draft(ctx, LargeSample, true)
+}
+
+// draft looks at about size bytes of the source, and at the target.
+func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error) {
+	if _, err := c.To.sinkBlock(c.WriteRequest); err != nil { // before any data is read
+		return nil, err
+	}
+	j := &Job{}
+	places, err := c.sheets(ctx, j)
+	if err != nil {
+		return nil, err
+	}
+	for _, from := range places {
+		t, err := c.look(ctx, from, size, printed)
+		if errors.Is(err, errNoColumns) && len(places) > 1 {
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		j.tables, j.Notes, j.Provisional = append(j.tables, t), append(j.Notes, t.Notes...), j.Provisional || t.Sampled && !printed
+	}
+	if len(j.tables) == 0 {
+		return nil, errNoColumns
+	}
+	if len(j.tables) == 1 {
+		j.tables[0].numbers = c.fittingDecimals(ctx, j.tables[0], size)
+	}
+	return j, c.write(j, printed)
+}
+
+// sheets returns the places to read. If the target is a database, the sheets of a workbook go to the tables of their names.
+func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
+	if !c.From.hasFiles() || !c.To.Scheme.Flat || c.From.sets(excel.SheetName.Key) {
+		return []Endpoint{c.From}, nil
+	}
+	s, err := survey(ctx, c.From, FirstSample/16)
+	if err != nil {
+		return nil, err
+	}
+	for _, sheet := range s.Sheets {
+		if len(s.Sheets) > 1 && (c.To.Table == "" || strings.EqualFold(sheet, c.To.Name())) {
+			p := c.From
+			p.Table, p.Settings = strings.ReplaceAll(sheet, ".", "_"), append(slices.Clip(p.Settings), conf.Entry(excel.SheetName.Key, sheet))
+			places = append(places, p)
+		} else {
+			s.Hidden = append(s.Hidden, sheet)
+		}
+	}
+	switch {
+	case len(places) == 0:
+		return []Endpoint{c.From}, nil
+	case len(places) > 1 && (c.Query != "" || len(c.Types) > 0):
+		return nil, usage("--query and --type are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
+	case len(s.Hidden) > 0:
+		j.Notes = append(j.Notes, fmt.Sprintf("These sheets are skipped: %s. To copy one, set sheet_name = %q.", infer.List(s.Hidden), s.Hidden[0]))
+	}
+	return places, nil
+}
+
+// look decides how to read one table.
+func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool) (t table, err error) {
+	t.name = from.Name()
+	var notes []string
+	if t.stored, err = c.To.inspect(ctx, cmp.Or(c.To.Table, t.name)); err != nil && printed { // the job may run elsewhere
+		notes = []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}
+	} else if err != nil {
+		return t, err
+	}
+	target := infer.Target{Types: c.Types, Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: t.stored.Holds}
+	if c.Query == "" { // otherwise, the columns of the target are not those of the source
+		target.Existing, target.Flat, target.Verbatim = t.stored.Columns, c.flat(), c.verbatim()
+	}
+	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
+		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
+	}
+	target.Keys, target.NumberDigits = c.keys(), t.stored.NumberDigits
+	described := c.lazyTarget(ctx, t.stored)
+	target.Decimal = c.decimalColumns(described)
+	if !printed {
+		target.InFiles = c.typesInFiles(described)
+		target.Strictness = convert.Literal
+	}
+	for {
+		switch t.Inspection, err = Inspect(ctx, from, size, target); {
+		case err != nil:
+			return t, err
+		case t.Source == nil:
+			return t, t.SeveralTables()
+		case (t.Partial || t.Sampled && t.declared.Respelled) && !printed && size != plugin.WholeData:
+			size = plugin.WholeData
+		case t.Sampled && t.declared.Undecided && size < LargeSample:
+			size = LargeSample
+		default:
+			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Inspection))
+			return t, nil
+		}
+	}
+}
+
+// formatNotes names the columns that the format of the source or the target does not keep exactly.
+func (c Copy) formatNotes(s *Inspection) (notes []string) {
+	for _, column := range s.Source.Tables()[0].Columns {
+		switch t := column.Type; {
+		case s.Format == "orc" && (t.Kind == record.Timestamp || t.Kind == record.TimestampTZ) && !t.Nanos():
+			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, infer.ShellWord(column.Name+"="+t.Text()+"(9)")))
+		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():
+			notes = append(notes, fmt.Sprintf("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
+		}
+	}
+	return notes
+}
+
+// flat reports whether the columns of the target hold single values.
+func (c Copy) flat() bool {
+	k, _ := kindOf(c.To.Path, c.Format)
+	return c.To.hasFiles() && k.flat || c.To.Scheme.Flat || c.Format == "csv" || c.Format == "text"
+}
+
+// verbatim returns which values the target writes as text, unless the user has asked for a format.
+func (c Copy) verbatim() infer.Verbatim {
+	k, _ := kindOf(c.To.Path, c.Format)
+	switch {
+	case !c.To.hasFiles(), columnInName.MatchString(c.To.Path),
+		slices.ContainsFunc(convert.FormatOptions(), func(o option.Option) bool { return c.To.sets(o.Key) }), c.To.sets("file_name"), c.To.sets("file_format_type"), c.To.sets("csv_string_quote_mode"):
+	case k.format == "json":
+		return infer.VerbatimStrings
+	case k.flat && k.format != "excel":
+		return infer.VerbatimAll
+	}
+	return infer.VerbatimNone
+}
+
+// write sets the text of a job.
+func (c Copy) write(j *Job, printed bool) error {
+	first := j.tables[0]
+	name := first.name
+	if query, err := syntax.ParseSelect(c.Query); err == nil { // there is only one table, whatever the query calls it
+		name = query.From
+	}
+	source, notes := first.SourceBlock(name, printed)
+	if c.Table = cmp.Or(c.To.Table, first.name); len(j.tables) > 1 {
+		list := &conf.Node{Kind: conf.List}
+		for _, t := range j.tables {
+			block, _ := t.SourceBlock(t.name, printed)
+			list.Items = append(list.Items, block)
+		}
+		source, c.Table = conf.ObjectOf("tables_configs", list), "${table_name}"
+	}
+	if c.Snapshot && first.Plugin == "Jdbc" {
+		preferSnapshot(source)
+	}
+	for _, f := range c.From.Settings { // such as field_delimiter, for a copy from parquet to csv
+		if c.From.hasFiles() && file.IgnoresOption(first.Format, f.Key) && !c.To.sets(f.Key) && plugin.FindSpec("sink", c.To.Scheme.Plugin).Find(f.Key) != nil {
+			source.Remove(f.Key)
+			c.To.Settings = append(slices.Clip(c.To.Settings), f)
+		}
+	}
+	if j.Notes = append(j.Notes, notes...); printed {
+		j.Notes = append(j.Notes, c.To.HidePassword("TARGET_PASSWORD")...)
+	}
+	if key := first.Source.Tables()[0].PrimaryKey; c.Query == "" && key != nil {
+		c.SourceKey = key.Columns
+	} else if c.Query == "" && first.Key != "" && len(c.Keys) == 0 && c.To.Scheme.Flat {
+		c.Keys = []string{first.Key}
+	}
+	sink, err := c.To.sinkBlock(c.WriteRequest)
+	if err != nil {
+		return err
+	}
+	env := conf.ObjectOf("job.name", c.Name, "job.mode", "BATCH")
+	apply(env, c.Env)
+	root := &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}}
+	if c.Query == "" && c.flat() {
+		c.Query = first.FlatQuery(first.name, first.stored.Columns)
+	}
+	steps := transforms(c.Query, first.numbers)
+	if len(steps) > 0 {
+		root.Fields = append(root.Fields, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
+	}
+	if len(steps) > 1 {
+		chain(name, slices.Concat([]*conf.Node{source}, steps, []*conf.Node{sink}))
+	}
+	root.Fields = append(root.Fields, section("sink", c.To.Scheme.Plugin, sink))
+	j.Text = conf.Format(root)
+	return nil
+}

@@ -1,0 +1,115 @@
+package draft
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"seikan/engine/connector/jdbc"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/jobfile/conf"
+)
+
+var errFollowToFolder = errors.New("--follow keeps a database in sync, and the target is a folder")
+
+// followed returns the server of a copy that follows changes.
+func (d Database) followed() (*jdbcurl.Target, error) {
+	t, isServer, err := jdbcurl.Parse(d.From.URL, nil)
+	switch {
+	case err != nil:
+		return nil, err
+	case !isServer || t == nil || t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol():
+		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them")
+	case !d.To.StoresTables():
+		return nil, errFollowToFolder
+	case d.From.Options.Get("properties") != nil:
+		return nil, errors.New("--follow cannot use the properties of a connection; put them into its URL")
+	case t.Database == "" || t.User == "" && d.From.Options.Get("user") == nil:
+		return nil, errors.New("--follow needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE")
+	}
+	return t, nil
+}
+
+// Slot returns the name of the replication slot and the publication of a copy that follows PostgreSQL, or else "".
+func (d Database) Slot() string {
+	if t, err := d.followed(); err != nil || t.Product != jdbcurl.PostgreSQL {
+		return ""
+	}
+	return fmt.Sprintf("seikan_copy_%.6x", sha256.Sum256([]byte(d.Name)))
+}
+
+// followText returns the job file of a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
+func (d Database) followText() ([]byte, error) {
+	if d.From.Scheme.ReadTables != nil {
+		if !d.To.StoresTables() {
+			return nil, errFollowToFolder
+		}
+		plugin, source, err := d.tablesSource(true)
+		if err != nil {
+			return nil, err
+		}
+		return d.followJob(plugin, source, "${table_name}")
+	}
+	t, err := d.followed()
+	if err != nil {
+		return nil, err
+	}
+	plugin, schema, prefix := "MySQL-CDC", "", regexp.QuoteMeta(t.Database+".")
+	if t.Product == jdbcurl.PostgreSQL {
+		if plugin, schema = "Postgres-CDC", "public"; len(t.Schemas) > 0 {
+			schema = t.Schemas[0]
+		}
+		prefix += "(" + regexp.QuoteMeta(schema+".") + ")?"
+	}
+	// The source matches full names. A pattern may leave out the database and the default schema.
+	anyOf := func(patterns []string) string {
+		expressions := make([]string, len(patterns))
+		for i, pattern := range patterns {
+			expressions[i] = expression(pattern)
+		}
+		return "(" + prefix + ")?(" + strings.Join(expressions, "|") + ")"
+	}
+	tables, excluded := ".*", ".*("+jdbc.OwnTables+")"
+	if d.Tables != nil {
+		tables = anyOf(d.Tables)
+	}
+	if d.Exclude != nil {
+		excluded = anyOf(d.Exclude) + "|" + excluded
+	}
+	source := conf.ObjectOf("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
+	if d.Names != nil {
+		source.Remove("table-pattern")
+		source.Remove("table-exclude-pattern")
+		source.Put("table-names", d.Names)
+	}
+	for from, to := range map[string]string{"user": "username", "password": "password"} { // of a named connection
+		if f := d.From.Options.Get(from); f != nil {
+			source.Put(to, f.Value)
+		}
+	}
+	if d.From.setPassword(source); d.Slot() != "" {
+		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
+	}
+	table := "${table_short_flat_name:" + schema + "}"
+	if d.keepsSchemas() {
+		table = "${table_short_name:" + schema + "}"
+	}
+	return d.followJob(plugin, source, table)
+}
+
+// followJob returns the job file that keeps the target's tables, whose name has placeholders, in sync with a source.
+func (d Database) followJob(plugin string, source *conf.Node, table string) ([]byte, error) {
+	env := conf.ObjectOf("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
+	if !strings.HasPrefix(d.To.URL, sqlite) {
+		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
+	}
+	sink, err := d.databaseSink(table)
+	if err != nil {
+		return nil, err
+	}
+	apply(env, d.Env)
+	apply(source, d.From.Settings)
+	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", plugin, source), sink}}), nil
+}

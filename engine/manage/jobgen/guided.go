@@ -1,0 +1,172 @@
+package draft
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+)
+
+// Guided is a copy between two named connections, as the console's New job describes it.
+type Guided struct {
+	Name   string   `json:"name"`   // of the job
+	Source string   `json:"source"` // connection, or the path of an uploaded file
+	Tables []string `json:"tables"` // tables of a database, or one topic or path
+	Target string   `json:"target"` // connection
+	// Within is the schema, folder or topic in the target. For a topic or path that goes to a database, it is the table.
+	Within      string `json:"within,omitempty"`
+	Format      string `json:"format,omitempty"`       // of files and messages
+	Existing    string `json:"existing,omitempty"`     // what happens to rows in the target: keep (default), replace, or stop the job
+	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
+	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
+	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
+}
+
+// Uploaded returns the place of an uploaded file, or false for another path.
+func Uploaded(path string, job plugin.Job) (Endpoint, bool) {
+	p := Local(path)
+	p.readUpload = job.ReadUpload
+	return p, strings.HasPrefix(path, plugin.UploadPrefix) && !strings.ContainsAny(path, "*?")
+}
+
+func (g Guided) env() []*conf.Field {
+	if g.MaxRejected == 0 {
+		return nil
+	}
+	return conf.ObjectOf("dirty.max-count", g.MaxRejected, "dirty.keep-all", true).Fields
+}
+
+// Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.
+func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
+	switch {
+	case len(g.Tables) == 0 && from.readUpload == nil:
+		return "", errors.New("choose at least one table")
+	case !slices.Contains([]string{"", "keep", "replace", "stop"}, g.Existing):
+		return "", errors.New("existing: expected keep, replace or stop")
+	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
+		return "", errors.New("name a folder in the target")
+	case g.Existing == "stop" && cmp.Or(plugin.FindSpec("sink", to.Scheme.Plugin), &option.Spec{}).Find("data_save_mode") == nil:
+		return "", fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
+	case g.Existing == "stop":
+		to.Settings = []*conf.Field{conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS")}
+	}
+	if to.hasFiles() {
+		to.Path = path.Clean("/"+g.Within) + "/"
+	}
+	if g.Encoding != "" {
+		from.Settings = append(from.Settings, conf.Entry("encoding", g.Encoding))
+	}
+	write := g.oneTable
+	if from.IsDatabase() && to.TakesTables() {
+		write = g.database
+	}
+	text, err := write(ctx, from, to)
+	if err != nil {
+		return "", err
+	}
+	return WithConnections(text, from, to)
+}
+
+func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error) {
+	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format, Env: g.env()}
+	if g.Follow && !d.Replace {
+		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks
+	}
+	switch {
+	case to.hasFiles() && g.Existing != "stop" && !d.Replace:
+		d.To.Settings = []*conf.Field{conf.Entry("data_save_mode", "APPEND_DATA")}
+	case d.keepsSchemas() && g.Within != "":
+		d.To.Settings = append(d.To.Settings, conf.Entry("table", g.Within+".${table_name}"))
+	case to.IsDatabase() && from.Same(ctx, to):
+		return nil, errors.New("the source and the target are the same database; choose another target or schema")
+	}
+	if _, err := d.Check(ctx); err != nil {
+		return nil, err
+	}
+	return d.Text()
+}
+
+func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error) {
+	switch {
+	case len(g.Tables) > 1:
+		return nil, errors.New("a job between these systems copies one table; choose one")
+	case g.Follow:
+		return nil, errors.New("change data capture requires a database as both source and target")
+	case from.readUpload != nil:
+	case from.hasFiles():
+		from.Path = path.Clean("/" + g.Tables[0])
+	default:
+		from.Table = g.Tables[0]
+	}
+	if !to.hasFiles() {
+		to.Table = g.Within
+	}
+	j, err := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}}.Print(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return j.Text, nil
+}
+
+// Catalog is what a connection offers to a copy.
+type Catalog struct {
+	Kind    string         `json:"kind"`    // database, warehouse, files or topics
+	Schemas bool           `json:"schemas"` // the database has schemas
+	Follows bool           `json:"follows"` // its changes can be followed
+	Tables  []CatalogTable `json:"tables"`  // not of files
+	More    bool           `json:"more"`    // the list is incomplete
+}
+
+// CatalogTable is a table or a topic.
+type CatalogTable struct {
+	Name    string   `json:"name"`
+	Key     []string `json:"primary_key,omitempty"`
+	Keyless bool     `json:"keyless,omitempty"` // it is known to have no primary key
+}
+
+// Catalog describes a NamedEndpoint. With list, it connects to find the tables.
+func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
+	out, d := Catalog{Kind: "topics", Tables: []CatalogTable{}}, Database{From: p, To: p}
+	if p.hasFiles() {
+		out.Kind, list = "files", false
+	} else if p.IsDatabase() {
+		_, unfollowed := d.followed()
+		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil || p.Scheme.ReadTables != nil
+	} else if p.StoresTables() {
+		out.Kind = "warehouse"
+	}
+	if !list {
+		return out, nil
+	}
+	factory, _ := plugin.FindSource(p.Scheme.Plugin)
+	job.Log, job.Parallelism = unlogged.Log, 1
+	if options, problems := factory.Spec.Parse(d.source()); p.URL != "" && p.IsDatabase() && problems.Err() == nil {
+		if source, err := factory.New(ctx, job, options); err == nil { // otherwise the names alone let the user avoid the table at fault
+			for _, t := range source.Tables() {
+				table := CatalogTable{Name: t.Path.Quoted(), Keyless: t.PrimaryKey == nil}
+				if !table.Keyless {
+					table.Key = t.PrimaryKey.Columns
+				}
+				out.Tables = append(out.Tables, table)
+			}
+			return out, nil
+		}
+	}
+	options, problems := factory.Spec.ForConnection().Parse(p.Options)
+	if err := problems.Err(); err != nil {
+		return out, err
+	}
+	found, err := factory.Connect(ctx, job, options, "")
+	for _, name := range found.Tables {
+		out.Tables = append(out.Tables, CatalogTable{Name: name})
+	}
+	out.More = found.More
+	return out, err
+}

@@ -1,0 +1,186 @@
+package draft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"seikan/engine/format/excel"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/location"
+	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/textvalue"
+)
+
+// Inspection is what is known of the data at a place.
+type Inspection struct {
+	plugin.Inspection
+	Plugin string        // the source that reads it
+	Source plugin.Source // nil for several tables: Parts or Tables has them
+	System string        // the database, with its version
+	Tables []string      // its tables
+	More   bool          // it has more of them
+
+	place    Endpoint
+	declared infer.Declaration
+}
+
+// Sizes of samples, in bytes.
+const (
+	// FirstSample is for a copy that checks the other rows while it runs.
+	FirstSample = 1 << 20
+	// LargeSample is for job files, and for columns that the first sample does not decide.
+	LargeSample = 256 << 20
+)
+
+// unlogged is the job of plugins that are only looked at.
+var unlogged = plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}
+
+func (p Endpoint) job() plugin.Job {
+	out := unlogged
+	out.ReadUpload = p.readUpload
+	return out
+}
+
+// Inspect determines how to read the data at a place for a target, from about size bytes of it.
+func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Target) (*Inspection, error) {
+	s, err := survey(ctx, place, size)
+	if err != nil || s.Block == nil {
+		return s, err
+	}
+	if others := slices.DeleteFunc(slices.Concat(s.Sheets, s.Hidden), func(name string) bool { return name == s.Sheet }); len(others) > 0 && !place.sets(excel.SheetName.Key) {
+		s.Notes = append(s.Notes, fmt.Sprintf("Only sheet %s is read. These sheets are skipped: %s. To choose one, set sheet_name = %q. A copy to a database without a table reads all sheets.",
+			s.Sheet, infer.List(others), others[0]))
+	}
+	return s, s.open(ctx, target)
+}
+
+// survey looks at a place without deciding on types. The Block of the result is nil if there are several tables.
+func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error) {
+	s := &Inspection{Plugin: place.Scheme.Plugin, place: place}
+	block := place.sourceBlock()
+	if place.IsLocal() {
+		if _, err := os.Stat(block.Get("path").Value.Text); err != nil {
+			return nil, location.ExplainRelative(err)
+		}
+	}
+	switch factory, _ := plugin.FindSource(s.Plugin); {
+	case !place.hasFiles() && place.Table == "" && !place.sets("query"):
+		opts, problems := factory.Spec.ForConnection().Parse(block)
+		if err := problems.Err(); err != nil {
+			return nil, err
+		}
+		found, err := factory.Connect(ctx, unlogged, opts, "")
+		s.System, s.Tables, s.More = found.System, found.Tables, found.More
+		return s, err
+	case factory.Inspect != nil:
+		found, err := factory.Inspect(ctx, place.job(), block, size)
+		if err != nil {
+			return nil, err
+		}
+		s.Inspection = *found
+	default:
+		s.Block = block
+	}
+	return s, nil
+}
+
+// open completes the block for a target, and sets Source.
+func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) {
+	if target.Strictness = max(target.Strictness, convert.Exact); !s.Sampled || s.place.sets(convert.StrictnessOption.Key) {
+		target.Strictness = convert.Exact
+	}
+	if (s.Values != nil || s.Format == "parquet" && target.Existing == nil) && !s.place.sets(convert.StrictnessOption.Key) {
+		s.Block.Put(convert.StrictnessOption.Key, target.Strictness.String())
+	}
+	if s.Values == nil || s.place.sets("schema") {
+		if s.Source, err = s.newSource(ctx); err != nil || len(target.Types) == 0 {
+			return err
+		}
+		s.declared, err = s.retyped(target.Types)
+	} else {
+		if s.Format == "excel" { // cells have no spelling to keep
+			target.Verbatim = infer.VerbatimNone
+		}
+		s.declared, err = s.Values.Declare(target)
+	}
+	if err != nil {
+		return err
+	}
+	if len(s.declared.Columns) == 0 {
+		return errNoColumns
+	}
+	s.Notes = append(s.Notes, s.declared.Notes...)
+	s.declared.AddFormats(s.Block)
+	if s.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.declared.Columns))); target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
+		s.Block.Put("schema", conf.ObjectOf("columns", schemaconf.ColumnsOf(s.declared.Columns)))
+	}
+	s.Source, err = s.newSource(ctx)
+	return err
+}
+
+var errNoColumns = errors.New("the data has neither rows nor column names")
+
+// retyped returns the columns that the data has by itself, with the types that the user has chosen.
+func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, error) {
+	if plugin.FindSpec("source", s.Plugin).Find("schema") == nil {
+		return infer.Declaration{}, usage("--type is for files and messages; to convert a column of a database, use CAST in --query")
+	}
+	table := s.Source.Tables()[0]
+	columns := slices.Clone(table.Columns)
+	for _, name := range slices.Sorted(maps.Keys(types)) {
+		i := table.Index(name)
+		if i < 0 {
+			return infer.Declaration{}, infer.NoColumn(name, table.Names())
+		}
+		columns[i].Type = types[name]
+	}
+	return infer.Declaration{Columns: columns, Unproven: true}, nil
+}
+
+func (s *Inspection) newSource(ctx context.Context) (plugin.Source, error) {
+	factory, _ := plugin.FindSource(s.Plugin)
+	opts, problems := factory.Spec.Parse(s.Block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	return factory.New(ctx, s.place.job(), opts)
+}
+
+// SeveralTables returns the error for a sight without a Source, where one table is needed.
+func (s *Inspection) SeveralTables() error {
+	all := ""
+	if s.place.IsDatabase() {
+		all = ", or copy all to a database or a folder"
+	}
+	return fmt.Errorf("the source has several tables; name one of them%s:\n  %s", all, strings.Join(append(s.Parts, s.Tables...), "\n  "))
+}
+
+// SourceBlock returns the block for a job file in which the rows are called table. In a printed file, a temporary place is the variable
+// file, and a password is a reference to the environment; the notes say so.
+func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, notes []string) {
+	block, place := s.Block.Clone(), s.place
+	if block.Get("schema") == nil && place.hasFiles() {
+		block.Put("schema", conf.ObjectOf())
+	}
+	if schema := block.Get("schema"); schema != nil && schema.Value.Get("table") == nil {
+		schema.Value.Fields = slices.Insert(schema.Value.Fields, 0, conf.Entry("table", table))
+	}
+	if !printed {
+		return block, nil
+	}
+	notes = place.HidePassword("SOURCE_PASSWORD")
+	if place.setPassword(block); place.IsTemporary() {
+		block.Put("path", "${file}")
+		notes = append(notes, "the job file reads a local file in place of "+place.Origin()+"; run it with -i file=PATH")
+	}
+	return block, notes
+}

@@ -1,0 +1,154 @@
+package draft
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// Runner is what a copy needs of the program that runs it.
+type Runner struct {
+	Out        io.Writer // gets the rows if the target is a stream
+	Note, Warn func(text string)
+	// Run runs a job to its end, and returns why it has failed.
+	Run func(ctx context.Context, j *Job) error
+}
+
+// Run copies the data. The source must have been fetched. A file appears, and a stream gets its rows, when all of them are written.
+func (c Copy) Run(ctx context.Context, r Runner) error {
+	if (c.To.Stream || c.To.IsFile()) && slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return f.Key == "parallelism" || f.Key == "checkpoint.interval" }) {
+		return usage("a single file is written by one writer at once; for parallelism or checkpoints, copy to a folder")
+	}
+	switch {
+	case c.To.Stream:
+		return c.toStream(ctx, r)
+	case c.To.IsFile():
+		return c.toFile(ctx, r)
+	}
+	return c.run(ctx, r)
+}
+
+// run infers the types from a sample if the job can start over, because its files only appear at the end. Other targets keep the rows
+// of a failed job, so all rows are checked before the first one is written.
+func (c Copy) run(ctx context.Context, r Runner) error {
+	size := int64(plugin.WholeData)
+	if c.To.hasFiles() && len(c.Env) == 0 && !c.From.sets(convert.StrictnessOption.Key) {
+		size = FirstSample
+	}
+	for noted := map[string]bool{}; ; size = plugin.WholeData {
+		j, err := c.draft(ctx, size, false)
+		if err != nil {
+			return err
+		}
+		for _, note := range j.Notes {
+			if !noted[note] {
+				noted[note] = true
+				r.Note(note)
+			}
+		}
+		for _, t := range j.tables {
+			if err := c.check(ctx, t, r); err != nil {
+				return err
+			}
+		}
+		j.Provisional = j.Provisional && size != plugin.WholeData
+		if err = r.Run(ctx, j); !j.Provisional || plugin.MismatchOf(err) == nil {
+			return err
+		}
+		cause, _, _ := strings.Cut(plugin.MismatchOf(err).Error(), "; ") // without the advice
+		cause, _, _ = strings.Cut(cause, ": expected")
+		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
+	}
+}
+
+// check fails if a table that cannot take its rows back would reject one, and warns if the rows may be there already.
+func (c Copy) check(ctx context.Context, t table, r Runner) error {
+	tolerant := slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return strings.HasPrefix(f.Key, "dirty") })
+	if !c.To.hasFiles() && !tolerant && (t.Rejects || t.declared.Unproven) {
+		task := plugin.Task{Action: "check", Parallelism: 1, Attempt: 1, Log: unlogged.Log, Now: time.Now,
+			Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+				if t.Rejects || t.stored.Columns == nil || c.Evolve {
+					return fmt.Errorf("%w\n  nothing was written; %s", row.Err, SkipAdvice)
+				}
+				cause, _, _ := strings.Cut(row.Err.Error(), "; declare the column")
+				return fmt.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s", cause, SkipAdvice)
+			}}
+		if err := plugin.ReadAll(ctx, t.Source, task, func(*record.Batch) error { return nil }); err != nil {
+			return err
+		}
+	}
+	source := t.Source.Tables()[0]
+	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
+	if t.stored.HasRows && !keyed && !c.Replace && !c.To.sets("data_save_mode") && !t.Source.Traits().OnlyNew {
+		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
+			cmp.Or(c.To.Table, t.name)))
+	}
+	return nil
+}
+
+// SkipAdvice says how a copy gets past rows that cannot be read.
+const SkipAdvice = "to skip up to N such rows, use --set dirty.max-count=N"
+
+// toFile replaces an existing file by renaming the new one, because a sink never overwrites a single file.
+func (c Copy) toFile(ctx context.Context, r Runner) error {
+	block, err := c.To.sinkBlock(c.WriteRequest)
+	if err != nil {
+		return err
+	}
+	system, err := file.OpenSystem(ctx, unlogged, c.To.Scheme.Plugin, block)
+	if err != nil {
+		return err
+	}
+	target := c.To.Path
+	if _, err := system.Stat(ctx, target); err != nil { // the job reports other errors than a missing file
+		return c.run(ctx, r)
+	}
+	if !c.Replace {
+		return usage("%s exists; add --replace to replace it", target)
+	}
+	dir := path.Join(path.Dir(target), ".seikan-copy-"+rand.Text())
+	defer func() { _ = system.RemoveAll(context.WithoutCancel(ctx), dir) }() // readers ignore the directory
+	c.To.Path = path.Join(dir, path.Base(target))
+	if err := c.run(ctx, r); err != nil {
+		return err
+	}
+	if err := system.Rename(ctx, c.To.Path, target); err != nil {
+		return fmt.Errorf("replace %s: %w", target, err)
+	}
+	return system.Sync(ctx, path.Dir(target))
+}
+
+func (c Copy) toStream(ctx context.Context, r Runner) error {
+	dir, err := os.MkdirTemp("", "seikan-copy-")
+	if err != nil {
+		return fmt.Errorf("make a folder for the copy: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	c.To.Path = filepath.Join(dir, "rows.csv") // Format overrides the extension
+	if err := c.run(ctx, r); err != nil {
+		return err
+	}
+	f, err := os.Open(c.To.Path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if _, err = io.Copy(r.Out, f); err != nil {
+		return fmt.Errorf("write to standard output: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package draft
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/format/compress"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+)
+
+// UsageError is a mistake in what the user has asked for, not in the data.
+type UsageError struct{ error }
+
+func usage(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
+
+// ParseTypes reads the values of --type, such as zip=string.
+func ParseTypes(pairs []string) (map[string]record.Type, error) {
+	types := map[string]record.Type{}
+	for _, pair := range pairs {
+		at := strings.LastIndexByte(pair[:strings.IndexByte(pair+"{", '{')], '=')
+		if at < 1 {
+			return nil, usage("--type %s: expected COLUMN=TYPE, such as zip=string", pair)
+		}
+		t, err := schemaconf.ParseTypeName(pair[at+1:])
+		if err != nil {
+			return nil, usage("--type %s: %w", pair, err)
+		}
+		types[pair[:at]] = t
+	}
+	return types, nil
+}
+
+// ParseSettings reads the values of --set into the Settings of two places, and returns those for env. to is nil if there is no target.
+// A key is for the source if that has such an option, and otherwise for the sink, unless it begins with "source.", "sink." or "env.".
+func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ error) {
+	type owner struct {
+		prefix   string
+		spec     *option.Spec
+		settings *[]*conf.Field
+	}
+	owners := []owner{{"source.", plugin.FindSpec("source", from.Scheme.Plugin), &from.Settings}}
+	if to != nil {
+		owners = append(owners, owner{"sink.", plugin.FindSpec("sink", to.Scheme.Plugin), &to.Settings}, owner{"env.", plan.EnvSpec, &env})
+	}
+	for _, pair := range pairs {
+		key, text, found := strings.Cut(pair, "=")
+		if key = strings.TrimSpace(key); !found {
+			return nil, usage("--set expects KEY=VALUE, such as encoding=GBK")
+		}
+		if key == compress.OptionKey && to != nil && to.hasFiles() { // sources recognize the codec
+			key = "sink." + key
+		}
+		i := slices.IndexFunc(owners, func(o owner) bool { return o.spec.At(strings.TrimPrefix(key, o.prefix)) != nil })
+		if i < 0 {
+			var keys []string
+			for _, o := range owners {
+				for _, known := range o.spec.Options {
+					keys = append(keys, known.Key, o.prefix+known.Key)
+				}
+			}
+			if near := option.Nearest(key, keys); near != "" {
+				return nil, usage("--set %s: there is no such option; did you mean %s?", key, near)
+			}
+			return nil, usage("--set %s: there is no such option; seikan connectors %s lists those of the source", key, from.Scheme.Plugin)
+		}
+		block := &conf.Node{Kind: conf.Object, Fields: *owners[i].settings}
+		if err := set(block, owners[i].spec, strings.TrimPrefix(key, owners[i].prefix), text); err != nil {
+			return nil, usage("--set %s: %w", key, err)
+		}
+		*owners[i].settings = block.Fields
+	}
+	return env, nil
+}
+
+// set adds an option, or a part of one, to a block. Lists and blocks are written as in a job file.
+func set(block *conf.Node, spec *option.Spec, key, text string) error {
+	value, o := conf.TextAt(conf.Pos{}, text), spec.Find(key)
+	switch {
+	case o == nil:
+		outer := key
+		for spec.Find(outer) == nil { // Spec.At has found one
+			outer = outer[:strings.LastIndexByte(outer, '.')]
+		}
+		if block.Get(outer) == nil {
+			block.Put(outer, conf.ObjectOf())
+		}
+		block.Get(outer).Value.Put(key[len(outer)+1:], value)
+		return nil
+	case o.Type == option.List && !strings.HasPrefix(text, "["):
+		value = conf.Entry(key, strings.Split(text, ",")).Value
+	case o.Type == option.List || o.Type >= option.Map:
+		parsed, err := conf.Parse("", []byte("value = "+text), conf.Options{})
+		if err != nil || parsed.Get("value") == nil {
+			return errors.New("expected a list or a block as in a job file")
+		}
+		value = parsed.Get("value").Value
+	case text == `\t`:
+		value.Text = "\t"
+	}
+	block.Put(o.Key, value)
+	return nil
+}

@@ -1,0 +1,157 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/manage/submit"
+)
+
+// WithStart returns variables with run_date and run_time for a start, unless they are given. For the zero time, they stay references,
+// which each start fills in.
+func WithStart(given map[string]string, start time.Time) map[string]string {
+	out := map[string]string{job.RunDate: schedule.DateReference, job.RunTime: schedule.TimeReference}
+	if !start.IsZero() {
+		out[job.RunDate], out[job.RunTime] = start.Format(time.DateOnly), start.Format(time.TimeOnly)
+	}
+	for name, value := range given {
+		out[name] = cmp.Or(value, out[name])
+	}
+	return out
+}
+
+func fillStart(text string, start time.Time) string {
+	return strings.NewReplacer(schedule.DateReference, start.Format(time.DateOnly), schedule.TimeReference, start.Format(time.TimeOnly)).Replace(text)
+}
+
+// runOf returns what a start of a version submits.
+func (v *Service) runOf(ctx context.Context, s state.SavedJob, version int64) (run state.Submit, err error) {
+	text, err := v.Jobs.JobOfVersion(ctx, s, version)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &run)
+	}
+	return run, err
+}
+
+func rowOf(run state.Submit) state.Job {
+	return state.Job{ID: run.Name, Text: run.Text, TextFormat: run.TextFormat}
+}
+
+// File returns the file of a saved job with its secrets, as a start at a time would have it. See WithStart.
+func (v *Service) File(ctx context.Context, name string, start time.Time) (*job.File, error) {
+	s, err := v.Jobs.SavedJob(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	run, err := v.runOf(ctx, s, 0)
+	if err != nil {
+		return nil, err
+	}
+	if !start.IsZero() {
+		run.Text = fillStart(run.Text, start)
+	}
+	return v.Open(rowOf(run))
+}
+
+// editable returns the file to edit or export, secrets masked: the author's, unless it depends on variables or included files.
+func editable(run state.Submit) (state.Source, error) {
+	stored, err := submit.ParseStored(rowOf(run), nil)
+	if err != nil {
+		return state.Source{}, err
+	}
+	shown := submit.Shown(stored)
+	own, err := job.Parse("job."+run.Source.Format, []byte(run.Source.Text), job.Options{Variables: WithStart(nil, time.Time{})})
+	if err == nil && canonical(submit.Redact(own.Root)) == canonical(submit.Redact(stored.Root)) {
+		return run.Source, nil
+	}
+	return state.Source{Text: shown, Format: "hocon"}, nil
+}
+
+// canonical is equal for equal configurations, in whichever format they were written.
+func canonical(root *conf.Node) string {
+	if plain, err := conf.ParseJSON("job", conf.JSON(root)); err == nil {
+		root = plain
+	}
+	return string(conf.Format(root))
+}
+
+// equal reports whether two versions have the same text and the same secrets.
+func (v *Service) equal(a, b state.Submit) (bool, error) {
+	var content [2]string
+	for i, run := range []state.Submit{a, b} {
+		source, unreadable := editable(run)
+		file, err := v.Open(rowOf(run))
+		if err = cmp.Or(unreadable, err); err != nil {
+			return false, err
+		}
+		content[i] = source.Text + canonical(file.Root)
+	}
+	return content[0] == content[1], nil
+}
+
+// parse reads and checks the file of a request, and fills in its masked secrets.
+func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
+	format, text, opts := cmp.Or(r.Format, "hocon"), r.Text, job.Options{Variables: WithStart(r.Variables, time.Time{}), Specs: submit.Specs}
+	request := submit.Request{Name: r.Name, Filled: true, Source: r.Text, SourceFormat: format}
+	if !slices.Contains([]string{"hocon", "json", "sql"}, format) {
+		return nil, submit.Invalid("unknown format %.70q: expected hocon, json or sql", format)
+	}
+	if r.Resolved != "" {
+		format, text, opts = "json", r.Resolved, job.Options{Decoded: true}
+	}
+	if filepath.IsAbs(r.Name) {
+		request.Name, request.Path = "", r.Name
+	}
+	file, err := job.Parse("job."+format, []byte(text), opts)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", submit.ErrInvalid, err)
+	}
+	j, err := submit.FromFile(request, file)
+	if err != nil {
+		return nil, err
+	}
+	before, err := v.secretsOf(ctx, cmp.Or(r.Name, j.Identity().Name), r.BasedOn)
+	if err != nil {
+		return nil, err
+	}
+	if r.KeepSecrets {
+		submit.MaskOmitted(file, before)
+	}
+	if problems := submit.Unmask(file, before); len(problems) > 0 && r.Hook == nil {
+		return nil, submit.Invalid("%s; %s", problems[0].Message, problems[0].Help)
+	}
+	for _, name := range submit.Connections(file) {
+		if _, err := v.Jobs.Connection(ctx, name); errors.Is(err, state.ErrNotFound) {
+			return nil, submit.Invalid("%v in the cluster; create it first", err)
+		}
+	}
+	_, err = submit.Parse(submit.Request{Text: fillStart(string(conf.JSON(file.Plain())), v.Now()), Format: "json", Filled: true})
+	return j, err
+}
+
+// secretsOf returns the file whose secrets a new version may keep, which is empty for a new job.
+func (v *Service) secretsOf(ctx context.Context, name, jobID string) (*job.File, error) {
+	if jobID != "" {
+		row, err := v.Jobs.Job(ctx, jobID)
+		if err != nil {
+			return nil, err
+		}
+		return v.Open(row)
+	}
+	file, err := v.File(ctx, name, time.Time{})
+	if errors.Is(err, state.ErrNotFound) {
+		return &job.File{}, nil
+	}
+	return file, err
+}

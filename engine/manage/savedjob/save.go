@@ -1,0 +1,266 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"unicode"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/manage/submit"
+)
+
+// Request saves a job. Without Text and RestoreVersion, it changes only the settings.
+type Request struct {
+	Name string `json:"name,omitempty"` // default: job.name of the file
+	Settings
+	Text           string            `json:"text,omitempty"`   // the job file; masked secrets keep their stored values
+	Format         string            `json:"format,omitempty"` // hocon (default), json or sql
+	Variables      map[string]string `json:"variables,omitempty"`
+	Resolved       string            `json:"resolved,omitempty"`        // the file as JSON, if the client has resolved its variables and includes
+	BasedOn        string            `json:"based_on,omitempty"`        // ID of the run whose secrets the masked ones are; default: the saved job's
+	KeepSecrets    bool              `json:"keep_secrets,omitempty"`    // omitted secrets keep their stored values, too
+	RestoreVersion int64             `json:"restore_version,omitempty"` // save this earlier version as the next one
+	IfVersion      *int64            `json:"if_version,omitempty"`      // refuse unless this is the current version; 0 for a new job
+	// Apply says how a streaming job gets the new file: resume (from its position), start_over or later. The default is resume for
+	// a job that is running or continuous.
+	Apply  string `json:"apply,omitempty"`
+	DryRun bool   `json:"dry_run,omitempty"`
+	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
+	Hook *string `json:"-"`
+}
+
+// Result is a job after Save.
+type Result struct {
+	Job
+	Change string `json:"change"` // created, changed or unchanged
+	Starts bool   `json:"starts"` // the job starts or restarts because of the change
+}
+
+// Later is the Request.Apply that leaves a streaming job as it is until its next start.
+const Later = "later"
+
+const (
+	maxName = 255 // bytes
+	maxFile = 1 << 20
+)
+
+// Save creates or changes a saved job. A file that differs from the current one becomes the next version.
+func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
+	if !slices.Contains([]string{"", Resume, StartOver, Later}, r.Apply) {
+		return out, submit.Invalid("apply: expected resume, start_over or later, not %.70q", r.Apply)
+	}
+	if r.Hook == nil { // seikan schedule works with all releases, and has no limit
+		if max(len(r.Text), len(r.Resolved)) > maxFile {
+			return out, submit.Invalid("a saved job file may have at most %d MiB", maxFile>>20)
+		}
+		if err := v.Upgraded(ctx); err != nil {
+			return out, err
+		}
+	}
+	run, err := v.newVersion(ctx, &r)
+	if err != nil {
+		return out, err
+	}
+	if err := v.planFirst(ctx, r, run); err != nil {
+		return out, err
+	}
+	var refused error // without the prefix that SaveJob adds
+	_, err = v.Jobs.SaveJob(ctx, r.Name, func(stored *state.SavedJob) error {
+		s := *stored
+		if refused = v.edit(ctx, &s, r, run); refused != nil {
+			return refused
+		}
+		out = Result{Job: viewOf(s, schedule.Facts{Now: v.Now()}), Change: "changed", Starts: s.Request != stored.Request && !s.Paused}
+		if s.Version == 0 {
+			out.Change = "created"
+		} else if s == *stored {
+			out.Change = "unchanged"
+		}
+		if !r.DryRun {
+			*stored = s
+		}
+		return nil
+	})
+	if err != nil || r.DryRun {
+		return out, cmp.Or(refused, err)
+	}
+	out.Job, err = v.advance(ctx, r.Name)
+	return out, err
+}
+
+// planFirst refuses a request that would stop a running job for a version that cannot be planned.
+func (v *Service) planFirst(ctx context.Context, r Request, run state.Submit) error {
+	if run.Mode != streaming {
+		return nil
+	}
+	s, err := v.Jobs.SavedJob(ctx, r.Name)
+	if err != nil && !errors.Is(err, state.ErrNotFound) {
+		return err
+	}
+	before := s
+	if err := v.edit(ctx, &s, r, run); err != nil {
+		return err
+	}
+	restarts := s.Request == state.RequestApply || s.Request == state.RequestStartOver
+	if !restarts || s.Request == before.Request && s.Job == before.Job {
+		return nil
+	}
+	f, err := v.facts(ctx, s)
+	if err != nil || !f.Running {
+		return err
+	}
+	row := state.Job{ID: s.JobID, Name: run.Name, Text: fillStart(run.Text, v.Now()), TextFormat: run.TextFormat}
+	if s.Request == state.RequestStartOver { // without the checkpoints of the present run
+		row.ID = v.NewID()
+	}
+	problem, err := v.TryPlan(ctx, row)
+	if err != nil || problem == "" {
+		return err
+	}
+	return submit.Invalid("the new version cannot be planned, so it was not saved and the job keeps running: %s", problem)
+}
+
+// newVersion returns the version that a request saves, and completes the request's name.
+func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, error) {
+	if r.Text == "" && r.Resolved == "" {
+		s, err := v.Jobs.SavedJob(ctx, r.Name)
+		if err != nil {
+			return state.Submit{}, err
+		}
+		r.IfVersion = cmp.Or(r.IfVersion, &s.Version)
+		return v.runOf(ctx, s, r.RestoreVersion)
+	}
+	j, err := v.parse(ctx, *r)
+	if err != nil {
+		return state.Submit{}, err
+	}
+	if err := v.Admit(ctx, submit.Additions(j.File)); err != nil {
+		return state.Submit{}, err
+	}
+	if r.Hook == nil {
+		switch r.Name = secret.Mask(cmp.Or(r.Name, j.Identity().Name)); {
+		case submit.Unnamed(r.Name) || r.Name == "SeaTunnel":
+			return state.Submit{}, submit.Invalid("a saved job needs a name: env { job.name = … }")
+		case len(r.Name) > maxName || strings.ContainsFunc(r.Name, unicode.IsControl) || strings.Trim(r.Name, ". ") == "":
+			return state.Submit{}, submit.Invalid("invalid job name %.70q: expected one line of at most %d bytes", r.Name, maxName)
+		}
+	}
+	by, _ := state.ActorOf(ctx)
+	return j.Row(by.Name, v.Seal)
+}
+
+// edit applies a request to a saved job.
+func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run state.Submit) error {
+	old := *s
+	switch {
+	case r.IfVersion == nil || *r.IfVersion == s.Version:
+	case *r.IfVersion == 0:
+		return submit.Conflict("a saved job named %s exists; choose another name, or edit that job", s.Name)
+	default:
+		return submit.Conflict("job %s was changed meanwhile and now has version %d; compare it with yours", s.Name, s.Version)
+	}
+	if err := r.Settings.apply(s, run.Mode); err != nil {
+		return err
+	}
+	if r.Hook != nil {
+		s.Alert, s.Paused = *r.Hook, false
+	}
+	same := false
+	if s.Version > 0 {
+		current, err := v.runOf(ctx, *s, 0)
+		if err == nil {
+			same, err = v.equal(current, run)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if !same {
+		text, err := json.Marshal(run)
+		if err != nil {
+			return err
+		}
+		s.Job = string(text)
+	}
+	if run.Mode != streaming || r.Hook != nil {
+		return nil
+	}
+	return v.requestRestart(ctx, s, old, r.Apply, run)
+}
+
+const streaming = "STREAMING"
+
+// requestRestart requests the start that brings a change to a streaming job.
+func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old state.SavedJob, apply string, run state.Submit) error {
+	if s.JobID == "" { // a job that was only submitted so far keeps its position
+		runs, err := v.Jobs.SameJob(ctx, s.Name, "", 1)
+		if err != nil {
+			return err
+		}
+		if len(runs) > 0 && runs[0].Mode == streaming {
+			s.JobID = runs[0].ID
+		}
+	}
+	f, err := v.facts(ctx, *s)
+	if err != nil {
+		return err
+	}
+	switch changed := s.Job != old.Job; {
+	case apply == StartOver:
+		s.Request = state.RequestStartOver
+	case apply == Later:
+		return nil
+	case apply == Resume || changed && (s.Continuous || f.Running):
+		if f.Last.Mode == streaming && f.Last.Status != state.Finished {
+			run.Text = fillStart(run.Text, startOf(*s))
+			if _, err := v.checkResume(ctx, s.JobID, run); err != nil {
+				return err
+			}
+		}
+		s.Request = state.RequestApply
+	case s.Continuous && !old.Continuous:
+		s.Request = state.RequestRun
+	default:
+		return nil
+	}
+	s.RequestedBy, _ = state.ActorOf(ctx)
+	return nil
+}
+
+func (c Settings) apply(s *state.SavedJob, mode string) error {
+	if c.Trigger == "" && c.Schedule != "" {
+		c.Trigger = Scheduled
+	}
+	switch trigger := cmp.Or(c.Trigger, triggerOf(*s)); {
+	case trigger == Scheduled:
+		s.Times, s.Zone, s.Continuous = cmp.Or(c.Schedule, s.Times), cmp.Or(c.Timezone, s.Zone, "UTC"), false
+		if _, err := schedule.Parse(s.Times, s.Zone); err != nil {
+			return submit.Invalid("invalid schedule: %v", err)
+		}
+	case trigger != Manual && trigger != Continuous:
+		return submit.Invalid("trigger: expected manual, schedule or continuous, not %.70q", trigger)
+	case c.Schedule != "" || c.Timezone != "":
+		return submit.Invalid("a %s job has no schedule and no time zone", trigger)
+	case trigger == Continuous && mode != streaming:
+		return submit.Invalid(`a continuous job needs job.mode = "STREAMING"; give a batch job a schedule`)
+	default:
+		s.Times, s.Zone, s.Continuous = "", "", trigger == Continuous
+		s.Paused = s.Paused && s.Continuous
+	}
+	if !slices.Contains([]string{"", state.ResumeAfterFailure, state.RestartAfterFailure}, c.AfterFailure) {
+		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
+	}
+	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
+	if s.Verify = cmp.Or(c.Verify, s.Verify); s.Verify == "off" {
+		s.Verify = ""
+	} else if _, err := schedule.Parse(s.Verify, "UTC"); s.Verify != "" && err != nil {
+		return submit.Invalid("verify: %v", err)
+	}
+	return nil
+}

@@ -1,0 +1,175 @@
+// Package saved manages the saved jobs of a cluster: their versions, triggers and starts. The console, the API and the command line
+// all use Service. schedule.Decide says when a job starts.
+package saved
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/schedule"
+	"seikan/engine/plugin"
+)
+
+// Service manages saved jobs. Any node may use it, because all writes are conditional.
+type Service struct {
+	Jobs     *state.Jobs
+	Seal     func(*conf.Node) (*conf.Node, error)
+	Open     func(state.Job) (*job.File, error)             // reads a stored file with its secrets
+	NewID    func() string                                  // of a job
+	Wake     func(context.Context)                          // tells the master of a change
+	Upgraded func(context.Context) error                    // fails while a node knows only schedules
+	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
+	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
+	Plugins  func() plugin.Job                              // what the node provides to plugins
+	// TryPlan plans a job without starting it, and returns why that fails, or "".
+	TryPlan func(context.Context, state.Job) (problem string, err error)
+	Now     func() time.Time
+	Log     *slog.Logger
+}
+
+// The triggers.
+const (
+	Manual     = "manual"
+	Scheduled  = "schedule"
+	Continuous = "continuous"
+)
+
+// Settings say when a saved job starts. In a Request, empty ones stay as they are.
+type Settings struct {
+	Trigger  string `json:"trigger,omitempty" yaml:"trigger,omitempty"`   // manual, schedule or continuous
+	Schedule string `json:"schedule,omitempty" yaml:"schedule,omitempty"` // a cron expression
+	Timezone string `json:"timezone,omitempty" yaml:"timezone,omitempty"` // default: UTC
+	// AfterFailure is resume if the trigger resumes a failed run from its checkpoint. With restart, the default on a cluster, a schedule
+	// starts a new run and a continuous job stays failed.
+	AfterFailure string `json:"after_failure,omitempty" yaml:"after_failure,omitempty"`
+	// Verify is when source and target are compared: a cron expression in the time zone of the schedule, else in UTC, or off.
+	Verify string `json:"verify,omitempty" yaml:"verify,omitempty"`
+}
+
+// Job is a saved job without its file.
+type Job struct {
+	Name string `json:"name"`
+	Settings
+	Paused     bool   `json:"paused"`
+	Version    int64  `json:"version"`
+	SavedBy    string `json:"saved_by"`
+	SavedMS    int64  `json:"saved_ms"`
+	NextMS     int64  `json:"next_start_ms,omitempty"`
+	JobID      string `json:"last_job_id,omitempty"`
+	Status     string `json:"last_status,omitempty"`
+	RunVersion int64  `json:"last_version,omitempty"`   // with which the last run started
+	Skipped    int64  `json:"skipped_starts,omitempty"` // since then, because it was still running
+	Pending    bool   `json:"start_pending,omitempty"`  // a start waits until the last run has stopped
+	Problem    string `json:"problem,omitempty"`        // why the last start failed
+}
+
+func triggerOf(s state.SavedJob) string {
+	switch {
+	case s.Times != "":
+		return Scheduled
+	case s.Continuous:
+		return Continuous
+	}
+	return Manual
+}
+
+func viewOf(s state.SavedJob, f schedule.Facts) Job {
+	v := Job{Name: secret.Mask(s.Name), Settings: Settings{triggerOf(s), s.Times, s.Zone, s.AfterFailure, s.Verify}, Paused: s.Paused, Version: s.Version, SavedBy: s.Owner,
+		SavedMS: s.Changed.UnixMilli(), JobID: s.JobID, Status: string(f.Last.Status), Skipped: s.Skipped, Pending: s.Request != ""}
+	if s.JobID != "" {
+		v.RunVersion = s.RunVersion
+	}
+	if !f.Running {
+		v.Problem = s.Problem
+	}
+	if times, err := schedule.Parse(s.Times, s.Zone); err == nil && !s.Paused {
+		v.NextMS = times.Next(f.Now).UnixMilli()
+	}
+	return v
+}
+
+// each calls do for all saved jobs, without their files.
+func each(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.SavedJob, schedule.Facts)) error {
+	all, err := jobs.SavedJobHeads(ctx)
+	if errors.Is(err, state.ErrUpgrading) {
+		return nil
+	}
+	if len(all) == 0 {
+		return err
+	}
+	heads, err := jobs.JobHeads(ctx)
+	if err != nil {
+		return err
+	}
+	byName, byID := map[string][]state.Job{}, map[string][]state.Job{}
+	for _, j := range heads {
+		byName[j.Name], byID[j.ID] = append(byName[j.Name], j), []state.Job{j}
+	}
+	for _, s := range all {
+		do(s, schedule.FactsOf(s, slices.Concat(byName[s.Name], byID[s.JobID]), now))
+	}
+	return nil
+}
+
+// List returns all saved jobs by name.
+func List(ctx context.Context, jobs *state.Jobs, now time.Time) ([]Job, error) {
+	out := []Job{}
+	err := each(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) { out = append(out, viewOf(s, f)) })
+	return out, err
+}
+
+func (v *Service) facts(ctx context.Context, s state.SavedJob) (schedule.Facts, error) {
+	runs, err := v.Jobs.RunsOf(ctx, s)
+	return schedule.FactsOf(s, runs, v.Now()), err
+}
+
+func (v *Service) read(ctx context.Context, name string) (state.SavedJob, schedule.Facts, error) {
+	s, err := v.Jobs.SavedJob(ctx, name)
+	if err != nil {
+		return s, schedule.Facts{}, err
+	}
+	f, err := v.facts(ctx, s)
+	return s, f, err
+}
+
+// Details are a saved job with the file of one version.
+type Details struct {
+	Job
+	Mode     string             `json:"job_mode"` // BATCH or STREAMING
+	Text     string             `json:"text"`     // secrets masked
+	Format   string             `json:"format"`   // hocon, json or sql
+	Versions []state.JobVersion `json:"versions"` // the newest first
+}
+
+// Ref names a version of a saved job. Version 0 is the current one.
+type Ref struct {
+	Name    string `json:"name"`
+	Version int64  `json:"version,omitempty"`
+}
+
+// Show returns a saved job, or state.ErrNotFound.
+func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
+	s, f, err := v.read(ctx, r.Name)
+	if err != nil {
+		return out, err
+	}
+	run, err := v.runOf(ctx, s, r.Version)
+	if err != nil {
+		return out, err
+	}
+	source, err := editable(run)
+	if err != nil {
+		return out, err
+	}
+	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
+	out.Versions, err = v.Jobs.JobVersions(ctx, s.Name)
+	return out, err
+}

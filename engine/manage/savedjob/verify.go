@@ -1,0 +1,49 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/manage/schedule"
+)
+
+// verificationDue reports whether a comparison should begin. One that is due waits until the target can be expected to be equal.
+func verificationDue(s state.SavedJob, f schedule.Facts, tables state.TableCounts) bool {
+	times, err := schedule.Parse(s.Verify, cmp.Or(s.Zone, "UTC"))
+	if err != nil || s.Paused {
+		return false
+	}
+	_, due := times.Due(s.Verified, f.Now)
+	following := f.Last.Mode == streaming && f.Last.Status == state.Running && tables[state.TableWaiting]+tables[state.TableCopying] == 0
+	return due && (following || f.Last.Status == state.Finished && !f.Running)
+}
+
+// Verify compares the last run of each job whose comparison is due, one after the other. The master calls it regularly.
+// A comparison that is interrupted stays due.
+func (v *Service) Verify(ctx context.Context) error {
+	all, err := v.Jobs.SavedJobHeads(db.Stale(ctx))
+	if errors.Is(err, state.ErrUpgrading) {
+		return nil
+	}
+	for _, s := range all {
+		if verificationDue(s, schedule.Facts{Now: v.Now(), Last: state.Job{Status: state.Finished}}, nil) {
+			err = errors.Join(err, v.verify(ctx, s.Name))
+		}
+	}
+	return err
+}
+
+func (v *Service) verify(ctx context.Context, name string) error {
+	s, f, unknown := v.read(ctx, name)
+	tables, err := v.Jobs.CountTables(ctx)
+	if err = cmp.Or(unknown, err); err != nil || !verificationDue(s, f, tables[s.JobID]) {
+		return err
+	}
+	if err = v.Compare(state.WithActor(ctx, state.Actor{Name: s.Owner, Client: Scheduled}), s.JobID); err == nil {
+		_, err = v.Jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Verified = v.Now(); return nil })
+	}
+	return err
+}

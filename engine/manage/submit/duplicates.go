@@ -1,0 +1,97 @@
+package submit
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
+)
+
+// earlierRuns is how many runs are searched for one that wrote the same rows.
+const earlierRuns = 10
+
+// AddsAgain returns a warning if a new job adds its rows to those that an earlier run of the same job wrote to the same place,
+// else "". parse reads the text of a recorded job. The error matters only to the warning.
+func AddsAgain(ctx context.Context, jobs *state.Jobs, jobID string, p *plan.Plan, parse func(state.Job) (*job.File, error)) (string, error) {
+	if !master.AddsAgain(p) {
+		return "", nil
+	}
+	row, err := jobs.Job(ctx, jobID)
+	if err != nil {
+		return "", err
+	}
+	name, path, err := jobs.Identity(ctx, row)
+	if err != nil || name+path == "" {
+		return "", err
+	}
+	file, err := parse(row)
+	if err != nil {
+		return "", err
+	}
+	runs, err := jobs.SameJob(ctx, name, path, earlierRuns)
+	for _, r := range runs {
+		rows := rowsWritten(r)
+		if rows == 0 {
+			continue
+		}
+		r, e := jobs.Job(ctx, r.ID) // with its text
+		var before *job.File
+		if e == nil {
+			before, e = parse(r)
+		}
+		if e != nil {
+			err = errors.Join(err, e)
+			continue
+		}
+		if samePlugins(before.Source, file.Source) && samePlugins(before.Sink, file.Sink) {
+			return addsAgainWarning(file, rows, r.Finished), nil
+		}
+	}
+	return "", err
+}
+
+// rowsWritten is 0 for a job that has not finished.
+func rowsWritten(r state.Job) int64 {
+	var counters map[string]int64
+	if r.Status != state.Finished || json.Unmarshal([]byte(r.Metrics), &counters) != nil {
+		return 0
+	}
+	return task.Sum(counters, "SinkWriteCount")
+}
+
+// samePlugins compares plugins with their options, except for secrets.
+func samePlugins(a, b []*conf.Node) bool {
+	return slices.EqualFunc(a, b, func(a, b *conf.Node) bool {
+		return bytes.Equal(conf.JSON(Redact(a)), conf.JSON(Redact(b)))
+	})
+}
+
+func addsAgainWarning(file *job.File, rows int64, at time.Time) string {
+	noun := "rows"
+	if rows == 1 {
+		noun = "row"
+	}
+	text := fmt.Sprintf("this job ran before and wrote %d %s on %s. This run adds its rows to them.\n"+
+		`  to replace them instead: data_save_mode = "DROP_DATA" in the sink`, rows, noun, at.Local().Format(time.DateTime))
+	if slices.ContainsFunc(file.Source, findsNewFiles) {
+		text += "\n" + `  to read only new files: discovery_mode = "new" in the source`
+	}
+	return text
+}
+
+func findsNewFiles(source *conf.Node) bool {
+	f, ok := plugin.FindSource(source.Get("plugin_name").Value.Text)
+	return ok && slices.ContainsFunc(f.Spec.Options, func(o option.Option) bool { return o.Key == "discovery_mode" })
+}

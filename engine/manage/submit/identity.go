@@ -1,0 +1,91 @@
+package submit
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+)
+
+// Identity is what the runs of the same job have in common: its name or, without one, the path of its file. One of
+// them is empty. If both are, every run is its own job.
+type Identity struct{ Name, File string }
+
+// Identity returns the identity of a job.
+func (j *Job) Identity() Identity {
+	if name := Name(j.Name, j.Env.JobName); !Unnamed(name) {
+		return Identity{Name: name}
+	}
+	return Identity{File: j.Path}
+}
+
+// GivenName returns the name of the job before Name masks it. Earlier releases stored it like this.
+func (j *Job) GivenName() string { return givenName(j.Name, j.Env.JobName) }
+
+// String is for messages.
+func (i Identity) String() string { return i.Name + i.File }
+
+// OpenVariables splits the variables of a run into those that may be shown and stored, and the names of those that
+// are part of a secret in the job file.
+func OpenVariables(file *job.File, given map[string]string) (open map[string]string, closed []string) {
+	open = map[string]string{}
+	var secrets []string
+	if file.Root != nil {
+		hidden(file.Root, Redact(file.Root), &secrets)
+	}
+	for name, value := range given {
+		open[name] = value
+		if value == "" {
+			continue
+		}
+		if slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(s, value) }) || HasPassword(file, value) {
+			delete(open, name)
+			closed = append(closed, name)
+		}
+	}
+	return open, closed
+}
+
+// HasPassword reports whether the value of a variable contains a password, or supplies the one inside a URL or another text
+// of the job file.
+func HasPassword(file *job.File, value string) bool {
+	var all []string
+	if file.Root != nil {
+		texts(file.Root, &all)
+	}
+	return secret.Contains(value) || slices.ContainsFunc(all, func(text string) bool {
+		return strings.Contains(text, value) && slices.ContainsFunc(secret.Find(text), func(s secret.Span) bool {
+			return strings.Contains(value, text[s.Start:s.End])
+		})
+	})
+}
+
+// hidden collects the values that are masked in shown. A user name is no secret by itself.
+func hidden(v, shown *conf.Node, out *[]string) {
+	if shown.Scalar() && shown.Text == job.Masked {
+		texts(v, out)
+		return
+	}
+	for i, f := range v.Fields {
+		if !strings.EqualFold(f.Key, "username") {
+			hidden(f.Value, shown.Fields[i].Value, out)
+		}
+	}
+	for i, item := range v.Items {
+		hidden(item, shown.Items[i], out)
+	}
+}
+
+func texts(v *conf.Node, out *[]string) {
+	if v.Scalar() {
+		*out = append(*out, v.Text)
+	}
+	for _, f := range v.Fields {
+		texts(f.Value, out)
+	}
+	for _, item := range v.Items {
+		texts(item, out)
+	}
+}

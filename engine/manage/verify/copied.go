@@ -1,0 +1,268 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+	"seikan/engine/runtime/task"
+)
+
+// partRows is the number of rows that are compared at a time.
+const partRows = 100_000
+
+// errWhole means that a table cannot be compared in parts: the transforms change the values by which it is divided, or its
+// database orders them in its own way.
+var errWhole = errors.New("the table must be compared as a whole")
+
+// copied is a target with the rows of a single table, both of which can be read in parts.
+type copied struct {
+	pipeline     *plan.Pipeline
+	sink         *plan.SinkNode
+	table        string // as the rows of the sink name it; "" for all
+	source       plugin.Selector
+	from         string // table of source
+	target       plugin.Selector
+	input, names []string // columns of the sink's input, and their names in the target
+	types        []record.Type
+}
+
+// copyOf returns how to read t in parts, or nil.
+func copyOf(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, table string, t *target) *copied {
+	c := &copied{pipeline: pipeline, sink: sink, table: table, input: t.input.Names(), names: t.names}
+	var ok, too bool
+	c.source, ok = source.(plugin.Selector)
+	c.target, too = t.source.(plugin.Selector)
+	from := origins(pipeline, sink.Inputs, table, len(sink.Tables) == 1)
+	if !ok || !too || len(from) != 1 {
+		return nil
+	}
+	if c.from = from[0]; len(sink.Tables) == 1 {
+		c.table = ""
+	}
+	if c.names == nil {
+		c.names = c.input
+	}
+	for _, column := range t.input.Columns {
+		c.types = append(c.types, column.Type)
+	}
+	return c
+}
+
+// origins returns the tables of the source whose rows reach a table, from some vertices of a pipeline.
+func origins(p *plan.Pipeline, vertices []int, table string, any bool) (out []string) {
+	for _, v := range vertices {
+		for _, s := range p.Vertex(v) {
+			if !any && s.Table() != table {
+				continue
+			}
+			if v == 0 {
+				out = append(out, s.Table())
+				continue
+			}
+			tn := p.Transforms[v-1]
+			for _, of := range tn.Tables {
+				if slices.ContainsFunc(of.Outputs, func(o *record.Schema) bool { return o.Table() == s.Table() }) {
+					out = append(out, origins(p, tn.Inputs, of.Input.Table(), len(tn.Tables) == 1)...)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// byParts compares a target part by part.
+func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
+	divided := t.parts.source.Divide(t.parts.from, partRows)
+	e, err := divided.Enumerator(ctx, c.task(t.parts.pipeline.Source.Action), nil)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, e.Close()) }()
+	next, last := "", false // where the next range begins, and whether there is none
+	for {
+		found, err := e.Discover(ctx)
+		if err != nil {
+			return fmt.Errorf("find splits: %w", err)
+		}
+		for _, split := range found.Splits {
+			part, ok := divided.PartOf(split)
+			if !ok || !part.Null && (last || part.From != next) {
+				return errWhole
+			}
+			if !part.Null {
+				next, last = part.To, part.To == ""
+			}
+			if err := c.comparePart(ctx, t, part); err != nil {
+				return err
+			}
+		}
+		switch {
+		case found.Done && !last:
+			return errWhole
+		case found.Done:
+			return nil
+		}
+	}
+}
+
+func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.RowSubset) error {
+	t.table.beginPart()
+	if err := c.readPart(ctx, t, part); err != nil {
+		return err
+	}
+	if len(t.table.source.rows)+len(t.table.target.rows) > heldRows {
+		return errWhole // the statistics of the database were wrong
+	}
+	if t.table.endPart() {
+		if err := c.readPart(ctx, t, part); err != nil {
+			return err
+		}
+		t.table.settle()
+	}
+	return nil
+}
+
+// readPart gives a part of both sides to the table of t.
+func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSubset) error {
+	p := t.parts
+	source, ok := p.source.Select(p.from, part)
+	theirs, inside := part, func(arrow.Array, int) bool { return true }
+	column := -1
+	if ok && part.Column != "" {
+		if column = p.column(part.Column, t.table); column < 0 {
+			return errWhole
+		}
+		theirs.Column = p.names[column]
+		inside, ok = within(part, p.types[column])
+	}
+	var target plugin.Source
+	if ok {
+		target, ok = p.target.Select(p.target.Tables()[0].Table(), theirs)
+	}
+	if !ok {
+		return errWhole
+	}
+	both, ctx := errgroup.WithContext(ctx)
+	both.Go(func() error {
+		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
+		err := task.Scan(ctx, c.p, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+			if sink != p.sink || p.table != "" && b.Schema.Table() != p.table {
+				return nil
+			}
+			for i := range b.Rows() {
+				if column >= 0 && !inside(b.Data.Column(column), i) {
+					return errWhole
+				}
+			}
+			t.table.Source(b)
+			return c.throttle(ctx, b)
+		})
+		if err != nil {
+			return fmt.Errorf("read the source: %w", err)
+		}
+		return nil
+	})
+	both.Go(func() error { return c.readTarget(ctx, t, target) })
+	return both.Wait()
+}
+
+// column returns the column of the sink's input that seems to have the values of a column of the source, or -1. Whether that is
+// so shows in the rows.
+func (p *copied) column(name string, t *Table) int {
+	if i := slices.Index(p.input, name); i >= 0 {
+		return i
+	}
+	if i := slices.IndexFunc(p.input, func(n string) bool { return strings.EqualFold(n, name) }); i >= 0 {
+		return i
+	}
+	return slices.Index(p.input, t.columns[t.lookup].name)
+}
+
+// sourceColumn returns the column of the source that seems to have the values of the lookup column.
+func (p *copied) sourceColumn(t *Table) string {
+	name := t.columns[t.lookup].name
+	for _, s := range p.source.Tables() {
+		if s.Table() != p.from {
+			continue
+		}
+		if i := slices.IndexFunc(s.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) }); i >= 0 {
+			return s.Columns[i].Name
+		}
+		if s.PrimaryKey != nil {
+			return s.PrimaryKey.Columns[0]
+		}
+	}
+	return name
+}
+
+// within returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.
+func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
+	if p.Null {
+		return func(col arrow.Array, i int) bool { return col.IsNull(i) }, true
+	}
+	if p.Values != nil {
+		asked := map[string]bool{}
+		for _, v := range p.Values {
+			asked[folded(v)] = true
+		}
+		print, text := convert.Printer(t, convert.Options{}), []byte{}
+		return func(col arrow.Array, i int) bool {
+			text = print(text[:0], col, i)
+			return asked[folded(string(text))]
+		}, true
+	}
+	var value func(arrow.Array, int) int64
+	parse := func(text string) (int64, bool) { n, err := strconv.ParseInt(text, 10, 64); return n, err == nil }
+	switch {
+	case t.Kind.Integer():
+		value = integer(t)
+	case t.Kind == record.Date:
+		value = func(col arrow.Array, i int) int64 { return int64(col.(*array.Date32).Value(i)) }
+		parse = func(text string) (int64, bool) { n, ok := convert.ParseDate([]byte(text)); return int64(n), ok }
+	case t.Kind == record.Decimal && t.Scale == 0:
+		value = func(col arrow.Array, i int) int64 {
+			n := col.(*array.Decimal128).Value(i)
+			return clamp(n.HighBits(), n.LowBits())
+		}
+	default:
+		return nil, false
+	}
+	from, fok := parse(p.From)
+	to, tok := parse(p.To)
+	if !fok && p.From != "" || !tok && p.To != "" {
+		return nil, false
+	}
+	return func(col arrow.Array, i int) bool {
+		if col.IsNull(i) {
+			return false
+		}
+		v := value(col, i)
+		return (p.From == "" || v >= from) && (p.To == "" || v < to)
+	}, true
+}
+
+// folded returns a text as databases compare it that ignore case and trailing spaces.
+func folded(text string) string { return strings.ToLower(strings.TrimRight(text, " ")) }
+
+// clamp returns a number of 128 bits, or the nearest one of 64.
+func clamp(high int64, low uint64) int64 {
+	switch {
+	case high == int64(low)>>63:
+		return int64(low)
+	case high < 0:
+		return -1 << 63
+	}
+	return 1<<63 - 1
+}

@@ -1,0 +1,251 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Options choose how to compare.
+type Options struct {
+	Keys  []string // columns that identify a row; none: those that the sink or the target knows
+	Limit int      // the most keys with differences to return
+	// Wait is how long a running job may take to write a change. Rows that differ are looked at again for that long. 0 looks once.
+	Wait time.Duration
+	// Repair finds all rows that differ, for Comparison.Repair.
+	Repair bool
+	// RowsPerSecond limits how fast each side is read; 0 means no limit.
+	RowsPerSecond int
+}
+
+// Compared is a target of a job with the result.
+type Compared struct {
+	Sink  string // name of the plugin
+	Place string // what it has written to: "table orders"
+	*Result
+}
+
+// target is a table or a directory that a job writes.
+type target struct {
+	sink, place  string
+	at           string // identifies it
+	input        *record.Schema
+	names        []string // in the target, of the columns of input; nil: the same
+	source       plugin.Source
+	from         []sourceTable
+	table        *Table
+	streams      int         // number of streams that it gets
+	retrying     plugin.Sink // nil if it cannot write single rows
+	repairing    plugin.Sink
+	unrepairable error   // why repairing is nil
+	parts        *copied // nil if it can only be read as a whole
+	active       bool
+}
+
+// stream is the rows that a sink gets from a pipeline for a table.
+type stream struct {
+	sink  *plan.SinkNode
+	table string // "" for all
+}
+
+// Comparison compares all targets of a job.
+type Comparison struct {
+	wait    time.Duration
+	perRow  time.Duration // see throttle
+	p       *plan.Plan
+	common  plugin.Job
+	sources []plugin.Source // of the pipelines
+	targets []*target
+	streams []map[stream]*target // of the pipelines
+}
+
+// Job compares what a job would write now with what its targets have. Nothing is written.
+func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comparison, error) {
+	c := &Comparison{p: p, common: common, wait: o.Wait}
+	if o.RowsPerSecond > 0 {
+		c.perRow = time.Second / time.Duration(o.RowsPerSecond)
+	}
+	if err := c.open(ctx, o); err != nil {
+		return nil, err
+	}
+	for _, t := range c.targets {
+		if err := t.checkAllRowsVisible(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := c.compare(ctx); err != nil {
+		return nil, err
+	}
+	return c, c.lookAgain(ctx, o.Wait)
+}
+
+// Results returns how the targets differ.
+func (c *Comparison) Results() []Compared {
+	out := make([]Compared, len(c.targets))
+	for i, t := range c.targets {
+		out[i] = Compared{t.sink, t.place, t.table.Result()}
+	}
+	return out
+}
+
+// open finds the targets of the job and how to read them.
+func (c *Comparison) open(ctx context.Context, o Options) error {
+	c.streams = make([]map[stream]*target, len(c.p.Pipelines))
+	var unreadable []string
+	for i, pipeline := range c.p.Pipelines {
+		source, err := ending(ctx, pipeline.Source)
+		if err != nil {
+			return err
+		}
+		c.sources = append(c.sources, source)
+		c.streams[i] = map[stream]*target{}
+		for _, sink := range pipeline.Sinks {
+			for _, st := range sink.Tables {
+				readable, ok := st.Sink.(plugin.ReadableSink)
+				if !ok {
+					unreadable = append(unreadable, sink.Factory.Spec.Name)
+					continue
+				}
+				written, err := readable.ReadBack(st.Options)
+				if err != nil {
+					return err
+				}
+				at := written.Plugin + " " + string(conf.JSON(written.Block))
+				known := slices.IndexFunc(c.targets, func(t *target) bool { return t.at == at })
+				if known < 0 {
+					t, err := open(ctx, c.common, source, st.Schema, written, o)
+					if err != nil {
+						return fmt.Errorf("%s: %w", sink.Action, err)
+					}
+					t.at = at
+					t.choose(st.Sink, written, len(o.Keys) > 0)
+					known, c.targets = len(c.targets), append(c.targets, t)
+				} else if !c.targets[known].input.SameRow(st.Schema) {
+					return fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
+				}
+				name := st.Table
+				if len(sink.Tables) == 1 {
+					name = ""
+				}
+				t := c.targets[known]
+				c.streams[i][stream{sink, name}] = t
+				t.streams++
+				for _, name := range origins(pipeline, sink.Inputs, st.Table, len(sink.Tables) == 1) {
+					t.from = append(t.from, sourceTable{source, name})
+				}
+				t.parts = copyOf(pipeline, source, sink, st.Table, t)
+			}
+		}
+	}
+	if len(c.targets) == 0 {
+		return fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0])
+	}
+	return nil
+}
+
+// choose determines whether the target can be repaired.
+func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
+	r, ok := sink.(plugin.RepairableSink)
+	switch {
+	case !ok:
+		t.unrepairable = fmt.Errorf("%s cannot change single rows", t.sink)
+	case ownKeys:
+		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
+	case t.table.shiftedKey != nil:
+		t.retrying, t.unrepairable = r.RetrySink(), t.table.shiftedKey
+	default:
+		t.retrying = r.RetrySink()
+		t.repairing, t.unrepairable = r.RepairSink()
+	}
+}
+
+// ending returns a source that reads the tables of n as they are now.
+func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
+	if current, ok := n.Source.(plugin.SnapshotSource); ok {
+		source, err := current.Snapshot(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", n.Action, err)
+		}
+		return source, nil
+	}
+	if n.Source.Traits().Unbounded {
+		return nil, fmt.Errorf("%s is unbounded, so its rows cannot be compared", n.Action)
+	}
+	return n.Source, nil
+}
+
+// schemalessSource is a source that needs more than the types of a sink's input to read back what the sink has made of it.
+type schemalessSource interface{ ReadAs(input *record.Schema) }
+
+// open opens what a sink has written. It is read verbatim if the rows of from are.
+func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
+	factory, ok := plugin.FindSource(w.Plugin)
+	if !ok {
+		return nil, fmt.Errorf("there is no source %s", w.Plugin)
+	}
+	opts, problems := factory.Spec.Parse(w.Block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	logical, system := logicalOf(from, input)
+	common.Parallelism, common.TargetSystem = 1, system
+	source, err := factory.New(ctx, common, opts)
+	if err != nil {
+		return nil, err
+	}
+	if s, ok := source.(schemalessSource); ok {
+		s.ReadAs(input)
+	}
+	columns := source.Tables()[0]
+	if len(columns.Columns) == 0 { // there are no files yet
+		columns, w.Columns = input, nil
+	}
+	keys := o.Keys
+	if len(keys) == 0 {
+		keys = w.Key
+	}
+	if len(keys) == 0 && columns.PrimaryKey != nil {
+		keys = inputNames(input, w.Columns, columns.PrimaryKey.Columns)
+	}
+	if pk := input.PrimaryKey; len(keys) == 0 && pk != nil && !slices.ContainsFunc(pk.Columns, func(c string) bool { return columns.Index(c) < 0 }) {
+		keys = pk.Columns
+	}
+	table, err := New(input, columns, w.Columns, keys, w.Updates, o.Limit)
+	if err != nil {
+		return nil, err
+	}
+	theirs, _ := logicalOf(source, columns)
+	if system != "" {
+		table.source.readVerbatim(from, input)
+		table.target.readVerbatim(source, columns)
+	}
+	table.compareByMeaning(logical, theirs)
+	table.compareInZones(w.Zone, input, logical, theirs)
+	if o.Wait > 0 || o.Repair {
+		table.most = max(table.most, heldKeys)
+	}
+	return &target{sink: w.Plugin, place: w.Name, input: input, names: w.Columns, source: source, table: table, active: true}, nil
+}
+
+// inputNames returns the names in the input of columns of the target, or nothing if it does not have all of them.
+func inputNames(input *record.Schema, names, columns []string) []string {
+	if names == nil {
+		names = input.Names()
+	}
+	var out []string
+	for _, c := range columns {
+		i := slices.Index(names, c)
+		if i < 0 {
+			return nil
+		}
+		out = append(out, input.Columns[i].Name)
+	}
+	return out
+}

@@ -1,0 +1,128 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/foundation/clock"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/task"
+)
+
+// compare finds the rows that differ.
+func (c *Comparison) compare(ctx context.Context) error {
+	whole := false
+	for _, t := range c.targets {
+		t.active = true
+		if t.parts != nil && t.streams == 1 {
+			err := c.byParts(ctx, t)
+			if err != nil && !errors.Is(err, errWhole) {
+				return err
+			}
+			if t.active = err != nil; t.active {
+				t.parts = nil
+				t.table.reset()
+			}
+		}
+		whole = whole || t.active
+	}
+	if whole {
+		return c.rounds(ctx)
+	}
+	return nil
+}
+
+// rounds reads the active targets and their sources as a whole until all differences are found.
+func (c *Comparison) rounds(ctx context.Context) error {
+	for {
+		if err := c.readAll(ctx); err != nil {
+			return err
+		}
+		again := false
+		for _, t := range c.targets {
+			t.active = t.active && t.table.Next()
+			again = again || t.active
+		}
+		if !again {
+			return nil
+		}
+	}
+}
+
+// readAll gives all rows of both sides to the active targets.
+func (c *Comparison) readAll(ctx context.Context) error {
+	both, ctx := errgroup.WithContext(ctx)
+	both.Go(func() error { return c.readSources(ctx) })
+	both.Go(func() error {
+		for _, t := range c.targets {
+			if t.active {
+				if err := c.readTarget(ctx, t, t.source); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+	return both.Wait()
+}
+
+func (c *Comparison) readSources(ctx context.Context) error {
+	for i, pipeline := range c.p.Pipelines {
+		needed := false
+		for _, t := range c.streams[i] {
+			needed = needed || t.active
+		}
+		if !needed {
+			continue
+		}
+		rejected := func(row plugin.DirtyRow) { rejectInSource(c.streams[i], row) }
+		err := task.Scan(ctx, c.p, pipeline, c.sources[i], rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+			t := c.streams[i][stream{sink, ""}]
+			if t == nil {
+				t = c.streams[i][stream{sink, b.Schema.Table()}]
+			}
+			if t != nil && t.active {
+				t.table.Source(b)
+			}
+			return c.throttle(ctx, b)
+		})
+		if err != nil {
+			return fmt.Errorf("read the source: %w", err)
+		}
+	}
+	return nil
+}
+
+// readTarget gives the rows of source, which are those of t or a part of them, to its table.
+func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.Source) error {
+	task := c.task("verify")
+	var mu sync.Mutex
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		mu.Lock()
+		defer mu.Unlock()
+		t.table.reject(&t.table.result.TargetRejected, row)
+		return nil
+	}
+	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error { t.table.Target(b); return c.throttle(ctx, b) })
+	if err != nil && !errors.Is(err, context.Canceled) {
+		err = fmt.Errorf("read %s: %w", t.place, err)
+	}
+	return err
+}
+
+func (c *Comparison) throttle(ctx context.Context, b *record.Batch) error {
+	return clock.Sleep(ctx, time.Duration(b.Rows())*c.perRow)
+}
+
+// task returns the task that reads, without a job.
+func (c *Comparison) task(action string) plugin.Task {
+	return plugin.Task{Pipeline: 1, Action: action, Parallelism: 1, Attempt: 1, Log: c.common.Log, Now: time.Now,
+		Dirty: func(_ context.Context, row plugin.DirtyRow) error { return row.Err }}
+}

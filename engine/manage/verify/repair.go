@@ -1,0 +1,204 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/limit"
+	"seikan/engine/record/textvalue"
+)
+
+const (
+	// repairedKeys is the number of rows that are read again and written at a time. The fewer, the less they change in between.
+	repairedKeys = 500
+	// repairs is how often rows are written again if the job has overtaken the repair.
+	repairs = 3
+)
+
+// Repair writes the rows that differ to the targets, with the sinks of the job, and looks again. Each row is read again right
+// before. If the job writes a newer one at the same moment, the second look finds it.
+func (c *Comparison) Repair(ctx context.Context) error {
+	for _, t := range c.targets {
+		if len(t.table.suspects) > 0 && t.unrepairable != nil {
+			return fmt.Errorf("%s cannot be repaired: %w", t.place, t.unrepairable)
+		}
+		if r := t.table.Result(); r.Extra > 0 && r.SourceRejected.Rows > 0 {
+			return fmt.Errorf("%s cannot be repaired: the rows that only the target has may be rejected rows of the source: %s", t.place, r.SourceRejected.First)
+		}
+	}
+	for range repairs {
+		left := 0
+		for _, t := range c.targets {
+			if len(t.table.suspects) == 0 {
+				continue
+			}
+			if err := c.repair(ctx, t, c.task("repair")); err != nil {
+				return fmt.Errorf("repair %s: %w", t.place, err)
+			}
+			if err := c.look(ctx, t); err != nil {
+				return err
+			}
+			left += len(t.table.suspects)
+		}
+		if left == 0 {
+			return nil
+		}
+		if err := c.lookAgain(ctx, c.wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// repair writes the suspects of a target.
+func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (err error) {
+	w, err := t.repairing.Writer(ctx, task, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, w.Close()) }()
+	size := repairedKeys
+	if t.parts == nil { // each time, everything is read
+		size = heldKeys
+	}
+	t.table.source.keep, t.table.target.keep = true, true
+	defer func() { t.table.source.keep, t.table.target.keep = false, false }()
+	for keys := range slices.Chunk(slices.Collect(maps.Keys(t.table.suspects)), size) {
+		if err := c.lookAt(ctx, t, keys); err != nil {
+			return err
+		}
+		if err := t.checkAllRowsVisible(ctx); err != nil { // that may have changed since the comparison
+			t.table.dropRows()
+			return err
+		}
+		batches, err := t.table.corrections(t.input)
+		if err == nil {
+			for _, b := range batches {
+				if err = w.Write(ctx, b); err != nil {
+					break
+				}
+			}
+		}
+		for _, b := range batches {
+			b.Release()
+		}
+		if err == nil {
+			_, err = w.Prepare(ctx, record.Barrier{})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepRows keeps the rows of b whose keys differ.
+func (s *side) keepRows(t *Table, b *record.Batch) {
+	keep, some := make([]bool, b.Rows()), false
+	for i, key := range s.keys {
+		_, keep[i] = t.found[key]
+		some = some || keep[i]
+	}
+	if !some {
+		return
+	}
+	if kept, err := record.Filter(b, keep); err == nil { // it fails only for types that no column has
+		s.kept = append(s.kept, kept)
+	}
+}
+
+func (t *Table) dropRows() {
+	for _, s := range []*side{&t.source, &t.target} {
+		for _, b := range s.kept {
+			b.Release()
+		}
+		s.kept = nil
+	}
+}
+
+// corrections returns the changes that make the kept rows of the target equal to those of the source, deletes first.
+func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err error) {
+	defer t.dropRows()
+	for _, b := range t.target.kept {
+		t.target.hashBatch(t, b)
+		keep := make([]bool, b.Rows())
+		for i, key := range t.target.keys {
+			s := t.suspects[key]
+			keep[i] = s != nil && s.source == 0
+		}
+		deletes, err := t.deletes(input, b, keep)
+		if err != nil {
+			return out, err
+		}
+		out = append(out, deletes)
+	}
+	for _, b := range t.source.kept {
+		t.source.hashBatch(t, b)
+		keep := make([]bool, b.Rows())
+		for i, key := range t.source.keys {
+			s := t.suspects[key]
+			keep[i] = s != nil && s.source > 0 && b.Kind(i) != record.UpdateBefore
+		}
+		rows, err := record.Filter(b, keep)
+		if err != nil {
+			return out, err
+		}
+		out = append(out, rows)
+	}
+	return out, nil
+}
+
+// deletes returns rows of the target as deletes for the sink, which needs only their keys.
+func (t *Table) deletes(input *record.Schema, b *record.Batch, keep []bool) (*record.Batch, error) {
+	builder := array.NewRecordBuilder(memory.DefaultAllocator, input.Arrow())
+	defer builder.Release()
+	rows := 0
+	for _, k := range keep {
+		if k {
+			rows++
+		}
+	}
+	for at, c := range input.Columns {
+		i := slices.IndexFunc(t.columns, func(o column) bool { return o.name == c.Name && o.key })
+		if i < 0 {
+			for range rows {
+				builder.Field(at).AppendNull()
+			}
+			continue
+		}
+		if err := t.copyValues(builder.Field(at), c.Type, i, b, keep); err != nil {
+			return nil, fmt.Errorf("key column %s: %w", c.Name, err)
+		}
+	}
+	out := record.NewBatch(input, builder.NewRecordBatch())
+	out.Kinds = slices.Repeat([]record.RowKind{record.Delete}, rows)
+	return out, nil
+}
+
+// copyValues appends values of a column of the target as the sink gets them.
+func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *record.Batch, keep []bool) error {
+	var from arrow.Array = b.Data.Column(t.target.index[column])
+	print, add, text := convert.Printer(t.target.types[column], convert.Options{}), convert.Appender(typ, convert.Options{}), []byte{}
+	for i, k := range keep {
+		switch {
+		case !k:
+		case !limit.Valid(from, i):
+			to.AppendNull()
+		default:
+			text = print(text[:0], from, i)
+			if err := add(to, text); err != nil {
+				return fmt.Errorf("%s is not a valid %s: %w", text, typ, err)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,235 @@
+// Package verify compares what a job has written with what it would write now. It hashes the rows of both sides and
+// reads them again where the hashes differ, so its memory does not depend on their number.
+//
+// Tables that both sides can read by ranges of a key are compared range by range. Other ones are given to a Table as a whole,
+// several times: in the first round it adds up the hashes of the rows in each bucket of keys; in the next ones it keeps the hashes
+// of single rows, for the buckets that differ, and finds the keys that differ; in the last one it gets the values of these rows.
+//
+// While a job runs, its target is always a little behind. So rows that differ are looked at again, until they are equal or the
+// job has had enough time to write them.
+package verify
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+const (
+	bucketBits = 14
+	buckets    = 1 << bucketBits
+	// heldRows is how many rows have their hashes in memory at a time, of both sides together.
+	heldRows = 2 << 20
+	// heldCopies is how many different rows with the same key have their values kept.
+	heldCopies = 10
+)
+
+// column is a column that both sides have.
+type column struct {
+	name string
+	key  bool
+}
+
+// phase is what the current round is for.
+type phase uint8
+
+const (
+	summing  phase = iota // adds up the hashes of each bucket
+	locating              // finds the keys that differ
+	fetching              // gets their values
+	finished
+)
+
+// Table is the comparison of one table. Source and Target may be called at the same time, each from one goroutine.
+type Table struct {
+	columns        []column
+	updates        bool  // later rows replace earlier ones with the same key
+	limit          int   // the most keys with values in the result
+	most           int   // the most keys to remember
+	room           int64 // heldRows
+	source, target side
+	phase          phase
+	differ         []int               // buckets that are left to look at
+	wanted         []bool              // those of this round; nil: all
+	found          map[uint64]int      // keys that differ in this round, with their order
+	suspects       map[uint64]*suspect // those that differed when their values were read
+	counted        map[uint64]count    // what the keys in found and suspects add to the numbers in result
+	inPart         bool                // between beginPart and endPart
+	beyond         int64               // number of keys that differ and are not remembered
+	lookup         int                 // the column by which single rows can be read again
+	result         Result
+	shiftedKey     error // why rows cannot be repaired, see noteShiftedKey
+	unreadable     error // why the last row was rejected, in any round
+}
+
+// side is the source or the target.
+type side struct {
+	index    []int // of the columns in the batches
+	types    []record.Type
+	hash     []hashing
+	literals []plugin.Literals      // nil for most columns
+	special  []convert.Print        // nil unless a column has values that its type lacks, see plugin.VerbatimSource
+	zones    map[int]*time.Location // of the local times in a column, if the other side has another
+	sums     []sum                  // by bucket
+	rows     []hashed               // of the wanted buckets
+	values   map[uint64][]cells     // of the keys in Table.found
+	keep     bool                   // keep the rows, too
+	kept     []*record.Batch        // the rows of the keys in Table.found
+	keys     []uint64               // of the current batch
+	hashes   []uint64
+}
+
+// sum is the number of rows in a bucket and the sum of their hashes, which does not depend on their order.
+type sum struct {
+	rows int64
+	hash uint64
+}
+
+// hashed is a row.
+type hashed struct {
+	key, row uint64
+	kind     record.RowKind
+}
+
+// count is the number of rows with one key.
+type count struct{ source, target int }
+
+// New prepares the comparison of the rows of two tables. names has the name in target of each column of source, or is nil
+// if they are the same. keys are columns of source; without any, rows are the same or not. The values of up to limit keys that
+// differ are returned.
+func New(source, target *record.Schema, names, keys []string, updates bool, limit int) (*Table, error) {
+	t := &Table{updates: updates && len(keys) > 0, limit: limit, most: limit, room: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{},
+		counted: map[uint64]count{}}
+	for i, c := range source.Columns {
+		name := c.Name
+		if names != nil {
+			name = names[i]
+		}
+		j := target.Index(name)
+		if j < 0 {
+			j = slices.IndexFunc(target.Columns, func(o record.Column) bool { return strings.EqualFold(o.Name, name) })
+		}
+		if j < 0 {
+			t.result.Missing = append(t.result.Missing, c.Name)
+			continue
+		}
+		own, other := c.Type, target.Columns[j].Type
+		t.columns = append(t.columns, column{c.Name, len(keys) == 0 || slices.Contains(keys, c.Name)})
+		if rounded(own, other) {
+			t.result.Rounded = append(t.result.Rounded, c.Name)
+		}
+		t.source.add(i, own, hashingOf(own, other))
+		t.target.add(j, other, hashingOf(other, own))
+	}
+	for _, key := range keys {
+		if !slices.ContainsFunc(t.columns, func(c column) bool { return c.name == key }) {
+			return nil, fmt.Errorf("the key column %s is not in both source and target; they have %s", key, strings.Join(t.names(), ", "))
+		}
+		t.result.Keys = append(t.result.Keys, key)
+	}
+	if len(t.columns) == 0 {
+		return nil, fmt.Errorf("source and target have no column in common: %s and %s", strings.Join(source.Names(), ", "), strings.Join(target.Names(), ", "))
+	}
+	t.lookup = slices.IndexFunc(t.columns, func(c column) bool { return c.key })
+	t.source.sums, t.target.sums = make([]sum, buckets), make([]sum, buckets)
+	return t, nil
+}
+
+func (t *Table) names() []string {
+	out := make([]string, len(t.columns))
+	for i, c := range t.columns {
+		out[i] = c.name
+	}
+	return out
+}
+
+func (s *side) add(index int, typ record.Type, hash hashing) {
+	s.index, s.types, s.hash = append(s.index, index), append(s.types, typ), append(s.hash, hash)
+	s.literals, s.special = append(s.literals, nil), append(s.special, nil)
+}
+
+// Source takes rows of the source.
+func (t *Table) Source(b *record.Batch) { t.take(&t.source, b) }
+
+// Target takes rows of the target.
+func (t *Table) Target(b *record.Batch) { t.take(&t.target, b) }
+
+func (t *Table) take(s *side, b *record.Batch) {
+	s.hashBatch(t, b)
+	if s.keep && t.phase == fetching {
+		s.keepRows(t, b)
+	}
+	for i, key := range s.keys {
+		kind := b.Kind(i)
+		if kind == record.UpdateBefore {
+			continue
+		}
+		bucket := key >> (64 - bucketBits)
+		switch t.phase {
+		case summing:
+			s.sums[bucket].rows++
+			s.sums[bucket].hash += s.hashes[i]
+		case locating:
+			if t.wanted == nil || t.wanted[bucket] {
+				s.rows = append(s.rows, hashed{key, s.hashes[i], kind})
+			}
+		case fetching:
+			if _, ok := t.found[key]; ok {
+				s.fetch(t, b, i, key, kind == record.Delete)
+			}
+		}
+	}
+}
+
+// hashBatch sets the hashes of the keys and of the rows of b.
+func (s *side) hashBatch(t *Table, b *record.Batch) {
+	columns := t.columns
+	s.keys, s.hashes = zeros(s.keys, b.Rows()), zeros(s.hashes, b.Rows())
+	for i, c := range columns {
+		if c.key {
+			s.hash[i](b.Data.Column(s.index[i]), s.keys)
+		}
+	}
+	copy(s.hashes, s.keys)
+	for i, c := range columns {
+		if !c.key {
+			s.hash[i](b.Data.Column(s.index[i]), s.hashes)
+		}
+	}
+	for i := range s.keys {
+		s.keys[i] &^= nullKey
+	}
+	for i, c := range columns {
+		if col := b.Data.Column(s.index[i]); t.updates && c.key && col.NullN() > 0 {
+			s.separateNulls(col)
+		}
+	}
+}
+
+// nullKey marks the hashes of keys with a null, if rows replace each other. Such a key equals no other one, so its row replaces none.
+const nullKey = 1
+
+// separateNulls identifies the rows with a null in a key column by all their values.
+func (s *side) separateNulls(col arrow.Array) {
+	for i := range s.keys {
+		if col.IsNull(i) {
+			s.keys[i] = s.hashes[i] | nullKey
+		}
+	}
+}
+
+// replaces reports whether a row with this key replaces earlier ones.
+func (t *Table) replaces(key uint64) bool { return t.updates && key&nullKey == 0 }
+
+func zeros(s []uint64, n int) []uint64 {
+	s = slices.Grow(s[:0], n)[:n]
+	clear(s)
+	return s
+}

@@ -1,0 +1,149 @@
+package verify
+
+import (
+	"bytes"
+	"hash/maphash"
+	"slices"
+	"strconv"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// logicalOf returns a table with its usual types and the kind of its database if source reads it verbatim, otherwise table and "".
+func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, string) {
+	if v, ok := source.(plugin.VerbatimSource); ok {
+		if logical, system := v.Logical(table.Table()); logical != nil {
+			return logical, system
+		}
+	}
+	return table, ""
+}
+
+// readVerbatim asks source how to interpret the columns of a table.
+func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
+	v, ok := source.(plugin.VerbatimSource)
+	if !ok {
+		return
+	}
+	for i, at := range s.index {
+		s.literals[i], s.special[i] = v.Literals(table.Columns[at]), v.Printer(table.Columns[at])
+	}
+}
+
+// printer returns the function that shows the values of column i.
+func (s *side) printer(i int) convert.Print {
+	if s.special[i] != nil {
+		return s.special[i]
+	}
+	return convert.Printer(s.types[i], convert.Options{})
+}
+
+func (t *Table) noteRounding(own, other record.Column) {
+	if rounded(own.Type, other.Type) && !slices.Contains(t.result.Rounded, own.Name) {
+		t.result.Rounded = append(t.result.Rounded, own.Name)
+	}
+}
+
+// compareByMeaning changes the hashing of columns that are read verbatim where equal values may have different texts: 12.5 and
+// 12.50 in columns of different types, or an instant in different time zones. source and target have the usual types.
+func (t *Table) compareByMeaning(source, target *record.Schema) {
+	for i := range t.columns {
+		own, other := source.Columns[t.source.index[i]], target.Columns[t.target.index[i]]
+		if t.compareLiterals(i, own, other) {
+			continue
+		}
+		a, b := t.source.types[i], t.target.types[i]
+		special := t.source.special[i] != nil || t.target.special[i] != nil
+		if special && a.Kind.Temporal() && b.Kind.Temporal() && (a.Kind != b.Kind || min(digits(a), digits(b)) < 6) {
+			t.source.hash[i], t.target.hash[i] = t.source.withInfinities(i), t.target.withInfinities(i)
+			continue
+		}
+		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind && !(special && numeric(a) && numeric(b)) || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
+			continue
+		}
+		t.noteRounding(own, other)
+		switch {
+		case numeric(own.Type) && numeric(other.Type):
+			bits := floatBits(own.Type, other.Type)
+			t.source.hash[i], t.target.hash[i] = t.source.numerals(i, bits), t.target.numerals(i, bits)
+		case own.Type.Kind.Temporal() && other.Type.Kind.Temporal():
+			t.source.hash[i], t.target.hash[i] = parsed(a, own.Type, other.Type), parsed(b, other.Type, own.Type)
+		}
+	}
+}
+
+// withInfinities hashes the infinities in column i by their names, because the values that stand for them depend on the type and must
+// not be rounded.
+func (s *side) withInfinities(i int) hashing {
+	hash, print := s.hash[i], s.printer(i)
+	return func(col arrow.Array, rows []uint64) {
+		var text []byte
+		hashExcept(hash, col, rows, func(row int) (uint64, bool) {
+			if col.IsNull(row) {
+				return 0, false
+			}
+			if text = print(text[:0], col, row); !bytes.HasSuffix(text, []byte("infinity")) {
+				return 0, false
+			}
+			return maphash.Bytes(seed, text), true
+		})
+	}
+}
+
+// numerals hashes the numbers of any size in a column by their digits, or as floating-point numbers if bits is not 0.
+func (s *side) numerals(column, bits int) hashing {
+	t, print := s.types[column], s.printer(column)
+	if t.Kind == record.Boolean {
+		value := integer(t)
+		print = func(text []byte, col arrow.Array, i int) []byte { return strconv.AppendInt(text, value(col, i), 10) }
+	}
+	return func(col arrow.Array, rows []uint64) {
+		var text []byte
+		eachValue(func(col arrow.Array, i int) uint64 {
+			text = print(text[:0], col, i)
+			if bits > 0 {
+				if v, err := strconv.ParseFloat(string(text), bits); err == nil {
+					if v == 0 { // there are two zeros
+						v = 0
+					}
+					text = strconv.AppendFloat(text[:0], v, 'f', -1, bits)
+				}
+			} else if bytes.IndexByte(text, '.') >= 0 {
+				text = bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
+			}
+			return maphash.Bytes(seed, text)
+		})(col, rows)
+	}
+}
+
+// parsed hashes a column that is read as type read like one of type own. Texts that own cannot hold, such as infinity, stay texts.
+func parsed(read, own, other record.Type) hashing {
+	hash := hashingOf(own, other)
+	if read.Kind != record.String {
+		return hash
+	}
+	add := convert.Appender(own, convert.Options{})
+	return func(col arrow.Array, rows []uint64) {
+		b := array.NewBuilder(memory.DefaultAllocator, own.Arrow())
+		defer b.Release()
+		for i := range rows {
+			if col.IsNull(i) {
+				b.AppendNull()
+			} else if text := col.(*array.String).Value(i); add(b, []byte(text)) != nil {
+				rows[i] = mix(rows[i], maphash.String(seed, text))
+				if b.Len() == i {
+					b.AppendNull()
+				}
+			}
+		}
+		values := b.NewArray()
+		defer values.Release()
+		hash(values, rows)
+	}
+}

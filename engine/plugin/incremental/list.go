@@ -1,0 +1,305 @@
+// Package delivered remembers what the runs of a job have delivered, so that the next run reads only what is new. The
+// list is kept in the checkpoint storage.
+//
+// A run reserves what it will deliver before it reads (a claim), and adds the claim to the list once the last checkpoint
+// is committed and before the job is finished. So after a crash at any point either the list has it, or the job has not
+// finished and must be resumed first.
+package delivered
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"math"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/storage"
+)
+
+// List is what the runs of the same job have delivered, as one pipeline of a run sees it. It implements plugin.DeliveryHistory.
+type List struct {
+	Jobs     *state.Jobs
+	Blobs    storage.Store
+	Log      *slog.Logger
+	JobID    string
+	Pipeline int
+	Now      func() time.Time
+
+	folder string
+	parts  map[string]bool // names of those in known
+	known  items
+}
+
+var _ plugin.DeliveryHistory = (*List)(nil)
+
+func (l *List) open(ctx context.Context) error {
+	if l.folder != "" {
+		return nil
+	}
+	job, err := l.Jobs.Job(ctx, l.JobID)
+	if err != nil {
+		return err
+	}
+	name, file, err := l.Jobs.Identity(ctx, job)
+	if err != nil {
+		return err
+	}
+	if name == "" && file == "" {
+		return retry.Permanent(errors.New("the earlier runs of a job without a name cannot be found: set job.name in env"))
+	}
+	l.folder = folderOf(name, file)
+	return nil
+}
+
+// Known implements plugin.DeliveryHistory.
+func (l *List) Known(ctx context.Context) (func(key string) (string, bool), error) {
+	if err := l.open(ctx); err != nil {
+		return nil, err
+	}
+	if _, err := l.refresh(ctx); err != nil {
+		return nil, err
+	}
+	return func(key string) (string, bool) {
+		i, known := l.known[key]
+		return i.version, known
+	}, nil
+}
+
+// refresh reads the parts of the list that are new. Except for the first time, it returns their items.
+func (l *List) refresh(ctx context.Context) (items, error) {
+	later := l.parts != nil
+	for {
+		names, err := list(ctx, l.Blobs, l.folder+partsOf)
+		if err != nil {
+			return nil, err
+		}
+		fresh := items{}
+		if l.parts == nil {
+			l.parts, l.known = map[string]bool{}, items{}
+		}
+		var gone bool
+		for _, name := range names {
+			if l.parts[name] || l.ownRun(name) {
+				continue
+			}
+			part, err := read(ctx, l.Blobs, name)
+			if errors.Is(err, storage.ErrNotExist) { // another run has merged it into a new part
+				gone = true
+				break
+			}
+			if err != nil {
+				return nil, err
+			}
+			l.parts[name] = true
+			if len(l.known) == 0 {
+				l.known = part
+			} else {
+				l.known.merge(part)
+			}
+			if later {
+				fresh.merge(part)
+			}
+		}
+		if !gone {
+			return fresh, nil
+		}
+	}
+}
+
+// ownRun reports whether a part was written by another pipeline of this run. Each source has its own new data.
+func (l *List) ownRun(name string) bool {
+	job, pipeline, ok := owner(name)
+	return ok && job == l.JobID && pipeline != l.Pipeline
+}
+
+// Claim implements plugin.DeliveryHistory. Of two runs that claim the same item at the same time, the first one to record its claim
+// gets it: each writes its claim, records that, and only then reads the claims of the others.
+func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]string, error) {
+	if err := l.open(ctx); err != nil {
+		return nil, err
+	}
+	mine := items{}
+	for key, version := range wanted {
+		mine[key] = item{version: version}
+	}
+	if err := write(ctx, l.Blobs, l.claim(), mine); err != nil {
+		return nil, err
+	}
+	order, err := l.Jobs.Reserve(ctx, l.JobID, l.Pipeline)
+	if err != nil {
+		return nil, err
+	}
+	if err := l.yield(ctx, mine, order); err != nil {
+		return nil, err
+	}
+	fresh, err := l.refresh(ctx) // a run that has just finished has no claim any more
+	if err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(mine, func(key string, _ item) bool { _, is := fresh[key]; return is })
+	out := make(map[string]string, len(mine))
+	for key, i := range mine {
+		out[key] = i.version
+	}
+	if len(mine) < len(wanted) {
+		err = write(ctx, l.Blobs, l.claim(), mine)
+	}
+	return out, err
+}
+
+// yield removes from mine what other runs have claimed before.
+func (l *List) yield(ctx context.Context, mine items, order int64) error {
+	names, err := list(ctx, l.Blobs, l.folder+claimsOf)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		job, pipeline, ok := owner(name)
+		if !ok || job == l.JobID {
+			continue
+		}
+		r, err := l.runOf(ctx, job, pipeline)
+		if err != nil {
+			return err
+		}
+		what := judge(r, order)
+		if what == ignore {
+			continue
+		}
+		theirs, err := read(ctx, l.Blobs, name)
+		if errors.Is(err, storage.ErrNotExist) {
+			continue // it has finished, and is in the list
+		}
+		if err != nil {
+			return err
+		}
+		common := 0
+		for key := range theirs {
+			if _, both := mine[key]; both {
+				common++
+				delete(mine, key)
+			}
+		}
+		switch {
+		case common == 0:
+		case what == unfinished:
+			return l.unfinished(ctx, r)
+		default:
+			l.Log.Info("another run of this job delivers a part of the new data", "other", job, "count", common)
+		}
+	}
+	return nil
+}
+
+func (l *List) unfinished(ctx context.Context, r run) error {
+	resume := "seikan job restore " + r.job.ID
+	if e, found, err := l.Jobs.Command(ctx, r.job.ID); err == nil && found {
+		resume = strings.Replace(e.Message, "seatunnel.sh -m local -c", "seikan run", 1) + " --restore " + r.job.ID
+	}
+	return retry.Permanent(fmt.Errorf("job %s ended %s and may have delivered a part of the new data already. Resume it first: %s", r.job.ID, r.job.Status, resume))
+}
+
+// Check returns an error if an earlier run must be resumed before a new one can start. It is for runs that are not recorded
+// yet, whose name or file is given, so that the last run is still the one to resume.
+func (l *List) Check(ctx context.Context, name, file string) error {
+	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsOf)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		job, pipeline, _ := owner(name)
+		r, err := l.runOf(ctx, job, pipeline)
+		if err != nil {
+			return err
+		}
+		if judge(r, math.MaxInt64) == unfinished {
+			return l.unfinished(ctx, r)
+		}
+	}
+	return nil
+}
+
+// Claimed implements plugin.DeliveryHistory.
+func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
+	if err := l.open(ctx); err != nil {
+		return nil, err
+	}
+	mine, err := read(ctx, l.Blobs, l.claim())
+	out := map[string]string{}
+	for key, i := range mine {
+		out[key] = i.version
+	}
+	return out, err
+}
+
+// mostParts is how many parts a list has before they are merged.
+const mostParts = 16
+
+// Finish adds the claim to the list. Calling it again changes nothing.
+func (l *List) Finish(ctx context.Context) error {
+	if err := l.open(ctx); err != nil {
+		return err
+	}
+	mine, err := read(ctx, l.Blobs, l.claim())
+	if errors.Is(err, storage.ErrNotExist) { // nothing was new, or an earlier call has finished
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	at := l.Now().UnixMilli()
+	for key, i := range mine {
+		mine[key] = item{version: i.version, at: at}
+	}
+	var merged []string
+	if names, err := list(ctx, l.Blobs, l.folder+partsOf); err != nil {
+		return err
+	} else if len(names) >= mostParts {
+		for _, name := range names {
+			part, err := read(ctx, l.Blobs, name)
+			if errors.Is(err, storage.ErrNotExist) {
+				continue // in a part that another run has just written
+			}
+			if err != nil {
+				return err
+			}
+			mine.merge(part)
+			merged = append(merged, name)
+		}
+	}
+	if len(mine) > 0 {
+		if err := write(ctx, l.Blobs, fmt.Sprintf("%s%s%013d-%s-%d", l.folder, partsOf, at, l.JobID, l.Pipeline), mine); err != nil {
+			return err
+		}
+	}
+	return l.Blobs.Delete(ctx, append(merged, l.claim())...)
+}
+
+func (l *List) claim() string {
+	return fmt.Sprintf("%s%s%s-%d", l.folder, claimsOf, l.JobID, l.Pipeline)
+}
+
+// Forget deletes the list of a job, given by its name or the path of its file. It returns false if there is none. No run may
+// be in progress.
+func Forget(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, file string) (bool, error) {
+	runs, err := jobs.SameJob(ctx, name, file, 100)
+	if err != nil {
+		return false, err
+	}
+	for _, r := range runs {
+		if !r.Status.Ended() {
+			return false, fmt.Errorf("%w: job %s is running: stop it first, or wait for its end", state.ErrConflict, r.ID)
+		}
+	}
+	names, err := list(ctx, blobs, folderOf(name, file))
+	if err != nil || len(names) == 0 {
+		return false, err
+	}
+	return true, blobs.Delete(ctx, names...)
+}

@@ -1,0 +1,128 @@
+package notify
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"mime"
+	"mime/quotedprintable"
+	"net"
+	"net/mail"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/emersion/go-sasl"
+	"github.com/emersion/go-smtp"
+
+	"seikan/engine/foundation/retry"
+)
+
+// Mailer sends email through an SMTP server.
+type Mailer struct {
+	Server         string // HOST:PORT
+	Security       string // none, tls, or else STARTTLS
+	User, Password string // "" for no login
+	From, To       string // addresses, separated by commas
+	TLS            *tls.Config
+}
+
+// Mail is a plain-text message.
+type Mail struct {
+	ID, Subject, Text string
+	CSVName           string // of the attachment, or ""
+	CSV               []byte
+}
+
+// Send returns when the server has accepted the message for all recipients.
+func (s Mailer) Send(ctx context.Context, m Mail, now time.Time) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.Server)
+	if err == nil {
+		defer conn.Close()
+		defer context.AfterFunc(ctx, func() { conn.Close() })()
+		var client *smtp.Client
+		if client, err = s.logIn(conn); err == nil {
+			err = s.transmit(client, m, now)
+		}
+	}
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("no answer; port 465 needs the security tls, and port 587 starttls")
+	}
+	if refusal, ok := errors.AsType[*smtp.SMTPError](err); ok && !refusal.Temporary() {
+		err = retry.Permanent(err)
+	}
+	if err != nil {
+		return fmt.Errorf("send the email through %s: %w", s.Server, err)
+	}
+	return nil
+}
+
+func (s Mailer) logIn(conn net.Conn) (client *smtp.Client, err error) {
+	host, _, _ := net.SplitHostPort(s.Server) // it has been dialed
+	config := s.TLS.Clone()
+	config.ServerName = host
+	switch s.Security {
+	case "none":
+		client = smtp.NewClient(conn)
+	case "tls":
+		client = smtp.NewClient(tls.Client(conn, config))
+	default:
+		if client, err = smtp.NewClientStartTLS(conn, config); err != nil {
+			return nil, err
+		}
+	}
+	name, _ := os.Hostname() // some servers refuse localhost
+	if err := client.Hello(cmp.Or(name, "localhost")); err != nil || s.User == "" {
+		return client, err
+	}
+	if client.SupportsAuth(sasl.Plain) {
+		return client, client.Auth(sasl.NewPlainClient("", s.User, s.Password))
+	}
+	return client, client.Auth(sasl.NewLoginClient(s.User, s.Password))
+}
+
+func (s Mailer) transmit(client *smtp.Client, m Mail, now time.Time) error {
+	from, invalid := mail.ParseAddress(s.From)
+	to, err := mail.ParseAddressList(s.To)
+	if err = cmp.Or(invalid, err); err != nil {
+		return err
+	}
+	var addresses, shown []string
+	for _, a := range to {
+		addresses, shown = append(addresses, a.Address), append(shown, a.String())
+	}
+	var text bytes.Buffer
+	fmt.Fprintf(&text, "From: %s\r\nTo: %s\r\nSubject: %s\r\nDate: %s\r\nMessage-ID: <%s%s>\r\n", from, strings.Join(shown, ",\r\n "),
+		mime.BEncoding.Encode("utf-8", m.Subject), now.Format(time.RFC1123Z), m.ID, from.Address[strings.LastIndexByte(from.Address, '@'):])
+	text.WriteString("Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n")
+	m.writeContent(&text)
+	if err := client.SendMail(from.Address, addresses, &text); err != nil {
+		return err
+	}
+	_ = client.Quit() // the server has accepted the message
+	return nil
+}
+
+func (m Mail) writeContent(text *bytes.Buffer) {
+	const boundary = "=_part" // neither encoding can produce it
+	if m.CSVName != "" {
+		fmt.Fprintf(text, "Content-Type: multipart/mixed; boundary=%q\r\n\r\n--%[1]s\r\n", boundary)
+	}
+	text.WriteString("Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n")
+	body := quotedprintable.NewWriter(text)
+	fmt.Fprintln(body, m.Text)
+	if _ = body.Close(); m.CSVName == "" { // a buffer cannot fail
+		return
+	}
+	fmt.Fprintf(text, "\r\n--%s\r\nContent-Type: text/csv; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\nContent-Disposition: %s\r\n\r\n",
+		boundary, mime.FormatMediaType("attachment", map[string]string{"filename": m.CSVName}))
+	for line := range slices.Chunk(m.CSV, 57) {
+		text.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
+	}
+	text.WriteString("--" + boundary + "--\r\n")
+}

@@ -1,0 +1,200 @@
+// Package infer determines the columns of data that comes without a schema: where the header is, and which type the
+// values of a column have. A column gets a type only if all values that it is shown can be written back without loss.
+package infer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// NullWords are texts that programs write for null, in lower case.
+var NullWords = []string{"null", "na", "n/a", "#n/a", "none", "nil", "nan", "-", "--", `\n`}
+
+// kinds is a set of ways to read a text.
+type kinds uint32
+
+const (
+	boolean kinds = 1 << iota
+	date
+	clock
+	moment
+	instant
+	number                                  // in the first of the notations; the others follow
+	firstPattern = number << len(notations) // the other patterns follow
+
+	temporal = date | clock | moment | instant
+	numeric  = firstPattern - number
+	anyKind  = ^kinds(0)
+)
+
+const (
+	// classified is the number of values that are classified even if the column is known to be text, to say why.
+	classified = 100
+	// maxTyped is the length of the longest text that may be anything else.
+	maxTyped = 64
+)
+
+// Column derives the type of a column from its values. The zero Column is ready to use.
+type Column struct {
+	given *givenFormats // nil if the user has named none
+
+	values   int64   // that are neither null nor the marker
+	excluded kinds   // by some value
+	forms    [3]bool // by convert.Form
+	marker   string  // one of NullWords, as written, or ""
+	longest  int     // bytes of the longest value
+
+	numbers [len(notations)]numberStyle
+	times   timeStyle
+
+	first string // for notes
+	odd   string // the value that made the column text
+	typed int64  // values that could have had a type, as far as they were classified
+	coded bool   // the odd value is a number with a leading zero or the like
+}
+
+// givenFormats convert values by the options that the user has set. Each function may be nil.
+type givenFormats struct {
+	options convert.Options
+	number  func([]byte) []byte
+	times   []func([]byte) []byte
+}
+
+func formatsOf(o convert.Options) *givenFormats {
+	g := &givenFormats{options: o, number: o.Canonical(record.Of(record.Double))}
+	for _, k := range []record.Kind{record.Date, record.Time, record.Timestamp} {
+		if f := o.Canonical(record.Of(k)); f != nil {
+			g.times = append(g.times, f)
+		}
+	}
+	return g
+}
+
+// converts reports whether the user has named any format.
+func (g *givenFormats) converts() bool {
+	return g.number != nil || g.times != nil || g.options.HasNull()
+}
+
+// Add adds a value. If it is null in the job, it must not be added.
+func (c *Column) Add(text []byte, form convert.Form) {
+	c.forms[form], c.longest = true, max(c.longest, len(text))
+	if c.excluded == anyKind && c.values >= classified {
+		return
+	}
+	if form == convert.Untyped && convert.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == convert.Untyped && c.isMarker(text) {
+		return
+	}
+	if c.values++; c.values == 1 {
+		c.first = excerpt(text)
+	}
+	wanted := ^c.excluded
+	if wanted == 0 {
+		wanted = anyKind
+	}
+	found := c.classify(text, form, wanted)
+	if found != 0 {
+		c.typed++
+	}
+	if c.excluded != anyKind && found&wanted == 0 {
+		_, parses := convert.ParseDouble(text)
+		_, plain := convert.ScanNumeral(text)
+		c.odd, c.coded = excerpt(text), parses && !plain && form == convert.Untyped && text[len(text)-1] <= '9'
+	}
+	c.excluded |= ^found
+}
+
+// AddDay adds a date that is also the timestamp of its midnight, as in workbooks.
+func (c *Column) AddDay() {
+	c.values, c.typed, c.excluded = c.values+1, c.typed+1, c.excluded|^(date|moment)
+}
+
+func excerpt(text []byte) string { return fmt.Sprintf("%.40q", text[:min(len(text), 160)]) }
+
+// isMarker reports whether a value is the text that stands for null in this column. There is only one, so that no distinction is lost.
+func (c *Column) isMarker(text []byte) bool {
+	if len(text) > 4 || text[len(text)-1]-'0' <= 9 {
+		return false
+	}
+	if c.marker == "" && slices.Contains(NullWords, strings.ToLower(string(text))) {
+		c.marker = string(text)
+	}
+	return string(text) == c.marker
+}
+
+// classify returns the ways to read a text, and at least those among wanted.
+func (c *Column) classify(text []byte, form convert.Form, wanted kinds) kinds {
+	if len(text) == 0 || len(text) > maxTyped {
+		return 0
+	}
+	if c.given != nil && form != convert.Typed {
+		for _, canonical := range c.given.times {
+			if usual := canonical(text); &usual[0] != &text[0] {
+				return c.times.add(usual, wanted)
+			}
+		}
+	}
+	if form != convert.Text {
+		if _, ok := convert.ParseBool(text); ok {
+			return boolean
+		}
+		if wanted&numeric != 0 {
+			if found := c.addNumber(text, form, wanted); found != 0 {
+				return found
+			}
+		}
+	}
+	if form == convert.Typed {
+		return 0
+	}
+	return c.times.add(text, wanted)
+}
+
+// Type is a way to read a column.
+type Type struct {
+	record.Type
+	Pattern string // Java pattern of its dates and times, if a source needs one
+	Marker  string // the text that stands for null, or ""
+	// Decimal and Group are the separators in its numbers, or "" if they are written as usual.
+	Decimal, Group string
+	// Irregular indicates that the values are not all spelled like those of the type, see convert.Literal.
+	Irregular bool
+
+	Doubt  string      // why the column is text although it looks like something else, or ""
+	Remedy string      // the option that resolves the doubt, if the values are ambiguous
+	Likely record.Kind // the type that the column may be meant to have, if there is a doubt
+
+	// decimal holds the values of a column that is text only because its numbers differ in their trailing zeros. Otherwise, it is nil.
+	decimal *record.Type
+}
+
+var stringType = record.Of(record.String)
+
+// Type returns the type of the column. hint is what the rest of the file says about its numbers.
+func (c *Column) Type(hint Hint) Type {
+	out := Type{Type: stringType}
+	switch common := ^c.excluded; {
+	case c.values == 0:
+	case common&boolean != 0:
+		out.Type = record.Of(record.Boolean)
+	case common&numeric != 0:
+		out = c.numberType(hint)
+	case common != 0:
+		out = c.times.typeOf(common, c.first)
+	case c.coded:
+		out.Doubt, out.Likely = "a number would change values such as "+c.odd, record.BigInt
+		if c.numbers[0].places > 0 || strings.ContainsAny(c.odd, ".eE") {
+			out.Likely = record.Double
+		}
+	case 3*c.typed > 2*c.values && c.odd != "":
+		out.Doubt = "values such as " + c.odd + " are unlike the others"
+	case c.forms[convert.Typed]:
+		out.Doubt = "its values have different types"
+	}
+	out.Marker = c.marker
+	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[convert.Typed]
+	return out
+}

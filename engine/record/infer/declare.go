@@ -1,0 +1,331 @@
+package infer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// Target is what the user and the destination of the rows demand of their types.
+type Target struct {
+	// Types are chosen by the user. A nested field is named with dots or underscores.
+	Types map[string]record.Type
+	// Existing are the columns of the table that gets the rows, or nil.
+	Existing []record.Column
+	// Evolves indicates that these columns are widened if they cannot hold the values.
+	Evolves bool
+	// Flat indicates that columns hold single values, so that lists are read as JSON text.
+	Flat bool
+	// Verbatim says which values the target writes as text anyway, so that they can keep their spelling.
+	Verbatim Verbatim
+	// Holds reports whether a new column of a type keeps all values of the type. It may be nil.
+	Holds func(record.Type) bool
+	// Keys are the columns that identify a row. In them, 1.1 and 1.10 must stay apart.
+	Keys []string
+	// Decimal reports whether a column whose numbers differ in their trailing zeros is a decimal instead of text. It may be nil.
+	Decimal func(column string) bool
+	// InFiles returns the type of a column in the files to which the rows are added, or the zero Type. It may be nil.
+	InFiles func(column string) record.Type
+	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
+	NumberDigits int
+	// Strictness is that of the source.
+	Strictness convert.Strictness
+}
+
+// Verbatim is a set of values.
+type Verbatim uint8
+
+// The sets of values.
+const (
+	VerbatimNone    Verbatim = iota
+	VerbatimStrings          // those that the source marks as text
+	VerbatimAll
+)
+
+// Declaration says how to read a table.
+type Declaration struct {
+	Columns []record.Column
+	Formats []*conf.Node // the entries of convert.ColumnFormatsOption
+	Notes   []string     // in whole sentences
+	// Undecided indicates that more values might give a type to a column that is text.
+	Undecided bool
+	// Unproven indicates that some values may not fit a type that the target has decided.
+	Unproven bool
+	// Respelled indicates that a column accepts any spelling of a number, so that a reader would not notice a code such as 12E3 in it.
+	Respelled bool
+}
+
+// AddFormats writes the formats into the block of a source. Those that the block has take precedence.
+func (d Declaration) AddFormats(block *conf.Node) {
+	list := &conf.Node{Kind: conf.List, Items: slices.Clone(d.Formats)}
+	if given := block.Get(convert.ColumnFormatsOption.Key); given != nil {
+		list.Items = append(list.Items, given.Value.Items...)
+	}
+	if len(list.Items) > 0 {
+		block.Put(convert.ColumnFormatsOption.Key, list)
+	}
+}
+
+// declarer builds a Declaration.
+type declarer struct {
+	Target
+	Declaration
+	hint       Hint
+	semicolons bool                      // separate the fields, so that decimal commas need no note
+	existing   map[string]*record.Column // by name, and by name in lower case
+	used       map[string]bool           // keys of Types
+	shared     []string                  // notes that are about several columns, with %s for them
+	about      map[string][]string       // their columns
+	err        error
+}
+
+// Declare chooses the types and formats of the columns.
+func (t *Table) Declare(target Target) (Declaration, error) {
+	d := &declarer{Target: target, hint: t.Hint, semicolons: t.Hint == DecimalComma, existing: map[string]*record.Column{}, used: map[string]bool{}, about: map[string][]string{}}
+	for i, c := range target.Existing {
+		d.existing[strings.ToLower(c.Name)] = cmp.Or(d.existing[strings.ToLower(c.Name)], &target.Existing[i])
+		d.existing[c.Name] = &target.Existing[i]
+	}
+	if slices.ContainsFunc(t.root.members, func(m *value) bool { return m.Type(t.Hint).Decimal == "," }) && t.Hint != DecimalPoint {
+		d.hint = DecimalComma
+	}
+	for _, m := range t.root.members {
+		c := record.Column{Name: m.name, Type: d.declare(m, m.name, m.name)}
+		if old := d.stored(m.name); old != nil && old.Length != nil && c.Type.Kind == record.String && m.isScalar() && int64(m.longest) <= *old.Length {
+			c.Length = old.Length
+		}
+		d.Columns = append(d.Columns, c)
+	}
+	for _, name := range slices.Sorted(maps.Keys(target.Types)) {
+		if !d.used[name] {
+			return Declaration{}, NoColumn(name, t.Names())
+		}
+	}
+	for _, note := range d.shared {
+		where := "column " + d.about[note][0]
+		if len(d.about[note]) > 1 {
+			where = "columns " + List(d.about[note])
+		}
+		d.Notes = append(d.Notes, fmt.Sprintf(note, where))
+	}
+	return d.Declaration, d.err
+}
+
+// NoColumn returns the error for a type that the user has given to a column that is not among names.
+func NoColumn(name string, names []string) error {
+	return fmt.Errorf("--type names column %q, which the data does not have; it has %s", name, List(names))
+}
+
+// List joins the first few of some names.
+func List(names []string) string {
+	const most = 12
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}
+
+func (v *value) isScalar() bool { return !v.objects && v.element == nil && v.opaque == "" }
+
+func (d *declarer) stored(name string) *record.Column {
+	return cmp.Or(d.existing[name], d.existing[strings.ToLower(name)])
+}
+
+// declare returns the type of a column or nested field. flat is its name in a flat table.
+func (d *declarer) declare(v *value, path, flat string) record.Type {
+	guess, old := v.Type(d.hint), d.stored(flat)
+	for _, name := range []string{path, flat} {
+		if t, chosen := d.Types[name]; chosen {
+			d.used[name], d.Unproven = true, d.Unproven || t.Kind != record.String
+			return d.read(path, guess, t, convert.Lenient)
+		}
+	}
+	switch {
+	case !v.isScalar():
+		return d.declareNested(v, path, flat, old)
+	case old != nil && (old.Type.Kind < record.Bytes || old.Type.Kind.Temporal()) && old.Type.Kind != record.Null:
+		if guess.Kind == record.TimestampTZ && old.Type.Kind == record.Timestamp && v.times.offsets {
+			d.share(path, "The table has no time zone in %s, so times with an offset are converted to that of the connection, by default UTC.")
+		}
+		return d.read(path, guess, d.adopt(v, guess, old.Type), convert.Exact)
+	case d.Verbatim == VerbatimAll && (guess.Kind == record.String || guess.Pattern+guess.Decimal+guess.Marker == "") && !v.given.converts():
+		guess = Type{Type: stringType, Irregular: !v.forms[convert.Untyped]}
+	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{convert.Text: true} && !v.given.converts():
+		guess = Type{Type: stringType}
+	case d.continuesDecimal(v, guess, path):
+		return d.read(path, guess, d.continueDecimal(v, guess, path), convert.Exact)
+	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
+		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
+		d.Respelled = true
+		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), convert.Exact)
+	case d.Holds != nil && !d.Holds(guess.Type):
+		guess.Type, guess.Likely, guess.Doubt = stringType, guess.Kind, "the target would change values of type "+guess.Text()
+	case guess.Kind == record.TimestampTZ && v.times.offsets:
+		d.share(path, "Times with an offset are converted to UTC in %s. To keep the offsets, use --type COLUMN=string.")
+	case v.values == 0, guess.Remedy != "":
+		d.Undecided = true
+	}
+	d.noteDoubt(path, guess)
+	guess.Type = d.fitted(v, flat, guess.Type)
+	if guess.Irregular {
+		return d.read(path, guess, guess.Type, convert.Exact)
+	}
+	return d.read(path, guess, guess.Type, convert.Literal)
+}
+
+// continuesDecimal reports whether the values are numbers that a decimal holds, and the files of the target have the column as one.
+func (d *declarer) continuesDecimal(v *value, guess Type, path string) bool {
+	if d.InFiles == nil || !guess.Kind.Numeric() && guess.decimal == nil {
+		return false
+	}
+	stored := d.InFiles(path)
+	if stored.Kind != record.Decimal {
+		return false
+	}
+	wider := record.Wider(stored, v.narrowest(guess.Type))
+	return wider.Kind == record.Decimal && !v.numbers[v.notation()].exceeds(wider)
+}
+
+// continueDecimal returns the type of a column for which continuesDecimal is true. Readers of a directory expect one type in all files.
+func (d *declarer) continueDecimal(v *value, guess Type, path string) record.Type {
+	stored := d.InFiles(path)
+	wider := record.Wider(stored, v.narrowest(guess.Type))
+	if !wider.Equal(stored) {
+		d.share(path, "The new files need a wider decimal than the existing ones in %s. Some readers require one type: "+
+			"to get it, copy all rows again with --replace and --type COLUMN=TYPE.")
+	}
+	d.Respelled = true
+	return wider
+}
+
+func (d *declarer) isKey(name string) bool {
+	return slices.ContainsFunc(d.Keys, func(key string) bool { return strings.EqualFold(key, name) })
+}
+
+// fitted returns t, without the spare digits that would make the target store a decimal as text.
+func (d *declarer) fitted(v *value, name string, t record.Type) record.Type {
+	if t.Kind != record.Decimal || d.isKey(name) {
+		return t
+	}
+	if needed := v.narrowest(t).Precision; needed <= d.NumberDigits && d.NumberDigits < t.Precision {
+		return record.DecimalOf(d.NumberDigits, t.Scale)
+	}
+	return t
+}
+
+func (d *declarer) declareNested(v *value, path, flat string, old *record.Column) record.Type {
+	scalars := v.forms != [3]bool{}
+	switch {
+	case old != nil && old.Type.Kind == record.Array && v.element != nil:
+		d.Unproven = true
+		return old.Type
+	case old != nil:
+	case v.opaque == "" && !scalars && v.element == nil && len(v.members) > 0:
+		fields := make([]record.Field, len(v.members))
+		for i, m := range v.members {
+			fields[i] = record.Field{Name: m.name, Type: d.declare(m, path+"."+m.name, flat+"_"+m.name)}
+		}
+		return record.RowOf(fields...)
+	case d.Flat && v.opaque == "":
+	case v.opaque == "" && !scalars && !v.objects:
+		return record.ArrayOf(d.declare(v.element, path, flat))
+	default:
+		d.noteDoubt(path, Type{Doubt: cmp.Or(v.opaque, "its JSON values have no common structure")})
+	}
+	return d.read(path, Type{}, stringType, convert.Exact)
+}
+
+// adopt returns the type in which to read a column that the target has as stored.
+func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
+	needed := v.narrowest(guess.Type)
+	switch wider := record.Wider(stored, needed); {
+	case v.values == 0, guess.Remedy != "", stored.Kind == record.String:
+		return stored
+	case d.Evolves && guess.Nanos() && d.Holds != nil && !d.Holds(guess.Type):
+		return stringType
+	case guess.Kind == record.Boolean && stored.Kind.Integer(), guess.Kind.Temporal() && wider.Kind != record.String && wider.Equal(stored):
+		return guess.Type // the sink converts these
+	case guess.Kind.Temporal() && wider.Kind != record.String && d.Evolves:
+		return guess.Type
+	case d.Evolves && v.isNumeric() && v.numbers[v.notation()].exceeds(wider):
+		return stringType
+	case wider.Equal(stored) && stored.Kind != record.Double:
+		return stored
+	case d.Evolves && (stored.Kind != record.Boolean || needed.Precision != 1):
+		stored = wider
+	}
+	d.Unproven = true
+	return stored
+}
+
+// read records the format with which a column is read as type t, at most as strictly as limit, and returns t.
+func (d *declarer) read(path string, guess Type, t record.Type, limit convert.Strictness) record.Type {
+	entry := &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("column", path)}}
+	set := func(key, value string) { entry.Fields = append(entry.Fields, conf.Entry(key, value)) }
+	switch {
+	case t.Kind == record.String:
+		guess.Marker, limit = "", max(limit, convert.Exact)
+	case guess.Remedy != "":
+		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s, or use --type COLUMN=string with --evolve", path, t.Text(), guess.Doubt, guess.Remedy))
+	case guess.Pattern != "" && t.Kind == guess.Kind:
+		set(patternKey(t.Kind), guess.Pattern)
+	case guess.Decimal != "" && t.Kind.Numeric():
+		set(convert.DecimalSeparatorOption.Key, guess.Decimal)
+		set(convert.ThousandsSeparatorOption.Key, guess.Group)
+		if guess.Decimal != "," || !d.semicolons || t.Kind.Integer() {
+			d.share(path, "Numbers are read like 1"+guess.Group+"234"+guess.Decimal+"5 in %s. To keep the text, use --type COLUMN=string.")
+		}
+	}
+	if guess.Marker != "" {
+		set(convert.ColumnNullKey, guess.Marker)
+		d.share(path, strconv.Quote(guess.Marker)+" is read as null in %s. To keep it, use --type COLUMN=string.")
+	}
+	if limit < d.Strictness {
+		set(convert.StrictnessOption.Key, limit.String())
+	}
+	if len(entry.Fields) > 1 {
+		d.Formats = append(d.Formats, entry)
+	}
+	return t
+}
+
+func (d *declarer) share(column, note string) {
+	if d.about[note] = append(d.about[note], column); len(d.about[note]) == 1 {
+		d.shared = append(d.shared, note)
+	}
+}
+
+// noteDoubt says why a column is text, if it does not look like text.
+func (d *declarer) noteDoubt(path string, t Type) {
+	const most = 10
+	switch note := fmt.Sprintf("Column %s is read as text, because %s.", path, t.Doubt); {
+	case t.Doubt == "":
+	case len(d.Notes) >= most:
+		d.share(path, "For similar reasons, text is also used for %s. To convert one, use --type COLUMN=TYPE.")
+	case t.Remedy != "":
+		d.Notes = append(d.Notes, note+" To convert it, "+t.Remedy+".")
+	case t.Likely != record.Null:
+		d.Notes = append(d.Notes, note+" To convert it anyway, use --type "+ShellWord(path+"="+record.Of(t.Likely).Text())+".")
+	default:
+		d.Notes = append(d.Notes, note)
+	}
+}
+
+// ShellWord quotes the argument of a flag for a POSIX shell, if it needs that or could be confused with the sentence around it.
+func ShellWord(word string) string {
+	special := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_-=./", r)
+	}
+	if !strings.ContainsFunc(word, special) && strings.TrimRight(word, ".=") == word {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}

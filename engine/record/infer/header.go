@@ -1,0 +1,166 @@
+package infer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/record/header"
+	"seikan/engine/record/textvalue"
+)
+
+// Header says where the columns of a file are.
+type Header struct {
+	Names    []string // of the columns; made up where the file has none
+	At       int      // index of the row with the names, or -1
+	First    int      // index of the first row of data
+	Optional int      // number of columns at the end without a name
+}
+
+// Given is what the user says about the header.
+type Given struct {
+	Mode header.Mode
+	Skip int // rows before the data, or -1
+}
+
+// FindHeader finds the header among the first rows of a file, which may begin with empty rows and titles.
+func FindHeader(rows [][]string, given Given) Header {
+	typical := usualWidth(rows)
+	first := slices.IndexFunc(rows, func(row []string) bool { return 2*filled(row) > typical })
+	if first < 0 {
+		return Header{At: -1}
+	}
+	h := Header{At: -1}
+	switch {
+	case given.Mode == header.ByPosition:
+	case given.Skip > 0 && given.Skip <= len(rows):
+		if at := given.Skip - 1; given.Mode == header.ByName || 2*filled(rows[at]) > typical && isHeader(rows[at], rows[at+1:]) {
+			h.At = at
+		} else if isHeader(rows[first], rows[first+1:]) {
+			h.At = first
+		}
+	case given.Mode == header.ByName, given.Skip < 0 && isHeader(rows[first], rows[first+1:]):
+		h.At = first
+	}
+	if h.First = max(h.At+1, given.Skip); h.At >= 0 && h.First < len(rows) && header.Underline(rows[h.First]) {
+		h.First++
+	}
+	for given.Skip < 0 && h.At < 0 && h.First < first && len(rows[h.First]) != len(rows[first]) { // a title
+		h.First++
+	}
+	if h.At >= 0 {
+		first = h.At
+	} else if h.First < len(rows) {
+		first = max(first, h.First)
+	}
+	names := make([]string, len(rows[first]))
+	if h.At >= 0 {
+		copy(names, rows[first])
+	}
+	for h.Optional < len(names) && strings.TrimSpace(rows[first][len(names)-1-h.Optional]) == "" && h.At >= 0 { // as spreadsheets add them
+		h.Optional++
+	}
+	h.Names = Distinct(names)
+	return h
+}
+
+// Notes says what is left out above the data of a file, and if the columns have no names.
+func (h Header) Notes(file string, rows [][]string, given Given) (notes []string) {
+	above := h.First
+	if h.At >= 0 {
+		above = h.At
+	}
+	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
+		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is skipped. If the data starts in another row, set skip_header_row_number.",
+			file, strings.TrimSpace(strings.Join(rows[i], " "))))
+	}
+	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {
+		notes = append(notes, fmt.Sprintf("%s has no header. If its first row has the names of the columns, set csv_use_header_line = true.", file))
+	}
+	return notes
+}
+
+// usualWidth returns the median of the number of values in the rows that have any.
+func usualWidth(rows [][]string) int {
+	var widths []int
+	for _, row := range rows {
+		if n := filled(row); n > 0 {
+			widths = append(widths, n)
+		}
+	}
+	if len(widths) == 0 {
+		return 0
+	}
+	slices.Sort(widths)
+	return widths[len(widths)/2]
+}
+
+// isHeader reports whether a row has the names of the columns below it: texts that are neither numbers nor dates. They must stand above
+// a column that is not text, or mostly not appear as values.
+func isHeader(row []string, below [][]string) bool {
+	below = slices.DeleteFunc(slices.Clone(below), func(r []string) bool { return slices.Equal(r, row) })
+	years, repeated, typed := 0, 0, false
+	for i, name := range row {
+		if name = strings.TrimSpace(name); name == "" {
+			continue
+		}
+		beneath := func(same func(string) bool) bool {
+			return slices.ContainsFunc(below, func(r []string) bool { return i < len(r) && same(r[i]) })
+		}
+		switch {
+		case i > 0 && isYear(name) && !beneath(isYear): // a column for each year
+			years++
+		case isValue(name):
+			return false
+		case beneath(func(value string) bool { return value == name }), slices.Contains(NullWords, strings.ToLower(name)):
+			repeated++
+		default:
+			typed = typed || beneath(isValue)
+		}
+	}
+	return typed || years != 1 && 2*repeated < filled(row)
+}
+
+// isValue reports whether a text is a number, a date or a truth value.
+func isValue(text string) bool {
+	var c Column
+	c.Add([]byte(text), convert.Untyped)
+	return c.typed > 0 || c.coded
+}
+
+func isYear(text string) bool {
+	return len(text) == 4 && (text[:2] == "19" || text[:2] == "20") && strings.Trim(text, "0123456789") == ""
+}
+
+// filled returns the number of fields with a value.
+func filled(row []string) int {
+	n := 0
+	for _, field := range row {
+		if strings.TrimSpace(field) != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// Distinct returns the names of columns. Empty and repeated ones get a number.
+func Distinct(names []string) []string {
+	out := make([]string, len(names))
+	given, taken, numbers := map[string]bool{}, map[string]bool{}, map[string]int{}
+	for _, name := range names {
+		given[header.Fold(name)] = true
+	}
+	for i, name := range names {
+		name = strings.Trim(strings.TrimSpace(name), "'")
+		plain := name
+		if name == "" {
+			name, plain = fmt.Sprintf("column%d", i+1), "column"
+		}
+		for taken[header.Fold(name)] || name != plain && given[header.Fold(name)] {
+			numbers[plain]++
+			name = fmt.Sprintf("%s_%d", plain, numbers[plain]+1)
+		}
+		out[i], taken[header.Fold(name)] = name, true
+	}
+	return out
+}

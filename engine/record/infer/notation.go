@@ -1,0 +1,179 @@
+package infer
+
+import (
+	"bytes"
+	"math/bits"
+	"strconv"
+
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// notations are the usual pairs of a decimal and a thousands separator. Sources read the first one without options.
+var notations = [...][2]string{{".", ""}, {",", "."}, {".", ","}, {",", " "}, {".", "'"}}
+
+const (
+	decimalComma = number << 1
+	commaGroups  = number << 2
+)
+
+// Hint is what a file says about the numbers in all of its columns.
+type Hint uint8
+
+// The hints.
+const (
+	NoHint       Hint = iota
+	DecimalPoint      // commas separate the fields
+	DecimalComma      // semicolons separate the fields, or a column has decimal commas
+)
+
+// Digits of a decimal.
+const usualDigits, maxDigits = 18, 38
+
+// numberStyle is what the numbers of a column have in common, in one notation.
+type numberStyle struct {
+	canonical func([]byte) []byte
+
+	digits, places           int  // the most before and after the point
+	plainDigits, plainPlaces int  // the same if exponents are written out
+	wholes                   bool // some have no fraction
+	varies                   bool // the fractions differ in length
+	exponent                 bool
+	beyondBigInt             bool
+	padded                   string // one whose fraction ends in a zero, or ""
+	beyondDouble             string // one that a double would round, or ""
+	separated                string // one with a separator, or ""
+}
+
+func (s *numberStyle) add(n convert.Numeral, usual, written []byte) {
+	s.digits, s.exponent = max(s.digits, n.Digits), s.exponent || n.Exponent
+	var shift int64
+	if n.Exponent {
+		shift, _ = strconv.ParseInt(string(usual[bytes.LastIndexAny(usual, "eE")+1:]), 10, 16) // the limit, if it is out of range
+	}
+	s.plainDigits, s.plainPlaces = max(s.plainDigits, n.Digits+int(shift)), max(s.plainPlaces, n.Places-int(shift))
+	if n.Places == 0 {
+		s.wholes = true
+	} else {
+		s.varies = s.varies || s.places != 0 && s.places != n.Places
+		s.places = max(s.places, n.Places)
+	}
+	if s.separated == "" && (n.Places > 0 || len(usual) < len(written)) {
+		s.separated = excerpt(written)
+	}
+	if n.Padded && s.padded == "" {
+		s.padded = excerpt(written)
+	}
+	if n.Digits+n.Places <= 15 && !n.Exponent {
+		return
+	}
+	if _, ok := convert.ParseInt(usual); !ok {
+		s.beyondBigInt = true
+	}
+	if s.beyondDouble == "" && !convert.FitsFloat(usual, 64) {
+		s.beyondDouble = excerpt(written)
+	}
+}
+
+// exceeds reports whether a DOUBLE or DECIMAL type cannot hold some of the numbers.
+func (s *numberStyle) exceeds(t record.Type) bool {
+	return t.Kind == record.Double && s.beyondDouble != "" || t.Kind == record.Decimal && (s.plainDigits > t.Precision-t.Scale || s.plainPlaces > t.Scale)
+}
+
+// addNumber returns the notations in which a text is a number.
+func (c *Column) addNumber(text []byte, form convert.Form, wanted kinds) (found kinds) {
+	usual := text
+	if given := c.given != nil && c.given.options.SeparatorsGiven; given || form == convert.Typed {
+		if wanted = number; form != convert.Typed && c.given.number != nil {
+			usual = c.given.number(text)
+		}
+	}
+	n, plain := convert.ScanNumeral(usual)
+	if plain || form == convert.Typed {
+		c.numbers[0].add(n, usual, text)
+		found = number
+	}
+	if text[0] == ' ' || text[len(text)-1] == ' ' {
+		return found
+	}
+	for i := 1; i < len(notations); i++ {
+		s, kind := &c.numbers[i], number<<i
+		switch {
+		case wanted&kind == 0:
+		case plain && (n.Places == 0 || notations[i][0] == "."):
+			s.add(n, text, text)
+			found |= kind
+		case bytes.Count(text, []byte(".")) == 3 && bytes.IndexByte(text, ',') < 0: // an IP address
+		default:
+			if s.canonical == nil {
+				s.canonical = convert.NumberReader(notations[i][0], notations[i][1])
+			}
+			usual := s.canonical(text)
+			if n, ok := convert.ScanNumeral(usual); ok {
+				s.add(n, usual, text)
+				found |= kind
+			}
+		}
+	}
+	return found
+}
+
+// notation returns the index of the first notation that fits all values, which must be numbers.
+func (c *Column) notation() int { return bits.TrailingZeros32(uint32(^c.excluded / number)) }
+
+func (c *Column) isNumeric() bool { return c.values > 0 && ^c.excluded&numeric != 0 }
+
+func (c *Column) numberType(hint Hint) Type {
+	i, common := c.notation(), ^c.excluded
+	s := &c.numbers[i]
+	ambiguous := func(doubt, remedy string) Type { return Type{Type: stringType, Doubt: doubt, Remedy: remedy} }
+	switch {
+	case i == 0 && s.places > 0 && common&decimalComma != 0 && (hint == DecimalComma || hint == NoHint && s.wholes):
+		return ambiguous("the point in "+s.separated+" may separate thousands or the fraction", `set thousands_separator = "." or set decimal_separator = "."`)
+	case i == 1 && common&commaGroups != 0:
+		return ambiguous("the comma in "+s.separated+" may separate thousands or the fraction", `set thousands_separator = "," or set decimal_separator = ","`)
+	case i == 1 && hint == DecimalPoint && s.places > 0 && (s.places != 2 || s.varies || s.wholes):
+		return ambiguous(s.separated+" may be a list or have a decimal comma", `set decimal_separator = ","`)
+	case notations[i][1] == " " && s.places == 0:
+		return ambiguous(s.separated+" may be a phone number", `set thousands_separator = " "`)
+	}
+	out := s.typeOf(c.forms[convert.Typed])
+	if i > 0 {
+		out.Decimal, out.Group = notations[i][0], notations[i][1]
+	}
+	return out
+}
+
+// typeOf returns the type of the numbers. Amounts of money have the same number of decimal places; a single place may be
+// chance. typed says that the file marks them as numbers, so that only their value matters.
+func (s *numberStyle) typeOf(typed bool) Type {
+	size := s.digits + s.places
+	decimal, fits := Type{Type: record.DecimalOf(max(usualDigits, size), s.places), Irregular: s.varies}, size <= maxDigits && !s.exponent
+	padded := s.padded != "" && !typed
+	switch {
+	case s.places == 0 && !s.exponent && !s.beyondBigInt:
+		return Type{Type: record.Of(record.BigInt)}
+	case padded && (s.varies || s.exponent):
+		text := Type{Type: stringType, Doubt: "a number would lose the last zero of " + s.padded, Likely: record.Double}
+		if fits {
+			text.decimal = &decimal.Type
+		}
+		return text
+	case fits && (s.places == 0 || padded || s.beyondDouble != "" || !typed && !s.varies && s.places > 1 && s.places <= 6):
+		return decimal
+	case s.beyondDouble != "" || padded || s.places == 0 && !s.exponent:
+		return Type{Type: stringType, Doubt: "no numeric type holds all of its digits", Likely: record.Double}
+	}
+	return Type{Type: record.Of(record.Double)}
+}
+
+// narrowest returns the smallest type that holds the values of a column whose type is t.
+func (c *Column) narrowest(t record.Type) record.Type {
+	if !c.isNumeric() {
+		return t
+	}
+	if s := &c.numbers[c.notation()]; !s.exponent && s.digits+s.places <= maxDigits && (t.Kind != record.BigInt || s.digits <= usualDigits) {
+		return record.DecimalOf(s.digits+s.places, s.places)
+	}
+	return t
+}

@@ -1,0 +1,35 @@
+package limit
+
+import (
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// Length returns a function for the length of a value that is not null: UTF-16 code units of a text, bytes of a BYTES value,
+// entries of an array or map. For other types, it is the length of the value's text.
+func Length(t record.Type) func(arrow.Array, int) int {
+	switch t.Kind {
+	case record.String:
+		return func(col arrow.Array, row int) int {
+			n := 0
+			for _, r := range col.(*array.String).Value(row) {
+				if n++; r > 0xffff {
+					n++
+				}
+			}
+			return n
+		}
+	case record.Bytes, record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
+		return func(col arrow.Array, row int) int { return len(col.(*array.Binary).Value(row)) }
+	case record.Array, record.Map, record.FloatVector, record.SparseFloatVector:
+		return func(col arrow.Array, row int) int {
+			from, to := col.(array.ListLike).ValueOffsets(row)
+			return int(to - from)
+		}
+	}
+	print := convert.Printer(t, convert.Options{})
+	return func(col arrow.Array, row int) int { return len(print(nil, col, row)) }
+}

@@ -1,0 +1,225 @@
+package checkpoint
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/failpoint"
+	"seikan/storage"
+)
+
+// After the state has been restored from a backup, the storage may hold checkpoints that the state does not
+// know. A manifest there means "prepared": its work may have been committed, so the pipeline must restart from
+// it, or rows since the backup are written twice.
+
+// Found is a manifest on the storage, readable or not.
+type Found struct {
+	Object
+	RunID string
+	Kind  state.Kind
+	Sum   string // SHA-256, hex
+	Bytes []byte // small manifests are also kept in their row
+	Err   error  // why it cannot be used
+}
+
+// Adoption says what to do for one pipeline.
+type Adoption struct {
+	Take    *Found  // nil: the state already knows the newest
+	Damaged []Found // newer ones that cannot be used
+}
+
+// Adopt decides for one pipeline: the newest valid manifest of the run is adopted if it is newer than every
+// COMPLETED row. Checkpoints whose row is ABORTED stay aborted.
+func Adopt(rows []state.Checkpoint, runID string, found []Found) (a Adoption) {
+	newest, aborted := completed(rows)
+	found = slices.Clone(found)
+	slices.SortFunc(found, func(x, y Found) int {
+		return cmp.Or(cmp.Compare(y.Checkpoint, x.Checkpoint), cmp.Compare(y.Attempt, x.Attempt))
+	})
+	for i, f := range found {
+		switch {
+		case f.Checkpoint <= newest:
+			return a
+		case aborted[f.Checkpoint]:
+		case f.Err != nil:
+			a.Damaged = append(a.Damaged, f)
+		case f.RunID == runID:
+			a.Take = &found[i]
+			return a
+		}
+	}
+	return a
+}
+
+func completed(rows []state.Checkpoint) (newest int64, aborted map[int64]bool) {
+	aborted = map[int64]bool{}
+	for _, c := range rows {
+		switch c.Status {
+		case state.CheckpointCompleted:
+			newest = max(newest, c.ID)
+		case state.CheckpointAborted:
+			aborted[c.ID] = true
+		}
+	}
+	return newest, aborted
+}
+
+// Highest returns the highest attempt and checkpoint numbers on the storage.
+func Highest(ctx context.Context, blobs storage.Store) (attempt, checkpoint int64, err error) {
+	err = eachPage(ctx, blobs, Root, func(l listing) error {
+		for _, s := range slices.Concat(l.manifests, l.stateBlobs) {
+			attempt, checkpoint = max(attempt, s.Attempt), max(checkpoint, s.Checkpoint)
+		}
+		return nil
+	})
+	return attempt, checkpoint, err
+}
+
+// Recover brings a restored state up to date with the checkpoint storage. It must succeed before any job is
+// started. It starts a new incarnation, adopts newer checkpoints for every job that has not ended, and records
+// that this is done, so that repeating it changes nothing. It fails while the storage cannot be read.
+func Recover(ctx context.Context, jobs *state.Jobs, blobs storage.Store, incarnation, backup string, log *slog.Logger) error {
+	attempt, checkpoint, err := Highest(ctx, blobs)
+	if err == nil {
+		fault.Point("restored.before")
+		err = jobs.AfterRestore(ctx, state.RestoredState{Incarnation: incarnation, From: backup, Attempt: attempt, Checkpoint: checkpoint})
+		fault.Point("restored.after")
+	}
+	if err != nil {
+		return fmt.Errorf("recover from backup %s: %w", backup, err)
+	}
+	if err := FinishRecovery(ctx, jobs, blobs, log); err != nil {
+		return fmt.Errorf("recover from backup %s: %w", backup, err)
+	}
+	return nil
+}
+
+// FinishRecovery completes a Recover that was interrupted by a crash. A new master calls it first; without
+// anything to complete it changes nothing.
+func FinishRecovery(ctx context.Context, jobs *state.Jobs, blobs storage.Store, log *slog.Logger) error {
+	i, err := jobs.Incarnation(ctx)
+	if errors.Is(err, state.ErrNotFound) || err == nil && i.Settled {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	reader := &manifestReader{blobs: blobs, log: log}
+	for after := ""; ; {
+		page, next, err := jobs.Jobs(ctx, state.Live(), after, 500)
+		if err != nil {
+			return err
+		}
+		for _, job := range page {
+			if err := adoptJob(ctx, jobs, reader, job); err != nil {
+				return fmt.Errorf("adopt checkpoints of job %s: %w", job.ID, err)
+			}
+		}
+		if after = next; after == "" {
+			return jobs.Settle(ctx, i.ID)
+		}
+	}
+}
+
+func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job state.Job) error {
+	blobs, log := reader.blobs, reader.log
+	stored, err := OfJob(ctx, blobs, job.ID)
+	if err != nil {
+		return err
+	}
+	rows, err := jobs.Checkpoints(ctx, job.ID, 100000)
+	if err != nil {
+		return err
+	}
+	ofPipeline := map[int][]state.Checkpoint{}
+	for _, c := range rows {
+		ofPipeline[int(c.PipelineID)] = append(ofPipeline[int(c.PipelineID)], c)
+	}
+	if storage.ListingsLag(blobs) {
+		more, err := unlisted(ctx, blobs, job.ID, ofPipeline, stored)
+		if err != nil {
+			return err
+		}
+		stored = append(stored, more...)
+	}
+	found := map[int][]Found{}
+	there := map[string]bool{}
+	for _, s := range stored {
+		there[s.Name] = true
+		if newest, aborted := completed(ofPipeline[s.Pipeline]); s.Checkpoint <= newest || aborted[s.Checkpoint] {
+			continue // too old to matter, so it is not read
+		}
+		f, err := find(ctx, reader, s)
+		if err != nil {
+			return err
+		}
+		found[s.Pipeline] = append(found[s.Pipeline], f)
+	}
+	for pipeline, all := range found {
+		a := Adopt(ofPipeline[pipeline], job.RunID, all)
+		for _, f := range a.Damaged {
+			log.Error("cannot use a checkpoint that is newer than the backup; rows written since the one before it may be duplicated",
+				"job", job.ID, "pipeline", pipeline, "checkpoint", f.Checkpoint, "manifest", f.Name, "error", f.Err)
+		}
+		if a.Take == nil {
+			continue
+		}
+		f := a.Take
+		m := state.Manifest{Name: f.Name, Size: f.Size, Checksum: f.Sum, Inline: f.Bytes}
+		fault.Point("adopt.before")
+		if err := jobs.AdoptCheckpoint(ctx, state.Checkpoint{Key: f.Key(), Kind: f.Kind, RunID: f.RunID, Attempt: f.Attempt, Manifest: m}); err != nil {
+			return err
+		}
+		fault.Point("adopt.after")
+		log.Info("restoring from a checkpoint that is newer than the backup", "job", job.ID, "pipeline", pipeline, "checkpoint", f.Checkpoint)
+	}
+	for pipeline, all := range ofPipeline {
+		warnManifestMissing(log, job.ID, pipeline, all, found[pipeline], there)
+	}
+	return nil
+}
+
+// warnManifestMissing warns if the manifest of a job's newest checkpoint was deleted: the job may have ended
+// after the backup, and now runs again from there.
+func warnManifestMissing(log *slog.Logger, jobID string, pipeline int, rows []state.Checkpoint, newer []Found, there map[string]bool) {
+	newest, _ := completed(rows)
+	for _, c := range rows {
+		if c.ID == newest && c.Status == state.CheckpointCompleted && len(newer) == 0 && !there[c.Manifest.Name] {
+			log.Warn("the manifest of the newest checkpoint was deleted; if the job had ended after the backup, rows written since that checkpoint may be duplicated",
+				"job", jobID, "pipeline", pipeline, "checkpoint", newest)
+		}
+	}
+}
+
+// find reads a manifest and its state blobs. Only a failing storage, or a manifest of a newer version, is
+// returned as an error.
+func find(ctx context.Context, reader *manifestReader, s Object) (Found, error) {
+	var m *Manifest
+	var i Inspection
+	var data []byte
+	err := reader.read(ctx, s.Name, func() (err error) {
+		if m, i, data, err = read(ctx, reader.blobs, s.Name); err == nil {
+			err = verifyStateBlobs(ctx, reader.blobs, m)
+		}
+		return err
+	})
+	f := Found{Object: s, Sum: i.SHA256}
+	var failed *storage.Error
+	switch {
+	case err == nil:
+		f.RunID, f.Kind, f.Size = m.RunID, state.Kind(m.Kind), i.Size
+		if f.Size <= InlineLimit {
+			f.Bytes = data
+		}
+	case errors.As(err, &failed) && !errors.Is(err, storage.ErrNotExist), errors.Is(err, ErrVersion):
+		return f, fmt.Errorf("manifest %s: %w", s.Name, err)
+	default:
+		f.Err = err
+	}
+	return f, nil
+}

@@ -1,0 +1,346 @@
+// Package checkpoint saves a running pipeline so that it can be restored. The Coordinator (coordinator.go)
+// takes checkpoints and commits the sinks' prepared work; start reading at its Run. What to do next is decided
+// by the Protocol (protocol.go), which is pure. manifest.go has what is stored, rows.go finds the checkpoint to
+// restore, and retention.go and sweeper.go delete old ones.
+package checkpoint
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/record"
+	"seikan/storage"
+)
+
+// Ref identifies a manifest in its checkpoint's row.
+type Ref struct {
+	Name   string // in blob storage
+	Size   int64
+	SHA256 string // of the stored bytes, in hex
+	Inline []byte // the stored bytes as well, if they are few
+	// Settled indicates that the manifest lists no commits, so none are left to acknowledge.
+	Settled bool
+}
+
+// InlineLimit is the size in bytes up to which a manifest is also stored in its row.
+const InlineLimit = 32 << 10
+
+// Rows are the checkpoint rows of one pipeline.
+type Rows interface {
+	// Begin returns the next checkpoint number, and acknowledges all commits up to checkpoint acknowledged.
+	Begin(ctx context.Context, kind record.BarrierKind, acknowledged int64) (int64, error)
+	Complete(ctx context.Context, checkpoint int64, ref Ref) error
+	Abort(ctx context.Context, checkpoint int64, reason string) error
+	// Acknowledge records that all commits up to checkpoint are done.
+	Acknowledge(ctx context.Context, checkpoint int64) error
+}
+
+// Tasks is the running pipeline as the coordinator sees it.
+type Tasks interface {
+	Barrier(b record.Barrier)
+	Enumerate(checkpoint int64) Enumeration
+	Complete(checkpoint int64)
+	Commit(ctx context.Context, commits []Commit) error
+	// Committed indicates that the sinks have committed everything up to a checkpoint. Calls come in order, and may skip checkpoints.
+	Committed(checkpoint int64)
+	// Activity describes what a subtask is doing, for warnings that it has not responded.
+	Activity(subtask int) string
+}
+
+// Coordinator takes the checkpoints of one attempt of a pipeline. It carries out what the Protocol decides.
+type Coordinator struct {
+	Config    Config
+	Origin    Manifest // has the identity fields of every manifest
+	Rows      Rows
+	Blobs     storage.Store
+	Tasks     Tasks
+	Log       *slog.Logger
+	Permanent func(error) bool // whether retrying a failed Commit is useless
+	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob; 0:
+	// never.
+	StateBlobLimit int
+	TickOrigin     time.Time // see state.Jobs.TickOrigin; default: the start of Run
+
+	mu       sync.Mutex
+	inbox    []Event
+	wake     chan struct{}
+	started  sync.Once
+	storedMu sync.Mutex
+	refs     map[int64]Ref
+
+	lastReason  string       // why the previous checkpoint failed; only Run uses it
+	uncommitted *CommitAll   // newest commits to make; nil if none are in progress
+	settled     atomic.Int64 // newest checkpoint recorded without commits
+}
+
+func (c *Coordinator) init() {
+	c.started.Do(func() {
+		c.wake = make(chan struct{}, 1)
+		c.refs = map[int64]Ref{}
+	})
+}
+
+// Tell passes an event to the protocol; it never blocks.
+func (c *Coordinator) Tell(e Event) {
+	c.init()
+	c.mu.Lock()
+	c.inbox = append(c.inbox, e)
+	c.mu.Unlock()
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (c *Coordinator) take() []Event {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	mail := c.inbox
+	c.inbox = nil
+	return mail
+}
+
+// Run passes events to the protocol and carries out its decisions until the pipeline has finished or failed, or
+// ctx ends. It returns the kind of the final checkpoint.
+func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
+	c.init()
+	ctx, cancel := context.WithCancel(ctx)
+	var work sync.WaitGroup
+	defer work.Wait()
+	defer cancel()
+	base := time.Now()
+	clock := func() time.Duration { return time.Since(base) }
+	protocol := NewProtocol(c.Config, clock())
+	every, origin := tickEvery(c.Config), cmp.Or(c.TickOrigin, base)
+	untilTick := func() time.Duration { return every - time.Since(origin)%every }
+	tick := time.NewTimer(untilTick())
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return "", ctx.Err()
+		case <-c.wake:
+		case <-tick.C:
+			tick.Reset(untilTick())
+			c.Tell(Tick{})
+			continue
+		}
+		for _, e := range c.take() {
+			for _, d := range protocol.Step(clock(), e) {
+				switch d := d.(type) {
+				case Finish:
+					return d.Kind, nil
+				case Fail:
+					return "", d.Err
+				case Warn:
+					c.warn(d)
+				case Send:
+					c.Tasks.Barrier(d.Barrier)
+					fault.Point("barrier.sent")
+				case Complete:
+					c.lastReason = ""
+					c.Tasks.Complete(d.Checkpoint)
+				case Enumerate:
+					c.Tell(Enumerated{d.Checkpoint, c.Tasks.Enumerate(d.Checkpoint)})
+				case CommitAll:
+					if c.queueCommits(&d) {
+						work.Go(func() { c.commit(ctx) })
+					}
+				default:
+					work.Go(func() { c.act(ctx, d) })
+				}
+			}
+		}
+	}
+}
+
+func tickEvery(cfg Config) time.Duration {
+	every := time.Second
+	for _, d := range []time.Duration{cfg.Interval, cfg.Timeout} {
+		if d > 0 {
+			every = min(every, d/4)
+		}
+	}
+	return max(every, 5*time.Millisecond)
+}
+
+func (c *Coordinator) act(ctx context.Context, d Decision) {
+	switch d := d.(type) {
+	case Allocate:
+		fault.Point("checkpoint.begin.before")
+		id, err := c.Rows.Begin(ctx, d.Kind, d.Acknowledged)
+		fault.Point("checkpoint.begin.after")
+		if err != nil {
+			c.Tell(Failed{Err: fmt.Errorf("begin a %s: %w", d.Kind, err), Try: d.Try})
+			return
+		}
+		c.Tell(Allocated{id, d.Try})
+	case Store:
+		ref, err := c.store(ctx, d)
+		if err != nil {
+			c.Tell(Failed{Checkpoint: d.Manifest.Checkpoint, Err: err})
+			return
+		}
+		c.storedMu.Lock()
+		c.refs[d.Manifest.Checkpoint] = ref
+		c.storedMu.Unlock()
+		c.Tell(Stored{d.Manifest.Checkpoint})
+	case Record:
+		c.storedMu.Lock()
+		ref := c.refs[d.Checkpoint]
+		delete(c.refs, d.Checkpoint)
+		c.storedMu.Unlock()
+		fault.Point("row.complete.before")
+		err := c.Rows.Complete(ctx, d.Checkpoint, ref)
+		fault.Point("row.complete.after")
+		if err != nil {
+			c.Tell(Failed{Checkpoint: d.Checkpoint, Err: fmt.Errorf("record checkpoint %d: %w", d.Checkpoint, err)})
+			return
+		}
+		if ref.Settled {
+			c.settled.Store(d.Checkpoint)
+		}
+		c.Tell(Recorded(d))
+	case Abort:
+		if err := c.Rows.Abort(ctx, d.Checkpoint, d.Reason); err != nil && ctx.Err() == nil {
+			c.Log.Warn("cannot mark checkpoint as aborted", "checkpoint", d.Checkpoint, "error", err)
+		}
+	}
+}
+
+func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
+	if d.Within > 0 {
+		var cancel func()
+		ctx, cancel = context.WithTimeoutCause(ctx, d.Within, fmt.Errorf("no response within %v", d.Within.Round(time.Millisecond)))
+		defer cancel()
+	}
+	m, o := d.Manifest, c.Origin
+	m.JobID, m.RunID, m.Pipeline, m.Attempt, m.Owner, m.Dialect = o.JobID, o.RunID, o.Pipeline, o.Attempt, o.Owner, o.Dialect
+	pieces := StateBlobs{Blobs: c.Blobs, JobID: m.JobID, Pipeline: m.Pipeline, Attempt: m.Attempt, Limit: c.StateBlobLimit}
+	if err := pieces.enumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
+		return Ref{}, err
+	}
+	data, err := m.Encode()
+	if err != nil {
+		return Ref{}, err
+	}
+	name := ManifestName(m)
+	fault.Point("manifest.put.before")
+	_, err = c.Blobs.Put(ctx, name, bytes.NewReader(data))
+	fault.Point("manifest.put.after")
+	if err != nil {
+		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
+			err = fmt.Errorf("%w: %w", cause, err)
+		}
+		return Ref{}, fmt.Errorf("store the manifest of checkpoint %d: %w", m.Checkpoint, err)
+	}
+	sum := sha256.Sum256(data)
+	ref := Ref{Name: name, Size: int64(len(data)), SHA256: hex.EncodeToString(sum[:]), Settled: len(m.Commits) == 0}
+	if len(data) <= InlineLimit {
+		ref.Inline = data
+	}
+	return ref, nil
+}
+
+// ManifestName is the name of a manifest on the storage. Job, pipeline, checkpoint and attempt make it unique,
+// so that nothing is ever overwritten.
+func ManifestName(m *Manifest) string {
+	return fmt.Sprintf("seikan/%s/%d/%012d-%d.manifest", m.JobID, m.Pipeline, m.Checkpoint, m.Attempt)
+}
+
+// queueCommits replaces the commits to make: a newer list contains everything in the earlier ones that is not
+// done. idle says that commit must be started.
+func (c *Coordinator) queueCommits(d *CommitAll) (idle bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	idle = c.uncommitted == nil
+	c.uncommitted = d
+	return idle
+}
+
+// commit retries until all commits are acknowledged, including those of checkpoints recorded in the meantime.
+// It makes one call at a time, always with the newest list, because state blobs of an older one may have been
+// deleted. It gives up if an error is permanent.
+func (c *Coordinator) commit(ctx context.Context) {
+	for wait := firstWait; ; {
+		c.mu.Lock()
+		d := c.uncommitted
+		c.mu.Unlock()
+		err := c.tryCommit(ctx, d)
+		switch {
+		case err == nil:
+			fault.Point("commit.acknowledged")
+			c.Tasks.Committed(d.Checkpoint) // first, because the event may end the pipeline
+			c.Tell(Committed{d.Checkpoint})
+			c.mu.Lock()
+			done := c.uncommitted == d
+			if done {
+				c.uncommitted = nil
+			}
+			c.mu.Unlock()
+			if done {
+				return
+			}
+			wait = firstWait
+			continue
+		case ctx.Err() != nil:
+			return
+		case c.Permanent != nil && c.Permanent(err):
+			c.Tell(Broken{fmt.Errorf("commit of checkpoint %d: %w", d.Checkpoint, err)})
+			return
+		}
+		c.Log.Warn("commit failed; retrying", "checkpoint", d.Checkpoint, "error", err, "retry_in", wait)
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		wait = min(2*wait, 5*time.Second)
+	}
+}
+
+const (
+	firstWait = 100 * time.Millisecond
+	// commitsWithin is how long a commit may take before a warning is logged. It is never canceled, since it
+	// may have much data to move.
+	commitsWithin = time.Minute
+)
+
+func (c *Coordinator) tryCommit(ctx context.Context, d *CommitAll) error {
+	slow := time.AfterFunc(commitsWithin, func() {
+		c.Log.Warn("commit is slow; later checkpoints are committed after it", "checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", commitsWithin)
+	})
+	defer slow.Stop()
+	fault.Point("commit.before")
+	err := c.Tasks.Commit(ctx, d.Commits)
+	fault.Point("commit.after")
+	if err == nil && d.Acknowledge && c.settled.Load() != d.Checkpoint {
+		err = c.Rows.Acknowledge(ctx, d.Checkpoint)
+	}
+	return err
+}
+
+func (c *Coordinator) warn(w Warn) {
+	if len(w.Waiting) == 0 {
+		level := slog.LevelWarn
+		if w.Reason == c.lastReason {
+			level = slog.LevelDebug
+		}
+		c.lastReason = w.Reason
+		c.Log.Log(context.Background(), level, "checkpoint failed", "checkpoint", w.Checkpoint, "reason", w.Reason)
+		return
+	}
+	for _, s := range w.Waiting {
+		c.Log.Warn("checkpoint is waiting for a subtask", "checkpoint", w.Checkpoint, "subtask", s, "activity", c.Tasks.Activity(s), "reason", w.Reason)
+	}
+}

@@ -1,0 +1,285 @@
+package master
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
+)
+
+// pipelineCounters are the counters of one pipeline, either as reported by the tasks of its newest attempt (the
+// coordinator reports those of earlier attempts) or from its last manifest, which is exact.
+type pipelineCounters struct {
+	attempt int64
+	placed  int  // number of tasks in the attempt, 0 until its row is read
+	first   bool // nothing was counted before this attempt, so a partial sum is never a step back
+	tasks   map[rpc.TaskKey]map[string]int64
+	before  map[string]int64 // the sum before this attempt, used until all its tasks have reported; nil if this master does not know it
+	final   map[string]int64
+}
+
+// begin starts counting a new attempt.
+func (t *pipelineCounters) begin(attempt int64) {
+	if t.known() {
+		sum := map[string]int64{}
+		t.addTo(sum)
+		t.before = sum
+	}
+	t.attempt, t.placed, t.first, t.final = attempt, 0, false, nil
+	clear(t.tasks)
+}
+
+func (t *pipelineCounters) complete() bool { return t.placed > 0 && len(t.tasks) >= t.placed }
+
+// known says whether the sum covers all tasks. A new master has heard from only a few at first, and a partial
+// sum would look like a job that started over.
+func (t *pipelineCounters) known() bool {
+	return t.final != nil || t.before != nil || t.first || t.complete()
+}
+
+func (t *pipelineCounters) addTo(sum map[string]int64) {
+	switch {
+	case t.final != nil:
+		add(sum, t.final)
+	case t.before != nil && !t.complete():
+		add(sum, t.before)
+	default:
+		for _, counters := range t.tasks {
+			add(sum, counters)
+		}
+	}
+}
+
+func add(sum, counters map[string]int64) {
+	for k, n := range counters {
+		sum[k] += n
+	}
+}
+
+// jobCounters are the counters of all jobs that run, by job and pipeline.
+type jobCounters struct {
+	*term
+	byJob     map[string]map[int]*pipelineCounters
+	uncounted []finished    // attempts whose counters countFinals has yet to read
+	finishes  chan struct{} // signals that uncounted has grown
+}
+
+func newJobCounters(t *term) *jobCounters {
+	return &jobCounters{term: t, byJob: map[string]map[int]*pipelineCounters{}, finishes: make(chan struct{}, 1)}
+}
+
+// of returns the counters of a pipeline; c.mu is held.
+func (c *jobCounters) of(job string, pipeline int) *pipelineCounters {
+	if c.byJob[job] == nil {
+		c.byJob[job] = map[int]*pipelineCounters{}
+	}
+	t := c.byJob[job][pipeline]
+	if t == nil {
+		t = &pipelineCounters{tasks: map[rpc.TaskKey]map[string]int64{}}
+		c.byJob[job][pipeline] = t
+	}
+	return t
+}
+
+// count stores the counters a task reported; c.mu is held. Counters of an earlier attempt are replaced all at
+// once, because the new coordinator reports them as well.
+func (c *jobCounters) count(report rpc.TaskReport) {
+	t := c.of(report.JobID, report.Pipeline)
+	if report.Attempt < t.attempt {
+		return
+	}
+	if report.Attempt > t.attempt {
+		t.begin(report.Attempt)
+	}
+	t.tasks[report.TaskKey] = maps.Clone(report.Counters)
+}
+
+// expect notes how many tasks each of a job's pipelines has, according to its rows.
+func (c *jobCounters) expect(job string, pipelines map[int]PipelineSnapshot) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, p := range pipelines {
+		if id == 0 { // save modes have no counters
+			continue
+		}
+		t := c.of(job, id)
+		if p.Row.Attempt > t.attempt {
+			t.begin(p.Row.Attempt)
+		}
+		if p.Row.Attempt == t.attempt {
+			t.placed = len(p.Placement)
+			t.first = t.first || t.attempt == 1 && p.Row.Status == state.PipelineCreated
+		}
+	}
+}
+
+// countWithin limits how long manifests are read for their counters, countAtOnce how many are read at the same
+// time.
+const (
+	countWithin = 3 * time.Second
+	countAtOnce = 4
+)
+
+// finished is an attempt of a pipeline that has finished.
+type finished struct {
+	job      string
+	pipeline int
+	attempt  int64
+}
+
+// countLater queues a finished attempt for countFinals.
+func (c *jobCounters) countLater(f finished) {
+	c.mu.Lock()
+	c.uncounted = append(c.uncounted, f)
+	c.mu.Unlock()
+	select {
+	case c.finishes <- struct{}{}:
+	default:
+	}
+}
+
+// countFinals replaces the counters of finished pipelines with those of their manifests, because an earlier
+// master may have received some of the reports. It runs beside the control loop, since the storage may be slow.
+func (c *jobCounters) countFinals(ctx context.Context) error {
+	group, inner := errgroup.WithContext(ctx)
+	group.SetLimit(countAtOnce)
+	for ctx.Err() == nil {
+		c.mu.Lock()
+		all := c.uncounted
+		c.uncounted = nil
+		c.mu.Unlock()
+		for _, f := range all {
+			group.Go(func() error { c.countFinal(inner, f); return nil })
+		}
+		select {
+		case <-ctx.Done():
+		case <-c.finishes:
+		}
+	}
+	return errors.Join(group.Wait(), ctx.Err())
+}
+
+func (c *jobCounters) countFinal(ctx context.Context, f finished) {
+	ctx, cancel := context.WithTimeout(ctx, countWithin)
+	defer cancel()
+	counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, f.job, f.pipeline)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	t := c.of(f.job, f.pipeline)
+	if t.attempt > f.attempt {
+		return
+	}
+	if err != nil { // fall back to what was reported
+		counters = map[string]int64{}
+		t.addTo(counters)
+	}
+	t.attempt, t.final = f.attempt, counters
+}
+
+// sum adds up all pipelines of a job; c.mu is held.
+func (c *jobCounters) sum(job string) map[string]int64 {
+	sum := map[string]int64{}
+	for _, t := range c.byJob[job] {
+		t.addTo(sum)
+	}
+	return sum
+}
+
+// total adds up what the tasks of a job last reported; nil until all of them have reported.
+func (c *jobCounters) total(jobID string) map[string]int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	all := c.byJob[jobID]
+	for _, t := range all {
+		if !t.known() {
+			return nil
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return c.sum(jobID)
+}
+
+// heardOfAll says whether every task of a job has reported to this master.
+func (c *jobCounters) heardOfAll(jobID string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, t := range c.byJob[jobID] {
+		if t.final == nil && !t.complete() {
+			return false
+		}
+	}
+	return true
+}
+
+// reported adds up whatever has been reported, complete or not.
+func (c *jobCounters) reported(jobID string) map[string]int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.sum(jobID)
+}
+
+// final adds up the counters of each pipeline's newest manifest, which are exact, or else what was last reported.
+func (c *jobCounters) final(ctx context.Context, jobID string) map[string]int64 {
+	ctx, cancel := context.WithTimeout(ctx, countWithin) // the control loop waits for this, and the storage may hang
+	defer cancel()
+	ctx = db.Weak(ctx) // this node's own copy is as new as what the control loop has just read
+	sum := map[string]int64{}
+	rows, err := c.jobs.Pipelines(ctx, jobID)
+	if err != nil {
+		return c.reported(jobID)
+	}
+	for _, p := range rows {
+		if p.ID == 0 {
+			continue
+		}
+		counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, jobID, int(p.ID))
+		if err != nil {
+			return c.reported(jobID)
+		}
+		add(sum, counters)
+	}
+	return sum
+}
+
+// Counters returns the total counters of a job, nil until all its tasks have reported to this master. On other
+// nodes the error is ErrNotMaster.
+func (c *Cluster) Counters(jobID string) (map[string]int64, error) {
+	l := c.current()
+	if l == nil {
+		return nil, ErrNotMaster
+	}
+	return l.counters.total(jobID), nil
+}
+
+// Progress returns the counters of each of a job's pipelines, as far as they are known, ordered by ID. On other
+// nodes the error is ErrNotMaster.
+func (c *Cluster) Progress(jobID string) ([]PipelineProgress, error) {
+	l := c.current()
+	if l == nil {
+		return nil, ErrNotMaster
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var out []PipelineProgress
+	for _, id := range slices.Sorted(maps.Keys(l.counters.byJob[jobID])) {
+		t, m := l.counters.byJob[jobID][id], map[string]int64{}
+		if !t.known() {
+			continue
+		}
+		t.addTo(m)
+		out = append(out, PipelineProgress{ID: id, Running: t.final == nil, Read: task.Sum(m, "SourceReceivedCount"),
+			ReadBytes: task.Sum(m, "SourceReceivedBytes"), Written: task.Sum(m, "SinkWriteCount")})
+	}
+	return out, nil
+}

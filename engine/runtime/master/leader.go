@@ -1,0 +1,245 @@
+// Package master decides where and when jobs run. Start reading at leadership.step in this file, the
+// control loop of the cluster's leader. Each step
+//
+//   - takes a snapshot of the stored rows and of what the workers reported (statecache.go),
+//   - publishes the tasks that each worker should run, with a new generation (DesiredTasks),
+//   - decides what to do next for each job (Decide in decide.go, which is pure),
+//   - and carries it out (actions.go).
+//
+// Between full steps, it leaves out the jobs that just run (steady.go).
+//
+// Workers connect in session.go: they report their tasks, and each answer renews their lease (lease.go).
+// pipeline.go has the rules for one pipeline, placement.go and capacity.go choose its nodes, stop.go ends a job,
+// retry.go, outage.go, crashes.go and timelimits.go say when to retry and to give up. local.go runs
+// a job without a cluster.
+package master
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/plan"
+	"seikan/storage"
+)
+
+// Cluster is the master of a cluster. Its control loop runs while its node is the Raft leader.
+type Cluster struct {
+	Jobs  *state.Jobs // writes go through this node's own store only
+	Blobs storage.Store
+	// Plan builds a job's plan from its row.
+	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
+	// Missing says what a job needs that this node does not have, "" if nothing; may be nil.
+	Missing func(jobID string) string
+	// Outlasts reports whether a job is retried for as long as its errors are not permanent, instead of job.retry.times; may be nil.
+	Outlasts func(ctx context.Context, jobID string) (bool, error)
+
+	Node  string // this node's ID
+	Lease time.Duration
+	Wait  bool // job-schedule-strategy WAIT
+	// LogStatsEvery is how often the numbers of jobs and tasks are logged, 0 for never.
+	LogStatsEvery time.Duration
+	Log           *slog.Logger
+
+	mu         sync.Mutex
+	leadership *leadership
+}
+
+// leadership is the state of one term as master. All of it is rebuilt from rows and reports by the next master.
+type leadership struct {
+	*term
+	workers      *workers          // their sessions, reports and desired tasks
+	planner      *planner          // makes plans beside the control loop
+	counters     *jobCounters      // as reported by tasks
+	cache        *stateCache       // decoded rows
+	inDoubt      inDoubt           // placements whose write got no answer
+	lastSnapshot Snapshot          // of the newest step
+	allJobs      []JobSnapshot     // of the newest full step
+	waiting      map[string]string // why each waiting job waits
+	waitingLog   waitingLog        // used by the control loop only
+	progressed   atomic.Int64      // nanoseconds since began, when the control loop last made progress
+	jobEnded     chan struct{}     // a job has ended, so its checkpoints can be deleted
+}
+
+// ErrNotMaster indicates that this node is not, or no longer, the master.
+var ErrNotMaster = errors.New("this node is not the master")
+
+// Run takes the next epoch and runs the control loop until ctx ends. The caller ends ctx when the node is no
+// longer the Raft leader; before that, a deposed master notices by its refused writes.
+func (c *Cluster) Run(ctx context.Context) error {
+	fault.Point("epoch.before")
+	epoch, err := c.Jobs.TakeEpoch(ctx, c.Node)
+	fault.Point("epoch.after")
+	if err != nil {
+		return fmt.Errorf("take over as master: %w", err)
+	}
+	l := newLeadership(c, c.Jobs.InEpoch(epoch), epoch)
+	c.mu.Lock()
+	c.leadership = l
+	c.mu.Unlock()
+	c.Log.Info("this node is the master", "epoch", epoch)
+	defer func() {
+		c.mu.Lock()
+		c.leadership = nil
+		c.mu.Unlock()
+		close(l.ended)
+	}()
+	group, inner := errgroup.WithContext(ctx)
+	group.Go(func() error { return l.loop(inner) })
+	group.Go(func() error { return l.workers.renewLeases(inner) })
+	group.Go(func() error { return l.sweep(inner) })
+	group.Go(func() error { return l.counters.countFinals(inner) })
+	group.Go(func() error { return l.logStats(inner) })
+	return group.Wait()
+}
+
+// pollInterval is how often rows are read without being woken, busyPollInterval the limit with many
+// jobs, idlePollInterval the pace without jobs: submitting one wakes the master.
+const (
+	pollInterval     = 250 * time.Millisecond
+	busyPollInterval = 2 * time.Second
+	idlePollInterval = time.Second
+)
+
+// loop repeats step, at once while there is something to do, until ctx ends or another node is the master.
+func (l *leadership) loop(ctx context.Context) error {
+	failing := outage.Log{To: l.cluster.Log, Tolerate: 1, What: "reconcile failed; retrying"}
+	var nextFull time.Time
+	for {
+		l.markProgress()
+		if l.nodesChanged.Swap(false) || time.Until(nextFull) <= 0 {
+			l.cache.steady = nil
+		}
+		before := l.cache.steady
+		acted, err := l.step(ctx)
+		if err != nil || l.cache.steady != before {
+			nextFull = time.Now().Add(fullStepEvery(len(l.allJobs), err))
+		}
+		if !errors.Is(err, state.ErrDeposed) {
+			failing.Note(ctx, err)
+		}
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case errors.Is(err, state.ErrDeposed):
+			return err
+		case err == nil && acted:
+			continue
+		}
+
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-l.wake:
+		case <-time.After(time.Until(nextFull)):
+		}
+	}
+}
+
+// fullStepEvery keeps the loop's share of a core about the same as jobs are added.
+func fullStepEvery(jobs int, lastStep error) time.Duration {
+	if jobs == 0 && lastStep == nil {
+		return idlePollInterval
+	}
+	return min(max(pollInterval, time.Duration(jobs)*time.Millisecond), busyPollInterval)
+}
+
+// step takes a snapshot, decides, publishes the desired tasks, and carries out the actions.
+func (l *leadership) step(ctx context.Context) (acted bool, err error) {
+	s, err := l.snapshot(ctx)
+	if err != nil {
+		return false, err
+	}
+	l.markProgress()
+	actions := Decide(s)
+	if l.cache.steady == nil {
+		l.cache.steady, s = splitSteady(s, actions, l.cache.known)
+	}
+	l.workers.unsteady.Store(len(s.Jobs) > 0)
+	l.workers.publish(l.cache.steady.desiredWith(s), Paths(s))
+	return l.act(ctx, actions)
+}
+
+func (l *leadership) markProgress() { l.progressed.Store(int64(l.now())) }
+
+// SinceLastStep returns how long ago the control loop last made progress; false if this node is not the master.
+// It blocks while a lock that the loop needs is held.
+func (c *Cluster) SinceLastStep() (ago time.Duration, leading bool) {
+	l := c.current()
+	if l == nil {
+		return 0, false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.now() - time.Duration(l.progressed.Load()), true
+}
+
+func (c *Cluster) current() *leadership {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.leadership
+}
+
+// Wake makes the control loop run soon.
+func (c *Cluster) Wake() {
+	if l := c.current(); l != nil {
+		l.wakeUp()
+	}
+}
+
+// Waiting returns the reason why each waiting job waits, by job ID. On other nodes the error is ErrNotMaster.
+func (c *Cluster) Waiting() (map[string]string, error) {
+	l := c.current()
+	if l == nil {
+		return nil, ErrNotMaster
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.waiting), nil
+}
+
+// term is what all parts of a leadership share.
+type term struct {
+	cluster      *Cluster
+	jobs         *state.Jobs // writes are fenced by epoch
+	epoch        int64
+	began        time.Time
+	wake         chan struct{}
+	nodesChanged atomic.Bool   // or their tasks, since the last step
+	ended        chan struct{} // closed when the leadership has ended
+	mu           sync.Mutex    // guards the state of all parts
+}
+
+func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
+	t := &term{cluster: c, jobs: jobs, epoch: epoch, began: time.Now(), wake: make(chan struct{}, 1), ended: make(chan struct{})}
+	counters := newJobCounters(t)
+	return &leadership{term: t, workers: newWorkers(t, counters), planner: newPlanner(t), counters: counters, cache: newStateCache(jobs),
+		inDoubt: inDoubt{}, waiting: map[string]string{}, waitingLog: waitingLog{}, jobEnded: make(chan struct{}, 1)}
+}
+
+// now is the time since the leadership began.
+func (t *term) now() time.Duration { return time.Since(t.began) }
+
+// wakeForNode makes the control loop take a full step soon.
+func (t *term) wakeForNode() {
+	t.nodesChanged.Store(true)
+	t.wakeUp()
+}
+
+// wakeUp makes the control loop run soon.
+func (t *term) wakeUp() {
+	select {
+	case t.wake <- struct{}{}:
+	default:
+	}
+}

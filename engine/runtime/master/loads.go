@@ -1,0 +1,331 @@
+package master
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/rpc"
+)
+
+// Sample is what the vertices of a job did in SampleEvery.
+type Sample struct {
+	Begin    time.Time
+	Vertices []VertexSample // ordered by ID
+}
+
+// VertexSample adds up the subtasks of a vertex. Times and rows are those of the sample alone, Queue and QueueLimit those at its
+// end, and Lag is the greatest.
+type VertexSample struct {
+	rpc.Load
+	Subtasks int
+}
+
+// SampleEvery is the length of a Sample.
+const SampleEvery = 5 * time.Second
+
+const (
+	keptSamples   = 120             // of a job: 10 minutes
+	keptVertices  = 200_000         // in the samples of all jobs, some 20 MB; with more, each job keeps fewer samples
+	liveWindow    = 5 * time.Second // over which Live and Rates take the mean
+	silentTooLong = 15 * time.Second
+)
+
+// loads are the loads that subtasks have reported: those of the last seconds for each subtask, and Samples for each job.
+type loads struct {
+	now      func() time.Time
+	mu       sync.Mutex
+	jobs     map[string]*jobLoad
+	vertices int // in the samples of all jobs
+}
+
+type jobLoad struct {
+	tasks   map[rpc.TaskKey]*taskLoad // of the newest attempt of each pipeline
+	samples []Sample
+	pending map[int]rpc.Progress // from the coordinator of each pipeline
+}
+
+type taskLoad struct {
+	node     string
+	heard    time.Time
+	reports  [][]rpc.Load // the newest last, the first about liveWindow before it
+	sample   time.Time    // to which it contributed last
+	rows     []rowRate    // by vertex
+	progress *rpc.Progress
+}
+
+// rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between reports.
+type rowRate struct{ before, last rpc.Load }
+
+func (r *rowRate) add(l rpc.Load) {
+	if l.RowsOut != r.last.RowsOut {
+		r.before, r.last = r.last, l
+	}
+}
+
+// perSecond returns the rate between first and now. If a vertex that is not idle has had too few new rows in this time, it is the rate of
+// its newest rows, which falls while no more come.
+func (r *rowRate) perSecond(first, now rpc.Load) float64 {
+	rows, us := now.RowsOut-first.RowsOut, now.Elapsed-first.Elapsed
+	worked := now.Busy - first.Busy + now.Backpressured - first.Backpressured
+	if r.before.Elapsed <= first.Elapsed && 2*worked > us {
+		rows, us = r.last.RowsOut-r.before.RowsOut, max(r.last.Elapsed-r.before.Elapsed, now.Elapsed-r.last.Elapsed)
+	}
+	return float64(rows) / float64(max(us, 1)) * 1e6
+}
+
+func newLoads(now func() time.Time) *loads { return &loads{now: now, jobs: map[string]*jobLoad{}} }
+
+// report takes a subtask's report; without Load it says only that the subtask runs.
+func (l *loads) report(node string, r rpc.TaskReport) {
+	if r.Role != rpc.Subtask {
+		l.reportPending(r)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	j := l.jobs[r.JobID]
+	if r.State != rpc.Running {
+		if j != nil {
+			delete(j.tasks, r.TaskKey)
+		}
+		return
+	}
+	if j == nil {
+		j = &jobLoad{tasks: map[rpc.TaskKey]*taskLoad{}, pending: map[int]rpc.Progress{}}
+		l.jobs[r.JobID] = j
+	}
+	t := j.tasks[r.TaskKey]
+	if t == nil {
+		if j.outdated(r.TaskKey) {
+			return
+		}
+		t = &taskLoad{}
+		j.tasks[r.TaskKey] = t
+	}
+	t.node = node
+	if len(r.Load) == 0 {
+		return
+	}
+	t.heard, t.progress = l.now(), r.Progress
+	if before := t.add(r.Load); before != nil {
+		l.sample(j, t, before, r.Load)
+	}
+}
+
+// outdated says whether a newer attempt of the task's pipeline is known. Tasks of older ones are forgotten.
+func (j *jobLoad) outdated(key rpc.TaskKey) bool {
+	for other := range j.tasks {
+		if other.Pipeline == key.Pipeline && other.Attempt > key.Attempt {
+			return true
+		}
+	}
+	maps.DeleteFunc(j.tasks, func(other rpc.TaskKey, _ *taskLoad) bool {
+		return other.Pipeline == key.Pipeline && other.Attempt < key.Attempt
+	})
+	return false
+}
+
+// add keeps a report and returns the one before it. A subtask that has just started begins from zero; what an older one did before
+// the first report to this master is unknown.
+func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
+	if n := len(t.reports); n > 0 {
+		before = t.reports[n-1]
+		if len(before) != len(now) || before[0].Elapsed > now[0].Elapsed {
+			t.reports, t.rows, before = nil, nil, nil
+		}
+	}
+	if len(t.reports) == 0 && elapsed(now) <= liveWindow {
+		before = make([]rpc.Load, len(now))
+		t.reports = append(t.reports, before)
+	}
+	if t.rows == nil {
+		t.rows = make([]rowRate, len(now))
+		for i := range now {
+			if t.rows[i].last = now[i]; before != nil {
+				t.rows[i].last = before[i]
+			}
+			t.rows[i].before = t.rows[i].last
+		}
+	}
+	for i := range now {
+		t.rows[i].add(now[i])
+	}
+	t.reports = append(t.reports, now)
+	for len(t.reports) > 2 && elapsed(now)-elapsed(t.reports[1]) >= liveWindow {
+		t.reports = slices.Delete(t.reports, 0, 1)
+	}
+	return before
+}
+
+func elapsed(l []rpc.Load) time.Duration { return time.Duration(l[0].Elapsed) * time.Microsecond }
+
+// sample adds what a subtask did between two reports to the job's present sample.
+func (l *loads) sample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
+	begin := l.now().Truncate(SampleEvery)
+	if n := len(j.samples); n == 0 || !j.samples[n-1].Begin.Equal(begin) {
+		j.samples = append(j.samples, Sample{Begin: begin})
+		// At most two at once, so that all jobs keep about as many.
+		for range 2 {
+			if len(j.samples) > keptSamples || l.vertices > keptVertices && len(j.samples) > 2 {
+				l.vertices -= len(j.samples[0].Vertices)
+				j.samples = slices.Delete(j.samples, 0, 1)
+			}
+		}
+	}
+	s := &j.samples[len(j.samples)-1]
+	first := !t.sample.Equal(begin)
+	t.sample = begin
+	for i, n := range now {
+		at, found := slices.BinarySearchFunc(s.Vertices, n.Vertex, func(v VertexSample, id int) int { return v.Vertex - id })
+		if !found {
+			s.Vertices = slices.Insert(s.Vertices, at, VertexSample{Load: rpc.Load{Vertex: n.Vertex, Lag: -1}})
+			l.vertices++
+		}
+		v, b := &s.Vertices[at], before[i]
+		if first {
+			v.Subtasks++
+			b.Queue, b.QueueLimit, b.QueueRows = 0, 0, 0
+		}
+		v.Busy += n.Busy - b.Busy
+		v.Backpressured += n.Backpressured - b.Backpressured
+		v.Blocking += n.Blocking - b.Blocking
+		v.Elapsed += n.Elapsed - b.Elapsed
+		v.RowsIn += n.RowsIn - b.RowsIn
+		v.RowsOut += n.RowsOut - b.RowsOut
+		v.Queue += n.Queue - b.Queue
+		v.QueueLimit += n.QueueLimit - b.QueueLimit
+		v.QueueRows += n.QueueRows - b.QueueRows
+		if isSink(n) {
+			v.Lag = max(v.Lag, n.Lag)
+		}
+	}
+}
+
+func isSink(l rpc.Load) bool { return l.QueueLimit > 0 }
+
+// keep forgets all jobs but these.
+func (l *loads) keep(running func(jobID string) bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id := range l.jobs {
+		if !running(id) {
+			l.drop(id)
+		}
+	}
+}
+
+// forget forgets a job.
+func (l *loads) forget(jobID string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.drop(jobID)
+}
+
+func (l *loads) drop(jobID string) { // l.mu is held
+	if j := l.jobs[jobID]; j != nil {
+		for _, s := range j.samples {
+			l.vertices -= len(s.Vertices)
+		}
+		delete(l.jobs, jobID)
+	}
+}
+
+func (l *loads) samples(jobID string) []Sample {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	j := l.jobs[jobID]
+	if j == nil {
+		return nil
+	}
+	out := slices.Clone(j.samples)
+	for i := range out {
+		out[i].Vertices = slices.Clone(out[i].Vertices)
+	}
+	return out
+}
+
+func (l *loads) live(jobID string) *Live {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	j := l.jobs[jobID]
+	if j == nil || len(j.tasks) == 0 {
+		return nil
+	}
+	out := &Live{At: l.now(), Progress: j.progress(l.now())}
+	for key, t := range j.tasks {
+		out.Tasks = append(out.Tasks, LiveTask{TaskKey: key, Node: t.node, Vertices: t.live(out.At)})
+	}
+	slices.SortFunc(out.Tasks, func(a, b LiveTask) int {
+		return cmp.Or(a.Pipeline-b.Pipeline, a.Subtask-b.Subtask)
+	})
+	return out
+}
+
+// live returns the means since the oldest report, nothing while they are unknown.
+func (t *taskLoad) live(at time.Time) []LiveVertex {
+	out := []LiveVertex{}
+	if len(t.reports) < 2 || at.Sub(t.heard) > silentTooLong {
+		return out
+	}
+	first, last := t.reports[0], t.reports[len(t.reports)-1]
+	us := float64(last[0].Elapsed - first[0].Elapsed)
+	if us <= 0 {
+		return out
+	}
+	share := func(part int64) float64 { return min(1, max(0, float64(part)/us)) }
+	for i, n := range last {
+		b := first[i]
+		v := LiveVertex{Vertex: n.Vertex, RowsIn: n.RowsIn, RowsOut: n.RowsOut, RowsPerS: t.rows[i].perSecond(b, n),
+			BusyRatio: share(n.Busy - b.Busy), BackpressuredRatio: share(n.Backpressured - b.Backpressured), QueueFillRatio: -1, LagMS: -1}
+		if isSink(n) {
+			v.QueueFillRatio, v.LagMS = min(1, float64(n.Queue)/float64(n.QueueLimit)), n.Lag
+		}
+		out = append(out, v)
+	}
+	return out
+}
+
+// rates adds up the subtasks of each job. A job is left out if the load of a subtask is unknown, because a part would look like a
+// slow job.
+func (l *loads) rates() map[string]JobRate {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	at, out := l.now(), map[string]JobRate{}
+	for id, j := range l.jobs {
+		if r, known := j.rate(at); known {
+			out[id] = r
+		}
+	}
+	return out
+}
+
+func (j *jobLoad) rate(at time.Time) (JobRate, bool) {
+	r := JobRate{LagMS: -1}
+	for _, t := range j.tasks {
+		vertices := t.live(at)
+		if len(vertices) == 0 {
+			return r, false
+		}
+		r.SourceRowsPerS += vertices[0].RowsPerS
+		for _, v := range vertices {
+			if v.QueueFillRatio >= 0 {
+				r.SinkRowsPerS += v.RowsPerS
+				r.LagMS = max(r.LagMS, v.LagMS)
+			}
+		}
+		for _, l := range t.reports[len(t.reports)-1] {
+			r.StalledMS = max(r.StalledMS, l.Stalled)
+			if r.Log == (plugin.RetainedLog{}) || l.Log.Used(r.LagMS) > r.Log.Used(r.LagMS) {
+				r.Log = l.Log
+			}
+		}
+	}
+	for _, p := range j.pending {
+		r.LagMS = max(r.LagMS, p.Unread)
+	}
+	return r, len(j.tasks) > 0
+}

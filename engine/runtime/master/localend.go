@@ -1,0 +1,135 @@
+package master
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/task"
+)
+
+// endTimeout limits how long the end of a job waits for its sinks, and then for the state.
+const endTimeout = 30 * time.Second
+
+// stopTimeout is how long a canceled attempt may take to stop. Its plugins are interrupted before that.
+const stopTimeout = 15 * time.Second
+
+// abandonIfStuck waits for work, but at most for grace after ctx has ended. As on a cluster, the next attempt fences abandoned work.
+func abandonIfStuck[T any](ctx context.Context, grace time.Duration, work func(context.Context) (T, error)) (none T, _ error) {
+	var result T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = work(ctx)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return result, err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-done:
+		return result, err
+	case <-time.After(grace):
+		return none, fmt.Errorf("a server does not respond, so staged data may remain until the job is restored: %w", ctx.Err())
+	}
+}
+
+// end commits uncommitted work of recorded checkpoints, then records how the job ended.
+func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (Outcome, error) {
+	ctx = context.WithoutCancel(ctx) // the row must be written even when the user cancels
+	out := Outcome{Counters: r.Counters(), Err: cause}
+	out.Dirty = task.Sum(out.Counters, "DirtyCount")
+	message := ""
+	if cause != nil {
+		message = cause.Error()
+	}
+	suspended := errors.As(cause, new(*SuspendedError))
+	var err error
+	if !suspended { // else the process must end soon, the sinks may be unreachable, and the restore settles
+		err = r.settle(ctx, status)
+	}
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	switch {
+	case err != nil && status == state.Canceled:
+		status, message, out.Err = state.Failed, err.Error(), err
+	case err != nil: // the job's own error matters more; a restore settles again
+		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
+	}
+	if status == state.Failed && !suspended {
+		if left := r.published(ctx); left != "" {
+			message += left
+			out.Err = fmt.Errorf("%w%s", out.Err, left)
+		}
+	}
+	metrics, err := json.Marshal(out.Counters)
+	if err != nil {
+		return out, fmt.Errorf("encode the job's counters: %w", err)
+	}
+	for _, s := range wayTo(status) {
+		if _, err := r.local.Jobs.SetStatus(ctx, r.job.ID, nil, s); err != nil && !errors.Is(err, state.ErrConflict) {
+			return out, err
+		}
+	}
+	fault.Point("job.finish.before")
+	if out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics)); err != nil {
+		return out, err
+	}
+	if status == state.Finished && r.finishing {
+		r.releaseSources(ctx)
+	}
+	if status == state.Finished || status == state.Canceled {
+		retention := checkpoint.Retention{Jobs: r.local.Jobs, Blobs: r.local.Blobs, Log: r.local.Log}
+		retention.DropAll(ctx, r.job.ID, status)
+	}
+	return out, nil
+}
+
+// wayTo returns the transient status that precedes an end; the job may already have it.
+func wayTo(s state.Status) []state.Status {
+	switch s {
+	case state.Failed:
+		return []state.Status{state.Failing}
+	case state.Canceled:
+		return []state.Status{state.Canceling}
+	case state.SavepointDone:
+		return []state.Status{state.DoingSavepoint}
+	}
+	return nil
+}
+
+// settle commits the uncommitted work of each pipeline's newest checkpoint and clears everything else that is
+// staged, for a job that ends before its work does.
+func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
+	if status != state.Canceled && status != state.Failed {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	for _, p := range r.plan.Pipelines {
+		row, err := r.local.Jobs.StartAttempt(ctx, r.job.ID, int64(p.ID))
+		if err != nil {
+			return err
+		}
+		cfg, err := r.coordinator(ctx, p, row.Attempt, true, r.local.Log)
+		if err != nil {
+			return err
+		}
+		h := task.NewPipelineCoordinator(cfg)
+		settle := func(ctx context.Context) (any, error) { return nil, errors.Join(h.Settle(ctx), h.Close()) }
+		if _, err := abandonIfStuck(ctx, time.Second, settle); err != nil {
+			return err
+		}
+		if status == state.Canceled {
+			r.local.environment().Release(ctx, cfg)
+		}
+	}
+	return nil
+}

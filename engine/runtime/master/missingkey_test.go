@@ -1,0 +1,78 @@
+package master
+
+import (
+	"testing"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/record"
+	"seikan/engine/runtime/rpc"
+)
+
+// TestSavepointOfAJobWithAMissingKeyTimesOut (P5).
+func TestSavepointOfAJobWithAMissingKeyTimesOut(t *testing.T) {
+	t.Parallel()
+	lacks := func(ago time.Duration) func(*JobSnapshot) {
+		return func(j *JobSnapshot) { j.Missing, j.Since = "the key is missing", time.Hour-ago }
+	}
+	facts().node("a").job("1", state.DoingSavepoint, lacks(time.Minute)).want(t, "1 holds: the key is missing")
+	facts().node("a").job("1", state.DoingSavepoint, lacks(savepointWithin+time.Second)).
+		want(t, "1 holds: the key is missing\n1 is FAILING within 1m30s the savepoint took longer than 10m0s; restore the job from its latest checkpoint (-r)")
+	facts().node("a").job("1", state.Running, lacks(time.Hour)).want(t, "1 holds: the key is missing")
+}
+
+// Its running tasks continue and are managed, only nothing is started. (Invariant 10)
+func TestJobWithAMissingKeyCanBeStopped(t *testing.T) {
+	t.Parallel()
+	lacks := func(d state.Desired) func(*JobSnapshot) {
+		return func(j *JobSnapshot) { j.Missing, j.Job.Desired = "the key is missing", d }
+	}
+	unplanned := func(j *JobSnapshot) { j.Summary, j.Since = nil, 0 }
+	facts().node("a").job("1", state.Initializing, lacks(state.WantRun), unplanned).want(t, "1 holds: the key is missing")
+	facts().node("a").job("1", state.Initializing, lacks(state.WantStop), unplanned).want(t, "1 is CANCELING within 2m0s")
+	for _, s := range []state.Status{state.Pending, state.Running} {
+		facts().node("a").job("1", s, lacks(state.WantRun)).want(t, "1 holds: the key is missing")
+		facts().node("a").job("1", s, lacks(state.WantCancel)).want(t, "1 is CANCELING within 2m0s")
+	}
+	for _, d := range []state.Desired{state.WantSavepoint, state.WantStop} {
+		facts().node("a").job("1", state.Pending, lacks(d)).want(t, "1 is CANCELING within 2m0s")
+		facts().node("a").job("1", state.Running, lacks(d)).want(t, "1 is DOING_SAVEPOINT within 10m0s")
+	}
+	runs := func(s state.Status) *table {
+		return facts().node("a").node("b").job("1", s, lacks(state.WantSavepoint), placed(state.PipelineRunning, time.Minute))
+	}
+	runs(state.DoingSavepoint).says("1", "head", rpc.Finished, func(r *rpc.TaskReport) { r.Kind = record.Savepoint }).want(t, "1/1 is FINISHED:")
+	runs(state.DoingSavepoint).says("1", "head", rpc.Failed, func(r *rpc.TaskReport) { r.Error = "broken" }).want(t, "1/1 is FAILED: broken FAILURE")
+	facts().node("a").node("b").job("1", state.Running, lacks(state.WantRun), placed(state.PipelineFailed, time.Minute)).want(t, "1 holds: the key is missing")
+	facts().node("a").node("b").job("1", state.Canceling, lacks(state.WantCancel), placed(state.PipelineFailed, time.Minute)).want(t, "1/1 begins on a:5801")
+}
+
+// Else a job that has waited would fail at once.
+func TestPlanTimeoutStartsOnceNothingIsMissing(t *testing.T) {
+	t.Parallel()
+	c, _ := leading(t)
+	if _, err := c.Jobs.CreateJob(t.Context(), state.Submit{ID: "1", Name: "n", Mode: "BATCH", Text: "{}", TextFormat: "json"}, "op"); err != nil {
+		t.Fatal(err)
+	}
+	lacking := ""
+	c.Missing = func(string) string { return lacking }
+	r := newLeadership(c, c.Jobs, 0)
+	steps := []struct {
+		lacking, want string
+		then          time.Duration
+	}{
+		{"the key is missing", "1 holds: the key is missing", time.Hour},
+		{"the key is missing", "1 holds: the key is missing", planWithin},
+		{"", "1 is planned", 2 * planWithin},
+		{"", "1 is FAILING within 1m30s planning took longer than 2m0s: a source or sink does not respond", 0},
+	}
+	for _, s := range steps {
+		lacking = s.lacking
+		f, err := r.snapshot(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		(&table{f}).want(t, s.want)
+		r.began = r.began.Add(-s.then)
+	}
+}

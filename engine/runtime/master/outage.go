@@ -1,0 +1,82 @@
+package master
+
+import (
+	"context"
+	"math"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/runtime/task"
+)
+
+// retrying begins the reason why a job waits that outlasts outages. See Cluster.Outlasts.
+const retrying = "retrying until this error is resolved: "
+
+// IsRetrying reports whether a job waits, for this reason, until an error is resolved.
+func IsRetrying(reason string) bool { return strings.HasPrefix(reason, retrying) }
+
+func retryingAfter(message string) string {
+	line, _, _ := strings.Cut(message, "\n")
+	return retrying + line
+}
+
+// retryOf returns the retries of a failed pipeline. They have no limit if its job outlasts outages, unless the job was told to stop or
+// keeps panicking.
+func retryOf(j JobSnapshot, f PipelineSnapshot) restartPolicy {
+	r := j.Summary.retry()
+	endless := f.Outlasts && j.Job.Desired == state.WantRun && f.Failures.Panics <= r.times
+	if endless && f.Failures.Failures > r.times {
+		return restartPolicy{times: math.MaxInt64, wait: max(r.wait, leastEndlessWait)}
+	}
+	return r
+}
+
+// leastEndlessWait makes a job back off even if its job.retry.interval.seconds is 0.
+const leastEndlessWait = 250 * time.Millisecond
+
+func (t *term) outlasts(ctx context.Context, jobID string) (bool, error) {
+	if t.cluster.Outlasts == nil {
+		return false, nil
+	}
+	return t.cluster.Outlasts(ctx, jobID)
+}
+
+// observeFailure adds to the status of an attempt that has ended early what decides about the next one.
+func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p state.Pipeline, r restartPolicy) (err error) {
+	s.failures, err = l.jobs.FailureHistory(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
+	if err != nil || s.failures.Failures == 0 || p.Permanent {
+		return err
+	}
+	s.outlasts, err = l.outlasts(ctx, p.JobID)
+	if s.outlasts && s.failures.Last == state.ReasonFailure {
+		s.outage = retryingAfter(p.Error)
+	}
+	return err
+}
+
+// planRetry is the backoff of planning, before the job's own interval is known.
+var planRetry = restartPolicy{wait: 3 * time.Second}
+
+// waitsOut reports whether a job whose planning has failed is planned again, and records the failure if so.
+func (p *planner) waitsOut(ctx context.Context, jobID string, cause error) bool {
+	if cause == nil || retry.IsPermanent(cause) {
+		return false
+	}
+	details := task.Describe(cause)
+	if details.Stack != "" {
+		return false
+	}
+	outlasts, err := p.outlasts(ctx, jobID)
+	if err == nil && !outlasts {
+		return false
+	}
+	if err == nil {
+		err = p.jobs.AddFailure(ctx, jobID, cause.Error(), *details)
+	}
+	if err != nil && ctx.Err() == nil { // the next failure decides
+		p.cluster.Log.Warn("cannot record that planning has failed; retrying", "job", jobID, "error", err)
+	}
+	return true
+}

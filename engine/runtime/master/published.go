@@ -1,0 +1,152 @@
+package master
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/task"
+)
+
+// Rerun is what happens to the rows of a failed job that are in its targets when the job is submitted again. The worst
+// of several sinks counts.
+type Rerun string
+
+const (
+	rerunHarmless Rerun = ""        // nothing is stored, or rows are overwritten by their key
+	rerunReplaces Rerun = "replace" // a save mode replaces them
+	rerunDoubles  Rerun = "double"  // they are added again, but not if the job is resumed
+	rerunRepeats  Rerun = "repeat"  // they are added again in either case, as far as they are newer than the checkpoint
+)
+
+// rerunOf also reports whether rows get into a target before their checkpoint.
+func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
+	rank := map[Rerun]int{rerunHarmless: 0, rerunReplaces: 1, rerunDoubles: 2, rerunRepeats: 3}
+	for _, s := range p.Sinks {
+		for _, t := range s.Tables {
+			if _, stores := t.Sink.(plugin.TablePreparer); !stores {
+				continue
+			}
+			this := rerunDoubles
+			switch r, ok := t.Sink.(plugin.DataReplacer); {
+			case ok && len(r.Replaces(context.Background())) > 0:
+				this = rerunReplaces
+			case s.Overwrites:
+				this = rerunHarmless
+			case s.Guarantee == plugin.AtLeastOnce:
+				this = rerunRepeats
+			}
+			direct = direct || s.Guarantee != plugin.TwoPhaseCommit && this != rerunReplaces // what replaces old rows is staged
+			if rank[this] > rank[worst] {
+				worst = this
+			}
+		}
+	}
+	return worst, direct
+}
+
+// AddsAgain reports whether a new run of a job that has finished adds the same rows a second time.
+func AddsAgain(p *plan.Plan) bool {
+	return !p.Env.Streaming && slices.ContainsFunc(p.Pipelines, func(p *plan.Pipeline) bool {
+		worst, _ := rerunOf(p)
+		return !p.Source.Source.Traits().OnlyNew && (worst == rerunDoubles || worst == rerunRepeats)
+	})
+}
+
+// published is what a failed pipeline has left in its targets.
+type published struct {
+	rows  int64
+	rerun Rerun
+}
+
+// remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them.
+func remark(jobID string, all []published) string {
+	var rows int64
+	rank := map[Rerun]int{}
+	for _, p := range all {
+		if p.rows > 0 && p.rerun != rerunHarmless {
+			rows += p.rows
+			rank[p.rerun]++
+		}
+	}
+	noun, them := "rows are", "them"
+	if rows == 1 {
+		noun, them = "row is", "it"
+	}
+	text := fmt.Sprintf("\n%d %s already in the target. ", rows, noun)
+	switch {
+	case rows == 0:
+		return ""
+	case rank[rerunRepeats] > 0:
+		return text + fmt.Sprintf("Running the job again adds %s again: delete %s first", them, them)
+	case rank[rerunDoubles] > 0:
+		return text + fmt.Sprintf("Resume job %s after fixing the cause; submitting the job again would add %s twice", jobID, them)
+	}
+	return text + fmt.Sprintf("Submitting the job again replaces %s", them)
+}
+
+// inCheckpoint is the number of written rows in a pipeline's newest checkpoint.
+func inCheckpoint(counters map[string]int64, err error) int64 {
+	if err != nil { // there is none, or the storage does not respond
+		return 0
+	}
+	return task.Sum(counters, "SinkWriteCount")
+}
+
+// published returns the remark for a job that has failed.
+func (r *LocalRun) published(ctx context.Context) string {
+	var all []published
+	for _, p := range r.plan.Pipelines {
+		rerun, direct := rerunOf(p)
+		rows := inCheckpoint(checkpoint.Counters(ctx, r.local.Jobs, r.local.Blobs, r.job.ID, p.ID))
+		if direct {
+			r.mu.Lock()
+			rows = max(rows, task.Sum(r.last[p.ID], "SinkWriteCount"))
+			r.mu.Unlock()
+		}
+		all = append(all, published{rows, rerun})
+	}
+	return remark(r.job.ID, all)
+}
+
+func (l *leadership) published(ctx context.Context, jobID string) string {
+	ctx, cancel := context.WithTimeout(ctx, countWithin)
+	defer cancel()
+	j, err := l.jobs.Job(ctx, jobID)
+	if err != nil || j.Shape == "" {
+		return ""
+	}
+	s, err := ReadPlanSummary(j.Shape)
+	if err != nil {
+		return ""
+	}
+	var all []published
+	for _, p := range s.Pipelines {
+		counters, err := checkpoint.Counters(ctx, l.jobs, l.cluster.Blobs, jobID, p.ID)
+		if err != nil && !errors.Is(err, state.ErrNotFound) {
+			l.cluster.Log.Warn("cannot read how many rows a failed job has published", "job", jobID, "pipeline", p.ID, "error", err)
+		}
+		rows := inCheckpoint(counters, err)
+		if p.Direct {
+			rows = max(rows, l.counters.written(jobID, p.ID))
+		}
+		all = append(all, published{rows, p.Rerun})
+	}
+	return remark(jobID, all)
+}
+
+// written is how many rows the sinks of a pipeline have reported.
+func (c *jobCounters) written(jobID string, pipeline int) int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	sum := map[string]int64{}
+	if t := c.byJob[jobID][pipeline]; t != nil {
+		t.addTo(sum)
+	}
+	return task.Sum(sum, "SinkWriteCount")
+}

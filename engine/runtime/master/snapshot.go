@@ -1,0 +1,203 @@
+package master
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/plan"
+	"seikan/engine/runtime/rpc"
+)
+
+// Snapshot is everything that the master's decisions are based on: rows, and the latest reports of the workers.
+// Times are on the master's monotonic clock, counted from the start of its leadership.
+type Snapshot struct {
+	Now   time.Duration
+	Lease time.Duration
+	Wait  bool // job-schedule-strategy WAIT: a job without capacity stays PENDING; else it fails
+	Nodes map[string]NodeSnapshot
+	Jobs  []JobSnapshot // not ended, oldest submit first
+
+	omitted  func(jobID string) bool // from Jobs, see steadyJobs; nil if none are
+	reserved []nodeCapacity          // by the omitted jobs
+}
+
+// NodeSnapshot is the latest report of a worker.
+type NodeSnapshot struct {
+	Info         rpc.NodeInfo
+	Heard        time.Duration // when its newest report arrived
+	Dead         bool          // its process has certainly ended
+	Disconnected bool          // its session has ended: it may be lost, or reconnect
+	// Draining is when the node started to drain, which Info tells.
+	Draining time.Duration
+	// ObservedGeneration is the newest generation of desired tasks that Tasks reflect.
+	ObservedGeneration uint64
+	// Volumes are the volumes it named for paths. (rpc.Report)
+	Volumes map[string]string
+	Tasks   map[rpc.TaskKey]rpc.TaskReport
+}
+
+// JobSnapshot is a job that has not ended.
+type JobSnapshot struct {
+	Job          state.Job
+	Summary      *PlanSummary // nil until planned
+	PlanErr      error        // planning failed, or the rows cannot be read
+	NewerVersion string       // why this program cannot interpret its rows, which a newer version wrote; "" if it can
+	Missing      string       // what the job waits for before more of it is started
+	Planning     bool
+	Dirty        int64                    // rejected rows of all pipelines as last reported, for jobs that limit them
+	Since        time.Duration            // when this master first saw the job's status
+	Pipelines    map[int]PipelineSnapshot // started ones; 0 runs the save modes
+	InDoubt      map[int]Placement        // of pipelines, whose write may still take effect
+}
+
+// PipelineSnapshot is a pipeline's row, decoded.
+type PipelineSnapshot struct {
+	Row       state.Pipeline
+	Placement Placement
+	Names     []string             // keys of Placement, sorted
+	Failures  state.FailureHistory // of a failed attempt and those before it in the retry window
+	Since     time.Duration        // when this master first saw the row's status
+	// SinceGeneration is the first generation of desired tasks made from that status.
+	SinceGeneration uint64
+	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
+	Outlasts bool
+	// Outage is why such a pipeline waits, from a failure until it runs again.
+	Outage string
+}
+
+func (f PipelineSnapshot) tasks() []string {
+	if len(f.Names) == len(f.Placement) {
+		return f.Names
+	}
+	return slices.Sorted(maps.Keys(f.Placement))
+}
+
+// Placement maps each task of an attempt to its location.
+type Placement map[string]TaskLocation
+
+// TaskLocation is a node in one incarnation: a restarted process is another location.
+type TaskLocation struct {
+	Node        string `json:"node"`
+	Incarnation string `json:"incarnation"`
+	Addr        string `json:"addr"`
+	Files       string `json:"files,omitempty"` // see rpc.NodeInfo
+	// Volumes are the volumes that hold the job's paths on this node. (volumes)
+	Volumes string `json:"volumes,omitempty"`
+}
+
+// name is how messages name the node: by its address, as users do.
+func (l TaskLocation) name() string { return cmp.Or(l.Addr, l.Node) }
+
+// NodeInstance is a node in one incarnation; desired tasks are addressed to it.
+type NodeInstance struct{ Node, Incarnation string }
+
+// TaskName is the key of a task in a Placement.
+func TaskName(role rpc.Role, subtask int) string {
+	if role == rpc.Subtask {
+		return fmt.Sprintf("chain-%d", subtask)
+	}
+	return string(role)
+}
+
+// PlanSummary is what the master needs to know of a job's plan.
+type PlanSummary struct {
+	Version     int               `json:"version,omitempty"` // see PlanSummaryVersion
+	Pipelines   []PipelineSummary `json:"pipelines"`
+	NoPrepare   bool              `json:"no_prepare,omitempty"`   // it has no save modes
+	Replaces    bool              `json:"replaces,omitempty"`     // a sink deletes what its target holds
+	Mirror      bool              `json:"mirror,omitempty"`       // env.mirror
+	VerbatimLog bool              `json:"verbatim_log,omitempty"` // see readsLogVerbatim
+	Tags        map[string]string `json:"tags,omitempty"`
+	RetryTimes  int64             `json:"retry_times"`
+	RetryWaitMS int64             `json:"retry_wait_ms"`
+	MemoryBytes int64             `json:"memory_bytes"`
+	// DirtyMaxCount is how many rows all pipelines together may reject, 0 for no limit.
+	DirtyMaxCount int64 `json:"dirty_max_count,omitempty"`
+	// CheckpointTimeoutMS is the job's own timeout, 0 for the engine's.
+	CheckpointTimeoutMS int64             `json:"checkpoint_timeout_ms,omitempty"`
+	EnvOptions          map[string]string `json:"env_options,omitempty"`
+	Baseline            map[string]int64  `json:"before,omitempty"` // see BaselineCounters
+	Dag                 json.RawMessage   `json:"dag,omitempty"`    // vertices and edges, for display
+	Flows               []plan.Flow       `json:"flows,omitempty"`  // as of the start of the run
+	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once or best-effort.
+	Delivery string `json:"delivery,omitempty"`
+	// Overwrites are the sink plugins that overwrite a row by its key when it is written again.
+	Overwrites []string `json:"overwrites,omitempty"`
+	// Ledgers are the sink plugins that store the positions of their rows in their target.
+	Ledgers []string `json:"ledgers,omitempty"`
+	// OldestRelease is plugin.Job.OldestRelease for all tasks of the run. Masters up to 0.2.0 record none.
+	OldestRelease string `json:"oldest_release,omitempty"`
+}
+
+// PipelineSummary is one pipeline of a plan.
+type PipelineSummary struct {
+	ID          int    `json:"id"`
+	Parallelism int    `json:"parallelism"`
+	Committers  int    `json:"committers"`
+	NodeBound   string `json:"node_bound,omitempty"`
+	// Paths are the local paths that bind the pipeline to a node. (plugin.NodeAffinity)
+	Paths []string `json:"paths,omitempty"`
+	// Rerun and Direct say what a failure leaves behind, see rerunOf.
+	Rerun  Rerun `json:"rerun,omitempty"`
+	Direct bool  `json:"direct,omitempty"`
+}
+
+// slots is how many slots a task takes: one for each subtask, and for the coordinator one for its enumerator
+// and one for each committer.
+func (p PipelineSummary) slots(name string) int {
+	if name == string(rpc.Coordinator) {
+		return 1 + p.Committers
+	}
+	return 1
+}
+
+// all is how many slots the whole pipeline takes.
+func (p PipelineSummary) all() int { return 1 + p.Committers + p.Parallelism }
+
+// Action is something the master does to a job.
+type Action interface{ action() }
+
+type (
+	// Plan a job, beside the control loop.
+	Plan struct{ JobID string }
+	// Move changes a job's status.
+	Move struct {
+		JobID string
+		Move  state.Move
+	}
+	// Begin an attempt of a pipeline at this placement, with a time limit to get running.
+	Begin struct {
+		JobID     string
+		Pipeline  int
+		Placement Placement
+		After     int64 // number of the previous attempt
+		Within    time.Duration
+	}
+	// Save the status of a pipeline's attempt, with the reason if it failed.
+	Save struct {
+		Pipeline state.Pipeline
+		Failure  state.FailureReason
+	}
+	// End a job. Forced means that it was not settled in time: with uncommitted work it cannot be CANCELED and
+	// fails instead.
+	End struct {
+		JobID  string
+		Status state.Status
+		Error  string
+		Forced bool
+	}
+	// Hold says why a job waits.
+	Hold struct{ JobID, Reason string }
+)
+
+func (Plan) action()  {}
+func (Move) action()  {}
+func (Begin) action() {}
+func (Save) action()  {}
+func (End) action()   {}
+func (Hold) action()  {}

@@ -1,0 +1,117 @@
+package master
+
+import (
+	"cmp"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/record"
+	"seikan/engine/runtime/rpc"
+)
+
+// JobProgress is what the tasks of a job know about its tables.
+type JobProgress struct {
+	rpc.Progress
+	// RowsPerS is what the sources have read in the last minute; 0 before rpc.SteadyAfter.
+	RowsPerS float64 `json:"rows_per_s,omitempty"`
+	Stalled  bool    `json:"stalled,omitempty"`
+}
+
+// reportPending takes the report of a coordinator.
+func (l *loads) reportPending(r rpc.TaskReport) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch j := l.jobs[r.JobID]; {
+	case j == nil:
+	case r.Progress != nil:
+		j.pending[r.Pipeline] = *r.Progress
+	case r.Kind == record.CompletedPoint:
+		j.pending[r.Pipeline] = rpc.Progress{}
+	}
+}
+
+// progress is nil until the coordinators have reported, because a table that none of them lists counts as copied.
+func (j *jobLoad) progress(now time.Time) *JobProgress {
+	rate, known := j.rate(now)
+	if !known || len(j.pending) == 0 {
+		return nil
+	}
+	out, sources := &JobProgress{Stalled: rate.StalledMS > 0}, map[int]bool{}
+	for key, t := range j.tasks {
+		if _, known := j.pending[key.Pipeline]; !known || t.progress == nil {
+			return nil
+		}
+		out.Add(*t.progress)
+		sources[t.reports[len(t.reports)-1][0].Vertex] = true
+	}
+	for _, p := range j.pending {
+		out.Add(p)
+	}
+	if recent := j.samples[max(0, len(j.samples)-int(time.Minute/SampleEvery)):]; len(recent) > 0 && now.Sub(recent[0].Begin) >= rpc.SteadyAfter {
+		for _, s := range recent {
+			for _, v := range s.Vertices {
+				if sources[v.Vertex] {
+					out.RowsPerS += float64(v.RowsOut) / now.Sub(recent[0].Begin).Seconds()
+				}
+			}
+		}
+	}
+	return out
+}
+
+// TableProgress returns the progress of the jobs for which it is known, by ID. On other nodes the error is ErrNotMaster.
+func (c *Cluster) TableProgress() (map[string]*JobProgress, error) {
+	leader := c.current()
+	if leader == nil {
+		return nil, ErrNotMaster
+	}
+	l, out := leader.workers.loads, map[string]*JobProgress{}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, j := range l.jobs {
+		out[id] = j.progress(l.now())
+	}
+	return out, nil
+}
+
+// TableStatus is how far a table of a source is. Unknown values are zero.
+type TableStatus struct {
+	State            state.TableState
+	Copied, Estimate int64 // rows, while it waits or is copied
+	Left             time.Duration
+	LagMS            *int64 // while it follows changes
+}
+
+// StatusOf returns the status of a table from which a job has read some rows. stored is its state in the store, which only change data
+// capture has. p may be nil.
+func (p *JobProgress) StatusOf(job state.Job, table string, read int64, stored state.TableState) TableStatus {
+	out := TableStatus{State: stored}
+	if job.Status == state.Finished && !stored.NeedsResync() {
+		out.State = state.TableDone
+	}
+	if p == nil || job.Status.Ended() {
+		return out
+	}
+	switch t := p.Tables[table]; {
+	case stored == state.TableFailed, stored == state.TableWaiting && !t.Pending, stored == state.TableCopying && !t.Pending:
+	case t.Pending:
+		if out = (TableStatus{State: state.TableWaiting, Copied: t.Copied, Estimate: t.Estimate}); t.Copying > 0 {
+			out.State = state.TableCopying
+		}
+		if stored == "" && read > t.Copied { // an earlier attempt has finished some splits
+			if out.Copied = read; t.Estimate > 0 {
+				out.Estimate += read - t.Copied
+			}
+		}
+		if !p.Stalled {
+			out.Left = t.Left()
+		}
+	case job.Mode == "STREAMING":
+		out.State, out.LagMS = cmp.Or(stored, state.TableFollowing), new(max(t.Lag, p.Unread))
+	case t.Lag > 0:
+		out = TableStatus{State: state.TableCopying, Copied: read, Estimate: read}
+	default:
+		out.State = cmp.Or(stored, state.TableDone)
+	}
+	return out
+}

@@ -1,0 +1,101 @@
+package master
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/runtime/rpc"
+)
+
+// The local data of a job's node-bound pipelines may be on a volume that several nodes have at the same path: a
+// network file system, or a directory shared by containers of one host. Nodes name the volume of each path, and
+// a node that names the same volumes as the job's home sees the same data.
+
+// paths are all local paths of a job's node-bound pipelines, sorted; none if one of the pipelines does not tell
+// them.
+func (s *PlanSummary) paths() []string {
+	var out []string
+	for _, p := range s.Pipelines {
+		if p.NodeBound != "" && len(p.Paths) == 0 {
+			return nil
+		}
+		out = append(out, p.Paths...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// Paths are the paths whose volumes workers should name: those of jobs that are about to be placed.
+func Paths(f Snapshot) []string {
+	var out []string
+	for _, j := range f.Jobs {
+		if j.Summary == nil || j.NewerVersion != "" {
+			continue
+		}
+		if slices.ContainsFunc(j.Summary.Pipelines, func(p PipelineSummary) bool {
+			f, started := j.Pipelines[p.ID]
+			s := f.Row.Status
+			return p.NodeBound != "" && (!started || s == state.PipelineFailed || s == state.PipelineCanceled || isEnding(j) && s != state.PipelineFinished)
+		}) {
+			out = append(out, j.Summary.paths()...)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// volumes are the names that a node gives for paths, one per line; "" if one of them has none.
+func (n *NodeSnapshot) volumes(paths []string) string {
+	names := make([]string, len(paths))
+	for i, path := range paths {
+		if names[i] = n.Volumes[path]; names[i] == "" {
+			return ""
+		}
+	}
+	return strings.Join(names, "\n")
+}
+
+// unreportedVolume returns the first path whose volume the node has not named yet.
+func (n *NodeSnapshot) unreportedVolume(paths []string) (path string, any bool) {
+	i := slices.IndexFunc(paths, func(p string) bool { _, told := n.Volumes[p]; return !told })
+	if i < 0 || !n.Info.Volumes {
+		return "", false
+	}
+	return paths[i], true
+}
+
+// remounted returns the first path that was on another file system when the job was placed on this node: a
+// share was mounted or unmounted since. The names of a machine's own disks are ignored, because they change
+// when it boots.
+func (n *NodeSnapshot) remounted(home TaskLocation, paths []string) (path string, any bool) {
+	was := strings.Split(home.Volumes, "\n")
+	if home.Volumes == "" || len(was) != len(paths) {
+		return "", false
+	}
+	for i, path := range paths {
+		now, told := n.Volumes[path]
+		own := !strings.HasPrefix(was[i], rpc.NetworkVolume) && !strings.HasPrefix(now, rpc.NetworkVolume)
+		if told && now != was[i] && !own {
+			return path, true
+		}
+	}
+	return "", false
+}
+
+// volumesPending says why tasks cannot start at a placement yet: the node has not named its volumes, perhaps
+// because a mount hangs.
+func (d *decider) volumesPending(j JobSnapshot, p Placement) string {
+	paths, home := j.Summary.paths(), j.home()
+	for _, at := range p {
+		n := d.Nodes[at.Node]
+		if at.Node == home.Node && at.Incarnation == home.Incarnation {
+			continue // its mounts are those it was placed with
+		}
+		if path, any := n.unreportedVolume(paths); any {
+			return fmt.Sprintf("waiting for node %s to report the file system of %s; if this takes long, check that the mount responds", at.Addr, path)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,113 @@
+package rejected
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/secret"
+	"seikan/storage"
+)
+
+// Service lists, retries and discards the kept rows. Each use is audited.
+type Service struct {
+	Jobs  *state.Jobs
+	Blobs storage.Store
+	// Write writes rows of a job to their targets, and returns by ID why it has not written the others.
+	Write func(ctx context.Context, jobID string, rows []Row) (map[string]error, error)
+	// AtMaster calls DoHere on the master, so that two nodes do not write the same row.
+	AtMaster func(context.Context, Request) (Result, error)
+
+	changing sync.Mutex
+}
+
+// Request selects rows of a job, and says what to do with them.
+type Request struct {
+	JobID   string   `json:"job_id,omitempty"`
+	Action  string   `json:"action"`             // list, retry or discard
+	IDs     []string `json:"ids,omitempty"`      // default: all
+	Search  string   `json:"search,omitempty"`   // part of the table or of the reason
+	UntilMS int64    `json:"until_ms,omitempty"` // leaves out rows that were rejected later
+	Limit   int      `json:"limit,omitempty"`    // of the rows in the result; default: all
+}
+
+// Result is the selected rows that remain, the newest first. After a retry, their reasons say why they remain.
+type Result struct {
+	Rows    []Row `json:"rows"`
+	Total   int   `json:"total"`
+	Removed int   `json:"removed"` // retried or discarded
+}
+
+var (
+	audited = map[string]string{"list": state.RejectedViewed, "retry": state.RejectedRetried, "discard": state.RejectedDiscarded}
+	jobID   = regexp.MustCompile(`^-?\d+$`)
+)
+
+// Do carries out a request on a cluster.
+func (s *Service) Do(ctx context.Context, r Request) (Result, error) {
+	if r.Action == "list" {
+		return s.DoHere(ctx, r)
+	}
+	return s.AtMaster(ctx, r)
+}
+
+// DoHere carries out a request in this process, one change at a time.
+func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error) {
+	if audited[r.Action] == "" || !jobID.MatchString(r.JobID) {
+		return out, fmt.Errorf("%w: expected the ID of a job, and the action list, retry or discard", state.ErrNotFound)
+	}
+	if r.Action != "list" {
+		s.changing.Lock()
+		defer s.changing.Unlock()
+	}
+	objects, err := read(ctx, s.Blobs, r.JobID)
+	if out.Rows = r.selected(objects); err != nil || len(out.Rows) == 0 {
+		return out, err
+	}
+	by, _ := state.ActorOf(ctx)
+	if err := s.Jobs.Audit(ctx, audited[r.Action], r.JobID, state.AuditDetail{Actor: by, Data: strconv.Itoa(len(out.Rows))}); err != nil {
+		return Result{}, err
+	}
+	var problems map[string]error
+	if r.Action == "retry" {
+		if problems, err = s.Write(ctx, r.JobID, out.Rows); err != nil {
+			return Result{}, err
+		}
+	}
+	done := map[string]bool{}
+	for i := range out.Rows {
+		row := &out.Rows[i]
+		if row.Values = nil; problems[row.ID] != nil {
+			row.Reason = secret.Mask(problems[row.ID].Error())
+		} else if r.Action != "list" {
+			done[row.ID] = true
+		}
+	}
+	out.Rows = slices.DeleteFunc(out.Rows, func(row Row) bool { return done[row.ID] })
+	if out.Total, out.Removed = len(out.Rows), len(done); r.Limit > 0 {
+		out.Rows = out.Rows[:min(out.Total, r.Limit)]
+	}
+	if len(done) > 0 {
+		err = remove(context.WithoutCancel(ctx), s.Blobs, r.JobID, objects, done)
+	}
+	return out, err
+}
+
+func (r Request) selected(objects []object) []Row {
+	out, seen, search := []Row{}, map[string]bool{}, strings.ToLower(r.Search)
+	for _, o := range slices.Backward(objects) {
+		for _, row := range slices.Backward(o.rows) {
+			if !seen[row.ID] && (r.IDs == nil || slices.Contains(r.IDs, row.ID)) && (r.UntilMS == 0 || row.AtMS <= r.UntilMS) && strings.Contains(strings.ToLower(row.Table+"\n"+row.Reason), search) {
+				out, seen[row.ID] = append(out, row), true
+			}
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Row) int { return cmp.Compare(b.Order, a.Order) })
+	return out
+}

@@ -1,0 +1,117 @@
+package rejected
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/storage"
+)
+
+// ErrFull says that a job has MaxRows or MaxBytes of kept rows.
+var ErrFull = fmt.Errorf("the job has %d rejected rows or %d MiB of them; retry or discard them with seikan job rejected", MaxRows, MaxBytes>>20)
+
+// Writer keeps the rows that a job rejects on one node. It is safe for concurrent use.
+type Writer struct {
+	Blobs storage.Store
+	JobID string
+	// Durable stores each row at once: a ledger may pass a row before the next checkpoint, and a restart does not read it again.
+	Durable bool
+
+	mu          sync.Mutex
+	pending     []Row
+	rows, bytes int64 // of the job, including pending
+	counted     time.Time
+	last        int64 // Row.Order
+}
+
+const (
+	flushRows    = 500
+	recountEvery = 10 * time.Second // other nodes add rows, and people remove them
+	storeWithin  = 10 * time.Second
+)
+
+var columnName = regexp.MustCompile(`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
+
+// Add keeps a row that a task has rejected. After an error, the row is not kept.
+func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	now, size := task.Now(), int64(len(dirty.Raw)+len(dirty.Values)*4/3)
+	if len(w.pending) == 0 && now.Sub(w.counted) > recountEvery {
+		w.recount(ctx)
+		w.counted = task.Now()
+	}
+	if w.rows >= MaxRows || w.bytes+size > MaxBytes {
+		return ErrFull
+	}
+	w.last = max(now.UnixMicro(), w.last+1)
+	w.pending, w.rows, w.bytes = append(w.pending, rowOf(task, dirty, w.last)), w.rows+1, w.bytes+size
+	if w.Durable {
+		defer func() { w.pending = nil }()
+		return w.flush(ctx)
+	}
+	if len(w.pending) == flushRows || w.rows == 1 {
+		_ = w.flush(ctx) // Flush tries again
+	}
+	return nil
+}
+
+func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
+	id := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q %d %s", task.Pipeline, task.Action, dirty.Table, dirty.Split, dirty.At.Rows, dirty.Raw))
+	row := Row{ID: hex.EncodeToString(id[:8]), AtMS: order / 1000, Order: order, Table: dirty.Table, Reason: secret.Mask(dirty.Err.Error()), Text: string(dirty.Raw),
+		Pipeline: task.Pipeline, Action: task.Action, Values: dirty.Values}
+	if len(row.Values) > 0 && record.RowKind(row.Values[0]) == record.Delete {
+		row.Text = "DELETE " + row.Text
+	}
+	if !utf8.Valid(dirty.Raw) {
+		row.Bytes = slices.Clone(dirty.Raw)
+	}
+	if m := columnName.FindStringSubmatch(row.Reason); m != nil {
+		row.Column = cmp.Or(m[1:]...)
+	}
+	return row
+}
+
+// recount keeps the old numbers during an outage.
+func (w *Writer) recount(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, storeWithin)
+	defer cancel()
+	if all, err := storage.All(ctx, w.Blobs, folder(w.JobID)); err == nil {
+		w.rows, w.bytes = 0, 0
+		for _, o := range all {
+			_, rows := describe(o)
+			w.rows, w.bytes = w.rows+rows, w.bytes+o.Size
+		}
+	}
+}
+
+// Flush stores the rows that were added. After an error, they wait for the next call.
+func (w *Writer) Flush(ctx context.Context) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.flush(ctx)
+}
+
+func (w *Writer) flush(ctx context.Context) error {
+	if len(w.pending) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, storeWithin)
+	defer cancel()
+	if err := put(ctx, w.Blobs, w.JobID, w.pending); err != nil {
+		return fmt.Errorf("store %d rejected rows: %w", len(w.pending), err)
+	}
+	w.pending = nil
+	return nil
+}

@@ -1,0 +1,220 @@
+// Package rpc has the messages that nodes exchange about jobs: in a worker's session with the master, and in a
+// subtask's link to its pipeline's coordinator. They are JSON in gRPC frames: few and small (rows never travel
+// between nodes), readable by people, and nodes of other versions ignore fields they do not know.
+package rpc
+
+import (
+	"fmt"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// Role is what a task does for its pipeline. The values are stored and sent.
+type Role string
+
+// The roles of tasks. Every pipeline has one Coordinator and a Subtask for each degree of parallelism.
+const (
+	Prepare     Role = "prepare" // runs save modes, once per job, before any reader starts
+	Coordinator Role = "head"    // enumerator, committers and checkpoint coordinator
+	Subtask     Role = "chain"   // one subtask
+	Settle      Role = "settle"  // commits uncommitted work of a job that was canceled or failed
+)
+
+// TaskKey identifies a task. Reports with a different attempt than the row's are outdated.
+type TaskKey struct {
+	JobID    string `json:"job"`
+	Pipeline int    `json:"pipeline"`
+	Attempt  int64  `json:"attempt"`
+	Role     Role   `json:"role"`
+	Subtask  int    `json:"subtask,omitempty"`
+}
+
+// Title names the task in messages, without its job and pipeline.
+func (k TaskKey) Title() string {
+	switch k.Role {
+	case Coordinator:
+		return "coordinator"
+	case Subtask:
+		return fmt.Sprintf("subtask %d", k.Subtask)
+	case Prepare:
+		return "save modes"
+	}
+	return string(k.Role)
+}
+
+// TaskSpec is a task that a worker should run.
+type TaskSpec struct {
+	TaskKey
+	RunID           string `json:"run"`
+	RunNo           int64  `json:"run_no,omitempty"`    // a run's job text never changes; 0: not told
+	Slots           int    `json:"slots,omitempty"`     // slots it takes
+	CoordinatorAddr string `json:"head_addr,omitempty"` // where a subtask finds its coordinator
+	Restore         bool   `json:"restore,omitempty"`   // start from the newest checkpoint
+	Savepoint       bool   `json:"savepoint,omitempty"` // a coordinator should take a savepoint and end
+	Move            bool   `json:"move,omitempty"`      // a coordinator should take a checkpoint and end, so that the pipeline can move to other nodes
+	Canceled        bool   `json:"canceled,omitempty"`  // a task that settles should release what the source keeps for a restore
+	// StateBlobs allows the coordinator's checkpoints to store large state in separate objects: every node can
+	// read them. (checkpoint.StateBlob)
+	StateBlobs bool `json:"pieces,omitempty"`
+	// Completes is plugin.Task.Completes: every node has NodeInfo.Completes.
+	Completes bool `json:"completes,omitempty"`
+}
+
+// TaskState is the state of a task on its worker.
+type TaskState string
+
+// The states of a task, in the order in which it passes them.
+const (
+	Starting TaskState = "STARTING"
+	Running  TaskState = "RUNNING"
+	Finished TaskState = "FINISHED"
+	Failed   TaskState = "FAILED"
+	Stopped  TaskState = "STOPPED" // on request
+)
+
+// Ended says whether the task is over.
+func (s TaskState) Ended() bool { return s == Finished || s == Failed || s == Stopped }
+
+// TaskReport is what a worker reports of a task.
+type TaskReport struct {
+	TaskKey
+	State     TaskState          `json:"state"`
+	Error     string             `json:"error,omitempty"`
+	Permanent bool               `json:"permanent,omitempty"` // retrying cannot fix Error
+	Failure   *state.Failure     `json:"failure,omitempty"`   // details of Error
+	Link      bool               `json:"link,omitempty"`      // Error is a lost connection between subtask and coordinator
+	Kind      record.BarrierKind `json:"kind,omitempty"`      // how a coordinator finished
+	Replan    bool               `json:"replan,omitempty"`    // it has ended because the source has other tables now
+	// TableStopped indicates that Replan is because of the table in Error, which has failed.
+	TableStopped bool             `json:"table_stopped,omitempty"`
+	Activity     string           `json:"doing,omitempty"`
+	Slots        int              `json:"slots,omitempty"`    // of its TaskSpec
+	Counters     map[string]int64 `json:"counters,omitempty"` // of a subtask: of its attempt; of a coordinator: of earlier attempts
+	Dirty        int64            `json:"dirty,omitempty"`
+	Load         []Load           `json:"load,omitempty"`     // of a subtask
+	Progress     *Progress        `json:"progress,omitempty"` // in the same reports as Load
+	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
+	SinceGeneration uint64    `json:"-"`
+	Assigned        time.Time `json:"-"` // when its worker received it
+}
+
+// NodeInfo is what a worker reports of its node.
+type NodeInfo struct {
+	ID          string            `json:"id"`
+	Incarnation string            `json:"incarnation"` // new with each start of the process
+	Addr        string            `json:"addr"`        // of its RPC port
+	Role        string            `json:"role"`        // master_and_worker, master, worker
+	Version     string            `json:"version"`
+	Commit      string            `json:"commit,omitempty"` // that its program was built from
+	Tags        map[string]string `json:"tags,omitempty"`
+	Slots       int               `json:"slots"` // 0: dynamic
+	MemoryBytes int64             `json:"memory_bytes"`
+	Draining    bool              `json:"draining,omitempty"`
+	// Release is release.Current of its program; "" up to 0.2.0.
+	Release string `json:"release,omitempty"`
+	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""
+	// matches no other node.
+	Files string `json:"files,omitempty"`
+	// StateBlobs: its program reads checkpoints with state in separate objects.
+	StateBlobs bool `json:"pieces,omitempty"`
+	// ReplacesAtCommit: its program replaces old data in the first commit of a job, not at its start.
+	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`
+	// Completes: its program calls a plugin.Completer at the end of a pipeline.
+	Completes bool `json:"completes,omitempty"`
+	// Resyncs: its program knows env.mirror, and serves plugin.Task.Requests.
+	Resyncs bool `json:"resyncs,omitempty"`
+	// SavedJobs: its program knows named connections, alerts, and saved jobs without a schedule.
+	SavedJobs bool `json:"saved_jobs,omitempty"`
+	// Volumes: its program answers DesiredTasks.Paths.
+	Volumes bool `json:"volumes,omitempty"`
+	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.
+	CheckpointFolder string `json:"checkpoint_folder,omitempty"`
+	// LowDisk says what too little free disk space stops, "" if there is enough.
+	LowDisk string `json:"low_disk,omitempty"`
+	// Waits is why it takes no new tasks at the moment, "" if it does.
+	Waits string `json:"waits,omitempty"`
+}
+
+// Report is what a worker sends on every change, and at least every second.
+type Report struct {
+	Node  NodeInfo `json:"node"`
+	Seq   uint64   `json:"seq"`   // increases; DesiredTasks name the newest one seen
+	Epoch int64    `json:"epoch"` // highest epoch seen
+	// ObservedGeneration is the newest Generation applied in Epoch, which Tasks reflect.
+	ObservedGeneration uint64       `json:"obeyed,omitempty"`
+	Tasks              []TaskReport `json:"tasks"`
+	// Volumes are the volumes of DesiredTasks.Paths.
+	Volumes map[string]string `json:"volumes,omitempty"`
+}
+
+// Linger is how long changes are collected after a Report or DesiredTasks with this many tasks. Each message lists all tasks, so the time
+// grows with their number. It is 0 for a few.
+func Linger(tasks int) time.Duration { return time.Duration(tasks/20) * 30 * time.Millisecond }
+
+// NetworkVolume is the prefix of volumes on another machine.
+const NetworkVolume = "net "
+
+// DesiredTasks is the master's answer: everything this worker should run. It stops all other tasks.
+type DesiredTasks struct {
+	Epoch      int64  `json:"epoch"`
+	Generation uint64 `json:"number,omitempty"` // increases within an epoch; a lower one than applied arrived late
+	// Seq is the newest report received before leadership was last confirmed. The lease counts from when it was
+	// sent.
+	Seq   uint64     `json:"seq"`
+	Lease int64      `json:"lease_ms"`
+	Tasks []TaskSpec `json:"tasks"`
+	Deny  string     `json:"deny,omitempty"` // why this worker gets no tasks
+	// Paths are the paths whose volumes the worker should name. Nodes that give the same name have the same
+	// files there; "" matches no other node. A name lasts as long as the mount.
+	Paths []string `json:"paths,omitempty"`
+}
+
+// SubtaskMessageKind is the kind of a SubtaskMessage.
+type SubtaskMessageKind string
+
+// The kinds of SubtaskMessages.
+const (
+	Hello    SubtaskMessageKind = "hello"    // the first message
+	Ready    SubtaskMessageKind = "ready"    // its plugins are open
+	Want     SubtaskMessageKind = "want"     // a split
+	Done     SubtaskMessageKind = "done"     // a split was read to its end
+	Answer   SubtaskMessageKind = "answer"   // acknowledges a barrier
+	Activity SubtaskMessageKind = "activity" // what it is busy with
+)
+
+// SubtaskMessage is what a subtask sends to its coordinator.
+type SubtaskMessage struct {
+	Kind       SubtaskMessageKind `json:"kind"`
+	Task       TaskKey            `json:"task"`
+	Passed     int64              `json:"passed,omitempty"` // Want, Done
+	Split      string             `json:"split,omitempty"`  // Done
+	End        *record.Position   `json:"end,omitempty"`    // Done
+	Ack        *checkpoint.Ack    `json:"ack,omitempty"`    // Answer
+	Activity   string             `json:"activity,omitempty"`
+	StateBlobs bool               `json:"pieces,omitempty"` // Hello: the subtask reads state stored beside the manifest
+}
+
+// CoordinatorMessage is what a coordinator sends to a subtask; one field is set.
+type CoordinatorMessage struct {
+	Welcome  *Welcome        `json:"welcome,omitempty"`
+	Split    *plugin.Split   `json:"split,omitempty"`   // the answer to a Want
+	None     bool            `json:"none,omitempty"`    // the answer to a Want: none now
+	Changed  bool            `json:"changed,omitempty"` // another Want may get a split
+	Barrier  *record.Barrier `json:"barrier,omitempty"`
+	Complete int64           `json:"complete,omitempty"`
+	End      bool            `json:"end,omitempty"` // the pipeline has finished
+}
+
+// Welcome is the first message to a subtask.
+type Welcome struct {
+	Writers []checkpoint.WriterState `json:"writers,omitempty"`
+	// StateBlobLimit is the size in bytes above which the subtask stores state in objects of their own; 0:
+	// never.
+	StateBlobLimit int `json:"piece_limit,omitempty"`
+	// Tables are those of the coordinator's plan, if the source finds them itself.
+	Tables []string `json:"tables,omitempty"`
+}

@@ -1,0 +1,446 @@
+package task
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/incremental"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/storage"
+)
+
+// CoordinatorConfig is what a pipeline's coordinator starts from.
+type CoordinatorConfig struct {
+	Plan       *plan.Plan
+	Pipeline   *plan.Pipeline
+	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
+	Owner      *checkpoint.Owner    // the cluster; nil in local mode
+	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
+	Interval   time.Duration        // between checkpoints; 0: none
+	Timeout    time.Duration
+	TickOrigin time.Time
+	Rows       checkpoint.Rows
+	Blobs      storage.Store
+	// StateBlobLimit is the size in bytes above which state is stored beside the manifest; 0: never.
+	StateBlobLimit int
+	Log            *slog.Logger
+	// DiscardUnrecorded is called before anything that earlier attempts staged is cleared; nil: there were
+	// none.
+	DiscardUnrecorded func(ctx context.Context)
+	// Completed is called with the newest completed checkpoint, on its own goroutine, because it may wait for a
+	// storage that does not respond.
+	Completed func(ctx context.Context, checkpoint int64)
+	// StoreTables stores the states of the source's tables; nil: nobody does.
+	StoreTables func(context.Context, plugin.TableReport) error
+	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
+	Delivered *delivered.List
+}
+
+// SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
+type SubtaskHandle interface {
+	Barrier(b record.Barrier)
+	Complete(checkpoint int64)
+	Activity() string
+}
+
+// PipelineCoordinator leads one attempt of a pipeline: it owns the enumerator, the committers and the
+// checkpoint coordinator.
+type PipelineCoordinator struct {
+	cfg         CoordinatorConfig
+	enumeration *Enumeration
+	coordinator *checkpoint.Coordinator
+	committers  map[target]plugin.Committer
+	completed   chan int64 // newest completed checkpoint
+
+	mu       sync.Mutex
+	subtasks []SubtaskHandle
+	barrier  record.Barrier           // newest one sent
+	answers  map[int]map[string]int64 // counters in each subtask's newest ack
+}
+
+// target is one table of one sink.
+type target struct {
+	sink  int
+	table string
+}
+
+// NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
+func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
+	if cfg.Manifest == nil {
+		cfg.Manifest = &checkpoint.Manifest{Dialect: checkpoint.KeysDialect}
+		if p := cfg.Plan; p != nil && (p.OldDefaults || !p.Upgraded("0.3.0")) {
+			cfg.Manifest.Dialect = checkpoint.TypesDialect
+		}
+	}
+	return &PipelineCoordinator{cfg: cfg, committers: map[target]plugin.Committer{}, subtasks: make([]SubtaskHandle, cfg.Pipeline.Parallelism),
+		answers: map[int]map[string]int64{}, completed: make(chan int64, 1)}
+}
+
+// Prepare settles earlier attempts and opens the enumerator. Invariant 1: this happens before any reader
+// starts.
+func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
+	if err := pc.Settle(ctx); err != nil {
+		return err
+	}
+	m, p := pc.cfg.Manifest, pc.cfg.Pipeline
+	restored, err := pc.StateBlobs().LoadEnumeration(ctx, m.Enumeration)
+	if err != nil {
+		return err
+	}
+	var source plugin.Enumerator
+	if !restored.Done {
+		task := pc.task(p.Source.Action)
+		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
+		if source, err = p.Source.Source.Enumerator(ctx, task, restored.State); err != nil {
+			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+		}
+	}
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	restored.Splits = withHeld(restored.Splits, m.Writers)
+	pc.enumeration = NewEnumeration(source, p.Parallelism, restored)
+	pc.enumeration.held = pc.savesSplits()
+	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
+	pc.coordinator = &checkpoint.Coordinator{
+		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
+			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
+		Origin:    checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID, Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect},
+		Rows:      pc.cfg.Rows,
+		Blobs:     pc.cfg.Blobs,
+		Tasks:     pc,
+		Log:       pc.cfg.Log,
+		Permanent: retry.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit, TickOrigin: pc.cfg.TickOrigin,
+	}
+	return nil
+}
+
+// StateBlobs reads and writes the attempt's state that is too large for its manifests.
+func (pc *PipelineCoordinator) StateBlobs() checkpoint.StateBlobs {
+	t := pc.cfg.Task
+	return checkpoint.StateBlobs{Blobs: pc.cfg.Blobs, JobID: t.JobID, Pipeline: pc.cfg.Pipeline.ID, Attempt: t.Attempt, Limit: pc.cfg.StateBlobLimit, Timeout: pc.cfg.Timeout}
+}
+
+// Writers returns the saved writer states of one subtask. If the parallelism P has changed, subtask i gets the
+// states of i, i+P, i+2P and so on.
+func (pc *PipelineCoordinator) Writers(subtask int) []checkpoint.WriterState {
+	var out []checkpoint.WriterState
+	for _, w := range pc.cfg.Manifest.Writers {
+		if w.Subtask%pc.cfg.Pipeline.Parallelism == subtask {
+			out = append(out, w)
+		}
+	}
+	return out
+}
+
+// Subtasks returns the number of subtasks.
+func (pc *PipelineCoordinator) Subtasks() int { return len(pc.subtasks) }
+
+// Attach connects a subtask and sends it the newest barrier, since a checkpoint may already be in progress.
+func (pc *PipelineCoordinator) Attach(i int, s SubtaskHandle) {
+	pc.mu.Lock()
+	pc.subtasks[i] = s
+	pc.mu.Unlock()
+	for sent := int64(0); ; { // repeated if a newer one was sent in the meantime, so that the newest comes last
+		pc.mu.Lock()
+		b := pc.barrier
+		pc.mu.Unlock()
+		if b.Checkpoint == sent {
+			return
+		}
+		s.Barrier(b)
+		sent = b.Checkpoint
+	}
+}
+
+// Splits hands out the pipeline's splits.
+func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
+
+// Ack takes a subtask's answer to a barrier. Rejected rows are checked first, so that nothing beyond their
+// limit is committed.
+func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
+	fault.Point("ack.received")
+	pc.mu.Lock()
+	pc.answers[a.Subtask] = a.Counters
+	sum := maps.Clone(pc.cfg.Manifest.Counters)
+	if sum == nil {
+		sum = map[string]int64{}
+	}
+	for _, c := range pc.answers {
+		for k, n := range c {
+			sum[k] += n
+		}
+	}
+	pc.mu.Unlock()
+	if err := judge(pc.cfg.Plan.Env.Dirty, sum); err != nil {
+		pc.coordinator.Tell(checkpoint.Broken{Err: err})
+		return
+	}
+	pc.coordinator.Tell(a)
+}
+
+// Savepoint requests a savepoint, after which the pipeline ends.
+func (pc *PipelineCoordinator) Savepoint() {
+	pc.mu.Lock()
+	c := pc.coordinator
+	pc.mu.Unlock()
+	if c != nil { // else the request is repeated
+		c.Tell(checkpoint.SavepointAsked{})
+	}
+}
+
+// Move requests a checkpoint after which the readers stop, so that the pipeline can restart from it on other
+// nodes. Run then returns the kind Checkpoint.
+func (pc *PipelineCoordinator) Move() {
+	pc.mu.Lock()
+	c := pc.coordinator
+	pc.mu.Unlock()
+	if c != nil { // else the request is repeated
+		c.Tell(checkpoint.MoveAsked{})
+	}
+}
+
+// Run enumerates splits and takes checkpoints until the pipeline has finished or failed.
+func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind, err error) {
+	if kind, err = pc.run(ctx); err != nil || kind != record.CompletedPoint {
+		return kind, err
+	}
+	if err := CatchPanic(pc.cfg.Log, func() error { return pc.completeSinks(ctx) }); err != nil {
+		return "", err
+	}
+	pc.removeNotes(ctx)
+	pc.acknowledgeEnd(ctx)
+	if pc.cfg.Delivered != nil {
+		fault.Point("delivered.before")
+		err = pc.cfg.Delivered.Finish(ctx)
+		fault.Point("delivered.after")
+	}
+	return kind, err
+}
+
+// completeSinks lets the sinks do what must follow all rows.
+func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
+	for i, s := range pc.sinks() {
+		for _, g := range s.Groups() {
+			if c, ok := g.Joined.(plugin.Completer); ok {
+				if err := c.Complete(ctx, pc.task(s.Action)); err != nil {
+					return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.
+func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	for _, s := range pc.sinks() {
+		for _, g := range s.Groups() {
+			if f, ok := cmp.Or[any](g.Joined, s.Tables[g.Tables[0]].Sink).(plugin.Finisher); ok {
+				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
+					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
+				}
+			}
+		}
+	}
+}
+
+func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	group, inner := errgroup.WithContext(ctx)
+	defer interruptWhenStuck(inner, pc.interrupt)()
+	if err := CatchPanic(pc.cfg.Log, func() error { return pc.saveSplits(inner) }); err != nil {
+		return "", err
+	}
+	finished := false
+	group.Go(func() error { return CatchPanic(pc.cfg.Log, func() error { return pc.enumeration.Run(inner) }) })
+	group.Go(func() error { return pc.watchDrained(inner) })
+	group.Go(func() error { return pc.reportCompleted(inner) })
+	group.Go(func() error { pc.storeTables(inner); return nil })
+	group.Go(func() error {
+		k, err := pc.coordinator.Run(inner)
+		if err == nil {
+			kind, finished = k, true
+			cancel()
+		}
+		return err
+	})
+	if err = group.Wait(); finished {
+		return kind, nil // errors of parts that were stopped do not matter
+	}
+	return kind, err
+}
+
+// watchDrained tells the checkpoint coordinator when everything has been read, and when the source can only continue after a checkpoint,
+// or with a new plan.
+func (pc *PipelineCoordinator) watchDrained(ctx context.Context) error {
+	for {
+		changed := pc.enumeration.Changed()
+		if pc.enumeration.Drained() {
+			pc.coordinator.Tell(checkpoint.Drained{})
+			return nil
+		}
+		if pc.enumeration.Outdated() {
+			pc.coordinator.Tell(checkpoint.MoveAsked{})
+			return nil
+		}
+		if after, ok := pc.enumeration.awaitsCheckpoint(); ok {
+			pc.coordinator.Tell(checkpoint.Wanted{After: after})
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-changed:
+		}
+	}
+}
+
+func (pc *PipelineCoordinator) reportCompleted(ctx context.Context) error {
+	for ctx.Err() == nil { // checked again because Completed may take long
+		select {
+		case <-ctx.Done():
+		case id := <-pc.completed:
+			pc.cfg.Completed(ctx, id)
+		}
+	}
+	return ctx.Err()
+}
+
+// Close closes what Prepare and Settle opened.
+func (pc *PipelineCoordinator) Close() error {
+	var all []error
+	for _, c := range pc.committers {
+		all = append(all, c.Close())
+	}
+	if pc.enumeration != nil {
+		all = append(all, pc.enumeration.Close())
+	}
+	return errors.Join(all...)
+}
+
+// located adds to an error the vertex of the pipeline that it comes from.
+func (pc *PipelineCoordinator) located(err error, vertex int) error {
+	return located(err, pc.cfg.Plan.FirstVertex(pc.cfg.Pipeline.ID), pc.cfg.Pipeline, vertex)
+}
+
+func (pc *PipelineCoordinator) atSink(err error, sink int) error {
+	return pc.located(err, 1+len(pc.cfg.Pipeline.Transforms)+sink)
+}
+
+func (pc *PipelineCoordinator) sinks() []*plan.SinkNode {
+	if pc.cfg.Plan.Dirty == nil {
+		return pc.cfg.Pipeline.Sinks
+	}
+	return append(slices.Clip(pc.cfg.Pipeline.Sinks), pc.cfg.Plan.Dirty)
+}
+
+func (pc *PipelineCoordinator) task(action string) plugin.Task {
+	t := pc.cfg.Task
+	t.Action, t.Parallelism, t.Log = action, pc.cfg.Pipeline.Parallelism, pc.cfg.Log
+	t.Overwrites = !slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return !s.Overwrites })
+	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
+	if pc.cfg.Delivered != nil {
+		t.History = pc.cfg.Delivered
+	}
+	return t
+}
+
+func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
+	out := map[target][]checkpoint.Commit{}
+	for _, c := range commits {
+		key := target{c.Sink, c.Table}
+		out[key] = append(out[key], c)
+	}
+	return out
+}
+
+func (pc *PipelineCoordinator) each(f func(s SubtaskHandle)) {
+	pc.mu.Lock()
+	subtasks := slices.Clone(pc.subtasks)
+	pc.mu.Unlock()
+	for _, s := range subtasks {
+		if s != nil {
+			f(s)
+		}
+	}
+}
+
+// Barrier sends a barrier to every subtask. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Barrier(b record.Barrier) {
+	pc.mu.Lock()
+	pc.barrier = b
+	pc.mu.Unlock()
+	pc.each(func(s SubtaskHandle) { s.Barrier(b) })
+}
+
+// Enumerate returns what is left to read. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Enumerate(id int64) checkpoint.Enumeration {
+	return pc.enumeration.Snapshot(id)
+}
+
+// Complete takes note that a checkpoint has been recorded. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Complete(id int64) {
+	pc.enumeration.complete(id)
+	pc.enumeration.reports.complete(id)
+	replace(pc.completed, id)
+}
+
+// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows to their
+// source, and a new job would skip rows that were never published. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Committed(id int64) {
+	pc.each(func(s SubtaskHandle) { s.Complete(id) })
+}
+
+// Commit makes prepared work visible in the sinks. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
+	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
+	if errors.Is(err, errBug) { // else it would be retried forever
+		return retry.Permanent(err)
+	}
+	return err
+}
+
+func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.Commit) error {
+	targets := byTarget(commits)
+	for _, key := range slices.SortedFunc(maps.Keys(targets), func(x, y target) int { return x.sink - y.sink }) {
+		c, action := pc.committers[key], pc.sinks()[key.sink].Action
+		if c == nil {
+			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
+		}
+		states, err := pc.StateBlobs().LoadCommits(ctx, targets[key])
+		if err == nil {
+			err = c.Commit(ctx, states)
+		}
+		if err != nil {
+			return pc.atSink(fmt.Errorf("%s: %w", action, err), key.sink)
+		}
+	}
+	return nil
+}
+
+// Activity describes what a subtask is doing. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Activity(subtask int) string {
+	pc.mu.Lock()
+	s := pc.subtasks[subtask]
+	pc.mu.Unlock()
+	if s == nil {
+		return "not connected"
+	}
+	return s.Activity()
+}

@@ -1,0 +1,231 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/rejected"
+	"seikan/storage"
+)
+
+// BadRows counts the rows that a job rejects on one node, and enforces env.dirty.
+type BadRows struct {
+	Budget plan.Dirty
+	Log    *slog.Logger
+	Kept   *rejected.Writer // nil: the rows are not kept
+	warned plugin.WarnOnce
+
+	mu    sync.Mutex
+	count int64
+	seen  func(plugin.DirtyRow) // called for each row while mu is held; may be nil
+}
+
+// logged is how many rejected rows are logged individually.
+const logged = 10
+
+// searchTime is the maximum time to find the place of a rejected row in the source. After that, it is logged without one.
+const searchTime = time.Second
+
+// Add counts a row. The error means that no more may be rejected.
+func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
+	b.mu.Lock()
+	b.count++
+	count := b.count
+	if b.seen != nil {
+		b.seen(row)
+	}
+	b.mu.Unlock()
+	// with a ratio alone the count is unlimited
+	if limit := b.Budget.MaxCount; count > limit && (limit > 0 || b.Budget.MaxRatio == 0) {
+		err := placed(ctx, row)
+		if limit > 0 {
+			err = fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d: %w", count, limit, err)
+		}
+		return retry.Permanent(rejectedError{err})
+	}
+	if b.Log != nil && count <= logged {
+		ctx, cancel := context.WithTimeout(ctx, searchTime)
+		defer cancel()
+		b.Log.Warn("row rejected", "error", placed(ctx, row), "table", row.Table, "split", row.Split, "row", row.At.Rows)
+	}
+	return nil
+}
+
+// NewBadRows returns the BadRows of a job that keeps them in blobs.
+func NewBadRows(budget plan.Dirty, log *slog.Logger, blobs storage.Store, jobID string) *BadRows {
+	return &BadRows{Budget: budget, Log: log, Kept: &rejected.Writer{Blobs: blobs, JobID: jobID, Durable: budget.KeepAll}}
+}
+
+// keep stores a row that Add has allowed. If that fails, it counts the row, or returns an error with env.dirty.keep-all.
+func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, counter *Counter) error {
+	if b.Kept == nil {
+		return nil
+	}
+	switch err := b.Kept.Add(ctx, t, row); {
+	case err == nil:
+	case b.Budget.KeepAll && errors.Is(err, rejected.ErrFull):
+		return retry.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
+	case b.Budget.KeepAll:
+		return err
+	default:
+		if b.warned.Warn(b.Log, "full", "further rejected rows are only counted", "reason", err); t.Completes { // see countKinds
+			counter.notKept.Add(1)
+		}
+	}
+	return nil
+}
+
+// flush stores the kept rows that are still in memory.
+func (b *BadRows) flush(ctx context.Context) {
+	if b == nil || b.Kept == nil {
+		return
+	}
+	if err := b.Kept.Flush(ctx); err != nil {
+		b.Log.Warn("rejected rows are not stored yet, and are lost if the task ends", "error", err)
+	}
+}
+
+// judge checks the totals of all subtasks against the job's limits for rejected rows.
+func judge(budget plan.Dirty, counters map[string]int64) error {
+	bad, read := Sum(counters, "DirtyCount"), Sum(counters, "SourceReceivedCount")
+	if bad == 0 {
+		return nil
+	}
+	if budget.MaxCount > 0 && bad > budget.MaxCount {
+		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount)})
+	}
+	if share := float64(bad) / float64(max(read, bad)); budget.MaxRatio > 0 && share > budget.MaxRatio {
+		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio)})
+	}
+	return nil
+}
+
+// Forget subtracts n rejected rows of an attempt that has ended. The next attempt reads them again, or starts
+// from a checkpoint whose counters include them.
+func (b *BadRows) Forget(n int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.count -= n
+}
+
+// deadLetters turns rejected rows into batches for the dirty sink. That sink receives a barrier after all
+// others. A row that was rejected after a barrier waits here until the barrier has been sent, because a restart
+// from that checkpoint rejects the row again.
+type deadLetters struct {
+	runner *sinkRunner
+	schema *record.Schema
+	now    func() time.Time
+
+	mu     sync.Mutex
+	rows   []deadLetter
+	bytes  int64
+	early  []deadLetter
+	passed int64         // newest barrier sent
+	moved  chan struct{} // closed when passed increases
+}
+
+// deadLetter is a rejected row; its reader or writer had passed barrier number behind.
+type deadLetter struct {
+	plugin.DirtyRow
+	behind int64
+}
+
+const (
+	letterBatch = 256     // most rows in a batch
+	letterChunk = 1 << 20 // bytes of rows that complete a batch
+	earlyRows   = 4096    // most rows that wait for a barrier; beyond that, whoever rejects one waits
+	letterBytes = 4 << 20 // of the dirty sink's own queue: the job's budget may be full of rows whose writer rejects some
+)
+
+func newDeadLetters(r *sinkRunner, schema *record.Schema, now func() time.Time) *deadLetters {
+	return &deadLetters{runner: r, schema: schema, now: now, moved: make(chan struct{})}
+}
+
+// add takes a row from a reader or writer that has passed barrier number passed.
+func (d *deadLetters) add(ctx context.Context, row plugin.DirtyRow, passed int64) error {
+	row.Raw = append([]byte(nil), row.Raw...) // readers reuse their buffers
+	d.mu.Lock()
+	for passed > d.passed && len(d.early) >= earlyRows {
+		moved := d.moved
+		d.mu.Unlock()
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-moved:
+		}
+		d.mu.Lock()
+	}
+	if passed > d.passed {
+		d.early = append(d.early, deadLetter{row, passed})
+		d.mu.Unlock()
+		return nil
+	}
+	d.rows = append(d.rows, deadLetter{row, passed})
+	d.bytes += int64(len(row.Raw))
+	full := len(d.rows) >= letterBatch || d.bytes >= letterChunk
+	d.mu.Unlock()
+	if full {
+		return d.flush(ctx)
+	}
+	return nil
+}
+
+func (d *deadLetters) flush(ctx context.Context) error {
+	d.mu.Lock()
+	rows := d.rows
+	d.rows, d.bytes = nil, 0
+	d.mu.Unlock()
+	if len(rows) == 0 {
+		return nil
+	}
+	b := array.NewRecordBuilder(memory.DefaultAllocator, d.schema.Arrow())
+	defer b.Release()
+	at := arrow.Timestamp(d.now().UTC().UnixMicro())
+	for _, r := range rows {
+		b.Field(0).(*array.BinaryBuilder).Append(r.Raw)
+		b.Field(1).(*array.StringBuilder).Append(r.Err.Error())
+		b.Field(2).(*array.StringBuilder).Append(r.Table)
+		b.Field(3).(*array.StringBuilder).Append(r.Split)
+		b.Field(4).(*array.Int64Builder).Append(r.At.Rows)
+		b.Field(5).(*array.TimestampBuilder).Append(at)
+	}
+	return d.runner.queue.push(ctx, record.Event{Batch: record.NewBatch(d.schema, b.NewRecordBatch())})
+}
+
+// barrier forwards b after all rows that precede it.
+func (d *deadLetters) barrier(ctx context.Context, b record.Barrier) error {
+	if err := d.flush(ctx); err != nil {
+		return err
+	}
+	if err := d.runner.queue.push(ctx, record.Event{Barrier: &b}); err != nil {
+		return err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.passed = b.Checkpoint
+	waiting := d.early
+	d.early = nil
+	for _, l := range waiting {
+		if l.behind > d.passed {
+			d.early = append(d.early, l)
+		} else {
+			d.rows = append(d.rows, l)
+			d.bytes += int64(len(l.Raw))
+		}
+	}
+	close(d.moved)
+	d.moved = make(chan struct{})
+	return nil
+}

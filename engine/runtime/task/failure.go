@@ -1,0 +1,162 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plan"
+)
+
+// vertexError is an error with the vertex that it comes from. It does not change the text.
+type vertexError struct {
+	error
+	vertex int // its ID in the job's graph
+	plugin string
+	line   int // of its block in the job's text
+}
+
+func (e *vertexError) Unwrap() error { return e.error }
+
+// located adds to an error that it comes from a vertex of a pipeline: 0 is the source, then come the transforms and the sinks.
+// first is the source's ID in the job's graph.
+func located(err error, first int, p *plan.Pipeline, vertex int) error {
+	var known *vertexError
+	if err == nil || errors.As(err, &known) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	e := &vertexError{error: err, vertex: first + vertex}
+	var spec *option.Spec
+	var options *option.Values
+	switch sink := vertex - 1 - len(p.Transforms); {
+	case vertex == 0:
+		if p.Source.Factory != nil {
+			spec = p.Source.Factory.Spec
+		}
+		options = p.Source.Options
+	case sink < 0:
+		spec, options = p.Transforms[vertex-1].Factory.Spec, p.Transforms[vertex-1].Options
+	case sink < len(p.Sinks):
+		spec, options = p.Sinks[sink].Factory.Spec, p.Sinks[sink].Tables[0].Options
+	default: // the sink of rejected rows, which is not in the graph
+		return err
+	}
+	if spec != nil {
+		e.plugin = spec.Name
+	}
+	if options != nil {
+		e.line = options.Pos().Line
+	}
+	return e
+}
+
+const (
+	longestCause = 2000 // bytes; details are stored in the replicated state
+	longestStack = 8000
+)
+
+// Describe returns the details of an error that ended a task or the planning of a job.
+func Describe(err error) *state.Failure {
+	out := &state.Failure{RootCause: cut(rootCause(err), longestCause), Permanent: retry.IsPermanent(err)}
+	var vertex *vertexError
+	if errors.As(err, &vertex) {
+		out.Vertex, out.Plugin, out.Line = vertex.vertex, vertex.plugin, vertex.line
+	}
+	if p, ok := diagnostic(err); ok {
+		out.Code, out.Option = p.Code, p.Option
+		if _, name, ok := strings.Cut(p.Plugin, "/"); ok && out.Plugin == "" {
+			out.Plugin = name
+		}
+		if p.Pos.Line > 0 {
+			out.Line = p.Pos.Line
+		}
+	}
+	var sql interface{ SQLState() string }
+	if errors.As(err, &sql) && sql.SQLState() != "" {
+		out.Code = "SQLSTATE " + sql.SQLState()
+	}
+	var bug *panicError
+	if errors.As(err, &bug) {
+		out.Stack = CutStack(bug.stack)
+	}
+	out.Summary = summarize(err, out.Code)
+	return out
+}
+
+// CutStack shortens a stack to what state.Failure may hold.
+func CutStack(stack string) string { return cut(stack, longestStack) }
+
+func cut(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit], "") + "…"
+}
+
+// diagnostic returns the first problem of the job file in an error.
+func diagnostic(err error) (conf.Diagnostic, bool) {
+	var many conf.Diagnostics
+	var one conf.Diagnostic
+	if errors.As(err, &many) {
+		for _, p := range many {
+			if !p.Warning {
+				return p, true
+			}
+		}
+	}
+	return one, errors.As(err, &one)
+}
+
+// rootCause is the text of the innermost error that says everything its wrappers say after their own context: "dial tcp …:
+// connection refused", without what was being done, and not "connection refused" alone.
+func rootCause(err error) string {
+	if p, ok := diagnostic(err); ok {
+		p.Pos = conf.Pos{}
+		return p.Error()
+	}
+	for {
+		switch e := err.(type) {
+		case *panicError:
+			return fmt.Sprintf("panic: %v", e.value)
+		case *fs.PathError, *os.LinkError, *os.SyscallError, *net.OpError:
+			return err.Error()
+		case interface{ Unwrap() []error }:
+			inner := e.Unwrap()
+			if len(inner) == 0 {
+				return err.Error()
+			}
+			if joined := errors.Join(inner...); joined.Error() == err.Error() {
+				err = inner[0] // what happened first
+				continue
+			}
+			last := inner[len(inner)-1]
+			if !strings.HasSuffix(err.Error(), last.Error()) || plain(last) {
+				return err.Error()
+			}
+			err = last
+		default:
+			inner := errors.Unwrap(err)
+			if inner == nil || plain(inner) {
+				return err.Error()
+			}
+			context, isLast := strings.CutSuffix(err.Error(), inner.Error())
+			if !isLast || strings.Contains(context, "; ") && !strings.Contains(inner.Error(), "; ") { // advice follows a semicolon
+				return err.Error()
+			}
+			err = inner
+		}
+	}
+}
+
+// plain says whether an error is a constant that means nothing without its context, such as io.EOF.
+func plain(err error) bool {
+	return errors.Unwrap(err) == nil && fmt.Sprintf("%T", err) == "*errors.errorString" || errors.Is(err, context.DeadlineExceeded)
+}

@@ -1,0 +1,281 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"seikan/engine/foundation/clock"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// read is the main loop of a subtask: take splits, poll the reader, transform, push to the sinks. Barriers are
+// answered between two polls, and while a batch waits (overtake.go). Invariant 4: a barrier waits for one Poll and one
+// batch at most.
+func (c *Subtask) read(ctx context.Context) error {
+	polling := clock.Observed(ctx, c.meter)
+	defer c.notifyOfLast(ctx)
+	for {
+		select {
+		case b := <-c.next():
+			if err := c.passBarrier(ctx, b); err != nil {
+				return err
+			}
+		case id := <-c.complete:
+			if err := c.notifyReader(ctx, id); err != nil {
+				return err
+			}
+		default:
+			idle, err := c.work(ctx, polling)
+			if err != nil {
+				return err
+			}
+			if idle {
+				if err := c.wait(ctx); err != nil {
+					return err
+				}
+			}
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+	}
+}
+
+// next returns the channel of the next barrier, or nil if it has to wait for the rest of some rows or of their transaction.
+func (c *Subtask) next() <-chan record.Barrier {
+	if c.between || time.Now().Before(c.uncutUntil) {
+		return nil
+	}
+	return c.barriers
+}
+
+// work takes splits and processes one batch; nothing says that there is nothing to do now. polling is ctx for the reader.
+func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
+	if c.stopped {
+		return true, nil
+	}
+	c.meter.enter(workOf(0))
+	for len(c.order) == 0 || c.concurrent {
+		c.activity.Store("taking a split")
+		s, ok, err := c.cfg.Splits.Next(ctx, c.cfg.Task.Subtask, c.passed.Load())
+		if err != nil {
+			return false, fmt.Errorf("take a split: %w", err)
+		}
+		if !ok {
+			break
+		}
+		if err := c.startSplit(ctx, s); err != nil {
+			return false, err
+		}
+	}
+	if len(c.order) == 0 {
+		return true, nil
+	}
+	c.activity.Store("reading " + c.order[0])
+	c.beginBatch()
+	e, err := c.reader.Poll(polling)
+	if err != nil {
+		return false, fmt.Errorf("%s: %w", c.cfg.Pipeline.Source.Action, err)
+	}
+	c.lag.polled(e.Batch, c.meter.now())
+	switch {
+	case e.Batch != nil:
+		err = c.processBatch(ctx, e.Batch)
+		c.lag.sent()
+	case e.Change != nil:
+		err = c.processSchemaChange(ctx, e.Change)
+	case e.Action != nil:
+		err = c.processAction(ctx, e.Action)
+	}
+	if err != nil {
+		return false, err
+	}
+	return false, c.endBatch(ctx)
+}
+
+// wait blocks until there may be a split, a barrier or a completed checkpoint.
+func (c *Subtask) wait(ctx context.Context) error {
+	c.meter.enter(idle)
+	c.lag.polled(nil, time.Time{})
+	c.activity.Store("idle")
+	changed := c.cfg.Splits.Changed()
+	if !c.stopped {
+		// A split may have arrived between Next and Changed.
+		s, ok, err := c.cfg.Splits.Next(ctx, c.cfg.Task.Subtask, c.passed.Load())
+		if err != nil {
+			return fmt.Errorf("take a split: %w", err)
+		}
+		if ok {
+			return c.startSplit(ctx, s)
+		}
+	}
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-changed:
+		return nil
+	case b := <-c.barriers:
+		return c.passBarrier(ctx, b)
+	case id := <-c.complete:
+		return c.notifyReader(ctx, id)
+	}
+}
+
+// startSplit starts to read a split at its own position, or further on if the ledgers of all sinks already hold
+// more.
+func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
+	at, ledgers := record.Position{}, false
+	for i, rs := range c.runners {
+		var here record.Position
+		for j, r := range rs {
+			p, ok, err := r.resume(ctx, s)
+			if err != nil {
+				return err
+			}
+			ledgers = ledgers || ok
+			if !ok || !p.After(s.At) { // the token of the checkpoint may be newer
+				p = s.At
+			}
+			if j == 0 || here.After(p) {
+				here = p
+			}
+		}
+		if i == 0 || at.After(here) {
+			at = here
+		}
+	}
+	if ledgers {
+		if rows := at.Rows - s.At.Rows; rows > 0 { // an earlier attempt read these rows, and its counts are lost
+			table := s.Table // "" if the table has no name, or if an earlier version saved the split
+			if tables := c.cfg.Pipeline.Source.Tables; len(tables) == 1 {
+				table = tables[0].Table()
+			}
+			c.reading.Table(table).Read.Add(rows)
+		}
+		s.At = at
+	}
+	if s.At.Done {
+		c.cfg.Splits.Finished(s.ID, s.At, c.passed.Load())
+		return nil
+	}
+	c.splits[s.ID] = &s
+	c.order = append(c.order, s.ID)
+	if err := c.reader.Add(ctx, s); err != nil {
+		return fmt.Errorf("%s: split %s: %w", c.cfg.Pipeline.Source.Action, s.ID, err)
+	}
+	return nil
+}
+
+// processBatch counts, transforms and pushes one batch, then advances the split's position.
+func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
+	if n := b.Rows(); n > 0 {
+		if err := c.admit(ctx, b); err != nil {
+			b.Release()
+			return err
+		}
+		if c.stopped { // the final barrier overtook the batch, which a restart reads again
+			b.Release()
+			return nil
+		}
+		c.meter.last = c.meter.now()
+		t := c.reading.Table(b.Schema.Table())
+		t.Read.Add(int64(n))
+		t.ReadBytes.Add(b.Bytes)
+		c.countKinds(&t.readKinds, b)
+		c.meter.rows[0].out.Add(int64(n))
+	}
+	id, to, continues := b.Split, b.To, b.Continues
+	part, schema := b.IsPart(), b.Schema
+	c.between = c.between || part
+	c.activity.Store("processing rows of " + id)
+	switch err := c.route(ctx, b); {
+	case errors.Is(err, errOvertaken):
+		return nil
+	case err != nil && schema != nil && c.cfg.Env.Mirror:
+		return &plugin.TableError{Table: schema.Table(), Err: err}
+	case err != nil:
+		return err
+	}
+	own := c.splits[id]
+	if own == nil {
+		return fmt.Errorf("%s: a batch of split %q, which this reader does not have", c.cfg.Pipeline.Source.Action, id)
+	}
+	own.At, c.between = to, part
+	c.openSplits.Store(id, openSplit{own.Table, to.Rows})
+	c.noteTransaction(continues)
+	if to.Done {
+		c.dropSplit(id)
+		c.positions.end(*own)
+		c.cfg.Splits.Finished(id, to, c.passed.Load())
+	}
+	return nil
+}
+
+// throttle waits until the read limits admit a batch. A barrier that arrives in the meantime overtakes the
+// batch.
+func (c *Subtask) throttle(ctx context.Context, rows, bytes int64) error {
+	for _, l := range []struct {
+		limiter *rate.Limiter
+		n       int64
+	}{{c.limit.rows, rows}, {c.limit.bytes, bytes}} {
+		for n := int(l.n); l.limiter != nil && n > 0; n -= l.limiter.Burst() {
+			wait := l.limiter.ReserveN(time.Now(), min(n, l.limiter.Burst())).Delay()
+			if err := c.pause(ctx, wait); err != nil || c.stopped {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// pause waits and answers barriers, until one of them is final.
+func (c *Subtask) pause(ctx context.Context, wait time.Duration) error {
+	if wait <= 0 {
+		return nil
+	}
+	c.activity.Store("throttled by read_limit")
+	defer c.meter.enter(c.meter.enter(idle))
+	over := make(chan struct{})
+	defer time.AfterFunc(wait, func() { close(over) }).Stop()
+	return c.answerUntil(ctx, over)
+}
+
+// route applies the transforms to b and pushes the results to the sinks that read them. It takes over b's
+// reference.
+func (c *Subtask) route(ctx context.Context, b *record.Batch) error {
+	return c.transformed(ctx, b, func(sink int, out *record.Batch) error { return c.push(ctx, c.runners[sink], out) })
+}
+
+// push gives a batch to a sink's replicas; if there are several, it is divided by the hash of its primary key.
+func (c *Subtask) push(ctx context.Context, replicas []*sinkRunner, b *record.Batch) error {
+	if b.FromLog && b.Rows() > 0 && keyed(replicas[0].node) {
+		replicas = replicas[:1]
+	}
+	if len(replicas) == 1 || b.Rows() == 0 {
+		for _, r := range replicas {
+			b.Retain()
+			if err := r.queue.push(ctx, record.Event{Batch: b}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	parts, err := record.Partition(b, len(replicas))
+	if err != nil {
+		return err
+	}
+	for i, part := range parts {
+		if err := replicas[i].queue.push(ctx, record.Event{Batch: part}); err != nil {
+			for _, rest := range parts[i+1:] {
+				rest.Release()
+			}
+			return err
+		}
+	}
+	return nil
+}

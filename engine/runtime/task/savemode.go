@@ -1,0 +1,140 @@
+package task
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// SaveModes prepares the tables of every sink, once per job. A recorded save mode is not run again after a
+// restore; as long as it is not recorded, no row has been written. allowed is called before each one, because a
+// process that was paused must not start what another may have done since. (Invariant 8)
+func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	for _, pipeline := range p.Pipelines {
+		if err := SaveModesOf(ctx, jobs, p, pipeline, identity, allowed); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because there may be new ones.
+func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
+	identity.Pipeline = pipeline.ID
+	identity.Prepared = preparedBefore(jobs, pipeline, identity)
+	for i, s := range preparing(p, pipeline) {
+		task := identity
+		task.Parallelism, task.Action = pipeline.Parallelism, s.Action
+		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed); err != nil {
+			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
+		}
+	}
+	return nil
+}
+
+// preparing returns the sinks whose tables are prepared with a pipeline.
+func preparing(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
+	if pipeline.ID == 1 && p.Dirty != nil {
+		return append(slices.Clip(pipeline.Sinks), p.Dirty)
+	}
+	return pipeline.Sinks
+}
+
+// HasSaveModes says whether SaveModes has anything to do.
+func HasSaveModes(p *plan.Plan) bool {
+	for _, pipeline := range p.Pipelines {
+		if slices.ContainsFunc(preparing(p, pipeline), hasSaveModes) {
+			return true
+		}
+	}
+	return false
+}
+
+func hasSaveModes(s *plan.SinkNode) bool {
+	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool { _, prepares := t.Sink.(plugin.TablePreparer); return prepares })
+}
+
+// tablesPerSaveMode is how many tables of a group are prepared and recorded together.
+const tablesPerSaveMode = 50
+
+func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
+	if !hasSaveModes(s) {
+		return nil
+	}
+	sink := fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name)
+	done, err := jobs.SaveModesDone(ctx, task.JobID, sink)
+	if err != nil {
+		return err
+	}
+	for _, g := range s.Groups() {
+		var waiting []int
+		for index, i := range g.Tables {
+			if _, prepared := done[s.Tables[i].Table]; !prepared {
+				waiting = append(waiting, index)
+			}
+		}
+		apply := func(ctx context.Context, tables []int) error {
+			if err := allowed(); err != nil {
+				return err
+			}
+			names := make([]string, len(tables))
+			for i, index := range tables {
+				names[i] = s.Tables[g.Tables[index]].Table
+			}
+			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
+				fault.Point("savemode.before")
+				err := prepareTables(ctx, s, g, task, tables, allowed)
+				fault.Point("savemode.after")
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
+		}
+		preparer, ok := g.Joined.(plugin.MultiTablePreparer)
+		concurrent := ok && preparer.PreparesConcurrently()
+		rest, restCtx := errgroup.WithContext(ctx)
+		rest.SetLimit(max(task.Parallelism, 1))
+		for i, tables := range slices.Collect(slices.Chunk(waiting, tablesPerSaveMode)) {
+			if i > 0 && concurrent {
+				rest.Go(func() error { return CatchPanic(task.Log, func() error { return apply(restCtx, tables) }) })
+			} else if err := apply(ctx, tables); err != nil {
+				return err
+			}
+		}
+		if err := rest.Wait(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// prepareTables applies the save modes of some tables of a group, together if its sink can do that.
+func prepareTables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error) error {
+	if preparer, ok := g.Joined.(plugin.MultiTablePreparer); ok {
+		return preparer.PrepareTables(ctx, task, tables, allowed)
+	}
+	for _, index := range tables {
+		t := s.Tables[g.Tables[index]]
+		preparer, ok := t.Sink.(plugin.TablePreparer)
+		if !ok {
+			continue
+		}
+		if err := allowed(); err != nil {
+			return err
+		}
+		if err := preparer.PrepareTable(ctx, task); err != nil {
+			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,331 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each group of tables.
+type sinkRunner struct {
+	subtask   *Subtask
+	node      *plan.SinkNode
+	index     int
+	replica   int
+	queue     *queue
+	meter     *writeMeter
+	groups    []*groupWriter
+	tables    map[string]*sinkTable
+	unwritten []*sinkTable // tables with rows in a writer, oldest first
+	activity  atomic.Value
+	passed    atomic.Int64        // newest barrier for which it has prepared
+	counters  *Counters           // included in the subtask's counters
+	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
+}
+
+func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity.Load().(string) }
+
+func (r *sinkRunner) run(ctx context.Context) error {
+	defer r.queue.drain()
+	s := flushTimer{timer: time.NewTimer(0), wanted: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
+	defer s.timer.Stop()
+	for {
+		var recount <-chan time.Time
+		if len(r.unwritten) > 0 && len(r.queue.items) == 0 {
+			recount = time.After(recountEvery)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-recount:
+		case i := <-r.queue.items:
+			s.heard(i.Event)
+			if err := r.take(ctx, i); err != nil {
+				return err
+			}
+		case <-s.timer.C:
+			if !s.over() {
+				continue
+			}
+			if err := r.flush(ctx, &s); err != nil {
+				return err
+			}
+		}
+		r.countAccepted(false)
+		r.activity.Store("idle")
+	}
+}
+
+func (r *sinkRunner) take(ctx context.Context, i item) error {
+	defer r.queue.done(i) // always, because the job's budget outlives the attempt
+	defer r.meter.enter(r.meter.enter(writing))
+	return r.handle(ctx, i)
+}
+
+func (r *sinkRunner) handle(ctx context.Context, i item) error {
+	switch {
+	case i.call != nil:
+		return i.call(ctx)
+	case i.Batch != nil:
+		r.activity.Store("writing")
+		return r.write(ctx, i.Batch)
+	case i.Barrier != nil:
+		r.activity.Store(fmt.Sprintf("preparing checkpoint %d", i.Barrier.Checkpoint))
+		return r.prepare(ctx, *i.Barrier)
+	case i.Change != nil:
+		r.activity.Store("changing a schema")
+		return r.change(ctx, i.Change)
+	case i.Action != nil:
+		r.activity.Store("deleting rows")
+		return r.act(ctx, *i.Action)
+	}
+	return nil
+}
+
+// find returns the table that gets the rows of an input table, or nil. A sink with one table takes rows of any name.
+func (r *sinkRunner) find(name string) *sinkTable {
+	if len(r.tables) == 1 {
+		return r.groups[0].tables[0]
+	}
+	return r.tables[name]
+}
+
+func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
+	r.meter.rows.in.Add(int64(b.Rows()))
+	if b.Schema == nil || b.Data == nil { // no rows, only a new position, which every writer needs
+		for _, g := range r.groups {
+			if err := g.writer.Write(ctx, plugin.AllTables, b); err != nil {
+				return r.wrap(g, err)
+			}
+		}
+		return nil
+	}
+	t := r.find(b.Schema.Table())
+	if t == nil {
+		return retry.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
+	}
+	g := t.group
+	had, rows := g.taken(), int64(b.Rows())
+	if rows > 0 {
+		r.queue.backlog.take()
+		r.meter.rows.bytesIn.Add(b.Bytes)
+	}
+	if err := g.writer.Write(ctx, t.index, b); err != nil {
+		return r.wrap(g, err)
+	}
+	if g.ledger != nil { // rows that the target already had were counted before
+		rows = g.taken() - had
+	}
+	r.given(t, rows)
+	r.meter.rows.out.Add(rows)
+	if rows > 0 {
+		t.counter.WrittenBytes.Add(b.Bytes)
+		r.subtask.countKinds(&t.counter.writtenKinds, b)
+	}
+	return nil
+}
+
+// wrap names the sink in an error, and the table if the writer has only one.
+func (r *sinkRunner) wrap(g *groupWriter, err error) error {
+	err = r.subtask.inSourceTable(r.node.Inputs, err)
+	if len(g.tables) > 1 || g.tables[0].name == "" {
+		return fmt.Errorf("%s: %w", r.node.Action, err)
+	}
+	return fmt.Errorf("%s: table %s: %w", r.node.Action, g.tables[0].name, err)
+}
+
+func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
+	var states []checkpoint.WriterState
+	var failed error // fails the checkpoint, not the attempt
+	commits, stateBlobs := r.unstored, r.subtask.cfg.StateBlobs
+	for _, g := range r.groups {
+		prepared, err := g.writer.Prepare(ctx, b)
+		fault.Point("writer.prepared")
+		if err != nil {
+			return r.wrap(g, err)
+		}
+		held := r.held(g, b.Checkpoint)
+		for i, t := range g.tables {
+			p, of := prepared[i], checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
+			if s := of; g.streams != nil || p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
+				s.State = p.Writer
+				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position, g.streams); {
+				case errors.Is(err, checkpoint.ErrNotStored):
+					failed = errors.Join(failed, r.wrap(g, err))
+				case err != nil:
+					return r.wrap(g, err)
+				}
+				states = append(states, s)
+			}
+			if of.Held = held[i]; of.Held != nil {
+				states = append(states, of)
+			}
+			for _, s := range p.Commits {
+				commits = append(commits, checkpoint.Commit{Checkpoint: b.Checkpoint, Sink: r.index, Table: t.name, State: s})
+			}
+		}
+	}
+	r.unstored = nil
+	saved := commits[:0:0]
+	for i := range commits {
+		c, of := &commits[i], fmt.Sprintf("%d-%d-%d-%d", r.index, r.subtask.cfg.Task.Subtask, r.replica, i)
+		if err := stateBlobs.CommitOf(ctx, b.Checkpoint, c, of); err != nil {
+			failed = errors.Join(failed, fmt.Errorf("%s: %w", r.node.Action, err))
+			r.unstored = append(r.unstored, *c) // reported again with the next checkpoint (Invariant 3)
+			continue
+		}
+		saved = append(saved, *c)
+	}
+	if err := ctx.Err(); err != nil { // the attempt has ended, so this is not a failure of the checkpoint
+		return err
+	}
+	r.passed.Store(b.Checkpoint)
+	r.countAccepted(true)
+	var counts map[string]int64
+	if r.node != r.subtask.cfg.Dirty {
+		counts = r.counters.Map()
+	}
+	return r.subtask.collectAck(ctx, b, states, saved, counts, failed)
+}
+
+// resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind the rows
+// that wait there.
+//
+// In a job's first attempt they hold nothing, and the reader does not wait for the answer: the queue would run empty before
+// each split, and the target would be idle until the source has its first rows.
+func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+	if !r.resumes() {
+		return record.Position{}, false, nil
+	}
+	if r.subtask.cfg.Task.Attempt == 1 {
+		return record.Position{}, false, r.queue.send(ctx, item{call: func(ctx context.Context) error {
+			_, _, err := r.askLedgers(ctx, s)
+			return err
+		}})
+	}
+	var answer struct {
+		at    record.Position
+		found bool
+		err   error
+	}
+	err = r.queue.call(ctx, func(ctx context.Context) { answer.at, answer.found, answer.err = r.askLedgers(ctx, s) })
+	if err != nil { // the writer may still be busy with it
+		return record.Position{}, false, err
+	}
+	return answer.at, answer.found, answer.err
+}
+
+// askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as written:
+// an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
+func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+	groups, table := r.groups, plugin.AllTables
+	if t := r.tables[s.Table]; t != nil && s.Table != "" && len(r.subtask.cfg.Pipeline.Transforms) == 0 { // a transform may send rows to any table
+		groups, table = []*groupWriter{t.group}, t.index
+	}
+	for _, g := range groups {
+		if g.ledger == nil {
+			continue
+		}
+		p, known, err := g.ledger.Resume(ctx, table, s.ID)
+		if err != nil {
+			return at, false, r.subtask.located(r.wrap(g, err), r.subtask.sinkVertex(r.index))
+		}
+		if !known {
+			p = record.Position{}
+		}
+		for i, held := range g.ledger.StoredRows(s.ID) {
+			t := g.tables[i]
+			t.counter.Written.Add(max(0, held-s.Held[writerKey(r.index, t.name, r.replica)]))
+		}
+		if !found || at.After(p) {
+			at = p
+		}
+		found = true
+	}
+	return at, found, nil
+}
+
+// writerKey identifies a writer in plugin.Split.Held without its subtask, because splits move between subtasks.
+func writerKey(sink int, table string, replica int) string {
+	return fmt.Sprintf("%d/%d/%s", sink, replica, table)
+}
+
+// held returns, by table, how many rows the writer's target has of each split that was open at a barrier.
+func (r *sinkRunner) held(g *groupWriter, checkpoint int64) map[int]map[string]int64 {
+	if g.ledger == nil {
+		return nil
+	}
+	out := map[int]map[string]int64{}
+	for _, split := range r.subtask.openAt(checkpoint) {
+		for table, n := range g.ledger.StoredRows(split) {
+			if n == 0 {
+				continue
+			}
+			if out[table] == nil {
+				out[table] = map[string]int64{}
+			}
+			out[table][split] = n
+		}
+	}
+	return out
+}
+
+// resumes reports whether a writer keeps positions.
+func (r *sinkRunner) resumes() bool {
+	return slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.ledger != nil })
+}
+
+// follows reports whether the writers can follow a schema change.
+func (r *sinkRunner) follows() bool {
+	return !slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.changer == nil })
+}
+
+func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) error {
+	t := r.find(change.Before.Table())
+	if t == nil {
+		return nil
+	}
+	if t.group.changer == nil {
+		return retry.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
+	}
+	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
+		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
+	}
+	return nil
+}
+
+func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
+	t := r.tables[action.Table]
+	actor, ok := t.group.plugin.(plugin.TableActionWriter)
+	if !ok { // the job was restored with another sink
+		return retry.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
+	}
+	if err := actor.Act(ctx, t.index, action); err != nil {
+		return r.wrap(t.group, err)
+	}
+	return nil
+}
+
+func (r *sinkRunner) close() error {
+	r.queue.drain()
+	var first error
+	for _, g := range r.groups {
+		for _, t := range g.tables {
+			t.countAccepted(false)
+		}
+		if err := g.writer.Close(); err != nil && first == nil {
+			first = r.wrap(g, err)
+		}
+	}
+	return first
+}

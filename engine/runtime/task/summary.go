@@ -1,0 +1,59 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"strings"
+	"syscall"
+
+	"seikan/engine/jobfile/conf"
+)
+
+// rejectedError is the error of a job that may reject no more rows. It does not change the text.
+type rejectedError struct{ error }
+
+func (e rejectedError) Unwrap() error { return e.error }
+
+// sqlClasses describe the classes of SQLSTATE codes.
+var sqlClasses = map[string]string{
+	"08": "the connection to the database failed",
+	"22": "the database rejected a value",
+	"23": "a row violates a constraint",
+	"28": "the database rejected the login",
+	"40": "the database rolled a transaction back",
+	"42": "a table, column or privilege is missing, or a statement is invalid",
+	"53": "the database is out of resources",
+	"57": "the database is unavailable or has canceled a statement",
+}
+
+// summarize returns a fixed phrase for the type of an error, or "". code is state.Failure.Code.
+func summarize(err error, code string) string {
+	state, isSQL := strings.CutPrefix(code, "SQLSTATE ")
+	switch {
+	case errors.Is(err, errBug):
+		return "a task panicked"
+	case errors.As(err, new(rejectedError)):
+		return "more rows were rejected than the job allows"
+	case isSQL && len(state) >= 2:
+		return sqlClasses[state[:2]]
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
+		return "a server did not respond in time"
+	case errors.As(err, new(*net.OpError)), errors.As(err, new(*net.DNSError)):
+		return "a server cannot be reached"
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return "a connection or file ended unexpectedly"
+	case errors.Is(err, fs.ErrNotExist):
+		return "a file or directory does not exist"
+	case errors.Is(err, fs.ErrPermission):
+		return "access to a file or directory was denied"
+	case errors.Is(err, syscall.ENOSPC):
+		return "a disk is full"
+	case errors.As(err, new(conf.Diagnostic)):
+		return "a source, transform or sink cannot work as configured"
+	}
+	return ""
+}

@@ -1,0 +1,97 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// pollRequests is how often a task looks for new requests. On a cluster it reads the replica of its own node.
+const pollRequests = 250 * time.Millisecond
+
+// WatchRequests returns plugin.Task.Requests for a task of the pipeline that t identifies, and keeps it up to date until ctx ends. It
+// returns nil if the source does not have the trait Resyncs.
+func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.Task) (func() []plugin.TableRequest, error) {
+	if !p.Pipelines[t.Pipeline-1].Source.Source.Traits().Resyncs {
+		return nil, nil
+	}
+	var known atomic.Pointer[[]plugin.TableRequest]
+	known.Store(new([]plugin.TableRequest))
+	read := func(ctx context.Context) error {
+		stored, err := e.Jobs.TableRequests(ctx, t.JobID, int64(t.Pipeline))
+		all := *known.Load()
+		for _, r := range stored { // the list only grows, because a replica may be behind what was read before
+			if len(all) == 0 || r.Number > all[len(all)-1].Number {
+				all = append(all, plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure})
+			}
+		}
+		all = slices.Clip(all)
+		known.Store(&all)
+		return err
+	}
+	if err := read(ctx); err != nil && !errors.Is(err, state.ErrUpgrading) {
+		return nil, fmt.Errorf("read the requests for the tables: %w", err)
+	}
+	go func() {
+		tick := time.NewTicker(pollRequests)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+				_ = read(db.Stale(ctx)) // read again soon
+			}
+		}
+	}()
+	return func() []plugin.TableRequest { return *known.Load() }, nil
+}
+
+// TableStoppedError ends an attempt after which its pipeline starts again without a table. It does not count as a failure of the pipeline.
+type TableStoppedError struct {
+	Table, Failure string
+}
+
+// Error implements error.
+func (e *TableStoppedError) Error() string {
+	return fmt.Sprintf("started again without table %s, which has failed: %s", e.Table, e.Failure)
+}
+
+// StopFailedTable takes the error of a task that t identifies. If the job has env.mirror and the error is a permanent one of a single table
+// of the source, it stores the request to stop that table and returns a *TableStoppedError. Otherwise it returns the error to fail with,
+// which is not permanent if a named connection has changed meanwhile.
+func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin.Task, err error) error {
+	if retry.IsPermanent(err) && p.ConnectionChanged(ctx) {
+		return retry.Transient(err)
+	}
+	var failed *plugin.TableError
+	if ctx.Err() != nil || !p.Env.Mirror || !retry.IsPermanent(err) || !errors.As(err, &failed) {
+		return err
+	}
+	source := p.Pipelines[t.Pipeline-1].Source
+	if !source.Source.Traits().Resyncs || !slices.ContainsFunc(source.Tables, func(s *record.Schema) bool { return s.Table() == failed.Table }) {
+		return err
+	}
+	stopped := &TableStoppedError{failed.Table, cut(secret.Mask(err.Error()), longestReason)}
+	switch stop := e.Jobs.StopTable(ctx, t.JobID, int64(t.Pipeline), t.Attempt, stopped.Table, stopped.Failure); {
+	case stop == nil:
+		t.Log.Warn("table failed; the pipeline starts again without it", "table", stopped.Table, "error", err)
+		return stopped
+	case errors.Is(stop, state.ErrConflict), errors.Is(stop, state.ErrUpgrading):
+		t.Log.Warn("table failed and cannot be stopped alone", "table", stopped.Table, "reason", stop)
+		return err
+	default: // not permanent: the next attempt may reach the state store
+		return fmt.Errorf("%s; %w", stopped.Failure, stop)
+	}
+}

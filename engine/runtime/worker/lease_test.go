@@ -1,0 +1,127 @@
+package worker
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"seikan/db"
+	"seikan/db/state"
+	"seikan/engine/runtime/rpc"
+)
+
+// TestTasksStopBeforeTheLeaseExpires: at seven eighths of it, whatever renewals came before,
+// and also of a lease that is shorter than the pauses between two looks. (Invariant 7)
+func TestTasksStopBeforeTheLeaseExpires(t *testing.T) {
+	for _, lease := range []time.Duration{200 * time.Millisecond, time.Second, 8 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			w, r := draining(t)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			go w.watchLease(ctx)
+			sent := &sendTimes{at: map[uint64]time.Time{}}
+			renew := func() {
+				w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: lease.Milliseconds(), Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+			}
+			time.Sleep(time.Second + 10*time.Millisecond) // the watch has looked in vain
+			renew()
+			time.Sleep(lease / 2)
+			renew()
+			time.Sleep(lease*7/8 - time.Millisecond)
+			if r.isTold() {
+				t.Errorf("with a lease of %v the task is stopped early", lease)
+			}
+			time.Sleep(2 * time.Millisecond)
+			if synctest.Wait(); !r.isTold() {
+				t.Errorf("with a lease of %v the task runs on near its end", lease)
+			}
+		})
+	}
+}
+
+// TestLeaseExpiresWhileTheSystemSleeps: timers stand still then, and the next look shows it.
+func TestLeaseExpiresWhileTheSystemSleeps(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, r := draining(t)
+		var slept atomic.Int64
+		w.now = func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go w.watchLease(ctx)
+		sent := &sendTimes{at: map[uint64]time.Time{}}
+		w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: 8000, Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+		time.Sleep(time.Second)
+		if r.isTold() {
+			t.Error("the task is stopped early")
+		}
+		slept.Store(int64(time.Hour))
+		time.Sleep(250 * time.Millisecond)
+		if synctest.Wait(); !r.isTold() {
+			t.Error("the task runs on when the system is awake again")
+		}
+	})
+}
+
+// TestFirstTaskOfAnIdleWorkerIsWatched: from then on, since the system may sleep at once; and
+// so is a first lease that is shorter than the pause of an idle worker.
+func TestFirstTaskOfAnIdleWorkerIsWatched(t *testing.T) {
+	for _, lease := range []time.Duration{200 * time.Millisecond, 8 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			w, _ := draining(t)
+			clear(w.tasks)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			w.cfg.Jobs = state.New(stalled{}, time.Now, state.RandomID)
+			w.cfg.JobLog = func(string) *slog.Logger { return w.cfg.Log }
+			var slept atomic.Int64
+			w.now = func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
+			go w.watchLease(ctx)
+			time.Sleep(10 * time.Millisecond)
+			sent := &sendTimes{at: map[uint64]time.Time{}}
+			w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: lease.Milliseconds(), Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+			synctest.Wait()
+			r := w.tasks[rpc.TaskKey{JobID: "1"}]
+			if r == nil || r.Ended() {
+				t.Fatal("the task does not run")
+			}
+			if lease > time.Second {
+				slept.Store(int64(time.Hour))
+			}
+			time.Sleep(checkBusy)
+			if synctest.Wait(); !r.isTold() {
+				t.Errorf("with a lease of %v the task runs on", lease)
+			}
+		})
+	}
+}
+
+// TestIdleWorkerChecksItsLeaseEverySecond: looking more often takes CPU for nothing.
+func TestIdleWorkerChecksItsLeaseEverySecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := draining(t)
+		clear(w.tasks)
+		looks := 0
+		w.now = func() time.Time { looks++; return time.Now() }
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go w.watchLease(ctx)
+		time.Sleep(10*time.Second + time.Millisecond)
+		if synctest.Wait(); looks > 3*11 {
+			t.Errorf("the clock was read %d times in ten seconds", looks)
+		}
+		if w.SinceLastStep() > time.Second {
+			t.Errorf("it last looked %v ago", w.SinceLastStep())
+		}
+	})
+}
+
+// stalled is a state store that does not answer.
+type stalled struct{ db.Store }
+
+func (stalled) Query(ctx context.Context, _ db.Statement) (*db.Rows, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}

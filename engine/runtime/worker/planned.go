@@ -1,0 +1,147 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+
+	"seikan/engine/plan"
+	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
+)
+
+// planKey identifies a job as submitted or restarted. A restart may change the job's text and keep the run's
+// ID.
+type planKey struct {
+	job   string
+	run   string
+	runNo int64
+}
+
+// planned is a job's plan, with what its tasks on this node share. No task owns it, so stopping one takes
+// nothing from the others.
+type planned struct {
+	done   chan struct{} // closed when the other fields are set
+	plan   *plan.Plan
+	err    error
+	budget *task.Budget
+	bad    *task.BadRows
+
+	first   rpc.TaskKey // the task for which it was made
+	waiting int         // number of tasks; this and left are guarded by Worker.mu
+	left    bool
+	cancel  context.CancelFunc
+}
+
+// failed says that there will be no plan, so that another one must be made.
+func (p *planned) failed() bool {
+	select {
+	case <-p.done:
+		return p.err != nil
+	default:
+		return p.left
+	}
+}
+
+// outdated says that the plan was made for a different attempt than that of a task whose tables or named connections may have changed.
+func (p *planned) outdated(t rpc.TaskKey) bool {
+	select {
+	case <-p.done:
+	default:
+		return false
+	}
+	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) || t.Pipeline == p.first.Pipeline && t.Attempt == p.first.Attempt {
+		return false
+	}
+	return p.plan.UsesConnections || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
+}
+
+// shared returns what the tasks of a job's run share on this node; w.mu is held. The task then waits in
+// planFor.
+func (w *Worker) shared(spec rpc.TaskSpec) *planned {
+	key := planKey{spec.JobID, spec.RunID, spec.RunNo}
+	p := w.plans[key]
+	if outdated := p != nil && p.outdated(spec.TaskKey); p == nil || p.failed() || outdated {
+		ctx, cancel := context.WithCancel(context.Background())
+		next := &planned{done: make(chan struct{}), first: spec.TaskKey, cancel: cancel}
+		if outdated { // the job's other pipelines still share this budget and this count of rejected rows
+			next.budget, next.bad = p.budget, p.bad
+		}
+		p = next
+		w.plans[key] = p
+		go func() {
+			defer cancel()
+			defer close(p.done)
+			p.err = task.CatchPanic(w.cfg.Log, func() error { return w.makePlan(ctx, p, spec.JobID) })
+		}()
+	}
+	p.waiting++
+	return p
+}
+
+func (w *Worker) makePlan(ctx context.Context, p *planned, jobID string) error {
+	job, err := w.cfg.Jobs.Job(ctx, jobID)
+	if err != nil {
+		return err
+	}
+	log := w.cfg.JobLog(jobID)
+	built, err := w.cfg.Plan(ctx, job, log)
+	if err != nil {
+		return err
+	}
+	if p.plan = built; p.budget == nil {
+		p.budget, p.bad = task.NewBudget(built.Env.MemoryBytes), task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
+	}
+	return nil
+}
+
+// planFor waits for the plan. Planning is canceled when no task waits for it any more.
+func (w *Worker) planFor(ctx context.Context, p *planned, spec rpc.TaskSpec) error {
+	var err error
+	select {
+	case <-p.done:
+		err = p.err
+	case <-ctx.Done():
+		err = errors.Join(ctx.Err(), errNotPlanned)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p.waiting--; p.waiting == 0 && errors.Is(err, errNotPlanned) {
+		p.left = true
+		p.cancel()
+	}
+	if err != nil {
+		return fmt.Errorf("plan job %s: %w", spec.JobID, err)
+	}
+	return nil
+}
+
+var errNotPlanned = errors.New("stopped before the plan was ready")
+
+// forgetPlan drops what a job's tasks shared once the last one is gone; w.mu is held.
+func (w *Worker) forgetPlan(key rpc.TaskKey) {
+	for k := range w.tasks {
+		if k.JobID == key.JobID {
+			return
+		}
+	}
+	maps.DeleteFunc(w.plans, func(k planKey, _ *planned) bool { return k.job == key.JobID })
+}
+
+// QueuedBytes returns how many bytes each job holds in its queues on this node.
+func (w *Worker) QueuedBytes() map[string]int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	out := make(map[string]int64, len(w.plans))
+	for key, p := range w.plans {
+		select {
+		case <-p.done:
+			if p.budget != nil {
+				out[key.job] += p.budget.Used()
+			}
+		default:
+		}
+	}
+	return out
+}

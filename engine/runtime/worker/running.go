@@ -1,0 +1,349 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
+)
+
+// running is one task on this node.
+type running struct {
+	w        *Worker
+	spec     rpc.TaskSpec
+	assigned time.Time
+	log      *slog.Logger
+	cancel   context.CancelCauseFunc
+	ended    chan struct{}
+
+	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
+
+	mu            sync.Mutex
+	state         rpc.TaskState
+	err           error
+	failure       *state.Failure // details of err
+	waitingFor    string         // what keeps it from running
+	kind          record.BarrierKind
+	stopRequested bool                            // asked to stop
+	request       func(*task.PipelineCoordinator) // savepoint or move requested by the master
+	coordinator   *task.PipelineCoordinator
+	ready         bool     // coordinator only: Link may serve subtasks
+	tables        []string // coordinator only: see rpc.Welcome
+	changed       chan struct{}
+	subtask       *task.Subtask
+	counters      *task.Counters
+	inherited     map[string]int64
+}
+
+var errStopped = errors.New("the task was stopped")
+
+// stopsWithin is how long a task may take to stop before a warning is logged.
+const stopsWithin = 10 * time.Second
+
+// start starts a task; w.mu is held.
+func (w *Worker) start(spec rpc.TaskSpec) *running {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	log := w.cfg.JobLog(spec.JobID).With("pipeline", spec.Pipeline, "attempt", spec.Attempt)
+	r := &running{w: w, spec: spec, assigned: time.Now(), log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, changed: make(chan struct{})}
+	shared := w.shared(spec)
+	go func() {
+		var kind record.BarrierKind
+		leave := w.cfg.Crashes.Enter(spec.JobID)
+		err := task.CatchPanic(log, func() (err error) { kind, err = r.run(ctx, shared); return err })
+		leave()
+		r.mu.Lock()
+		worked := r.state == rpc.Running
+		switch {
+		case r.stopRequested:
+			r.state = rpc.Stopped
+		case err != nil:
+			r.state, r.err = rpc.Failed, w.cfg.Explain(err)
+			r.failure = task.Describe(r.err)
+			if errors.Is(err, errLink) { // not the vertex's fault that was working
+				r.failure.Vertex, r.failure.Plugin, r.failure.Line = 0, "", 0
+			}
+		default:
+			r.state, r.kind = rpc.Finished, kind
+		}
+		r.mu.Unlock()
+		close(r.ended)
+		w.poke()
+		last := r.report()
+		last.Load = r.load()
+		w.cfg.Ended(last)
+		if worked {
+			w.cfg.Event(spec, false)
+		}
+	}()
+	return r
+}
+
+func (r *running) run(ctx context.Context, shared *planned) (record.BarrierKind, error) {
+	if err := r.w.planFor(ctx, shared, r.spec); err != nil {
+		return "", err
+	}
+	if have := len(shared.plan.Pipelines); r.spec.Pipeline > have {
+		return "", fmt.Errorf("the plan has no pipeline %d, but %d: what the job reads or writes has changed since it was submitted", r.spec.Pipeline, have)
+	}
+	switch r.spec.Role {
+	case rpc.Prepare:
+		return "", r.prepare(ctx, shared)
+	case rpc.Coordinator, rpc.Subtask:
+		return r.runPipeline(ctx, shared)
+	case rpc.Settle:
+		return "", r.settle(ctx, shared)
+	}
+	return "", fmt.Errorf("tasks with role %q are unknown to this version: upgrade this node", r.spec.Role)
+}
+
+// runPipeline runs the coordinator or a subtask.
+func (r *running) runPipeline(ctx context.Context, shared *planned) (kind record.BarrierKind, err error) {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	env := r.w.environment()
+	if r.tableRequests, err = env.WatchRequests(watching, shared.plan, r.identity(shared)); err != nil {
+		return "", err
+	}
+	if r.spec.Role == rpc.Coordinator {
+		kind, err = r.runCoordinator(ctx, shared)
+	} else {
+		err = r.runSubtask(ctx, shared)
+	}
+	return kind, env.StopFailedTable(ctx, shared.plan, r.identity(shared), err)
+}
+
+func (r *running) set(s rpc.TaskState) {
+	r.mu.Lock()
+	r.state = s
+	r.mu.Unlock()
+	r.w.poke()
+	if s == rpc.Running {
+		r.w.cfg.Event(r.spec, true)
+	}
+}
+
+func (r *running) stop(reason string) {
+	r.mu.Lock()
+	first := !r.stopRequested && !r.state.Ended()
+	r.stopRequested = r.stopRequested || first
+	r.mu.Unlock()
+	if first {
+		r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
+		r.cancel(errStopped)
+		time.AfterFunc(stopsWithin, func() {
+			if !r.Ended() {
+				r.log.Warn("task did not stop in time; it will be abandoned, and its attempt is fenced off",
+					"task", r.spec.Title(), "activity", r.report().Activity)
+			}
+		})
+	}
+}
+
+// askCoordinator passes a request to the coordinator, now or once it runs. Repeated requests have no effect.
+func (r *running) askCoordinator(request func(*task.PipelineCoordinator)) {
+	r.mu.Lock()
+	h := r.coordinator
+	r.request = request
+	r.mu.Unlock()
+	if h != nil {
+		request(h)
+	}
+}
+
+// Ended says whether the task is over.
+func (r *running) Ended() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.state.Ended()
+}
+
+func (r *running) setWaitingFor(what string) {
+	r.mu.Lock()
+	r.waitingFor = what
+	r.mu.Unlock()
+}
+
+func (r *running) report() rpc.TaskReport {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
+	if r.err != nil {
+		out.Error, out.Permanent, out.Link = r.err.Error(), retry.IsPermanent(r.err), errors.Is(r.err, errLink)
+		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))
+		out.Failure, out.Replan = r.failure, out.TableStopped || errors.Is(r.err, errOtherTables)
+	}
+	if r.kind == record.Checkpoint && r.coordinator != nil {
+		out.Replan = r.coordinator.Splits().Outdated()
+	}
+	if r.subtask != nil {
+		out.Activity = r.subtask.Activity()
+		out.Counters = r.counters.Map()
+	}
+	return out
+}
+
+// load is what the vertices of a subtask have done, nil for other tasks.
+func (r *running) load() []rpc.Load {
+	r.mu.Lock()
+	subtask := r.subtask
+	r.mu.Unlock()
+	if subtask == nil {
+		return nil
+	}
+	return subtask.Load()
+}
+
+func (r *running) progress() *rpc.Progress {
+	r.mu.Lock()
+	subtask, coordinator := r.subtask, r.coordinator
+	r.mu.Unlock()
+	switch {
+	case subtask != nil:
+		return subtask.TableProgress()
+	case coordinator != nil:
+		return coordinator.TableProgress()
+	}
+	return nil
+}
+
+func (r *running) identity(shared *planned) plugin.Task {
+	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes,
+		Requests: r.tableRequests, Log: r.log, Now: now}
+	if r.spec.Pipeline > 0 {
+		t.Parallelism = shared.plan.Pipelines[r.spec.Pipeline-1].Parallelism
+	}
+	return t
+}
+
+func (r *running) prepare(ctx context.Context, shared *planned) error {
+	r.set(rpc.Running)
+	return task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), r.w.leased(ctx))
+}
+
+// leased returns a function that fails once the node has lost its lease.
+func (w *Worker) leased(ctx context.Context) func() error {
+	return func() error {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.rules.Lapsed(w.now()) {
+			return errors.New("the lease expired")
+		}
+		return ctx.Err()
+	}
+}
+
+// environment is what this node provides for the pipeline.
+func (w *Worker) environment() task.Environment {
+	return task.Environment{Jobs: w.cfg.Jobs, Blobs: w.cfg.Blobs, Owner: w.cfg.Owner(), Interval: w.cfg.Interval, Timeout: w.cfg.Timeout, Retained: w.cfg.Retained}
+}
+
+// coordinatorConfig is what the pipeline's coordinator starts from.
+func (r *running) coordinatorConfig(ctx context.Context, shared *planned, restore bool) (task.CoordinatorConfig, error) {
+	limit := 0
+	if r.spec.StateBlobs {
+		limit = checkpoint.StateBlobLimit
+	}
+	cfg, err := r.w.environment().Coordinator(ctx, shared.plan, r.identity(shared), limit, restore)
+	if cfg.Manifest != nil {
+		r.mu.Lock()
+		r.inherited = cfg.Manifest.Counters
+		r.mu.Unlock()
+	}
+	return cfg, err
+}
+
+// stateBlobs stores and reads a subtask's large state. Its coordinator sets the limit.
+func (r *running) stateBlobs(shared *planned, limit int) checkpoint.StateBlobs {
+	return checkpoint.StateBlobs{Blobs: r.w.cfg.Blobs, JobID: r.spec.JobID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Limit: limit, Timeout: r.w.environment().CheckpointTimeout(shared.plan)}
+}
+
+func (r *running) runCoordinator(ctx context.Context, shared *planned) (kind record.BarrierKind, err error) {
+	cfg, err := r.coordinatorConfig(ctx, shared, r.spec.Restore)
+	if err != nil {
+		return "", err
+	}
+	tables := cfg.Pipeline.FoundTables()
+	if tables != nil {
+		if err := task.SaveModesOf(ctx, r.w.cfg.Jobs, shared.plan, cfg.Pipeline, r.identity(shared), r.w.leased(ctx)); err != nil {
+			return "", err
+		}
+	}
+	h := task.NewPipelineCoordinator(cfg)
+	defer func() { err = errors.Join(err, h.Close()) }()
+	if err := h.Prepare(ctx); err != nil {
+		return "", err
+	}
+	r.mu.Lock()
+	r.coordinator, r.ready, r.tables = h, true, tables
+	request := r.request
+	close(r.changed) // Link may serve subtasks now
+	r.mu.Unlock()
+	if request != nil {
+		request(h)
+	}
+	r.set(rpc.Running)
+	return h.Run(ctx)
+}
+
+// settle commits the uncommitted work of the newest checkpoint and clears what is staged beyond it.
+func (r *running) settle(ctx context.Context, shared *planned) error {
+	cfg, err := r.coordinatorConfig(ctx, shared, true)
+	if err != nil {
+		return err
+	}
+	r.set(rpc.Running)
+	h := task.NewPipelineCoordinator(cfg)
+	if err = errors.Join(h.Settle(ctx), h.Close()); err == nil && r.spec.Canceled {
+		r.w.environment().Release(ctx, cfg)
+	}
+	return err
+}
+
+// coordinatorWait is how long a subtask waits for its coordinator to be started here: its own request may
+// arrive first.
+const coordinatorWait = time.Second
+
+// coordinatorFor returns the coordinator of a subtask's pipeline once it is prepared.
+func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*running, error) {
+	key := subtask
+	key.Role, key.Subtask = rpc.Coordinator, 0
+	patience := time.NewTimer(coordinatorWait)
+	defer patience.Stop()
+	for {
+		w.mu.Lock()
+		r, news := w.tasks[key], w.tasksStarted
+		w.mu.Unlock()
+		if r != nil {
+			return r.prepared(ctx)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-news:
+		case <-patience.C:
+			return nil, fmt.Errorf("the coordinator of pipeline %d, attempt %d of job %s does not run on this node", subtask.Pipeline, subtask.Attempt, subtask.JobID)
+		}
+	}
+}
+
+// prepared waits until the coordinator is prepared.
+func (r *running) prepared(ctx context.Context) (*running, error) {
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-r.ended:
+		return nil, fmt.Errorf("the coordinator of pipeline %d, attempt %d of job %s has ended", r.spec.Pipeline, r.spec.Attempt, r.spec.JobID)
+	case <-r.changed:
+		return r, nil
+	}
+}
