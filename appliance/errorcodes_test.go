@@ -20,7 +20,7 @@ func TestEveryErrorCodeIsDescribed(t *testing.T) {
 	used := map[string]string{} // code to a file that uses it
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
-			strings.HasSuffix(path, filepath.Join("engine", "conf", "codes.go")) {
+			strings.HasSuffix(path, filepath.Join("engine", "jobfile", "conf", "codes.go")) {
 			return err
 		}
 		text, err := os.ReadFile(path)

@@ -99,7 +99,7 @@ func (e *experiment) options(options []option.Option, path []string) {
 		if o.PerTable { // the plugin's options again
 			continue
 		}
-		if len(o.Fields) > 0 && o.Key != convert.ColumnFormatsOption.Key { // which has options of the plugin again
+		if len(o.Fields) > 0 && o.Key != textvalue.ColumnFormatsOption.Key { // which has options of the plugin again
 			e.options(o.Fields, append(slices.Clone(path), o.Key))
 			continue
 		}

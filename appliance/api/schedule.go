@@ -10,5 +10,5 @@ type ScheduleRequest struct {
 	Times        string          `json:"times,omitempty"`
 	Zone         string          `json:"zone,omitempty"`
 	Alert        string          `json:"alert,omitempty"`         // a URL
-	AfterFailure string          `json:"after_failure,omitempty"` // see saved.Settings
+	AfterFailure string          `json:"after_failure,omitempty"` // see savedjob.Settings
 }

@@ -29,8 +29,8 @@ const manifestFile = "seikan-jobs.yaml"
 type manifest map[string]manifestEntry
 
 type manifestEntry struct {
-	Name           string `yaml:"name,omitempty"`
-	saved.Settings `yaml:",inline"`
+	Name              string `yaml:"name,omitempty"`
+	savedjob.Settings `yaml:",inline"`
 }
 
 func readManifest(dir string) (out manifest, err error) {
@@ -91,7 +91,7 @@ func applyCommand(t *terminal) *cobra.Command {
 			return err
 		}
 		remove := func(name string) error {
-			_, err := removeSaved(c.Context(), t, client, saved.RemoveRequest{Name: name, KeepSlot: keepSlot})
+			_, err := removeSaved(c.Context(), t, client, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot})
 			return err
 		}
 		if !prune {
@@ -111,7 +111,7 @@ func applyCommand(t *terminal) *cobra.Command {
 	return c
 }
 
-func (t *terminal) readFolder(dir string, variables []string) (requests []saved.Request, err error) {
+func (t *terminal) readFolder(dir string, variables []string) (requests []savedjob.Request, err error) {
 	files, unlisted := jobFilesIn(dir)
 	settings, err := readManifest(dir)
 	if err = cmp.Or(unlisted, err); err != nil {
@@ -127,7 +127,7 @@ func (t *terminal) readFolder(dir string, variables []string) (requests []saved.
 	}
 	fileOf := map[string]string{}
 	for _, file := range files {
-		r := saved.Request{Name: settings[file].Name, Settings: settings[file].Settings, KeepSecrets: true}
+		r := savedjob.Request{Name: settings[file].Name, Settings: settings[file].Settings, KeepSecrets: true}
 		if invalid := t.readInto(&r, filepath.Join(dir, file), variables); invalid != nil {
 			err = invalid
 			continue
@@ -141,17 +141,17 @@ func (t *terminal) readFolder(dir string, variables []string) (requests []saved.
 }
 
 // applyAll returns what was done until the first error. remove is nil if the jobs without a request stay.
-func applyAll(ctx context.Context, client *api.Client, requests []saved.Request, remove func(name string) error, dryRun bool) (results []saved.Result, err error) {
+func applyAll(ctx context.Context, client *api.Client, requests []savedjob.Request, remove func(name string) error, dryRun bool) (results []savedjob.Result, err error) {
 	kept := map[string]bool{}
 	for _, r := range requests {
-		var result saved.Result
+		var result savedjob.Result
 		r.DryRun = dryRun
 		if err := client.Ask(ctx, "saved.save", r, &result); err != nil {
 			return results, fmt.Errorf("job %s: %w", r.Name, err)
 		}
 		results, kept[result.Name] = append(results, result), true
 	}
-	var all []saved.Job
+	var all []savedjob.Job
 	if remove != nil {
 		err = client.Ask(ctx, "saved.list", api.Empty{}, &all)
 	}
@@ -165,7 +165,7 @@ func applyAll(ctx context.Context, client *api.Client, requests []saved.Request,
 			}
 		}
 		j.NextMS = 0
-		results = append(results, saved.Result{Job: j, Change: "removed"})
+		results = append(results, savedjob.Result{Job: j, Change: "removed"})
 	}
 	return results, err
 }

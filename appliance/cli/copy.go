@@ -126,15 +126,15 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		return failed.code, nil
 	case ctx.Err() != nil:
 		return exitCanceled, nil
-	case errors.As(err, new(draft.UsageError)):
+	case errors.As(err, new(jobgen.UsageError)):
 		return exitUsage, err
 	}
 	return exitFailed, err
 }
 
 // name returns the name of the job, so that the same copy is the same job wherever it is started.
-func (r *copyRequest) name(from, to draft.Endpoint) string {
-	where := func(p draft.Endpoint, text string) string {
+func (r *copyRequest) name(from, to jobgen.Endpoint) string {
+	where := func(p jobgen.Endpoint, text string) string {
 		if p.Download != "" {
 			return p.Origin()
 		}
@@ -156,7 +156,7 @@ func (e jobError) Error() string { return fmt.Sprintf("the job ended with exit c
 func (e jobError) Unwrap() error { return e.cause }
 
 // copyTable runs or prints the copy of a single table.
-func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c draft.Copy) error {
+func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy) error {
 	reserveHeap()
 	remove, err := fetch(ctx, t, &c.From)
 	defer remove()
@@ -172,10 +172,10 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c draft.Copy) 
 		return t.printCopy(j.Text, c.From, c.To)
 	}
 	r.run.quiet, r.run.appends = r.run.quiet || c.To.Stream, !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
-	return c.Run(ctx, draft.Runner{Out: t.out,
+	return c.Run(ctx, jobgen.Runner{Out: t.out,
 		Note: func(text string) { printNotes(t, text) },
 		Warn: func(text string) { fmt.Fprintln(t.err, "warning:", withoutControls(text)) },
-		Run: func(ctx context.Context, j *draft.Job) error {
+		Run: func(ctx context.Context, j *jobgen.Job) error {
 			var failed jobError
 			r.run.text, r.run.provisional, r.run.cause = j.Text, j.Provisional, &failed.cause
 			if failed.code = runJob(ctx, t, r.run); failed.code != exitOK {
@@ -197,8 +197,8 @@ func (r runRequest) load(t *terminal) (*job.File, error) {
 }
 
 // printCopy prints the job file of a copy, with the names of its connections.
-func (t *terminal) printCopy(text []byte, from, to draft.Endpoint) error {
-	file, err := draft.WithConnections(text, from, to)
+func (t *terminal) printCopy(text []byte, from, to jobgen.Endpoint) error {
+	file, err := jobgen.WithConnections(text, from, to)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
-func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to draft.Endpoint, env []*conf.Field) (int, error) {
+func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jobgen.Endpoint, env []*conf.Field) (int, error) {
 	switch {
 	case len(r.keys) > 0:
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
@@ -34,7 +34,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to dr
 	case from.Same(ctx, to):
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
-	d := draft.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows,
+	d := jobgen.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows,
 		Evolve: r.evolve, Env: env, Snapshot: true}
 	shown := d
 	if r.print {
@@ -105,7 +105,7 @@ func copyDefinition(file *job.File) []byte {
 	root := submit.Redact(file.Root).Clone()
 	if sources := root.Get("source"); sources != nil {
 		for _, source := range sources.Value.Items {
-			source.Remove(draft.SnapshotKey)
+			source.Remove(jobgen.SnapshotKey)
 		}
 	}
 	if sinks := root.Get("sink"); sinks != nil {
@@ -118,7 +118,7 @@ func copyDefinition(file *job.File) []byte {
 
 // databaseName returns the name of the job. Copies of other tables may run at the same time. One that follows changes is resumed
 // with other tables instead.
-func (r *copyRequest) databaseName(from, to draft.Endpoint) string {
+func (r *copyRequest) databaseName(from, to jobgen.Endpoint) string {
 	words := []string{"copy", secret.Mask(from.Absolute()), "to", secret.Mask(to.Absolute())}
 	if r.follows {
 		return strings.Join(append(words, "--follow"), " ")

@@ -13,24 +13,24 @@ import (
 )
 
 // findPassword gives a place the password that the user keeps for the database's own client.
-func findPassword(t *terminal, p *draft.Endpoint) {
+func findPassword(t *terminal, p *jobgen.Endpoint) {
 	if err := p.FindPassword(); err != nil {
 		fmt.Fprintln(t.err, "warning:", err)
 	}
 }
 
 // parseEndpoint reads a path, a URL, or @NAME with an optional table or path. A file whose name begins with @ takes precedence.
-func (t *terminal) parseEndpoint(text string) (draft.Endpoint, error) {
+func (t *terminal) parseEndpoint(text string) (jobgen.Endpoint, error) {
 	first, rest, _ := strings.Cut(text, "/")
 	name, named := strings.CutPrefix(first, "@")
 	if _, err := os.Stat(first); err == nil || !named {
-		return draft.ParseEndpoint(text)
+		return jobgen.ParseEndpoint(text)
 	}
 	spec, values, err := t.findConnection(context.Background(), name)
 	if err != nil {
-		return draft.Endpoint{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
+		return jobgen.Endpoint{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
 	}
-	return draft.NamedEndpoint(name, spec, values, rest)
+	return jobgen.NamedEndpoint(name, spec, values, rest)
 }
 
 // corrections are the flags with which users correct what a command infers about their data.
@@ -47,13 +47,13 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 
 // parse returns the copy between two places, with the corrections. target is "" for a command that only reads. From here on, messages
 // name flags instead of the options of job files.
-func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy, err error) {
-	t.advice = draft.AsFlags
+func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy, err error) {
+	t.advice = jobgen.AsFlags
 	if out.From, err = t.parseEndpoint(source); err != nil {
 		return out, err
 	}
 	findPassword(t, &out.From)
-	var to *draft.Endpoint
+	var to *jobgen.Endpoint
 	if target != "" {
 		if out.To, err = t.parseEndpoint(target); err != nil {
 			return out, err
@@ -61,21 +61,21 @@ func (c *corrections) parse(t *terminal, source, target string) (out draft.Copy,
 		to = &out.To
 		findPassword(t, to)
 	}
-	if out.Env, err = draft.ParseSettings(c.settings, &out.From, to); err != nil {
+	if out.Env, err = jobgen.ParseSettings(c.settings, &out.From, to); err != nil {
 		return out, err
 	}
 	if out.Query = c.query; out.Query != "" && out.From.URL != "" {
 		out.From.Settings, out.Query = append(out.From.Settings, conf.Entry("query", c.query)), ""
 	}
-	out.Types, err = draft.ParseTypes(c.types)
+	out.Types, err = jobgen.ParseTypes(c.types)
 	return out, err
 }
 
 // fetch is Endpoint.Fetch. From here on, messages name where the data came from instead of its temporary file.
-func fetch(ctx context.Context, t *terminal, p *draft.Endpoint) (remove func(), err error) {
+func fetch(ctx context.Context, t *terminal, p *jobgen.Endpoint) (remove func(), err error) {
 	if remove, err = p.Fetch(ctx, t.in); err == nil && p.IsTemporary() {
 		names := strings.NewReplacer(p.Path, p.Origin())
-		t.advice = func(text string) string { return draft.AsFlags(names.Replace(text)) }
+		t.advice = func(text string) string { return jobgen.AsFlags(names.Replace(text)) }
 	}
 	return remove, err
 }

@@ -26,14 +26,14 @@ func exportCommand(t *terminal) *cobra.Command {
 		Example: "  seikan export jobs && git add jobs"}
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		var all []saved.Job
+		var all []savedjob.Job
 		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
 		if err == nil {
 			err = client.Ask(c.Context(), "saved.list", api.Empty{}, &all)
 		}
-		details := make([]saved.Details, len(all))
+		details := make([]savedjob.Details, len(all))
 		for i := 0; i < len(all) && err == nil; i++ {
-			err = client.Ask(c.Context(), "saved.show", saved.Ref{Name: all[i].Name}, &details[i])
+			err = client.Ask(c.Context(), "saved.show", savedjob.Ref{Name: all[i].Name}, &details[i])
 		}
 		if err == nil {
 			err = writeFolder(t, args[0], details)
@@ -48,7 +48,7 @@ func exportCommand(t *terminal) *cobra.Command {
 
 var unsafeInFileName = regexp.MustCompile(`[^\pL\pN_-]+`)
 
-func writeFolder(t *terminal, dir string, jobs []saved.Details) error {
+func writeFolder(t *terminal, dir string, jobs []savedjob.Details) error {
 	before, err := readManifest(dir)
 	if err != nil {
 		return err

@@ -51,7 +51,7 @@ func initCommand(t *terminal) *cobra.Command {
 				return err
 			}
 			var text strings.Builder
-			if err := draft.WriteStarter(&text, specs, known); err != nil {
+			if err := jobgen.WriteStarter(&text, specs, known); err != nil {
 				return err
 			}
 			return t.printJobFile(text.String())
@@ -79,7 +79,7 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 	if err != nil {
 		return nil, err
 	}
-	sight, err := draft.Inspect(ctx, place, draft.LargeSample, infer.Target{Types: wanted.Types, Flat: wanted.Query == ""})
+	sight, err := jobgen.Inspect(ctx, place, jobgen.LargeSample, infer.Target{Types: wanted.Types, Flat: wanted.Query == ""})
 	if err != nil {
 		return nil, err
 	}

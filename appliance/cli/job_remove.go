@@ -14,8 +14,8 @@ import (
 const keepSlotUsage = "keep the PostgreSQL replication slots of a removed job, so that its savepoints can still be restored"
 
 // removeSaved removes a saved job from a cluster, and says what became of its replication slots.
-func removeSaved(ctx context.Context, t *terminal, client *api.Client, r saved.RemoveRequest) (saved.Removal, error) {
-	var removal saved.Removal
+func removeSaved(ctx context.Context, t *terminal, client *api.Client, r savedjob.RemoveRequest) (savedjob.Removal, error) {
+	var removal savedjob.Removal
 	err := client.Ask(ctx, "saved.delete", r, &removal)
 	if errors.Is(err, api.ErrRequest) { // a node of release 0.2.0
 		if err = client.Ask(ctx, "saved.remove", r.Name, nil); err == nil {
@@ -26,7 +26,7 @@ func removeSaved(ctx context.Context, t *terminal, client *api.Client, r saved.R
 	return removal, err
 }
 
-func printSlots(t *terminal, removal saved.Removal) {
+func printSlots(t *terminal, removal savedjob.Removal) {
 	for _, slot := range removal.Slots {
 		label := "warning:"
 		if slot.Dropped {
@@ -37,7 +37,7 @@ func printSlots(t *terminal, removal saved.Removal) {
 }
 
 // removeFromCluster is seikan job remove.
-func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r saved.RemoveRequest, output string) error {
+func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r savedjob.RemoveRequest, output string) error {
 	client, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
@@ -52,6 +52,6 @@ func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r save
 	}
 	return printJSON(t, struct {
 		Result string `json:"result"`
-		saved.Removal
+		savedjob.Removal
 	}{result, removal})
 }

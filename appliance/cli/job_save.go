@@ -26,7 +26,7 @@ func afterFailureFlag(c *cobra.Command) *string {
 }
 
 func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
-	var r saved.Request
+	var r savedjob.Request
 	var variables []string
 	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
 		Long: "Save stores a job file as the next version of the job with its name. Settings that are not given stay as they are.\n" +
@@ -50,11 +50,11 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 				return err
 			}
 		}
-		var result saved.Result
+		var result savedjob.Result
 		if err := ask(c.Context(), t, *p, "saved.save", r, &result); err != nil {
 			return withCode(err)
 		}
-		return printChanges(t, []saved.Result{result}, *output)
+		return printChanges(t, []savedjob.Result{result}, *output)
 	}
 	return c
 }
@@ -67,7 +67,7 @@ func (t *terminal) loadToSave(path string, variables []string, start time.Time) 
 	}
 	if err == nil {
 		given, _ := job.ParseVariables(variables) // they are valid
-		opts := job.Local(saved.WithStart(given, time.Time{}))
+		opts := job.Local(savedjob.WithStart(given, time.Time{}))
 		opts.Specs = submit.Specs
 		file, err = job.Load(path, opts)
 	}
@@ -79,7 +79,7 @@ func (t *terminal) loadToSave(path string, variables []string, start time.Time) 
 }
 
 // readInto puts a job file into a request. A job without a name gets that of its file.
-func (t *terminal) readInto(r *saved.Request, path string, variables []string) error {
+func (t *terminal) readInto(r *savedjob.Request, path string, variables []string) error {
 	file, err := t.loadToSave(path, variables, time.Now())
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (t *terminal) readInto(r *saved.Request, path string, variables []string) e
 	return nil
 }
 
-func triggerText(j saved.Job) string {
+func triggerText(j savedjob.Job) string {
 	text := cmp.Or(strings.TrimSpace(j.Schedule+" "+j.Timezone), j.Trigger)
 	if j.Paused {
 		text += " (paused)"
@@ -102,8 +102,8 @@ func triggerText(j saved.Job) string {
 }
 
 // printChanges fails if a job was saved but could not be started.
-func printChanges(t *terminal, results []saved.Result, output string) error {
-	err := printTable(t, output, results, "JOB\tCHANGE\tTRIGGER\tNEXT START", func(r saved.Result) []any {
+func printChanges(t *terminal, results []savedjob.Result, output string) error {
+	err := printTable(t, output, results, "JOB\tCHANGE\tTRIGGER\tNEXT START", func(r savedjob.Result) []any {
 		next := timeText(r.NextMS)
 		if r.Starts && r.Problem == "" {
 			next = "now"
@@ -121,10 +121,10 @@ func printChanges(t *terminal, results []saved.Result, output string) error {
 func versionsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var show, diff int64
 	c := namedCommand("versions", "List, print or compare the versions of a saved job", func(ctx context.Context, name string) error {
-		var d, old saved.Details
-		err := ask(ctx, t, *p, "saved.show", saved.Ref{Name: name, Version: show}, &d)
+		var d, old savedjob.Details
+		err := ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name, Version: show}, &d)
 		if err == nil && diff != 0 {
-			err = ask(ctx, t, *p, "saved.show", saved.Ref{Name: name, Version: diff}, &old)
+			err = ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name, Version: diff}, &old)
 			d.Text = cmp.Or(strings.Join(diffLines(strings.Split(old.Text, "\n"), strings.Split(d.Text, "\n")), "\n"), "no difference, except perhaps in secrets")
 		}
 		switch {

@@ -43,7 +43,7 @@ func (b localJobs) Counters(_ context.Context, j state.Job) (map[string]int64, e
 	return b.l.Counters(j)
 }
 func (b localJobs) Forget(ctx context.Context, name, file string) (bool, error) {
-	return delivered.Forget(ctx, b.l.Jobs, b.l.Master.Blobs, name, file)
+	return incremental.Forget(ctx, b.l.Jobs, b.l.Master.Blobs, name, file)
 }
 func (b localJobs) Reap(ctx context.Context) error { return b.l.Reap(ctx) }
 

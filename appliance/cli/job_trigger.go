@@ -32,9 +32,9 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 	act := func(what string) action {
 		return func(ctx context.Context, name string) error {
 			if startOver {
-				what = saved.StartOver
+				what = savedjob.StartOver
 			}
-			return actOnSaved(ctx, t, *s.clusterTarget, saved.Action{Name: name, Action: what}, *output)
+			return actOnSaved(ctx, t, *s.clusterTarget, savedjob.Action{Name: name, Action: what}, *output)
 		}
 	}
 	pause := func(on bool) action {
@@ -45,25 +45,28 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 			return coded{exitUsage, errors.New("--start-over needs a cluster; seikan run FILE starts a new run here")}
 		}
 		return startScheduled(ctx, t, name, false)
-	}, act(saved.Run))
+	}, act(savedjob.Run))
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
 	keepSlot := false
 	remove := one("remove", "Remove a saved job and drop its replication slot; its runs stay in the history",
 		func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
 		func(ctx context.Context, name string) error {
-			return removeFromCluster(ctx, t, *s.clusterTarget, saved.RemoveRequest{Name: name, KeepSlot: keepSlot}, *output)
+			return removeFromCluster(ctx, t, *s.clusterTarget, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot}, *output)
 		})
 	remove.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
 	return []*cobra.Command{run,
-		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(saved.Pause)),
-		one("resume", "Resume a saved job", pause(false), act(saved.Resume)),
+		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(savedjob.Pause)),
+		one("resume", "Resume a saved job", pause(false), act(savedjob.Resume)),
 		remove,
 		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
-			var all []saved.Job
+			var all []savedjob.Job
 			if s.cluster() {
 				err = ask(c.Context(), t, *s.clusterTarget, "saved.list", api.Empty{}, &all)
 			} else {
-				err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) { all, err = saved.List(c.Context(), jobs, time.Now()); return err })
+				err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) {
+					all, err = savedjob.List(c.Context(), jobs, time.Now())
+					return err
+				})
 			}
 			if err != nil {
 				return err
@@ -82,19 +85,19 @@ func tell(t *terminal, p *clusterTarget, output *string, method, result string) 
 	}
 }
 
-func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a saved.Action, output string) error {
-	var j saved.Job
+func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a savedjob.Action, output string) error {
+	var j savedjob.Job
 	if err := ask(ctx, t, p, "saved.act", a, &j); err != nil {
 		return err
 	}
 	if output == "json" {
 		return printJSON(t, j)
 	}
-	return printSaved(t, []saved.Job{j}, output)
+	return printSaved(t, []savedjob.Job{j}, output)
 }
 
-func printSaved(t *terminal, all []saved.Job, output string) error {
-	return printTable(t, output, all, "JOB\tVERSION\tTRIGGER\tNEXT START\tLAST JOB ID\tSTATUS", func(j saved.Job) []any {
+func printSaved(t *terminal, all []savedjob.Job, output string) error {
+	return printTable(t, output, all, "JOB\tVERSION\tTRIGGER\tNEXT START\tLAST JOB ID\tSTATUS", func(j savedjob.Job) []any {
 		return []any{j.Name, j.Version, triggerText(j), timeText(j.NextMS), j.JobID, cmp.Or(j.Problem, j.Status)}
 	})
 }

@@ -58,19 +58,19 @@ func lookCommand(t *terminal) *cobra.Command {
 
 // lookResult is what look has found.
 type lookResult struct {
-	sight  *draft.Inspection
+	sight  *jobgen.Inspection
 	tables []*profile.Table
 	notes  []string
 }
 
 // look looks at a place, and at a sample of its rows as a job would read them.
-func look(ctx context.Context, t *terminal, place draft.Endpoint, types map[string]record.Type) (*lookResult, error) {
+func look(ctx context.Context, t *terminal, place jobgen.Endpoint, types map[string]record.Type) (*lookResult, error) {
 	remove, err := fetch(ctx, t, &place)
 	defer remove()
 	if err != nil {
 		return nil, err
 	}
-	sight, err := draft.Inspect(ctx, place, lookSize, infer.Target{Types: types})
+	sight, err := jobgen.Inspect(ctx, place, lookSize, infer.Target{Types: types})
 	if err != nil || sight.Source == nil {
 		return &lookResult{sight: sight}, err
 	}

@@ -40,7 +40,7 @@ type runRequest struct {
 	compat      bool   // called as seatunnel.sh: its log lines and blocks
 	cluster     bool   // a cluster runs it
 	console     bool   // serve the web console until Ctrl-C
-	provisional bool   // see draft.Job; such a failure is not reported
+	provisional bool   // see jobgen.Job; such a failure is not reported
 	cause       *error // gets why the job has failed; may be nil
 	appends     bool   // a copy, which warns if an earlier one wrote the same rows
 

@@ -90,7 +90,7 @@ func pauseOnCluster(ctx context.Context, t *terminal, p clusterTarget, name stri
 }
 
 func removeOnCluster(ctx context.Context, t *terminal, p clusterTarget, name, output string) error {
-	var removal saved.Removal
+	var removal savedjob.Removal
 	if err := ask(ctx, t, p, "schedule.remove", api.ScheduleRequest{Name: name}, &removal); err != nil {
 		return notOnCluster(err, name)
 	}

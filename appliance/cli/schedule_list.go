@@ -66,7 +66,7 @@ func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command
 	due := false
 	start := one("start", "Run a scheduled job now, as its timer does, and report a failure", func(ctx context.Context, name string) error {
 		if p.cluster() {
-			return withCode(actOnSaved(ctx, t, *p.clusterTarget, saved.Action{Name: name, Action: saved.Run}, *output))
+			return withCode(actOnSaved(ctx, t, *p.clusterTarget, savedjob.Action{Name: name, Action: savedjob.Run}, *output))
 		}
 		return startScheduled(ctx, t, name, due)
 	})

@@ -61,7 +61,7 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 	case r.text != nil && r.restore != "" && retry.IsPermanent(err):
 		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
 	case r.text != nil && plugin.MismatchOf(err) != nil:
-		resume = draft.SkipAdvice
+		resume = jobgen.SkipAdvice
 	case r.text != nil:
 		resume = "after fixing the cause, run the same command again"
 	case !r.compat && !r.cluster:

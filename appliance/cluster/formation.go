@@ -188,11 +188,11 @@ func (f *Formation) Follow(ctx context.Context, d member.Decision) error {
 		if err := f.Keys.takeKey(ctx, d.Addrs); err != nil {
 			return err
 		}
-		fault.Point("join.before")
+		failpoint.Point("join.before")
 		if err := f.Raft.Join(ctx, d.Addrs, false); err != nil {
 			return err
 		}
-		fault.Point("join.after")
+		failpoint.Point("join.after")
 		f.Log.Info("joined the cluster", "cluster", f.Config.ClusterName, "id", d.ClusterID)
 		return f.Disk.Set(d.ClusterID, d.Replaces)
 	}

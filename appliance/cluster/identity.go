@@ -97,11 +97,11 @@ type membershipFile struct {
 func (m *Membership) become(n membershipFile) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	fault.Point("identity.before")
+	failpoint.Point("identity.before")
 	if err := m.note(n); err != nil {
 		return fmt.Errorf("record this node's cluster membership: %w", err)
 	}
-	fault.Point("identity.after")
+	failpoint.Point("identity.after")
 	return nil
 }
 

@@ -13,15 +13,15 @@ import (
 func joinStep(s raft.JoinStep) {
 	switch s {
 	case raft.BeforeID:
-		fault.Point("id.before")
+		failpoint.Point("id.before")
 	case raft.AfterID:
-		fault.Point("id.after")
+		failpoint.Point("id.after")
 	case raft.AfterClear:
-		fault.Point("join.cleared")
+		failpoint.Point("join.cleared")
 	case raft.BeforeAdd:
-		fault.Point("seat.before")
+		failpoint.Point("seat.before")
 	case raft.AfterAdd:
-		fault.Point("seat.after")
+		failpoint.Point("seat.after")
 	}
 }
 

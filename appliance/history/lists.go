@@ -47,14 +47,14 @@ func (c *Copy) copyLists(ctx context.Context) error {
 }
 
 func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.List][][]any, error) {
-	all, jobsErr := saved.List(ctx, jobs, now)
+	all, jobsErr := savedjob.List(ctx, jobs, now)
 	versions, versionsErr := jobs.JobVersions(ctx, "")
 	connections, connectionsErr := connection.List(ctx, jobs)
 	channels, channelsErr := jobs.AlertChannels(ctx)
 	rules, rulesErr := jobs.AlertRules(ctx)
 	alerts, alertsErr := jobs.Alerts(ctx, state.KeptAlerts)
 	return map[views.List][][]any{
-		views.SavedJobs: rowsOf(all, func(j saved.Job) []any {
+		views.SavedJobs: rowsOf(all, func(j savedjob.Job) []any {
 			return []any{j.Name, j.Trigger, j.Schedule, j.Timezone, j.Paused, j.Version, j.SavedBy, j.SavedMS, j.NextMS, j.JobID, j.Skipped, j.Problem}
 		}),
 		views.JobVersions: rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),

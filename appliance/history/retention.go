@@ -95,16 +95,16 @@ func (r *Retention) drain(ctx context.Context, kind string, due state.Expired, l
 			return err
 		}
 		if r.Archive {
-			fault.Point("history.archive.before")
+			failpoint.Point("history.archive.before")
 			if err := (archive{r.Jobs, r.Blobs}).write(ctx, b); err != nil {
 				return err
 			}
-			fault.Point("history.archive.after")
+			failpoint.Point("history.archive.after")
 		}
 		if err := r.Jobs.DropBatch(ctx, b); err != nil {
 			return err
 		}
-		fault.Point("history.drop.after")
+		failpoint.Point("history.drop.after")
 		rows += b.Rows
 	}
 }
@@ -143,11 +143,11 @@ func (r *Retention) dropJobs(ctx context.Context, due state.Expired, now time.Ti
 			}
 			expired = append(expired, e)
 		}
-		fault.Point("history.forget.before")
+		failpoint.Point("history.forget.before")
 		if err := r.Jobs.DeleteJobs(ctx, expired); err != nil {
 			return errors.Join(append(failed, err)...)
 		}
-		fault.Point("history.forget.after")
+		failpoint.Point("history.forget.after")
 	}
 }
 

@@ -107,6 +107,6 @@ func (l *State) checkDelivered(ctx context.Context, j *submit.Job, p *plan.Plan)
 	if j.Restore || same == (submit.Identity{}) || !slices.ContainsFunc(p.Pipelines, func(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }) {
 		return nil
 	}
-	earlier := delivered.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
+	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
 	return earlier.Check(ctx, same.Name, same.File)
 }

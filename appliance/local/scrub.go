@@ -37,7 +37,7 @@ func (l *State) scrub(ctx context.Context) error {
 // MaskName carries over what an earlier release stored under a job name with a password. The list of delivered data may have
 // outlived the job's runs, so only the user's next run tells that name.
 func (l *State) MaskName(ctx context.Context, name string) error {
-	_, err := delivered.MaskName(ctx, l.Jobs, l.Master.Blobs, name)
+	_, err := incremental.MaskName(ctx, l.Jobs, l.Master.Blobs, name)
 	return err
 }
 

@@ -111,7 +111,7 @@ func (s *Server) handlers() map[string]adminHandler {
 		"job.logs":    to(s.logAPI.jobLogs),
 		"job.compare": to(s.compareJob),
 		"job.forget": to(func(ctx context.Context, q api.ForgetRequest) (bool, error) {
-			return delivered.Forget(ctx, s.jobs, s.Blobs, q.Name, q.File)
+			return incremental.Forget(ctx, s.jobs, s.Blobs, q.Name, q.File)
 		}),
 
 		"cluster.status":    to(func(ctx context.Context, _ api.Empty) (api.ClusterStatus, error) { return s.clusterAPI.Status(ctx) }),

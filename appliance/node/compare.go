@@ -121,7 +121,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 	}
 	s.untilStop(func(running context.Context) {
 		limit, rate, began := verify.MaxTime, 0, time.Now()
-		if by.Client == saved.Scheduled {
+		if by.Client == savedjob.Scheduled {
 			limit, rate = scheduledTime, scheduledRate
 		}
 		within, cancel := context.WithTimeout(running, limit)
@@ -133,7 +133,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		case err != nil, len(q.Keys) > 0:
 		case record.Error == "":
 			err = s.jobs.SaveTableChecks(running, q.ID, began, record.Differences())
-		case by.Client == saved.Scheduled: // nobody is watching
+		case by.Client == savedjob.Scheduled: // nobody is watching
 			err = s.jobs.SaveTableChecks(running, q.ID, began, map[string]string{state.AllTables: "the comparison failed: " + secret.Mask(record.Error)})
 		}
 		if err != nil {
@@ -188,7 +188,7 @@ func reachable(p *plan.Plan, anyFiles bool) error {
 	return nil
 }
 
-// compareScheduled makes a comparison for saved.Service.Verify.
+// compareScheduled makes a comparison for savedjob.Service.Verify.
 func (s *Server) compareScheduled(ctx context.Context, jobID string) error {
 	c, err := s.compare(ctx, api.CompareRequest{ID: jobID, Op: state.RandomID(), Limit: 1, Wait: -1})
 	if err != nil {

@@ -37,7 +37,7 @@ type core struct {
 func assemble(c *core) *Server {
 	e := c.Env
 	s := &Server{core: c}
-	c.services = consoleapi.Services{Saved: &saved.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}, Rejected: &rejected.Service{}, Uploads: &upload.Store{}}
+	c.services = consoleapi.Services{Saved: &savedjob.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}, Rejected: &rejected.Service{}, Uploads: &upload.Store{}}
 	s.peers = cluster.NewPeers(e)
 	s.network = &cluster.Network{Env: e}
 	s.gossip = &cluster.Gossip{Env: e, Network: s.network}

@@ -17,7 +17,7 @@ import (
 
 // outlasts is master.Cluster.Outlasts. Like every changed default, it applies once all nodes are upgraded.
 func (a *jobAPI) outlasts(ctx context.Context, jobID string) (bool, error) {
-	yes, err := saved.Outlasts(ctx, a.Master.Jobs, jobID)
+	yes, err := savedjob.Outlasts(ctx, a.Master.Jobs, jobID)
 	if err != nil || !yes {
 		return false, err
 	}
@@ -28,7 +28,7 @@ func (a *jobAPI) outlasts(ctx context.Context, jobID string) (bool, error) {
 // tryPlanWithin is shorter than the minute for which the command line waits for an answer.
 const tryPlanWithin = 45 * time.Second
 
-// tryPlan is saved.Service.TryPlan. It asks the master, which plans every run and may see other files and servers than this node.
+// tryPlan is savedjob.Service.TryPlan. It asks the master, which plans every run and may see other files and servers than this node.
 func (a *jobAPI) tryPlan(ctx context.Context, row state.Job) (problem string, err error) {
 	oldest, err := a.gate.oldest(ctx)
 	if err != nil {

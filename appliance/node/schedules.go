@@ -30,9 +30,9 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 		if err != nil {
 			return v, err
 		}
-		action := saved.Action{Name: name, Action: saved.Resume}
+		action := savedjob.Action{Name: name, Action: savedjob.Resume}
 		if q.Pause {
-			action.Action = saved.Pause
+			action.Action = savedjob.Pause
 		}
 		if _, err := s.services.Saved.Act(ctx, action); err != nil {
 			return v, err
@@ -43,12 +43,12 @@ func (s *Server) scheduleHandlers(all map[string]adminHandler) {
 		}
 		return schedules.Show(ctx, s.jobs, row)
 	})
-	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (saved.Removal, error) {
+	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (savedjob.Removal, error) {
 		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
 		if err != nil {
-			return saved.Removal{}, err
+			return savedjob.Removal{}, err
 		}
-		return s.services.Saved.Remove(ctx, saved.RemoveRequest{Name: name, KeepSlot: true}) // the command only ends a schedule
+		return s.services.Saved.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true}) // the command only ends a schedule
 	})
 }
 
@@ -82,15 +82,15 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 	if name, err = schedules.StoredName(ctx, a.jobs, name); err != nil {
 		return v, err
 	}
-	if _, err := delivered.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil {
+	if _, err := incremental.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil {
 		return v, err
 	}
 	hook, err := a.sealAlert(q.Alert)
 	if err != nil {
 		return v, err
 	}
-	if _, err := a.services.Saved.Save(ctx, saved.Request{Name: name, Text: q.Job.Source, Format: q.Job.SourceFormat, Resolved: string(conf.JSON(file.Plain())), Hook: &hook,
-		Settings: saved.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure}}); err != nil {
+	if _, err := a.services.Saved.Save(ctx, savedjob.Request{Name: name, Text: q.Job.Source, Format: q.Job.SourceFormat, Resolved: string(conf.JSON(file.Plain())), Hook: &hook,
+		Settings: savedjob.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure}}); err != nil {
 		return v, err
 	}
 	s, err := a.jobs.SavedJob(ctx, name)

@@ -31,7 +31,7 @@ func (s *Server) startServices() {
 		}
 		return nil, s.keys.MissingError()
 	}
-	*s.services.Saved = saved.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
+	*s.services.Saved = savedjob.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
 		Admit: s.jobAPI.gate.admit, TryPlan: s.jobAPI.tryPlan, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
 	s.services.Saved.Plugins = consoleControl{s}.Plugins
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
@@ -44,8 +44,8 @@ func (s *Server) startServices() {
 func (s *Server) serviceHandlers(all map[string]adminHandler) {
 	jobs, connections, alerts := s.services.Saved, s.services.Connections, s.services.Alerts
 	maps.Copy(all, map[string]adminHandler{
-		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]saved.Job, error) {
-			return saved.List(ctx, s.jobs, time.Now())
+		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]savedjob.Job, error) {
+			return savedjob.List(ctx, s.jobs, time.Now())
 		}),
 		"saved.show":   to(jobs.Show),
 		"saved.save":   to(jobs.Save),
@@ -53,8 +53,8 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		"saved.act":    to(jobs.Act),
 		"saved.delete": to(jobs.Remove),
 		// The command line of release 0.2.0 has no --keep-slot, and would not say that a slot was dropped.
-		"saved.remove": to(func(ctx context.Context, name string) (saved.Removal, error) {
-			return jobs.Remove(ctx, saved.RemoveRequest{Name: name, KeepSlot: true})
+		"saved.remove": to(func(ctx context.Context, name string) (savedjob.Removal, error) {
+			return jobs.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true})
 		}),
 
 		"connection.list":   to(func(ctx context.Context, _ api.Empty) ([]connection.View, error) { return connection.List(ctx, s.jobs) }),

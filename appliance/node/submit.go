@@ -113,7 +113,7 @@ func (a *jobAPI) submit(ctx context.Context, j *submit.Job) (row state.Job, err 
 	if err != nil {
 		return row, err
 	}
-	if _, err := delivered.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil { // the list may have outlived the runs that the master renames
+	if _, err := incremental.MaskName(ctx, a.jobs, a.Blobs, j.GivenName()); err != nil { // the list may have outlived the runs that the master renames
 		return row, err
 	}
 	if !j.GeneratedID {
@@ -134,14 +134,14 @@ func (a *jobAPI) submit(ctx context.Context, j *submit.Job) (row state.Job, err 
 			return row, full
 		}
 	}
-	fault.Point("job.submit.before")
+	failpoint.Point("job.submit.before")
 	if exists {
 		row, err = a.jobs.Restart(ctx, next, j.Op)
 	} else { // as in SeaTunnel, restoring an unknown job starts it under the given ID
 		next.RestoredFrom = ""
 		row, err = a.jobs.CreateJob(ctx, next, j.Op)
 	}
-	fault.Point("job.submit.after")
+	failpoint.Point("job.submit.after")
 	if err == nil {
 		if next.Repeats != "" {
 			a.Log.Warn("the job is restored "+next.Repeats, "job", row.ID)
@@ -203,9 +203,9 @@ func (a *jobAPI) wakeMaster(ctx context.Context) {
 
 // SetDesired records the desired state of a job.
 func (a *jobAPI) SetDesired(ctx context.Context, id string, want state.Desired) (state.Job, error) {
-	fault.Point("job.desired.before")
+	failpoint.Point("job.desired.before")
 	row, err := a.jobs.SetDesired(ctx, id, want)
-	fault.Point("job.desired.after")
+	failpoint.Point("job.desired.after")
 	row.Text = ""
 	if err == nil {
 		a.wakeMaster(ctx)

@@ -131,7 +131,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	refused(err, `option "added" of source Recent`, "upgrade all nodes first")
 	_, err = submitted("tables = [{ added = true }]")
 	refused(err, `option "added" of tables[0] of source Recent`)
-	_, err = s.services.Saved.Save(t.Context(), saved.Request{Text: recentJob("added = true")})
+	_, err = s.services.Saved.Save(t.Context(), savedjob.Request{Text: recentJob("added = true")})
 	refused(err, `option "added"`)
 	_, err = s.services.Connections.Save(t.Context(), connection.Request{Name: "recent", Plugin: "Recent", Options: map[string]any{"proxy": "p"}})
 	refused(err, `option "proxy"`)

@@ -56,7 +56,7 @@ func (s State) History(ctx context.Context) (done bool, err error) {
 	}
 	done = true
 	for _, name := range names {
-		renamed, err := delivered.MaskName(ctx, s.Jobs, s.Blobs, name)
+		renamed, err := incremental.MaskName(ctx, s.Jobs, s.Blobs, name)
 		if err != nil {
 			return false, err
 		}
@@ -152,13 +152,13 @@ func (s State) clusterSchedule(ctx context.Context, old state.SavedJob) error {
 		return err
 	}
 	if after.Name != before.Name { // a start may come at any time, and must find the list under either name
-		if _, err := delivered.Copy(ctx, s.Blobs, before.Name, after.Name); err != nil {
+		if _, err := incremental.Copy(ctx, s.Blobs, before.Name, after.Name); err != nil {
 			return err
 		}
 	}
 	if err := s.Jobs.ReplaceSchedule(ctx, old, name, string(text)); err != nil {
 		return err
 	}
-	_, err = delivered.MaskName(ctx, s.Jobs, s.Blobs, before.Name) // History does it again if a run is in progress
+	_, err = incremental.MaskName(ctx, s.Jobs, s.Blobs, before.Name) // History does it again if a run is in progress
 	return err
 }

@@ -21,7 +21,7 @@ func TestAKillAtEveryDurableStepLosesAndDoublesNothing(t *testing.T) {
 	t.Parallel()
 	bin := Failpoints(t)
 	for name, to := range map[string]target{"file": fileTarget(), "sqlite": sqliteTarget(), "file replaced": replaced(fileTarget()), "sqlite replaced": replaced(sqliteTarget())} {
-		for _, point := range fault.Points {
+		for _, point := range failpoint.Points {
 			passes := []int{0}
 			// Replacing differs from appending in the commit, so it gets the third pass only there.
 			if repeats(point) && (to.old == nil || strings.HasPrefix(point, "commit.")) || seeds.ReleaseCheck() {

@@ -30,7 +30,7 @@ func (g Gate) HoldAt(row int) {
 // Release lets all remaining rows pass, and lifts the job's read_limit.
 func (g Gate) Release() {
 	g.t.Helper()
-	g.write(fault.Released)
+	g.write(failpoint.Released)
 }
 
 func (g Gate) write(row int) {

@@ -88,7 +88,7 @@ const fileInbox = `LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_fo
 func TestAKillNeitherLosesNorRepeatsAFile(t *testing.T) {
 	t.Parallel()
 	bin := Failpoints(t)
-	for _, point := range fault.DeliveredPoints {
+	for _, point := range failpoint.DeliveredPoints {
 		t.Run(point, func(t *testing.T) {
 			t.Parallel()
 			i := newInbox(t, fileInbox)

@@ -25,7 +25,7 @@ type VerbatimSource interface {
 	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read. The schema
 	// is nil if the table is not read verbatim.
 	Logical(table string) (s *record.Schema, system string)
-	// Printer returns the function that appends the values of a column of Tables as text, or nil if convert.Printer does. A column may have
+	// Printer returns the function that appends the values of a column of Tables as text, or nil if textvalue.Printer does. A column may have
 	// values that its type lacks, which are printed as NaN, infinity and -infinity.
 	Printer(c record.Column) func(dst []byte, values arrow.Array, row int) []byte
 	// Literals returns how to interpret a column of Tables whose values have any type, or nil for other columns.

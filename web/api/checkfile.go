@@ -34,7 +34,7 @@ func (a *API) parse(ctx context.Context, f *JobFile, opts job.Options) (*job.Fil
 	}
 	now := a.now().UTC()
 	if f.Saved != "" {
-		opts.Variables = saved.WithStart(opts.Variables, now)
+		opts.Variables = savedjob.WithStart(opts.Variables, now)
 	}
 	file, err := job.Parse("job."+f.Format, []byte(f.Text), opts)
 	if err != nil || !strings.Contains(f.Text, job.Masked) {

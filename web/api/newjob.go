@@ -12,9 +12,9 @@ import (
 
 // The operations of New job.
 var (
-	GetCatalog = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: draft.Catalog{}, Do: (*API).catalog}
+	GetCatalog = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: jobgen.Catalog{}, Do: (*API).catalog}
 	UploadFile = Operation{Summary: "Stores the body of the request, up to 64 MiB, as a file that a job can read.", Query: []Parameter{{"name", "Name of the file."}}, Answer: Upload{}, Do: (*API).uploadFile}
-	DraftJob   = Operation{Summary: "Writes the job file of a copy between two connections, as seikan copy --print does. Changes nothing.", Body: draft.Guided{}, Answer: JobFile{}, Do: (*API).draftJob}
+	DraftJob   = Operation{Summary: "Writes the job file of a copy between two connections, as seikan copy --print does. Changes nothing.", Body: jobgen.Guided{}, Answer: JobFile{}, Do: (*API).draftJob}
 )
 
 // Upload is an uploaded file.
@@ -36,8 +36,8 @@ func (a *API) uploadFile(c *Call) error {
 	if err != nil {
 		return &Problem{Status: http.StatusConflict, Detail: sentenceOf(err)}
 	}
-	return a.atConnections(c, []string{path}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
-		sight, err := draft.Inspect(ctx, places[0], draft.LargeSample, infer.Target{})
+	return a.atConnections(c, []string{path}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
+		sight, err := jobgen.Inspect(ctx, places[0], jobgen.LargeSample, infer.Target{})
 		if err != nil {
 			return nil, err
 		}
@@ -53,24 +53,24 @@ func (a *API) catalog(c *Call) error {
 	if err != nil {
 		return err
 	}
-	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
+	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
 		return places[0].Catalog(ctx, a.b.Control().Plugins(), list != "")
 	})
 }
 
 func (a *API) draftJob(c *Call) error {
-	var g draft.Guided
+	var g jobgen.Guided
 	if err := c.strictBody(&g); err != nil {
 		return err
 	}
-	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []draft.Endpoint) (any, error) {
+	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
 		text, err := g.Text(ctx, places[0], places[1])
 		return JobFile{Text: text, Format: "hocon"}, err
 	})
 }
 
 // atConnections answers with what do finds at some connections, and keeps their secrets out of its error.
-func (a *API) atConnections(c *Call, names []string, do func(context.Context, []draft.Endpoint) (any, error)) error {
+func (a *API) atConnections(c *Call, names []string, do func(context.Context, []jobgen.Endpoint) (any, error)) error {
 	control, err := a.control()
 	if err != nil {
 		return err
@@ -80,9 +80,9 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 		return err
 	}
 	defer done()
-	places, blocks := make([]draft.Endpoint, len(names)), &conf.Node{Kind: conf.List}
+	places, blocks := make([]jobgen.Endpoint, len(names)), &conf.Node{Kind: conf.List}
 	for i, name := range names {
-		if place, is := draft.Uploaded(name, control.Plugins()); is && i == 0 {
+		if place, is := jobgen.Uploaded(name, control.Plugins()); is && i == 0 {
 			places[i] = place
 			continue
 		}
@@ -90,7 +90,7 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 		if err != nil {
 			return refused(err)
 		}
-		if places[i], err = draft.NamedEndpoint(name, spec, values, ""); err != nil {
+		if places[i], err = jobgen.NamedEndpoint(name, spec, values, ""); err != nil {
 			return badParameter("%s", sentenceOf(err))
 		}
 		blocks.Items = append(blocks.Items, values.Clone())

@@ -11,7 +11,7 @@ import (
 // RemoveSavedJob removes a saved job.
 var RemoveSavedJob = Operation{Summary: "Removes a saved job and drops the replication slots that only it needs. Its runs stay in the history. Without a slot, the answer is 204.",
 	Query:  []Parameter{{"keep_slot", "`true` keeps its replication slots, so that its savepoints can still be restored."}},
-	Answer: saved.Removal{}, MayBeEmpty: true, Do: (*API).removeSavedJob}
+	Answer: savedjob.Removal{}, MayBeEmpty: true, Do: (*API).removeSavedJob}
 
 func (a *API) removeSavedJob(c *Call) error {
 	control, err := a.control()
@@ -22,7 +22,7 @@ func (a *API) removeSavedJob(c *Call) error {
 	if err != nil {
 		return badParameter("keep_slot: expected true or false.")
 	}
-	removal, err := control.Services().Saved.Remove(c.ctx(), saved.RemoveRequest{Name: c.Param("name"), KeepSlot: keep})
+	removal, err := control.Services().Saved.Remove(c.ctx(), savedjob.RemoveRequest{Name: c.Param("name"), KeepSlot: keep})
 	if err != nil {
 		return refused(err)
 	}

@@ -20,7 +20,7 @@ import (
 
 // Services manage saved jobs, connections and alerts. The command line uses the same ones.
 type Services struct {
-	Saved       *saved.Service
+	Saved       *savedjob.Service
 	Connections *connection.Service
 	Alerts      *alert.Service
 	Rejected    *rejected.Service
@@ -88,20 +88,20 @@ func listOperation[Out any](summary string, list func(context.Context, *state.Jo
 var (
 	ListSummaries = Operation{Summary: "Lists jobs by name with their last runs, problems first.", Answer: JobSummaries{}, Do: (*API).jobSummaries, Query: append([]Parameter{
 		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule` or `continuous`."}}, paging...)}
-	ListSavedJobs = listOperation("Lists saved jobs.", func(ctx context.Context, jobs *state.Jobs) ([]saved.Job, error) {
-		return saved.List(ctx, jobs, time.Now())
+	ListSavedJobs = listOperation("Lists saved jobs.", func(ctx context.Context, jobs *state.Jobs) ([]savedjob.Job, error) {
+		return savedjob.List(ctx, jobs, time.Now())
 	})
-	GetSavedJob = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (saved.Details, error) {
+	GetSavedJob = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (savedjob.Details, error) {
 		version, err := strconv.ParseInt(cmp.Or(c.QueryParam("version"), "0"), 10, 64)
 		if err != nil {
-			return saved.Details{}, badParameter("version: expected a number.")
+			return savedjob.Details{}, badParameter("version: expected a number.")
 		}
-		return s.Saved.Show(c.ctx(), saved.Ref{Name: c.Param("name"), Version: version})
+		return s.Saved.Show(c.ctx(), savedjob.Ref{Name: c.Param("name"), Version: version})
 	}, Parameter{"version", "Of the file. Default: the current one."})
-	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r saved.Request) (saved.Result, error) {
+	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r savedjob.Request) (savedjob.Result, error) {
 		return s.Saved.Save(c.ctx(), r)
 	})
-	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job.", func(c *Call, s Services, a saved.Action) (saved.Job, error) {
+	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job.", func(c *Call, s Services, a savedjob.Action) (savedjob.Job, error) {
 		a.Name = c.Param("name")
 		return s.Saved.Act(c.ctx(), a)
 	})

@@ -13,11 +13,11 @@ import (
 
 // JobSummary is a job with all runs of its name.
 type JobSummary struct {
-	Name          string     `json:"name"`
-	Saved         *saved.Job `json:"saved,omitempty"`
-	Last          *Job       `json:"last,omitempty"` // the run that has not ended, or else the newest
-	Runs          []RunMark  `json:"runs"`           // at most 12, the newest first
-	LastSuccessMS *int64     `json:"last_success_ms,omitempty"`
+	Name          string        `json:"name"`
+	Saved         *savedjob.Job `json:"saved,omitempty"`
+	Last          *Job          `json:"last,omitempty"` // the run that has not ended, or else the newest
+	Runs          []RunMark     `json:"runs"`           // at most 12, the newest first
+	LastSuccessMS *int64        `json:"last_success_ms,omitempty"`
 
 	text string // see searchText
 }
@@ -41,12 +41,12 @@ func (a *API) summaries(ctx context.Context) ([]*JobSummary, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := saved.List(db.Stale(ctx), a.b.Jobs(), a.now())
+	all, err := savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now())
 	return summarize(all, runs), err
 }
 
 // summarize groups runs, the newest first, by name. A run without a name is a job of its own.
-func summarize(all []saved.Job, runs []listed) (out []*JobSummary) {
+func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
 	byName, byID := map[string]*JobSummary{}, map[string]*JobSummary{}
 	for i, j := range all {
 		s := &JobSummary{Name: j.Name, Saved: &all[i], Runs: []RunMark{}, text: strings.ToLower(j.Name)}
@@ -108,7 +108,7 @@ func (s *JobSummary) place() rowCursor {
 
 func (a *API) jobSummaries(c *Call) error {
 	show, showErr := oneOf(c, "show", summaryGroups...)
-	trigger, triggerErr := oneOf(c, "trigger", saved.Manual, saved.Scheduled, saved.Continuous)
+	trigger, triggerErr := oneOf(c, "trigger", savedjob.Manual, savedjob.Scheduled, savedjob.Continuous)
 	p, pageErr := pageOf(c, "status")
 	all, err := a.summaries(c.ctx())
 	if err = cmp.Or(showErr, triggerErr, pageErr, err); err != nil {

@@ -44,7 +44,7 @@ func parts(point string) []part {
 		return []part{worker, master, both}
 	case step == "checkpoints.drop": // by the coordinator for old checkpoints, by the master for ended jobs
 		return []part{worker, master, both}
-	case slices.Contains(fault.MasterPoints, point): // although local mode may reach it, too
+	case slices.Contains(failpoint.MasterPoints, point): // although local mode may reach it, too
 		return []part{master, both}
 	}
 	return []part{worker, both}
@@ -65,7 +65,7 @@ func inTurn(i int, all []part) []part {
 func TestANodeMayDieAtEveryDurableStep(t *testing.T) {
 	t.Parallel()
 	var points []string
-	for _, point := range slices.Concat(fault.Points, fault.MasterPoints) {
+	for _, point := range slices.Concat(failpoint.Points, failpoint.MasterPoints) {
 		if !slices.Contains(points, point) { // a failpoint may be in both lists
 			points = append(points, point)
 		}

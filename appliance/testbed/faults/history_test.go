@@ -32,7 +32,7 @@ func TestAMasterMayDieWhileHistoryLeaves(t *testing.T) {
 	c := testbed.StartCluster(t, 3, o)
 	ledgerJob{Rows: stepRows}.Write(t, c.Nodes[0].Data)
 	next := 1000
-	for i, point := range fault.HistoryPoints {
+	for i, point := range failpoint.HistoryPoints {
 		for _, who := range inTurn(i, []part{master, both}) {
 			if !c.Subtest(t, fmt.Sprintf("%s/%s", point, who), func(t *testing.T) {
 				leader := c.WaitMaster()
@@ -139,7 +139,7 @@ func TestANodeMayDieWhileItRestoresTheCluster(t *testing.T) {
 	c.StartAll()
 	ledgerJob{Rows: stepRows}.Write(t, c.Nodes[0].Data)
 	founder := c.Nodes[0]
-	for i, point := range fault.RestorePoints {
+	for i, point := range failpoint.RestorePoints {
 		if !c.Subtest(t, point, func(t *testing.T) {
 			l := ledgerJob{Rows: stepRows, Rate: 1000, Target: []Target{fileTarget(), sqliteTarget()}[i/2], Dir: fmt.Sprint("restored-", i), Every: 100 * time.Millisecond,
 				Place: c.Nodes[i%2]} // the node that forms the cluster, or the other one

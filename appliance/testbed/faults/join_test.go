@@ -16,12 +16,12 @@ import (
 func TestANodeMayDieAtEveryStepOfJoining(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartCluster(t, 3, calm())
-	for i, point := range slices.Concat(fault.JoinPoints, fault.SeatPoints) {
+	for i, point := range slices.Concat(failpoint.JoinPoints, failpoint.SeatPoints) {
 		ok := c.Subtest(t, point, func(*testing.T) {
 			master := c.WaitMaster()
 			joins := c.Others(master)[i%2]
 			dies := joins
-			if slices.Contains(fault.SeatPoints, point) {
+			if slices.Contains(failpoint.SeatPoints, point) {
 				dies = master
 			}
 			joins.Wipe()

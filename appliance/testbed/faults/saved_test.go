@@ -69,7 +69,7 @@ func TestAScheduledStartHappensOnceWhenItsMasterDies(t *testing.T) {
 		n.Arm("saved.start.after")
 	}
 	start := time.Now().UTC().Add(70 * time.Second)
-	ask("saved.save", saved.Request{Name: "nightly", Settings: saved.Settings{Schedule: start.Format("4 15 * * *")},
+	ask("saved.save", savedjob.Request{Name: "nightly", Settings: savedjob.Settings{Schedule: start.Format("4 15 * * *")},
 		Text: "env {}\nsource { FakeSource { schema { fields { id = int } } } }\nsink { Console {} }"}, nil)
 	time.Sleep(time.Until(start.Truncate(time.Minute)))
 	first.WaitExit()
@@ -77,9 +77,9 @@ func TestAScheduledStartHappensOnceWhenItsMasterDies(t *testing.T) {
 		return slices.ContainsFunc(c.Others(first), func(n *testbed.Node) bool { return !n.Running() })
 	})
 	first.Start()
-	var job saved.Details
+	var job savedjob.Details
 	wait.Arrived(t, "the run", func() bool {
-		ask("saved.show", saved.Ref{Name: "nightly"}, &job)
+		ask("saved.show", savedjob.Ref{Name: "nightly"}, &job)
 		return job.Status == "FINISHED"
 	})
 	var runs []any

@@ -125,7 +125,7 @@ func (e *expected) parse(item *conf.Node) (string, error) {
 		}
 		if v == nil || v.Kind == conf.Null {
 			b.AppendNull()
-		} else if err := convert.JSONAppender(t, convert.Options{})(b, conf.JSON(v)); err != nil {
+		} else if err := textvalue.JSONAppender(t, textvalue.Options{})(b, conf.JSON(v)); err != nil {
 			return "", fmt.Errorf("column %q: %w", e.names[i], err)
 		}
 		columns[i] = b.NewArray()
@@ -145,12 +145,12 @@ func (e *expected) text(dst []byte, kind record.RowKind, columns []arrow.Array, 
 		} else {
 			dst = append(dst, ", "...)
 		}
-		dst = convert.AppendJSONString(dst, e.names[i])
+		dst = textvalue.AppendJSONString(dst, e.names[i])
 		dst = append(dst, ": "...)
 		if !limit.Valid(columns[i], row) {
 			dst = append(dst, "null"...)
 		} else {
-			dst = convert.AppendJSON(dst, t, columns[i], row)
+			dst = textvalue.AppendJSON(dst, t, columns[i], row)
 		}
 	}
 	return append(dst, '}')

@@ -121,7 +121,7 @@ func each(holds func(col arrow.Array, row int) bool) func(arrow.Array) int {
 func equals(t record.Type, v *conf.Node) (func(arrow.Array, int) bool, error) {
 	b := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
 	defer b.Release()
-	if err := convert.JSONAppender(t, convert.Options{})(b, conf.JSON(v)); err != nil {
+	if err := textvalue.JSONAppender(t, textvalue.Options{})(b, conf.JSON(v)); err != nil {
 		return nil, err
 	}
 	want := b.NewArray()
@@ -138,9 +138,9 @@ func equals(t record.Type, v *conf.Node) (func(arrow.Array, int) bool, error) {
 			return array.SliceEqual(col, int64(row), int64(row)+1, want, 0, 1)
 		}, nil
 	}
-	tree := decode(convert.AppendJSON(nil, t, want, 0))
+	tree := decode(textvalue.AppendJSON(nil, t, want, 0))
 	return func(col arrow.Array, row int) bool {
-		return reflect.DeepEqual(decode(convert.AppendJSON(nil, t, col, row)), tree)
+		return reflect.DeepEqual(decode(textvalue.AppendJSON(nil, t, col, row)), tree)
 	}, nil
 }
 
@@ -175,7 +175,7 @@ func rowText(b *record.Batch, row int) string {
 		if col := b.Data.Column(i); !limit.Valid(col, row) {
 			text = append(text, "null"...)
 		} else {
-			text = convert.Printer(c.Type, convert.Options{})(text, col, row)
+			text = textvalue.Printer(c.Type, textvalue.Options{})(text, col, row)
 		}
 		if len(text) > maxText {
 			return string(text[:maxText]) + "…"

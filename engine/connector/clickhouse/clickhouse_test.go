@@ -210,7 +210,7 @@ func TestKillsNeitherLoseNorDoubleRows(t *testing.T) {
 	args := []string{"run", s.Job("checkpoint.interval = 100", s.Input(contract.SimpleSchema, contract.Numbered(1, rows)), s.block("table = t, bulk_size = 1, is_exactly_once = true, ledger_table = log")), "--restore", "last"}
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range kills {
-		s.Must(s.KilledAt(fault.ClickHousePoints[i%2], 1+r.IntN(2), args...))
+		s.Must(s.KilledAt(failpoint.ClickHousePoints[i%2], 1+r.IntN(2), args...))
 	}
 	s.Must(s.Run(args...))
 	s.returns("SELECT count(), uniqExact(id), (SELECT count() FROM log) FROM t", fmt.Sprint(rows, rows, 0))

@@ -109,7 +109,7 @@ func (l *ledger) begin(ctx context.Context, token string, in intent, data []byte
 	if err := l.put(ctx, l.appendRow(nil, token, "", l.task.Attempt, in, len(data)), data); err != nil {
 		return err
 	}
-	fault.Point("clickhouse.intent")
+	failpoint.Point("clickhouse.intent")
 	return l.checkFence(ctx)
 }
 
@@ -120,7 +120,7 @@ func (l *ledger) complete(ctx context.Context, token string, in intent, data []b
 	} else if err != nil {
 		return err
 	}
-	fault.Point("clickhouse.inserted")
+	failpoint.Point("clickhouse.inserted")
 	var rows []byte
 	for key, p := range in.Positions {
 		rows = l.appendRow(rows, "", key, p.At.Rows, p, 0)

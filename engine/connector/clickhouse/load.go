@@ -185,13 +185,13 @@ func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) 
 // deleteKeys deletes the rows that equal one of keys in its columns.
 func (l *loader) deleteKeys(ctx context.Context, keys warehouse.Load) error {
 	var operands, tuples []string
-	var printers []convert.Print
+	var printers []textvalue.Print
 	for _, c := range keys.Rows[0].Schema.Columns {
 		expression := l.Quote(c.Name)
 		if c.Type.Kind == record.TimestampTZ { // local times can be ambiguous
 			expression, c.Type.Kind = "CAST("+expression+" AS "+l.declare(c.Type, true)+")", record.Timestamp
 		}
-		operands, printers = append(operands, expression), append(printers, convert.Printer(c.Type, convert.Options{DateTime: convert.DateTimeDashShort}))
+		operands, printers = append(operands, expression), append(printers, textvalue.Printer(c.Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort}))
 	}
 	values := make([]string, len(printers))
 	for _, b := range keys.Rows {

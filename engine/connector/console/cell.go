@@ -32,7 +32,7 @@ func cellOf(t record.Type) cell {
 			return bracketed(dst, len(members), func(dst []byte, i int) []byte { return orNull(dst, members[i], s.Field(i), row) })
 		}
 	}
-	return cell(convert.Printer(t, convert.Options{}))
+	return cell(textvalue.Printer(t, textvalue.Options{}))
 }
 
 func list(element cell) cell {

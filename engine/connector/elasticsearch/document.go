@@ -26,7 +26,7 @@ type normalizer struct {
 
 // leaves returns the members of an object by path. It descends into an object if a column has a path inside it.
 func leaves(into map[string][]byte, prefix string, raw []byte, columns []record.Field) error {
-	_, err := convert.JSONMembers(raw, 0, func(name, value []byte) error {
+	_, err := textvalue.JSONMembers(raw, 0, func(name, value []byte) error {
 		path := prefix + string(name)
 		if value[0] != '{' && value[0] != '[' || !slices.ContainsFunc(columns, func(c record.Field) bool { return strings.HasPrefix(c.Name, path+".") }) {
 			into[path] = value
@@ -70,7 +70,7 @@ func (n normalizer) object(dst []byte, members map[string][]byte, raw []byte, co
 			dst = append(dst, ',')
 		}
 		child, _ := f.find(c.Name)
-		if dst, err = n.value(append(convert.AppendJSONString(dst, c.Name), ':'), members[c.Name], c.Type, child, prefix+c.Name); err != nil {
+		if dst, err = n.value(append(textvalue.AppendJSONString(dst, c.Name), ':'), members[c.Name], c.Type, child, prefix+c.Name); err != nil {
 			return nil, err
 		}
 		delete(members, c.Name)
@@ -92,7 +92,7 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 		return append(dst, ']'), err
 	case t.Kind == record.Array:
 		dst = append(dst, '[')
-		err = convert.JSONElements(raw, func(element []byte) (err error) {
+		err = textvalue.JSONElements(raw, func(element []byte) (err error) {
 			dst, err = n.value(dst, element, *t.Elem, f, path)
 			dst = append(dst, ',')
 			return err
@@ -113,32 +113,32 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 		if !ok {
 			return nil, fmt.Errorf("field %s: cannot read the date %s; declare the field as string in array_column or schema", path, raw)
 		}
-		return append(convert.AppendDateTime(append(dst, '"'), at, convert.DateTimeISO), '"'), nil
+		return append(textvalue.AppendDateTime(append(dst, '"'), at, textvalue.DateTimeISO), '"'), nil
 	}
 	return append(dst, raw...), err
 }
 
 // parseDate tries the formats of a mapping in order. It knows epochs, and the formats that have year, month and day in this order.
-func parseDate(text []byte, formats string) (convert.Instant, bool) {
-	number, isNumber := convert.ParseInt(text)
+func parseDate(text []byte, formats string) (textvalue.Instant, bool) {
+	number, isNumber := textvalue.ParseInt(text)
 	for format := range strings.SplitSeq(cmp.Or(formats, "date_optional_time||epoch_millis"), "||") {
 		switch compact := strings.Contains(format, "MMdd") || format == "basic_date"; {
 		case isNumber && format == "epoch_second":
-			return convert.Instant{Seconds: number}, true
+			return textvalue.Instant{Seconds: number}, true
 		case isNumber && format == "epoch_millis":
 			at := time.UnixMilli(number)
-			return convert.Instant{Seconds: at.Unix(), Nanos: int32(at.Nanosecond())}, true
+			return textvalue.Instant{Seconds: at.Unix(), Nanos: int32(at.Nanosecond())}, true
 		case isNumber && len(text) == 4 && number >= 0 && strings.Contains(format, "date_optional_time"):
-			return convert.Instant{Seconds: time.Date(int(number), 1, 1, 0, 0, 0, 0, time.UTC).Unix()}, true
+			return textvalue.Instant{Seconds: time.Date(int(number), 1, 1, 0, 0, 0, 0, time.UTC).Unix()}, true
 		case isNumber != compact || strings.Index(format, "dd") < strings.Index(format, "MM"):
 		default:
-			if days, ok := convert.ParseDate(text); ok {
-				return convert.Instant{Seconds: int64(days) * 86400}, true
+			if days, ok := textvalue.ParseDate(text); ok {
+				return textvalue.Instant{Seconds: int64(days) * 86400}, true
 			}
-			if at, ok := convert.ParseInstant(text); ok {
+			if at, ok := textvalue.ParseInstant(text); ok {
 				return at, true
 			}
 		}
 	}
-	return convert.Instant{}, false
+	return textvalue.Instant{}, false
 }

@@ -137,8 +137,8 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 
 		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
 		start := len(dst)
-		if dst = convert.AppendJSONString(dst, strings.ToLower(string(index))); s.id != nil {
-			dst = convert.AppendJSONString(append(dst, `,"_id":`...), string(id))
+		if dst = textvalue.AppendJSONString(dst, strings.ToLower(string(index))); s.id != nil {
+			dst = textvalue.AppendJSONString(append(dst, `,"_id":`...), string(id))
 			c.Key = string(dst[start:])
 		}
 		switch c.Data = append(dst, "}}\n"...); action {
@@ -157,7 +157,7 @@ func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
 	for i, c := range b.Schema.Columns {
 		f, copied := s.target.original.find(c.Name)
 		if opaque[i] = copied && f.opaque() && c.Type.Kind == record.String; c.Name != idField {
-			names[i] = append(convert.AppendJSONString(nil, c.Name), ':')
+			names[i] = append(textvalue.AppendJSONString(nil, c.Name), ':')
 		}
 	}
 	return func(dst []byte, row int) []byte {
@@ -168,13 +168,13 @@ func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
 			}
 			dst = append(dst, names[i]...)
 			t, start := b.Schema.Columns[i].Type, len(dst)
-			switch dst = convert.AppendJSON(dst, t, column, row); {
+			switch dst = textvalue.AppendJSON(dst, t, column, row); {
 			case column.IsNull(row):
 			case opaque[i]:
 				if text := []byte(column.ValueStr(row)); bytes.IndexAny(text, "{[") == 0 && json.Valid(text) && !bytes.ContainsAny(text, "\r\n") {
 					dst = append(dst[:start], text...)
 				}
-			case t.Kind == record.Decimal && !convert.FitsFloat(dst[start:], 64): // an update of the document would round a number
+			case t.Kind == record.Decimal && !textvalue.FitsFloat(dst[start:], 64): // an update of the document would round a number
 				dst = append(slices.Insert(dst, start, '"'), '"')
 			}
 			dst = append(dst, ',')

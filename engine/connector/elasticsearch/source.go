@@ -90,12 +90,12 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	} else if hasID {
 		t.key = idField
 	}
-	schema, values := &record.Schema{Path: record.TablePath{Table: t.index}}, convert.Options{}
+	schema, values := &record.Schema{Path: record.TablePath{Table: t.index}}, textvalue.Options{}
 	for _, c := range t.columns() {
 		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type})
 	}
 	if !opts.Given("schema") {
-		values.Strictness = convert.Exact
+		values.Strictness = textvalue.Exact
 	}
 	reading, err := jsonformat.Documents(schema.Freeze(), values)
 	s.tables[schema.Table()], s.Readings = t, append(s.Readings, reading)
@@ -211,7 +211,7 @@ func (t *table) items(hits []hit, array func(path string)) []scan.Item {
 			item.Err = errors.New("the index does not store _source")
 			continue
 		}
-		text, err := normalizer{t.complete, array}.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: convert.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
+		text, err := normalizer{t.complete, array}.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
 		if item.Err = err; err == nil {
 			item.Text = text
 		}

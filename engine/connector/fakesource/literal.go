@@ -34,5 +34,5 @@ func literal(b array.Builder, t record.Type, v *conf.Node, now time.Time) error 
 			v = &conf.Node{Kind: conf.String, Text: now.Format(layout)}
 		}
 	}
-	return convert.JSONAppender(t, convert.Options{})(b, conf.JSON(v))
+	return textvalue.JSONAppender(t, textvalue.Options{})(b, conf.JSON(v))
 }

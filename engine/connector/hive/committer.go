@@ -56,7 +56,7 @@ func (c *committer) publish(ctx context.Context, commits []plugin.State, move fu
 	if err := move(c.files, ctx, commits); err != nil || len(commits) == 0 {
 		return err
 	}
-	fault.Point("hive.moved")
+	failpoint.Point("hive.moved")
 	return retry.Outage(c.task.Log).Do(ctx, func() (err error) {
 		changed := names
 		if replacesTable && len(t.PartitionKeys) > 0 {

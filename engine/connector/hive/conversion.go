@@ -40,7 +40,7 @@ func constantOf(c fit.Column, value string) (output, error) {
 	b := array.NewBuilder(memory.DefaultAllocator, c.Type.Arrow())
 	if value == metastore.DefaultPartition {
 		b.AppendNull()
-	} else if err := convert.Appender(c.Type, convert.Options{})(b, []byte(value)); err != nil {
+	} else if err := textvalue.Appender(c.Type, textvalue.Options{})(b, []byte(value)); err != nil {
 		return output{}, fmt.Errorf("partition key %s: %w", c.Name, err)
 	}
 	var unfit error

@@ -129,15 +129,15 @@ func limitKey(c *fit.Column) {
 	}
 }
 
-func valuePrinter(t record.Type) convert.Print {
-	return convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
+func valuePrinter(t record.Type) textvalue.Print {
+	return textvalue.Printer(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 }
 
 // partitioner returns the function that names the partition of a converted row.
 func (t *target) partitioner() func(dst []byte, data arrow.RecordBatch, row int) []byte {
 	first := len(t.Storage.Columns)
 	var prefixes []string
-	var printers []convert.Print
+	var printers []textvalue.Print
 	for _, c := range t.conversion.columns[first:] {
 		prefixes, printers = append(prefixes, "/"+metastore.Escape(c.Name)+"="), append(printers, valuePrinter(c.Type))
 	}

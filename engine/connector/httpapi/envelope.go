@@ -15,7 +15,7 @@ import (
 // members calls visit for the members of a JSON object, and does nothing for any other text.
 func members(text []byte, visit func(name string, value []byte)) {
 	if text = bytes.TrimSpace(text); len(text) > 0 && text[0] == '{' {
-		_, _ = convert.JSONMembers(text, 0, func(name, value []byte) error { visit(string(name), value); return nil })
+		_, _ = textvalue.JSONMembers(text, 0, func(name, value []byte) error { visit(string(name), value); return nil })
 	}
 }
 
@@ -119,7 +119,7 @@ var continuation = regexp.MustCompile(`(?i)(^|\.)(has_?(more|next(_?page)?)|next
 // continuationField returns the name of a field that announces more rows than a response has, or "".
 func continuationField(body []byte, rows, depth int) (found string) {
 	members(body, func(name string, value []byte) {
-		total, _ := convert.ParseInt(value)
+		total, _ := textvalue.ParseInt(value)
 		if continuation.MatchString(name) && !blank.Match(value) || totalName.MatchString(name) && rows > 1 && total > int64(rows) {
 			found = name
 		} else if depth > 0 {
@@ -133,7 +133,7 @@ func continuationField(body []byte, rows, depth int) (found string) {
 func rowsPath(body []byte) string {
 	var lists []string
 	members(body, func(name string, value []byte) {
-		if value[0] == '[' && value[convert.SkipSpace(value, 1)] == '{' {
+		if value[0] == '[' && value[textvalue.SkipSpace(value, 1)] == '{' {
 			lists = append(lists, name)
 		}
 	})

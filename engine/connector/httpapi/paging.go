@@ -114,13 +114,13 @@ func nextLink(header http.Header) string {
 
 // greater compares the values of an incremental field as numbers, else as instants, else as text.
 func greater(a, b string) bool {
-	if x, ok := convert.ParseDecimal([]byte(a), 38, 9); ok {
-		if y, ok := convert.ParseDecimal([]byte(b), 38, 9); ok {
+	if x, ok := textvalue.ParseDecimal([]byte(a), 38, 9); ok {
+		if y, ok := textvalue.ParseDecimal([]byte(b), 38, 9); ok {
 			return x.Greater(y)
 		}
 	}
-	if x, ok := convert.ParseInstant([]byte(a)); ok {
-		if y, ok := convert.ParseInstant([]byte(b)); ok {
+	if x, ok := textvalue.ParseInstant([]byte(a)); ok {
+		if y, ok := textvalue.ParseInstant([]byte(b)); ok {
 			return x.Micros() > y.Micros()
 		}
 	}

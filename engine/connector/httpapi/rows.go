@@ -101,7 +101,7 @@ func (e extractor) rows(body []byte) (rows [][]byte, err error) {
 }
 
 func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
-	if end, err := convert.ScanJSON(document, 0); err != nil {
+	if end, err := textvalue.ScanJSON(document, 0); err != nil {
 		return nil, fmt.Errorf("the response is not valid JSON at byte %d: %w", end, err)
 	} else if end < len(document) {
 		return nil, errors.New("the response continues after its first JSON value; for JSON Lines, set enable_multi_lines = true")
@@ -146,7 +146,7 @@ func findAll(path *jsonpath.Path, value []byte) (values [][]byte, err error) {
 	if value[0] != '[' {
 		return [][]byte{value}, nil
 	}
-	err = convert.JSONElements(value, func(element []byte) error {
+	err = textvalue.JSONElements(value, func(element []byte) error {
 		values = append(values, element)
 		return nil
 	})
@@ -160,7 +160,7 @@ func findText(path *jsonpath.Path, document []byte) (string, error) {
 		return "", nil
 	}
 	if err == nil {
-		value, err = convert.JSONScalar(nil, value, record.Of(record.String))
+		value, err = textvalue.JSONScalar(nil, value, record.Of(record.String))
 	}
 	return string(value), err
 }

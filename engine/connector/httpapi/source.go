@@ -114,10 +114,10 @@ func (a authenticator) newSource(ctx context.Context, job plugin.Job, opts *opti
 	if err != nil || !isJSON {
 		return s, err
 	}
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err == nil && table == nil {
-		if table, err = a.infer(ctx, job, opts); !opts.Given(convert.StrictnessOption.Key) {
-			values.Strictness = convert.Exact
+		if table, err = a.infer(ctx, job, opts); !opts.Given(textvalue.StrictnessOption.Key) {
+			values.Strictness = textvalue.Exact
 		}
 	}
 	if err == nil {
@@ -177,6 +177,6 @@ func (a authenticator) infer(ctx context.Context, job plugin.Job, opts *option.V
 	if found.Values == nil {
 		return nil, opts.Problem("infer_schema", "", "the response has no rows, or they are not JSON objects; set content_field or schema")
 	}
-	declared, err := found.Values.Declare(infer.Target{Verbatim: infer.VerbatimStrings, Strictness: convert.Exact})
+	declared, err := found.Values.Declare(infer.Target{Verbatim: infer.VerbatimStrings, Strictness: textvalue.Exact})
 	return scan.Table(declared.Columns...), err
 }

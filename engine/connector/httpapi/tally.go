@@ -40,7 +40,7 @@ func (e extractor) readAnnouncement(object []byte, depth int, a *announcement) {
 	members(object, func(name string, value []byte) {
 		switch {
 		case totalName.MatchString(name) && !e.selects(name):
-			a.total, _ = convert.ParseInt([]byte(strings.Trim(string(value), `"`)))
+			a.total, _ = textvalue.ParseInt([]byte(strings.Trim(string(value), `"`)))
 		case moreName.MatchString(name):
 			a.more = new(!blank.Match(value) && string(value) != `"false"`)
 		case depth > 0 && (pagingName.MatchString(name) || e.selects(name)):

@@ -21,7 +21,7 @@ type decoder struct {
 	table   *record.Schema
 	unit    int64 // see epochUnit
 	builder *array.RecordBuilder
-	parsers []convert.Append
+	parsers []textvalue.Append
 	scratch []byte
 
 	count, bytes int
@@ -38,15 +38,15 @@ func newDecoder(table *record.Schema, unit int64) *decoder {
 }
 
 // parser refuses values that a type would change, except that FLOAT rounds: InfluxDB has only doubles.
-func parser(t record.Type) convert.Append {
+func parser(t record.Type) textvalue.Append {
 	if t.Kind == record.Float || t.Kind == record.String {
-		return convert.Appender(t, convert.Options{})
+		return textvalue.Appender(t, textvalue.Options{})
 	}
-	parse := convert.Appender(t, convert.Options{Base64: true, Strictness: convert.Exact})
+	parse := textvalue.Appender(t, textvalue.Options{Base64: true, Strictness: textvalue.Exact})
 	return func(b array.Builder, text []byte) error {
 		err := parse(b, text)
-		if err == nil && t.Kind < record.Array && !convert.Exact.Allows(&t, text, convert.Untyped) {
-			return convert.Changed(text, t)
+		if err == nil && t.Kind < record.Array && !textvalue.Exact.Allows(&t, text, textvalue.Untyped) {
+			return textvalue.Changed(text, t)
 		}
 		return err
 	}
@@ -56,14 +56,14 @@ func (d *decoder) add(s series) error {
 	positions, tags := make([]int, len(d.parsers)), make([][]byte, len(d.parsers))
 	for i, c := range d.table.Columns {
 		if positions[i] = slices.Index(s.Columns, c.Name); s.Tags[c.Name] != "" {
-			tags[i] = convert.AppendJSONString(nil, s.Tags[c.Name])
+			tags[i] = textvalue.AppendJSONString(nil, s.Tags[c.Name])
 		}
 	}
 	d.bytes += len(s.Values)
 	var cells [][]byte
-	return convert.JSONElements(s.Values, func(row []byte) error {
+	return textvalue.JSONElements(s.Values, func(row []byte) error {
 		cells = cells[:0]
-		if err := convert.JSONElements(row, func(cell []byte) error { cells = append(cells, cell); return nil }); err != nil || len(cells) != len(s.Columns) {
+		if err := textvalue.JSONElements(row, func(cell []byte) error { cells = append(cells, cell); return nil }); err != nil || len(cells) != len(s.Columns) {
 			return fmt.Errorf("the result has the invalid row %.200s", row)
 		}
 		for i, cell := range tags {
@@ -90,7 +90,7 @@ func (d *decoder) addValue(i int, cell []byte) (err error) {
 		b.AppendNull()
 		return errors.New("the stored text is not valid UTF-8, and the server has replaced its invalid bytes")
 	case cell[0] == '"':
-		d.scratch, err = convert.UnescapeJSON(d.scratch[:0], cell[1:len(cell)-1])
+		d.scratch, err = textvalue.UnescapeJSON(d.scratch[:0], cell[1:len(cell)-1])
 		cell = d.scratch
 	case c.Name == timeColumn:
 		var nanos int64

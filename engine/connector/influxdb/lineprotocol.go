@@ -81,7 +81,7 @@ type member struct {
 	record.Column
 	index  int
 	prefix []byte // ",name="
-	print  convert.Print
+	print  textvalue.Print
 }
 
 func (m *mapping) layout(table *record.Schema) (l layout, err error) {
@@ -110,7 +110,7 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 		if slices.Contains(m.tags, c.Name) {
 			members, special = &l.tags, inTag
 		}
-		*members = append(*members, member{Column: c, index: i, prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='), print: convert.Printer(c.Type, convert.Options{Base64: true})})
+		*members = append(*members, member{Column: c, index: i, prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='), print: textvalue.Printer(c.Type, textvalue.Options{Base64: true})})
 	}
 	if len(l.fields) == 0 {
 		return l, errors.New("a point needs a field, but all columns are in key_time or key_tags")
@@ -183,7 +183,7 @@ func (e *lineEncoder) appendFields(dst []byte, row int) ([]byte, error) {
 		switch kind := field.Type.Kind; {
 		case kind.Integer():
 			dst = append(append(dst, e.text...), 'i')
-		case kind == record.Decimal && !convert.FitsFloat(e.text, 64), kind.Numeric() && bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
+		case kind == record.Decimal && !textvalue.FitsFloat(e.text, 64), kind.Numeric() && bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
 			return dst, fmt.Errorf("column %s: %s does not fit a float field; cast the column to STRING", field.Name, e.text)
 		case kind.Numeric(), kind == record.Boolean:
 			dst = append(dst, e.text...)

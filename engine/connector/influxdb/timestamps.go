@@ -32,7 +32,7 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 	}
 	i := b.Schema.Index(m.time)
 	t, values := b.Schema.Columns[i].Type, b.Data.Column(i)
-	format := convert.Printer(t, convert.Options{})
+	format := textvalue.Printer(t, textvalue.Options{})
 	var text []byte
 	unitInDoubt := !m.unitGiven
 	return func(row int) (nanos int64, _ error) {
@@ -48,7 +48,7 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 			text = format(text[:0], values, row)
 			nanos, ok = parseTime(text, m.unit)
 			if unitInDoubt && nanos > 0 && nanos < int64(365*24*time.Hour) {
-				if _, number := convert.ParseInt(text); number {
+				if _, number := textvalue.ParseInt(text); number {
 					unitInDoubt = false
 					m.warnings.Warn(m.log, "epoch", "numbers are taken as nanoseconds, which puts points in 1970; for another unit, set epoch", "column", m.time)
 				}
@@ -63,15 +63,15 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 
 // parseTime reads a number of units, a date or a timestamp. Without an offset, it assumes UTC.
 func parseTime(text []byte, unit int64) (nanos int64, ok bool) {
-	if n, ok := convert.ParseInt(text); ok {
+	if n, ok := textvalue.ParseInt(text); ok {
 		return scale(n, unit)
 	}
-	if days, ok := convert.ParseDate(text); ok {
+	if days, ok := textvalue.ParseDate(text); ok {
 		return scale(int64(days), int64(24*time.Hour))
 	}
-	at, parsed := convert.ParseInstant(text)
+	at, parsed := textvalue.ParseInstant(text)
 	if !parsed {
-		at, parsed = convert.ParseDateTime(text)
+		at, parsed = textvalue.ParseDateTime(text)
 	}
 	nanos, ok = at.UnixNanos()
 	return nanos, ok && parsed

@@ -242,7 +242,7 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.t.column.name, low, high)
 		}
 		a, b, aok, bok = from, to, true, true
-		at = func(n int64) driver.Value { return string(convert.AppendDate(nil, int32(n), convert.DateDash)) }
+		at = func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
 	}
 	var cuts []driver.Value
 	if aok && bok {
@@ -291,7 +291,7 @@ func approximate(v driver.Value) driver.Value {
 func day(v driver.Value) (int64, bool) {
 	switch x := v.(type) {
 	case string:
-		n, ok := convert.ParseDate([]byte(x))
+		n, ok := textvalue.ParseDate([]byte(x))
 		return int64(n), ok
 	case time.Time:
 		return dialect.FloorDiv(x.Unix(), 86400), true

@@ -35,7 +35,7 @@ func exactTest(t record.Type, p dialect.Precision) valueTest {
 			return test(dialect.ViewBytes(column.(*array.String).Value(row)))
 		}
 	case t.Kind.Numeric() && p.Kind == record.Decimal && !holdsNumbers(t, p):
-		test, print := textTest(p), convert.Printer(t, convert.Options{})
+		test, print := textTest(p), textvalue.Printer(t, textvalue.Options{})
 		var buf []byte
 		return func(column arrow.Array, row int) bool {
 			buf = print(buf[:0], column, row)
@@ -48,7 +48,7 @@ func exactTest(t record.Type, p dialect.Precision) valueTest {
 }
 
 // orSpecial also passes NaN and the infinities, which a column stores or rejects.
-func orSpecial(test valueTest, print convert.Print) valueTest {
+func orSpecial(test valueTest, print textvalue.Print) valueTest {
 	return func(column arrow.Array, row int) bool {
 		return test(column, row) || !bytes.ContainsAny(print(nil, column, row), "0123456789")
 	}
@@ -140,7 +140,7 @@ func textTest(p dialect.Precision) func(text []byte) bool {
 // exactNumber takes a floating-point number for exact if it prints as the same digits, as 0.1 does.
 func exactNumber(text []byte, p dialect.Precision) bool {
 	var given, printed, kept [48]byte
-	digits, exponent := convert.Significand(given[:0], text)
+	digits, exponent := textvalue.Significand(given[:0], text)
 	switch {
 	case len(digits) == 0:
 		return true
@@ -149,7 +149,7 @@ func exactNumber(text []byte, p dialect.Precision) bool {
 	case p.Bits == 0, len(digits) <= exactDigits(p.Bits) && exponent > -30:
 		return true
 	}
-	if _, whole := convert.ParseInt(text); whole && p.Integers {
+	if _, whole := textvalue.ParseInt(text); whole && p.Integers {
 		return true
 	}
 	f, err := strconv.ParseFloat(string(text), p.Bits)
@@ -157,7 +157,7 @@ func exactNumber(text []byte, p dialect.Precision) bool {
 		return !p.Integers
 	}
 	for _, places := range []int{-1, len(digits) - 1} {
-		if d, e := convert.Significand(kept[:0], strconv.AppendFloat(printed[:0], f, 'e', places, p.Bits)); e == exponent && bytes.Equal(d, digits) {
+		if d, e := textvalue.Significand(kept[:0], strconv.AppendFloat(printed[:0], f, 'e', places, p.Bits)); e == exponent && bytes.Equal(d, digits) {
 			return true
 		}
 	}

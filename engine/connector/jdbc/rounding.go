@@ -78,7 +78,7 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		}
 		if s.rounding == roundReject && in.Type.Kind == record.String && in.Numeral == nil && p.Kind == record.Decimal && !slices.Contains(s.Keys, i) && stored != nil && stored.Type.Kind.Numeric() {
 			out = append(out, &narrowColumn{index: i, declared: declared, exact: func(column arrow.Array, row int) bool { // leading zeros
-				return convert.Exact.Allows(&record.Type{Kind: record.Decimal}, dialect.ViewBytes(column.(*array.String).Value(row)), convert.Untyped)
+				return textvalue.Exact.Allows(&record.Type{Kind: record.Decimal}, dialect.ViewBytes(column.(*array.String).Value(row)), textvalue.Untyped)
 			}})
 		}
 		if slices.Contains(s.Keys, i) {
@@ -128,7 +128,7 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 		case c.allowed:
 			w.warnOfRounding(c)
 		default:
-			print := convert.Printer(w.s.Input.Columns[c.index].Type, convert.Options{DateTime: convert.DateTimeDashShort})
+			print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 			format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
 			if c.numericKey {
 				format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +

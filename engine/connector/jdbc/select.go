@@ -90,7 +90,7 @@ func endOf(t record.Type, s *stored) (string, bool) {
 		text = string(v)
 	}
 	if t.Kind == record.Date {
-		_, ok := convert.ParseDate([]byte(text))
+		_, ok := textvalue.ParseDate([]byte(text))
 		return text, ok
 	}
 	_, err := strconv.ParseInt(text, 10, 64)

@@ -65,7 +65,7 @@ func batch(t testing.TB, schema *record.Schema, lines ...string) *record.Batch {
 		for i, c := range schema.Columns {
 			if cells[i+1] == "∅" {
 				b.Field(i).AppendNull()
-			} else if err := convert.Appender(c.Type, convert.Options{})(b.Field(i), []byte(cells[i+1])); err != nil {
+			} else if err := textvalue.Appender(c.Type, textvalue.Options{})(b.Field(i), []byte(cells[i+1])); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -72,7 +72,7 @@ func (s *source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte 
 }
 
 // specialPrinter returns nil unless a column may have values that its type lacks.
-func specialPrinter(d dialect.Dialect, c record.Column) convert.Print {
+func specialPrinter(d dialect.Dialect, c record.Column) textvalue.Print {
 	if special, ok := d.(dialect.SpecialPrinter); ok {
 		return special.SpecialPrinter(c)
 	}

@@ -40,8 +40,8 @@ func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		block.Put("partition_key_fields", r.Keys)
 	}
 	if r.Format == "csv" || r.Format == "text" {
-		block.Put(convert.DateTimeFormatOption.Key, convert.ExactDateTime)
-		block.Put(convert.TimeFormatOption.Key, convert.ExactTime)
+		block.Put(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime)
+		block.Put(textvalue.TimeFormatOption.Key, textvalue.ExactTime)
 	}
 	return block, nil
 }

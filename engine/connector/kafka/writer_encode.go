@@ -63,7 +63,7 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 	e.warnOfKinds(b)
 	e.headers = e.headers[:0]
 	for _, column := range c.headerFields {
-		e.headers = append(e.headers, convert.Bind(b.Schema.Columns[column].Type, convert.Options{}, b.Data.Column(column)))
+		e.headers = append(e.headers, textvalue.Bind(b.Schema.Columns[column].Type, textvalue.Options{}, b.Data.Column(column)))
 	}
 	records := spareRecords.GetRecords(len(e.messages))
 	n, now := 0, time.Now()

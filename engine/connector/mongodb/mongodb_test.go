@@ -189,9 +189,9 @@ func (s site) manual() {
 
 func (s site) namedConnections() {
 	s.py.Run(`db["fs.files"].insert_one({"_id": 1}); db.fs_files.insert_one({})`)
-	endpoint := func(name, uri string) draft.Endpoint {
+	endpoint := func(name, uri string) jobgen.Endpoint {
 		s.Must(s.Run("connection", "set", name, "--type", "MongoDB", "uri="+uri))
-		p, err := draft.NamedEndpoint(name, plugin.FindSpec("source", "MongoDB"), conf.ObjectOf("uri", uri), "")
+		p, err := jobgen.NamedEndpoint(name, plugin.FindSpec("source", "MongoDB"), conf.ObjectOf("uri", uri), "")
 		s.Must(err)
 		return p
 	}
@@ -201,7 +201,7 @@ func (s site) namedConnections() {
 		s.t.Errorf("New job offers %+v", found)
 	}
 	for command, follow := range map[string]bool{"run": false, "check": true} {
-		text, err := draft.Guided{Name: "guided", Tables: []string{"named.fs.files"}, Follow: follow}.Text(s.t.Context(), from, to)
+		text, err := jobgen.Guided{Name: "guided", Tables: []string{"named.fs.files"}, Follow: follow}.Text(s.t.Context(), from, to)
 		s.Must(cmp.Or(err, s.Run(command, s.File(".conf", text))))
 	}
 	s.py.Run(`assert client.named2.list_collection_names() == ["fs.files"] and stored(client.named2["fs.files"]) == stored(db["fs.files"])`)

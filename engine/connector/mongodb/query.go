@@ -25,7 +25,7 @@ func parseQuery(text string) (bson.Raw, error) {
 	for ; len(tokens) > 0; tokens = tokens[1:] {
 		switch t := tokens[0]; {
 		case len(tokens) > 1 && tokens[1] == ":" && t[0] != '"':
-			out = convert.AppendJSONString(out, t)
+			out = textvalue.AppendJSONString(out, t)
 		case t == "new":
 		case constructors[t] != "" && len(tokens) > 3 && tokens[1] == "(" && tokens[3] == ")":
 			out = fmt.Appendf(out, `{"%s":%s}`, constructors[t], argument(constructors[t], tokens[2]))
@@ -75,7 +75,7 @@ func tokenize(text string) (tokens []string, _ error) {
 		body := text[1:end]
 		if text = text[end+1:]; quote == '/' {
 			end = word()
-			tokens, text = append(tokens, fmt.Sprintf(`{"$regularExpression":{"pattern":%s,"options":%q}}`, convert.AppendJSONString(nil, body), text[:end])), text[end:]
+			tokens, text = append(tokens, fmt.Sprintf(`{"$regularExpression":{"pattern":%s,"options":%q}}`, textvalue.AppendJSONString(nil, body), text[:end])), text[end:]
 		} else {
 			tokens = append(tokens, `"`+strings.NewReplacer(`\\`, `\\`, `\"`, `\"`, `\'`, `'`, `"`, `\"`).Replace(body)+`"`)
 		}

@@ -22,7 +22,7 @@ func (d *decoder) direct(column int) func(raw []byte) bool {
 		if !integer {
 			return nil
 		}
-		low, high := convert.IntBounds(t.Kind)
+		low, high := textvalue.IntBounds(t.Kind)
 		return func(raw []byte) bool {
 			n := int64(littleUint(raw))
 			if !unsigned {

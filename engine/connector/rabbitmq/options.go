@@ -106,8 +106,8 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	block := conf.ObjectOf("queue_name", r.Table, "format", cmp.Or(r.Format, "json"))
 	if r.Format == "text" {
-		block.Put(convert.DateTimeFormatOption.Key, convert.ExactDateTime)
-		block.Put(convert.TimeFormatOption.Key, convert.ExactTime)
+		block.Put(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime)
+		block.Put(textvalue.TimeFormatOption.Key, textvalue.ExactTime)
 	}
 	return block, nil
 }

@@ -173,11 +173,11 @@ func (s *source) addField(object []byte, name, value string) []byte {
 	if object = bytes.TrimSpace(object[:len(object)-1]); len(object) > 1 {
 		object = append(object, ',')
 	}
-	object = append(convert.AppendJSONString(object, name), ':')
+	object = append(textvalue.AppendJSONString(object, name), ':')
 	if s.table != nil && s.table.Index(name) >= 0 && s.table.Columns[s.table.Index(name)].Type.Kind >= record.Array && json.Valid([]byte(value)) {
 		return append(append(object, value...), '}')
 	}
-	return append(convert.AppendJSONString(object, value), '}')
+	return append(textvalue.AppendJSONString(object, value), '}')
 }
 
 func (s *source) item(key string, value []byte) scan.Item {

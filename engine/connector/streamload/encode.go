@@ -17,7 +17,7 @@ import (
 
 type printer = func(dst []byte, row int) []byte
 
-var formats = convert.Options{DateTime: convert.DateTimeDashShort}
+var formats = textvalue.Options{DateTime: textvalue.DateTimeDashShort}
 
 // encode writes rows as JSON: a line for each for Doris, and an array for StarRocks. marked adds the delete marker.
 func (p *product) encode(w io.Writer, l warehouse.Load, marked bool) error {
@@ -32,7 +32,7 @@ func (p *product) encode(w io.Writer, l warehouse.Load, marked bool) error {
 	opening := "{"
 	for _, name := range l.Rows[0].Schema.Names() {
 		columns = append(columns, l.Table.Find(name))
-		names, opening = append(names, append(convert.AppendJSONString([]byte(opening), name), ':')), ","
+		names, opening = append(names, append(textvalue.AppendJSONString([]byte(opening), name), ':')), ","
 	}
 	endInsert, endDelete := "}", `,"`+p.deleteMarker+`":1}`
 	if marked {
@@ -96,24 +96,24 @@ var stringOrNumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|-?\d[-+.\dE]*`)
 func (p *product) printer(c *fit.Column, t record.Type, values arrow.Array) printer {
 	switch {
 	case t.Kind.Integer(), t.Kind == record.Double, p == starRocks && strings.EqualFold(c.Declared, "json"):
-		return convert.Bind(t, formats, values)
+		return textvalue.Bind(t, formats, values)
 	case t.Kind == record.String:
 		texts := values.(*array.String)
-		return func(dst []byte, row int) []byte { return convert.AppendJSONString(dst, texts.Value(row)) }
+		return func(dst []byte, row int) []byte { return textvalue.AppendJSONString(dst, texts.Value(row)) }
 	case t.Kind == record.Decimal, t.Kind.Temporal():
-		plain := convert.Bind(t, formats, values)
+		plain := textvalue.Bind(t, formats, values)
 		return func(dst []byte, row int) []byte { return append(plain(append(dst, '"'), row), '"') }
 	case hasDecimal(*c):
 		return func(dst []byte, row int) []byte {
-			return append(dst, stringOrNumber.ReplaceAllFunc(convert.AppendJSONAs(nil, t, values, row, formats), func(token []byte) []byte {
+			return append(dst, stringOrNumber.ReplaceAllFunc(textvalue.AppendJSONAs(nil, t, values, row, formats), func(token []byte) []byte {
 				if token[0] == '"' {
 					return token
 				}
-				return convert.AppendJSONString(nil, string(token))
+				return textvalue.AppendJSONString(nil, string(token))
 			})...)
 		}
 	}
-	return func(dst []byte, row int) []byte { return convert.AppendJSONAs(dst, t, values, row, formats) }
+	return func(dst []byte, row int) []byte { return textvalue.AppendJSONAs(dst, t, values, row, formats) }
 }
 
 func hasDecimal(c fit.Column) bool {

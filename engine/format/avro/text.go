@@ -106,7 +106,7 @@ func (n *node) appendElements(dst []byte, m *message) ([]byte, error) {
 			if err != nil {
 				return err
 			}
-			dst = append(convert.AppendJSONString(dst, string(key)), ':')
+			dst = append(textvalue.AppendJSONString(dst, string(key)), ':')
 		}
 		dst, err = n.inner.appendJSON(dst, m)
 		return err
@@ -124,7 +124,7 @@ func (n *node) appendObject(dst []byte, m *message) ([]byte, error) {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = append(convert.AppendJSONString(dst, f.name), ':')
+		dst = append(textvalue.AppendJSONString(dst, f.name), ':')
 		var err error
 		if dst, err = f.node.appendJSON(dst, m); err != nil {
 			return dst, inField(f.name, err)
@@ -137,7 +137,7 @@ func (n *node) appendObject(dst []byte, m *message) ([]byte, error) {
 func (n *node) appendQuoted(dst []byte, m *message) ([]byte, error) {
 	if n.kind == enumKind || n.logical == "duration" || n.logical == "uuid" {
 		text, err := n.appendText(nil, m)
-		return convert.AppendJSONString(dst, string(text)), err
+		return textvalue.AppendJSONString(dst, string(text)), err
 	}
 	v, err := n.content(m)
 	if err != nil {
@@ -145,11 +145,11 @@ func (n *node) appendQuoted(dst []byte, m *message) ([]byte, error) {
 	}
 	if n.logical == "decimal" {
 		if d, ok := decimalOf(v); ok {
-			return convert.AppendDecimal(dst, d, n.scale), nil
+			return textvalue.AppendDecimal(dst, d, n.scale), nil
 		}
 	}
 	if n.name == "string" && utf8.Valid(v) {
-		return convert.AppendJSONString(dst, string(v)), nil
+		return textvalue.AppendJSONString(dst, string(v)), nil
 	}
 	return append(base64.StdEncoding.AppendEncode(append(dst, '"'), v), '"'), nil
 }

@@ -16,11 +16,13 @@ type Canal struct{}
 func (Canal) Name() string { return "canal_json" }
 
 // ReadOptions implements plugin.MessageFormat.
-func (Canal) ReadOptions() []option.Option { return append(convert.SourceFormatOptions(), tableFilter) }
+func (Canal) ReadOptions() []option.Option {
+	return append(textvalue.SourceFormatOptions(), tableFilter)
+}
 
 // WriteOptions implements plugin.MessageFormat.
 func (Canal) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), mergeUpdate)
 }
 
 // Reading implements plugin.MessageFormat.
@@ -30,7 +32,7 @@ func (Canal) Reading(_ context.Context, job plugin.Job, opts *option.Values, dec
 
 // Writing implements plugin.MessageFormat.
 func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
-	e := dataEnvelope(schema, "es", convert.AppendInt)
+	e := dataEnvelope(schema, "es", textvalue.AppendInt)
 	if opts.Bool(mergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
 		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:]} {
 			for i := 1; i < len(parts); i++ {

@@ -28,7 +28,7 @@ type reading struct {
 	schema    *record.Schema
 	rows      *record.Schema // schema, or with extra one more column at the start
 	extra     bool
-	written   convert.Options // how the job says that values are written
+	written   textvalue.Options // how the job says that values are written
 	newParser func() parser
 	tables    *tableSelection // nil if messages do not name their table
 }
@@ -38,7 +38,7 @@ func newReading(opts *option.Values, schema *record.Schema, newParser func() par
 	if schema == nil {
 		return nil, retry.Permanent(fmt.Errorf(`%s: this format needs a schema { fields { name = type } }`, opts.Owner()))
 	}
-	written, err := convert.FromSourceOptions(opts)
+	written, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}

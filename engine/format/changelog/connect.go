@@ -19,7 +19,7 @@ func (Connect) Name() string { return "compatible_kafka_connect_json" }
 
 // ReadOptions implements plugin.MessageFormat.
 func (Connect) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), keySchemaEnabled, valueSchemaEnabled)
+	return append(textvalue.SourceFormatOptions(), keySchemaEnabled, valueSchemaEnabled)
 }
 
 // WriteOptions implements plugin.MessageFormat.
@@ -85,8 +85,8 @@ func (p *connectParser) parse(m *plugin.Message, out *changes) error {
 			p.form = out.values.described(withKey(schema, keySchema))
 		}
 	}
-	if end, err := convert.ScanJSON(payload, 0); err != nil || convert.SkipSpace(payload, end) < len(payload) {
-		return fmt.Errorf("payload: %w", convert.Unexpected(payload, end, "one JSON value"))
+	if end, err := textvalue.ScanJSON(payload, 0); err != nil || textvalue.SkipSpace(payload, end) < len(payload) {
+		return fmt.Errorf("payload: %w", textvalue.Unexpected(payload, end, "one JSON value"))
 	}
 	if p.rows, err = rows(p.rows, payload); err != nil {
 		return err

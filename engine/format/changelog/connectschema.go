@@ -164,7 +164,7 @@ func (c *connectMessages) open(message []byte) (payload []byte, schema *connectT
 	if message = textOf(message); len(message) == 0 || message[0] != '{' {
 		return message, nil, nil
 	}
-	if first := message[convert.SkipSpace(message, 1):]; !bytes.HasPrefix(first, []byte(`"schema"`)) && !bytes.HasPrefix(first, []byte(`"payload"`)) {
+	if first := message[textvalue.SkipSpace(message, 1):]; !bytes.HasPrefix(first, []byte(`"schema"`)) && !bytes.HasPrefix(first, []byte(`"payload"`)) {
 		return message, nil, nil
 	}
 	for _, k := range c.known {
@@ -174,7 +174,7 @@ func (c *connectMessages) open(message []byte) (payload []byte, schema *connectT
 	}
 	var described []byte
 	others := false
-	end, err := convert.JSONMembers(message, convert.SkipSpace(message, 0), func(name, value []byte) error {
+	end, err := textvalue.JSONMembers(message, textvalue.SkipSpace(message, 0), func(name, value []byte) error {
 		switch string(name) {
 		case "schema":
 			described = value
@@ -188,7 +188,7 @@ func (c *connectMessages) open(message []byte) (payload []byte, schema *connectT
 	switch {
 	case err != nil:
 		return nil, nil, fmt.Errorf("%w (character %d of the message)", err, end+1)
-	case convert.SkipSpace(message, end) < len(message):
+	case textvalue.SkipSpace(message, end) < len(message):
 		return nil, nil, fmt.Errorf("JSON has %.20q after its end", message[end:])
 	case others || payload == nil:
 		return message, nil, nil

@@ -119,11 +119,11 @@ func (p *dataParser) update(old, row []byte, out *changes) error {
 // members calls f for each member of a message that is a JSON object.
 func members(message []byte, f func(name, value []byte) error) error {
 	message = textOf(message)
-	end, err := convert.JSONMembers(message, convert.SkipSpace(message, 0), f)
+	end, err := textvalue.JSONMembers(message, textvalue.SkipSpace(message, 0), f)
 	if err != nil {
 		return fmt.Errorf("%w (character %d of the message)", err, end+1)
 	}
-	if end = convert.SkipSpace(message, end); end < len(message) {
+	if end = textvalue.SkipSpace(message, end); end < len(message) {
 		return fmt.Errorf("JSON has %.20q after its end", message[end:])
 	}
 	return nil
@@ -138,7 +138,7 @@ func rows(dst [][]byte, value []byte) ([][]byte, error) {
 	case value[0] != '[':
 		return append(dst, value), nil
 	}
-	err := convert.JSONElements(value, func(row []byte) error {
+	err := textvalue.JSONElements(value, func(row []byte) error {
 		dst = append(dst, row)
 		return nil
 	})

@@ -17,7 +17,7 @@ func (Debezium) Name() string { return "debezium_json" }
 
 // ReadOptions implements plugin.MessageFormat.
 func (Debezium) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), includeSchema, decimalMode, tableFilter)
+	return append(textvalue.SourceFormatOptions(), includeSchema, decimalMode, tableFilter)
 }
 
 // Reading implements plugin.MessageFormat.
@@ -50,7 +50,7 @@ func (f Debezium) Infer(_ context.Context, _ plugin.Job, opts *option.Values, to
 
 // WriteOptions implements plugin.MessageFormat.
 func (Debezium) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), mergeUpdate)
 }
 
 // Writing implements plugin.MessageFormat.
@@ -62,6 +62,6 @@ func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, sc
 		remove:   [2]string{`{"before":`, `,"after":null` + end("d")},
 		update:   [3]string{`{"before":`, `,"after":`, end("u")},
 		oldFirst: true,
-		time:     convert.AppendInt,
+		time:     textvalue.AppendInt,
 	})
 }

@@ -26,7 +26,7 @@ func (e *debeziumEvent) read(payload []byte) error {
 	*e = debeziumEvent{}
 	members := 0
 	var status, transaction, ddl, tables, database, time bool
-	end, err := convert.JSONMembers(payload, convert.SkipSpace(payload, 0), func(name, value []byte) error {
+	end, err := textvalue.JSONMembers(payload, textvalue.SkipSpace(payload, 0), func(name, value []byte) error {
 		members++
 		switch string(name) {
 		case "before":
@@ -65,7 +65,7 @@ func (e *debeziumEvent) read(payload []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w (character %d of the payload)", err, end+1)
 	}
-	if end = convert.SkipSpace(payload, end); end < len(payload) {
+	if end = textvalue.SkipSpace(payload, end); end < len(payload) {
 		return fmt.Errorf("JSON has %.20q after its end", payload[end:])
 	}
 	heartbeat := time && members == 1
@@ -80,7 +80,7 @@ func (e *debeziumEvent) read(payload []byte) error {
 
 // readSource finds the name of the table in source.
 func (e *debeziumEvent) readSource() error {
-	_, err := convert.JSONMembers(e.source, 0, func(name, value []byte) error {
+	_, err := textvalue.JSONMembers(e.source, 0, func(name, value []byte) error {
 		switch string(name) {
 		case "db":
 			e.name.database = value

@@ -172,7 +172,7 @@ func (p *debeziumParser) deleteKey(key []byte, out *changes) error {
 		return errNoBefore
 	}
 	var id []byte
-	if _, err := convert.JSONMembers(payload, 0, func(name, value []byte) error {
+	if _, err := textvalue.JSONMembers(payload, 0, func(name, value []byte) error {
 		if string(name) == "id" {
 			id = value
 		}

@@ -36,7 +36,7 @@ func appendScaled(dst, b []byte, scale int) []byte {
 				n = n<<8 | int64(c)
 			}
 		}
-		return convert.AppendDecimal(dst, decimal128.FromI64(n), scale)
+		return textvalue.AppendDecimal(dst, decimal128.FromI64(n), scale)
 	}
 	n := new(big.Int).SetBytes(b)
 	if len(b) > 0 && b[0] >= 0x80 {
@@ -67,10 +67,10 @@ func appendVariableScale(dst, raw []byte, t record.Type) ([]byte, error) {
 	var scale int64
 	var value []byte
 	ok := true
-	_, err := convert.JSONMembers(raw, 0, func(name, v []byte) error {
+	_, err := textvalue.JSONMembers(raw, 0, func(name, v []byte) error {
 		switch string(name) {
 		case "scale":
-			scale, ok = convert.ParseInt(v)
+			scale, ok = textvalue.ParseInt(v)
 		case "value":
 			value = v
 		}

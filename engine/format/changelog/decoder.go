@@ -134,7 +134,7 @@ func (c *changes) addOld(kind record.RowKind, row, old []byte, form *rowForm) er
 
 // emptyObject reports whether the JSON object has no members.
 func emptyObject(object []byte) bool {
-	i := convert.SkipSpace(object, 1)
+	i := textvalue.SkipSpace(object, 1)
 	return i < len(object) && object[i] == '}'
 }
 

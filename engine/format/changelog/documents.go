@@ -24,12 +24,12 @@ func document(value []byte) ([]byte, error) {
 	if len(value) < 2 || value[0] != '"' {
 		return value, nil
 	}
-	raw, err := convert.UnescapeJSON(nil, value[1:len(value)-1])
+	raw, err := textvalue.UnescapeJSON(nil, value[1:len(value)-1])
 	if err != nil {
 		return nil, err
 	}
 	raw = bytes.TrimSpace(raw)
-	if end, err := convert.ScanJSON(raw, 0); err != nil || end < len(raw) {
+	if end, err := textvalue.ScanJSON(raw, 0); err != nil || end < len(raw) {
 		return nil, fmt.Errorf("%.40q is not a JSON value", raw)
 	}
 	return raw, nil
@@ -40,7 +40,7 @@ func appendDate(dst, raw []byte, t record.Type) ([]byte, error) {
 	date := raw
 	for len(date) > 0 && date[0] == '{' {
 		inner := []byte(nil)
-		if _, err := convert.JSONMembers(date, 0, func(name, value []byte) error {
+		if _, err := textvalue.JSONMembers(date, 0, func(name, value []byte) error {
 			if string(name) == "$date" || string(name) == "$numberLong" {
 				inner = value
 			}
@@ -53,7 +53,7 @@ func appendDate(dst, raw []byte, t record.Type) ([]byte, error) {
 	if len(date) == 0 {
 		return append(dst, raw...), nil
 	}
-	if n, ok := convert.ParseInt(bytes.Trim(date, `"`)); ok {
+	if n, ok := textvalue.ParseInt(bytes.Trim(date, `"`)); ok {
 		return form{kind: epoch, perSecond: millis}.appendTime(dst, n, t)
 	}
 	return appendZoned(dst, date, t), nil

@@ -27,14 +27,14 @@ type envelope struct {
 // writing is the plugin.MessageWriting of formats with an envelope.
 type writing struct {
 	envelope envelope
-	values   convert.Options
+	values   textvalue.Options
 	merge    bool
 	keys     []int // columns of the primary key
 }
 
 // newWriting returns the writing for a format. Keys of messages have no envelope.
 func newWriting(opts *option.Values, schema *record.Schema, part plugin.MessagePart, e envelope) (plugin.MessageWriting, error) {
-	values, err := convert.GivenFormats(opts)
+	values, err := textvalue.GivenFormats(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (w *writing) merges(b *record.Batch, i int) bool {
 	}
 	return !slices.ContainsFunc(w.keys, func(c int) bool {
 		t, values := b.Schema.Columns[c].Type, b.Data.Column(c)
-		return !bytes.Equal(convert.AppendJSON(nil, t, values, i), convert.AppendJSON(nil, t, values, i+1))
+		return !bytes.Equal(textvalue.AppendJSON(nil, t, values, i), textvalue.AppendJSON(nil, t, values, i+1))
 	})
 }
 
@@ -119,4 +119,4 @@ func changeTimes(b *record.Batch) func(row int) int64 {
 }
 
 // quoted returns a JSON string.
-func quoted(s string) string { return string(convert.AppendJSONString(nil, s)) }
+func quoted(s string) string { return string(textvalue.AppendJSONString(nil, s)) }

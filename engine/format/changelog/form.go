@@ -83,7 +83,7 @@ func (f form) appendList(dst, raw []byte, t record.Type) ([]byte, error) {
 	}
 	dst = append(dst, '[')
 	first := true
-	err := convert.JSONElements(raw, func(v []byte) (err error) {
+	err := textvalue.JSONElements(raw, func(v []byte) (err error) {
 		if !first {
 			dst = append(dst, ',')
 		}
@@ -101,7 +101,7 @@ func (f form) appendNumber(dst, raw []byte, t record.Type) ([]byte, error) {
 	if f.kind == text || f.kind == plain || !t.Kind.Temporal() && t.Kind != record.String {
 		return append(dst, raw...), nil
 	}
-	n, ok := convert.ParseJSONInt(raw)
+	n, ok := textvalue.ParseJSONInt(raw)
 	if !ok {
 		return append(dst, raw...), nil
 	}

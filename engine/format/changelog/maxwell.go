@@ -17,12 +17,12 @@ func (Maxwell) Name() string { return "maxwell_json" }
 
 // ReadOptions implements plugin.MessageFormat.
 func (Maxwell) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), tableFilter)
+	return append(textvalue.SourceFormatOptions(), tableFilter)
 }
 
 // WriteOptions implements plugin.MessageFormat.
 func (Maxwell) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), mergeUpdate)
 }
 
 // Reading implements plugin.MessageFormat.
@@ -32,6 +32,6 @@ func (Maxwell) Reading(_ context.Context, job plugin.Job, opts *option.Values, d
 
 // Writing implements plugin.MessageFormat.
 func (Maxwell) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
-	seconds := func(dst []byte, ms int64) []byte { return convert.AppendInt(dst, ms/1000) }
+	seconds := func(dst []byte, ms int64) []byte { return textvalue.AppendInt(dst, ms/1000) }
 	return newWriting(opts, schema, part, dataEnvelope(schema, "ts", seconds))
 }

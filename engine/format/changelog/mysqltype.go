@@ -14,7 +14,7 @@ import (
 func (v *values) mysql(types []byte) rowForm {
 	binary := map[string]bool{}
 	if !isNull(types) {
-		_, _ = convert.JSONMembers(types, 0, func(name, value []byte) error { // checked as a part of the message
+		_, _ = textvalue.JSONMembers(types, 0, func(name, value []byte) error { // checked as a part of the message
 			t := strings.ToLower(unquote(value))
 			if strings.Contains(t, "blob") || strings.Contains(t, "binary") {
 				binary[string(name)] = true
@@ -38,7 +38,7 @@ var errLatin1 = errors.New("expected one character from U+0000 to U+00FF for eac
 
 // appendLatin1 appends the Base64 of the bytes that are the characters of a JSON string.
 func appendLatin1(dst, s []byte) ([]byte, error) {
-	raw, err := convert.UnescapeJSON(nil, s)
+	raw, err := textvalue.UnescapeJSON(nil, s)
 	if err != nil {
 		return dst, err
 	}

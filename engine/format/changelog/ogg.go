@@ -18,10 +18,10 @@ type OGG struct{}
 func (OGG) Name() string { return "ogg_json" }
 
 // ReadOptions implements plugin.MessageFormat.
-func (OGG) ReadOptions() []option.Option { return append(convert.SourceFormatOptions(), tableFilter) }
+func (OGG) ReadOptions() []option.Option { return append(textvalue.SourceFormatOptions(), tableFilter) }
 
 // WriteOptions implements plugin.MessageFormat.
-func (OGG) WriteOptions() []option.Option { return append(convert.FormatOptions(), mergeUpdate) }
+func (OGG) WriteOptions() []option.Option { return append(textvalue.FormatOptions(), mergeUpdate) }
 
 // Reading implements plugin.MessageFormat.
 func (OGG) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
@@ -32,7 +32,7 @@ func (OGG) Reading(_ context.Context, job plugin.Job, opts *option.Values, decla
 
 // Writing implements plugin.MessageFormat. SeaTunnel writes the envelope of Canal.
 func (OGG) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
-	return newWriting(opts, schema, part, dataEnvelope(schema, "es", convert.AppendInt))
+	return newWriting(opts, schema, part, dataEnvelope(schema, "es", textvalue.AppendInt))
 }
 
 // oggParser finds the rows in messages of GoldenGate's JSON formatters: {"op_type":"U","before":{…},"after":{…}}, or the members of the
@@ -103,7 +103,7 @@ func (p *oggParser) update(before, after, keys []byte, out *changes) error {
 		if isNull(row) {
 			continue
 		}
-		if _, err := convert.JSONMembers(row, 0, func(name, _ []byte) error {
+		if _, err := textvalue.JSONMembers(row, 0, func(name, _ []byte) error {
 			if i := v.names.Column(name); i >= 0 {
 				found[i] = true
 			}

@@ -72,7 +72,7 @@ func (v *values) missing(row []byte, columns []int) []int {
 	if found {
 		return nil
 	}
-	_, _ = convert.JSONMembers(row, 0, func(name, _ []byte) error { // the row has been decoded, so it is valid
+	_, _ = textvalue.JSONMembers(row, 0, func(name, _ []byte) error { // the row has been decoded, so it is valid
 		if i, ok := slices.BinarySearch(columns, v.names.Column(name)); ok {
 			columns = slices.Delete(columns, i, i+1)
 		}

@@ -188,15 +188,15 @@ var connectNames = map[record.Kind]string{record.Boolean: "boolean", record.Tiny
 
 // encoding returns how Debezium describes and writes the values of a type by default. source is its name in the database.
 func (r *Records) encoding(t record.Type, source string) (connectType, valueAppender) {
-	plain := func(dst []byte, column arrow.Array, row int) []byte { return convert.AppendJSON(dst, t, column, row) }
+	plain := func(dst []byte, column arrow.Array, row int) []byte { return textvalue.AppendJSON(dst, t, column, row) }
 	quote := func(dst []byte, column arrow.Array, row int) []byte {
-		return convert.AppendJSONString(dst, string(plain(nil, column, row)))
+		return textvalue.AppendJSONString(dst, string(plain(nil, column, row)))
 	}
 	instant := func(column arrow.Array, row int) time.Time {
 		return column.(*array.Timestamp).Value(row).ToTime(column.DataType().(*arrow.TimestampType).Unit)
 	}
 	number := func(typ, name string, of func(column arrow.Array, row int) int64) (connectType, valueAppender) {
-		return connectType{Type: typ, Name: "io.debezium.time." + name}, func(dst []byte, column arrow.Array, row int) []byte { return convert.AppendInt(dst, of(column, row)) }
+		return connectType{Type: typ, Name: "io.debezium.time." + name}, func(dst []byte, column arrow.Array, row int) []byte { return textvalue.AppendInt(dst, of(column, row)) }
 	}
 	switch {
 	case connectNames[t.Kind] != "":

@@ -79,7 +79,7 @@ func (s *tableSelection) match(name tableName) (qualified string, selected bool,
 		}
 		var text []byte
 		if !isNull(part.is) {
-			if text, err = convert.UnescapeJSON(nil, []byte(unquote(part.is))); err != nil {
+			if text, err = textvalue.UnescapeJSON(nil, []byte(unquote(part.is))); err != nil {
 				return "", false, fmt.Errorf("name of the %s: %w", part.kind, err)
 			}
 		}

@@ -53,14 +53,14 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 		if n < firstDay/day || n > lastDay/day {
 			return dst, fmt.Errorf("%d days since 1970 are outside the years 1 to 9999", n)
 		}
-		return appendInstant(dst, convert.Instant{Seconds: n * day}, record.Date, t.Kind), nil
+		return appendInstant(dst, textvalue.Instant{Seconds: n * day}, record.Date, t.Kind), nil
 	case clock:
 		if n < 0 || n/f.perSecond >= day {
 			return dst, fmt.Errorf("%d is not a time of day: it has %d seconds", n, n/f.perSecond)
 		}
-		return append(convert.AppendTime(append(dst, '"'), n*(nanos/f.perSecond), convert.TimeISO), '"'), nil
+		return append(textvalue.AppendTime(append(dst, '"'), n*(nanos/f.perSecond), textvalue.TimeISO), '"'), nil
 	case epoch:
-		at := convert.Instant{Seconds: n / f.perSecond}
+		at := textvalue.Instant{Seconds: n / f.perSecond}
 		rest := n % f.perSecond
 		if rest < 0 {
 			at.Seconds--
@@ -72,11 +72,11 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 		at.Nanos = int32(rest * (nanos / f.perSecond))
 		return appendInstant(dst, at, record.Timestamp, t.Kind), nil
 	}
-	return convert.AppendInt(dst, n), nil
+	return textvalue.AppendInt(dst, n), nil
 }
 
 // appendInstant appends a value of type from as text for a column of type to.
-func appendInstant(dst []byte, at convert.Instant, from, to record.Kind) []byte {
+func appendInstant(dst []byte, at textvalue.Instant, from, to record.Kind) []byte {
 	dst = append(dst, '"')
 	switch {
 	case to == record.Date, to == record.String && from == record.Date:
@@ -84,11 +84,11 @@ func appendInstant(dst []byte, at convert.Instant, from, to record.Kind) []byte 
 		if seconds < 0 {
 			seconds -= day - 1
 		}
-		dst = convert.AppendDate(dst, int32(seconds/day), convert.DateDash)
+		dst = textvalue.AppendDate(dst, int32(seconds/day), textvalue.DateDash)
 	case to == record.Time:
-		dst = convert.AppendTime(dst, ((at.Seconds%day+day)%day)*nanos+int64(at.Nanos), convert.TimeISO)
+		dst = textvalue.AppendTime(dst, ((at.Seconds%day+day)%day)*nanos+int64(at.Nanos), textvalue.TimeISO)
 	default:
-		dst = convert.AppendDateTime(dst, at, convert.DateTimeISO)
+		dst = textvalue.AppendDateTime(dst, at, textvalue.DateTimeISO)
 		if to == record.TimestampTZ {
 			dst = append(dst, 'Z')
 		}
@@ -108,13 +108,13 @@ func appendZoned(dst, raw []byte, t record.Type) []byte {
 		return append(dst, "null"...)
 	case t.Kind == record.TimestampTZ || len(s) < 9 || s[len(s)-1] != 'Z' && !bytes.ContainsAny(s[8:], "+-"):
 	case t.Kind == record.Time && s[2] == ':':
-		if at, ok := convert.ParseInstant(append([]byte("1970-01-02T"), s...)); ok {
+		if at, ok := textvalue.ParseInstant(append([]byte("1970-01-02T"), s...)); ok {
 			return appendInstant(dst, at, record.Time, record.Time)
 		}
 	case len(s) == len("2024-12-31Z"):
 		return append(append(append(dst, '"'), s[:10]...), '"')
 	default:
-		if at, ok := convert.ParseInstant(s); ok {
+		if at, ok := textvalue.ParseInstant(s); ok {
 			return appendInstant(dst, at, record.Timestamp, t.Kind)
 		}
 	}

@@ -49,7 +49,7 @@ func replace(row []byte, by func(name string, value []byte) ([]byte, error)) ([]
 		return row, nil
 	}
 	out := []byte{'{'}
-	_, err := convert.JSONMembers(row, 0, func(name, value []byte) error {
+	_, err := textvalue.JSONMembers(row, 0, func(name, value []byte) error {
 		value, err := by(string(name), value)
 		if err != nil || value == nil {
 			return err
@@ -57,7 +57,7 @@ func replace(row []byte, by func(name string, value []byte) ([]byte, error)) ([]
 		if len(out) > 1 {
 			out = append(out, ',')
 		}
-		out = append(append(convert.AppendJSONString(out, string(name)), ':'), value...)
+		out = append(append(textvalue.AppendJSONString(out, string(name)), ':'), value...)
 		return nil
 	})
 	return append(out, '}'), err

@@ -23,11 +23,11 @@ func (c *changes) keyChanged(old, row, keys []byte) (bool, error) {
 		return false, nil
 	}
 	changed := false
-	_, err := convert.JSONMembers(old, 0, func(name, value []byte) error {
+	_, err := textvalue.JSONMembers(old, 0, func(name, value []byte) error {
 		if changed || !c.isKey(name, keys) {
 			return nil
 		}
-		_, err := convert.JSONMembers(row, 0, func(other, now []byte) error {
+		_, err := textvalue.JSONMembers(row, 0, func(other, now []byte) error {
 			changed = changed || bytes.Equal(name, other) && !bytes.Equal(value, now)
 			return nil
 		})
@@ -41,5 +41,5 @@ func (c *changes) isKey(name, keys []byte) bool {
 		i := c.values.names.Column(name)
 		return i >= 0 && c.values.keys[c.values.columns[i].Name]
 	}
-	return bytes.Contains(keys, convert.AppendJSONString(nil, string(name)))
+	return bytes.Contains(keys, textvalue.AppendJSONString(nil, string(name)))
 }

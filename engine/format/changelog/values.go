@@ -84,13 +84,13 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 		return append(dst, row...), nil
 	}
 	copied := 0 // bytes of row that are in dst
-	i := convert.SkipSpace(row, 1)
+	i := textvalue.SkipSpace(row, 1)
 	for next := 0; i < len(row) && row[i] != '}'; {
 		column, at, err := v.column(row, i, next)
 		if err != nil {
 			return dst, err
 		}
-		end, err := convert.ScanJSON(row, at)
+		end, err := textvalue.ScanJSON(row, at)
 		if err != nil {
 			return dst, err
 		}
@@ -104,8 +104,8 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 				copied = end
 			}
 		}
-		if i = convert.SkipSpace(row, end); i < len(row) && row[i] == ',' {
-			i = convert.SkipSpace(row, i+1)
+		if i = textvalue.SkipSpace(row, end); i < len(row) && row[i] == ',' {
+			i = textvalue.SkipSpace(row, i+1)
 		}
 	}
 	return append(dst, row[copied:]...), nil
@@ -115,20 +115,20 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 func (v *values) column(row []byte, i, next int) (column, at int, err error) {
 	if next < len(v.members) {
 		if m := v.members[next]; len(row)-i > len(m) && string(row[i:i+len(m)]) == m {
-			return next, convert.SkipSpace(row, i+len(m)), nil
+			return next, textvalue.SkipSpace(row, i+len(m)), nil
 		}
 	}
 	column = -1
-	if at, err = convert.ScanKey(row, i); err != nil {
+	if at, err = textvalue.ScanKey(row, i); err != nil {
 		return column, at, err
 	}
-	end, err := convert.ScanString(row, i)
+	end, err := textvalue.ScanString(row, i)
 	if err != nil {
 		return column, end, err
 	}
 	name := row[i+1 : end-1]
 	if bytes.IndexByte(name, '\\') >= 0 {
-		if name, err = convert.UnescapeJSON(nil, name); err != nil {
+		if name, err = textvalue.UnescapeJSON(nil, name); err != nil {
 			return column, at, err
 		}
 	}

@@ -39,7 +39,7 @@ func toText(from arrow.DataType) (Converter, error) {
 }
 
 // printer returns how to print values, and the conversion that is needed before.
-func printer(from arrow.DataType) (convert.Print, Converter, error) {
+func printer(from arrow.DataType) (textvalue.Print, Converter, error) {
 	switch f := from.(type) {
 	case *extensions.UUIDType:
 		return func(dst []byte, arr arrow.Array, i int) []byte {
@@ -55,12 +55,12 @@ func printer(from arrow.DataType) (convert.Print, Converter, error) {
 		return nil, nil, err
 	}
 	values, err := to(from, natural)
-	return convert.Printer(natural, convert.Options{}), values, err
+	return textvalue.Printer(natural, textvalue.Options{}), values, err
 }
 
 // fromText parses the values of a STRING column.
 func fromText(t record.Type) Converter {
-	parse := convert.Appender(t, convert.Options{})
+	parse := textvalue.Appender(t, textvalue.Options{})
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 		get := byteStrings(arr)
 		b := array.NewBuilder(memory.DefaultAllocator, t.Arrow())

@@ -57,7 +57,7 @@ func quotingOf(opts *option.Values, rowDelim string) (*quoting, error) {
 }
 
 // row returns a function that prints the rows of b.
-func (q *quoting) row(b *record.Batch, o convert.Options) delimited.RowPrinter {
+func (q *quoting) row(b *record.Batch, o textvalue.Options) delimited.RowPrinter {
 	cells := make([]delimited.Part, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
 		if texts, ok := b.Data.Column(i).(*array.String); ok && q.mode == quoteMinimal && q.needsNone(texts) {
@@ -70,7 +70,7 @@ func (q *quoting) row(b *record.Batch, o convert.Options) delimited.RowPrinter {
 }
 
 // bind returns a function that prints a column, with quotes where needed.
-func (q *quoting) bind(t record.Type, o convert.Options, col arrow.Array) delimited.RowPrinter {
+func (q *quoting) bind(t record.Type, o textvalue.Options, col arrow.Array) delimited.RowPrinter {
 	switch {
 	case q.mode == quoteNone:
 		return unquoted(t, o, col)
@@ -79,7 +79,7 @@ func (q *quoting) bind(t record.Type, o convert.Options, col arrow.Array) delimi
 	case t.Kind == record.String:
 		return q.bindString(col.(*array.String))
 	}
-	print := convert.Bind(t, o, col)
+	print := textvalue.Bind(t, o, col)
 	if !q.all && (t.Kind.Numeric() || t.Kind.Temporal() || t.Kind == record.Boolean || t.Kind == record.Null) {
 		return print
 	}

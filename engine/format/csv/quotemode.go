@@ -24,8 +24,8 @@ var quoteMode = option.Option{Key: "csv_string_quote_mode", Type: option.Enum, D
 	Doc: "csv: which strings are quoted: all, only those that need them, or none. With NONE, rows with a delimiter or line break in a text are rejected."}
 
 // unquoted returns a function that prints a column as it is.
-func unquoted(t record.Type, o convert.Options, col arrow.Array) delimited.RowPrinter {
-	print := convert.Bind(t, o, col)
+func unquoted(t record.Type, o textvalue.Options, col arrow.Array) delimited.RowPrinter {
+	print := textvalue.Bind(t, o, col)
 	return func(dst []byte, row int) []byte {
 		if col.IsNull(row) {
 			return dst
@@ -45,7 +45,7 @@ func allQuoted(col *array.String) delimited.RowPrinter {
 }
 
 // unwritable returns an error for each row that cannot be written without quotes.
-func (q *quoting) unwritable(b *record.Batch, o convert.Options) map[int]error {
+func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error {
 	var bad map[int]error
 	var buf []byte
 	for i, c := range b.Schema.Columns {

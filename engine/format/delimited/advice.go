@@ -76,7 +76,7 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 	text := string(bytes.TrimSpace(data[cell.From : cell.From+cell.N&length]))
 	kind := r.schema.Columns[i].Type.Kind
 	switch {
-	case kind == record.String, errors.Is(f.err, convert.ErrChanged):
+	case kind == record.String, errors.Is(f.err, textvalue.ErrChanged):
 		return f.err
 	case len(text) > 1 && (text[0] == '"' || text[0] == '\'') && text[len(text)-1] == text[0] && cell.N&Quoted == 0:
 		return fmt.Errorf("%w. If quotes enclose the values, %s", f.err, r.layout.remedy(text[0]))

@@ -37,7 +37,7 @@ type base struct {
 	name    string
 	typ     record.Type
 	rules   *Rules
-	opts    convert.Options
+	opts    textvalue.Options
 	rows    int
 	nulls   int
 	valid   []byte
@@ -80,11 +80,11 @@ func (c *base) text(b *block, row int, cell Cell) (s []byte, ok bool) {
 		}
 		s = c.scratch
 	}
-	if c.typ.Kind == record.String && c.opts.Strictness != convert.Lenient {
+	if c.typ.Kind == record.String && c.opts.Strictness != textvalue.Lenient {
 		return s, cell.N != 0
 	}
 	if cell.N&Quoted == 0 || c.rules.QuotedBlankIsNull && c.typ.Kind != record.String && c.typ.Kind != record.Bytes {
-		return s, !convert.Blank(s)
+		return s, !textvalue.Blank(s)
 	}
 	return s, true
 }
@@ -95,18 +95,18 @@ func plain(data []byte, cell Cell) bool {
 }
 
 // form returns what the file says about the type of a cell.
-func (c *base) form(cell Cell) convert.Form {
+func (c *base) form(cell Cell) textvalue.Form {
 	switch {
 	case !c.rules.JSON:
-		return convert.Untyped
+		return textvalue.Untyped
 	case cell.N&Quoted != 0:
-		return convert.Text
+		return textvalue.Text
 	}
-	return convert.Typed
+	return textvalue.Typed
 }
 
 func (c *base) wrong(b *block, row int, s []byte) {
-	b.Fail(row, c.name, convert.Wrong(s, c.typ, c.opts.Expected(c.typ)))
+	b.Fail(row, c.name, textvalue.Wrong(s, c.typ, c.opts.Expected(c.typ)))
 }
 
 // fixed is a column of fixed-width values.
@@ -116,7 +116,7 @@ type fixed[T any] struct {
 	rowHint   int // number of rows to allocate memory for
 	parse     func(s []byte) (T, bool)
 	usual     usualCells[T]         // may be nil
-	canonical func(s []byte) []byte // see convert.Options.Canonical
+	canonical func(s []byte) []byte // see textvalue.Options.Canonical
 }
 
 // newFixed returns a column whose values are parsed from the usual notation.
@@ -162,13 +162,13 @@ func (c *fixed[T]) value(b *block, row int, cell Cell) (zero T, _ bool) {
 	}
 	form, usual := c.form(cell), s
 	parse := func(text []byte) (T, bool) {
-		if usual = text; c.canonical != nil && (form != convert.Typed || c.typ.Kind.Temporal()) {
+		if usual = text; c.canonical != nil && (form != textvalue.Typed || c.typ.Kind.Temporal()) {
 			usual = c.canonical(text)
 		}
 		return c.parse(usual)
 	}
 	v, ok := parse(s)
-	if !ok && c.opts.Strictness != convert.Literal && len(bytes.TrimSpace(s)) > 0 {
+	if !ok && c.opts.Strictness != textvalue.Literal && len(bytes.TrimSpace(s)) > 0 {
 		trimmed := bytes.TrimSpace(s)
 		if v, ok = parse(trimmed); !ok && c.typ.Kind.Numeric() && !c.rules.JSON {
 			v, ok = parse(signFirst(whole(trimmed, c.typ.Kind)))
@@ -182,7 +182,7 @@ func (c *fixed[T]) value(b *block, row int, cell Cell) (zero T, _ bool) {
 	case ok && c.opts.Strictness.Allows(&c.typ, usual, form):
 		return v, true
 	case ok:
-		b.Fail(row, c.name, convert.Changed(s, c.typ))
+		b.Fail(row, c.name, textvalue.Changed(s, c.typ))
 	case len(b.null) == 0 || cell.N&Quoted != 0 || !bytes.Equal(bytes.TrimSpace(s), b.null): // with spaces around it
 		c.wrong(b, row, s)
 	}
@@ -232,7 +232,7 @@ func (c *fixed[T]) build() arrow.Array {
 }
 
 // newColumn returns the column for a type.
-func newColumn(name string, t record.Type, rules *Rules, opts convert.Options) column {
+func newColumn(name string, t record.Type, rules *Rules, opts textvalue.Options) column {
 	b := base{name: name, typ: t, rules: rules, opts: opts}
 	switch t.Kind {
 	case record.TinyInt:
@@ -244,24 +244,24 @@ func newColumn(name string, t record.Type, rules *Rules, opts convert.Options) c
 	case record.BigInt:
 		return newInts[int64](b)
 	case record.Float:
-		return newFixed(b, convert.ParseFloat, nil)
+		return newFixed(b, textvalue.ParseFloat, nil)
 	case record.Double:
-		return newFixed(b, convert.ParseDouble, usualDoubles(rules, opts.Strictness))
+		return newFixed(b, textvalue.ParseDouble, usualDoubles(rules, opts.Strictness))
 	case record.Decimal:
-		return newFixed(b, func(s []byte) (decimal128.Num, bool) { return convert.ParseDecimal(s, t.Precision, t.Scale) }, usualDecimals(rules, t))
+		return newFixed(b, func(s []byte) (decimal128.Num, bool) { return textvalue.ParseDecimal(s, t.Precision, t.Scale) }, usualDecimals(rules, t))
 	case record.Date:
-		return newFixed(b, convert.ParseDate, usualDates)
+		return newFixed(b, textvalue.ParseDate, usualDates)
 	case record.Timestamp, record.TimestampTZ:
-		return newFixed(b, func(s []byte) (int64, bool) { return convert.ParseTimestamp(s, t) }, usualTimestamps(t))
+		return newFixed(b, func(s []byte) (int64, bool) { return textvalue.ParseTimestamp(s, t) }, usualTimestamps(t))
 	case record.String:
 		return &texts{base: b}
 	}
 	out := &built{base: b, builder: array.NewBuilder(memory.DefaultAllocator, t.Arrow())}
 	if out.json = rules.JSON; out.json {
-		out.append = convert.JSONPart(t, opts)
+		out.append = textvalue.JSONPart(t, opts)
 	} else {
-		out.append = convert.Appender(t, opts)
-		out.truths = t.Kind == record.Boolean && opts.Canonical(t) == nil && opts.Strictness != convert.Literal
+		out.append = textvalue.Appender(t, opts)
+		out.truths = t.Kind == record.Boolean && opts.Canonical(t) == nil && opts.Strictness != textvalue.Literal
 	}
 	return out
 }
@@ -271,9 +271,9 @@ func newInts[T int8 | int16 | int32 | int64](b base) column {
 }
 
 func parseInt[T int8 | int16 | int32 | int64](rules *Rules) func(s []byte) (T, bool) {
-	parse := convert.ParseInt
+	parse := textvalue.ParseInt
 	if rules.JSON {
-		parse = convert.ParseJSONInt
+		parse = textvalue.ParseJSONInt
 	}
 	return func(s []byte) (T, bool) {
 		v, ok := parse(s)

@@ -42,7 +42,7 @@ func (c *texts) add(b *block, col int) {
 		if s, ok := c.text(b, i, cell); !ok {
 			c.null(start + i)
 		} else if json && cell.N&Quoted == 0 {
-			if values, _ = convert.JSONScalar(values, s, c.typ); c.opts.Strictness == convert.Literal {
+			if values, _ = textvalue.JSONScalar(values, s, c.typ); c.opts.Strictness == textvalue.Literal {
 				b.Fail(i, c.name, fmt.Errorf("%.60s is not a JSON string", s))
 			}
 		} else {
@@ -76,7 +76,7 @@ func (c *texts) build() arrow.Array {
 type built struct {
 	base
 	builder array.Builder
-	append  convert.Append
+	append  textvalue.Append
 	json    bool
 	truths  bool // words such as t and yes mean true
 }
@@ -101,7 +101,7 @@ func (c *built) addCell(b *block, i int, cell Cell) {
 		switch {
 		case c.truths:
 			s = truth(s)
-		case c.typ.Kind == record.Time && c.opts.Strictness != convert.Literal && len(s) > 1 && s[1] == ':': // 9:05
+		case c.typ.Kind == record.Time && c.opts.Strictness != textvalue.Literal && len(s) > 1 && s[1] == ':': // 9:05
 			s = append([]byte{'0'}, s...)
 		}
 	} else {

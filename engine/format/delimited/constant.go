@@ -23,7 +23,7 @@ func newConstant(c record.Column, f plugin.File) (*constant, error) {
 	out := &constant{builder: array.NewBuilder(memory.DefaultAllocator, c.Type.Arrow())}
 	out.append = func() error { out.builder.AppendNull(); return nil }
 	if value, ok := f.Partition(c.Name); ok {
-		parse := convert.Appender(c.Type, convert.Options{})
+		parse := textvalue.Appender(c.Type, textvalue.Options{})
 		out.append = func() error { return parse(out.builder, []byte(value)) }
 	}
 	err := out.append()

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
-// usualCells converts cells that are spelled in the most common way, which every convert.Strictness allows. It stops at the first other
+// usualCells converts cells that are spelled in the most common way, which every textvalue.Strictness allows. It stops at the first other
 // one, and returns the number of cells that it has converted. It may look at bytes of data next to a cell.
 type usualCells[T any] func(out []T, cells []Cell, data []byte) int
 
@@ -123,8 +123,8 @@ func usualDecimals(r *Rules, t record.Type) usualCells[decimal128.Num] {
 
 var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16}
 
-func usualDoubles(r *Rules, s convert.Strictness) usualCells[float64] {
-	mask, unpadded := r.numberMask(), s == convert.Literal && !r.JSON
+func usualDoubles(r *Rules, s textvalue.Strictness) usualCells[float64] {
+	mask, unpadded := r.numberMask(), s == textvalue.Literal && !r.JSON
 	return func(out []float64, cells []Cell, data []byte) int {
 		for i, cell := range cells {
 			v, places := shortNumber(data, cell.From, cell.N&mask)

@@ -17,12 +17,12 @@ func TestUsualCellsAgreeWithTheGeneralParsers(t *testing.T) {
 	rules, money := &Rules{}, record.DecimalOf(9, 2)
 	numbers := []string{"0", "7", "-12", "127", "1.25", "-0.05", "12345678", "1234567.25", "123456789012345678", "0.1234567890123456"}
 	agree(t, record.Of(record.TinyInt), usualInts[int8](rules), parseInt[int8](rules), numbers)
-	agree(t, record.Of(record.BigInt), usualInts[int64](rules), convert.ParseInt, numbers)
-	agree(t, record.Of(record.Double), usualDoubles(rules, convert.Literal), convert.ParseDouble, numbers)
-	agree(t, money, usualDecimals(rules, money), func(s []byte) (decimal128.Num, bool) { return convert.ParseDecimal(s, 9, 2) }, numbers)
-	agree(t, record.Of(record.Date), usualDates, convert.ParseDate, []string{"2024-02-29", "1900-01-01", "2155-12-31", "2100-02-28"})
+	agree(t, record.Of(record.BigInt), usualInts[int64](rules), textvalue.ParseInt, numbers)
+	agree(t, record.Of(record.Double), usualDoubles(rules, textvalue.Literal), textvalue.ParseDouble, numbers)
+	agree(t, money, usualDecimals(rules, money), func(s []byte) (decimal128.Num, bool) { return textvalue.ParseDecimal(s, 9, 2) }, numbers)
+	agree(t, record.Of(record.Date), usualDates, textvalue.ParseDate, []string{"2024-02-29", "1900-01-01", "2155-12-31", "2100-02-28"})
 	for _, typ := range []record.Type{record.Of(record.Timestamp), record.Of(record.TimestampTZ)} {
-		agree(t, typ, usualTimestamps(typ), func(s []byte) (int64, bool) { return convert.ParseTimestamp(s, typ) },
+		agree(t, typ, usualTimestamps(typ), func(s []byte) (int64, bool) { return textvalue.ParseTimestamp(s, typ) },
 			[]string{"2024-02-29 23:59:59", "1969-12-31T00:00:00.5", "2024-01-01T10:20:30.123456", "2024-01-01T10:20:30.12Z", "2024-01-01T10:20:30Z"})
 	}
 }
@@ -41,7 +41,7 @@ func agree[T comparable](t *testing.T, typ record.Type, usual usualCells[T], par
 			continue
 		}
 		accepted++
-		if want, ok := parse(text); !ok || got[0] != want || !convert.Literal.Allows(&typ, text, convert.Untyped) {
+		if want, ok := parse(text); !ok || got[0] != want || !textvalue.Literal.Allows(&typ, text, textvalue.Untyped) {
 			t.Fatalf("%q as %s: got %v, want %v, %v", text, typ, got[0], want, ok)
 		}
 	}

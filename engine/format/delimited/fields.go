@@ -55,7 +55,7 @@ var usual = []string{",", ";", "\t", "|", "\x01", " "}
 // FindFields makes the source find the columns in each file by its header and its first rows. scanner returns the
 // scanner for a delimiter.
 func (s *Source) FindFields(opts *option.Values, scanner func(delim string) Splitter) {
-	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), strict: s.Values.Strictness != convert.Lenient, anyNull: s.guessed, end: s.End,
+	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), strict: s.Values.Strictness != textvalue.Lenient, anyNull: s.guessed, end: s.End,
 		ownNumbers: s.Values.Canonical(record.Of(record.Double)) != nil}
 	for _, c := range s.Rows.Columns {
 		if c.Type.Kind.Numeric() {
@@ -135,7 +135,7 @@ func (l *Layout) findUnread() error {
 		switch {
 		case read[field]:
 		case strings.TrimSpace(name) != "":
-			return convert.UnknownField(name, false)
+			return textvalue.UnknownField(name, false)
 		default:
 			l.Unnamed = append(l.Unnamed, field)
 		}

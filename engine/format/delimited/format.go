@@ -27,24 +27,24 @@ var (
 
 // ReadOptions returns the options of csv and text sources.
 func ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, NullInStrings, NestedFormat, Encoding)
+	return append(textvalue.SourceFormatOptions(), FieldDelimiter, RowEnd, SkipHeader, UseHeader, NullFormat, NullInStrings, NestedFormat, Encoding)
 }
 
 // WriteOptions returns the options of csv and text sinks.
 func WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), FieldDelimiter, RowDelimiter, EnableHeader, NestedFormat, Encoding)
+	return append(textvalue.FormatOptions(), FieldDelimiter, RowDelimiter, EnableHeader, NestedFormat, Encoding)
 }
 
-func nesting(opts *option.Values) convert.Nesting {
+func nesting(opts *option.Values) textvalue.Nesting {
 	if opts.String(NestedFormat.Key) == "JSON" {
-		return convert.JSON
+		return textvalue.JSON
 	}
-	return convert.Levels
+	return textvalue.Levels
 }
 
 // NewSource checks ReadOptions. The caller must set the Scanner of the result and, if needed, Rules.
 func NewSource(opts *option.Values, declared *record.Schema, columns []string) (*Source, error) {
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -80,8 +80,8 @@ type Writing struct {
 
 // NewWriting checks WriteOptions, and whether files support the schema. The caller must set Header and Bind, and use
 // the returned options to print values.
-func NewWriting(format plugin.Format, opts *option.Values, schema *record.Schema) (*Writing, convert.Options, error) {
-	values, err := convert.FromOptions(opts)
+func NewWriting(format plugin.Format, opts *option.Values, schema *record.Schema) (*Writing, textvalue.Options, error) {
+	values, err := textvalue.FromOptions(opts)
 	if err != nil {
 		return nil, values, err
 	}

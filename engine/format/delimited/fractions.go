@@ -14,15 +14,15 @@ import (
 type cutFractions struct{ timestamps, times bool }
 
 func cutFractionsOf(opts *option.Values) cutFractions {
-	return cutFractions{!opts.Given(convert.DateTimeFormatOption.Key), !opts.Given(convert.TimeFormatOption.Key)}
+	return cutFractions{!opts.Given(textvalue.DateTimeFormatOption.Key), !opts.Given(textvalue.TimeFormatOption.Key)}
 }
 
 // warning returns a warning if a batch has such a value, else "".
 func (c cutFractions) warning(b *record.Batch) string {
 	for i, column := range b.Schema.Columns {
-		key, exact, second := convert.DateTimeFormatOption.Key, convert.ExactDateTime, int64(1e6)
+		key, exact, second := textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime, int64(1e6)
 		if column.Type.Kind == record.Time && c.times {
-			key, exact = convert.TimeFormatOption.Key, convert.ExactTime
+			key, exact = textvalue.TimeFormatOption.Key, textvalue.ExactTime
 		} else if column.Type.Kind != record.Timestamp || !c.timestamps {
 			continue
 		}

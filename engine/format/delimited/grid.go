@@ -89,7 +89,7 @@ func (g *Grid) rejectValues(fields []int) {
 	for _, c := range fields {
 		for row, cell := range g.Cells[c*g.Max:][:g.Rows] {
 			if cell.N&length != 0 {
-				g.Fail(row, "", convert.UnknownField(fmt.Sprint(c+1), false))
+				g.Fail(row, "", textvalue.UnknownField(fmt.Sprint(c+1), false))
 			}
 		}
 	}

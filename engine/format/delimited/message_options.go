@@ -20,12 +20,12 @@ var (
 
 // MessageReadOptions returns the options of csv and text in sources with messages.
 func MessageReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), MessageDelimiter, NullFormat, MessageEncoding)
+	return append(textvalue.SourceFormatOptions(), MessageDelimiter, NullFormat, MessageEncoding)
 }
 
 // MessageWriteOptions returns the options of csv and text in sinks with messages.
 func MessageWriteOptions() []option.Option {
-	return append(convert.FormatOptions(), MessageDelimiter, MessageEncoding)
+	return append(textvalue.FormatOptions(), MessageDelimiter, MessageEncoding)
 }
 
 // NewMessages checks MessageReadOptions. If there is a schema, the caller must set the Scanner, which finds one cell more than
@@ -38,22 +38,22 @@ func NewMessages(opts *option.Values, declared *record.Schema) (*Messages, error
 	if declared == nil {
 		return Whole(charset), nil
 	}
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
-	values.Nested = convert.Levels
+	values.Nested = textvalue.Levels
 	return &Messages{Rows: declared, Cells: len(declared.Columns) + 1, Values: values, Charset: charset,
-		Null: []byte(cmp.Or(opts.String(NullFormat.Key), HiveNull))}, cmp.Or(Supported(declared, values), convert.CheckColumnFormats(opts, declared))
+		Null: []byte(cmp.Or(opts.String(NullFormat.Key), HiveNull))}, cmp.Or(Supported(declared, values), textvalue.CheckColumnFormats(opts, declared))
 }
 
 // NewMessageWriting checks MessageWriteOptions. The caller must set Bind, and use the returned options to print values.
-func NewMessageWriting(opts *option.Values, schema *record.Schema) (*MessageWriting, convert.Options, error) {
-	values, err := convert.FromOptions(opts)
+func NewMessageWriting(opts *option.Values, schema *record.Schema) (*MessageWriting, textvalue.Options, error) {
+	values, err := textvalue.FromOptions(opts)
 	if err != nil {
 		return nil, values, err
 	}
-	values.Nested = convert.Levels
+	values.Nested = textvalue.Levels
 	charset, err := CharsetOption(opts)
 	if err != nil {
 		return nil, values, err

@@ -32,7 +32,7 @@ type Messages struct {
 	Cells   int // number of cells that the scanner finds in a row, if there are more than columns
 	Scanner func() MessageScanner
 	Rules   Rules
-	Values  convert.Options
+	Values  textvalue.Options
 	Charset *Charset
 	Null    []byte // see Source.Null
 	// Text returns the text in a message, if there is something before it. It may be nil.

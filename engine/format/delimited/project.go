@@ -15,12 +15,12 @@ import (
 const Content = "content"
 
 // Project returns the schema of the rows that a source reads, and the names of the fields in a line.
-func Project(opts *option.Values, declared *record.Schema, columns []string, o convert.Options) (rows *record.Schema, cells []string, err error) {
+func Project(opts *option.Values, declared *record.Schema, columns []string, o textvalue.Options) (rows *record.Schema, cells []string, err error) {
 	if declared == nil {
 		declared = &record.Schema{Columns: []record.Column{{Name: Content, Type: record.Of(record.String)}}}
 		declared.Freeze()
 	}
-	if err := cmp.Or(Supported(declared, o), convert.CheckColumnFormats(opts, declared)); err != nil {
+	if err := cmp.Or(Supported(declared, o), textvalue.CheckColumnFormats(opts, declared)); err != nil {
 		return nil, nil, err
 	}
 	cells = declared.Names()
@@ -39,9 +39,9 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o c
 }
 
 // Supported returns why the values of a schema cannot be written, or nil.
-func Supported(schema *record.Schema, o convert.Options) error {
+func Supported(schema *record.Schema, o textvalue.Options) error {
 	for _, c := range schema.Columns {
-		if err := convert.Supports(c.Type, o); err != nil {
+		if err := textvalue.Supports(c.Type, o); err != nil {
 			return retry.Permanent(fmt.Errorf("column %q: %w", c.Name, err))
 		}
 	}

@@ -25,7 +25,7 @@ import (
 type Source struct {
 	Scanner Scanner
 	Rules   Rules
-	Values  convert.Options
+	Values  textvalue.Options
 	Rows    *record.Schema // columns to read, in output order
 	Cells   []string       // names of the Scanner's cells
 	Charset *Charset       // of files that do not show another one

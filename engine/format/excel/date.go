@@ -23,18 +23,18 @@ func (b *book) epoch() int64 {
 
 // instant converts a serial number to an instant, with milliseconds, which is the precision of Excel. It returns
 // false outside the years 1900 to 9999.
-func (b *book) instant(serial float64) (convert.Instant, bool) {
+func (b *book) instant(serial float64) (textvalue.Instant, bool) {
 	if !(serial >= 0 && serial < 2958466) {
-		return convert.Instant{}, false
+		return textvalue.Instant{}, false
 	}
 	if !b.since1904 && serial >= 1 && serial < 61 { // Excel has a February 29 in 1900, which did not exist
 		if serial >= 60 {
-			return convert.Instant{}, false
+			return textvalue.Instant{}, false
 		}
 		serial++
 	}
 	millis := int64(math.Round(serial*86400e3)) - b.epoch()*86400e3
-	at := convert.Instant{Seconds: millis / 1000}
+	at := textvalue.Instant{Seconds: millis / 1000}
 	if millis%1000 < 0 {
 		at.Seconds--
 	}
@@ -44,9 +44,9 @@ func (b *book) instant(serial float64) (convert.Instant, bool) {
 
 // serial is the inverse of instant, for the text of a date.
 func (b *book) serial(text []byte) (float64, bool) {
-	at, ok := convert.ParseDateTime(text)
-	if days, day := convert.ParseDate(text); day {
-		at, ok = convert.Instant{Seconds: int64(days) * 86400}, true
+	at, ok := textvalue.ParseDateTime(text)
+	if days, day := textvalue.ParseDate(text); day {
+		at, ok = textvalue.Instant{Seconds: int64(days) * 86400}, true
 	}
 	serial := float64(at.Seconds)/86400 + float64(at.Nanos)/86400e9 + float64(b.epoch())
 	if !b.since1904 && serial < 61 {
@@ -76,7 +76,7 @@ func (s *scanner) moment(f float64, c *cell, t record.Type) ([]byte, error) {
 	if t.Kind == record.Time {
 		// A day that is not shown is cut off, unless the number is rather a duration of more than 24 hours.
 		if ok = ok && (f < 1 || shows == numfmt.Clock && f >= year); ok {
-			s.buf = convert.AppendTime(s.buf[:0], clock, convert.TimeISO)
+			s.buf = textvalue.AppendTime(s.buf[:0], clock, textvalue.TimeISO)
 			return s.buf, nil
 		}
 	}
@@ -86,16 +86,16 @@ func (s *scanner) moment(f float64, c *cell, t record.Type) ([]byte, error) {
 		ok = ok && (f >= 1 || s.book.since1904) && shows&numfmt.Elapsed == 0 && (f >= year || shows&numfmt.Day != 0)
 	}
 	switch {
-	case t.Kind == record.Time, !ok, t.Kind == record.Date && clock != 0 && (shows != numfmt.Day || s.reading.values.Strictness != convert.Lenient):
+	case t.Kind == record.Time, !ok, t.Kind == record.Date && clock != 0 && (shows != numfmt.Day || s.reading.values.Strictness != textvalue.Lenient):
 		text, err := s.shown(c)
 		if err != nil {
 			return nil, err
 		}
-		return nil, convert.Wrong(text, t, convert.Expected(t))
+		return nil, textvalue.Wrong(text, t, textvalue.Expected(t))
 	case t.Kind == record.Date:
-		s.buf = convert.AppendDate(s.buf[:0], int32(days), convert.DateDash)
+		s.buf = textvalue.AppendDate(s.buf[:0], int32(days), textvalue.DateDash)
 	default:
-		s.buf = convert.AppendDateTime(s.buf[:0], at, convert.DateTimeDashShort)
+		s.buf = textvalue.AppendDateTime(s.buf[:0], at, textvalue.DateTimeDashShort)
 	}
 	return s.buf, nil
 }

@@ -47,7 +47,7 @@ func (Format) Suffix() string { return ".xlsx" }
 
 // ReadOptions implements plugin.Format.
 func (Format) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), SheetName, excelEngine, delimited.SkipHeader, delimited.UseHeader, delimited.FieldDelimiter)
+	return append(textvalue.SourceFormatOptions(), SheetName, excelEngine, delimited.SkipHeader, delimited.UseHeader, delimited.FieldDelimiter)
 }
 
 // WriteOptions implements plugin.Format.
@@ -57,14 +57,14 @@ func (Format) WriteOptions() []option.Option {
 
 // Reading implements plugin.Format.
 func (Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
 	if declared == nil {
 		return nil, retry.Permanent(fmt.Errorf(`%s: excel needs a schema { fields { name = type } }`, opts.Owner()))
 	}
-	rows, cells, err := delimited.Project(opts, declared, columns, convert.Options{})
+	rows, cells, err := delimited.Project(opts, declared, columns, textvalue.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ type reading struct {
 	names     []string // columns of the declared schema
 	from      []int    // index in names for each column of schema
 	mode      header.Mode
-	values    convert.Options
+	values    textvalue.Options
 	folder    *header.Folder
 	warned    plugin.WarnOnce
 }
@@ -138,7 +138,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	if n := len(schema.Columns); n > maxColumns {
 		return nil, retry.Permanent(fmt.Errorf("%s: a sheet has at most %d columns, the table has %d", opts.Owner(), maxColumns, n))
 	}
-	return w, delimited.Supported(schema, convert.Options{})
+	return w, delimited.Supported(schema, textvalue.Options{})
 }
 
 type writing struct {

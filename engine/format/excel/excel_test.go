@@ -311,7 +311,7 @@ func TestSerialNumbersOfBothSystems(t *testing.T) {
 		{false, 2958465.5, "9999-12-31T12:00:00"},
 	} {
 		at, ok := (&book{since1904: c.since1904}).instant(c.serial)
-		if got := string(convert.AppendDateTime(nil, at, convert.DateTimeISO)); !ok || got != c.want {
+		if got := string(textvalue.AppendDateTime(nil, at, textvalue.DateTimeISO)); !ok || got != c.want {
 			t.Errorf("%v: %s, want %s", c.serial, got, c.want)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 )
 
 // appender returns what appends the text of a cell to a column.
-func (r *reading) appender(t record.Type, values convert.Options) convert.Append {
-	add := convert.Appender(t, values)
+func (r *reading) appender(t record.Type, values textvalue.Options) textvalue.Append {
+	add := textvalue.Appender(t, values)
 	switch t.Kind {
 	case record.Bytes:
 		return func(b array.Builder, text []byte) error { return add(b, bytesOf(text)) }
@@ -26,14 +26,14 @@ func (r *reading) appender(t record.Type, values convert.Options) convert.Append
 }
 
 // rowAppender reads a ROW as JSON or as its fields with field_delimiter between them.
-func (r *reading) rowAppender(t record.Type, object convert.Append, values convert.Options) convert.Append {
+func (r *reading) rowAppender(t record.Type, object textvalue.Append, values textvalue.Options) textvalue.Append {
 	delimiter := []byte(r.delimiter)
 	if len(delimiter) == 0 {
 		delimiter = []byte{1}
 	}
-	fields := make([]convert.Append, len(t.Fields))
+	fields := make([]textvalue.Append, len(t.Fields))
 	for i, f := range t.Fields {
-		fields[i] = convert.Appender(f.Type, values)
+		fields[i] = textvalue.Appender(f.Type, values)
 	}
 	return func(b array.Builder, text []byte) error {
 		if bytes.HasPrefix(bytes.TrimLeft(text, " \t\r\n"), []byte("{")) && json.Valid(text) {
@@ -48,7 +48,7 @@ func (r *reading) rowAppender(t record.Type, object convert.Append, values conve
 		row.Append(true)
 		var wrong error
 		for i, part := range parts {
-			if convert.Blank(part) {
+			if textvalue.Blank(part) {
 				row.FieldBuilder(i).AppendNull()
 			} else if err := fields[i](row.FieldBuilder(i), part); err != nil && wrong == nil {
 				wrong = fmt.Errorf("field %q: %w", t.Fields[i].Name, err)
@@ -60,9 +60,9 @@ func (r *reading) rowAppender(t record.Type, object convert.Append, values conve
 
 // rowPrinter prints a ROW as its fields with delimiter between them. Nested ones are JSON.
 func rowPrinter(t record.Type, col *array.Struct, delimiter string) func(dst []byte, row int) ([]byte, error) {
-	fields := make([]convert.Print, len(t.Fields))
+	fields := make([]textvalue.Print, len(t.Fields))
 	for i, f := range t.Fields {
-		fields[i] = convert.Printer(f.Type, convert.Options{DateTime: convert.DateTimeDashShort})
+		fields[i] = textvalue.Printer(f.Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 	}
 	return func(dst []byte, row int) ([]byte, error) {
 		for i, print := range fields {
@@ -90,7 +90,7 @@ func bytesOf(text []byte) []byte {
 		if end < 0 {
 			end = len(inner)
 		}
-		n, ok := convert.ParseInt(inner[:end])
+		n, ok := textvalue.ParseInt(inner[:end])
 		if !ok || n < -128 || n > 127 {
 			return text
 		}

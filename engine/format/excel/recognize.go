@@ -98,7 +98,7 @@ func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Reco
 	}
 	defer rows.Close()
 	columns := p.Values.Columns(out.Columns)
-	s := &scanner{book: b, sheet: from, rows: rows, row: row{all: true}, reading: &reading{values: convert.Options{Strictness: convert.Exact}}}
+	s := &scanner{book: b, sheet: from, rows: rows, row: row{all: true}, reading: &reading{values: textvalue.Options{Strictness: textvalue.Exact}}}
 	for size := p.Size; !out.Partial && p.Values.Err() == nil; out.Partial = size < 0 {
 		if err := rows.next(&s.row); err == io.EOF {
 			break
@@ -124,14 +124,14 @@ func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Reco
 func (s *scanner) learn(column *infer.Column, c *cell) {
 	text, err := s.stored(c)
 	if err != nil { // such as #DIV/0!, see exactText
-		column.Add(c.text, convert.Text)
+		column.Add(c.text, textvalue.Text)
 	}
 	if len(text) == 0 {
 		return
 	}
 	switch c.kind {
 	case "b":
-		column.Add(boolean(c, "false", "true"), convert.Typed)
+		column.Add(boolean(c, "false", "true"), textvalue.Typed)
 	case "", "n", "d":
 		f, err := number(text)
 		if c.kind == "d" {
@@ -155,22 +155,22 @@ func (s *scanner) learn(column *infer.Column, c *cell) {
 			} else if t.kind == record.Date {
 				column.AddDay()
 			} else if as = bytes.Clone(as); s.inUTC(c) {
-				column.Add(append(as, 'Z'), convert.Text)
+				column.Add(append(as, 'Z'), textvalue.Text)
 			} else {
-				column.Add(as, convert.Text)
+				column.Add(as, textvalue.Text)
 			}
 			return
 		}
 		if err != nil || shows != 0 || s.zeroPadded(c, f) {
-			column.Add(c.text, convert.Text)
+			column.Add(c.text, textvalue.Text)
 			return
 		}
-		if _, whole := convert.ParseInt(text); !whole {
+		if _, whole := textvalue.ParseInt(text); !whole {
 			text = numfmt.AppendGeneral(nil, f)
 		}
-		column.Add(text, convert.Typed)
+		column.Add(text, textvalue.Typed)
 	default:
-		column.Add(text, convert.Text)
+		column.Add(text, textvalue.Text)
 	}
 }
 

@@ -18,10 +18,10 @@ type scanner struct {
 	sheet   *sheet
 	rows    rowReader
 	reading *reading
-	appends []convert.Append // for texts
-	plain   []convert.Append // for other cells, whose values have no notation
-	fixed   [][]byte         // values of columns that only the path of the file has
-	first   int64            // number of the first row that may have data
+	appends []textvalue.Append // for texts
+	plain   []textvalue.Append // for other cells, whose values have no notation
+	fixed   [][]byte           // values of columns that only the path of the file has
+	first   int64              // number of the first row that may have data
 	row     row
 	buf     []byte
 }
@@ -31,7 +31,7 @@ func newScanner(b *book, r *reading, l *layout, schema *record.Schema) (*scanner
 	s := &scanner{book: b, sheet: l.sheet, reading: r, first: l.first, row: row{cells: make([]cell, len(schema.Columns))}, fixed: make([][]byte, len(schema.Columns))}
 	for i, from := range r.from {
 		s.appends = append(s.appends, r.appender(schema.Columns[i].Type, r.values.Field(schema.Columns[i].Name)))
-		s.plain = append(s.plain, r.appender(schema.Columns[i].Type, convert.Options{}))
+		s.plain = append(s.plain, r.appender(schema.Columns[i].Type, textvalue.Options{}))
 		if s.fixed[i] = l.fixed[from]; l.fields[from] < 0 {
 			continue
 		}

@@ -47,7 +47,7 @@ func (s *sheetXML) next(r *row) error {
 func rowNumber(attrs []attribute, next int64) (int64, error) {
 	for _, a := range attrs {
 		if string(a.name) == "r" {
-			n, ok := convert.ParseInt(a.value)
+			n, ok := textvalue.ParseInt(a.value)
 			if !ok || n < next {
 				return 0, damaged(fmt.Errorf("row %q comes where row %d was expected", a.value, next))
 			}
@@ -122,7 +122,7 @@ func (s *sheetXML) cell(c *cell) error {
 				c.kind = kinds[i]
 			}
 		case "s":
-			style, _ := convert.ParseInt(a.value) // an invalid style counts as none
+			style, _ := textvalue.ParseInt(a.value) // an invalid style counts as none
 			c.style = int(style)
 		}
 	}

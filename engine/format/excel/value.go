@@ -14,7 +14,7 @@ import (
 
 // value returns the value of a cell as text for the type of its column, or nil for null.
 func (s *scanner) value(c *cell, t record.Type) ([]byte, error) {
-	if t.Kind == record.String && s.reading.values.Strictness != convert.Lenient {
+	if t.Kind == record.String && s.reading.values.Strictness != textvalue.Lenient {
 		return s.exactText(c)
 	}
 	if t.Kind == record.String {
@@ -34,7 +34,7 @@ func (s *scanner) value(c *cell, t record.Type) ([]byte, error) {
 			return s.moment(f, c, t)
 		}
 	}
-	if convert.Blank(text) {
+	if textvalue.Blank(text) {
 		return nil, nil
 	}
 	return text, nil
@@ -99,7 +99,7 @@ func (s *scanner) shown(c *cell) ([]byte, error) {
 		return boolean(c, "FALSE", "TRUE"), nil
 	case "", "n":
 		if c.style == 0 || s.book.format(c.style).Plain() {
-			if _, whole := convert.ParseInt(text); whole && len(text) <= workbook.ExactDigits {
+			if _, whole := textvalue.ParseInt(text); whole && len(text) <= workbook.ExactDigits {
 				return text, nil
 			}
 		}
@@ -157,7 +157,7 @@ func (s *scanner) zeroPadded(c *cell, f float64) bool {
 
 // number parses a number. Some programs write spaces around it.
 func number(text []byte) (float64, error) {
-	f, ok := convert.ParseDouble(text)
+	f, ok := textvalue.ParseDouble(text)
 	if !ok || math.IsNaN(f) || math.IsInf(f, 0) {
 		return 0, fmt.Errorf("the workbook is damaged: %q is not a number", text)
 	}
@@ -177,7 +177,7 @@ func (s *scanner) numeric(c *cell, t record.Type) ([]byte, error) {
 	case t.Kind == record.Float, t.Kind == record.Double, t.Kind == record.Decimal && len(c.text) <= workbook.ExactDigits:
 		return c.text, nil
 	}
-	if _, whole := convert.ParseInt(c.text); whole {
+	if _, whole := textvalue.ParseInt(c.text); whole {
 		return c.text, nil
 	}
 	// A cell is a binary fraction, so its last digits may differ from what was entered.

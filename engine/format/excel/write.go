@@ -96,7 +96,7 @@ type cellPrinter func(dst []byte, row int) ([]byte, error)
 // printer returns the function that prints the cells of a column. Numbers that Excel cannot represent exactly are
 // written as text.
 func printer(t record.Type, col arrow.Array, delimiter string) cellPrinter {
-	print := convert.Bind(t, convert.Options{DateTime: convert.DateTimeDashShort}, col)
+	print := textvalue.Bind(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort}, col)
 	var buf []byte
 	asText := func(dst []byte, row int) ([]byte, error) {
 		buf = print(buf[:0], row)
@@ -148,7 +148,7 @@ func printer(t record.Type, col arrow.Array, delimiter string) cellPrinter {
 		return func(dst []byte, row int) ([]byte, error) {
 			buf = print(buf[:0], row)
 			var room [40]byte
-			if digits, exponent := convert.Significand(room[:0], buf); len(digits)+max(exponent, 0) > workbook.ExactDigits {
+			if digits, exponent := textvalue.Significand(room[:0], buf); len(digits)+max(exponent, 0) > workbook.ExactDigits {
 				return workbook.AppendText(dst, string(buf))
 			}
 			return asNumber(dst, row)

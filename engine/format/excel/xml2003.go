@@ -150,7 +150,7 @@ func (s *sheet2003) column() error {
 // position returns the whole number in an attribute. Without the attribute, or if it is lower, it is least.
 func (p *parser) position(name string, least int64) (int64, error) {
 	text := p.attribute(name)
-	n, ok := convert.ParseInt([]byte(text))
+	n, ok := textvalue.ParseInt([]byte(text))
 	if text == "" {
 		return least, nil
 	}

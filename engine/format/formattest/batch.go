@@ -35,7 +35,7 @@ func Batch(t testing.TB, schema *record.Schema, rows ...string) *record.Batch {
 		for i, text := range strings.Split(row, "|") {
 			if text == "∅" {
 				b.Field(i).AppendNull()
-			} else if err := convert.Appender(schema.Columns[i].Type, convert.Options{})(b.Field(i), []byte(text)); err != nil {
+			} else if err := textvalue.Appender(schema.Columns[i].Type, textvalue.Options{})(b.Field(i), []byte(text)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -50,8 +50,8 @@ func AppendRow(dst []byte, b *record.Batch, row int) []byte {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = append(convert.AppendJSONString(dst, c.Name), ':')
-		dst = convert.AppendJSON(dst, c.Type, b.Data.Column(i), row)
+		dst = append(textvalue.AppendJSONString(dst, c.Name), ':')
+		dst = textvalue.AppendJSON(dst, c.Type, b.Data.Column(i), row)
 	}
 	return append(dst, '}')
 }

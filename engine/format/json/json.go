@@ -27,17 +27,17 @@ func (Format) Suffix() string { return ".json" }
 
 // ReadOptions implements plugin.Format.
 func (Format) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), rowField, delimited.Encoding)
+	return append(textvalue.SourceFormatOptions(), rowField, delimited.Encoding)
 }
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), delimited.RowDelimiter, delimited.Encoding)
+	return append(textvalue.FormatOptions(), delimited.RowDelimiter, delimited.Encoding)
 }
 
 // Reading implements plugin.Format.
 func (Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -48,11 +48,11 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	if declared == nil {
 		return nil, retry.Permanent(fmt.Errorf(`%s: json needs a schema { fields { name = type } }`, opts.Owner()))
 	}
-	rows, _, err := delimited.Project(opts, declared, columns, convert.Options{})
+	rows, _, err := delimited.Project(opts, declared, columns, textvalue.Options{})
 	if err != nil {
 		return nil, err
 	}
-	r := &files{field: opts.String(rowField.Key), findsField: !opts.Given(rowField.Key) && values.Strictness == convert.Lenient}
+	r := &files{field: opts.String(rowField.Key), findsField: !opts.Given(rowField.Key) && values.Strictness == textvalue.Lenient}
 	r.Source = &delimited.Source{Scanner: &lines{newRowScanner(rows)}, Rules: rules, Values: values, Rows: rows, Cells: rows.Names(), Charset: charset, Look: r.look}
 	return r, nil
 }
@@ -69,7 +69,7 @@ type files struct {
 func (r *files) Observe(values *infer.Table) { r.observed = values }
 
 // rules are the rules for cells found by this package's scanners.
-var rules = delimited.Rules{Unescape: convert.UnescapeJSON, JSON: true}
+var rules = delimited.Rules{Unescape: textvalue.UnescapeJSON, JSON: true}
 
 // Writing implements plugin.Format.
 func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
@@ -77,7 +77,7 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 	if err != nil {
 		return nil, err
 	}
-	values, err := convert.GivenFormats(opts)
+	values, err := textvalue.GivenFormats(opts)
 	if err != nil {
 		return nil, err
 	}

@@ -18,15 +18,15 @@ import (
 // at any line, or one for all other files, such as a single array of objects.
 func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (err error) {
 	s := newRowScanner(r.Rows)
-	s.fixed, s.observed, s.names.Exact = true, r.observed, r.Values.Strictness != convert.Lenient
+	s.fixed, s.observed, s.names.Exact = true, r.observed, r.Values.Strictness != textvalue.Lenient
 	s.nested = s.nested && !s.strict()
 	skip, spread := s.arrangement(h)
 	field := ""
-	switch i := convert.SkipSpace(h.Text, 0); {
+	switch i := textvalue.SkipSpace(h.Text, 0); {
 	case i == len(h.Text) || h.Text[i] != '{':
 	case r.field != "":
 		field, spread = r.field, true
-		if skip, err = enter(h.Text, i, field); errors.Is(err, convert.ErrJSONEnd) && h.Grows {
+		if skip, err = enter(h.Text, i, field); errors.Is(err, textvalue.ErrJSONEnd) && h.Grows {
 			return delimited.ErrShortHead
 		} else if err != nil {
 			return err
@@ -55,12 +55,12 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 
 // arrangement reports whether rows are in an array or spread over lines, and returns the offset of the first one.
 func (s *rowScanner) arrangement(h delimited.Head) (skip int, spread bool) {
-	i := convert.SkipSpace(h.Text, 0)
+	i := textvalue.SkipSpace(h.Text, 0)
 	if i == len(h.Text) {
 		return 0, false
 	}
 	if h.Text[i] == '[' {
-		first := convert.SkipSpace(h.Text, i+1)
+		first := textvalue.SkipSpace(h.Text, i+1)
 		alone := bytes.IndexByte(h.Text[i:first], '\n') >= 0
 		if first < len(h.Text) && (h.Text[first] == '{' || h.Text[first] == ']') && (alone || !s.nested) {
 			return i + 1, true
@@ -75,12 +75,12 @@ func (s *rowScanner) arrangement(h delimited.Head) (skip int, spread bool) {
 		end = len(h.Text) - i
 	}
 	line := h.Text[:i+end]
-	behind, err := convert.ScanJSON(line, i)
-	if errors.Is(err, convert.ErrJSONEnd) { // the object continues on the next line, or is damaged
-		_, err = convert.ScanJSON(h.Text, i)
-		return 0, err == nil || !h.Last && errors.Is(err, convert.ErrJSONEnd)
+	behind, err := textvalue.ScanJSON(line, i)
+	if errors.Is(err, textvalue.ErrJSONEnd) { // the object continues on the next line, or is damaged
+		_, err = textvalue.ScanJSON(h.Text, i)
+		return 0, err == nil || !h.Last && errors.Is(err, textvalue.ErrJSONEnd)
 	}
-	return 0, err == nil && convert.SkipSpace(line, behind) < len(line) && line[convert.SkipSpace(line, behind)] == '{'
+	return 0, err == nil && textvalue.SkipSpace(line, behind) < len(line) && line[textvalue.SkipSpace(line, behind)] == '{'
 }
 
 // fromPath takes columns from the path of the file if its first rows do not have them.

@@ -25,12 +25,12 @@ func (Messages) Name() string { return "json" }
 
 // ReadOptions implements plugin.MessageFormat.
 func (Messages) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), delimited.MessageEncoding)
+	return append(textvalue.SourceFormatOptions(), delimited.MessageEncoding)
 }
 
 // WriteOptions implements plugin.MessageFormat.
 func (Messages) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), delimited.MessageEncoding)
+	return append(textvalue.FormatOptions(), delimited.MessageEncoding)
 }
 
 // Reading implements plugin.MessageFormat.
@@ -44,13 +44,13 @@ func (f Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, 
 		m.Text = withoutSchemaID
 		return m, nil
 	}
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
 	m := f.reading(declared, values)
 	m.Charset, m.Text = charset, withoutSchemaID
-	return m, cmp.Or(delimited.Supported(declared, values), convert.CheckColumnFormats(opts, declared))
+	return m, cmp.Or(delimited.Supported(declared, values), textvalue.CheckColumnFormats(opts, declared))
 }
 
 // withoutSchemaID returns the JSON in a message. Serializers that use a schema registry write a zero byte and the four bytes of the
@@ -62,10 +62,10 @@ func withoutSchemaID(message []byte) []byte {
 	return message
 }
 
-func (f Messages) reading(rows *record.Schema, values convert.Options) *delimited.Messages {
+func (f Messages) reading(rows *record.Schema, values textvalue.Options) *delimited.Messages {
 	scanner := func() delimited.MessageScanner {
 		s := newRowScanner(rows)
-		s.names.Mixed, s.names.Exact = true, values.Strictness != convert.Lenient
+		s.names.Mixed, s.names.Exact = true, values.Strictness != textvalue.Lenient
 		s.nested = s.nested && !s.strict()
 		return &message{rowScanner: s, sparse: f.Sparse}
 	}
@@ -73,12 +73,12 @@ func (f Messages) reading(rows *record.Schema, values convert.Options) *delimite
 }
 
 // Documents returns the reading of UTF-8 JSON texts, for connectors that have no format options.
-func Documents(rows *record.Schema, values convert.Options) (plugin.MessageReading, error) {
+func Documents(rows *record.Schema, values textvalue.Options) (plugin.MessageReading, error) {
 	return Messages{Sparse: true}.reading(rows, values), delimited.Supported(rows, values)
 }
 
 // NewTexts returns a decoder for JSON that is only a part of messages.
-func NewTexts(rows *record.Schema, values convert.Options) (*delimited.MessageDecoder, error) {
+func NewTexts(rows *record.Schema, values textvalue.Options) (*delimited.MessageDecoder, error) {
 	if err := delimited.Supported(rows, values); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (m *message) row(data []byte, i int, g *delimited.Grid) (int, error) {
 	}
 	const shown = 10
 	var fields []string
-	_, err = convert.JSONMembers(data, i, func(name, _ []byte) error {
+	_, err = textvalue.JSONMembers(data, i, func(name, _ []byte) error {
 		if len(fields) < shown {
 			fields = append(fields, string(name))
 		}
@@ -131,7 +131,7 @@ func formatAdvice(fields []string) string {
 
 // ScanMessage implements delimited.MessageScanner.
 func (m *message) ScanMessage(data []byte, from int, g *delimited.Grid) (int, error) {
-	i := convert.SkipSpace(data, from)
+	i := textvalue.SkipSpace(data, from)
 	if i == len(data) && !m.inside {
 		return i, nil
 	}
@@ -143,7 +143,7 @@ func (m *message) ScanMessage(data []byte, from int, g *delimited.Grid) (int, er
 		}
 	}
 	if !m.inside && data[i] == '[' && !m.nested {
-		if j := convert.SkipSpace(data, i+1); j < len(data) && (data[j] == '{' || data[j] == ']') {
+		if j := textvalue.SkipSpace(data, i+1); j < len(data) && (data[j] == '{' || data[j] == ']') {
 			m.inside = true
 			i = j
 		}
@@ -172,24 +172,24 @@ func (m *message) array(data []byte, i int, g *delimited.Grid) (int, error) {
 			return i, err
 		}
 		count(g, i, behind)
-		i = convert.SkipSpace(data, behind)
+		i = textvalue.SkipSpace(data, behind)
 		if i < len(data) && data[i] == ',' {
-			if i = convert.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
-				return i, convert.Unexpected(data, i, "another object after the comma")
+			if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
+				return i, textvalue.Unexpected(data, i, "another object after the comma")
 			}
 		} else if i < len(data) && data[i] != ']' {
-			return i, convert.Unexpected(data, i, "a comma or ]")
+			return i, textvalue.Unexpected(data, i, "a comma or ]")
 		}
 	}
 	if i == len(data) {
-		return i, convert.ErrJSONEnd
+		return i, textvalue.ErrJSONEnd
 	}
 	return ended(data, i+1)
 }
 
 // ended checks that nothing follows a value, which ends before data[i].
 func ended(data []byte, i int) (int, error) {
-	if i = convert.SkipSpace(data, i); i < len(data) {
+	if i = textvalue.SkipSpace(data, i); i < len(data) {
 		return i, fmt.Errorf("JSON has %.20q after its end", data[i:])
 	}
 	return i, nil
@@ -201,7 +201,7 @@ func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, sc
 	if err != nil {
 		return nil, err
 	}
-	values, err := convert.GivenFormats(opts)
+	values, err := textvalue.GivenFormats(opts)
 	if err != nil {
 		return nil, err
 	}

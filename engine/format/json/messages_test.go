@@ -130,7 +130,7 @@ func TestMessagesWithNoneOfTheColumnsAreRejected(t *testing.T) {
 func TestACutMessageIsNotCompletedByAnEarlierOne(t *testing.T) {
 	t.Parallel()
 	const whole = `{"a":123,"b":"some long text","c":1.5  }`
-	d, err := NewTexts(abc, convert.Options{})
+	d, err := NewTexts(abc, textvalue.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

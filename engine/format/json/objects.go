@@ -24,14 +24,14 @@ var errOpenArray = errors.New("the file ends inside an array; expected ]")
 func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 	at := 0
 	for g.Rows < g.Max {
-		i := convert.SkipSpace(data, at)
+		i := textvalue.SkipSpace(data, at)
 		if i < len(data) && data[i] == ',' && o.array {
-			i = convert.SkipSpace(data, i+1)
+			i = textvalue.SkipSpace(data, i+1)
 		}
 		if i < len(data) && data[i] == ']' && o.array {
 			next, err := o.after(data, i+1)
 			switch {
-			case errors.Is(err, convert.ErrJSONEnd) && !last:
+			case errors.Is(err, textvalue.ErrJSONEnd) && !last:
 				return at
 			case err != nil:
 				return o.stop(at, i, err, g)
@@ -54,7 +54,7 @@ func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 			return i
 		}
 		behind, err := o.row(data, i, g)
-		if errors.Is(err, convert.ErrJSONEnd) && !last {
+		if errors.Is(err, textvalue.ErrJSONEnd) && !last {
 			return at
 		}
 		if err != nil {
@@ -70,22 +70,22 @@ func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 // after returns the start of the rows in the next array, if several files were joined, or the end of data. data[i]
 // follows an array.
 func (o *objects) after(data []byte, i int) (int, error) {
-	i = convert.SkipSpace(data, i)
+	i = textvalue.SkipSpace(data, i)
 	if o.field != "" {
 		for i < len(data) && data[i] == ',' {
 			var err error
-			if i, err = convert.ScanKey(data, convert.SkipSpace(data, i+1)); err != nil {
+			if i, err = textvalue.ScanKey(data, textvalue.SkipSpace(data, i+1)); err != nil {
 				return i, err
 			}
-			if i, err = convert.ScanJSON(data, i); err != nil {
+			if i, err = textvalue.ScanJSON(data, i); err != nil {
 				return i, err
 			}
-			i = convert.SkipSpace(data, i)
+			i = textvalue.SkipSpace(data, i)
 		}
 		if i == len(data) || data[i] != '}' {
-			return i, convert.Unexpected(data, i, "a comma or }")
+			return i, textvalue.Unexpected(data, i, "a comma or }")
 		}
-		if i = convert.SkipSpace(data, i+1); i < len(data) && data[i] == '{' {
+		if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == '{' {
 			return enter(data, i, o.field)
 		}
 	}
@@ -95,7 +95,7 @@ func (o *objects) after(data []byte, i int) (int, error) {
 	if data[i] == '[' && o.field == "" {
 		return i + 1, nil
 	}
-	return i, convert.Unexpected(data, i, "the end of the file after the array")
+	return i, textvalue.Unexpected(data, i, "the end of the file after the array")
 }
 
 // stop returns the rows before an error, or the error if there are none.

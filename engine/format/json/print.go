@@ -11,26 +11,26 @@ import (
 
 // Printer returns a function that prints the rows of b as objects with all columns, in order. o has the formats for dates
 // and times.
-func Printer(b *record.Batch, o convert.Options) delimited.RowPrinter {
+func Printer(b *record.Batch, o textvalue.Options) delimited.RowPrinter {
 	parts, around := make([]delimited.Part, len(b.Schema.Columns)), []string{"{"}
 	for i, c := range b.Schema.Columns {
 		col, quote := b.Data.Column(i), ""
 		switch k := c.Type.Kind; {
 		case col.NullN() > 0 || col.Len() == 0:
 		case k == record.Int, k == record.BigInt, k == record.Decimal:
-			parts[i].Print = convert.Bind(c.Type, convert.Options{}, col)
+			parts[i].Print = textvalue.Bind(c.Type, textvalue.Options{}, col)
 		case (k == record.Date || k == record.Timestamp) && !o.HasPattern(c.Type):
-			parts[i].Print, quote = convert.Bind(c.Type, o, col), `"`
-		case k == record.String && !convert.NeedsJSONEscape(col.(*array.String).ValueBytes()):
+			parts[i].Print, quote = textvalue.Bind(c.Type, o, col), `"`
+		case k == record.String && !textvalue.NeedsJSONEscape(col.(*array.String).ValueBytes()):
 			parts[i].Texts, quote = col.(*array.String), `"`
 		}
 		if parts[i].Print == nil && parts[i].Texts == nil {
-			parts[i].Print = func(dst []byte, row int) []byte { return convert.AppendJSONAs(dst, c.Type, col, row, o) }
+			parts[i].Print = func(dst []byte, row int) []byte { return textvalue.AppendJSONAs(dst, c.Type, col, row, o) }
 		}
 		if i > 0 {
 			around[i] += ","
 		}
-		around[i] += string(convert.AppendJSONString(nil, c.Name)) + ":" + quote
+		around[i] += string(textvalue.AppendJSONString(nil, c.Name)) + ":" + quote
 		around = append(around, quote)
 	}
 	around[len(parts)] += "}"
@@ -39,7 +39,7 @@ func Printer(b *record.Batch, o convert.Options) delimited.RowPrinter {
 
 // BulkEncoder is a bulk.Sink.Encode that writes each row as an object.
 func BulkEncoder(b *record.Batch) (bulk.Encoder, error) {
-	printRow := Printer(b, convert.Options{})
+	printRow := Printer(b, textvalue.Options{})
 	encode := func(dst []byte, row int, _ bool) (bulk.Change, error) {
 		return bulk.Change{Data: printRow(dst, row)}, nil
 	}

@@ -19,7 +19,7 @@ import (
 // Recognize implements plugin.Recognizer. The columns are those of the first rows; see Observe for the others.
 func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
 	h, charset, err := delimited.ReadHead(ctx, f, p.Options, hasRow)
-	i := convert.SkipSpace(h.Text, 0)
+	i := textvalue.SkipSpace(h.Text, 0)
 	if err != nil || i == len(h.Text) || h.Text[i] != '{' && h.Text[i] != '[' {
 		return nil, err
 	}
@@ -40,12 +40,12 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	switch {
 	case len(names) > infer.MaxColumns:
 		err = infer.ErrTooWide
-	case rows > 0 && len(names) > 0, err == nil && (field != "" || bytes.HasPrefix(h.Text[convert.SkipSpace(h.Text, i):], []byte("]"))):
+	case rows > 0 && len(names) > 0, err == nil && (field != "" || bytes.HasPrefix(h.Text[textvalue.SkipSpace(h.Text, i):], []byte("]"))):
 		r.Columns = append(r.Columns, names...)
 		return r, nil
 	case len(names) == 0:
 		return nil, nil
-	case errors.Is(err, convert.ErrJSONEnd) && !h.Last:
+	case errors.Is(err, textvalue.ErrJSONEnd) && !h.Last:
 		err = fmt.Errorf("it is longer than %d MiB", delimited.MaxRow>>20)
 	}
 	return nil, retry.Permanent(fmt.Errorf("%s, first row: %w", f.Name(), err))
@@ -53,28 +53,28 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 
 // hasRow reports whether the start of a file shows how its rows are arranged.
 func hasRow(h delimited.Head) bool {
-	i := convert.SkipSpace(h.Text, 0)
+	i := textvalue.SkipSpace(h.Text, 0)
 	if i < len(h.Text) && h.Text[i] == '[' {
-		i = convert.SkipSpace(h.Text, i+1)
+		i = textvalue.SkipSpace(h.Text, i+1)
 	}
-	end, _ := convert.ScanJSON(h.Text, i)
-	return convert.SkipSpace(h.Text, end) < len(h.Text)
+	end, _ := textvalue.ScanJSON(h.Text, i)
+	return textvalue.SkipSpace(h.Text, end) < len(h.Text)
 }
 
 // firstRows returns the names in the first objects at text[i], how many of them are whole, and the error in the next one.
 func firstRows(text []byte, i int) (names []string, rows int, err error) {
 	seen := map[string]bool{}
-	for i = convert.SkipSpace(text, i); i < len(text) && text[i] == '{' && (rows < 100 || names == nil); rows++ {
+	for i = textvalue.SkipSpace(text, i); i < len(text) && text[i] == '{' && (rows < 100 || names == nil); rows++ {
 		_ = members(text, i, func(name string, _ int) { // ScanJSON finds the same error
 			if !seen[name] && len(names) <= infer.MaxColumns {
 				seen[name], names = true, append(names, name)
 			}
 		})
-		if i, err = convert.ScanJSON(text, i); err != nil {
+		if i, err = textvalue.ScanJSON(text, i); err != nil {
 			break
 		}
-		if i = convert.SkipSpace(text, i); i < len(text) && text[i] == ',' {
-			i = convert.SkipSpace(text, i+1)
+		if i = textvalue.SkipSpace(text, i); i < len(text) && text[i] == ',' {
+			i = textvalue.SkipSpace(text, i+1)
 		}
 	}
 	return names, rows, err
@@ -86,8 +86,8 @@ var envelopes = []string{"data", "results", "result", "records", "rows", "items"
 // findRowField returns the name of the array with the rows, if the file is a single object around them. An object with an ID is a row
 // itself, unless it is too long for one.
 func findRowField(h delimited.Head, i int) (field string) {
-	end, err := convert.ScanJSON(h.Text, i)
-	if err == nil && convert.SkipSpace(h.Text, end) < len(h.Text) {
+	end, err := textvalue.ScanJSON(h.Text, i)
+	if err == nil && textvalue.SkipSpace(h.Text, end) < len(h.Text) {
 		return ""
 	}
 	outer, _, _ := firstRows(h.Text, i)
@@ -100,7 +100,7 @@ func findRowField(h delimited.Head, i int) (field string) {
 			return
 		}
 		inner, rows, _ := firstRows(h.Text, at+1)
-		empty := bytes.HasPrefix(h.Text[convert.SkipSpace(h.Text, at+1):], []byte("]"))
+		empty := bytes.HasPrefix(h.Text[textvalue.SkipSpace(h.Text, at+1):], []byte("]"))
 		tree := err == nil && slices.ContainsFunc(inner, func(name string) bool { return slices.Contains(outer, name) })
 		if rows > most && (rows > 1 && !tree || (rows > 0 || empty) && slices.Contains(envelopes, strings.ToLower(name))) {
 			field, most = name, rows

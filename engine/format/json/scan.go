@@ -32,7 +32,7 @@ type rowScanner struct {
 func newRowScanner(rows *record.Schema) *rowScanner {
 	s := &rowScanner{names: header.NewNames(rows.Names()), exact: make([]int, len(rows.Columns))}
 	for _, c := range rows.Columns {
-		s.keys = append(s.keys, string(append(convert.AppendJSONString(nil, c.Name), ':')))
+		s.keys = append(s.keys, string(append(textvalue.AppendJSONString(nil, c.Name), ':')))
 		k := c.Type.Kind
 		s.scalar = append(s.scalar, k == record.String || k.Numeric() || k.Temporal())
 	}
@@ -63,7 +63,7 @@ func (l *lines) Scan(data []byte, last bool, g *delimited.Grid) int {
 		} else if !last {
 			break
 		}
-		from := convert.SkipSpace(data[:end], at)
+		from := textvalue.SkipSpace(data[:end], at)
 		for end > from && (data[end-1] == ' ' || data[end-1] == '\t' || data[end-1] == '\r') {
 			end--
 		}
@@ -88,12 +88,12 @@ func (l *lines) line(data []byte, from, end int, g *delimited.Grid) error {
 	}
 	behind, err := l.row(data[:end], from, g)
 	switch {
-	case errors.Is(err, convert.ErrJSONEnd):
+	case errors.Is(err, textvalue.ErrJSONEnd):
 		return fmt.Errorf("%w; %w", err, errNotLines)
 	case err != nil:
 		return err
 	}
-	if behind = convert.SkipSpace(data[:end], behind); behind < end {
+	if behind = textvalue.SkipSpace(data[:end], behind); behind < end {
 		return fmt.Errorf("JSON has %.20q after its end; %w", data[behind:end], errNotLines)
 	}
 	l.names.Rows++
@@ -134,7 +134,7 @@ func count(g *delimited.Grid, from, to int) {
 
 // located adds the position of an error in the row.
 func located(err error, at int) error {
-	if errors.Is(err, convert.ErrJSONEnd) {
+	if errors.Is(err, textvalue.ErrJSONEnd) {
 		return err
 	}
 	return fmt.Errorf("%w (character %d of the row)", err, at+1)
@@ -144,7 +144,7 @@ func located(err error, at int) error {
 // case, its exact name counts.
 func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error) {
 	s.object++
-	at := convert.SkipSpace(data, i+1)
+	at := textvalue.SkipSpace(data, i+1)
 	if at < len(data) && data[at] == '}' {
 		return at + 1, nil
 	}
@@ -158,8 +158,8 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 			return behind, err
 		}
 		if s.strict() && (column < 0 && s.observed == nil || column >= 0 && s.exact[column] == s.object) {
-			end, _ := convert.ScanString(data, at) // key has checked it
-			g.Fail(g.Rows, "", convert.UnknownField(string(data[at+1:end-1]), column >= 0))
+			end, _ := textvalue.ScanString(data, at) // key has checked it
+			g.Fail(g.Rows, "", textvalue.UnknownField(string(data[at+1:end-1]), column >= 0))
 		}
 		if column >= 0 {
 			if data[i] == '{' && s.scalar[column] && !s.strict() {
@@ -173,17 +173,17 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 			}
 			next, s.matched = column+1, true
 		}
-		if behind = convert.SkipSpace(data, behind); behind == len(data) {
-			return behind, convert.ErrJSONEnd
+		if behind = textvalue.SkipSpace(data, behind); behind == len(data) {
+			return behind, textvalue.ErrJSONEnd
 		}
 		switch data[behind] {
 		case ',':
 		case '}':
 			return behind + 1, nil
 		default:
-			return behind, convert.Unexpected(data, behind, "a comma or }")
+			return behind, textvalue.Unexpected(data, behind, "a comma or }")
 		}
-		at = convert.SkipSpace(data, behind+1)
+		at = textvalue.SkipSpace(data, behind+1)
 	}
 }
 
@@ -194,19 +194,19 @@ func (s *rowScanner) key(data []byte, i, next int) (at, column int, err error) {
 		if k := s.keys[next]; len(data)-i > len(k) && string(data[i:i+len(k)]) == k {
 			s.loose = false
 			s.names.Occurs(next)
-			return convert.SkipSpace(data, i+len(k)), next, nil
+			return textvalue.SkipSpace(data, i+len(k)), next, nil
 		}
 	}
-	if at, err = convert.ScanKey(data, i); err != nil {
+	if at, err = textvalue.ScanKey(data, i); err != nil {
 		return at, -1, err
 	}
-	end, escaped, err := convert.ScanText(data, i)
+	end, escaped, err := textvalue.ScanText(data, i)
 	if err != nil {
 		return end, -1, err
 	}
 	name := data[i+1 : end-1]
 	if escaped {
-		if name, err = convert.UnescapeJSON(nil, name); err != nil {
+		if name, err = textvalue.UnescapeJSON(nil, name); err != nil {
 			return i, -1, err
 		}
 	}
@@ -216,7 +216,7 @@ func (s *rowScanner) key(data []byte, i, next int) (at, column int, err error) {
 }
 
 func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) {
-	if i = convert.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
+	if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
 		return i + 1, nil
 	}
 	for column := 0; ; column++ {
@@ -230,8 +230,8 @@ func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) 
 		if column < g.Columns {
 			g.Cells[column*g.Max+g.Rows] = cell
 		}
-		if behind = convert.SkipSpace(data, behind); behind == len(data) {
-			return behind, convert.ErrJSONEnd
+		if behind = textvalue.SkipSpace(data, behind); behind == len(data) {
+			return behind, textvalue.ErrJSONEnd
 		}
 		switch data[behind] {
 		case ',':
@@ -241,16 +241,16 @@ func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) 
 			}
 			return behind + 1, nil
 		default:
-			return behind, convert.Unexpected(data, behind, "a comma or ]")
+			return behind, textvalue.Unexpected(data, behind, "a comma or ]")
 		}
-		i = convert.SkipSpace(data, behind+1)
+		i = textvalue.SkipSpace(data, behind+1)
 	}
 }
 
 // scanCell checks the value at data[i] and returns the index after it.
 func scanCell(data []byte, i int) (delimited.Cell, int, error) {
 	if i < len(data) && data[i] == '"' {
-		end, escaped, err := convert.ScanText(data, i)
+		end, escaped, err := textvalue.ScanText(data, i)
 		if err != nil {
 			return delimited.Cell{}, end, err
 		}
@@ -260,7 +260,7 @@ func scanCell(data []byte, i int) (delimited.Cell, int, error) {
 		}
 		return delimited.Cell{From: uint32(i + 1), N: n}, end, nil
 	}
-	end, err := convert.ScanJSON(data, i)
+	end, err := textvalue.ScanJSON(data, i)
 	if err != nil || data[i] == 'n' {
 		return delimited.Cell{}, end, err
 	}
@@ -272,7 +272,7 @@ var extendedNames = []string{`"$oid"`, `"$date"`, `"$numberInt"`, `"$numberLong"
 
 // extended returns the text in an object of MongoDB's Extended JSON, or the cell of any other object at data[i].
 func extended(data []byte, i int, cell delimited.Cell) delimited.Cell {
-	i = convert.SkipSpace(data, i+1)
+	i = textvalue.SkipSpace(data, i+1)
 	if i+1 >= len(data) || data[i+1] != '$' {
 		return cell
 	}
@@ -281,11 +281,11 @@ func extended(data []byte, i int, cell delimited.Cell) delimited.Cell {
 		if !bytes.HasPrefix(data[i:], []byte(name)) {
 			continue
 		}
-		at, err := convert.ScanKey(data, i)
+		at, err := textvalue.ScanKey(data, i)
 		if err != nil || data[at] != '"' {
 			break
 		}
-		if text, behind, err := scanCell(data, at); err == nil && convert.SkipSpace(data, behind) == end-1 {
+		if text, behind, err := scanCell(data, at); err == nil && textvalue.SkipSpace(data, behind) == end-1 {
 			return text
 		}
 	}

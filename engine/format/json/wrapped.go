@@ -17,7 +17,7 @@ func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at in
 		if value == len(text) || text[value] != '[' {
 			return
 		}
-		n, first := 0, convert.SkipSpace(text, value+1)
+		n, first := 0, textvalue.SkipSpace(text, value+1)
 		switch {
 		case first == len(text):
 		case text[first] == ']':
@@ -34,8 +34,8 @@ func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at in
 		}
 	})
 	if best == 0 && empty > 0 { // no rows, unless it is an unusual first row
-		end, err := convert.ScanJSON(text, i)
-		outside = outside || err != nil || !only || convert.SkipSpace(text, end) < len(text)
+		end, err := textvalue.ScanJSON(text, i)
+		outside = outside || err != nil || !only || textvalue.SkipSpace(text, end) < len(text)
 	}
 	if outside {
 		return "", 0
@@ -57,28 +57,28 @@ func (s *rowScanner) has(name string) bool {
 // in the text. It returns the error that ended it.
 func members(text []byte, i int, f func(name string, value int)) error {
 	for {
-		i = convert.SkipSpace(text, i+1) // after { or ,
+		i = textvalue.SkipSpace(text, i+1) // after { or ,
 		if i < len(text) && text[i] == '}' {
 			return nil
 		}
-		value, err := convert.ScanKey(text, i)
+		value, err := textvalue.ScanKey(text, i)
 		if err != nil {
 			return err
 		}
-		end, err := convert.ScanString(text, i)
+		end, err := textvalue.ScanString(text, i)
 		if err != nil {
 			return err
 		}
-		name, err := convert.UnescapeJSON(nil, text[i+1:end-1])
+		name, err := textvalue.UnescapeJSON(nil, text[i+1:end-1])
 		if err != nil {
 			return err
 		}
 		f(string(name), value)
-		if i, err = convert.ScanJSON(text, value); err != nil {
+		if i, err = textvalue.ScanJSON(text, value); err != nil {
 			return err
 		}
-		if i = convert.SkipSpace(text, i); i == len(text) {
-			return convert.ErrJSONEnd
+		if i = textvalue.SkipSpace(text, i); i == len(text) {
+			return textvalue.ErrJSONEnd
 		}
 		if text[i] != ',' {
 			return nil

@@ -99,7 +99,7 @@ func repair(footer *metadata.FileMetaData) error {
 	out, at := in[:0:0], 0
 	var next func(depth int) (bool, error)
 	next = func(depth int) (bool, error) {
-		if at >= len(in) || depth > convert.MaxDepth {
+		if at >= len(in) || depth > textvalue.MaxDepth {
 			return false, errTree
 		}
 		e := in[at]

@@ -38,7 +38,7 @@ func (Format) Suffix() string { return ".parquet" }
 
 // ReadOptions implements plugin.Format. compress_codec has no effect, because each file specifies its codec.
 func (Format) ReadOptions() []option.Option {
-	return []option.Option{compress.ReadOption(), convert.StrictnessOption}
+	return []option.Option{compress.ReadOption(), textvalue.StrictnessOption}
 }
 
 // WriteOptions implements plugin.Format.
@@ -59,7 +59,7 @@ var codecs = []columnar.Codec[parquet.Codec]{
 
 // Reading implements plugin.Format.
 func (f Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
-	instants := convert.StrictnessOf(opts) != convert.Lenient
+	instants := textvalue.StrictnessOf(opts) != textvalue.Lenient
 	open := func(in *columnar.Source, size int64) (columnar.File, error) { return openFile(in, size, instants) }
 	r := &columnar.Reading{Format: f.Name(), OpenFile: open, Exact: instants, Projection: columnar.Projection{Declared: declared, Columns: columns}}
 	return r, r.Projection.Check()

@@ -78,7 +78,7 @@ func rowsOf(t *testing.T, file []byte, declared *record.Schema) (columns, rows s
 	for _, b := range batches {
 		for i := range b.Rows() {
 			for c, col := range b.Schema.Columns {
-				out = append(convert.AppendJSON(out, col.Type, b.Data.Column(c), i), ' ')
+				out = append(textvalue.AppendJSON(out, col.Type, b.Data.Column(c), i), ' ')
 			}
 		}
 	}

@@ -72,10 +72,10 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 }
 
 // Printer returns a function that prints the rows of b, with delim between the fields.
-func Printer(b *record.Batch, delim string, o convert.Options) delimited.RowPrinter {
+func Printer(b *record.Batch, delim string, o textvalue.Options) delimited.RowPrinter {
 	cells := make([]delimited.Part, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
-		cells[i].Print = convert.Bind(c.Type, o, b.Data.Column(i))
+		cells[i].Print = textvalue.Bind(c.Type, o, b.Data.Column(i))
 	}
 	return delimited.Join(cells, delim)
 }

@@ -172,7 +172,7 @@ func constant(t record.Type, text []byte) columnar.Converter {
 		}
 		b := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
 		defer b.Release()
-		value := convert.Appender(t, convert.Options{})
+		value := textvalue.Appender(t, textvalue.Options{})
 		for i := range from.Len() {
 			if err := value(b, text); err != nil {
 				reject(i, fmt.Errorf("its default: %w", err))

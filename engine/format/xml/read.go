@@ -32,7 +32,7 @@ type scanner struct {
 	reading *reading
 	names   *header.Names
 	file    plugin.File
-	appends []convert.Append
+	appends []textvalue.Append
 	types   []record.Type
 
 	path    []string        // open elements
@@ -74,7 +74,7 @@ func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Sche
 		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}}
 	for _, c := range schema.Columns {
 		s.types = append(s.types, c.Type)
-		s.appends = append(s.appends, convert.Appender(c.Type, r.values.Field(c.Name)))
+		s.appends = append(s.appends, textvalue.Appender(c.Type, r.values.Field(c.Name)))
 		for i := range c.Name {
 			if c.Name[i] == '_' {
 				s.parents[c.Name[:i]] = true
@@ -188,7 +188,7 @@ func (s *scanner) check() error {
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
 		s.warn("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
-	if other := strings.Join(s.names.Other(), ", "); other != "" && s.reading.values.Strictness != convert.Lenient {
+	if other := strings.Join(s.names.Other(), ", "); other != "" && s.reading.values.Strictness != textvalue.Lenient {
 		s.warn("other "+other, "fields that the schema lacks are left out", "file", s.file.Name(), "fields", other)
 	}
 	if len(missing) > 0 {
@@ -244,7 +244,7 @@ func (s *scanner) atRow() bool {
 // fieldAttributes reads the attributes of a field of a row: that in <price currency="USD"> is the column price_currency.
 func (s *scanner) fieldAttributes(r *row, field xml.StartElement) {
 	for _, a := range field.Attr {
-		if a.Name.Local == "nil" && a.Value == "true" && !isData(a) && r.in >= 0 && s.reading.values.Strictness != convert.Lenient {
+		if a.Name.Local == "nil" && a.Value == "true" && !isData(a) && r.in >= 0 && s.reading.values.Strictness != textvalue.Lenient {
 			r.cells[r.in].given = false
 		}
 		if !s.parents[field.Name.Local] || !isData(a) {
@@ -308,7 +308,7 @@ func (s *scanner) begin() {
 	r.line, _ = s.decoder.InputPos()
 	s.open = append(s.open, r)
 	for _, a := range slices.Concat(s.attrs[len(s.path)-1-len(s.reading.outer):]...) {
-		if !isData(a) && s.reading.values.Strictness != convert.Lenient {
+		if !isData(a) && s.reading.values.Strictness != textvalue.Lenient {
 			continue
 		}
 		column := s.names.Column([]byte(a.Name.Local))
@@ -361,7 +361,7 @@ func (s *scanner) characters(text []byte) {
 	}
 	r := s.open[n-1]
 	column := r.in
-	if len(s.path) == r.depth && s.own >= 0 && (r.cells[s.own].borrowed || !r.cells[s.own].given && !convert.Blank(text)) {
+	if len(s.path) == r.depth && s.own >= 0 && (r.cells[s.own].borrowed || !r.cells[s.own].given && !textvalue.Blank(text)) {
 		column = s.own
 		r.cells[column].given, r.cells[column].borrowed = true, true
 		s.names.Occurs(column)

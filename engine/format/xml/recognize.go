@@ -118,7 +118,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 			if len(path) == 1 && len(bytes.TrimSpace(t)) > 0 {
 				return nil, nil
 			}
-			path[len(path)-1].text = path[len(path)-1].text || !convert.Blank(t)
+			path[len(path)-1].text = path[len(path)-1].text || !textvalue.Blank(t)
 		case xml.StartElement:
 			parent := path[len(path)-1]
 			if len(path) > maxDepth {

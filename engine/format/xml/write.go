@@ -27,7 +27,7 @@ type encoder struct {
 func (e *encoder) Write(b *record.Batch) error {
 	cells := make([]func([]byte, int) []byte, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
-		cells[i] = convert.Bind(c.Type, e.values, b.Data.Column(i))
+		cells[i] = textvalue.Bind(c.Type, e.values, b.Data.Column(i))
 	}
 	for row := range b.Rows() {
 		e.rows++

@@ -43,17 +43,17 @@ func (Format) Suffix() string { return ".xml" }
 
 // ReadOptions implements plugin.Format.
 func (Format) ReadOptions() []option.Option {
-	return append(convert.SourceFormatOptions(), readRowTag, readAttributes, delimited.Encoding)
+	return append(textvalue.SourceFormatOptions(), readRowTag, readAttributes, delimited.Encoding)
 }
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option {
-	return append(convert.FormatOptions(), rootTag, writeRowTag, attributes, omitNull, delimited.Encoding)
+	return append(textvalue.FormatOptions(), rootTag, writeRowTag, attributes, omitNull, delimited.Encoding)
 }
 
 // Reading implements plugin.Format.
 func (Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
-	values, err := convert.FromSourceOptions(opts)
+	values, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	if !opts.Given(attributes.Key) {
 		return nil, opts.Problem(attributes.Key, "true or false", "is needed for xml")
 	}
-	rows, _, err := delimited.Project(opts, declared, columns, convert.Options{})
+	rows, _, err := delimited.Project(opts, declared, columns, textvalue.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ type reading struct {
 	tag        string
 	attributes bool
 	schema     *record.Schema
-	values     convert.Options
+	values     textvalue.Options
 	charset    *delimited.Charset
 	warned     plugin.WarnOnce
 	given      bool // the character set is set in the job, so declarations in files are ignored
@@ -128,7 +128,7 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	if w.charset, err = delimited.CharsetOption(opts); err != nil {
 		return nil, err
 	}
-	if w.values, err = convert.GivenFormats(opts); err != nil {
+	if w.values, err = textvalue.GivenFormats(opts); err != nil {
 		return nil, err
 	}
 	if err := delimited.Supported(schema, w.values); err != nil {
@@ -147,7 +147,7 @@ type writing struct {
 	root, row  string
 	attributes bool
 	charset    *delimited.Charset
-	values     convert.Options
+	values     textvalue.Options
 }
 
 // Extension implements plugin.FileWriting.

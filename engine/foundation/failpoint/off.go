@@ -1,6 +1,6 @@
 //go:build !failpoints
 
-package fault
+package failpoint
 
 // Point does nothing in this build.
 func Point(string) {}

@@ -82,7 +82,7 @@ func (m *Monitor) evaluate(ctx context.Context) error {
 				messages = append(messages, state.AlertMessage{ID: message.ID, Channel: c.Name, Body: string(encode(message))})
 			}
 		}
-		fault.Point("alert.record.before")
+		failpoint.Point("alert.record.before")
 	}
 	return m.Jobs.RecordAlerts(ctx, cursor, alerts, messages)
 }
@@ -105,7 +105,7 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 		var message Message
 		c, err := m.channel(ctx, name)
 		if err = cmp.Or(err, json.Unmarshal([]byte(queued.Body), &message)); err == nil {
-			fault.Point("alert.send.before")
+			failpoint.Point("alert.send.before")
 			err = m.send(ctx, c, message)
 		}
 		problem, done := "", err == nil || m.Now().Sub(queued.Queued) > retryFor

@@ -1,4 +1,4 @@
-package draft
+package jobgen
 
 import (
 	"cmp"
@@ -135,7 +135,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	target.Decimal = c.decimalColumns(described)
 	if !printed {
 		target.InFiles = c.typesInFiles(described)
-		target.Strictness = convert.Literal
+		target.Strictness = textvalue.Literal
 	}
 	for {
 		switch t.Inspection, err = Inspect(ctx, from, size, target); {
@@ -178,7 +178,7 @@ func (c Copy) verbatim() infer.Verbatim {
 	k, _ := kindOf(c.To.Path, c.Format)
 	switch {
 	case !c.To.hasFiles(), columnInName.MatchString(c.To.Path),
-		slices.ContainsFunc(convert.FormatOptions(), func(o option.Option) bool { return c.To.sets(o.Key) }), c.To.sets("file_name"), c.To.sets("file_format_type"), c.To.sets("csv_string_quote_mode"):
+		slices.ContainsFunc(textvalue.FormatOptions(), func(o option.Option) bool { return c.To.sets(o.Key) }), c.To.sets("file_name"), c.To.sets("file_format_type"), c.To.sets("csv_string_quote_mode"):
 	case k.format == "json":
 		return infer.VerbatimStrings
 	case k.flat && k.format != "excel":

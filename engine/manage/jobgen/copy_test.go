@@ -1,4 +1,4 @@
-package draft_test
+package jobgen_test
 
 import (
 	"path/filepath"
@@ -12,7 +12,7 @@ import (
 func TestJobFile(t *testing.T) {
 	t.Parallel()
 	dir := write(t, map[string]string{"orders.jsonl": `{"id":1,"who":{"name":"Ann","order":2},"n":[1,2]}`})
-	from := draft.Local(filepath.Join(dir, "orders.jsonl"))
+	from := jobgen.Local(filepath.Join(dir, "orders.jsonl"))
 	for _, c := range []struct {
 		to    string
 		keys  []string
@@ -24,11 +24,11 @@ func TestJobFile(t *testing.T) {
 		{"a.parquet", nil, []string{`n="array<bigint>"`, `path="."`, `file_format_type="parquet"`}},
 		{"out/", nil, []string{`path="out/"file_format_type="csv"`, `enable_header_write=true}`}},
 	} {
-		to, err := draft.ParseEndpoint(c.to)
+		to, err := jobgen.ParseEndpoint(c.to)
 		if err != nil {
 			t.Fatal(err)
 		}
-		j, err := draft.Copy{Name: "copy", From: from, To: to, WriteRequest: plugin.WriteRequest{Keys: c.keys}}.Print(t.Context())
+		j, err := jobgen.Copy{Name: "copy", From: from, To: to, WriteRequest: plugin.WriteRequest{Keys: c.keys}}.Print(t.Context())
 		if err != nil {
 			t.Fatalf("%s: %v", c.to, err)
 		}
@@ -40,11 +40,11 @@ func TestJobFile(t *testing.T) {
 		}
 	}
 	for to, want := range map[string]string{"a.parquet.gz": "compressed internally", "a.doc": "cannot infer the format"} {
-		if _, err := (draft.Copy{From: from, To: draft.Local(to)}).Print(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (jobgen.Copy{From: from, To: jobgen.Local(to)}).Print(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", to, err)
 		}
 	}
-	if _, err := (draft.Copy{From: from, To: draft.Local("a.csv"), WriteRequest: plugin.WriteRequest{Keys: []string{"id"}}}).Print(t.Context()); err == nil {
+	if _, err := (jobgen.Copy{From: from, To: jobgen.Local("a.csv"), WriteRequest: plugin.WriteRequest{Keys: []string{"id"}}}).Print(t.Context()); err == nil {
 		t.Error("a file has a key")
 	}
 }

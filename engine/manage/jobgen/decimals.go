@@ -1,4 +1,4 @@
-package draft
+package jobgen
 
 import (
 	"context"
@@ -165,7 +165,7 @@ func (c Copy) fittingDecimals(ctx context.Context, t table, size int64) []record
 
 // mostDigits returns the greatest number of significant digits among decimals of type t. All digits before the point count.
 func mostDigits(values arrow.Array, t record.Type) int {
-	printer := convert.Printer(t, convert.Options{})
+	printer := textvalue.Printer(t, textvalue.Options{})
 	var text, digits []byte
 	most := 0
 	for row := range values.Len() {
@@ -174,7 +174,7 @@ func mostDigits(values arrow.Array, t record.Type) int {
 		}
 		var exponent int
 		text = printer(text[:0], values, row)
-		digits, exponent = convert.Significand(digits[:0], text)
+		digits, exponent = textvalue.Significand(digits[:0], text)
 		most = max(most, len(digits)+max(exponent, 0))
 	}
 	return most

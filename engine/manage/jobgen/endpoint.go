@@ -1,5 +1,5 @@
-// Package draft writes job files for people who only say where the data is and where it should go.
-package draft
+// Package jobgen writes job files for people who only say where the data is and where it should go.
+package jobgen
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package draft
+package jobgen
 
 import (
 	"context"
@@ -95,11 +95,11 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 
 // open completes the block for a target, and sets Source.
 func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) {
-	if target.Strictness = max(target.Strictness, convert.Exact); !s.Sampled || s.place.sets(convert.StrictnessOption.Key) {
-		target.Strictness = convert.Exact
+	if target.Strictness = max(target.Strictness, textvalue.Exact); !s.Sampled || s.place.sets(textvalue.StrictnessOption.Key) {
+		target.Strictness = textvalue.Exact
 	}
-	if (s.Values != nil || s.Format == "parquet" && target.Existing == nil) && !s.place.sets(convert.StrictnessOption.Key) {
-		s.Block.Put(convert.StrictnessOption.Key, target.Strictness.String())
+	if (s.Values != nil || s.Format == "parquet" && target.Existing == nil) && !s.place.sets(textvalue.StrictnessOption.Key) {
+		s.Block.Put(textvalue.StrictnessOption.Key, target.Strictness.String())
 	}
 	if s.Values == nil || s.place.sets("schema") {
 		if s.Source, err = s.newSource(ctx); err != nil || len(target.Types) == 0 {

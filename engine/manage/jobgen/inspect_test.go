@@ -1,4 +1,4 @@
-package draft_test
+package jobgen_test
 
 import (
 	"bytes"
@@ -71,7 +71,7 @@ func TestOptionsOfFiles(t *testing.T) {
 		"answer.json": {`{"total":2,"data":[{"id":"07"},{"id":"08"}]}`, `file_format_type="json" json_row_field="data" schema{fields{id="string"}}`},
 	} {
 		dir := write(t, map[string]string{name: c.text})
-		s, err := draft.Inspect(t.Context(), draft.Local(filepath.Join(dir, name)), 1<<20, infer.Target{})
+		s, err := jobgen.Inspect(t.Context(), jobgen.Local(filepath.Join(dir, name)), 1<<20, infer.Target{})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -92,7 +92,7 @@ func TestFilesAreCompared(t *testing.T) {
 	dir := write(t, map[string]string{
 		"2023.csv": "id,city\n1,Osaka\n", "2024.csv": "id;city;price\n2;Nara;1.50\n", "README.md": "The exports of two years.\n",
 	})
-	s, err := draft.Inspect(t.Context(), draft.Local(dir), 1<<20, infer.Target{})
+	s, err := jobgen.Inspect(t.Context(), jobgen.Local(dir), 1<<20, infer.Target{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +106,7 @@ func TestFilesAreCompared(t *testing.T) {
 		t.Errorf("%s\n%s", got, notes)
 	}
 	dir = write(t, map[string]string{"orders.csv": "id,city\n1,Osaka\n", "people.csv": "name,age\nAnn,30\n"})
-	if s, err = draft.Inspect(t.Context(), draft.Local(dir), 1<<20, infer.Target{}); err != nil || len(s.Parts) != 2 || !strings.Contains(s.Parts[1], "people.csv: csv, name, age") {
+	if s, err = jobgen.Inspect(t.Context(), jobgen.Local(dir), 1<<20, infer.Target{}); err != nil || len(s.Parts) != 2 || !strings.Contains(s.Parts[1], "people.csv: csv, name, age") {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
@@ -131,12 +131,12 @@ func TestParseEndpoint(t *testing.T) {
 		"postgres://ann@h:1/shop/s.t?ssl=1":  {URL: "jdbc:postgresql://ann@h:1/shop?ssl=1", Table: "s.t"},
 		"jdbc:mysql://h/shop":                {URL: "jdbc:mysql://h/shop"},
 	} {
-		if got, err := draft.ParseEndpoint(text); err != nil || (place{got.Path, got.URL, got.Table, got.Stream}) != want {
+		if got, err := jobgen.ParseEndpoint(text); err != nil || (place{got.Path, got.URL, got.Table, got.Stream}) != want {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
 	for _, text := range []string{"", "sqlite:", "s3://", "gs://bucket/a", "duckdb:a.db", "jdbc:h2:mem:a;password=a#b"} {
-		if got, err := draft.ParseEndpoint(text); err == nil {
+		if got, err := jobgen.ParseEndpoint(text); err == nil {
 			t.Errorf("%q: %+v", text, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package draft
+package jobgen
 
 import (
 	"cmp"
@@ -46,7 +46,7 @@ func (c Copy) Run(ctx context.Context, r Runner) error {
 // of a failed job, so all rows are checked before the first one is written.
 func (c Copy) run(ctx context.Context, r Runner) error {
 	size := int64(plugin.WholeData)
-	if c.To.hasFiles() && len(c.Env) == 0 && !c.From.sets(convert.StrictnessOption.Key) {
+	if c.To.hasFiles() && len(c.Env) == 0 && !c.From.sets(textvalue.StrictnessOption.Key) {
 		size = FirstSample
 	}
 	for noted := map[string]bool{}; ; size = plugin.WholeData {

@@ -1,4 +1,4 @@
-package draft
+package jobgen
 
 import (
 	"context"
@@ -60,7 +60,7 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	switch kind.format { // the defaults are SeaTunnel's, which lose something
 	case "csv", "text":
-		add(convert.DateTimeFormatOption.Key, convert.ExactDateTime, convert.TimeFormatOption.Key, convert.ExactTime, "nested_format", "JSON", "enable_header_write", kind.format == "csv")
+		add(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime, textvalue.TimeFormatOption.Key, textvalue.ExactTime, "nested_format", "JSON", "enable_header_write", kind.format == "csv")
 	case "xml":
 		add("xml_use_attr_format", false, "xml_omit_null", true)
 	case "parquet":

@@ -107,7 +107,7 @@ func (e *between[A, T]) texts(t record.Type) (smallest, largest *string) {
 	}
 	texts := make([]string, 2)
 	for i, value := range []arrow.Array{e.low, e.high} {
-		texts[i] = string(convert.Bind(t, convert.Options{}, value)(nil, 0))
+		texts[i] = string(textvalue.Bind(t, textvalue.Options{}, value)(nil, 0))
 		value.Release()
 	}
 	return &texts[0], &texts[1]

@@ -81,7 +81,7 @@ func (t *Table) add(b *record.Batch) {
 		cells := make([]*string, len(t.Columns))
 		for i, c := range t.Columns {
 			if values := b.Data.Column(i); values.IsValid(row) {
-				text := string(convert.Bind(c.Type, convert.Options{}, values)(nil, row))
+				text := string(textvalue.Bind(c.Type, textvalue.Options{}, values)(nil, row))
 				cells[i] = &text
 			}
 		}

@@ -18,7 +18,7 @@ func TestProfile(t *testing.T) {
 	if err := os.WriteFile(file, []byte("id,city,price\n3,Osaka,\n20,,120.50\n1,Nara,8.25\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := draft.Inspect(t.Context(), draft.Local(file), 1<<20, infer.Target{})
+	s, err := jobgen.Inspect(t.Context(), jobgen.Local(file), 1<<20, infer.Target{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package saved
+package savedjob
 
 import (
 	"cmp"
@@ -158,9 +158,9 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 		s.JobID = v.NewID()
 	}
 	run.ID = s.JobID
-	fault.Point("saved.start.before")
+	failpoint.Point("saved.start.before")
 	err = v.Jobs.AdvanceSavedJob(ctx, s, &run)
-	fault.Point("saved.start.after")
+	failpoint.Point("saved.start.after")
 	if err == nil {
 		v.Log.Info("saved job started", "name", s.Name, "planned", start, "job", run.ID)
 	}

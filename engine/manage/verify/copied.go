@@ -217,7 +217,7 @@ func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, boo
 		for _, v := range p.Values {
 			asked[folded(v)] = true
 		}
-		print, text := convert.Printer(t, convert.Options{}), []byte{}
+		print, text := textvalue.Printer(t, textvalue.Options{}), []byte{}
 		return func(col arrow.Array, i int) bool {
 			text = print(text[:0], col, i)
 			return asked[folded(string(text))]
@@ -230,7 +230,7 @@ func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, boo
 		value = integer(t)
 	case t.Kind == record.Date:
 		value = func(col arrow.Array, i int) int64 { return int64(col.(*array.Date32).Value(i)) }
-		parse = func(text string) (int64, bool) { n, ok := convert.ParseDate([]byte(text)); return int64(n), ok }
+		parse = func(text string) (int64, bool) { n, ok := textvalue.ParseDate([]byte(text)); return int64(n), ok }
 	case t.Kind == record.Decimal && t.Scale == 0:
 		value = func(col arrow.Array, i int) int64 {
 			n := col.(*array.Decimal128).Value(i)

@@ -237,7 +237,7 @@ func texts(col arrow.Array, rows []uint64) {
 
 // printed hashes values as text, because the other side has text.
 func printed(t record.Type) hashing {
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	return func(col arrow.Array, rows []uint64) {
 		var text []byte
 		eachValue(func(col arrow.Array, i int) uint64 {
@@ -249,7 +249,7 @@ func printed(t record.Type) hashing {
 
 // documents hashes lists, maps and rows as JSON with sorted keys. Databases reformat it.
 func documents(t record.Type) hashing {
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	return func(col arrow.Array, rows []uint64) {
 		var text []byte
 		eachValue(func(col arrow.Array, i int) uint64 {

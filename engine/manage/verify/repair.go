@@ -187,7 +187,7 @@ func (t *Table) deletes(input *record.Schema, b *record.Batch, keep []bool) (*re
 // copyValues appends values of a column of the target as the sink gets them.
 func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *record.Batch, keep []bool) error {
 	var from arrow.Array = b.Data.Column(t.target.index[column])
-	print, add, text := convert.Printer(t.target.types[column], convert.Options{}), convert.Appender(typ, convert.Options{}), []byte{}
+	print, add, text := textvalue.Printer(t.target.types[column], textvalue.Options{}), textvalue.Appender(typ, textvalue.Options{}), []byte{}
 	for i, k := range keep {
 		switch {
 		case !k:

@@ -75,7 +75,7 @@ type side struct {
 	types    []record.Type
 	hash     []hashing
 	literals []plugin.Literals      // nil for most columns
-	special  []convert.Print        // nil unless a column has values that its type lacks, see plugin.VerbatimSource
+	special  []textvalue.Print      // nil unless a column has values that its type lacks, see plugin.VerbatimSource
 	zones    map[int]*time.Location // of the local times in a column, if the other side has another
 	sums     []sum                  // by bucket
 	rows     []hashed               // of the wanted buckets

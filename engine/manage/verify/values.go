@@ -55,7 +55,7 @@ func one(hash hashing, col arrow.Array, row int) uint64 {
 	return out[0]
 }
 
-func textOf(print convert.Print, col arrow.Array, row int) *string {
+func textOf(print textvalue.Print, col arrow.Array, row int) *string {
 	if !limit.Valid(col, row) {
 		return nil
 	}

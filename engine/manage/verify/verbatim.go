@@ -37,11 +37,11 @@ func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
 }
 
 // printer returns the function that shows the values of column i.
-func (s *side) printer(i int) convert.Print {
+func (s *side) printer(i int) textvalue.Print {
 	if s.special[i] != nil {
 		return s.special[i]
 	}
-	return convert.Printer(s.types[i], convert.Options{})
+	return textvalue.Printer(s.types[i], textvalue.Options{})
 }
 
 func (t *Table) noteRounding(own, other record.Column) {
@@ -128,7 +128,7 @@ func parsed(read, own, other record.Type) hashing {
 	if read.Kind != record.String {
 		return hash
 	}
-	add := convert.Appender(own, convert.Options{})
+	add := textvalue.Appender(own, textvalue.Options{})
 	return func(col arrow.Array, rows []uint64) {
 		b := array.NewBuilder(memory.DefaultAllocator, own.Arrow())
 		defer b.Release()

@@ -75,9 +75,9 @@ var ReplicaOption = option.Option{Key: "multi_table_sink_replica", Group: option
 
 // Texts returns a function that prints the values of a row of b. Nested values are JSON, and bytes are Base64.
 func Texts(b *record.Batch, null string) func(row int) []string {
-	var printers []convert.Print
+	var printers []textvalue.Print
 	for _, c := range b.Schema.Columns {
-		printers = append(printers, convert.Printer(c.Type, convert.Options{Base64: true}))
+		printers = append(printers, textvalue.Printer(c.Type, textvalue.Options{Base64: true}))
 	}
 	return func(row int) []string {
 		texts := make([]string, len(printers))

@@ -51,7 +51,7 @@ func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte
 	columns, err := t.Columns(b.Schema)
 	var printers []func([]byte, int) []byte
 	for _, c := range columns {
-		printers = append(printers, convert.Bind(b.Schema.Columns[c].Type, convert.Options{}, b.Data.Column(c)))
+		printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
 	}
 	var text []byte
 	return func(row int) ([]byte, error) {

@@ -107,7 +107,7 @@ func (c Column) For(from record.Type) Column {
 // whose result is undefined. emptied reports a null that becomes empty. The caller releases the result.
 func (c *Column) Convert(values arrow.Array, from record.Type, reject func(row int, err error)) (out arrow.Array, emptied bool) {
 	out = c.convert(values, Plain(from), &emptied, func(row int) {
-		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, strings.ToValidUTF8(string(convert.AppendJSON(nil, from, values, row)), "\uFFFD"), c.Declared))
+		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD"), c.Declared))
 	})
 	return out, emptied
 }

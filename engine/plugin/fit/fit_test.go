@@ -23,13 +23,13 @@ func TestASliceRejectsOnlyItsOwnRows(t *testing.T) {
 		from, to := wrap(record.Of(record.Int)), Of("c", wrap(record.Of(record.TinyInt)))
 		b := array.NewBuilder(memory.DefaultAllocator, from.Arrow())
 		for _, n := range []int{300, 1, 128, -128, 300} {
-			if err := convert.JSONAppender(from, convert.Options{})(b, fmt.Appendf(nil, format, n)); err != nil {
+			if err := textvalue.JSONAppender(from, textvalue.Options{})(b, fmt.Appendf(nil, format, n)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		var rejected []int
 		out, _ := to.Convert(array.NewSlice(b.NewArray(), 1, 4), from, func(row int, _ error) { rejected = append(rejected, row) })
-		if last := string(convert.AppendJSON(nil, to.Type, out, 2)); !slices.Equal(rejected, []int{1}) || last != fmt.Sprintf(format, -128) {
+		if last := string(textvalue.AppendJSON(nil, to.Type, out, 2)); !slices.Equal(rejected, []int{1}) || last != fmt.Sprintf(format, -128) {
 			t.Errorf("%s: rows %v are rejected, and the last is %s", from, rejected, last)
 		}
 	}

@@ -56,11 +56,11 @@ func build(values arrow.Array, to record.Type, reject func(row int), add func(b 
 }
 
 func throughText(values arrow.Array, from, to record.Type, reject func(row int)) arrow.Array {
-	format, parse := convert.Printer(from, convert.Options{DateTime: convert.DateTimeDashShort}), convert.Appender(to, convert.Options{Strictness: convert.Exact})
+	format, parse := textvalue.Printer(from, textvalue.Options{DateTime: textvalue.DateTimeDashShort}), textvalue.Appender(to, textvalue.Options{Strictness: textvalue.Exact})
 	var text []byte
 	return build(values, to, reject, func(b array.Builder, row int) bool {
 		text = format(text[:0], values, row)
-		return parse(b, text) == nil && (to.Kind >= record.Array || convert.Exact.Allows(&to, text, convert.Untyped))
+		return parse(b, text) == nil && (to.Kind >= record.Array || textvalue.Exact.Allows(&to, text, textvalue.Untyped))
 	})
 }
 
@@ -90,11 +90,11 @@ func accessor[T int8 | int16 | int32 | int64](values arrow.Array) func(row int) 
 }
 
 func toIntegers(values arrow.Array, from, to record.Type, reject func(row int)) arrow.Array {
-	format := convert.Printer(from, convert.Options{})
+	format := textvalue.Printer(from, textvalue.Options{})
 	read := func(row int) (int64, bool) {
 		text := format(nil, values, row)
-		v, ok := convert.ParseJSONInt(text)
-		return v, ok && (from.Kind != record.String || convert.Exact.Allows(&to, text, convert.Untyped))
+		v, ok := textvalue.ParseJSONInt(text)
+		return v, ok && (from.Kind != record.String || textvalue.Exact.Allows(&to, text, textvalue.Untyped))
 	}
 	if from.Kind.Integer() || from.Kind == record.Boolean {
 		at := integers(values)
@@ -102,7 +102,7 @@ func toIntegers(values arrow.Array, from, to record.Type, reject func(row int)) 
 	}
 	low, high := int64(0), int64(1)
 	if to.Kind != record.Boolean {
-		low, high = convert.IntBounds(to.Kind)
+		low, high = textvalue.IntBounds(to.Kind)
 	}
 	return build(values, to, reject, func(b array.Builder, row int) bool {
 		v, ok := read(row)
@@ -133,12 +133,12 @@ func momentAt(values arrow.Array, from record.Type, row int) (t time.Time, insta
 		return v.Value(row).ToTime(v.DataType().(*arrow.TimestampType).Unit), from.Kind == record.TimestampTZ, true
 	}
 	text := []byte(values.ValueStr(row))
-	if days, ok := convert.ParseDate(text); ok {
+	if days, ok := textvalue.ParseDate(text); ok {
 		return arrow.Date32(days).ToTime(), false, true
 	}
-	at, local := convert.ParseDateTime(text)
+	at, local := textvalue.ParseDateTime(text)
 	if !local {
-		at, instant = convert.ParseInstant(text)
+		at, instant = textvalue.ParseInstant(text)
 	}
 	return time.Unix(at.Seconds, int64(at.Nanos)).UTC(), instant, local || instant
 }

@@ -27,13 +27,13 @@ func TestRezoneConvertsTimestampsAtAnyDepth(t *testing.T) {
 	} {
 		b := array.NewBuilder(memory.DefaultAllocator, typ.Arrow())
 		for _, at := range []string{"2000-01-01T00:00:00", "2024-01-01T08:00:00", "2024-07-01T08:00:00"} {
-			if err := convert.JSONAppender(typ, convert.Options{})(b, fmt.Appendf(nil, format, at)); err != nil {
+			if err := textvalue.JSONAppender(typ, textvalue.Options{})(b, fmt.Appendf(nil, format, at)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		out := Rezone(array.NewSlice(b.NewArray(), 1, 3), time.FixedZone("", 8*3600), berlin)
 		for row, want := range []string{"2024-01-01T01:00:00", "2024-07-01T02:00:00"} {
-			if got := string(convert.AppendJSON(nil, typ, out, row)); got != fmt.Sprintf(format, want) {
+			if got := string(textvalue.AppendJSON(nil, typ, out, row)); got != fmt.Sprintf(format, want) {
 				t.Errorf("%s: got %s, want %s", typ, got, want)
 			}
 		}

@@ -1,10 +1,10 @@
-// Package delivered remembers what the runs of a job have delivered, so that the next run reads only what is new. The
+// Package incremental remembers what the runs of a job have delivered, so that the next run reads only what is new. The
 // list is kept in the checkpoint storage.
 //
 // A run reserves what it will deliver before it reads (a claim), and adds the claim to the list once the last checkpoint
 // is committed and before the job is finished. So after a crash at any point either the list has it, or the job has not
 // finished and must be resumed first.
-package delivered
+package incremental
 
 import (
 	"context"

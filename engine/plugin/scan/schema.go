@@ -74,7 +74,7 @@ func (t text) Decode(_ context.Context, messages []plugin.Message) (out plugin.D
 
 // InspectJSON samples a source whose first column has JSON objects, and records their fields in found. It reports whether all texts were objects.
 func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, opts *option.Values, size int64, found *plugin.Inspection) (bool, error) {
-	given, err := convert.FromSourceOptions(opts)
+	given, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return false, err
 	}
@@ -97,7 +97,7 @@ func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, op
 
 // IsObject reports whether text is exactly one JSON object.
 func IsObject(text []byte) bool {
-	end, err := convert.ScanJSON(text, 0)
+	end, err := textvalue.ScanJSON(text, 0)
 	return err == nil && end == len(text) && text[0] == '{'
 }
 
@@ -107,7 +107,7 @@ func CheckFields(text []byte, table *record.Schema) error {
 		return nil
 	}
 	var names []string
-	_, stopped := convert.JSONMembers(text, 0, func(name, _ []byte) error {
+	_, stopped := textvalue.JSONMembers(text, 0, func(name, _ []byte) error {
 		if names = append(names, string(name)); slices.ContainsFunc(table.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, string(name)) }) {
 			return io.EOF
 		}

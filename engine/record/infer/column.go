@@ -44,7 +44,7 @@ type Column struct {
 
 	values   int64   // that are neither null nor the marker
 	excluded kinds   // by some value
-	forms    [3]bool // by convert.Form
+	forms    [3]bool // by textvalue.Form
 	marker   string  // one of NullWords, as written, or ""
 	longest  int     // bytes of the longest value
 
@@ -59,12 +59,12 @@ type Column struct {
 
 // givenFormats convert values by the options that the user has set. Each function may be nil.
 type givenFormats struct {
-	options convert.Options
+	options textvalue.Options
 	number  func([]byte) []byte
 	times   []func([]byte) []byte
 }
 
-func formatsOf(o convert.Options) *givenFormats {
+func formatsOf(o textvalue.Options) *givenFormats {
 	g := &givenFormats{options: o, number: o.Canonical(record.Of(record.Double))}
 	for _, k := range []record.Kind{record.Date, record.Time, record.Timestamp} {
 		if f := o.Canonical(record.Of(k)); f != nil {
@@ -80,12 +80,12 @@ func (g *givenFormats) converts() bool {
 }
 
 // Add adds a value. If it is null in the job, it must not be added.
-func (c *Column) Add(text []byte, form convert.Form) {
+func (c *Column) Add(text []byte, form textvalue.Form) {
 	c.forms[form], c.longest = true, max(c.longest, len(text))
 	if c.excluded == anyKind && c.values >= classified {
 		return
 	}
-	if form == convert.Untyped && convert.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == convert.Untyped && c.isMarker(text) {
+	if form == textvalue.Untyped && textvalue.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == textvalue.Untyped && c.isMarker(text) {
 		return
 	}
 	if c.values++; c.values == 1 {
@@ -100,9 +100,9 @@ func (c *Column) Add(text []byte, form convert.Form) {
 		c.typed++
 	}
 	if c.excluded != anyKind && found&wanted == 0 {
-		_, parses := convert.ParseDouble(text)
-		_, plain := convert.ScanNumeral(text)
-		c.odd, c.coded = excerpt(text), parses && !plain && form == convert.Untyped && text[len(text)-1] <= '9'
+		_, parses := textvalue.ParseDouble(text)
+		_, plain := textvalue.ScanNumeral(text)
+		c.odd, c.coded = excerpt(text), parses && !plain && form == textvalue.Untyped && text[len(text)-1] <= '9'
 	}
 	c.excluded |= ^found
 }
@@ -126,19 +126,19 @@ func (c *Column) isMarker(text []byte) bool {
 }
 
 // classify returns the ways to read a text, and at least those among wanted.
-func (c *Column) classify(text []byte, form convert.Form, wanted kinds) kinds {
+func (c *Column) classify(text []byte, form textvalue.Form, wanted kinds) kinds {
 	if len(text) == 0 || len(text) > maxTyped {
 		return 0
 	}
-	if c.given != nil && form != convert.Typed {
+	if c.given != nil && form != textvalue.Typed {
 		for _, canonical := range c.given.times {
 			if usual := canonical(text); &usual[0] != &text[0] {
 				return c.times.add(usual, wanted)
 			}
 		}
 	}
-	if form != convert.Text {
-		if _, ok := convert.ParseBool(text); ok {
+	if form != textvalue.Text {
+		if _, ok := textvalue.ParseBool(text); ok {
 			return boolean
 		}
 		if wanted&numeric != 0 {
@@ -147,7 +147,7 @@ func (c *Column) classify(text []byte, form convert.Form, wanted kinds) kinds {
 			}
 		}
 	}
-	if form == convert.Typed {
+	if form == textvalue.Typed {
 		return 0
 	}
 	return c.times.add(text, wanted)
@@ -160,7 +160,7 @@ type Type struct {
 	Marker  string // the text that stands for null, or ""
 	// Decimal and Group are the separators in its numbers, or "" if they are written as usual.
 	Decimal, Group string
-	// Irregular indicates that the values are not all spelled like those of the type, see convert.Literal.
+	// Irregular indicates that the values are not all spelled like those of the type, see textvalue.Literal.
 	Irregular bool
 
 	Doubt  string      // why the column is text although it looks like something else, or ""
@@ -191,10 +191,10 @@ func (c *Column) Type(hint Hint) Type {
 		}
 	case 3*c.typed > 2*c.values && c.odd != "":
 		out.Doubt = "values such as " + c.odd + " are unlike the others"
-	case c.forms[convert.Typed]:
+	case c.forms[textvalue.Typed]:
 		out.Doubt = "its values have different types"
 	}
 	out.Marker = c.marker
-	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[convert.Typed]
+	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[textvalue.Typed]
 	return out
 }

@@ -63,7 +63,7 @@ func TestTypeOfColumn(t *testing.T) {
 		var column Column
 		if c.values != "" {
 			for _, v := range strings.Split(c.values, "|") {
-				column.Add([]byte(v), convert.Untyped)
+				column.Add([]byte(v), textvalue.Untyped)
 			}
 		}
 		got := column.Type(NoHint)
@@ -92,7 +92,7 @@ func TestTypeOfColumn(t *testing.T) {
 func TestMarkedTextsAreNoNumbers(t *testing.T) {
 	t.Parallel()
 	var column Column
-	column.Add([]byte("12"), convert.Text)
+	column.Add([]byte("12"), textvalue.Text)
 	if got := column.Type(NoHint); got.Kind != record.String {
 		t.Errorf("%v", got)
 	}

@@ -37,7 +37,7 @@ type Target struct {
 	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
 	NumberDigits int
 	// Strictness is that of the source.
-	Strictness convert.Strictness
+	Strictness textvalue.Strictness
 }
 
 // Verbatim is a set of values.
@@ -53,7 +53,7 @@ const (
 // Declaration says how to read a table.
 type Declaration struct {
 	Columns []record.Column
-	Formats []*conf.Node // the entries of convert.ColumnFormatsOption
+	Formats []*conf.Node // the entries of textvalue.ColumnFormatsOption
 	Notes   []string     // in whole sentences
 	// Undecided indicates that more values might give a type to a column that is text.
 	Undecided bool
@@ -66,11 +66,11 @@ type Declaration struct {
 // AddFormats writes the formats into the block of a source. Those that the block has take precedence.
 func (d Declaration) AddFormats(block *conf.Node) {
 	list := &conf.Node{Kind: conf.List, Items: slices.Clone(d.Formats)}
-	if given := block.Get(convert.ColumnFormatsOption.Key); given != nil {
+	if given := block.Get(textvalue.ColumnFormatsOption.Key); given != nil {
 		list.Items = append(list.Items, given.Value.Items...)
 	}
 	if len(list.Items) > 0 {
-		block.Put(convert.ColumnFormatsOption.Key, list)
+		block.Put(textvalue.ColumnFormatsOption.Key, list)
 	}
 }
 
@@ -145,7 +145,7 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 	for _, name := range []string{path, flat} {
 		if t, chosen := d.Types[name]; chosen {
 			d.used[name], d.Unproven = true, d.Unproven || t.Kind != record.String
-			return d.read(path, guess, t, convert.Lenient)
+			return d.read(path, guess, t, textvalue.Lenient)
 		}
 	}
 	switch {
@@ -155,17 +155,17 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		if guess.Kind == record.TimestampTZ && old.Type.Kind == record.Timestamp && v.times.offsets {
 			d.share(path, "The table has no time zone in %s, so times with an offset are converted to that of the connection, by default UTC.")
 		}
-		return d.read(path, guess, d.adopt(v, guess, old.Type), convert.Exact)
+		return d.read(path, guess, d.adopt(v, guess, old.Type), textvalue.Exact)
 	case d.Verbatim == VerbatimAll && (guess.Kind == record.String || guess.Pattern+guess.Decimal+guess.Marker == "") && !v.given.converts():
-		guess = Type{Type: stringType, Irregular: !v.forms[convert.Untyped]}
-	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{convert.Text: true} && !v.given.converts():
+		guess = Type{Type: stringType, Irregular: !v.forms[textvalue.Untyped]}
+	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{textvalue.Text: true} && !v.given.converts():
 		guess = Type{Type: stringType}
 	case d.continuesDecimal(v, guess, path):
-		return d.read(path, guess, d.continueDecimal(v, guess, path), convert.Exact)
+		return d.read(path, guess, d.continueDecimal(v, guess, path), textvalue.Exact)
 	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
 		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
 		d.Respelled = true
-		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), convert.Exact)
+		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), textvalue.Exact)
 	case d.Holds != nil && !d.Holds(guess.Type):
 		guess.Type, guess.Likely, guess.Doubt = stringType, guess.Kind, "the target would change values of type "+guess.Text()
 	case guess.Kind == record.TimestampTZ && v.times.offsets:
@@ -176,9 +176,9 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 	d.noteDoubt(path, guess)
 	guess.Type = d.fitted(v, flat, guess.Type)
 	if guess.Irregular {
-		return d.read(path, guess, guess.Type, convert.Exact)
+		return d.read(path, guess, guess.Type, textvalue.Exact)
 	}
-	return d.read(path, guess, guess.Type, convert.Literal)
+	return d.read(path, guess, guess.Type, textvalue.Literal)
 }
 
 // continuesDecimal reports whether the values are numbers that a decimal holds, and the files of the target have the column as one.
@@ -240,7 +240,7 @@ func (d *declarer) declareNested(v *value, path, flat string, old *record.Column
 	default:
 		d.noteDoubt(path, Type{Doubt: cmp.Or(v.opaque, "its JSON values have no common structure")})
 	}
-	return d.read(path, Type{}, stringType, convert.Exact)
+	return d.read(path, Type{}, stringType, textvalue.Exact)
 }
 
 // adopt returns the type in which to read a column that the target has as stored.
@@ -267,29 +267,29 @@ func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 }
 
 // read records the format with which a column is read as type t, at most as strictly as limit, and returns t.
-func (d *declarer) read(path string, guess Type, t record.Type, limit convert.Strictness) record.Type {
+func (d *declarer) read(path string, guess Type, t record.Type, limit textvalue.Strictness) record.Type {
 	entry := &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("column", path)}}
 	set := func(key, value string) { entry.Fields = append(entry.Fields, conf.Entry(key, value)) }
 	switch {
 	case t.Kind == record.String:
-		guess.Marker, limit = "", max(limit, convert.Exact)
+		guess.Marker, limit = "", max(limit, textvalue.Exact)
 	case guess.Remedy != "":
 		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s, or use --type COLUMN=string with --evolve", path, t.Text(), guess.Doubt, guess.Remedy))
 	case guess.Pattern != "" && t.Kind == guess.Kind:
 		set(patternKey(t.Kind), guess.Pattern)
 	case guess.Decimal != "" && t.Kind.Numeric():
-		set(convert.DecimalSeparatorOption.Key, guess.Decimal)
-		set(convert.ThousandsSeparatorOption.Key, guess.Group)
+		set(textvalue.DecimalSeparatorOption.Key, guess.Decimal)
+		set(textvalue.ThousandsSeparatorOption.Key, guess.Group)
 		if guess.Decimal != "," || !d.semicolons || t.Kind.Integer() {
 			d.share(path, "Numbers are read like 1"+guess.Group+"234"+guess.Decimal+"5 in %s. To keep the text, use --type COLUMN=string.")
 		}
 	}
 	if guess.Marker != "" {
-		set(convert.ColumnNullKey, guess.Marker)
+		set(textvalue.ColumnNullKey, guess.Marker)
 		d.share(path, strconv.Quote(guess.Marker)+" is read as null in %s. To keep it, use --type COLUMN=string.")
 	}
 	if limit < d.Strictness {
-		set(convert.StrictnessOption.Key, limit.String())
+		set(textvalue.StrictnessOption.Key, limit.String())
 	}
 	if len(entry.Fields) > 1 {
 		d.Formats = append(d.Formats, entry)

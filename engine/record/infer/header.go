@@ -124,7 +124,7 @@ func isHeader(row []string, below [][]string) bool {
 // isValue reports whether a text is a number, a date or a truth value.
 func isValue(text string) bool {
 	var c Column
-	c.Add([]byte(text), convert.Untyped)
+	c.Add([]byte(text), textvalue.Untyped)
 	return c.typed > 0 || c.coded
 }
 

@@ -45,7 +45,7 @@ type numberStyle struct {
 	separated                string // one with a separator, or ""
 }
 
-func (s *numberStyle) add(n convert.Numeral, usual, written []byte) {
+func (s *numberStyle) add(n textvalue.Numeral, usual, written []byte) {
 	s.digits, s.exponent = max(s.digits, n.Digits), s.exponent || n.Exponent
 	var shift int64
 	if n.Exponent {
@@ -67,10 +67,10 @@ func (s *numberStyle) add(n convert.Numeral, usual, written []byte) {
 	if n.Digits+n.Places <= 15 && !n.Exponent {
 		return
 	}
-	if _, ok := convert.ParseInt(usual); !ok {
+	if _, ok := textvalue.ParseInt(usual); !ok {
 		s.beyondBigInt = true
 	}
-	if s.beyondDouble == "" && !convert.FitsFloat(usual, 64) {
+	if s.beyondDouble == "" && !textvalue.FitsFloat(usual, 64) {
 		s.beyondDouble = excerpt(written)
 	}
 }
@@ -81,15 +81,15 @@ func (s *numberStyle) exceeds(t record.Type) bool {
 }
 
 // addNumber returns the notations in which a text is a number.
-func (c *Column) addNumber(text []byte, form convert.Form, wanted kinds) (found kinds) {
+func (c *Column) addNumber(text []byte, form textvalue.Form, wanted kinds) (found kinds) {
 	usual := text
-	if given := c.given != nil && c.given.options.SeparatorsGiven; given || form == convert.Typed {
-		if wanted = number; form != convert.Typed && c.given.number != nil {
+	if given := c.given != nil && c.given.options.SeparatorsGiven; given || form == textvalue.Typed {
+		if wanted = number; form != textvalue.Typed && c.given.number != nil {
 			usual = c.given.number(text)
 		}
 	}
-	n, plain := convert.ScanNumeral(usual)
-	if plain || form == convert.Typed {
+	n, plain := textvalue.ScanNumeral(usual)
+	if plain || form == textvalue.Typed {
 		c.numbers[0].add(n, usual, text)
 		found = number
 	}
@@ -106,10 +106,10 @@ func (c *Column) addNumber(text []byte, form convert.Form, wanted kinds) (found 
 		case bytes.Count(text, []byte(".")) == 3 && bytes.IndexByte(text, ',') < 0: // an IP address
 		default:
 			if s.canonical == nil {
-				s.canonical = convert.NumberReader(notations[i][0], notations[i][1])
+				s.canonical = textvalue.NumberReader(notations[i][0], notations[i][1])
 			}
 			usual := s.canonical(text)
-			if n, ok := convert.ScanNumeral(usual); ok {
+			if n, ok := textvalue.ScanNumeral(usual); ok {
 				s.add(n, usual, text)
 				found |= kind
 			}
@@ -137,7 +137,7 @@ func (c *Column) numberType(hint Hint) Type {
 	case notations[i][1] == " " && s.places == 0:
 		return ambiguous(s.separated+" may be a phone number", `set thousands_separator = " "`)
 	}
-	out := s.typeOf(c.forms[convert.Typed])
+	out := s.typeOf(c.forms[textvalue.Typed])
 	if i > 0 {
 		out.Decimal, out.Group = notations[i][0], notations[i][1]
 	}

@@ -69,24 +69,24 @@ func (s *timeStyle) add(text []byte, wanted kinds) (found kinds) {
 	if len(text) < len("10:30") || text[0]-'0' > 9 || !slices.ContainsFunc(text, func(c byte) bool { return c-'0' > 9 }) {
 		return 0
 	}
-	if _, ok := convert.ParseDate(text); ok {
+	if _, ok := textvalue.ParseDate(text); ok {
 		return date
 	}
-	at, ok := convert.ParseDateTime(text)
+	at, ok := textvalue.ParseDateTime(text)
 	if found = moment; !ok {
-		at, ok = convert.ParseInstant(text)
+		at, ok = textvalue.ParseInstant(text)
 		found = instant
 		if rest := bytes.TrimRight(text, "0:"); ok && rest[len(rest)-1]-'0' <= 9 {
 			s.offsets = true
 		}
 	}
 	if !ok {
-		_, ok = convert.ParseTime(text)
-		at, found = convert.Instant{}, clock
+		_, ok = textvalue.ParseTime(text)
+		at, found = textvalue.Instant{}, clock
 	}
 	if ok {
 		_, near := at.UnixNanos()
-		s.nanos, s.remote = s.nanos || convert.HasNanos(text), s.remote || !near
+		s.nanos, s.remote = s.nanos || textvalue.HasNanos(text), s.remote || !near
 		return found
 	}
 	found = 0
@@ -122,7 +122,7 @@ func (s *timeStyle) typeOf(common kinds, example string) Type {
 
 func patternKey(k record.Kind) string {
 	if k == record.Date {
-		return convert.DateFormatOption.Key
+		return textvalue.DateFormatOption.Key
 	}
-	return convert.DateTimeFormatOption.Key
+	return textvalue.DateTimeFormatOption.Key
 }

@@ -42,8 +42,8 @@ type value struct {
 }
 
 // NewTable returns an empty table. given has the formats that the user has named.
-func NewTable(given convert.Options) *Table {
-	given.Strictness = convert.Exact
+func NewTable(given textvalue.Options) *Table {
+	given.Strictness = textvalue.Exact
 	return &Table{root: value{Column: Column{given: formatsOf(given)}}}
 }
 
@@ -112,18 +112,18 @@ func (t *Table) addJSON(v *value, raw []byte, depth int) {
 	case raw[0] == '"':
 		text := raw[1 : len(raw)-1]
 		if v.excluded != anyKind && bytes.IndexByte(text, '\\') >= 0 {
-			text, _ = convert.UnescapeJSON(nil, text) // the reader reports an error
+			text, _ = textvalue.UnescapeJSON(nil, text) // the reader reports an error
 		}
-		v.Add(text, convert.Text)
+		v.Add(text, textvalue.Text)
 	case raw[0] != '{' && raw[0] != '[':
-		v.Add(raw, convert.Typed)
+		v.Add(raw, textvalue.Typed)
 	case depth > maxDepth:
 		t.keepAsText(v, fmt.Sprintf("it is nested deeper than %d levels", maxDepth))
 	case raw[0] == '[':
 		if v.element == nil {
 			v.element = &value{Column: Column{given: v.given}}
 		}
-		_ = convert.JSONElements(raw, func(element []byte) error { // raw is valid
+		_ = textvalue.JSONElements(raw, func(element []byte) error { // raw is valid
 			t.addJSON(v.element, element, depth+1)
 			return nil
 		})
@@ -134,8 +134,8 @@ func (t *Table) addJSON(v *value, raw []byte, depth int) {
 
 func (t *Table) addObject(v *value, raw []byte, depth int) {
 	v.objects = true
-	next := 0                                                         // most objects have their members in the same order
-	_, _ = convert.JSONMembers(raw, 0, func(name, raw []byte) error { // the reader reports an invalid name
+	next := 0                                                           // most objects have their members in the same order
+	_, _ = textvalue.JSONMembers(raw, 0, func(name, raw []byte) error { // the reader reports an invalid name
 		if next >= len(v.members) || v.members[next].name != string(name) {
 			if next = t.member(v, name); depth > 0 && (next >= maxMembers || len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
 				t.keepAsText(v, "its field names are not valid column names")

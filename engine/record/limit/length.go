@@ -30,6 +30,6 @@ func Length(t record.Type) func(arrow.Array, int) int {
 			return int(to - from)
 		}
 	}
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	return func(col arrow.Array, row int) int { return len(print(nil, col, row)) }
 }

@@ -84,7 +84,7 @@ func (b Bound) round(text string, number float64, scale int) *big.Int {
 func temporal(t record.Type, b Bound) (Check, error) {
 	builder := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
 	defer builder.Release()
-	if err := convert.Appender(t, convert.Options{})(builder, []byte(b.Text)); err != nil {
+	if err := textvalue.Appender(t, textvalue.Options{})(builder, []byte(b.Text)); err != nil {
 		return nil, err
 	}
 	one := builder.NewArray()

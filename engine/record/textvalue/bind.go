@@ -1,4 +1,4 @@
-package convert
+package textvalue
 
 import (
 	"github.com/apache/arrow-go/v18/arrow"

@@ -1,4 +1,4 @@
-package convert
+package textvalue
 
 import (
 	"encoding/binary"

@@ -1,6 +1,6 @@
-// Package convert converts values of every record.Type to text and back, for text formats and everything else that
+// Package textvalue converts values of every record.Type to text and back, for text formats and everything else that
 // has values as text: generated rows, assertions, messages and catalogs.
-package convert
+package textvalue
 
 import (
 	"fmt"

@@ -86,9 +86,9 @@ func Highest(ctx context.Context, blobs storage.Store) (attempt, checkpoint int6
 func Recover(ctx context.Context, jobs *state.Jobs, blobs storage.Store, incarnation, backup string, log *slog.Logger) error {
 	attempt, checkpoint, err := Highest(ctx, blobs)
 	if err == nil {
-		fault.Point("restored.before")
+		failpoint.Point("restored.before")
 		err = jobs.AfterRestore(ctx, state.RestoredState{Incarnation: incarnation, From: backup, Attempt: attempt, Checkpoint: checkpoint})
-		fault.Point("restored.after")
+		failpoint.Point("restored.after")
 	}
 	if err != nil {
 		return fmt.Errorf("recover from backup %s: %w", backup, err)
@@ -171,11 +171,11 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 		}
 		f := a.Take
 		m := state.Manifest{Name: f.Name, Size: f.Size, Checksum: f.Sum, Inline: f.Bytes}
-		fault.Point("adopt.before")
+		failpoint.Point("adopt.before")
 		if err := jobs.AdoptCheckpoint(ctx, state.Checkpoint{Key: f.Key(), Kind: f.Kind, RunID: f.RunID, Attempt: f.Attempt, Manifest: m}); err != nil {
 			return err
 		}
-		fault.Point("adopt.after")
+		failpoint.Point("adopt.after")
 		log.Info("restoring from a checkpoint that is newer than the backup", "job", job.ID, "pipeline", pipeline, "checkpoint", f.Checkpoint)
 	}
 	for pipeline, all := range ofPipeline {

@@ -146,7 +146,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 					c.warn(d)
 				case Send:
 					c.Tasks.Barrier(d.Barrier)
-					fault.Point("barrier.sent")
+					failpoint.Point("barrier.sent")
 				case Complete:
 					c.lastReason = ""
 					c.Tasks.Complete(d.Checkpoint)
@@ -177,9 +177,9 @@ func tickEvery(cfg Config) time.Duration {
 func (c *Coordinator) act(ctx context.Context, d Decision) {
 	switch d := d.(type) {
 	case Allocate:
-		fault.Point("checkpoint.begin.before")
+		failpoint.Point("checkpoint.begin.before")
 		id, err := c.Rows.Begin(ctx, d.Kind, d.Acknowledged)
-		fault.Point("checkpoint.begin.after")
+		failpoint.Point("checkpoint.begin.after")
 		if err != nil {
 			c.Tell(Failed{Err: fmt.Errorf("begin a %s: %w", d.Kind, err), Try: d.Try})
 			return
@@ -200,9 +200,9 @@ func (c *Coordinator) act(ctx context.Context, d Decision) {
 		ref := c.refs[d.Checkpoint]
 		delete(c.refs, d.Checkpoint)
 		c.storedMu.Unlock()
-		fault.Point("row.complete.before")
+		failpoint.Point("row.complete.before")
 		err := c.Rows.Complete(ctx, d.Checkpoint, ref)
-		fault.Point("row.complete.after")
+		failpoint.Point("row.complete.after")
 		if err != nil {
 			c.Tell(Failed{Checkpoint: d.Checkpoint, Err: fmt.Errorf("record checkpoint %d: %w", d.Checkpoint, err)})
 			return
@@ -235,9 +235,9 @@ func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
 		return Ref{}, err
 	}
 	name := ManifestName(m)
-	fault.Point("manifest.put.before")
+	failpoint.Point("manifest.put.before")
 	_, err = c.Blobs.Put(ctx, name, bytes.NewReader(data))
-	fault.Point("manifest.put.after")
+	failpoint.Point("manifest.put.after")
 	if err != nil {
 		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
 			err = fmt.Errorf("%w: %w", cause, err)
@@ -279,7 +279,7 @@ func (c *Coordinator) commit(ctx context.Context) {
 		err := c.tryCommit(ctx, d)
 		switch {
 		case err == nil:
-			fault.Point("commit.acknowledged")
+			failpoint.Point("commit.acknowledged")
 			c.Tasks.Committed(d.Checkpoint) // first, because the event may end the pipeline
 			c.Tell(Committed{d.Checkpoint})
 			c.mu.Lock()
@@ -321,9 +321,9 @@ func (c *Coordinator) tryCommit(ctx context.Context, d *CommitAll) error {
 		c.Log.Warn("commit is slow; later checkpoints are committed after it", "checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", commitsWithin)
 	})
 	defer slow.Stop()
-	fault.Point("commit.before")
+	failpoint.Point("commit.before")
 	err := c.Tasks.Commit(ctx, d.Commits)
-	fault.Point("commit.after")
+	failpoint.Point("commit.after")
 	if err == nil && d.Acknowledge && c.settled.Load() != d.Checkpoint {
 		err = c.Rows.Acknowledge(ctx, d.Checkpoint)
 	}

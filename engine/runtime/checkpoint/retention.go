@@ -63,9 +63,9 @@ func (k Retention) DiscardUnrecorded(ctx context.Context, jobID string, pipeline
 // DropAll deletes all checkpoints of a job that has ended with one of the given statuses. They are aborted
 // first, so that a restart in the meantime does not use one whose manifest is deleted.
 func (k Retention) DropAll(ctx context.Context, jobID string, ended ...state.Status) {
-	fault.Point("checkpoints.giveup.before")
+	failpoint.Point("checkpoints.giveup.before")
 	err := k.Jobs.DiscardCheckpoints(ctx, jobID, ended...)
-	fault.Point("checkpoints.giveup.after")
+	failpoint.Point("checkpoints.giveup.after")
 	if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrNotFound) {
 		return // it was restarted or deleted
 	}
@@ -114,14 +114,14 @@ func (k Retention) drop(ctx context.Context, jobID string, pipeline int64, cs []
 			names = append(names, manifestOf(c))
 		}
 		k.Jobs.Dropping(batch)
-		fault.Point("checkpoints.drop.before")
+		failpoint.Point("checkpoints.drop.before")
 		if err := k.deleteBlobs(ctx, names); err != nil {
 			if ctx.Err() == nil {
 				k.Log.Warn("cannot delete old manifests; retrying later", "job", jobID, "pipeline", pipeline, "manifests", len(cs), "error", err)
 			}
 			return
 		}
-		fault.Point("checkpoints.drop.between") // manifests are deleted, their rows are not
+		failpoint.Point("checkpoints.drop.between") // manifests are deleted, their rows are not
 		err := k.Jobs.DeleteCheckpoints(ctx, jobID, pipeline, completed)
 		if err == nil {
 			if err := k.dropStateBlobs(ctx, jobID, pipeline, objects); err != nil {
@@ -135,7 +135,7 @@ func (k Retention) drop(ctx context.Context, jobID string, pipeline int64, cs []
 		if err != nil && ctx.Err() == nil {
 			k.Log.Warn("cannot delete rows of old checkpoints; retrying later", "job", jobID, "pipeline", pipeline, "error", err)
 		}
-		fault.Point("checkpoints.drop.after")
+		failpoint.Point("checkpoints.drop.after")
 	}
 }
 

@@ -45,14 +45,14 @@ func (r attemptRows) Complete(ctx context.Context, id int64, ref Ref) error {
 }
 
 func (r attemptRows) Abort(ctx context.Context, id int64, reason string) error {
-	fault.Point("abort.before")
-	defer fault.Point("abort.after")
+	failpoint.Point("abort.before")
+	defer failpoint.Point("abort.after")
 	return r.jobs.AbortCheckpoint(ctx, r.key(id), reason)
 }
 
 func (r attemptRows) Acknowledge(ctx context.Context, id int64) error {
-	fault.Point("acknowledge.before")
-	defer fault.Point("acknowledge.after")
+	failpoint.Point("acknowledge.before")
+	defer failpoint.Point("acknowledge.after")
 	return r.jobs.AcknowledgeCommits(ctx, r.key(id))
 }
 

@@ -87,16 +87,16 @@ func (l *leadership) carryOut(ctx context.Context, a Action) error {
 	var err error
 	switch a := a.(type) {
 	case Move:
-		fault.Point("job.move.before")
+		failpoint.Point("job.move.before")
 		_, err = l.jobs.Move(ctx, a.JobID, a.Move)
-		fault.Point("job.move.after")
+		failpoint.Point("job.move.after")
 	case Begin:
 		var text []byte
 		if text, err = json.Marshal(a.Placement); err == nil {
 			var row state.Pipeline
-			fault.Point("pipeline.place.before")
+			failpoint.Point("pipeline.place.before")
 			row, err = l.jobs.PlaceAttempt(ctx, a.JobID, int64(a.Pipeline), a.After, string(text), a.Within)
-			fault.Point("pipeline.place.after")
+			failpoint.Point("pipeline.place.after")
 			l.mu.Lock()
 			l.inDoubt.note(a, err, l.now())
 			l.mu.Unlock()
@@ -105,9 +105,9 @@ func (l *leadership) carryOut(ctx context.Context, a Action) error {
 			}
 		}
 	case Save:
-		fault.Point("pipeline.save.before")
+		failpoint.Point("pipeline.save.before")
 		_, err = l.jobs.SavePipeline(ctx, a.Pipeline, a.failures()...)
-		fault.Point("pipeline.save.after")
+		failpoint.Point("pipeline.save.after")
 		switch {
 		case err != nil:
 		case a.Failure == state.ReasonMoved:
@@ -146,9 +146,9 @@ func (l *leadership) end(ctx context.Context, e End) error {
 	if e.Status == state.Failed {
 		e.Error += l.published(ctx, e.JobID)
 	}
-	fault.Point("job.finish.before")
+	failpoint.Point("job.finish.before")
 	_, err = l.jobs.FinishJob(ctx, e.JobID, e.Status, e.Error, string(metrics))
-	fault.Point("job.finish.after")
+	failpoint.Point("job.finish.after")
 	if e.Forced && errors.Is(err, state.ErrUnacknowledged) {
 		l.cluster.Log.Warn("cancel forced; uncommitted work remains", "job", e.JobID, "error", err)
 		_, err = l.jobs.Move(ctx, e.JobID, forced(err))

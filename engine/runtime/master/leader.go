@@ -77,9 +77,9 @@ var ErrNotMaster = errors.New("this node is not the master")
 // Run takes the next epoch and runs the control loop until ctx ends. The caller ends ctx when the node is no
 // longer the Raft leader; before that, a deposed master notices by its refused writes.
 func (c *Cluster) Run(ctx context.Context) error {
-	fault.Point("epoch.before")
+	failpoint.Point("epoch.before")
 	epoch, err := c.Jobs.TakeEpoch(ctx, c.Node)
-	fault.Point("epoch.after")
+	failpoint.Point("epoch.after")
 	if err != nil {
 		return fmt.Errorf("take over as master: %w", err)
 	}

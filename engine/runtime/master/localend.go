@@ -78,7 +78,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 			return out, err
 		}
 	}
-	fault.Point("job.finish.before")
+	failpoint.Point("job.finish.before")
 	if out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics)); err != nil {
 		return out, err
 	}

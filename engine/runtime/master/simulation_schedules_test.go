@@ -29,7 +29,7 @@ func (n *simNode) date() time.Time {
 	return simMidnight.Add(60 * (n.w.now + time.Duration(n.index-1)*700*time.Millisecond))
 }
 
-// keepSchedule does what saved.Service.step does.
+// keepSchedule does what savedjob.Service.step does.
 func (r *simLeadership) keepSchedule() {
 	w, s := r.n.w, r.n.w.schedule
 	if s.busy[r] {

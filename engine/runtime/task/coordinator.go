@@ -47,7 +47,7 @@ type CoordinatorConfig struct {
 	// StoreTables stores the states of the source's tables; nil: nobody does.
 	StoreTables func(context.Context, plugin.TableReport) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
-	Delivered *delivered.List
+	Delivered *incremental.List
 }
 
 // SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
@@ -172,7 +172,7 @@ func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
 // Ack takes a subtask's answer to a barrier. Rejected rows are checked first, so that nothing beyond their
 // limit is committed.
 func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
-	fault.Point("ack.received")
+	failpoint.Point("ack.received")
 	pc.mu.Lock()
 	pc.answers[a.Subtask] = a.Counters
 	sum := maps.Clone(pc.cfg.Manifest.Counters)
@@ -224,9 +224,9 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	pc.removeNotes(ctx)
 	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {
-		fault.Point("delivered.before")
+		failpoint.Point("delivered.before")
 		err = pc.cfg.Delivered.Finish(ctx)
-		fault.Point("delivered.after")
+		failpoint.Point("delivered.after")
 	}
 	return kind, err
 }

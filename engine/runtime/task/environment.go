@@ -43,7 +43,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		cfg.Interval = e.Interval
 	}
 	if cfg.Pipeline.Source != nil && cfg.Pipeline.Source.Source.Traits().OnlyNew {
-		cfg.Delivered = &delivered.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
+		cfg.Delivered = &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
 	}
 	if !restore {
 		return cfg, nil

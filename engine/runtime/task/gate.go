@@ -18,8 +18,8 @@ const gatePoll = 20 * time.Millisecond
 // a read limit can have a gate, because barriers must be able to overtake the batch.
 func (c *Subtask) admit(ctx context.Context, b *record.Batch) error {
 	for c.batch != nil {
-		row, gated := fault.Gate(c.cfg.Env.JobName)
-		if gated && row == fault.Released {
+		row, gated := failpoint.Gate(c.cfg.Env.JobName)
+		if gated && row == failpoint.Released {
 			return nil
 		}
 		if !gated || !reaches(b, row) {

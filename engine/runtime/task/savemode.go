@@ -90,9 +90,9 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 				names[i] = s.Tables[g.Tables[index]].Table
 			}
 			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
-				fault.Point("savemode.before")
+				failpoint.Point("savemode.before")
 				err := prepareTables(ctx, s, g, task, tables, allowed)
-				fault.Point("savemode.after")
+				failpoint.Point("savemode.after")
 				return err
 			})
 			if err != nil {

@@ -44,9 +44,9 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", sinks[key.sink].Action, err)
 		}
-		fault.Point("recover.before")
+		failpoint.Point("recover.before")
 		err = c.Recover(ctx, states)
-		fault.Point("recover.after")
+		failpoint.Point("recover.after")
 		if err != nil {
 			return pc.atSink(fmt.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", sinks[key.sink].Action, m.Checkpoint, err), key.sink)
 		}

@@ -150,7 +150,7 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 	commits, stateBlobs := r.unstored, r.subtask.cfg.StateBlobs
 	for _, g := range r.groups {
 		prepared, err := g.writer.Prepare(ctx, b)
-		fault.Point("writer.prepared")
+		failpoint.Point("writer.prepared")
 		if err != nil {
 			return r.wrap(g, err)
 		}

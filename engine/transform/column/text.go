@@ -14,7 +14,7 @@ func Text(t record.Type) func(col arrow.Array, row int) string {
 	if t.Kind == record.String {
 		return func(col arrow.Array, row int) string { return col.(*array.String).Value(row) }
 	}
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	var buf []byte
 	return func(col arrow.Array, row int) string {
 		buf = print(buf[:0], col, row)

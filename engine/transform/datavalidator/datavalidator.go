@@ -102,8 +102,8 @@ func (t *transform) Close() error { return nil }
 func appendRow(dst []byte, b *record.Batch, row int) []byte {
 	for i, c := range b.Schema.Columns {
 		dst = append(dst, "{,"[min(i, 1)])
-		dst = append(convert.AppendJSONString(dst, c.Name), ':')
-		dst = convert.AppendJSON(dst, c.Type, b.Data.Column(i), row)
+		dst = append(textvalue.AppendJSONString(dst, c.Name), ':')
+		dst = textvalue.AppendJSON(dst, c.Type, b.Data.Column(i), row)
 	}
 	return append(dst, '}')
 }

@@ -84,8 +84,8 @@ func (r *router) Route(_ context.Context, task plugin.Task, in *record.Batch) ([
 func appendErrors(dst []byte, rules []*rule) []byte {
 	for i, r := range rules {
 		dst = append(dst, "[,"[min(i, 1)])
-		dst = convert.AppendJSONString(append(dst, `{"field_name":`...), r.column)
-		dst = convert.AppendJSONString(append(dst, `,"error_message":`...), r.text)
+		dst = textvalue.AppendJSONString(append(dst, `{"field_name":`...), r.column)
+		dst = textvalue.AppendJSONString(append(dst, `,"error_message":`...), r.text)
 		dst = append(dst, '}')
 	}
 	return append(dst, ']')

@@ -37,7 +37,7 @@ var jsonFunctions = []builtin{
 				r.null = true
 				return nil
 			}
-			r.out.data, err = convert.JSONScalar(r.out.data, doc, record.Of(record.String))
+			r.out.data, err = textvalue.JSONScalar(r.out.data, doc, record.Of(record.String))
 			return err
 		})
 	}},

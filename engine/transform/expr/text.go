@@ -35,7 +35,7 @@ func appendText(dst []byte, v *vec, i int) []byte {
 		return appendClock(append(appendDate(dst, t), ' '), t)
 	}
 	if v.arr != nil {
-		return convert.AppendJSON(dst, v.typ, v.arr, k)
+		return textvalue.AppendJSON(dst, v.typ, v.arr, k)
 	}
 	return strconv.AppendInt(dst, v.i[k], 10)
 }

@@ -86,7 +86,7 @@ func (v *vec) boxed(i int) any {
 	case famBool:
 		return v.b[k]
 	}
-	return string(convert.AppendJSON(nil, v.typ, v.arr, k))
+	return string(textvalue.AppendJSON(nil, v.typ, v.arr, k))
 }
 
 // unbox stores the result of a UDF. It appends texts, as runRows requires.

@@ -36,11 +36,11 @@ func (d *document) load(data arrow.RecordBatch, row int) {
 		s := col.(*array.Struct)
 		for i, f := range d.typ.Fields {
 			d.buf = append(d.buf, "[,"[min(i, 1)])
-			d.buf = convert.AppendJSON(d.buf, f.Type, s.Field(i), row)
+			d.buf = textvalue.AppendJSON(d.buf, f.Type, s.Field(i), row)
 		}
 		d.buf = append(d.buf, ']')
 	default:
-		d.buf = convert.AppendJSON(d.buf, d.typ, col, row)
+		d.buf = textvalue.AppendJSON(d.buf, d.typ, col, row)
 	}
 	if d.text = d.buf; d.text == nil {
 		d.text = []byte{}

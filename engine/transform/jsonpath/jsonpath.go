@@ -67,7 +67,7 @@ type target struct {
 	doc     *document
 	path    *jsonpath.Path
 	dest    record.Type
-	append  convert.Append
+	append  textvalue.Append
 	missing string // fail, skip or skipRow
 }
 
@@ -113,7 +113,7 @@ func newTarget(input *record.Schema, c *option.Values, rowWay string, docs map[i
 	if p.dest, err = record.ParseType(c.String("dest_type")); err != nil {
 		return nil, c.Problem("dest_type", "a type", "%v", err)
 	}
-	p.append = convert.JSONAppender(p.dest, convert.Options{})
+	p.append = textvalue.JSONAppender(p.dest, textvalue.Options{})
 	if p.missing == "" {
 		if p.missing = fail; rowWay == skip {
 			p.missing = skipRow

@@ -48,12 +48,12 @@ func elements(text string, n int) ([][]byte, error) {
 // parseArray returns the elements of the array at text[i] and the index after it, or 0 if there is none. It also takes what
 // models write instead of JSON: Python's quotes and words, and a comma after the last element.
 func parseArray(text []byte, i int) (list [][]byte, end int) {
-	for i = convert.SkipSpace(text, i+1); i < len(text) && text[i] != ']'; i = convert.SkipSpace(text, i) {
+	for i = textvalue.SkipSpace(text, i+1); i < len(text) && text[i] != ']'; i = textvalue.SkipSpace(text, i) {
 		value, next := parseElement(text, i)
 		if next == 0 {
 			return nil, 0
 		}
-		list, i = append(list, value), convert.SkipSpace(text, next)
+		list, i = append(list, value), textvalue.SkipSpace(text, next)
 		switch {
 		case i < len(text) && text[i] == ',':
 			i++
@@ -71,7 +71,7 @@ func parseArray(text []byte, i int) (list [][]byte, end int) {
 var bare = regexp.MustCompile(`(?i)^(?:true|false|yes|no|none|null|[-+]?[\d.][\d._]*)\s*[,\]]`)
 
 func parseElement(text []byte, i int) (value []byte, next int) {
-	if end, err := convert.ScanJSON(text, i); err == nil {
+	if end, err := textvalue.ScanJSON(text, i); err == nil {
 		return text[i:end], end
 	}
 	if text[i] == '\'' {
@@ -85,7 +85,7 @@ func parseElement(text []byte, i int) (value []byte, next int) {
 	if w := strings.ToLower(string(word)); w == "none" || w == "null" {
 		return []byte("null"), i + len(word)
 	}
-	return convert.AppendJSONString(nil, string(word)), i + len(word)
+	return textvalue.AppendJSONString(nil, string(word)), i + len(word)
 }
 
 // parseQuoted reads a string in single quotes.
@@ -130,7 +130,7 @@ func spelled(value []byte, t record.Type) []byte {
 	}
 	text := string(value)
 	if value[0] == '"' {
-		plain, err := convert.UnescapeJSON(nil, value[1:len(value)-1])
+		plain, err := textvalue.UnescapeJSON(nil, value[1:len(value)-1])
 		if err != nil {
 			return value
 		}
@@ -149,10 +149,10 @@ func spelled(value []byte, t record.Type) []byte {
 		text = groups.Replace(text)
 	}
 	number := []byte(strings.TrimSuffix(strings.TrimPrefix(text, "+"), "."))
-	if end, err := convert.ScanJSON(number, 0); err == nil && end == len(number) {
+	if end, err := textvalue.ScanJSON(number, 0); err == nil && end == len(number) {
 		return number
 	}
-	return convert.AppendJSONString(nil, string(number))
+	return textvalue.AppendJSONString(nil, string(number))
 }
 
 // single returns the only element of an array or object, such as {"answer": 3}, and any other value as it is.

@@ -106,7 +106,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	}
 	b := array.NewBuilder(memory.DefaultAllocator, t.output.Type.Arrow())
 	defer b.Release()
-	read := convert.JSONAppender(t.output.Type, convert.Options{})
+	read := textvalue.JSONAppender(t.output.Type, textvalue.Options{})
 	for i, answer := range answers {
 		if answer == nil {
 			b.AppendNull()
@@ -146,8 +146,8 @@ func (t *transform) rows(in *record.Batch, from, to int) []byte {
 				out = append(out, ',')
 			}
 			c := t.input.Columns[place]
-			out = append(convert.AppendJSONString(out, c.Name), ':')
-			out = convert.AppendJSON(out, c.Type, in.Data.Column(place), row)
+			out = append(textvalue.AppendJSONString(out, c.Name), ':')
+			out = textvalue.AppendJSON(out, c.Type, in.Data.Column(place), row)
 		}
 		out = append(out, '}')
 	}

@@ -55,7 +55,7 @@ type transform struct {
 	layout *column.Layout
 	field  int
 	text   func(arrow.Array, int) string
-	parse  convert.Append // nil for STRING
+	parse  textvalue.Append // nil for STRING
 	// replace appends text with the replacements.
 	replace func(dst []byte, text string) ([]byte, error)
 	literal []byte // if a text does not contain it, the text does not change; nil for regular expressions
@@ -71,7 +71,7 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 	c.Zone = nil
 	t := &transform{schema: input, layout: column.Put(input, c), field: i, text: column.Text(c.Type)}
 	if c.Type.Kind != record.String {
-		t.parse = convert.Appender(c.Type, convert.Options{})
+		t.parse = textvalue.Appender(c.Type, textvalue.Options{})
 	}
 	if opts.Bool("is_regex") {
 		return t, t.regex(opts)

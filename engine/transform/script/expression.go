@@ -96,8 +96,8 @@ func (v *variables) json(data arrow.RecordBatch, row int) []byte {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = append(convert.AppendJSONString(out, c.Name), ':')
-		out = convert.AppendJSON(out, c.Type, data.Column(i), row)
+		out = append(textvalue.AppendJSONString(out, c.Name), ':')
+		out = textvalue.AppendJSON(out, c.Type, data.Column(i), row)
 	}
 	return append(out, '}')
 }

@@ -53,7 +53,7 @@ func getterOf(t record.Type) getter {
 	case record.Row:
 		return row(t)
 	}
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	return func(col arrow.Array, row int) any { return string(print(nil, col, row)) }
 }
 
@@ -77,7 +77,7 @@ func list(element getter) getter {
 }
 
 func mapping(key record.Type, item getter) getter {
-	print := convert.Printer(key, convert.Options{})
+	print := textvalue.Printer(key, textvalue.Options{})
 	return func(col arrow.Array, row int) any {
 		m := col.(*array.Map)
 		from, to := m.ValueOffsets(row)
@@ -113,8 +113,8 @@ var layouts = map[record.Kind]string{
 }
 
 func resultAppender(t record.Type) appendResult {
-	text := convert.Appender(t, convert.Options{Base64: true})
-	tree := convert.JSONAppender(t, convert.Options{})
+	text := textvalue.Appender(t, textvalue.Options{Base64: true})
+	tree := textvalue.JSONAppender(t, textvalue.Options{})
 	layout := layouts[t.Kind]
 	if layout == "" {
 		layout = "2006-01-02T15:04:05.999999999"

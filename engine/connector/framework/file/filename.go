@@ -58,13 +58,13 @@ func parseFileName(opts *option.Values, table *record.Schema) ([]dirStep, error)
 			return nil, unknownColumn(opts, fileName.Key, name, table)
 		}
 		typ := table.Columns[c].Type
-		print := convert.Printer(typ, convert.Options{})
+		print := textvalue.Printer(typ, textvalue.Options{})
 		if dated {
 			p, err := datepattern.Compile(pattern)
 			if err != nil || !typ.Kind.Temporal() || p.NeedsZone() || p.NeedsDate() && typ.Kind == record.Time || p.NeedsTime() && typ.Kind == record.Date {
 				return nil, problem("a pattern for a date or time, such as {day:yyyy-MM}", "%q does not match column %q of type %s", pattern, name, typ)
 			}
-			print = convert.PatternPrinter(typ, p)
+			print = textvalue.PatternPrinter(typ, p)
 		}
 		steps = append(steps, dirStep{column: c, print: print, null: nullName})
 		text = rest

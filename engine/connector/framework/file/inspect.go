@@ -127,7 +127,7 @@ func (l *inspector) chooseEncoding(ctx context.Context) (notes []string, _ error
 
 // sight looks at the files, compares them and reads their values.
 func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
-	given, err := convert.FromSourceOptions(l.opts)
+	given, err := textvalue.FromSourceOptions(l.opts)
 	if err != nil {
 		return nil, err
 	}
@@ -240,7 +240,7 @@ func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 	}
 	block := s.Block.Clone()
 	block.Put("schema", conf.ObjectOf("fields", fields))
-	block.Put(convert.StrictnessOption.Key, convert.Exact.String())
+	block.Put(textvalue.StrictnessOption.Key, textvalue.Exact.String())
 	block.Remove("read_columns")
 	opts, problems := l.spec.Parse(block)
 	if err := problems.Err(); err != nil {
@@ -269,7 +269,7 @@ func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 			texts := b.Data.Column(i).(*array.String)
 			data, offsets := texts.ValueBytes(), texts.ValueOffsets()
 			for row := range texts.Len() {
-				c.Add(data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]], convert.Untyped) // null is empty
+				c.Add(data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]], textvalue.Untyped) // null is empty
 			}
 		}
 	})

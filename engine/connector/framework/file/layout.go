@@ -30,7 +30,7 @@ type layout struct {
 type dirStep struct {
 	text   string
 	column int // index in the batch, or -1 for literal text
-	print  convert.Print
+	print  textvalue.Print
 	null   string // stands for null, or "" for that of Hive
 }
 
@@ -78,7 +78,7 @@ func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
 			l.steps = append(l.steps, dirStep{text: escapeDir(names[n]), column: -1})
 		} else {
 			c := l.columns[n]
-			l.steps = append(l.steps, dirStep{column: c, print: convert.Printer(table.Columns[c].Type, convert.Options{})})
+			l.steps = append(l.steps, dirStep{column: c, print: textvalue.Printer(table.Columns[c].Type, textvalue.Options{})})
 		}
 		rest = tail
 	}

@@ -33,7 +33,7 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 	}
 	book := &input{sys: sys, info: found.files.at(0), relative: relative(root, found.files.at(0).Path)}
 	defaults, _ := spec.Parse(conf.ObjectOf()) // it lacks what a workbook does not need
-	first, err := (excel.Format{}).Recognize(ctx, book, plugin.Probe{Options: defaults, Values: infer.NewTable(convert.Options{})})
+	first, err := (excel.Format{}).Recognize(ctx, book, plugin.Probe{Options: defaults, Values: infer.NewTable(textvalue.Options{})})
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 // inferSheet adds the columns of the block's sheet to a schema, and the options that they need to the block. It returns false for an empty sheet.
 func inferSheet(ctx context.Context, book plugin.File, spec *option.Spec, block, schema *conf.Node) (bool, error) {
 	opts, _ := spec.Parse(block) // it was checked with another name of the sheet
-	given, err := convert.FromSourceOptions(opts)
+	given, err := textvalue.FromSourceOptions(opts)
 	if err != nil {
 		return false, err
 	}

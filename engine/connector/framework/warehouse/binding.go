@@ -50,7 +50,7 @@ func lastPerKey(l Load) error {
 	for i, b := range slices.Backward(l.Rows) {
 		var printers []func([]byte, int) []byte
 		for _, c := range l.Key {
-			printers = append(printers, convert.Bind(b.Schema.Columns[c].Type, convert.Options{}, b.Data.Column(c)))
+			printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
 		}
 		keep := make([]bool, b.Rows())
 		for row := len(keep) - 1; row >= 0; row-- {

@@ -74,7 +74,7 @@ func (p *parser) dataType(depth int) fit.Column {
 }
 
 func (p *parser) nestedType(name string, depth int) fit.Column {
-	if depth > convert.MaxDepth {
+	if depth > textvalue.MaxDepth {
 		p.fail("a type is nested too deeply")
 	}
 	var children []fit.Column

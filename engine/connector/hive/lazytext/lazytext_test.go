@@ -49,7 +49,7 @@ func schemaOf(types ...string) *record.Schema {
 func appendRows(text []byte, b *record.Batch) []byte {
 	for row := range b.Rows() {
 		for i, c := range b.Schema.Columns {
-			text = append(convert.AppendJSON(text, c.Type, b.Data.Column(i), row), ' ')
+			text = append(textvalue.AppendJSON(text, c.Type, b.Data.Column(i), row), ' ')
 		}
 	}
 	return text
@@ -91,7 +91,7 @@ func FuzzAValueIsReadBackOrRejected(f *testing.F) {
 			schema := schemaOf(kind, kind)
 			builder := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
 			for _, column := range builder.Fields() {
-				must(0, convert.JSONAppender(schema.Columns[0].Type, convert.Options{})(column, must(json.Marshal(value))))
+				must(0, textvalue.JSONAppender(schema.Columns[0].Type, textvalue.Options{})(column, must(json.Marshal(value))))
 			}
 			b := record.NewBatch(schema, builder.NewRecordBatch())
 			for i, properties := range dialects {

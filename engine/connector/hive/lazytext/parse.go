@@ -54,8 +54,8 @@ func (d *Dialect) unescape(text []byte) []byte {
 }
 
 // parser returns the parser of a type. A nil text is a missing field, which is null.
-func (d *Dialect) parser(t record.Type, level int) convert.Append {
-	var parse convert.Append
+func (d *Dialect) parser(t record.Type, level int) textvalue.Append {
+	var parse textvalue.Append
 	switch t.Kind {
 	case record.Array:
 		parse = d.arrayParser(t, level)
@@ -79,8 +79,8 @@ func (d *Dialect) isNull(k record.Kind, text []byte) bool {
 	return text == nil || string(text) == d.Null || len(text) == 0 && k != record.String && k != record.Bytes && k < record.Array
 }
 
-func (d *Dialect) scalarParser(t record.Type) convert.Append {
-	parse := convert.Appender(t, convert.Options{})
+func (d *Dialect) scalarParser(t record.Type) textvalue.Append {
+	parse := textvalue.Appender(t, textvalue.Options{})
 	return func(b array.Builder, text []byte) error {
 		switch text = d.unescape(text); t.Kind {
 		case record.String:
@@ -95,7 +95,7 @@ func (d *Dialect) scalarParser(t record.Type) convert.Append {
 			b.(*array.BinaryBuilder).Append(text)
 			return nil
 		case record.Timestamp:
-			if !t.Nanos() && convert.HasNanos(text) {
+			if !t.Nanos() && textvalue.HasNanos(text) {
 				b.AppendNull()
 				return errors.New(`the value has nanoseconds; declare the column as "timestamp(9)" in schema`)
 			}
@@ -114,7 +114,7 @@ func (d *Dialect) elements(text []byte, level int, parse func(element []byte) er
 	return err
 }
 
-func (d *Dialect) arrayParser(t record.Type, level int) convert.Append {
+func (d *Dialect) arrayParser(t record.Type, level int) textvalue.Append {
 	parse := d.parser(*t.Elem, level+1)
 	return func(b array.Builder, text []byte) error {
 		list := b.(*array.ListBuilder)
@@ -123,7 +123,7 @@ func (d *Dialect) arrayParser(t record.Type, level int) convert.Append {
 	}
 }
 
-func (d *Dialect) mapParser(t record.Type, level int) convert.Append {
+func (d *Dialect) mapParser(t record.Type, level int) textvalue.Append {
 	parseKey, parseValue := d.parser(*t.Key, level+2), d.parser(*t.Elem, level+2)
 	trial := array.NewBuilder(memory.DefaultAllocator, t.Key.Arrow()) // an invalid key would be null, which Arrow does not allow
 	seen := map[string]bool{}
@@ -147,8 +147,8 @@ func (d *Dialect) mapParser(t record.Type, level int) convert.Append {
 	}
 }
 
-func (d *Dialect) structParser(t record.Type, level int) convert.Append {
-	parsers := make([]convert.Append, len(t.Fields))
+func (d *Dialect) structParser(t record.Type, level int) textvalue.Append {
+	parsers := make([]textvalue.Append, len(t.Fields))
 	for i, f := range t.Fields {
 		parsers[i] = d.parser(f.Type, level+1)
 	}

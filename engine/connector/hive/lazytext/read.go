@@ -85,7 +85,7 @@ func (r Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 type column struct {
 	name  string
 	field int
-	parse convert.Append
+	parse textvalue.Append
 }
 
 // lines is the rowwise.Rows of a range.

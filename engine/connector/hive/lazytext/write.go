@@ -115,7 +115,7 @@ func bindScalar(t record.Type, values arrow.Array) delimited.RowPrinter {
 	if binary, ok := values.(*array.Binary); ok {
 		return func(dst []byte, row int) []byte { return base64.StdEncoding.AppendEncode(dst, binary.Value(row)) }
 	}
-	return convert.Bind(t, convert.Options{DateTime: convert.DateTimeDashShort}, values)
+	return textvalue.Bind(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort}, values)
 }
 
 func (p *printer) nullable(values arrow.Array, format delimited.RowPrinter) delimited.RowPrinter {

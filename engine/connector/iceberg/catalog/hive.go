@@ -179,7 +179,7 @@ func (h *hive) locked(ctx context.Context, n Name, do func(context.Context) erro
 			return err
 		}
 	}
-	fault.Point("iceberg.locked")
+	failpoint.Point("iceberg.locked")
 	ctx, cancel := context.WithTimeout(ctx, lockLease)
 	defer cancel()
 	if err := h.client.Heartbeat(ctx, lock.ID); err != nil {

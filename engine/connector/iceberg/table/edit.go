@@ -55,10 +55,10 @@ func Change(ctx context.Context, load func(context.Context) (*catalog.Table, err
 		if e.IsEmpty() {
 			return t, nil
 		}
-		fault.Point("iceberg.commit")
+		failpoint.Point("iceberg.commit")
 		next, err := t.Catalog.Commit(ctx, t, &e.Update)
 		if err == nil {
-			fault.Point("iceberg.committed")
+			failpoint.Point("iceberg.committed")
 			t.Files.Discard(ctx, e.obsolete...)
 		}
 		if !errors.Is(err, catalog.ErrConflict) {

@@ -84,7 +84,7 @@ func (v Value) Plain() driver.Value {
 		}
 		return fmt.Sprintf(remoteTime, v.Number, v.Nanos)
 	case Decimal:
-		if n, ok := convert.ParseInt(v.Data); ok {
+		if n, ok := textvalue.ParseInt(v.Data); ok {
 			return n
 		}
 	}

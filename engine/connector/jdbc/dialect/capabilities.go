@@ -196,7 +196,7 @@ type VerbatimReader interface {
 // SpecialPrinter is a VerbatimReader that keeps values in a type that lacks them, such as NaN in a DECIMAL.
 type SpecialPrinter interface {
 	// SpecialPrinter returns the printer for a column that may have such values, or nil. It prints them as NaN, infinity and -infinity.
-	SpecialPrinter(c record.Column) convert.Print
+	SpecialPrinter(c record.Column) textvalue.Print
 }
 
 // NullReader is a dialect that may read a stored value as null.

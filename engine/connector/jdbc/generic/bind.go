@@ -79,7 +79,7 @@ func (d *database) timeValue(tag bridge.Tag, at time.Time) (driver.Value, error)
 
 // printed passes the text of values as a string or as a decimal.
 func printed(t record.Type, tag bridge.Tag) binder {
-	format := convert.Printer(t, convert.Options{})
+	format := textvalue.Printer(t, textvalue.Options{})
 	return func(values arrow.Array) dialect.Cell {
 		return func(row int) (driver.Value, error) {
 			text := format(nil, values, row)

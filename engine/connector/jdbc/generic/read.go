@@ -118,7 +118,7 @@ func appender(c record.Column, builder array.Builder) func(*bridge.Value) bool {
 		return func(v *bridge.Value) bool { return appendIf(b.Append, math.Float64frombits(uint64(v.Number)), true) }
 	case *array.Decimal128Builder:
 		return func(v *bridge.Value) bool {
-			n, ok := convert.ParseDecimal(v.Data, t.Precision, t.Scale)
+			n, ok := textvalue.ParseDecimal(v.Data, t.Precision, t.Scale)
 			_, fraction, _ := bytes.Cut(v.Data, []byte("."))
 			return appendIf(b.Append, n, ok && len(bytes.TrimRight(fraction, "0")) <= t.Scale)
 		}
@@ -145,7 +145,7 @@ func appender(c record.Column, builder array.Builder) func(*bridge.Value) bool {
 
 // inUnit returns a time in the unit of its type, and whether that is exact.
 func inUnit(t record.Type, v *bridge.Value) (int64, bool) {
-	at := convert.Instant{Seconds: v.Number, Nanos: v.Nanos}
+	at := textvalue.Instant{Seconds: v.Number, Nanos: v.Nanos}
 	if t.Nanos() {
 		return at.UnixNanos()
 	}

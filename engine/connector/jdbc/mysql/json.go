@@ -31,7 +31,7 @@ func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal 
 	if _, itself := s.Dialect.(server); !itself || stored == nil || stored.Source != "json" {
 		return nil
 	}
-	var print convert.Print
+	var print textvalue.Print
 	switch in.Type.Kind {
 	case record.String:
 		print = func(dst []byte, col arrow.Array, row int) []byte {
@@ -114,7 +114,7 @@ func parsesExactly(document []byte, verbatim bool) bool {
 }
 
 func isInteger(number []byte) bool {
-	if _, ok := convert.ParseInt(number); ok || bytes.ContainsAny(number, ".eE") {
+	if _, ok := textvalue.ParseInt(number); ok || bytes.ContainsAny(number, ".eE") {
 		return ok
 	}
 	_, err := strconv.ParseUint(string(number), 10, 64)

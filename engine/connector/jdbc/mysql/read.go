@@ -84,9 +84,9 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 		case nil:
 			return nil
 		case []byte:
-			return convert.Wrong(x, t, convert.Expected(t))
+			return textvalue.Wrong(x, t, textvalue.Expected(t))
 		}
-		return convert.Wrong(fmt.Append(nil, v), t, convert.Expected(t))
+		return textvalue.Wrong(fmt.Append(nil, v), t, textvalue.Expected(t))
 	}
 	switch b := builder.(type) {
 	case *array.Int64Builder:
@@ -151,7 +151,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 		return func(v driver.Value) error {
 			switch x := v.(type) {
 			case []byte:
-				if n, ok := convert.ParseDecimal(x, t.Precision, t.Scale); ok {
+				if n, ok := textvalue.ParseDecimal(x, t.Precision, t.Scale); ok {
 					b.Append(n)
 					return nil
 				}
@@ -165,7 +165,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 		}, nil
 	case *array.Date32Builder:
 		return d.moments(table, c, builder, other, func(text []byte) bool {
-			n, ok := convert.ParseDate(text)
+			n, ok := textvalue.ParseDate(text)
 			if ok {
 				b.Append(arrow.Date32(n))
 			}
@@ -173,7 +173,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 		}), nil
 	case *array.Time64Builder:
 		return d.moments(table, c, builder, other, func(text []byte) bool {
-			n, ok := convert.ParseTime(text)
+			n, ok := textvalue.ParseTime(text)
 			if ok {
 				b.Append(arrow.Time64(n / 1e3))
 			}
@@ -185,7 +185,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 			zone = d.target.Zone
 		}
 		return d.moments(table, c, builder, other, func(text []byte) bool {
-			at, ok := convert.ParseDateTime(text)
+			at, ok := textvalue.ParseDateTime(text)
 			if !ok {
 				return false
 			}
@@ -201,7 +201,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 }
 
 func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) func(driver.Value) error {
-	low, high := convert.IntBounds(t.Kind)
+	low, high := textvalue.IntBounds(t.Kind)
 	return func(v driver.Value) error {
 		switch x := v.(type) {
 		case int64:
@@ -210,7 +210,7 @@ func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) f
 				return nil
 			}
 		case []byte: // an expression may be a decimal number
-			if n, ok := convert.ParseInt(x); ok && n >= low && n <= high {
+			if n, ok := textvalue.ParseInt(x); ok && n >= low && n <= high {
 				add(n)
 				return nil
 			}

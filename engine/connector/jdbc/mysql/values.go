@@ -18,7 +18,7 @@ import (
 var errNoNumber = errors.New("MySQL has no NaN and no Infinity; replace them in a transform")
 
 // printer returns the function that prints values for the server.
-func (d family) printer(t record.Type) convert.Print {
+func (d family) printer(t record.Type) textvalue.Print {
 	print := d.sessionPrinter(t)
 	if t.Kind != record.TimestampTZ || t.Nanos() {
 		return print
@@ -32,14 +32,14 @@ func (d family) printer(t record.Type) convert.Print {
 }
 
 // sessionPrinter prints instants without an offset, in the zone of the session.
-func (d family) sessionPrinter(t record.Type) convert.Print {
-	options := convert.Options{DateTime: convert.DateTimeDashShort}
+func (d family) sessionPrinter(t record.Type) textvalue.Print {
+	options := textvalue.Options{DateTime: textvalue.DateTimeDashShort}
 	if t.Kind != record.TimestampTZ {
-		return convert.Printer(t, options)
+		return textvalue.Printer(t, options)
 	}
 	if d.target == nil || d.target.Zone == nil || d.target.Zone == time.UTC {
 		t.Kind = record.Timestamp
-		return convert.Printer(t, options)
+		return textvalue.Printer(t, options)
 	}
 	unit := arrow.Microsecond
 	if t.Nanos() {
@@ -124,7 +124,7 @@ func (d family) Literal(t record.Type, backslashes bool) (Literal, error) {
 			case math.IsNaN(f) || math.IsInf(f, 0):
 				return dst, errNoNumber
 			case math.Abs(f) > 3.4e38 && t.Kind == record.Float: // the shortest text is above the greatest FLOAT
-				return convert.AppendDouble(dst, f), nil
+				return textvalue.AppendDouble(dst, f), nil
 			case f == 0 && math.Signbit(f): // without an exponent it is a DECIMAL, which has no negative zero
 				return append(dst, "-0e0"...), nil
 			}

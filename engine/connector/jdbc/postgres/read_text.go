@@ -20,13 +20,13 @@ type pgTextReader struct {
 	pgResults
 	schema *record.Schema
 	into   *array.RecordBuilder
-	parse  []convert.Append
+	parse  []textvalue.Append
 }
 
 func readPgTexts(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
 	r := &pgTextReader{schema: schema, into: into}
 	for _, c := range schema.Columns {
-		r.parse = append(r.parse, convert.Appender(c.Type, convert.Options{}))
+		r.parse = append(r.parse, textvalue.Appender(c.Type, textvalue.Options{}))
 	}
 	named := make([]driver.NamedValue, len(args))
 	for i, a := range args {

@@ -81,7 +81,7 @@ func (d redshiftDialect) Binder(t record.Type) (func(arrow.Array) dialect.Cell, 
 	if t.Kind != record.Array {
 		return d.variant.Binder(t)
 	}
-	print := convert.Printer(t, convert.Options{})
+	print := textvalue.Printer(t, textvalue.Options{})
 	return func(a arrow.Array) dialect.Cell {
 		return func(i int) (driver.Value, error) { return string(print(nil, a, i)), nil }
 	}, nil

@@ -20,7 +20,7 @@ import (
 // printer appends a value that is not null as text, which the server converts to the type of its column.
 type printer func(dst []byte, col arrow.Array, row int) ([]byte, error)
 
-func infallible(print convert.Print) printer {
+func infallible(print textvalue.Print) printer {
 	return func(dst []byte, col arrow.Array, row int) ([]byte, error) { return print(dst, col, row), nil }
 }
 

@@ -34,7 +34,7 @@ func Verbatim(c record.Column) record.Column {
 }
 
 // SpecialPrinter implements dialect.SpecialPrinter.
-func (server) SpecialPrinter(c record.Column) convert.Print {
+func (server) SpecialPrinter(c record.Column) textvalue.Print {
 	if c.Verbatim && (c.Type.Kind == record.Decimal || c.Type.Kind.Temporal()) {
 		return pgbinary.Printer(c.Type)
 	}

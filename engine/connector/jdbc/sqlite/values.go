@@ -24,11 +24,11 @@ import (
 func misfit(v driver.Value, t record.Type) error {
 	switch x := v.(type) {
 	case string:
-		return convert.Wrong([]byte(x), t, convert.Expected(t))
+		return textvalue.Wrong([]byte(x), t, textvalue.Expected(t))
 	case []byte:
-		return fmt.Errorf("a blob of %d bytes is not a valid %s: expected %s", len(x), t, convert.Expected(t))
+		return fmt.Errorf("a blob of %d bytes is not a valid %s: expected %s", len(x), t, textvalue.Expected(t))
 	}
-	return convert.Wrong(fmt.Append(nil, v), t, convert.Expected(t))
+	return textvalue.Wrong(fmt.Append(nil, v), t, textvalue.Expected(t))
 }
 
 func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) error, error) {
@@ -80,7 +80,7 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 					return nil
 				}
 			case string:
-				if is, ok := convert.ParseBool(dialect.ViewBytes(x)); ok {
+				if is, ok := textvalue.ParseBool(dialect.ViewBytes(x)); ok {
 					b.Append(is)
 					return nil
 				}
@@ -96,7 +96,7 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 			return absent(v, t, b)
 		}, nil
 	case *array.Date32Builder, *array.Time64Builder, *array.TimestampBuilder:
-		text := convert.Appender(t, convert.Options{})
+		text := textvalue.Appender(t, textvalue.Options{})
 		stamps, _ := b.(*array.TimestampBuilder)
 		digits := cmp.Or(t.Scale, 6)
 		var buf []byte
@@ -106,7 +106,7 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 				return fmt.Errorf("%.40q has more than %d fractional digits; round it in a query, or cast it to text there", x, digits)
 			}
 			if x, ok := v.(string); ok && stamps != nil { // the usual case
-				if n, ok := convert.ParseTimestamp(dialect.ViewBytes(x), t); ok {
+				if n, ok := textvalue.ParseTimestamp(dialect.ViewBytes(x), t); ok {
 					stamps.Append(arrow.Timestamp(n))
 					return nil
 				}
@@ -139,7 +139,7 @@ func absent(v driver.Value, t record.Type, b array.Builder) error {
 }
 
 func integers(t record.Type, b array.Builder, add func(int64)) func(driver.Value) error {
-	low, high := convert.IntBounds(t.Kind)
+	low, high := textvalue.IntBounds(t.Kind)
 	return func(v driver.Value) error {
 		switch x := v.(type) {
 		case int64:
@@ -185,19 +185,19 @@ func sqliteDecimal(v driver.Value, t record.Type) (decimal128.Num, bool) {
 	var text [400]byte
 	switch x := v.(type) {
 	case int64:
-		return convert.ParseDecimal(strconv.AppendInt(text[:0], x, 10), t.Precision, t.Scale)
+		return textvalue.ParseDecimal(strconv.AppendInt(text[:0], x, 10), t.Precision, t.Scale)
 	case string:
-		return convert.ParseDecimal(dialect.ViewBytes(x), t.Precision, t.Scale)
+		return textvalue.ParseDecimal(dialect.ViewBytes(x), t.Precision, t.Scale)
 	case float64:
 		if math.IsNaN(x) || math.IsInf(x, 0) {
 			return decimal128.Num{}, false
 		}
 		shortest := strconv.AppendFloat(text[:0], x, 'f', -1, 64)
-		if n, ok := convert.ParseDecimal(shortest, t.Precision, t.Scale); ok {
+		if n, ok := textvalue.ParseDecimal(shortest, t.Precision, t.Scale); ok {
 			return n, true
 		}
 		printed, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', exactDigits-1, 64), 64) // an overflow is infinity, which is no decimal
-		return convert.ParseDecimal(strconv.AppendFloat(text[:0], printed, 'f', -1, 64), t.Precision, t.Scale)
+		return textvalue.ParseDecimal(strconv.AppendFloat(text[:0], printed, 'f', -1, 64), t.Precision, t.Scale)
 	}
 	return decimal128.Num{}, false
 }
@@ -226,7 +226,7 @@ func sqliteMoment(buf []byte, v driver.Value, t record.Type) ([]byte, bool) {
 	if millis > maxMillis || millis < -62135596800000 {
 		return buf, false
 	}
-	at := convert.Instant{Seconds: dialect.FloorDiv(millis, 1000)}
+	at := textvalue.Instant{Seconds: dialect.FloorDiv(millis, 1000)}
 	at.Nanos = int32(millis-at.Seconds*1000) * 1e6
 	return momentText(buf, at, t), true
 }
@@ -234,14 +234,14 @@ func sqliteMoment(buf []byte, v driver.Value, t record.Type) ([]byte, bool) {
 func sqliteMomentText(buf, text []byte, t record.Type) ([]byte, bool) {
 	switch t.Kind {
 	case record.Date:
-		if at, ok := convert.ParseDateTime(text); ok && at.Nanos == 0 && at.Seconds%86400 == 0 {
+		if at, ok := textvalue.ParseDateTime(text); ok && at.Nanos == 0 && at.Seconds%86400 == 0 {
 			return momentText(buf, at, t), true
 		}
 	case record.Timestamp, record.TimestampTZ:
-		if days, ok := convert.ParseDate(text); ok {
-			return momentText(buf, convert.Instant{Seconds: int64(days) * 86400}, t), true
+		if days, ok := textvalue.ParseDate(text); ok {
+			return momentText(buf, textvalue.Instant{Seconds: int64(days) * 86400}, t), true
 		}
-		if at, ok := convert.ParseInstant(text); ok {
+		if at, ok := textvalue.ParseInstant(text); ok {
 			return momentText(buf, at, t), true
 		}
 	}
@@ -249,15 +249,15 @@ func sqliteMomentText(buf, text []byte, t record.Type) ([]byte, bool) {
 }
 
 // momentText appends the part of an instant that type t has.
-func momentText(buf []byte, at convert.Instant, t record.Type) []byte {
+func momentText(buf []byte, at textvalue.Instant, t record.Type) []byte {
 	days := dialect.FloorDiv(at.Seconds, 86400)
 	switch t.Kind {
 	case record.Date:
-		return convert.AppendDate(buf, int32(days), convert.DateDash)
+		return textvalue.AppendDate(buf, int32(days), textvalue.DateDash)
 	case record.Time:
-		return convert.AppendTime(buf, (at.Seconds-days*86400)*1e9+int64(at.Nanos), convert.TimeISO)
+		return textvalue.AppendTime(buf, (at.Seconds-days*86400)*1e9+int64(at.Nanos), textvalue.TimeISO)
 	}
-	return convert.AppendDateTime(buf, at, convert.DateTimeDashShort)
+	return textvalue.AppendDateTime(buf, at, textvalue.DateTimeDashShort)
 }
 
 var errNaN = errors.New("SQLite stores NaN as null")
@@ -269,7 +269,7 @@ func (files) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 	case record.Double:
 		return bindFloats[float64, *array.Float64], nil
 	case record.Decimal, record.Date, record.Time, record.Timestamp, record.TimestampTZ, record.Array, record.Map, record.Row:
-		print := convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
+		print := textvalue.Printer(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 		return func(a arrow.Array) dialect.Cell {
 			var buf []byte
 			return func(i int) (driver.Value, error) {

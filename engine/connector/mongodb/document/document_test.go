@@ -37,7 +37,7 @@ func TestDeclaredColumnsTakeOnlyEqualValues(t *testing.T) {
 	} {
 		typ, _ := record.ParseType(c[0])
 		b, err := decoded([]record.Column{{Name: "v", Type: typ}}, parsed(t, `{"v":`+c[1]+"}"))
-		if got := convert.AppendJSON(nil, typ, b.Data.Column(0), 0); (err != nil) != (c[2] == "") || err == nil && string(got) != c[2] {
+		if got := textvalue.AppendJSON(nil, typ, b.Data.Column(0), 0); (err != nil) != (c[2] == "") || err == nil && string(got) != c[2] {
 			t.Errorf("%s as %s: got %s, %v", c[1], c[0], got, err)
 		}
 	}

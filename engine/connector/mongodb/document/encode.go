@@ -144,7 +144,7 @@ func (ts Timestamps) scalar(dst []byte, name string, t record.Type, column arrow
 			return ts.date(dst, name, t, a.Value(row).ToTime(a.DataType().(*arrow.TimestampType).Unit))
 		}
 	}
-	return bsoncore.AppendStringElement(dst, name, string(convert.Printer(t, convert.Options{})(nil, column, row))), nil
+	return bsoncore.AppendStringElement(dst, name, string(textvalue.Printer(t, textvalue.Options{})(nil, column, row))), nil
 }
 
 func (ts Timestamps) date(dst []byte, name string, t record.Type, at time.Time) ([]byte, error) {

@@ -47,7 +47,7 @@ func asDouble(v bsoncore.Value) (float64, bool) {
 	case bsoncore.TypeDecimal128:
 		text := bson.NewDecimal128(v.Decimal128()).String()
 		f, err := strconv.ParseFloat(text, 64)
-		return f, err == nil && !math.IsNaN(f) && convert.FitsFloat([]byte(text), 64)
+		return f, err == nil && !math.IsNaN(f) && textvalue.FitsFloat([]byte(text), 64)
 	}
 	return v.DoubleOK()
 }
@@ -117,8 +117,8 @@ func asTimestamp(v bsoncore.Value, t record.Type) (arrow.Timestamp, bool) {
 		seconds, _ := v.Timestamp() // the increment is a counter
 		at, ok = time.Unix(int64(seconds), 0), true
 	case v.Type == bsoncore.TypeString:
-		n, ok := convert.ParseTimestamp(stringOf(v), t)
-		return arrow.Timestamp(n), ok && convert.Exact.Allows(&t, stringOf(v), convert.Untyped)
+		n, ok := textvalue.ParseTimestamp(stringOf(v), t)
+		return arrow.Timestamp(n), ok && textvalue.Exact.Allows(&t, stringOf(v), textvalue.Untyped)
 	}
 	if t.Kind == record.Timestamp {
 		at = wallClock(at)
@@ -149,7 +149,7 @@ func asTime(v bsoncore.Value, t record.Type) (arrow.Time64, bool) {
 	if v.Type != bsoncore.TypeString {
 		return 0, false
 	}
-	nanos, ok := convert.ParseTime(stringOf(v))
+	nanos, ok := textvalue.ParseTime(stringOf(v))
 	if t.Nanos() {
 		return arrow.Time64(nanos), ok
 	}

@@ -90,7 +90,7 @@ func decode(raw []byte) any {
 
 // text returns the value of a checked JSON string.
 func text(raw []byte) string {
-	out, err := convert.UnescapeJSON(nil, raw[1:len(raw)-1])
+	out, err := textvalue.UnescapeJSON(nil, raw[1:len(raw)-1])
 	if err != nil { // for example a lone surrogate: compare the text as written
 		return string(raw[1 : len(raw)-1])
 	}

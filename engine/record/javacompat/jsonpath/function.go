@@ -81,7 +81,7 @@ func aggregate(v []byte, f func([]float64) float64) ([]byte, error) {
 	if len(numbers) == 0 {
 		return nil, fmt.Errorf("no number found: %w", ErrMissing)
 	}
-	return convert.AppendDouble(nil, f(numbers)), nil
+	return textvalue.AppendDouble(nil, f(numbers)), nil
 }
 
 func sum(numbers []float64) (s float64) {

@@ -12,15 +12,15 @@ import (
 // commas may be superfluous, and None, True and False are those of Python.
 func loose(doc []byte) ([]byte, error) {
 	l := &looseReader{in: doc}
-	l.at = convert.SkipSpace(doc, 0)
+	l.at = textvalue.SkipSpace(doc, 0)
 	if c := l.peek(); c != '{' && c != '[' {
-		return nil, convert.Unexpected(doc, l.at, "an object or an array")
+		return nil, textvalue.Unexpected(doc, l.at, "an object or an array")
 	}
 	if err := l.value(0, 0); err != nil {
 		return nil, err
 	}
-	if l.at = convert.SkipSpace(doc, l.at); l.at < len(doc) {
-		return nil, convert.Unexpected(doc, l.at, "the end of the text")
+	if l.at = textvalue.SkipSpace(doc, l.at); l.at < len(doc) {
+		return nil, textvalue.Unexpected(doc, l.at, "the end of the text")
 	}
 	return l.out, nil
 }
@@ -41,8 +41,8 @@ func (l *looseReader) peek() byte {
 // value copies one value. end is the bracket that closes the object or array around it.
 func (l *looseReader) value(end byte, depth int) error {
 	switch c := l.peek(); {
-	case depth > convert.MaxDepth:
-		return fmt.Errorf("JSON is nested deeper than %d levels", convert.MaxDepth)
+	case depth > textvalue.MaxDepth:
+		return fmt.Errorf("JSON is nested deeper than %d levels", textvalue.MaxDepth)
 	case c == '{':
 		return l.nested('}', depth)
 	case c == '[':
@@ -60,8 +60,8 @@ func (l *looseReader) value(end byte, depth int) error {
 	case "True", "False":
 		word = strings.ToLower(word)
 	}
-	if n, err := convert.ScanJSON([]byte(word), 0); err != nil || n < len(word) {
-		l.out = convert.AppendJSONString(l.out, word)
+	if n, err := textvalue.ScanJSON([]byte(word), 0); err != nil || n < len(word) {
+		l.out = textvalue.AppendJSONString(l.out, word)
 		return nil
 	}
 	l.out = append(l.out, word...)
@@ -76,7 +76,7 @@ func (l *looseReader) nested(end byte, depth int) error {
 		l.skipCommas()
 		switch l.peek() {
 		case 0:
-			return convert.ErrJSONEnd
+			return textvalue.ErrJSONEnd
 		case end:
 			l.at++
 			l.out = append(l.out, end)
@@ -93,14 +93,14 @@ func (l *looseReader) nested(end byte, depth int) error {
 		if err := l.value(end, depth+1); err != nil {
 			return err
 		}
-		if l.at = convert.SkipSpace(l.in, l.at); l.peek() != ',' && l.peek() != end {
-			return convert.Unexpected(l.in, l.at, "a comma or "+string(end))
+		if l.at = textvalue.SkipSpace(l.in, l.at); l.peek() != ',' && l.peek() != end {
+			return textvalue.Unexpected(l.in, l.at, "a comma or "+string(end))
 		}
 	}
 }
 
 func (l *looseReader) skipCommas() {
-	for l.at = convert.SkipSpace(l.in, l.at); l.peek() == ','; l.at = convert.SkipSpace(l.in, l.at) {
+	for l.at = textvalue.SkipSpace(l.in, l.at); l.peek() == ','; l.at = textvalue.SkipSpace(l.in, l.at) {
 		l.at++
 	}
 }
@@ -116,13 +116,13 @@ func (l *looseReader) key() error {
 		if err != nil {
 			return err
 		}
-		l.out = convert.AppendJSONString(l.out, name)
+		l.out = textvalue.AppendJSONString(l.out, name)
 	}
-	if l.at = convert.SkipSpace(l.in, l.at); l.peek() != ':' {
-		return convert.Unexpected(l.in, l.at, "a colon")
+	if l.at = textvalue.SkipSpace(l.in, l.at); l.peek() != ':' {
+		return textvalue.Unexpected(l.in, l.at, "a colon")
 	}
 	l.out = append(l.out, ':')
-	l.at = convert.SkipSpace(l.in, l.at+1)
+	l.at = textvalue.SkipSpace(l.in, l.at+1)
 	return nil
 }
 
@@ -134,7 +134,7 @@ func (l *looseReader) word(stops string, end byte) (string, error) {
 	}
 	word := string(bytes.TrimSpace(l.in[from:l.at]))
 	if word == "" {
-		return "", convert.Unexpected(l.in, l.at, "a value")
+		return "", textvalue.Unexpected(l.in, l.at, "a value")
 	}
 	return word, nil
 }
@@ -155,7 +155,7 @@ func (l *looseReader) text() error {
 	for l.at++; l.peek() != quote; l.at++ {
 		switch c := l.peek(); {
 		case l.at >= len(l.in):
-			return convert.ErrJSONEnd
+			return textvalue.ErrJSONEnd
 		case c == '\\' && l.at+1 < len(l.in):
 			if l.at++; l.in[l.at] != '\'' {
 				l.out = append(l.out, '\\')
@@ -169,6 +169,6 @@ func (l *looseReader) text() error {
 	}
 	l.at++
 	l.out = append(l.out, '"')
-	_, err := convert.ScanString(l.out, from)
+	_, err := textvalue.ScanString(l.out, from)
 	return err
 }

@@ -22,12 +22,12 @@ func Check(doc []byte) ([]byte, error) {
 }
 
 func strict(doc []byte) ([]byte, error) {
-	start := convert.SkipSpace(doc, 0)
-	end, err := convert.ScanJSON(doc, start)
+	start := textvalue.SkipSpace(doc, 0)
+	end, err := textvalue.ScanJSON(doc, start)
 	if err != nil {
 		return nil, fmt.Errorf("it is not JSON: %w", err)
 	}
-	if convert.SkipSpace(doc, end) < len(doc) {
+	if textvalue.SkipSpace(doc, end) < len(doc) {
 		return nil, fmt.Errorf("it is not JSON: something follows the value at column %d", end+1)
 	}
 	return doc[start:end], nil
@@ -71,33 +71,33 @@ func children(v []byte, f func([]byte) bool) {
 
 // members calls f for each member of a checked object, with the quoted key and the value, until it returns false.
 func members(v []byte, f func(key, part []byte) bool) {
-	for i := convert.SkipSpace(v, 1); i < len(v) && v[i] == '"'; {
-		end, err := convert.ScanString(v, i)
+	for i := textvalue.SkipSpace(v, 1); i < len(v) && v[i] == '"'; {
+		end, err := textvalue.ScanString(v, i)
 		if err != nil {
 			return
 		}
 		key := v[i:end]
-		from := convert.SkipSpace(v, convert.SkipSpace(v, end)+1) // after the colon
-		if end, err = convert.ScanJSON(v, from); err != nil || !f(key, v[from:end]) {
+		from := textvalue.SkipSpace(v, textvalue.SkipSpace(v, end)+1) // after the colon
+		if end, err = textvalue.ScanJSON(v, from); err != nil || !f(key, v[from:end]) {
 			return
 		}
-		i = convert.SkipSpace(v, end)
+		i = textvalue.SkipSpace(v, end)
 		if i < len(v) && v[i] == ',' {
-			i = convert.SkipSpace(v, i+1)
+			i = textvalue.SkipSpace(v, i+1)
 		}
 	}
 }
 
 // elements calls f for each element of a checked array until it returns false.
 func elements(v []byte, f func([]byte) bool) {
-	for i := convert.SkipSpace(v, 1); i < len(v) && v[i] != ']'; {
-		end, err := convert.ScanJSON(v, i)
+	for i := textvalue.SkipSpace(v, 1); i < len(v) && v[i] != ']'; {
+		end, err := textvalue.ScanJSON(v, i)
 		if err != nil || !f(v[i:end]) {
 			return
 		}
-		i = convert.SkipSpace(v, end)
+		i = textvalue.SkipSpace(v, end)
 		if i < len(v) && v[i] == ',' {
-			i = convert.SkipSpace(v, i+1)
+			i = textvalue.SkipSpace(v, i+1)
 		}
 	}
 }

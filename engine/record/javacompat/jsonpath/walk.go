@@ -157,7 +157,7 @@ func (w *walker) merge(v []byte, names []string) error {
 			if len(out) > 1 {
 				out = append(out, ',')
 			}
-			out = append(append(convert.AppendJSONString(out, name), ':'), part...)
+			out = append(append(textvalue.AppendJSONString(out, name), ':'), part...)
 		}
 	}
 	w.found = append(w.found, append(out, '}'))

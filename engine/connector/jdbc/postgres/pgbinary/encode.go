@@ -271,8 +271,8 @@ func rounded(v, per int64) int64 {
 
 func textEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 	if t.Kind != record.String {
-		as := convert.Options{DateTime: convert.DateTimeDashShort}
-		if oid == uuidOID || convert.Supports(t, as) != nil {
+		as := textvalue.Options{DateTime: textvalue.DateTimeDashShort}
+		if oid == uuidOID || textvalue.Supports(t, as) != nil {
 			return nil
 		}
 		print := Printer(t)

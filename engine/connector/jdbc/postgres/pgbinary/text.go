@@ -12,10 +12,10 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
-// Printer returns the function that appends a value as text. Unlike convert.Printer, it writes years before 1, the time 24:00 and the
+// Printer returns the function that appends a value as text. Unlike textvalue.Printer, it writes years before 1, the time 24:00 and the
 // special values of verbatim columns as PostgreSQL does.
-func Printer(t record.Type) convert.Print {
-	usual := convert.Printer(t, convert.Options{DateTime: convert.DateTimeDashShort})
+func Printer(t record.Type) textvalue.Print {
+	usual := textvalue.Printer(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 	switch {
 	case t.Nanos():
 	case t.Kind == record.Decimal:
@@ -64,7 +64,7 @@ func Printer(t record.Type) convert.Print {
 
 // InstantPrinter is Printer for a TIMESTAMP_TZ with the offset of a zone. The server drops it for a column without time zone, which so gets
 // the local time.
-func InstantPrinter(t record.Type, zone *time.Location) convert.Print {
+func InstantPrinter(t record.Type, zone *time.Location) textvalue.Print {
 	const clock = " 15:04:05.999999999-07:00:00"
 	return func(dst []byte, col arrow.Array, row int) []byte {
 		v := col.(*array.Timestamp).Value(row)

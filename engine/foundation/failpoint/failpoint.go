@@ -1,6 +1,6 @@
-// Package fault names the places where a test may kill the process: before and after every durable step.
+// Package failpoint names the places where a test may kill the process: before and after every durable step.
 // A test may also hold a job at a row, with a Gate. Without the build tag failpoints, both cost nothing.
-package fault
+package failpoint
 
 // Released is the row of a Gate that lets all rows pass at once.
 const Released = -1

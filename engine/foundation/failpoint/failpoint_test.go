@@ -1,4 +1,4 @@
-package fault_test
+package failpoint_test
 
 import (
 	"os"
@@ -15,9 +15,9 @@ import (
 // killed at, and one that nothing passes is a gap in what is tested.
 func TestEveryFailpointIsListedAndUsed(t *testing.T) {
 	t.Parallel()
-	call := regexp.MustCompile(`fault\.Point\("([^"]+)"\)`)
+	call := regexp.MustCompile(`failpoint\.Point\("([^"]+)"\)`)
 	passed := map[string]bool{}
-	for _, dir := range []string{"../../engine", "../../appliance", "../../db"} {
+	for _, dir := range []string{"../../../engine", "../../../appliance", "../../../db"} {
 		err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
 			if err != nil || e.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err
@@ -32,7 +32,7 @@ func TestEveryFailpointIsListedAndUsed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	listed := slices.Concat(fault.Points, fault.MasterPoints, fault.HistoryPoints, fault.RestorePoints, fault.JoinPoints, fault.SeatPoints, fault.DeliveredPoints, fault.SavedPoints, fault.HivePoints, fault.ClickHousePoints, fault.IcebergPoints)
+	listed := slices.Concat(failpoint.Points, failpoint.MasterPoints, failpoint.HistoryPoints, failpoint.RestorePoints, failpoint.JoinPoints, failpoint.SeatPoints, failpoint.DeliveredPoints, failpoint.SavedPoints, failpoint.HivePoints, failpoint.ClickHousePoints, failpoint.IcebergPoints)
 	for _, p := range listed {
 		if !passed[p] {
 			t.Errorf("%s is listed and nothing passes it", p)

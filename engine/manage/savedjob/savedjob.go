@@ -1,6 +1,6 @@
-// Package saved manages the saved jobs of a cluster: their versions, triggers and starts. The console, the API and the command line
+// Package savedjob manages the saved jobs of a cluster: their versions, triggers and starts. The console, the API and the command line
 // all use Service. schedule.Decide says when a job starts.
-package saved
+package savedjob
 
 import (
 	"context"
