@@ -90,7 +90,7 @@ go-lint:
 	go run $(STATICCHECK) -tags $(TAGS),$$($(STAGE) -tags) ./...
 
 comments: ## list exported names without a doc comment
-	@go test -tags $(TAGS) -count=1 appliance/comments_test.go | sed -n 's/^ *comments_test.go:[0-9]*: //p' | sort -V
+	@go test -tags $(TAGS) -count=1 -run ExportedNames ./appliance/testbed/conventions | sed -n 's/^ *comments_test.go:[0-9]*: //p' | sort -V
 
 # One program for all fuzz targets of a package. Mutations are guided by the coverage of Seikan's own packages:
 # go test -fuzz would compile every dependency once more for it, which takes 8 minutes of CPU time. Inputs are not minimized,

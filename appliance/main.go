@@ -7,6 +7,7 @@ import (
 	"os"
 	_ "time/tzdata" // zones by name on hosts without zone files
 
+	_ "seikan/appliance/builtin"
 	"seikan/appliance/cli"
 	"seikan/engine/foundation/platform"
 )

@@ -16,7 +16,7 @@ type Template struct {
 //go:embed templates/*.conf
 var templateFiles embed.FS
 
-// Templates returns job files for what most people begin with. Each one has run: see appliance/templates_test.go.
+// Templates returns job files for what most people begin with. Each one has run: see appliance/builtin/templates_test.go.
 func Templates() []Template {
 	all := []Template{
 		{Name: "csv-to-table", Title: "CSV files to a table", TitleZH: "CSV 文件写入数据库表", Description: "Reads all CSV files of a folder.", DescriptionZH: "读取文件夹中的全部 CSV 文件"},

@@ -18,7 +18,7 @@ import (
 	"seikan/engine/record"
 )
 
-// The import in appliance/builtin.go runs init, which makes the sink known to job files.
+// The import in appliance/builtin runs init, which makes the sink known to job files.
 func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
 		Spec: spec, MultiTable: true, New: open,

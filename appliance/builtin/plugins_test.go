@@ -1,4 +1,4 @@
-package main
+package builtin
 
 import (
 	"bytes"
@@ -96,7 +96,7 @@ func TestExamplesParse(t *testing.T) {
 // `make generate` writes them again.
 func TestReferencePagesAreUpToDate(t *testing.T) {
 	t.Parallel()
-	fresh, kept := t.TempDir(), filepath.Join("..", "web", "docs", "reference")
+	fresh, kept := t.TempDir(), filepath.Join("..", "..", "web", "docs", "reference")
 	seikan(t, "docs", fresh)
 	want, got := pages(t, fresh), pages(t, kept)
 	delete(got, "sql-samples.md") // generated and checked by the tests in web/docs
@@ -207,7 +207,7 @@ func TestDeliveryOfSinks(t *testing.T) {
 }
 
 func TestReadmeNamesEveryConnector(t *testing.T) {
-	readme, err := os.ReadFile("../README.md")
+	readme, err := os.ReadFile("../../README.md")
 	for _, s := range append(plugin.Specs("source"), plugin.Specs("sink")...) {
 		if !bytes.Contains(readme, []byte(strings.TrimSuffix(s.Name, "Sink"))) {
 			t.Errorf("README.md does not name %s (%v)", s.Name, err)

@@ -1,6 +1,7 @@
-package main
+// Package builtin registers every connector, transform, format and blob store that is compiled in. Its tests check what
+// must hold for all of them: each option takes effect, is translated, and is in the manual. It must hold nothing but imports.
+package builtin
 
-// Every connector, transform, format and blob store that is compiled in.
 import (
 	_ "seikan/engine/connector/assert"
 	_ "seikan/engine/connector/clickhouse"

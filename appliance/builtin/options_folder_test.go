@@ -1,4 +1,4 @@
-package main
+package builtin
 
 import (
 	"reflect"
@@ -31,7 +31,7 @@ func checkTriedInFolder(t *testing.T, spec *option.Spec) {
 	}
 	folder, _, _ := strings.Cut(strings.TrimPrefix(runtime.FuncForPC(reflect.ValueOf(constructor).Pointer()).Name(), "seikan/"), ".")
 	tests := ""
-	for name, text := range pages(t, "../"+folder) {
+	for name, text := range pages(t, "../../"+folder) {
 		if strings.HasSuffix(name, "_test.go") {
 			tests += text
 		}

@@ -1,11 +1,7 @@
-package main
+package conventions
 
 import (
 	"go/ast"
-	"go/parser"
-	"go/token"
-	"io/fs"
-	"path/filepath"
 	"strings"
 	"testing"
 	"unicode"
@@ -15,29 +11,29 @@ import (
 // variables. One comment on a group of constants or variables is enough.
 func TestExportedNamesHaveComments(t *testing.T) {
 	t.Parallel()
-	fset := token.NewFileSet()
-	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
+	for _, source := range sources(t) {
+		if source.isTest() || source.syntax.Name.Name == "main" || ast.IsGenerated(source.syntax) {
+			continue
 		}
-		if name := d.Name(); d.IsDir() && (name == "build" || name == "testdata" || strings.HasPrefix(name, ".") && name != "..") {
-			return filepath.SkipDir
+		for name, problem := range commentProblems(source.syntax) {
+			t.Errorf("%s: %s %s", source.at(name), name.Name, problem)
 		}
-		if d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-			return nil
+	}
+}
+
+// TestPackagesHaveComments checks that each package says what it is for.
+func TestPackagesHaveComments(t *testing.T) {
+	t.Parallel()
+	documented := map[string]bool{}
+	for _, source := range sources(t) {
+		if !source.isTest() {
+			documented[source.folder()] = documented[source.folder()] || source.syntax.Doc != nil
 		}
-		file, err := parser.ParseFile(fset, path, nil, parser.ParseComments|parser.SkipObjectResolution)
-		if err != nil || file.Name.Name == "main" || ast.IsGenerated(file) {
-			return err
+	}
+	for folder, hasComment := range documented {
+		if !hasComment {
+			t.Errorf("%s has no package comment", folder)
 		}
-		for name, problem := range commentProblems(file) {
-			at := fset.Position(name.Pos())
-			t.Errorf("%s:%d: %s %s", strings.TrimPrefix(filepath.ToSlash(at.Filename), "../"), at.Line, name.Name, problem)
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

@@ -1,4 +1,4 @@
-package main
+package builtin
 
 import (
 	"bytes"
@@ -48,7 +48,7 @@ var printedPlace = regexp.MustCompile(`(?m)^(error|warning)\[([A-Z]+-\d+)\].*(?:
 func TestTheEditorFindsWhatCheckFinds(t *testing.T) {
 	t.Parallel()
 	var files []string
-	for _, pattern := range []string{"../engine/jobfile/job/testdata/*.*", "../engine/plan/testdata/*.conf"} {
+	for _, pattern := range []string{"../../engine/jobfile/job/testdata/*.*", "../../engine/plan/testdata/*.conf"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-package main
+package conventions
 
 import (
 	"io/fs"
@@ -18,7 +18,7 @@ func TestEveryErrorCodeIsDescribed(t *testing.T) {
 	t.Parallel()
 	code := regexp.MustCompile(`"([A-Z]{3,}-\d{3})"`)
 	used := map[string]string{} // code to a file that uses it
-	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(repository, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
 			strings.HasSuffix(path, filepath.Join("engine", "jobfile", "conf", "codes.go")) {
 			return err

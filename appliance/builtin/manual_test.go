@@ -1,4 +1,4 @@
-package main
+package builtin
 
 import (
 	"os"
@@ -15,7 +15,7 @@ import (
 // manualSection returns the text below a heading of a handwritten page.
 func manualSection(t *testing.T, page, heading string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "web", "docs", page))
+	text, err := os.ReadFile(filepath.Join("..", "..", "web", "docs", page))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,11 +60,11 @@ func TestTheManualSaysOfEachSinkWhenItDeletesOldData(t *testing.T) {
 func TestTheManualNamesTheTargetsThatVerifyReads(t *testing.T) {
 	t.Parallel()
 	section := strings.ToLower(manualSection(t, "command-line.md", "verify"))
-	files, err := filepath.Glob("../engine/connector/*/*.go")
+	files, err := filepath.Glob("../../engine/connector/*/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	names := map[string][]string{"streamload": {"doris", "starrocks"}, "warehouse": nil} // packages that are not named after a connector
+	names := map[string][]string{"streamload": {"doris", "starrocks"}} // packages that are not named after a connector
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -88,7 +88,7 @@ func TestTheManualNamesTheTargetsThatVerifyReads(t *testing.T) {
 
 func TestTheManualOfSavedJobsUsesTheCommandsForAClusterJob(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../web/docs/saved-jobs.md")
+	text, err := os.ReadFile("../../web/docs/saved-jobs.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package main
+package builtin
 
 // fromKafka is a job that prints the messages of topics.
 func fromKafka(options string) string {
