@@ -283,7 +283,10 @@ func TestWhoMayCallWhat(t *testing.T) {
 		if len(f) == 0 {
 			continue
 		}
-		version, method, path, want := f[0], f[1], f[2], strings.Join(f[3:], " ")
+		version := f[0]
+		method := f[1]
+		path := f[2]
+		want := strings.Join(f[3:], " ")
 		listed[version+" "+method+" "+path] = true
 		var got []string
 		for _, header := range callers {

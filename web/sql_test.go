@@ -259,7 +259,9 @@ func TestAnalystsShareSavedQueries(t *testing.T) {
 		}
 		return text
 	}
-	ana, bob, admin := s.token, s.newToken(t, "bob", auth.Analyst), s.newToken(t, "eva", auth.Admin)
+	ana := s.token
+	bob := s.newToken(t, "bob", auth.Analyst)
+	admin := s.newToken(t, "eva", auth.Admin)
 	expect(ana, "GET", "", "", 200, "[]")
 	var saved api.SavedQuery
 	if err := json.Unmarshal([]byte(expect(ana, "POST", "", `{"name":" 慢任务 ","sql":"SELECT 1"}`, 200, `"name":"慢任务","sql":"SELECT 1","user":"ana"`)), &saved); err != nil {

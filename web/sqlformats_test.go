@@ -161,9 +161,13 @@ func TestSampleQueriesHaveTheKnownAnswersInEachFormat(t *testing.T) {
 	s := newAnalysts(t)
 	for name, read := range readers {
 		for i, q := range views.Questions() {
-			method, path, body := "POST", "/sql?format="+name, q.SQL
+			method := "POST"
+			path := "/sql?format=" + name
+			body := q.SQL
 			if i%2 == 0 {
-				method, path, body = "GET", path+"&sql="+url.QueryEscape(q.SQL), ""
+				method = "GET"
+				path = path + "&sql=" + url.QueryEscape(q.SQL)
+				body = ""
 			}
 			answer, text := s.ask(t, method, path, body)
 			if answer.StatusCode != http.StatusOK {

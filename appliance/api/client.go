@@ -94,7 +94,9 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 	if err != nil {
 		return fmt.Errorf("%s: encode the request: %w", method, err)
 	}
-	began, wait, logged := time.Now(), 20*time.Millisecond, false
+	began := time.Now()
+	wait := 20 * time.Millisecond
+	logged := false
 	var last error    // of the last round
 	var inDoubt error // a request of an earlier round may have been carried out
 	for {

@@ -55,7 +55,10 @@ func (k *Reloadable) read(cert, key string) error {
 	if err != nil {
 		return err
 	}
-	k.cert, k.key, k.seen, k.pair = cert, key, seen, &pair
+	k.cert = cert
+	k.key = key
+	k.seen = seen
+	k.pair = &pair
 	return nil
 }
 

@@ -162,13 +162,17 @@ func (p *backupPlace) place(given map[string]string) error {
 			}
 			path = abs
 		}
-		given["storage.type"], given["namespace"], given["fs.defaultFS"] = open.Local, path, "file:///"
+		given["storage.type"] = open.Local
+		given["namespace"] = path
+		given["fs.defaultFS"] = "file:///"
 	case strings.EqualFold(scheme, "hdfs"):
 		host, path, _ := strings.Cut(rest, "/")
 		if host == "" {
 			return errors.New("hdfs:// without a host: expected hdfs://host:port/dir")
 		}
-		given["storage.type"], given["fs.defaultFS"], given["namespace"] = open.HDFS, "hdfs://"+host, "/"+path
+		given["storage.type"] = open.HDFS
+		given["fs.defaultFS"] = "hdfs://" + host
+		given["namespace"] = "/" + path
 	case kind[0] != "":
 		bucket, rest, _ = strings.Cut(rest, "/")
 		if bucket == "" {

@@ -26,7 +26,9 @@ func verifyBackups(ctx context.Context, t *terminal, o openedBackups, args []str
 		case ctx.Err() != nil || !sealed && !errors.Is(err, backup.ErrDamaged): // the storage failed, not the backup
 			return err
 		default:
-			one.Good, one.Sealed, one.Error = false, sealed, err.Error()
+			one.Good = false
+			one.Sealed = sealed
+			one.Error = err.Error()
 		}
 		found = append(found, one)
 	}

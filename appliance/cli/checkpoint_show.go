@@ -35,8 +35,16 @@ func showCheckpoint(ctx context.Context, t *terminal, b checkpointStore, text, o
 	}
 	c, v := found.Row, manifestView{storedCheckpoint: viewStored(found.Row)}
 	if i := found.Manifest; i != nil {
-		v.RunID, v.Parallelism, v.Splits, v.AllFound, v.Writers, v.Commits, v.StateBytes, v.Pieces, v.PieceBytes, v.Counters = i.RunID, i.Parallelism,
-			i.Splits, i.AllFound, i.Writers, i.Commits, i.StateBytes, i.StateBlobs, i.StateBlobBytes, i.Counters
+		v.RunID = i.RunID
+		v.Parallelism = i.Parallelism
+		v.Splits = i.Splits
+		v.AllFound = i.AllFound
+		v.Writers = i.Writers
+		v.Commits = i.Commits
+		v.StateBytes = i.StateBytes
+		v.Pieces = i.StateBlobs
+		v.PieceBytes = i.StateBlobBytes
+		v.Counters = i.Counters
 	}
 	if output == "json" {
 		return printJSON(t, v)

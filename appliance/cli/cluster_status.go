@@ -80,7 +80,10 @@ func printNodes(t *terminal, s api.ClusterStatus) {
 	fmt.Fprintln(w, "ADDRESS\tROLE\tSTATE\tVOTE\tTASKS\tSLOTS\tVERSION\tTAGS\tID")
 	builds := s.Builds()
 	for _, n := range s.Nodes {
-		state, vote, tasks, slots := "online", "no", fmt.Sprint(n.SlotsUsed), "dynamic"
+		state := "online"
+		vote := "no"
+		tasks := fmt.Sprint(n.SlotsUsed)
+		slots := "dynamic"
 		switch {
 		case !n.Reachable:
 			state, tasks = "offline", "-" // its tasks have moved, and it cannot say so

@@ -162,7 +162,9 @@ func sendJob(ctx context.Context, c *api.Client, r runRequest, file *job.File) (
 	s := r.request()
 	s.Op = state.RandomID()
 	if file != nil {
-		s.Text, s.Format, s.Filled = string(conf.JSON(file.Plain())), "json", true
+		s.Text = string(conf.JSON(file.Plain()))
+		s.Format = "json"
+		s.Filled = true
 		s.Source, s.SourceFormat = string(file.Text), job.FormatOf(file.Name)
 	}
 	if s.ID == "" { // chosen here, so that sending it again makes no second job
@@ -237,7 +239,10 @@ func (w *jobWaiter) wait(ctx context.Context, keep bool) (master.Outcome, error)
 }
 
 func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
-	began, said, lost, waits := time.Now(), time.Now(), false, ""
+	began := time.Now()
+	said := time.Now()
+	lost := false
+	waits := ""
 	for pause := firstLook; ; pause = min(pause*5/4, longestLook) {
 		p, err := w.c.Progress(ctx, w.id)
 		switch {

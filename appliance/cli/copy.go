@@ -177,7 +177,9 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 		Warn: func(text string) { fmt.Fprintln(t.err, "warning:", withoutControls(text)) },
 		Run: func(ctx context.Context, j *jobgen.Job) error {
 			var failed jobError
-			r.run.text, r.run.provisional, r.run.cause = j.Text, j.Provisional, &failed.cause
+			r.run.text = j.Text
+			r.run.provisional = j.Provisional
+			r.run.cause = &failed.cause
 			if failed.code = runJob(ctx, t, r.run); failed.code != exitOK {
 				return failed
 			}

@@ -56,7 +56,10 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 		return exitOK, t.printCopy(text, from, to)
 	}
 	var leftOut plugin.SkippedObjects
-	r.run.text, r.run.restore, r.run.byTable, r.run.leftOut = text, restoreLast, true, &leftOut
+	r.run.text = text
+	r.run.restore = restoreLast
+	r.run.byTable = true
+	r.run.leftOut = &leftOut
 	var code int
 	if r.follows {
 		code = r.follow(ctx, t, d.Slot())

@@ -32,7 +32,9 @@ func (b *bench) wantSQLite(query, want string) {
 
 func TestCopyStoresPricesAsNumbers(t *testing.T) {
 	b := newBench(t)
-	even, uneven, db := b.file("even.csv", evenPrices), b.file("uneven.csv", unevenPrices), "sqlite:"+b.dir+"/shop.db/"
+	even := b.file("even.csv", evenPrices)
+	uneven := b.file("uneven.csv", unevenPrices)
+	db := "sqlite:" + b.dir + "/shop.db/"
 	b.run("copy", even, db+"even").check(t, 0, nil, nil)
 	b.wantSQLite("SELECT max(price) || ' ' || sum(price > 100) FROM even", "240 1")
 	b.run("copy", uneven, db+"uneven", "--key", "id").check(t, 0, nil, []string{decimalNote})

@@ -45,7 +45,9 @@ func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int 
 		fmt.Fprintln(t.err, "The copy has stopped. A cutover copies the remaining changes, adds the constraints, advances the sequences and ends the copy.\n"+
 			"Stop everything that writes to the source first.")
 		if asked.yes("Cut over now?") {
-			f.cutover, f.suspended, r.run.restart = true, false, false
+			f.cutover = true
+			f.suspended = false
+			r.run.restart = false
 			code = runJob(ctx, t, r.run)
 		}
 	}

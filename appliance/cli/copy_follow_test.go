@@ -73,7 +73,9 @@ func onTerminal(b *bench, args ...string) (c *exec.Cmd, person *os.File, shows f
 	t := b.t
 	person, program := openTerminal(t)
 	c = testbed.Command(t, b.state, args...)
-	c.Stdin, c.Stdout, c.Stderr = program, program, program
+	c.Stdin = program
+	c.Stdout = program
+	c.Stderr = program
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}

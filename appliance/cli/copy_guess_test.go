@@ -70,9 +70,13 @@ func TestCopyStartsOverForWhatTheSampleLacks(t *testing.T) {
 		{":1", `:1,"new":2`, `1,"new":2`}, {`:{"a":1}`, `:{"a":1,"b":2}`, `{"a":1,"b":2}`}, {":1", `:"7"`, `"7"`}, {":[1]", ":[1.5]", "[1.5]"},
 	} {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			name, text, row := "in.csv", "k,v\n", "%s,%s\n"
+			name := "in.csv"
+			text := "k,v\n"
+			row := "%s,%s\n"
 			if c[0][0] == ':' {
-				name, text, row = "in.jsonl", "", `{"k":%q,"v"%s}`+"\n"
+				name = "in.jsonl"
+				text = ""
+				row = `{"k":%q,"v"%s}` + "\n"
 			}
 			usual := fmt.Sprintf(row, filler, c[0])
 			text += strings.Repeat(usual, 1500) + fmt.Sprintf(row, "odd", c[1]) + strings.Repeat(usual, 18_499)
@@ -123,7 +127,9 @@ sink { LocalFile { path = %q } }`, in, b.dir+"/out")))
 
 func TestCopyKeepsTheLeadingZerosOfParquetFiles(t *testing.T) {
 	b := newBench(t)
-	number, code, table := b.file("number.csv", "v\n7\n"), b.file("code.csv", "v\n007\n"), "sqlite:"+b.dir+"/a.db/t"
+	number := b.file("number.csv", "v\n7\n")
+	code := b.file("code.csv", "v\n007\n")
+	table := "sqlite:" + b.dir + "/a.db/t"
 	for from, to := range map[string]string{number: "/f/00.parquet", code: "/f/01.parquet"} {
 		b.run("copy", from, b.dir+to).check(t, 0, nil, nil)
 	}

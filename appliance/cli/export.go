@@ -73,7 +73,9 @@ func writeFolder(t *terminal, dir string, jobs []savedjob.Details) error {
 				return fmt.Errorf("%s exists and is not from an earlier export; export to an empty folder", filepath.Join(dir, file))
 			}
 		}
-		taken[strings.ToLower(file)], after[file], texts[file] = true, manifestEntry{j.Name, j.Settings}, []byte(j.Text)
+		taken[strings.ToLower(file)] = true
+		after[file] = manifestEntry{j.Name, j.Settings}
+		texts[file] = []byte(j.Text)
 	}
 	for _, file := range slices.Sorted(maps.Keys(before)) {
 		if texts[file] == nil {

@@ -26,7 +26,9 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	}
 	where, stop := "cluster", []string{"stop", "cancel"}
 	if name == "jobs" {
-		c.Short, where, stop = "Short for job -m local: the jobs that ran on this machine", "local", []string{"cancel", "stop"}
+		c.Short = "Short for job -m local: the jobs that ran on this machine"
+		where = "local"
+		stop = []string{"cancel", "stop"}
 	}
 	s, output := scopeFlags(c, where, "whose jobs"), outputFlag(c)
 	list := func(c *cobra.Command, _ []string) error {

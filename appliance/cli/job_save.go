@@ -89,7 +89,9 @@ func (t *terminal) readInto(r *savedjob.Request, path string, variables []string
 		return err
 	}
 	r.Name = cmp.Or(j.Identity().Name, strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
-	r.Text, r.Format, r.Resolved = string(file.Text), job.FormatOf(path), string(conf.JSON(file.Plain()))
+	r.Text = string(file.Text)
+	r.Format = job.FormatOf(path)
+	r.Resolved = string(conf.JSON(file.Plain()))
 	return nil
 }
 

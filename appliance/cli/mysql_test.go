@@ -20,7 +20,10 @@ func TestExamplesWithMySQLRun(t *testing.T) {
 	pg := parts.Env(t, "postgres", "POSTGRES_URL", "POSTGRES_JDBC_URL", "POSTGRES_USER", "POSTGRES_PASSWORD")
 	my := parts.Env(t, "mysql", "MYSQL_ADDR", "MYSQL_JDBC_URL", "MYSQL_USER", "MYSQL_PASSWORD")
 	config := mysql.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "tcp", my["MYSQL_ADDR"], my["MYSQL_USER"], my["MYSQL_PASSWORD"]
+	config.Net = "tcp"
+	config.Addr = my["MYSQL_ADDR"]
+	config.User = my["MYSQL_USER"]
+	config.Passwd = my["MYSQL_PASSWORD"]
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
 		t.Fatal(err)

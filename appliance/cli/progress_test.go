@@ -52,7 +52,9 @@ sink { Console { log.print.delay.ms = 10 } }`)
 	person, program := openTerminal(t)
 	c := testbed.Command(t, b.state, "run", job)
 	c.Env = append(c.Env, "TERM=xterm", "NO_COLOR=")
-	c.Stdin, c.Stdout, c.Stderr = program, program, program
+	c.Stdin = program
+	c.Stdout = program
+	c.Stderr = program
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,9 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 		return err
 	}
 	request := runRequest{file: r.file, name: r.name, cluster: true}.request()
-	request.Text, request.Format, request.Filled = string(conf.JSON(file.Plain())), "json", true
+	request.Text = string(conf.JSON(file.Plain()))
+	request.Format = "json"
+	request.Filled = true
 	request.Source, request.SourceFormat = string(file.Text), job.FormatOf(file.Name)
 	var v schedules.View
 	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {

@@ -135,7 +135,9 @@ func printSchedules(t *terminal, views []schedules.View, output string) error {
 	w := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "JOB\tTIMES\tNEXT START\tLAST START\tRESULT")
 	for _, v := range views {
-		next, last, result := "paused", "-", "-"
+		next := "paused"
+		last := "-"
+		result := "-"
 		if v.Next != nil {
 			next = startIn(v.Timezone, *v.Next)
 		}

@@ -56,7 +56,10 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 	if code == exitRunning && due {  // somebody has started the job by hand
 		return withSchedules(ctx, t, func(jobs *state.Jobs) error {
 			_, err := jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
-				s.Started, s.JobID, s.Problem, s.Skipped = before.Started, before.JobID, before.Problem, before.Skipped+1
+				s.Started = before.Started
+				s.JobID = before.JobID
+				s.Problem = before.Problem
+				s.Skipped = before.Skipped + 1
 				return nil
 			})
 			return err

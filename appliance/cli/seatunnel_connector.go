@@ -21,7 +21,9 @@ const connectorUsage = `Usage: seatunnel-connector.sh [options]
 
 // compatConnector is seatunnel-connector.sh.
 func compatConnector(t *terminal, argv []string) int {
-	kind, name, list := "", "", false
+	kind := ""
+	name := ""
+	list := false
 	usage := func() int {
 		fmt.Fprint(t.out, connectorUsage)
 		return compatUsageCode

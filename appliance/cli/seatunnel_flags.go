@@ -62,7 +62,9 @@ func (f compatFlag) key() string { return strings.TrimLeft(f.names[len(f.names)-
 func parseCompat(argv []string) (compatArgs, error) {
 	out := compatArgs{values: map[string][]string{}}
 	for i := 0; i < len(argv); i++ {
-		word, inline, hasInline := straightDashes(argv[i]), "", false
+		word := straightDashes(argv[i])
+		inline := ""
+		hasInline := false
 		if strings.Contains(word, "JvmOption") { // -DJvmOption="-Xmx2g"
 			_, out.jvm, _ = strings.Cut(word, "=")
 			continue
@@ -70,7 +72,9 @@ func parseCompat(argv []string) (compatArgs, error) {
 		f := findCompat(word)
 		if f == nil && strings.HasPrefix(word, "-") {
 			if name, v, ok := strings.Cut(word, "="); ok {
-				f, inline, hasInline = findCompat(name), v, true
+				f = findCompat(name)
+				inline = v
+				hasInline = true
 			}
 		}
 		if word, _, _ := strings.Cut(word, "="); word == "-e" || word == "--deploy-mode" {

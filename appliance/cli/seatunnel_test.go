@@ -73,7 +73,10 @@ func TestBoxesAreSeaTunnelsToTheCharacter(t *testing.T) {
 func TestListTable(t *testing.T) {
 	t.Parallel()
 	running := ended(state.Running)
-	running.ID, running.Name, running.Finished, running.Submitted = "9", "a name", time.Time{}, began
+	running.ID = "9"
+	running.Name = "a name"
+	running.Finished = time.Time{}
+	running.Submitted = began
 	golden(t, "list.txt", jobTable([]state.Job{running, ended(state.Finished)}))
 	golden(t, "list-empty.txt", jobTable(nil))
 }

@@ -75,7 +75,9 @@ func startDetached(cfg *config.Config) (ready bool, doing string, err error) {
 	c := exec.Command(exe, os.Args[1:]...)
 	c.Args[0] = os.Args[0]
 	c.Env = append(os.Environ(), daemonMark+"=1")
-	c.Stdout, c.Stderr, c.ExtraFiles = out, out, []*os.File{child}
+	c.Stdout = out
+	c.Stderr = out
+	c.ExtraFiles = []*os.File{child}
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	err = c.Start()
 	if err = errors.Join(err, child.Close()); err != nil {

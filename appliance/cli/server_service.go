@@ -55,7 +55,11 @@ func (v *service) supervise(ctx context.Context, s *node.Server) {
 		signal.Notify(hup, syscall.SIGHUP)
 		defer signal.Stop(hup)
 	}
-	watchdog, began, ready, extended, doing := s.Watchdog(), time.Now(), false, time.Time{}, ""
+	watchdog := s.Watchdog()
+	began := time.Now()
+	ready := false
+	extended := time.Time{}
+	doing := ""
 	interval := unit.Watchdog()
 	var feed <-chan time.Time
 	if interval > 0 {

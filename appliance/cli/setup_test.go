@@ -79,7 +79,9 @@ func TestSetupAsksOnATerminal(t *testing.T) {
 	person, program := openTerminal(t)
 	c := testbed.Command(t, b.state, "setup", "--home", filepath.Join(b.dir, "home"))
 	c.Env = append(c.Env, "TERM=dumb", "SEATUNNEL_HOME=")
-	c.Stdin, c.Stdout, c.Stderr = program, program, program
+	c.Stdin = program
+	c.Stdout = program
+	c.Stderr = program
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}

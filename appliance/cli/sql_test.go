@@ -41,7 +41,9 @@ func TestSQLOnATerminal(t *testing.T) {
 		person, program := openTerminal(t)
 		c := testbed.Command(t, b.state, "sql")
 		c.Env = append(c.Env, "TERM=xterm")
-		c.Stdin, c.Stdout, c.Stderr = program, program, program
+		c.Stdin = program
+		c.Stdout = program
+		c.Stderr = program
 		c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true} // so that Ctrl-C is a signal
 		if err := c.Start(); err != nil {
 			t.Fatal(err)

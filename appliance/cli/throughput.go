@@ -39,8 +39,12 @@ func (p *throughput) add(now master.PipelineProgress, at time.Time) {
 			p.advance = follow(p.advance, float64(done-p.done)/s)
 		}
 	}
-	p.rows, p.bytes, p.last = now.Read, now.ReadBytes, at
-	p.total, p.done, p.unit = total, done, unit
+	p.rows = now.Read
+	p.bytes = now.ReadBytes
+	p.last = at
+	p.total = total
+	p.done = done
+	p.unit = unit
 }
 
 func follow(average, value float64) float64 {

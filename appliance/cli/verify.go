@@ -285,7 +285,10 @@ type changedValues struct {
 
 func viewCompared(r verify.Compared) comparedView {
 	v := comparedView{Sink: r.Sink, Target: r.Place, SourceRows: r.Source, TargetRows: r.Target, Differences: r.Differing, More: r.More, Changing: r.Changing, Inserts: r.Missed, Updates: r.Changed, Deletes: r.Extra, NotCompared: r.Missing, Rows: []differenceView{}}
-	v.Rounded, v.Repeated, v.SourceRejected, v.TargetRejected = r.Rounded, r.Repeated, r.SourceRejected.Rows, r.TargetRejected.Rows
+	v.Rounded = r.Rounded
+	v.Repeated = r.Repeated
+	v.SourceRejected = r.SourceRejected.Rows
+	v.TargetRejected = r.TargetRejected.Rows
 	for _, row := range r.Rows {
 		d := differenceView{Key: map[string]*string{}, Only: row.Only, Changes: map[string]changedValues{}}
 		for _, k := range row.Key {

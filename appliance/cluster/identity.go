@@ -124,7 +124,10 @@ func (m *Membership) note(n membershipFile) error {
 	if err := durable.Write(m.Path, data); err != nil {
 		return err
 	}
-	m.ID, m.Lost, m.Planned, m.Replaces = n.ID, n.Lost, n.Planned, n.Replaces
+	m.ID = n.ID
+	m.Lost = n.Lost
+	m.Planned = n.Planned
+	m.Replaces = n.Replaces
 	return nil
 }
 

@@ -36,7 +36,10 @@ func TestTheOnlyVoteIsHandedOver(t *testing.T) {
 	t.Parallel()
 	self := transferCandidate{id: "self", voter: true, reachable: true, mayVote: true, index: 9000}
 	near := transferCandidate{id: "near", reachable: true, mayVote: true, index: 8999}
-	far, worker, silent, voter := near, near, near, near
+	far := near
+	worker := near
+	silent := near
+	voter := near
 	far.id, far.index = "far", 1
 	worker.id, worker.mayVote = "worker", false
 	silent.id, silent.reachable = "silent", false

@@ -27,7 +27,9 @@ func millis(v *option.Values, key string) time.Duration {
 
 func (l *loader) seatunnel(v *option.Values) {
 	root := v.Object("seatunnel")
-	e, s, c := root.Object("engine"), root.Object("seikan"), l.cfg
+	e := root.Object("engine")
+	s := root.Object("seikan")
+	c := l.cfg
 	if s.Given("state-dir") { // list has already recorded the value of the file
 		origin := from(s.ValuePos("state-dir"), true)
 		if l.o.Env("SEIKAN_STATE_DIR") != "" {

@@ -164,7 +164,16 @@ func TestNoFilesMeansTheShippedFiles(t *testing.T) {
 			t.Errorf("%s: nothing says that the files were not found", role)
 		}
 		for _, c := range []*Config{shipped, absent} { // what differs by design
-			c.Home, c.Dir, c.Files, c.Ignored, c.Notes, c.settings, c.JVM, c.MemoryBytes, c.Logs.Dir, c.ClusterKeyFile = "", "", nil, nil, nil, nil, JVM{}, 0, "", ""
+			c.Home = ""
+			c.Dir = ""
+			c.Files = nil
+			c.Ignored = nil
+			c.Notes = nil
+			c.settings = nil
+			c.JVM = JVM{}
+			c.MemoryBytes = 0
+			c.Logs.Dir = ""
+			c.ClusterKeyFile = ""
 			for i := range c.Network.Members {
 				c.Network.Members[i].Pos = conf.Pos{}
 			}

@@ -12,7 +12,10 @@ import (
 func (l *loader) network(v *option.Values, props map[string]option.Pair) {
 	n := &l.cfg.Network
 	port, join := v.Object("port"), v.Object("join")
-	n.Port, n.AutoIncrement, n.PortCount, n.PortTries = int(port.Int("port")), port.Bool("auto-increment"), int(port.Int("port-count")), 3
+	n.Port = int(port.Int("port"))
+	n.AutoIncrement = port.Bool("auto-increment")
+	n.PortCount = int(port.Int("port-count"))
+	n.PortTries = 3
 	if p, ok := props["hazelcast.tcp.join.port.try.count"]; ok {
 		if _, err := fmt.Sscanf(p.Value+"\n", "%d\n", &n.PortTries); err != nil || n.PortTries < 1 || n.PortTries > 1000 {
 			l.fail(p.Pos, codeValue, "expected a number between 1 and 1000", "hazelcast.tcp.join.port.try.count is %q", p.Value)

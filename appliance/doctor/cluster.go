@@ -18,7 +18,9 @@ func nodes(f Facts) []Finding {
 	if len(up) == 0 && f.Down != "" {
 		l.add(Unknown, f.Config.ClusterName, "no node answered: "+f.Down, "", "start the cluster, then run seikan doctor again")
 	}
-	ids, masters, lists := map[string][]string{}, map[string][]string{}, map[string][]string{}
+	ids := map[string][]string{}
+	masters := map[string][]string{}
+	lists := map[string][]string{}
 	for _, n := range f.Nodes {
 		switch {
 		case n.Other:
@@ -154,7 +156,10 @@ func planned(n, backups int) int {
 
 func votes(f Facts) []Finding {
 	l := list{check: "votes"}
-	name, n, have, offline := f.Config.ClusterName, 0, 0, 0
+	name := f.Config.ClusterName
+	n := 0
+	have := 0
+	offline := 0
 	if f.Status == nil { // no node answers: use the configuration
 		hosts := map[string]bool{}
 		for _, m := range f.Config.Network.Members {

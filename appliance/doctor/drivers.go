@@ -11,7 +11,9 @@ import (
 var nativeDriver = regexp.MustCompile(`(?i)mysql|mariadb|postgres|sqlite|opengauss|kingbase|redshift|greenplum|clickhouse|seatunnel`)
 
 func drivers(f Facts) []Finding {
-	l, d, where := list{check: "JDBC drivers"}, f.Drivers, filepath.Join(f.Config.Home, "lib")
+	l := list{check: "JDBC drivers"}
+	d := f.Drivers
+	where := filepath.Join(f.Config.Home, "lib")
 	switch names := slices.DeleteFunc(slices.Clone(d.Names), nativeDriver.MatchString); {
 	case f.Config.Home == "":
 	case d.Unreadable != nil:

@@ -181,7 +181,9 @@ func diskFacts(c *config.Config) ([]Disk, Sync) {
 		if err := unix.Statfs(existing(d.Dir), &s); err != nil {
 			d.Err = err.Error()
 		} else {
-			d.Free, d.Total, d.Inodes = int64(s.Bavail)*int64(s.Bsize), int64(s.Blocks)*int64(s.Bsize), int64(s.Ffree)
+			d.Free = int64(s.Bavail) * int64(s.Bsize)
+			d.Total = int64(s.Blocks) * int64(s.Bsize)
+			d.Inodes = int64(s.Ffree)
 			if s.Files == 0 {
 				d.Inodes = -1
 			}

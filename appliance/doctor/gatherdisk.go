@@ -47,7 +47,9 @@ func syncSpeed(dir string) Sync {
 		return s
 	}
 	slices.Sort(took)
-	s.Count, s.Median, s.Worst = len(took), took[len(took)/2], took[len(took)-1]
+	s.Count = len(took)
+	s.Median = took[len(took)/2]
+	s.Worst = took[len(took)-1]
 	return s
 }
 

@@ -104,7 +104,9 @@ func askAll(ctx context.Context, c *config.Config, addrs []string, listed bool) 
 			n.Addr, n.Listed = addr, listed
 			var err error
 			if n.About, err = aboutAt(ctx, c, c.ClusterName, addr); err != nil {
-				n.Err, n.Other, n.Distrusted = api.Reason(err, addr), errors.Is(err, api.ErrOtherCluster), distrusted(err) != ""
+				n.Err = api.Reason(err, addr)
+				n.Other = errors.Is(err, api.ErrOtherCluster)
+				n.Distrusted = distrusted(err) != ""
 				return
 			}
 			n.Clock, n.Margin = clockAt(ctx, c, addr)
@@ -257,7 +259,10 @@ func certificateAt(setting, cert, key string) (Certificate, []*x509.Certificate)
 		out.Err = err.Error()
 	}
 	leaf := chain[0]
-	out.NotBefore, out.NotAfter, out.Names, out.SelfMade = leaf.NotBefore, leaf.NotAfter, certs.Names(leaf), certs.IsSelfSigned(leaf)
+	out.NotBefore = leaf.NotBefore
+	out.NotAfter = leaf.NotAfter
+	out.Names = certs.Names(leaf)
+	out.SelfMade = certs.IsSelfSigned(leaf)
 	return out, chain
 }
 

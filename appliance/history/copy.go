@@ -89,7 +89,9 @@ const (
 
 // start continues where an earlier process ended. If this node has missed something, it copies all jobs.
 func (c *Copy) start(ctx context.Context) (err error) {
-	c.watch, c.seq, c.live = c.Jobs.Watch(), -1, map[string]*state.LiveJob{}
+	c.watch = c.Jobs.Watch()
+	c.seq = -1
+	c.live = map[string]*state.LiveJob{}
 	c.checkpoints, c.known = map[state.Key]int64{}, map[views.StartKey]bool{}
 	if c.lives, err = c.Jobs.Lives(ctx); err != nil {
 		return fmt.Errorf("copy the history: %w", err)

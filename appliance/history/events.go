@@ -46,7 +46,9 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 	case "STATUS":
 		switch state.Status(e.Message) {
 		case state.Failed:
-			out.Type, out.Severity, out.Message = "job_failed", "error", firstLine(e.Detail)
+			out.Type = "job_failed"
+			out.Severity = "error"
+			out.Message = firstLine(e.Detail)
 		case state.Finished:
 			out.Type = "job_finished"
 		case state.Running:
@@ -64,23 +66,37 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 		if e.Kind != string(state.ReasonMoved) {
 			out.Severity = "warning"
 			x := exceptionOf(e, out.N)
-			b.Exceptions, out.Node, out.Message = append(b.Exceptions, x), x.Node, firstLine(x.RootCause)
+			b.Exceptions = append(b.Exceptions, x)
+			out.Node = x.Node
+			out.Message = firstLine(x.RootCause)
 		}
 	case state.RestoredKind:
-		out.Type, out.Severity, out.Message = "restored", "warning", e.Message
+		out.Type = "restored"
+		out.Severity = "warning"
+		out.Message = e.Message
 	case state.AlertFiredKind:
-		out.Type, out.Severity, out.Message = "alert_fired", "warning", e.Message
+		out.Type = "alert_fired"
+		out.Severity = "warning"
+		out.Message = e.Message
 	case state.WarningKind:
-		out.Type, out.Severity, out.Message = "job_warning", "warning", e.Message
+		out.Type = "job_warning"
+		out.Severity = "warning"
+		out.Message = e.Message
 	case state.TableOutOfSyncKind, state.TableFailedKind:
-		out.Type, out.Severity, out.Message, out.Attrs = strings.ToLower(e.Kind), "warning", e.Message, e.Detail
+		out.Type = strings.ToLower(e.Kind)
+		out.Severity = "warning"
+		out.Message = e.Message
+		out.Attrs = e.Detail
 		if e.Kind == state.TableFailedKind {
 			out.Severity = "error"
 		}
 	case state.AuditKind:
 		var d state.AuditDetail
 		if json.Unmarshal([]byte(e.Detail), &d) == nil {
-			out.Actor, out.Client, out.ClientIP, out.Node = d.Name, d.Client, d.Address, d.Node
+			out.Actor = d.Name
+			out.Client = d.Client
+			out.ClientIP = d.Address
+			out.Node = d.Node
 			d.Actor, d.Node = state.Actor{}, ""
 			if rest, err := json.Marshal(d); err == nil {
 				out.Attrs = string(rest)

@@ -126,7 +126,9 @@ func (l *queryLedger) add(r query.Record) {
 	same.detail.TookMS += detail.TookMS
 	same.detail.Rows += detail.Rows
 	if key.sql != "" {
-		same.detail.SQL, same.detail.Code, same.detail.Error = detail.SQL, detail.Code, detail.Error
+		same.detail.SQL = detail.SQL
+		same.detail.Code = detail.Code
+		same.detail.Error = detail.Error
 	}
 }
 

@@ -93,10 +93,14 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 	s.mu.Lock()
 	ended, begun := s.ended, s.begun
 	b.Checkpoints = append(b.Checkpoints, s.gone...)
-	s.ended, s.begun, s.gone = nil, nil, nil
+	s.ended = nil
+	s.begun = nil
+	s.gone = nil
 	s.mu.Unlock()
 	if s.before == nil {
-		s.before, s.started, s.minute = map[rpc.TaskKey]rpc.TaskReport{}, map[rpc.TaskKey]time.Time{}, map[counterKey]*amount{}
+		s.before = map[rpc.TaskKey]rpc.TaskReport{}
+		s.started = map[rpc.TaskKey]time.Time{}
+		s.minute = map[counterKey]*amount{}
 	}
 	maps.Copy(s.started, begun)
 	sums := map[counterKey]*amount{}
@@ -187,14 +191,22 @@ func (s *Sampler) add(sums map[counterKey]*amount, r rpc.TaskReport) {
 		for table, rows := range tables {
 			p.table = table
 			all := load
-			all.out, all.bytes, all.hasOut, all.hasBytes = rows.out, rows.bytes, true, true
+			all.out = rows.out
+			all.bytes = rows.bytes
+			all.hasOut = true
+			all.hasBytes = true
 			if len(tables) == 1 {
-				all.in, all.bytesIn, all.hasIn = l.RowsIn-e.RowsIn, l.BytesIn-e.BytesIn, true
+				all.in = l.RowsIn - e.RowsIn
+				all.bytesIn = l.BytesIn - e.BytesIn
+				all.hasIn = true
 			}
 			sumsAt(sums, p).merge(&all)
 		}
 		if len(tables) == 0 {
-			load.in, load.out, load.hasIn, load.hasOut = l.RowsIn-e.RowsIn, l.RowsOut-e.RowsOut, true, true
+			load.in = l.RowsIn - e.RowsIn
+			load.out = l.RowsOut - e.RowsOut
+			load.hasIn = true
+			load.hasOut = true
 			load.bytesIn = l.BytesIn - e.BytesIn
 			sumsAt(sums, p).merge(&load)
 		}
@@ -254,9 +266,16 @@ func (s *Sampler) byTable(r rpc.TaskReport, gained map[string]int64) map[int]map
 }
 
 func (a *amount) merge(o *amount) {
-	a.in, a.out, a.bytes = a.in+o.in, a.out+o.out, a.bytes+o.bytes
-	a.hasIn, a.hasOut, a.hasBytes = a.hasIn || o.hasIn, a.hasOut || o.hasOut, a.hasBytes || o.hasBytes
-	a.busy, a.blocked, a.elapsed, a.rows = a.busy+o.busy, a.blocked+o.blocked, a.elapsed+o.elapsed, a.rows+o.rows
+	a.in = a.in + o.in
+	a.out = a.out + o.out
+	a.bytes = a.bytes + o.bytes
+	a.hasIn = a.hasIn || o.hasIn
+	a.hasOut = a.hasOut || o.hasOut
+	a.hasBytes = a.hasBytes || o.hasBytes
+	a.busy = a.busy + o.busy
+	a.blocked = a.blocked + o.blocked
+	a.elapsed = a.elapsed + o.elapsed
+	a.rows = a.rows + o.rows
 	a.queue, a.queues = a.queue+o.queue, a.queues+o.queues
 	a.bytesIn += o.bytesIn
 	a.lags = append(a.lags, o.lags...)

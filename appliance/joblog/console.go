@@ -36,7 +36,10 @@ func (l *Logs) ForConsole(q consoleapi.LogSearch, from int64) (consoleapi.LogPar
 	if err != nil {
 		return out, err
 	}
-	out.Begin, out.End, out.More, out.First = int64(part.Begin), int64(part.End), part.More, part.First
+	out.Begin = int64(part.Begin)
+	out.End = int64(part.End)
+	out.More = part.More
+	out.First = part.First
 	for _, e := range part.Entries {
 		line := consoleapi.LogLine{AtMS: e.At.UnixMilli(), Level: e.Level, Source: e.Source, Message: e.Message}
 		out.Entries = append(out.Entries, consoleapi.LogEntry{LogLine: line, Begin: int64(e.Begin), End: int64(e.End)})

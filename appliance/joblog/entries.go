@@ -226,7 +226,9 @@ func (r *search) back(file int, offset int64) (Part, error) {
 // the part if none does.
 func (r *search) in(text []byte, start Position, from int64) (out []Entry, first int64) {
 	first = from + int64(len(text))
-	at, ours, begun := from, false, false
+	at := from
+	ours := false
+	begun := false
 	if from > 0 { // the first line may be a part of one
 		i := bytes.IndexByte(text, '\n') + 1
 		if i == 0 {

@@ -65,7 +65,9 @@ func (f *logFile) open(now time.Time) error {
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
-	f.f, f.size, f.day = file, info.Size(), now.Format(time.DateOnly)
+	f.f = file
+	f.size = info.Size()
+	f.day = now.Format(time.DateOnly)
 	if f.size > 0 {
 		f.day = info.ModTime().Format(time.DateOnly)
 	}
@@ -188,7 +190,10 @@ func (l *Logs) setLevel(name string) {
 func (l *Logs) Reconfigure(cfg config.Logs) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.cfg.MaxBytes, l.cfg.MaxTotal, l.cfg.MaxAge, l.cfg.MaxFiles = cfg.MaxBytes, cfg.MaxTotal, cfg.MaxAge, cfg.MaxFiles
+	l.cfg.MaxBytes = cfg.MaxBytes
+	l.cfg.MaxTotal = cfg.MaxTotal
+	l.cfg.MaxAge = cfg.MaxAge
+	l.cfg.MaxFiles = cfg.MaxFiles
 	l.setLevel(cfg.Level)
 }
 

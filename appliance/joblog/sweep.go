@@ -70,7 +70,9 @@ func (l *Logs) KeepBounded(ctx context.Context, log *slog.Logger, expired func(j
 // sweep deletes what logsToDrop names.
 func (l *Logs) sweep(expired func(job string) bool) (n int, err error) {
 	l.mu.Lock()
-	cfg, now, current := l.cfg, l.now(), filepath.Base(l.main.path)
+	cfg := l.cfg
+	now := l.now()
+	current := filepath.Base(l.main.path)
 	l.mu.Unlock()
 	entries, err := os.ReadDir(cfg.Dir)
 	if err != nil {

@@ -41,7 +41,9 @@ func TestGuardTrustsThisHostAndTheMemberList(t *testing.T) {
 
 func TestGuardLimitsNameResolution(t *testing.T) {
 	t.Parallel()
-	now, looks, at := time.Unix(1e9, 0), 0, "10.0.0.1"
+	now := time.Unix(1e9, 0)
+	looks := 0
+	at := "10.0.0.1"
 	g := NewGuard(GuardConfig{Log: slog.New(slog.DiscardHandler), Members: []string{"node"}, Resolve: func(context.Context, string) ([]netip.Addr, error) {
 		looks++
 		return []netip.Addr{netip.MustParseAddr(at)}, nil
@@ -122,7 +124,9 @@ func TestUnlistedPeerNeedsTheKey(t *testing.T) {
 
 func TestProofIsValidForOneHandshakeOnly(t *testing.T) {
 	t.Parallel()
-	k, h, c := []byte("key"), []byte("hello"), []byte("challenge")
+	k := []byte("key")
+	h := []byte("hello")
+	c := []byte("challenge")
 	one := string(mac(k, dialing, Raft, h, c))
 	for name, other := range map[string][]byte{
 		"side": mac(k, accepting, Raft, h, c), "kind": mac(k, dialing, RPC, h, c), "key": mac([]byte("kez"), dialing, Raft, h, c),

@@ -100,8 +100,17 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			n.Role, n.Version = string(m.Role), m.Version
 		}
 		if v, ok := workers[p.ID]; ok {
-			n.Role, n.Version, n.Tags, n.Slots, n.Draining, n.Heard = v.Info.Role, v.Info.Version, v.Info.Tags, v.Info.Slots, v.Info.Draining, v.Heard
-			n.Tasks, n.SlotsUsed, n.Waits, n.CheckpointFolder, n.Commit = v.Tasks, v.Slots, v.Info.Waits, v.Info.CheckpointFolder, v.Info.Commit
+			n.Role = v.Info.Role
+			n.Version = v.Info.Version
+			n.Tags = v.Info.Tags
+			n.Slots = v.Info.Slots
+			n.Draining = v.Info.Draining
+			n.Heard = v.Heard
+			n.Tasks = v.Tasks
+			n.SlotsUsed = v.Slots
+			n.Waits = v.Info.Waits
+			n.CheckpointFolder = v.Info.CheckpointFolder
+			n.Commit = v.Info.Commit
 		}
 		if w := low[p.ID]; w != "" && p.Reachable {
 			out.Warnings = append(out.Warnings, w)
@@ -223,7 +232,9 @@ func (c *clusterAPI) statsHere(ctx context.Context, _ api.Empty) (rest.NodeStats
 	v := c.meter.Read()
 	v.Connections, v.Clients = c.peers.Count(), int(c.figures.clients.Load())
 	size := c.figures.size.status()
-	v.Started, v.StateBytes, v.StateMax = c.started, size.Bytes, size.Max
+	v.Started = c.started
+	v.StateBytes = size.Bytes
+	v.StateMax = size.Max
 	var disk unix.Statfs_t
 	if unix.Statfs(c.Config.StateDir, &disk) == nil {
 		v.DiskTotal, v.DiskFree = disk.Blocks*uint64(disk.Bsize), disk.Bavail*uint64(disk.Bsize)

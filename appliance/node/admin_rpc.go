@@ -207,7 +207,10 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 	}
 	var live api.JobProgress
 	if err := a.peers.AskMaster(ctx, "progress", q, &live); err == nil { // otherwise no master is elected at the moment
-		p.Counters, p.Pipelines, p.Waiting, p.Rate = live.Counters, live.Pipelines, live.Waiting, live.Rate
+		p.Counters = live.Counters
+		p.Pipelines = live.Pipelines
+		p.Waiting = live.Waiting
+		p.Rate = live.Rate
 		if p.Waiting != "" {
 			p.Job = a.asSeen(ctx, []state.Job{j})[0]
 		}

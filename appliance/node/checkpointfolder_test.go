@@ -20,7 +20,9 @@ func TestANodeWaitsForItsCheckpointFolder(t *testing.T) {
 	wait.For(l.t, "the folder has an identity", func() bool { return l.node.folder.current().identity != "" })
 	l.submit("1")
 	l.stop()
-	root, away, record := filepath.Join(l.dir, "checkpoints"), filepath.Join(l.dir, "away"), filepath.Join(l.stateDir(), folderFile)
+	root := filepath.Join(l.dir, "checkpoints")
+	away := filepath.Join(l.dir, "away")
+	record := filepath.Join(l.stateDir(), folderFile)
 	var known folderRecord
 	text, err := os.ReadFile(record)
 	if err = errors.Join(err, json.Unmarshal(text, &known)); err != nil || known.Path != root {

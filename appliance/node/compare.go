@@ -120,7 +120,9 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		return nil, err
 	}
 	s.untilStop(func(running context.Context) {
-		limit, rate, began := verify.MaxTime, 0, time.Now()
+		limit := verify.MaxTime
+		rate := 0
+		began := time.Now()
 		if by.Client == savedjob.Scheduled {
 			limit, rate = scheduledTime, scheduledRate
 		}

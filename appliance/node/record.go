@@ -151,7 +151,11 @@ func (r *record) nodes() []views.Node {
 		n := views.Node{ID: m.ID, Addr: m.Addr, State: "offline", Master: m.ID == leader}
 		for _, g := range r.gossip.Members() {
 			if g.NodeID == m.ID {
-				n.State, n.HTTPAddr, n.Role, n.Version, n.SeenMS = "online", g.HTTPAddr, string(g.Role), g.Version, now
+				n.State = "online"
+				n.HTTPAddr = g.HTTPAddr
+				n.Role = string(g.Role)
+				n.Version = g.Version
+				n.SeenMS = now
 			}
 		}
 		if m.ID == r.Raft.ID() {

@@ -108,7 +108,10 @@ func (r *sectionReader) Poll(ctx context.Context) (rows.Event, error) {
 		return rows.Event{}, retry.Permanent(&plugin.TableError{Table: "shop.orders", Err: errors.New("refused for password=hunter2")})
 	case last >= 0 && requests[last].Number > r.report.Handled:
 		q := requests[last]
-		if r.report.Handled, orders.State, orders.Reason = q.Number, plugin.TableFailed, q.Failure; q.Failure == "" {
+		r.report.Handled = q.Number
+		orders.State = plugin.TableFailed
+		orders.Reason = q.Failure
+		if q.Failure == "" {
 			orders.State, orders.Reason = plugin.TableCopying, fmt.Sprint("prune ", q.Prune)
 		}
 	case orders.State == plugin.TableCopying:
@@ -154,7 +157,9 @@ func checkTables(t *testing.T, jobs *state.Jobs, start func(text string) string,
 			return nil
 		})
 	}
-	plain, stubborn, mirror := start(sectionsJob(false, false)), start(sectionsJob(true, true)), start(sectionsJob(true, false))
+	plain := start(sectionsJob(false, false))
+	stubborn := start(sectionsJob(true, true))
+	mirror := start(sectionsJob(true, false))
 	reaches(plain, state.Failed, "FAILURE ")
 	reaches(stubborn, state.Failed, "MOVED FAILURE ")
 	reaches(mirror, state.Running, "MOVED TABLE_FAILED ")

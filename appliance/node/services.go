@@ -42,7 +42,9 @@ func (s *Server) startServices() {
 
 // serviceHandlers adds the methods for saved jobs, connections and alerts.
 func (s *Server) serviceHandlers(all map[string]adminHandler) {
-	jobs, connections, alerts := s.services.Saved, s.services.Connections, s.services.Alerts
+	jobs := s.services.Saved
+	connections := s.services.Connections
+	alerts := s.services.Alerts
 	maps.Copy(all, map[string]adminHandler{
 		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]savedjob.Job, error) {
 			return savedjob.List(ctx, s.jobs, time.Now())

@@ -285,7 +285,9 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	if err != nil {
 		return nil, err
 	}
-	common.ID, common.Guard, common.Connections = row.ID, a.private, a.warm
+	common.ID = row.ID
+	common.Guard = a.private
+	common.Connections = a.warm
 	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
 	common.FindConnection, common.ReadUpload = a.services.Connections.Find, a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)

@@ -97,7 +97,9 @@ func (d *document) set(value any, path ...string) error {
 	case old == nil:
 		parent.Content = append(parent.Content, name(key), &n)
 	case !same(old, &n):
-		n.HeadComment, n.LineComment, n.FootComment = old.HeadComment, old.LineComment, old.FootComment
+		n.HeadComment = old.HeadComment
+		n.LineComment = old.LineComment
+		n.FootComment = old.FootComment
 		*old = n
 	}
 	return nil

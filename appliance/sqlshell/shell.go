@@ -75,7 +75,9 @@ func (s *Shell) do(ctx context.Context, one string) error {
 // query runs a statement and writes its result.
 func (s *Shell) query(ctx context.Context, sql string) (err error) {
 	sql = strings.TrimSpace(sql)
-	began, limit, file := time.Now(), s.MaxRows, s.once
+	began := time.Now()
+	limit := s.MaxRows
+	file := s.once
 	if file != "" {
 		limit = 0
 	}
@@ -106,7 +108,9 @@ func (s *Shell) query(ctx context.Context, sql string) (err error) {
 
 // write writes a result to the output, or to the file of .once.
 func (s *Shell) write(rows Rows) (n int, err error) {
-	to, name, width := s.Out, s.Format, s.width()
+	to := s.Out
+	name := s.Format
+	width := s.width()
 	if file := s.once; file != "" {
 		s.once = ""
 		for _, f := range format.All {

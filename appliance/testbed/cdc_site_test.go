@@ -51,7 +51,11 @@ func siteAt(t *testing.T, part, name string, env map[string]string) *site {
 		s.db = stdlib.OpenDB(*config)
 	} else {
 		config := mysql.NewConfig()
-		config.Net, config.Addr, config.User, config.Passwd, config.ParseTime = "tcp", s.addr, s.variable("USER"), s.variable("PASSWORD"), true
+		config.Net = "tcp"
+		config.Addr = s.addr
+		config.User = s.variable("USER")
+		config.Passwd = s.variable("PASSWORD")
+		config.ParseTime = true
 		first, err := mysql.NewConnector(config)
 		if err != nil {
 			t.Fatal(err)
@@ -220,7 +224,10 @@ func (s *site) difference(copied *site) string {
 }
 
 func differenceOf(want, got map[string]string) string {
-	missing, extra, other, example := 0, 0, 0, ""
+	missing := 0
+	extra := 0
+	other := 0
+	example := ""
 	for key, row := range want {
 		switch have, there := got[key]; {
 		case !there:

@@ -126,7 +126,9 @@ func (w *workload) start() {
 // alter changes the columns of the tables, each time after up to a second.
 func (w *workload) alter(random *rand.Rand) {
 	w.t.Helper()
-	wider, weight, mass := "MODIFY item varchar(80)", "weight", "mass"
+	wider := "MODIFY item varchar(80)"
+	weight := "weight"
+	mass := "mass"
 	renamed := func(from, to string) string { return fmt.Sprintf("CHANGE COLUMN %s %s int", from, to) }
 	if w.at.postgres() {
 		wider = "ALTER COLUMN item TYPE varchar(80)"

@@ -30,7 +30,9 @@ func (s *site) repeated(table string, text []byte) string {
 	for _, m := range versionField.FindAllSubmatch(text, -1) {
 		seen[string(m[1])]++
 	}
-	missing, wrong, example := 0, 0, ""
+	missing := 0
+	wrong := 0
+	example := ""
 	for version := range want {
 		if seen[version] == 0 {
 			missing++

@@ -73,7 +73,9 @@ func StartCluster(t testing.TB, n int, o Options) *Cluster {
 // NewCluster configures n nodes without starting them.
 func NewCluster(t testing.TB, n int, o Options) *Cluster {
 	t.Helper()
-	o.Name, o.BackupCount, o.Interval = cmp.Or(o.Name, "testbed"), cmp.Or(o.BackupCount, 1), cmp.Or(o.Interval, 500*time.Millisecond)
+	o.Name = cmp.Or(o.Name, "testbed")
+	o.BackupCount = cmp.Or(o.BackupCount, 1)
+	o.Interval = cmp.Or(o.Interval, 500*time.Millisecond)
 	if o.Isolated {
 		netns.Require(t)
 	}
@@ -138,7 +140,10 @@ func (c *Cluster) useLoopback() {
 	c.check(err)
 	for i, node := range c.Nodes {
 		h := &node.Home
-		h.Shared, h.Ports, h.Port, h.HTTP = c.Dir, free[:n], free[i], free[n+i]
+		h.Shared = c.Dir
+		h.Ports = free[:n]
+		h.Port = free[i]
+		h.HTTP = free[n+i]
 		if h.Checkpoints == nil {
 			h.Checkpoints = LocalStorage(filepath.Join(node.Data, "checkpoint"))
 		}
@@ -172,7 +177,9 @@ mount --bind "$1/tmp" /tmp`
 	authority := newAuthority(c.t, c.options.TLS)
 	for i, node := range c.Nodes {
 		h := &node.Home
-		h.Members, h.Port, h.HTTP = members, 5801, 8080
+		h.Members = members
+		h.Port = 5801
+		h.HTTP = 8080
 		if h.Checkpoints == nil {
 			h.Checkpoints = LocalStorage(IsolatedData + "/checkpoint")
 		}

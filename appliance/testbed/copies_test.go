@@ -69,7 +69,9 @@ func (c copying) check(t *testing.T, label string) {
 	for _, line := range c.to.rows() {
 		seen[line]++
 	}
-	missing, doubled, example := 0, 0, ""
+	missing := 0
+	doubled := 0
+	example := ""
 	for i := range copyRows {
 		line := copyRow(i)
 		switch n := seen[line]; {

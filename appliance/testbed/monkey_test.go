@@ -59,7 +59,9 @@ func monkeyRounds(t *testing.T, seed uint64) {
 			kinds = []func(){m.kills, m.losesDisk, m.removes, m.losesAll}
 			m.random.Shuffle(len(kinds), func(i, k int) { kinds[i], kinds[k] = kinds[k], kinds[i] })
 		}
-		m.began, m.did, m.spared = time.Now(), nil, false
+		m.began = time.Now()
+		m.did = nil
+		m.spared = false
 		kinds[0]()
 		kinds = kinds[1:]
 		m.settle()

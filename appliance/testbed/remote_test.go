@@ -64,7 +64,9 @@ func openStore(t testing.TB, keys map[string]string) storage.Store {
 // checkpointsAt returns the options for a cluster whose checkpoint storage has the given plugin-config.
 func checkpointsAt(keys map[string]string) Options {
 	o := quick()
-	o.Checkpoints, o.Timeout, o.Retained = keys, 2*time.Second, 5
+	o.Checkpoints = keys
+	o.Timeout = 2 * time.Second
+	o.Retained = 5
 	return o
 }
 

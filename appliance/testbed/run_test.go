@@ -70,7 +70,9 @@ func (p place) seikan(args ...string) ended {
 func (p place) wait(c *exec.Cmd) ended {
 	p.t.Helper()
 	var out bytes.Buffer
-	c.Stdout, c.Stderr, c.Dir = &out, &out, p.dir
+	c.Stdout = &out
+	c.Stderr = &out
+	c.Dir = p.dir
 	forgetPeak()
 	if err := c.Start(); err != nil {
 		p.t.Fatal(err)

@@ -109,7 +109,10 @@ func mysqlShelf(t *testing.T, name string) *shelf {
 func mysqlShelfAt(t *testing.T, name string, e map[string]string, jdbc string) *shelf {
 	t.Helper()
 	config := mysql.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "tcp", e["MYSQL_ADDR"], e["MYSQL_USER"], e["MYSQL_PASSWORD"]
+	config.Net = "tcp"
+	config.Addr = e["MYSQL_ADDR"]
+	config.User = e["MYSQL_USER"]
+	config.Passwd = e["MYSQL_PASSWORD"]
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
 		t.Fatal(err)

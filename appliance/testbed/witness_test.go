@@ -18,7 +18,9 @@ import (
 func TestAWitnessIsSmall(t *testing.T) {
 	c := NewCluster(t, 3, quick())
 	h := &c.Nodes[2].Home
-	h.Role, h.Seikan, h.Bin = "master", append(h.Seikan, "witness: true"), inSmallPages(t, h.Bin)
+	h.Role = "master"
+	h.Seikan = append(h.Seikan, "witness: true")
+	h.Bin = inSmallPages(t, h.Bin)
 	c.check(os.RemoveAll(h.Dir))
 	c.check(h.Write())
 	c.StartAll()

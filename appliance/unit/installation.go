@@ -94,7 +94,9 @@ func (i Installation) InstanceOptions(o config.Options, name string) (config.Opt
 	if !ok || p.Instance != name {
 		return o, dir, false
 	}
-	o.SeaTunnelFile, o.HazelcastFile, o.Env = filepath.Join(dir, "seatunnel.yaml"), filepath.Join(dir, "hazelcast.yaml"), p.Env()
+	o.SeaTunnelFile = filepath.Join(dir, "seatunnel.yaml")
+	o.HazelcastFile = filepath.Join(dir, "hazelcast.yaml")
+	o.Env = p.Env()
 	return o, dir, true
 }
 

@@ -15,10 +15,14 @@ import (
 // works again, it is at least as new as the last successful backup.
 func TestRestoredStateIsAlwaysConsistent(t *testing.T) {
 	t.Parallel()
-	made, failed, restored := 0, 0, 0
+	made := 0
+	failed := 0
+	restored := 0
 	for seed := range uint64(100) {
 		m, f, r := oneSeed(t, seed)
-		made, failed, restored = made+m, failed+f, restored+r
+		made = made + m
+		failed = failed + f
+		restored = restored + r
 		if t.Failed() {
 			t.Fatalf("seed %d", seed)
 		}

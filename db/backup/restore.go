@@ -61,7 +61,9 @@ func Newest(ctx context.Context, store storage.Store, key []byte, want Selector)
 		case ctx.Err() != nil || errors.Is(err, ErrOtherCluster) || errors.Is(err, ErrNewer) || errors.Is(err, ErrKey):
 			return i, err
 		case !errors.Is(err, ErrDamaged) && unread == nil:
-			unread, unreadName, deadline = err, i.Name, time.Now().Add(skipAfter/2)
+			unread = err
+			unreadName = i.Name
+			deadline = time.Now().Add(skipAfter / 2)
 		}
 		skipped = append(skipped, err)
 	}

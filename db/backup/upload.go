@@ -15,7 +15,9 @@ func (u *Uploader) put(ctx context.Context, next Info, version int64, s *spool, 
 	h := Header{Cluster: u.Cluster, ID: u.ClusterID, Schema: schemaOr(u.Schema), TakenMs: next.Taken.UnixMilli(), Version: version,
 		Bytes: im.size, SHA256: im.sum, Body: s.size}
 	if s.base.sums != nil {
-		h.Base, h.BaseSum, next.BaseSeq = u.base.Name, u.base.SHA256, u.base.Seq
+		h.Base = u.base.Name
+		h.BaseSum = u.base.SHA256
+		next.BaseSeq = u.base.Seq
 	}
 	body := func(w io.Writer) error { _, err := s.WriteTo(w); return err }
 	next.Name = next.name(u.selector().folder())
@@ -42,7 +44,10 @@ func (u *Uploader) put(ctx context.Context, next Info, version int64, s *spool, 
 	u.last, u.done = next, version
 	u.deltas, u.spent = u.deltas+1, u.spent+next.Size
 	if next.Full() {
-		u.base, u.image, u.deltas, u.spent = next, im, 0, 0
+		u.base = next
+		u.image = im
+		u.deltas = 0
+		u.spent = 0
 	}
 	return nil
 }

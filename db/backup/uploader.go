@@ -141,7 +141,9 @@ func (u *Uploader) step(ctx context.Context, always bool) (Info, bool, error) {
 		s.Failures++
 		return Info{}, false, err
 	}
-	s.Failures, s.AsOf, s.Newest = 0, asOf, u.last
+	s.Failures = 0
+	s.AsOf = asOf
+	s.Newest = u.last
 	if made {
 		s.Backups++
 		s.Bytes += u.last.Size

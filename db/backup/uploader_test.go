@@ -103,7 +103,10 @@ func TestAnotherClusterInTheSameFolderIsRefused(t *testing.T) {
 	t.Parallel()
 	w, s := newWorld(1), newStore(t)
 	mine, other := w.uploader(t, s, nil), w.uploader(t, s, nil)
-	mine.Folder, other.Folder, other.Cluster, other.ClusterID = "copied", "copied", "another", "c2"
+	mine.Folder = "copied"
+	other.Folder = "copied"
+	other.Cluster = "another"
+	other.ClusterID = "c2"
 	step(t, mine)
 	if _, _, err := other.Step(t.Context()); !errors.Is(err, ErrOtherCluster) || !strings.Contains(err.Error(), "clusterName") {
 		t.Errorf("the other cluster's backup: %v", err)

@@ -30,7 +30,9 @@ func (a *answer) begin(names []string, documented map[string]string) {
 	for _, n := range names {
 		a.head.Columns = append(a.head.Columns, Column{Name: n})
 	}
-	a.documented, a.seen, a.flushed = documented, make([]kinds, len(names)), time.Now()
+	a.documented = documented
+	a.seen = make([]kinds, len(names))
+	a.flushed = time.Now()
 }
 
 // add adds the row that s has read, unless the result has reached a limit.

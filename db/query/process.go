@@ -48,7 +48,9 @@ func startProcess(command []string) (*process, error) {
 		c.Args[0] = "seikan" // for lists of processes
 	}
 	c.Env = append(os.Environ(), "GOMAXPROCS=1", "GOTRACEBACK=none")
-	c.Stdin, c.Stdout, c.Stderr = inR, outW, stderr
+	c.Stdin = inR
+	c.Stdout = outW
+	c.Stderr = stderr
 	// It does not get the Ctrl-C that the node's terminal sends, and it never outlives the node.
 	c.SysProcAttr = platform.ChildAttributes()
 	started := make(chan error)

@@ -50,7 +50,11 @@ func BenchmarkThreeNodes(b *testing.B) { benchWrites(b, three(b)[0].LeaderStore(
 func BenchmarkThreeNodesFromAFollower(b *testing.B) { benchWrites(b, three(b)[1].Forwarding()) }
 
 // The default timeouts, as a program has them.
-func defaults(c *Config) { c.Heartbeat, c.Election, c.LeaderLease = 0, 0, 0 }
+func defaults(c *Config) {
+	c.Heartbeat = 0
+	c.Election = 0
+	c.LeaderLease = 0
+}
 
 func BenchmarkBootstrapToReady(b *testing.B) {
 	for b.Loop() {

@@ -21,7 +21,9 @@ func op(id string) db.Statement { return db.S("INSERT INTO op(id, try) VALUES (?
 
 func TestReopenKeepsData(t *testing.T) {
 	t.Parallel()
-	dir, addr, id := t.TempDir(), "127.0.0.1:0", ""
+	dir := t.TempDir()
+	addr := "127.0.0.1:0"
+	id := ""
 	dbtest.RunReopen(t, func() (db.Store, error) {
 		n, err := openNode(t, dir, addr)
 		if err != nil {

@@ -85,7 +85,11 @@ func TestSwapsAreLinearizableUnderLeaderKills(t *testing.T) {
 // only voter. Raft never completes that check.
 func TestReadSurvivesLostLeadershipCheck(t *testing.T) {
 	t.Parallel()
-	slowly := func(c *Config) { c.Heartbeat, c.Election, c.LeaderLease = time.Second, time.Second, time.Second }
+	slowly := func(c *Config) {
+		c.Heartbeat = time.Second
+		c.Election = time.Second
+		c.LeaderLease = time.Second
+	}
 	first := single(t, slowly)
 	other := mustOpen(t, t.TempDir(), "127.0.0.1:0", slowly)
 	if err := other.Join(soon(t), []string{first.Addr()}, true); err != nil {

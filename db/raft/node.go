@@ -189,7 +189,9 @@ func (n *Node) openStore() error {
 	db.FKConstraints = true
 	st := store.New(g, &store.Config{DBConf: db, Dir: dir, ID: n.id, Logger: log.New(n.capture.writer(), "[store] ", 0)})
 	st.RaftLogLevel = n.cfg.Level
-	st.HeartbeatTimeout, st.ElectionTimeout, st.LeaderLeaseTimeout = n.cfg.Heartbeat, n.electionTimeout(time.Duration(n.sync.Load())), n.cfg.LeaderLease
+	st.HeartbeatTimeout = n.cfg.Heartbeat
+	st.ElectionTimeout = n.electionTimeout(time.Duration(n.sync.Load()))
+	st.LeaderLeaseTimeout = n.cfg.LeaderLease
 	st.SnapshotThreshold = n.cfg.SnapshotEntries // always set: it is also the number of entries kept for slow followers
 	st.SnapshotThresholdWALSize = 4 << 20
 	st.SnapshotInterval = 10 * time.Second

@@ -54,7 +54,9 @@ type outcome[T any] struct {
 
 // inBatch passes a request to run, together with those of other pipelines. run returns an outcome for each, in order.
 func inBatch[In, Out any](ctx context.Context, j *Jobs, operation string, k Key, request In, run func(context.Context, []In) ([]outcome[Out], error)) (none Out, err error) {
-	b, all, i := &batch[In, Out]{done: make(chan struct{})}, j.batches, 0
+	b := &batch[In, Out]{done: make(chan struct{})}
+	all := j.batches
+	i := 0
 	if all == nil || all.linger() == 0 || ctx.Err() != nil {
 		b.results, b.err = run(ctx, []In{request})
 	} else {
@@ -66,7 +68,9 @@ func inBatch[In, Out any](ctx context.Context, j *Jobs, operation string, k Key,
 			all.open[operation] = b
 			go b.runLater(all, operation, run)
 		}
-		i, b.pipelines, b.requests = len(b.requests), append(b.pipelines, k), append(b.requests, request)
+		i = len(b.requests)
+		b.pipelines = append(b.pipelines, k)
+		b.requests = append(b.requests, request)
 		all.mu.Unlock()
 		select {
 		case <-b.done:

@@ -112,7 +112,9 @@ func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]o
 				if c.ID > 0 {
 					acknowledged = append(acknowledged, c.row())
 				}
-				c.ID, c.RunID, c.Triggered = last+1, runID, j.now()
+				c.ID = last + 1
+				c.RunID = runID
+				c.Triggered = j.now()
 				out.value, begun = c, append(begun, c.row(attempt, string(c.Kind), runID, c.Triggered.UnixMilli(), fmt.Sprint(op, "-", i)))
 			}
 		}
@@ -153,7 +155,9 @@ func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) (
 		rows, err := asked.query(ctx, j, "SELECT c.status, c.manifest, c.checksum, c.error, p.attempt = c.attempt, "+newest+" FROM $v LEFT"+joinCheckpoint+"LEFT"+joinPipeline+"ORDER BY column4")
 		d.result = make([]outcome[struct{}], len(rows))
 		for i, r := range rows {
-			k, m, out := requests[i].Key, requests[i].Manifest, &d.result[i]
+			k := requests[i].Key
+			m := requests[i].Manifest
+			out := &d.result[i]
 			switch status, name, checksum, reason, current, last := CheckpointStatus(r.text()), r.text(), r.text(), r.text(), r.number(), r.number(); {
 			case status == "":
 				out.err = fmt.Errorf("%v: %w", k, ErrNotFound)

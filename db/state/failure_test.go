@@ -45,7 +45,9 @@ func TestFailureIsRecordedWithItsDetails(t *testing.T) {
 	subtask := 0
 	for _, f := range []*Failure{nil, {RootCause: "no", Vertex: 2, Subtask: &subtask, Permanent: true}} {
 		p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
-		p.Status, p.Error, p.Failure = PipelineFailed, "Sink[0]: no", f
+		p.Status = PipelineFailed
+		p.Error = "Sink[0]: no"
+		p.Failure = f
 		must[Pipeline](t)(j.SavePipeline(ctx, p, ReasonFailure))
 	}
 	must[Job](t)(j.Move(ctx, "1", Move{To: Failing, Error: "bad file", Failure: &Failure{Code: "CFG-020", Line: 7}}))
@@ -85,7 +87,9 @@ func TestCrashesCountOnceAndForAWindow(t *testing.T) {
 		}
 	}
 	p = must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
-	p.Status, p.Error, p.Failure = PipelineFailed, "a caught panic", &Failure{Stack: "main.main()"}
+	p.Status = PipelineFailed
+	p.Error = "a caught panic"
+	p.Failure = &Failure{Stack: "main.main()"}
 	must[Pipeline](t)(j.SavePipeline(ctx, p, ReasonFailure))
 	want := FailureHistory{Failures: 1, Panics: 1, Offline: 1, Last: ReasonFailure}
 	if got := must[FailureHistory](t)(j.FailureHistory(ctx, "1", 1, time.Time{})); got != want {

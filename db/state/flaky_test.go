@@ -137,7 +137,9 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 			return err
 		}
 	}
-	version, events, runs = version+1, events+1, runs+1
+	version = version + 1
+	events = events + 1
+	runs = runs + 1
 
 	flaky.Settle(ctx)
 	now := New(store, ticking(), RandomID)

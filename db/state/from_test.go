@@ -32,7 +32,9 @@ func TestRestartFromOlderCheckpointDiscardsNewerOnes(t *testing.T) {
 	stopped(t, j, "1", 5, 3)
 	before := must[Job](t)(j.Job(ctx, "1"))
 	s := submit("1")
-	s.RestoredFrom, s.From, s.Repeats = "latest", 3, "from checkpoint 3: rows are written again"
+	s.RestoredFrom = "latest"
+	s.From = 3
+	s.Repeats = "from checkpoint 3: rows are written again"
 	after := must[Job](t)(j.Restart(ctx, s, "back"))
 	if after.RunID == before.RunID || after.RestoredFrom != "checkpoint 3" || after.Status != Initializing {
 		t.Errorf("restarted as %+v, before it was run %s", after, before.RunID)

@@ -69,7 +69,9 @@ func (j *Jobs) HistorySize(ctx context.Context, p RetentionPolicy) (h HistorySiz
 		return h, err
 	}
 	r := rows[0]
-	h.Jobs, h.Runs, h.LastEvent = r.number(), r.number(), r.number()
+	h.Jobs = r.number()
+	h.Runs = r.number()
+	h.LastEvent = r.number()
 	h.Events = h.LastEvent - r.number() + 1
 	if h.JobsFrom, err = j.newest(ctx, "job WHERE finish_ms IS NOT NULL", h.Jobs, p.MaxJobs); err == nil {
 		h.RunsFrom, err = j.newest(ctx, "job_run", h.Runs, p.MaxJobs)

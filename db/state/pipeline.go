@@ -104,7 +104,9 @@ func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *
 		if found && old.RunNo == job.RunNo {
 			out.Restores, out.Started = old.Restores+1, old.Started
 			if strings.HasPrefix(placement, settling) {
-				out.Restores, out.Error, out.Permanent = old.Restores, old.Error, old.Permanent
+				out.Restores = old.Restores
+				out.Error = old.Error
+				out.Permanent = old.Permanent
 			}
 		}
 		batch := append(notEnded(jobID), db.Guard("(SELECT run_no FROM job WHERE id = ?) = ?", jobID, job.RunNo)...)
@@ -146,7 +148,9 @@ func (j *Jobs) SavePipeline(ctx context.Context, p Pipeline, reasons ...FailureR
 		case old.Status.Ended():
 			return d, fmt.Errorf("%w: attempt %d of pipeline %d has ended %s", ErrConflict, p.Attempt, p.ID, old.Status)
 		}
-		d.result.Status, d.result.Error, d.result.Allowed = p.Status, p.Error, p.Allowed
+		d.result.Status = p.Status
+		d.result.Error = p.Error
+		d.result.Allowed = p.Allowed
 		d.result.Permanent, d.result.FinalKind = p.Permanent, p.FinalKind
 		if p.Status == PipelineRunning && d.result.Started.IsZero() {
 			d.result.Started = j.now()

@@ -141,7 +141,9 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		}
 		if s.Job != old.Job {
 			by, _ := ActorOf(ctx)
-			s.Version, s.Owner, s.Changed = old.Version+1, by.Name, j.now()
+			s.Version = old.Version + 1
+			s.Owner = by.Name
+			s.Changed = j.now()
 		}
 		d.statements = append(s.update(), db.S("UPDATE schedule SET job_json = ? WHERE name = ?", s.Job, name))
 		if s.Job != old.Job && old.Version > 0 && !s.legacy {
@@ -156,7 +158,13 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 // SaveSchedule is SaveJob with the schedule, Job and Alert of to. It ends a pause.
 func (j *Jobs) SaveSchedule(ctx context.Context, to SavedJob) error {
 	_, err := j.SaveJob(ctx, to.Name, func(s *SavedJob) error {
-		s.Times, s.Zone, s.AfterFailure, s.Job, s.Alert, s.Paused, s.Done = to.Times, to.Zone, to.AfterFailure, to.Job, to.Alert, false, j.now()
+		s.Times = to.Times
+		s.Zone = to.Zone
+		s.AfterFailure = to.AfterFailure
+		s.Job = to.Job
+		s.Alert = to.Alert
+		s.Paused = false
+		s.Done = j.now()
 		return nil
 	})
 	return err

@@ -22,7 +22,9 @@ func TestSchedules(t *testing.T) {
 		if !s.Done.Before(planned) {
 			return ErrConflict
 		}
-		s.Done, s.Started, s.JobID = planned, planned, "7"
+		s.Done = planned
+		s.Started = planned
+		s.JobID = "7"
 		return nil
 	}
 	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", begin))

@@ -52,7 +52,9 @@ func (j *Jobs) SaveQuery(ctx context.Context, by Actor, q SavedQuery) (SavedQuer
 		if err != nil {
 			return d, err
 		}
-		old, own, all := rows[0].text(), rows[0].number(), rows[0].number()
+		old := rows[0].text()
+		own := rows[0].number()
+		all := rows[0].number()
 		d.result = q
 		write := db.S("INSERT INTO saved_query(id, user_name, name, sql, updated_ms) VALUES (?, ?, ?, ?, ?)", q.ID, q.User, q.Name, q.SQL, q.Updated.UnixMilli())
 		switch {
@@ -84,7 +86,9 @@ func (j *Jobs) ChangeQuery(ctx context.Context, by Actor, id, user, name, sql st
 		if rows[0].number() == 1 {
 			return d, refused{ErrExists, "there is another query of this name"}
 		}
-		q.Name, q.SQL, q.Updated = name, sql, time.UnixMilli(j.now().UnixMilli()).UTC()
+		q.Name = name
+		q.SQL = sql
+		q.Updated = time.UnixMilli(j.now().UnixMilli()).UTC()
 		d.result = q
 		d.statements = append(db.Guard("EXISTS (SELECT 1 FROM saved_query WHERE id = ?) AND NOT "+other, id, q.User, name, id),
 			db.S("UPDATE saved_query SET name = ?, sql = ?, updated_ms = ? WHERE id = ?", name, sql, q.Updated.UnixMilli(), id), j.audit(QuerySaved, "", auditOfQuery(by, q)))

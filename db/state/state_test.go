@@ -179,7 +179,9 @@ func TestEveryRunIsOneRowOfHistory(t *testing.T) {
 	first := must[Job](t)(j.FinishJob(ctx, "1", Failed, "", `{"read":1}`))
 
 	s := submit("1")
-	s.Name, s.Text, s.RestoredFrom = "copy again", "env { x = 1 }", c.Key.String()
+	s.Name = "copy again"
+	s.Text = "env { x = 1 }"
+	s.RestoredFrom = c.Key.String()
 	second := must[Job](t)(j.Restart(ctx, s, "again"))
 	if same := must[Job](t)(j.Restart(ctx, s, "again")); same.Version != second.Version {
 		t.Error("a restart sent again restarts again")

@@ -130,7 +130,9 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 			}
 		}
 		for _, t := range tables {
-			t.Pipeline, t.Reason, t.NoResync = pipeline, storable(t.Reason), secret.Mask(t.NoResync)
+			t.Pipeline = pipeline
+			t.Reason = storable(t.Reason)
+			t.NoResync = secret.Mask(t.NoResync)
 			out = append(out, j.tableChange(jobID, old[t.Name], t)...)
 			delete(old, t.Name)
 		}

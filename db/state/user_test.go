@@ -81,7 +81,9 @@ func TestANewClusterIsNotBeingUpgraded(t *testing.T) {
 
 func TestAnAdminIsAlwaysLeft(t *testing.T) {
 	t.Parallel()
-	j, ctx, by := newJobs(t), t.Context(), Actor{Name: "root", Client: "cli"}
+	j := newJobs(t)
+	ctx := t.Context()
+	by := Actor{Name: "root", Client: "cli"}
 	ok(t, j.AddUser(ctx, by, User{Name: "ana", Role: AdminRole, Password: "h"}, true))
 	want(t, j.SetRole(ctx, by, "ana", "viewer"), ErrLastAdmin)
 	want(t, j.RemoveUser(ctx, by, "ana"), ErrLastAdmin)
@@ -113,7 +115,9 @@ func TestNewPasswordEndsOtherSessions(t *testing.T) {
 func TestTokensExpireAndAreRevoked(t *testing.T) {
 	t.Parallel()
 	now := start
-	j, ctx, by := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause), t.Context(), Actor{Name: "ana"}
+	j := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause)
+	ctx := t.Context()
+	by := Actor{Name: "ana"}
 	want(t, j.AddToken(ctx, by, Token{ID: "0", Hash: "h0", User: "ana"}), ErrNotFound)
 	ok(t, j.AddUser(ctx, by, User{Name: "ana", Role: "operator", Password: "h"}, false))
 	ok(t, j.AddUser(ctx, by, User{Name: "bob", Role: "viewer", Password: "h"}, false))

@@ -52,7 +52,9 @@ func (w *Watch) Read(ctx context.Context) ([]*LiveJob, error) {
 		if err != nil {
 			return nil, err
 		}
-		w.versions, w.list, w.byID = versions, list, make(map[string]*LiveJob, len(list))
+		w.versions = versions
+		w.list = list
+		w.byID = make(map[string]*LiveJob, len(list))
 		for _, l := range list {
 			w.byID[l.Job.ID] = l
 		}

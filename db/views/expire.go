@@ -22,7 +22,9 @@ var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span"
 
 // Expire deletes what is older.
 func (w *Writer) Expire(ctx context.Context, l Limits) error {
-	runs, minutes, steps := l.Runs.UnixMilli(), l.Minutes.UnixMilli(), l.Steps.UnixMilli()
+	runs := l.Runs.UnixMilli()
+	minutes := l.Minutes.UnixMilli()
+	steps := l.Steps.UnixMilli()
 	for more := true; more; {
 		err := w.write(ctx, func() error {
 			clear(w.series)

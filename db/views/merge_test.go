@@ -49,7 +49,10 @@ func TestANodeGetsWhatItMissed(t *testing.T) {
 	joined, _ := newWriter(t)
 	// It knows the run that was running, with other numbers.
 	other := someHistory(now, 0)
-	other.Runs, other.Events, other.Measures, other.Checkpoints = other.Runs[1:], nil, nil, nil
+	other.Runs = other.Runs[1:]
+	other.Events = nil
+	other.Measures = nil
+	other.Checkpoints = nil
 	if err := joined.Put(t.Context(), other); err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +91,9 @@ func TestAMergeKeepsTasksThatOnlyThisNodeKnows(t *testing.T) {
 	own := someHistory(now, 0)
 	task := Task{JobID: "2", Pipeline: 1, Attempt: 1, Role: "chain", Node: "n1", Status: "RUNNING", StartMS: now - 20, Vertices: []TaskLoad{{Vertex: 1}}}
 	ended := task
-	ended.Subtask, ended.Status, ended.FinishMS = 1, "FINISHED", now-10
+	ended.Subtask = 1
+	ended.Status = "FINISHED"
+	ended.FinishMS = now - 10
 	own.Tasks = []Task{task, ended}
 	if err := errors.Join(other.Put(t.Context(), someHistory(now, now-5)), joined.Put(t.Context(), own), joined.Merge(t.Context(), path)); err != nil {
 		t.Fatal(err)

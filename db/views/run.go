@@ -79,7 +79,9 @@ func totals(tables []TableCounters) (source, sink Counters) {
 		if t.Side == Sink {
 			sum = &sink
 		}
-		sum.Rows, sum.Bytes, sum.Rejected = sum.Rows+t.Rows, sum.Bytes+t.Bytes, sum.Rejected+t.Rejected
+		sum.Rows = sum.Rows + t.Rows
+		sum.Bytes = sum.Bytes + t.Bytes
+		sum.Rejected = sum.Rejected + t.Rejected
 		sum.RowsBefore, sum.BytesBefore = sum.RowsBefore+t.RowsBefore, sum.BytesBefore+t.BytesBefore
 	}
 	return source, sink

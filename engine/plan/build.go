@@ -30,8 +30,12 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 		}
 		return nodes
 	}
-	sources, transforms, sinks := read("source", file.Source), read("transform", file.Transform), read("sink", file.Sink)
-	common.Streaming, common.ConfigDir, common.Env = env.Streaming, filepath.Dir(file.Name), env.Raw
+	sources := read("source", file.Source)
+	transforms := read("transform", file.Transform)
+	sinks := read("sink", file.Sink)
+	common.Streaming = env.Streaming
+	common.ConfigDir = filepath.Dir(file.Name)
+	common.Env = env.Raw
 	common.Mirror = env.Mirror
 	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
@@ -64,7 +68,9 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	plan.Warnings, plan.UsesConnections, plan.connections = problems, b.connections != nil, b.connections
+	plan.Warnings = problems
+	plan.UsesConnections = b.connections != nil
+	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
 	plan.OldDefaults = common.OldDefaults
 	return plan, nil
@@ -151,7 +157,9 @@ func (b *builder) sources(nodes []*node) {
 			continue
 		}
 		j := b.job(b.parallelism(n))
-		j.Pipeline, j.TargetSystem, j.Reserve = i+1, targetSystem(n), reserve
+		j.Pipeline = i + 1
+		j.TargetSystem = targetSystem(n)
+		j.Reserve = reserve
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
 			b.failed(n, err)

@@ -24,7 +24,9 @@ func Review(file *job.File) conf.Diagnostics {
 		}
 		return nodes
 	}
-	sources, transforms, sinks := read("source", file.Source), read("transform", file.Transform), read("sink", file.Sink)
+	sources := read("source", file.Source)
+	transforms := read("transform", file.Transform)
+	sinks := read("sink", file.Sink)
 	wire(sources, transforms, sinks, &problems)
 	b.optionsOnly(slices.Concat(sources, transforms, sinks))
 	return once(problems)

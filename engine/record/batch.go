@@ -170,7 +170,9 @@ func (b *Batch) Release() {
 // the reference to data and does not release b.
 func (b *Batch) With(schema *Schema, data arrow.RecordBatch) *Batch {
 	out := *b
-	out.Schema, out.Data, out.Bytes = schema, data, SizeOf(data)
+	out.Schema = schema
+	out.Data = data
+	out.Bytes = SizeOf(data)
 	for _, m := range out.Meta {
 		m.Retain()
 	}

@@ -14,7 +14,9 @@ import (
 // metadata. It takes over the references to columns.
 func (b *Batch) Expand(schema *Schema, columns []arrow.Array, rows []int32) (*Batch, error) {
 	out := *b
-	out.Schema, out.Meta, out.Notes = schema, nil, nil
+	out.Schema = schema
+	out.Meta = nil
+	out.Notes = nil
 	out.Data = array.NewRecordBatch(schema.Arrow(), columns, int64(len(rows)))
 	out.Bytes = SizeOf(out.Data)
 	for _, c := range columns {

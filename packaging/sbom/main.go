@@ -144,7 +144,9 @@ func describe(info *debug.BuildInfo, known map[string]terms, version, digest str
 	d.Relationships = append(d.Relationships, relationship{d.SPDXID, "DESCRIBES", root})
 	for i := range d.Packages {
 		p := &d.Packages[i]
-		p.DownloadLocation, p.LicenseConcluded, p.CopyrightText = "NOASSERTION", "NOASSERTION", "NOASSERTION"
+		p.DownloadLocation = "NOASSERTION"
+		p.LicenseConcluded = "NOASSERTION"
+		p.CopyrightText = "NOASSERTION"
 		p.LicenseDeclared = cmp.Or(p.LicenseDeclared, "NOASSERTION")
 		if p.SPDXID != root {
 			d.Relationships = append(d.Relationships, relationship{root, "CONTAINS", p.SPDXID})

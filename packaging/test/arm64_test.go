@@ -23,7 +23,9 @@ func TestPackagesForTheOtherArchitectureHoldTheSame(t *testing.T) {
 		t.Skip("it is what is tried everywhere")
 	}
 	m := boot(t, "other")
-	deb, rpm, tarball := buildFor(t, "deb", older, "arm64"), buildFor(t, "rpm", older, "arm64"), buildFor(t, "tarball", older, "arm64")
+	deb := buildFor(t, "deb", older, "arm64")
+	rpm := buildFor(t, "rpm", older, "arm64")
+	tarball := buildFor(t, "tarball", older, "arm64")
 	m.put(deb, rpm)
 	deb, rpm = "/root/"+filepath.Base(deb), "/root/"+filepath.Base(rpm)
 	if got := m.sh("dpkg-deb -f " + deb + " Architecture; rpm -qp --nosignature --qf '%{ARCH} %{OS}' " + rpm); got != "arm64\naarch64 linux" {

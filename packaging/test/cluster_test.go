@@ -218,7 +218,9 @@ func TestMasterAndWorkersOnHostsOfTheirOwn(t *testing.T) {
 			t.Errorf("%s warns about the directory that all nodes share:\n%s", name, report)
 		}
 	}
-	m1, w1, w2 := on["m1"], on["w1"], on["w2"]
+	m1 := on["m1"]
+	w1 := on["w1"]
+	w2 := on["w2"]
 	l := m1.startLedger()
 	status := m1.sh("seikan cluster status")
 	for _, m := range []string{"m1:5801", "w1:5802", "w2:5802"} {

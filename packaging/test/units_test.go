@@ -201,7 +201,9 @@ func run(t *testing.T, dir string, env []string, name string, args ...string) st
 	t.Helper()
 	var out, errs bytes.Buffer
 	c := exec.CommandContext(t.Context(), name, args...)
-	c.Dir, c.Stdout, c.Stderr = dir, &out, &errs
+	c.Dir = dir
+	c.Stdout = &out
+	c.Stderr = &errs
 	c.Env = append(os.Environ(), env...)
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out.String(), errs.String())

@@ -199,7 +199,9 @@ func TestSeedRepeatsFaults(t *testing.T) {
 		}
 		return log
 	}
-	a, b, c := fmt.Sprint(run(7)), fmt.Sprint(run(7)), fmt.Sprint(run(8))
+	a := fmt.Sprint(run(7))
+	b := fmt.Sprint(run(7))
+	c := fmt.Sprint(run(8))
 	if a != b || a == c {
 		t.Error("a seed gives other faults the second time, or two seeds the same")
 	}

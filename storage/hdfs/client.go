@@ -29,7 +29,9 @@ const (
 
 func connect(c Config) (*hdfs.Client, error) {
 	o := hdfs.ClientOptionsFromConf(c.Hadoop)
-	o.Addresses, o.User, o.KerberosClient = c.Addresses, c.User, nil
+	o.Addresses = c.Addresses
+	o.User = c.User
+	o.KerberosClient = nil
 	if len(c.Addresses) == 1 {
 		o.Addresses = slices.Repeat(c.Addresses, spares)
 	}

@@ -74,7 +74,9 @@ func (p *krb5Profile) read(path string, depth int) error {
 	if err != nil {
 		return err
 	}
-	section, realm, open := "", "", 0
+	section := ""
+	realm := ""
+	open := 0
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSpace(line)
 		word, rest, _ := strings.Cut(line, " ")

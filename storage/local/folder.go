@@ -51,7 +51,9 @@ func (s *Store) checkPath() error {
 	if err != nil {
 		return fmt.Errorf("%w: %v", errNoFolder, err)
 	}
-	was, now, deleted := s.open.Load(), "the directory was replaced: objects stored earlier are not in the new one", false
+	was := s.open.Load()
+	now := "the directory was replaced: objects stored earlier are not in the new one"
+	deleted := false
 	want := s.expected.Load()
 	there, err := os.Lstat(s.path)
 	switch {

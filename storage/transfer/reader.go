@@ -59,7 +59,10 @@ func (r *reader) start(length int64, etag string) error {
 		cancel(nil)
 		return err
 	}
-	r.body, r.cancel, r.watch, r.left = body, cancel, watch, body.Size
+	r.body = body
+	r.cancel = cancel
+	r.watch = watch
+	r.left = body.Size
 	return nil
 }
 

@@ -42,7 +42,9 @@ func (a *API) checkpoints(c *Call) error {
 			return err
 		}
 		k.Type, k.Status = strings.ToLower(strings.ReplaceAll(k.Type, "_", "-")), strings.ToLower(k.Status)
-		k.DurationMS, k.TasksTotal, k.TasksAcked = took.Int64, int(total.Int64), int(acked.Int64)
+		k.DurationMS = took.Int64
+		k.TasksTotal = int(total.Int64)
+		k.TasksAcked = int(acked.Int64)
 		if k.Status == "running" {
 			k.DurationMS = max(0, a.now().UnixMilli()-k.TriggeredMS)
 		}

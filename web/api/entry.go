@@ -46,7 +46,9 @@ func newEntry(row state.Job) *entry {
 		e.job.count(counters)
 	}
 	if shape, err := master.ReadPlanSummary(row.Shape); err == nil && json.Unmarshal(shape.Dag, &e.dag) == nil {
-		e.delivery, e.replaces, e.flows = shape.Delivery, shape.Replaces, shape.Flows
+		e.delivery = shape.Delivery
+		e.replaces = shape.Replaces
+		e.flows = shape.Flows
 		for _, p := range shape.Pipelines {
 			e.parts = append(e.parts, pipelineShape{p.ID, 1 + p.Committers + p.Parallelism})
 			e.slots += 1 + p.Committers + p.Parallelism

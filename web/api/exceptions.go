@@ -33,7 +33,11 @@ func (a *API) exceptions(c *Call) error {
 			known.Count, known.FirstMS = known.Count+1, x.LastMS
 			return nil
 		}
-		x.Count, x.FirstMS, x.PipelineID, x.VertexID, x.Line = 1, x.LastMS, int(pipeline.Int64), int(vertex.Int64), file.line(int(line.Int64))
+		x.Count = 1
+		x.FirstMS = x.LastMS
+		x.PipelineID = int(pipeline.Int64)
+		x.VertexID = int(vertex.Int64)
+		x.Line = file.line(int(line.Int64))
 		if _, number, ok := strings.Cut(task.String, "-subtask-"); ok {
 			n := atoi(number)
 			x.Subtask = &n

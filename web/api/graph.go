@@ -61,7 +61,9 @@ func (a *API) addTotals(ctx context.Context, g *Graph, id string) error {
 					continue
 				}
 				v.RowsIn, v.RowsOut = in.Int64, out.Int64
-				v.BusyRatio, v.BackpressuredRatio, v.IdleRatio = round(busy.Float64, 2), round(blocked.Float64, 2), round(idle.Float64, 2)
+				v.BusyRatio = round(busy.Float64, 2)
+				v.BackpressuredRatio = round(blocked.Float64, 2)
+				v.IdleRatio = round(idle.Float64, 2)
 				if seconds.Float64 > 0 {
 					v.RowsPerS = round(float64(v.RowsOut)/seconds.Float64, 1)
 				}
@@ -143,7 +145,9 @@ func graphOf(e *entry, rows []state.Pipeline, live *master.Live) Graph {
 
 // add counts a subtask. Ratios are sums until finish.
 func (v *Vertex) add(t master.LiveTask, l master.LiveVertex) {
-	v.RowsIn, v.RowsOut, v.RowsPerS = v.RowsIn+l.RowsIn, v.RowsOut+l.RowsOut, v.RowsPerS+l.RowsPerS
+	v.RowsIn = v.RowsIn + l.RowsIn
+	v.RowsOut = v.RowsOut + l.RowsOut
+	v.RowsPerS = v.RowsPerS + l.RowsPerS
 	v.BusyRatio, v.BackpressuredRatio = v.BusyRatio+l.BusyRatio, v.BackpressuredRatio+l.BackpressuredRatio
 	if l.LagMS >= 0 && v.Kind == "sink" && (v.LagMS == nil || *v.LagMS < l.LagMS) {
 		v.LagMS = &l.LagMS
@@ -158,7 +162,9 @@ func (v *Vertex) finish() {
 		return
 	}
 	v.BusyRatio, v.BackpressuredRatio = v.BusyRatio/n, v.BackpressuredRatio/n
-	v.BusyRatio, v.BackpressuredRatio, v.RowsPerS = round(v.BusyRatio, 2), round(v.BackpressuredRatio, 2), round(v.RowsPerS, 1)
+	v.BusyRatio = round(v.BusyRatio, 2)
+	v.BackpressuredRatio = round(v.BackpressuredRatio, 2)
+	v.RowsPerS = round(v.RowsPerS, 1)
 	v.IdleRatio = round(max(0, 1-v.BusyRatio-v.BackpressuredRatio), 2)
 }
 

@@ -75,7 +75,12 @@ func (a *API) runs(c *Call) error {
 		run.State = stateOf(state.Status(run.Status))
 		if now := byID[run.JobID]; latest && now != nil && !now.older {
 			j := now.now(live)
-			run.Status, run.State, run.SourceRows, run.SinkRows, run.FinishedMS, run.Error = j.Status, j.State, j.SourceRows, j.SinkRows, j.FinishedMS, j.Error
+			run.Status = j.Status
+			run.State = j.State
+			run.SourceRows = j.SourceRows
+			run.SinkRows = j.SinkRows
+			run.FinishedMS = j.FinishedMS
+			run.Error = j.Error
 		}
 		out.Runs, configs = append(out.Runs, run), append(configs, config.String)
 		return nil

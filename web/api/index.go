@@ -62,7 +62,9 @@ func (a *API) entries(ctx context.Context) ([]*entry, map[string]*entry, error) 
 		return i.order, i.byID, nil
 	}
 	if i.watch == nil {
-		i.watch, i.live, i.ended = a.b.Jobs().Watch(), map[string]liveEntry{}, map[string]*entry{}
+		i.watch = a.b.Jobs().Watch()
+		i.live = map[string]liveEntry{}
+		i.ended = map[string]*entry{}
 	}
 	jobs, err := i.watch.Read(ctx)
 	if err != nil {
@@ -209,7 +211,9 @@ func (a *API) readOlder(ctx context.Context) error {
 		}
 		j.SourcePlugins, j.SinkPlugins, j.State = list(sources), list(sinks), stateOf(state.Status(j.Status))
 		e.text = searchText(j.JobName, j.JobID, nil)
-		e.row.ID, e.row.Status, e.row.Error = j.JobID, state.Status(j.Status), j.Error
+		e.row.ID = j.JobID
+		e.row.Status = state.Status(j.Status)
+		e.row.Error = j.Error
 		i.older[j.JobID] = e
 		return nil
 	}, `SELECT job_id, job_name, job_mode, status, source_plugins, sink_plugins, submitted_by, run_no, submitted_ms, started_ms, finished_ms,

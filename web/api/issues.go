@@ -46,13 +46,19 @@ func issuesOf(f issueFacts) []Issue {
 				continue
 			}
 			byCause[j.Error] = len(out)
-			issue.Kind, issue.AtMS, issue.Detail = IssueJobFailed, *j.FinishedMS, j.Error
+			issue.Kind = IssueJobFailed
+			issue.AtMS = *j.FinishedMS
+			issue.Detail = j.Error
 		case j.StalledMS > 0:
-			issue.Kind, issue.StalledMS, issue.AtMS = IssueJobStalled, j.StalledMS, f.now-j.StalledMS
+			issue.Kind = IssueJobStalled
+			issue.StalledMS = j.StalledMS
+			issue.AtMS = f.now - j.StalledMS
 		case f.failing[j.JobID] >= manyFailures && j.FinishedMS == nil:
 			issue.Kind, issue.Count = IssueCheckpointsFailing, f.failing[j.JobID]
 		case j.LagMS != nil && *j.LagMS >= highLag.Milliseconds():
-			issue.Kind, issue.LagMS, issue.AtMS = IssueHighLag, *j.LagMS, f.now-*j.LagMS
+			issue.Kind = IssueHighLag
+			issue.LagMS = *j.LagMS
+			issue.AtMS = f.now - *j.LagMS
 		case j.State == JobWaiting && j.Waiting != "" && f.now-j.SubmittedMS >= longWait.Milliseconds():
 			issue.Kind, issue.Detail = IssueJobWaiting, j.Waiting
 		default:

@@ -105,7 +105,9 @@ func (a *API) job(c *Call) error {
 	if err != nil {
 		return err
 	}
-	out.Exceptions, out.Runs, out.CheckpointID = failures, max(out.Runs, runs), id.Int64
+	out.Exceptions = failures
+	out.Runs = max(out.Runs, runs)
+	out.CheckpointID = id.Int64
 	if out.Exceptions == 0 && e.row.Error != "" {
 		out.Exceptions = 1
 	}

@@ -145,7 +145,9 @@ func (e *entry) now(live Running) Job {
 	rate, runs := live.Rates[j.JobID]
 	if runs && j.State == JobRunning {
 		source, sink := round(rate.SourceRowsPerS, 1), round(rate.SinkRowsPerS, 1)
-		j.SourceRowsPerS, j.SinkRowsPerS, j.Slots = &source, &sink, e.slots
+		j.SourceRowsPerS = &source
+		j.SinkRowsPerS = &sink
+		j.Slots = e.slots
 		if j.StalledMS = rate.StalledMS; rate.Log != (plugin.RetainedLog{}) {
 			j.RetainedLog = &rate.Log
 		}

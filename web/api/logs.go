@@ -92,7 +92,9 @@ func (a *API) logs(c *Call, job, node string) error {
 		if err != nil || json.Unmarshal(plain, &at) != nil {
 			return badParameter("cursor: expected `next` or `previous` of an answer, not %q.", clip(text))
 		}
-		s.From, s.Back, s.AtMS = at.From, at.Back, 0
+		s.From = at.From
+		s.Back = at.Back
+		s.AtMS = 0
 	}
 	out, err := a.follow(c.ctx(), node, s)
 	for began := time.Now(); err == nil && s.awaits(out) && time.Since(began) < longPoll && clock.Sleep(c.ctx(), followEvery) == nil; {

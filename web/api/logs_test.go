@@ -21,10 +21,14 @@ func (n *logNode) read(s LogSearch) LogPart {
 			at = len(n.times) + 1
 		}
 		from := max(1, at-s.Limit)
-		p.Begin, p.End, p.More = int64(from), int64(at), from > 1
+		p.Begin = int64(from)
+		p.End = int64(at)
+		p.More = from > 1
 	} else {
 		to := min(len(n.times)+1, max(at, 1)+s.Limit)
-		p.Begin, p.End, p.More = int64(max(at, 1)), int64(to), to <= len(n.times)
+		p.Begin = int64(max(at, 1))
+		p.End = int64(to)
+		p.More = to <= len(n.times)
 	}
 	p.First = p.Begin == 1
 	for i := p.Begin; i < p.End; i++ {

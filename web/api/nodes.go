@@ -110,12 +110,21 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 		n.State = "draining"
 	}
 	if s := f.Stats; s != nil {
-		load, used, total := round(s.SystemLoad, 2), coarse(s.PhysicalTotal-s.PhysicalFree), int64(s.PhysicalTotal)
-		n.CPURatio, n.CPUCores, n.MemUsedBytes, n.MemTotalBytes = &load, s.Processors, &used, &total
+		load := round(s.SystemLoad, 2)
+		used := coarse(s.PhysicalTotal - s.PhysicalFree)
+		total := int64(s.PhysicalTotal)
+		n.CPURatio = &load
+		n.CPUCores = s.Processors
+		n.MemUsedBytes = &used
+		n.MemTotalBytes = &total
 		n.StartedMS, n.StateMaxBytes = ms(s.Started), s.StateMax
 		if s.DiskTotal > 0 {
-			free, all, size := coarse(s.DiskFree), int64(s.DiskTotal), s.StateBytes
-			n.DiskFreeBytes, n.DiskTotalBytes, n.StateBytes = &free, &all, &size
+			free := coarse(s.DiskFree)
+			all := int64(s.DiskTotal)
+			size := s.StateBytes
+			n.DiskFreeBytes = &free
+			n.DiskTotalBytes = &all
+			n.StateBytes = &size
 		}
 	}
 	for _, r := range f.Tasks {
@@ -124,7 +133,9 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 			t.Subtask = &r.Subtask
 		}
 		if e := jobs[r.JobID]; e != nil {
-			t.JobName, t.SourcePlugins, t.SinkPlugins = e.job.JobName, e.job.SourcePlugins, e.job.SinkPlugins
+			t.JobName = e.job.JobName
+			t.SourcePlugins = e.job.SourcePlugins
+			t.SinkPlugins = e.job.SinkPlugins
 		}
 		n.Tasks = append(n.Tasks, t)
 	}

@@ -19,7 +19,9 @@ func (a *API) plugins(c *Call) error {
 		if e.Spec != nil {
 			p = describePlugin(e.Spec)
 		}
-		p.Category, p.Supported, p.Instead = string(e.Category), e.Supported, e.Instead
+		p.Category = string(e.Category)
+		p.Supported = e.Supported
+		p.Instead = e.Instead
 		if f, ok := plugin.FindSink(e.Name); ok && e.Kind == "sink" {
 			d := catalog.DeliveryOf(f)
 			p.Delivery = &Delivery{Usual: guaranteeName(d.Usual), Best: guaranteeName(d.Best), Key: d.Key, Value: d.Value}

@@ -19,7 +19,9 @@ func searchManual(q string, limit int) []Found {
 	for _, m := range docs.Search(q, limit) {
 		f := Found{Kind: "manual", ID: m.Page.Name, Title: m.Page.Title, Text: m.Line}
 		if m.Section.Level > 1 {
-			f.ID, f.Title, f.In = f.ID+"#"+m.Section.Anchor, m.Section.Title, m.Page.Title
+			f.ID = f.ID + "#" + m.Section.Anchor
+			f.Title = m.Section.Title
+			f.In = m.Page.Title
 		}
 		out = append(out, f)
 	}

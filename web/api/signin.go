@@ -38,7 +38,9 @@ func (a *API) answerAccess(c *Call, user *auth.Login, admin bool) error {
 	if user == nil || user.Role != auth.Admin {
 		out.AllowedFolders = nil
 	}
-	out.Setup, out.Secure, out.Addresses = !admin, auth.Secure(c.Request()), append([]string{}, out.Addresses...)
+	out.Setup = !admin
+	out.Secure = auth.Secure(c.Request())
+	out.Addresses = append([]string{}, out.Addresses...)
 	if user != nil {
 		out.User = &User{Name: user.Name, Role: user.Role}
 	}
@@ -125,9 +127,13 @@ func Explain(err error) error {
 	p := &Problem{Detail: err.Error()}
 	switch {
 	case errors.As(err, &wrong) && wrong.Pause > 0:
-		p.Status, p.Code, p.RetryAfterMS = http.StatusTooManyRequests, "too_many_attempts", wrong.Pause.Milliseconds()
+		p.Status = http.StatusTooManyRequests
+		p.Code = "too_many_attempts"
+		p.RetryAfterMS = wrong.Pause.Milliseconds()
 	case errors.As(err, &wrong):
-		p.Status, p.Code, p.AttemptsLeft = http.StatusUnauthorized, "wrong_password", &wrong.Left
+		p.Status = http.StatusUnauthorized
+		p.Code = "wrong_password"
+		p.AttemptsLeft = &wrong.Left
 	case errors.As(err, &invalid):
 		p.Status, p.Code = http.StatusBadRequest, "invalid_"+invalid.Field
 	case errors.Is(err, state.ErrNotFound):
@@ -139,9 +145,14 @@ func Explain(err error) error {
 	case errors.Is(err, auth.ErrLink):
 		p.Status, p.Code = http.StatusGone, "link_expired"
 	case errors.Is(err, auth.ErrNoKey):
-		p.Status, p.Code, p.RetryAfterMS = http.StatusServiceUnavailable, "not_ready", 5000
+		p.Status = http.StatusServiceUnavailable
+		p.Code = "not_ready"
+		p.RetryAfterMS = 5000
 	case errors.Is(err, state.ErrUpgrading):
-		p.Status, p.Code, p.Detail, p.RetryAfterMS = http.StatusServiceUnavailable, "upgrading", "The cluster is being upgraded. Sign-in works once its master runs the new version.", 10000
+		p.Status = http.StatusServiceUnavailable
+		p.Code = "upgrading"
+		p.Detail = "The cluster is being upgraded. Sign-in works once its master runs the new version."
+		p.RetryAfterMS = 10000
 	default:
 		return err
 	}

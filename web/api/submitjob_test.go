@@ -7,7 +7,10 @@ func TestOnlyRunsThatTheUserHasNotSeenAreConflicts(t *testing.T) {
 	run := func(name, id string, no int, at int64) *entry {
 		return &entry{job: Job{JobName: name, JobID: id, RunNo: no, SubmittedMS: at}}
 	}
-	first, second, third, other := run("orders", "1", 1, 10), run("orders", "2", 2, 20), run("orders", "3", 0, 30), run("returns", "4", 9, 40)
+	first := run("orders", "1", 1, 10)
+	second := run("orders", "2", 2, 20)
+	third := run("orders", "3", 0, 30)
+	other := run("returns", "4", 9, 40)
 	for _, c := range []struct {
 		name   string
 		all    []*entry

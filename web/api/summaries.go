@@ -50,7 +50,9 @@ func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
 	byName, byID := map[string]*JobSummary{}, map[string]*JobSummary{}
 	for i, j := range all {
 		s := &JobSummary{Name: j.Name, Saved: &all[i], Runs: []RunMark{}, text: strings.ToLower(j.Name)}
-		out, byName[j.Name], byID[j.JobID] = append(out, s), s, s
+		out = append(out, s)
+		byName[j.Name] = s
+		byID[j.JobID] = s
 	}
 	for i := range runs {
 		r := &runs[i]

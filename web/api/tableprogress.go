@@ -42,10 +42,14 @@ func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) T
 			continue
 		}
 		s := live.StatusOf(job, t.Table, t.SourceRows, state.TableState(t.State))
-		t.State, t.LagMS, t.CopyProgress = string(s.State), s.LagMS, CopyProgress{s.Copied, s.Estimate, s.Left.Milliseconds()}
+		t.State = string(s.State)
+		t.LagMS = s.LagMS
+		t.CopyProgress = CopyProgress{s.Copied, s.Estimate, s.Left.Milliseconds()}
 		out.Counts[t.State]++
 		if pending := live != nil && live.Tables[t.Table].Pending; pending || s.State == state.TableWaiting {
-			out.CopiedRows, remaining, estimated = out.CopiedRows+s.Copied, remaining+max(0, s.Estimate-s.Copied), estimated && s.Estimate > 0
+			out.CopiedRows = out.CopiedRows + s.Copied
+			remaining = remaining + max(0, s.Estimate-s.Copied)
+			estimated = estimated && s.Estimate > 0
 		} else if s.State == state.TableDone || s.State == state.TableCopying {
 			out.CopiedRows += t.SourceRows
 		}

@@ -167,9 +167,13 @@ func withStates(tables []TableStats, states []state.Table) []TableStats {
 		}
 		t := &tables[i]
 		if !state.TableState(t.State).NeedsResync() {
-			t.State, t.StateSinceMS, t.Reason = string(s.State), ms(s.Since), s.Reason
+			t.State = string(s.State)
+			t.StateSinceMS = ms(s.Since)
+			t.Reason = s.Reason
 		}
-		t.Prunes, t.NoResync, t.ResyncRequested = append(t.Prunes, s.Prunes...), cmp.Or(t.NoResync, s.NoResync), t.ResyncRequested || s.ResyncRequested
+		t.Prunes = append(t.Prunes, s.Prunes...)
+		t.NoResync = cmp.Or(t.NoResync, s.NoResync)
+		t.ResyncRequested = t.ResyncRequested || s.ResyncRequested
 	}
 	return tables
 }

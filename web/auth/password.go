@@ -69,7 +69,9 @@ func (h hasher) hash(ctx context.Context, password string) (string, error) {
 
 // matches reports whether a hash is that of a password. With an empty hash it takes as long and returns false.
 func (h hasher) matches(ctx context.Context, hash, password string) (bool, error) {
-	memory, passes, threads := uint32(hashMemory), uint32(hashPasses), uint8(1)
+	memory := uint32(hashMemory)
+	passes := uint32(hashPasses)
+	threads := uint8(1)
 	salt, want := make([]byte, saltLength), make([]byte, hashLength)
 	known := hash != ""
 	if known {

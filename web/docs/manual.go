@@ -62,7 +62,9 @@ var Pages = sync.OnceValue(func() []Page {
 		for _, below := range listedPages(p.file) { // a page that lists others
 			known := slices.ContainsFunc(listed, func(l listedPage) bool { return l.file == below.file })
 			if !known && path.Dir(below.file) == path.Dir(p.file) {
-				below.group, below.above, below.question = p.group, nameOf(p.file), ""
+				below.group = p.group
+				below.above = nameOf(p.file)
+				below.question = ""
 				out = append(out, below.page())
 			}
 		}

@@ -61,7 +61,9 @@ func Search(question string, limit int) []Match {
 			}
 			own := false // the section itself has a word of the question, not only its page
 			for _, w := range words {
-				t, a, x := count(title, w, inTitle), count(about, w, inPage), count(text, w, inText)
+				t := count(title, w, inTitle)
+				a := count(about, w, inPage)
+				x := count(text, w, inText)
 				if t+a+x > 0 {
 					m.words++
 				}

@@ -27,6 +27,8 @@ func (c *session) fetch(r *result, p *prepared) error {
 	if from == nil || from.result == nil {
 		return unknownPortal(p.Name)
 	}
-	r.cursor, r.fields, r.most = from.result, from.result.fields, p.Count
+	r.cursor = from.result
+	r.fields = from.result.fields
+	r.most = p.Count
 	return nil
 }

@@ -70,14 +70,21 @@ func NewMeter() *Meter {
 func (m *Meter) Read() NodeStats {
 	v := NodeStats{Processors: runtime.NumCPU(), Now: time.Now()}
 	machine := platform.ReadUsage()
-	v.PhysicalTotal, v.PhysicalFree, v.LoadAverage = machine.MemoryTotal, machine.MemoryFree, machine.LoadAverage
+	v.PhysicalTotal = machine.MemoryTotal
+	v.PhysicalFree = machine.MemoryFree
+	v.LoadAverage = machine.LoadAverage
 	v.SwapTotal, v.SwapFree = machine.SwapTotal, machine.SwapFree
 	g := readRuntime()
-	v.HeapUsed, v.HeapTotal, v.HeapMax = g.heapUsed, g.heapMapped, g.limit
+	v.HeapUsed = g.heapUsed
+	v.HeapTotal = g.heapMapped
+	v.HeapMax = g.limit
 	if v.HeapMax == math.MaxInt64 {
 		v.HeapMax = v.PhysicalTotal
 	}
-	v.Goroutines, v.GCs, v.ForcedGCs, v.GCPause = g.goroutines, g.cycles-g.forced, g.forced, g.pause
+	v.Goroutines = g.goroutines
+	v.GCs = g.cycles - g.forced
+	v.ForcedGCs = g.forced
+	v.GCPause = g.pause
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -91,7 +98,10 @@ func (m *Meter) Read() NodeStats {
 	if all > m.all {
 		v.SystemLoad = min(1, max(0, (busy-m.busy)/(all-m.all)))
 	}
-	m.at, m.used, m.busy, m.all = now, used, busy, all
+	m.at = now
+	m.used = used
+	m.busy = busy
+	m.all = all
 	return v
 }
 

@@ -129,7 +129,9 @@ func vertexLoads(d dag, samples []master.Sample) []vertexSeries {
 				p.ReadRatio, p.IdleRatio = ratio(busy, v), ratio(p.IdleNS, v)
 			case "transform":
 				p.TransformNS, p.TransformRatio = busy, ratio(busy, v)
-				p.TransformIn, p.TransformOut, p.TransformNSPerRow = v.RowsIn, v.RowsOut, perRow(busy, v.RowsIn)
+				p.TransformIn = v.RowsIn
+				p.TransformOut = v.RowsOut
+				p.TransformNSPerRow = perRow(busy, v.RowsIn)
 			case "sink":
 				p.WriteNS, p.WriteRatio = busy, ratio(busy, v)
 				p.WriteIn, p.WriteNSPerRow = v.RowsIn, perRow(busy, v.RowsIn)

@@ -56,7 +56,9 @@ func goroutines(text []byte) []thread {
 			t.ThreadName = cmp.Or(t.ThreadName, "unknown")
 			out = append(out, *t)
 		}
-		t, frames, function = nil, nil, ""
+		t = nil
+		frames = nil
+		function = ""
 	}
 	lines := bufio.NewScanner(bytes.NewReader(text))
 	lines.Buffer(nil, len(text)+1)

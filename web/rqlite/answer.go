@@ -62,7 +62,9 @@ func (a *answer) result(rows *query.Rows, began time.Time) error {
 	names, types := make([]string, len(rows.Columns)), make([]string, len(rows.Columns))
 	byName := map[string]string{}
 	for i, c := range rows.Columns {
-		names[i], types[i], byName[c.Name] = c.Name, c.Kind, c.Kind
+		names[i] = c.Name
+		types[i] = c.Kind
+		byName[c.Name] = c.Kind
 	}
 	if a.associative {
 		a.text(`{"types":`)

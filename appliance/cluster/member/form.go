@@ -118,7 +118,9 @@ func Form(f Facts) Decision {
 		d.Do, d.ClusterID = Resume, f.Self.ClusterID
 		d.Reason = "this node is in cluster " + f.Self.ClusterID
 		if i := slices.IndexFunc(others, func(o Answer) bool { return slices.Contains(o.Replaces, f.Self.ClusterID) }); i >= 0 {
-			d.Do, d.ClusterID, d.Addrs = Stop, others[i].ClusterID, []string{others[i].Addr}
+			d.Do = Stop
+			d.ClusterID = others[i].ClusterID
+			d.Addrs = []string{others[i].Addr}
 			d.Reason += ", which was replaced by " + d.ClusterID + " at " + others[i].Addr
 			return d
 		}
@@ -259,10 +261,15 @@ func withoutStrangers(f Facts) []Entry {
 				p.Answer, p.Self = nil, false
 			case p.Answer.ClusterName != f.Self.ClusterName:
 				p.Problem = fmt.Sprintf("it belongs to cluster %q", p.Answer.ClusterName)
-				p.Answer, p.Self, p.Refused = nil, false, true
+				p.Answer = nil
+				p.Self = false
+				p.Refused = true
 			case p.Answer.NodeID == f.Self.NodeID && p.Answer.Addr != f.Self.Addr:
 				p.Problem = "it has this node's id, " + f.Self.NodeID + ": was a state directory copied? Empty it on one of the two"
-				p.Answer, p.Self, p.Refused, p.Double = nil, false, true, true
+				p.Answer = nil
+				p.Self = false
+				p.Refused = true
+				p.Double = true
 			}
 		}
 		list[i] = e

@@ -112,7 +112,9 @@ func (w *world) decide(m *machine) Decision {
 	if w.mutant == mutantFirstOfTwo && d.Do == Refuse {
 		for _, o := range d.Others {
 			if o.ClusterID != "" {
-				d.Do, d.ClusterID, d.Addrs = Join, o.ClusterID, []string{o.Addr}
+				d.Do = Join
+				d.ClusterID = o.ClusterID
+				d.Addrs = []string{o.Addr}
 			}
 		}
 	}

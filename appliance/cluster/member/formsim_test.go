@@ -67,7 +67,12 @@ func (m *machine) says() Answer {
 
 // start resets everything that is not on the machine's disk.
 func (m *machine) start() {
-	m.up, m.pending, m.facts, m.forced, m.announced, m.forming = true, nil, nil, false, false, nil
+	m.up = true
+	m.pending = nil
+	m.facts = nil
+	m.forced = false
+	m.announced = false
+	m.forming = nil
 }
 
 // ask gives m the answer of the next machine on its list.
@@ -132,7 +137,9 @@ func (w *world) form(m *machine) string {
 	w.next++
 	id, from := fmt.Sprint("c", w.next), ""
 	w.founded[id] = *m.forming
-	m.answer.ClusterID, m.data, m.forming = id, false, nil
+	m.answer.ClusterID = id
+	m.data = false
+	m.forming = nil
 	switch {
 	case m.prepared:
 		from = " from what was prepared"
@@ -216,7 +223,10 @@ func (w *world) step() {
 		m.up = false
 		said = "crashes"
 		if w.rng.IntN(3) == 0 {
-			m.answer.ClusterID, m.answer.Replaces, m.data, m.prepared = "", nil, false, false
+			m.answer.ClusterID = ""
+			m.answer.Replaces = nil
+			m.data = false
+			m.prepared = false
 			said = "crashes and loses its disk"
 			for _, o := range w.nodes {
 				if o.pending == nil {
@@ -303,7 +313,9 @@ func newWorld(seed uint64, mutant formMutant) *world {
 	case 0, 1: // an earlier cluster, some of whose disks are left
 		for _, m := range w.nodes {
 			if rng.IntN(2) == 0 {
-				m.answer.ClusterID, m.data, m.was = "old", true, "old"
+				m.answer.ClusterID = "old"
+				m.data = true
+				m.was = "old"
 			}
 		}
 	case 2: // two earlier clusters

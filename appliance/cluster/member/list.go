@@ -96,7 +96,11 @@ func start(cfg Config) (*List, error) {
 	mc.Label = label(cfg.ClusterName)
 	mc.Transport = l.tr
 	mc.Logger = newLogger(cfg.Log)
-	mc.Delegate, mc.Events, mc.Alive, mc.Merge, mc.Conflict = metaDelegate{l}, eventDelegate{l}, admissionDelegate{l}, admissionDelegate{l}, eventDelegate{l}
+	mc.Delegate = metaDelegate{l}
+	mc.Events = eventDelegate{l}
+	mc.Alive = admissionDelegate{l}
+	mc.Merge = admissionDelegate{l}
+	mc.Conflict = eventDelegate{l}
 	if cfg.tune != nil {
 		cfg.tune(mc)
 	}

@@ -83,7 +83,9 @@ func begin(t testing.TB, s setup) *node {
 
 // quick shortens the time until failures are detected. A test that is starved for a second must not look like one.
 func quick(c *memberlist.Config) {
-	c.ProbeInterval, c.ProbeTimeout, c.SuspicionMult = 100*time.Millisecond, 80*time.Millisecond, 30
+	c.ProbeInterval = 100 * time.Millisecond
+	c.ProbeTimeout = 80 * time.Millisecond
+	c.SuspicionMult = 30
 	c.SuspicionMaxTimeoutMult = 1
 	c.GossipInterval, c.PushPullInterval = 20*time.Millisecond, 500*time.Millisecond
 }
@@ -136,7 +138,9 @@ func TestMembersSeeEachOtherComeChangeAndGo(t *testing.T) {
 	for _, key := range []string{"", "cluster key"} {
 		t.Run("key="+key, func(t *testing.T) {
 			t.Parallel()
-			a, b, c := begin(t, setup{id: "a", key: key}), begin(t, setup{id: "b", key: key}), begin(t, setup{id: "c", key: key})
+			a := begin(t, setup{id: "a", key: key})
+			b := begin(t, setup{id: "b", key: key})
+			c := begin(t, setup{id: "c", key: key})
 			events := a.Events(t.Context())
 			await(t, events, is(Joined, "a"))
 			if err := b.meet(t, a); err != nil {
@@ -154,7 +158,11 @@ func TestMembersSeeEachOtherComeChangeAndGo(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			if err := c.UpdateMeta(ctx, func(m *Member) { m.Role, m.ClusterID, m.NodeID = Worker, "c9", "x" }); err != nil {
+			if err := c.UpdateMeta(ctx, func(m *Member) {
+				m.Role = Worker
+				m.ClusterID = "c9"
+				m.NodeID = "x"
+			}); err != nil {
 				t.Fatal(err)
 			}
 			e := await(t, events, is(Updated, "c"))

@@ -40,7 +40,9 @@ func opened(t testing.TB, id string, cfg mux.Config) *door {
 		}
 		return a
 	}
-	cfg.Host, cfg.Identity, cfg.Log = "127.0.0.1", d.self, slog.New(slog.DiscardHandler)
+	cfg.Host = "127.0.0.1"
+	cfg.Identity = d.self
+	cfg.Log = slog.New(slog.DiscardHandler)
 	cfg.Guard = mux.NewGuard(mux.GuardConfig{Log: cfg.Log})
 	var err error
 	if d.Mux, err = mux.Listen(context.Background(), cfg); err != nil {

@@ -212,7 +212,9 @@ func (b *bench) follow(ctx context.Context, db *pgx.Conn, f *followed, target st
 		if err != nil {
 			return err
 		}
-		f.speeds, f.took, f.cpus = append(f.speeds, upserted.wall/applied.wall), append(f.took, applied.wall), append(f.cpus, applied.cpu)
+		f.speeds = append(f.speeds, upserted.wall/applied.wall)
+		f.took = append(f.took, applied.wall)
+		f.cpus = append(f.cpus, applied.cpu)
 	}
 
 	if err := f.run("UPDATE items SET version = 100"); err != nil {

@@ -39,7 +39,9 @@ func (b *bench) conversions() error {
 				}
 			}
 		}
-		ours, polars, duckDB := median(cpu[0]), median(cpu[1])-median(cpu[2]), median(cpu[3])-median(cpu[4])
+		ours := median(cpu[0])
+		polars := median(cpu[1]) - median(cpu[2])
+		duckDB := median(cpu[3]) - median(cpu[4])
 		fmt.Printf("| %s to %s | %.2f | %.2f | %.2f | %.2f | %.0f |\n", pair[0], pair[1], ours, polars, duckDB, ours/min(polars, duckDB), peak)
 	}
 	return nil

@@ -155,7 +155,9 @@ func (b *bench) compete(all []*contest) error {
 			if err != nil {
 				return err
 			}
-			c.walls, c.cpus, c.sizes = append(c.walls, ran.wall), append(c.cpus, ran.cpu), append(c.sizes, ran.rss)
+			c.walls = append(c.walls, ran.wall)
+			c.cpus = append(c.cpus, ran.cpu)
+			c.sizes = append(c.sizes, ran.rss)
 			for _, t := range c.tools {
 				if len(walls[t.name]) > round { // it has run for another job
 					continue

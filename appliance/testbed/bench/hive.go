@@ -41,7 +41,9 @@ id / 7 score, id %% 2 = 0 paid, date '2022-01-01' + (id %% 900)::int shipped, ma
 		for err = cmp.Or(err, hiveErr); len(ratios) < rounds && err == nil; {
 			files, filesErr := b.once(keep, b.bin, "run", "-q", toFiles)
 			run, runErr := b.once(keep, b.bin, "run", "-q", toHive)
-			own.runs, ratios, err = append(own.runs, run), append(ratios, cpu(run)/cpu(files)), errors.Join(filesErr, runErr)
+			own.runs = append(own.runs, run)
+			ratios = append(ratios, cpu(run)/cpu(files))
+			err = errors.Join(filesErr, runErr)
 		}
 		if err != nil {
 			return err

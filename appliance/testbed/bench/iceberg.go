@@ -61,7 +61,9 @@ func (l lakeBench) appends(rows int64) error {
 		run, runErr := l.once(nil, l.bin, "run", "-q", job)
 		out, toolErr := l.python.Run("import time\nbegan = time.process_time()\nload('default.appended').append(pq.read_table(%q))\nprint(time.process_time() - began, end='')", input)
 		seconds, invalid := strconv.ParseFloat(out, 64)
-		own.runs, ratios, err = append(own.runs, run), append(ratios, run.cpu/seconds), cmp.Or(runErr, toolErr, invalid)
+		own.runs = append(own.runs, run)
+		ratios = append(ratios, run.cpu/seconds)
+		err = cmp.Or(runErr, toolErr, invalid)
 	}
 	if err == nil {
 		fmt.Printf("\nParquet to Iceberg, %d rows: %.2f CPU s, %.0f MiB; %.2f × PyIceberg's CPU time (%.2f to %.2f)\n", rows, own.median(cpu), own.median(rss), middle(ratios), slices.Min(ratios), slices.Max(ratios))

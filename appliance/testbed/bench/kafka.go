@@ -96,7 +96,9 @@ sink { Kafka { bootstrap.servers = %[1]q, topic = %[3]q, semantics = EXACTLY_ONC
 		if err != nil {
 			return err
 		}
-		jobs, loops, speeds = append(jobs, copied), append(loops, loop), append(speeds, loop.wall/copied.wall)
+		jobs = append(jobs, copied)
+		loops = append(loops, loop)
+		speeds = append(speeds, loop.wall/copied.wall)
 	}
 	fmt.Printf("\n%d messages, medians of %d rounds\n\n", rows, rounds)
 	fmt.Println("| Kafka to Kafka, exactly once | wall s | CPU s per million messages | peak MiB | speed |")

@@ -172,7 +172,9 @@ func (b *bench) measure(before func() error, name string, args ...string) (cost,
 		if err != nil {
 			return cost{}, err
 		}
-		walls, cpus, sizes = append(walls, c.wall), append(cpus, c.cpu), append(sizes, c.rss)
+		walls = append(walls, c.wall)
+		cpus = append(cpus, c.cpu)
+		sizes = append(sizes, c.rss)
 	}
 	return cost{median(walls), median(cpus), slices.Max(sizes)}, nil
 }

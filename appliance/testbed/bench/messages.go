@@ -70,7 +70,10 @@ func (b *bench) messages(rows int64) error {
 		for i := 0; i < rounds && err == nil; i++ {
 			tool, toolErr := b.once(before, "/usr/bin/python3", "-c", c.prelude+c.tool, c.url, input)
 			run, runErr := b.once(before, b.bin, "run", "-q", job)
-			own.runs, other.runs, speeds, err = append(own.runs, run), append(other.runs, tool), append(speeds, tool.wall/run.wall), errors.Join(toolErr, runErr)
+			own.runs = append(own.runs, run)
+			other.runs = append(other.runs, tool)
+			speeds = append(speeds, tool.wall/run.wall)
+			err = errors.Join(toolErr, runErr)
 		}
 		if err != nil {
 			return err

@@ -27,7 +27,9 @@ func (b *bench) stores(rows int64) error {
 		return err
 	}
 	defer servers.Close()
-	all, fifth, commands := filepath.Join(b.dir, "all.json"), filepath.Join(b.dir, "fifth.json"), filepath.Join(b.dir, "all.resp")
+	all := filepath.Join(b.dir, "all.json")
+	fifth := filepath.Join(b.dir, "fifth.json")
+	commands := filepath.Join(b.dir, "all.resp")
 	if err := errors.Join(servers.Start(), b.installDuckDB(), writeOrders(fifth, os.DevNull, rows/5), writeOrders(all, commands, rows)); err != nil {
 		return err
 	}
@@ -55,7 +57,9 @@ sink { %s }`, c.input, c.sink))
 		for i := 0; i < rounds && err == nil; i++ {
 			tool, toolErr := b.once(empty, c.tool[0], c.tool[1:]...)
 			run, runErr := b.once(empty, b.bin, "run", "-q", job)
-			own.runs, speeds, err = append(own.runs, run), append(speeds, tool.wall/run.wall), errors.Join(toolErr, runErr)
+			own.runs = append(own.runs, run)
+			speeds = append(speeds, tool.wall/run.wall)
+			err = errors.Join(toolErr, runErr)
 		}
 		if err = cmp.Or(err, empty()); err != nil {
 			return err

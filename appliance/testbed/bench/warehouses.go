@@ -51,7 +51,9 @@ func (b *bench) warehouses(rows int64) error {
 		for err = cmp.Or(err, unwritten); len(times) < rounds && err == nil; {
 			tool, toolErr := b.once(empty, "curl", "-fsS", "--data-binary", "@"+file, address+"/?async_insert=0&query=INSERT+INTO+parts.orders+FORMAT+Parquet")
 			run, runErr := b.once(empty, b.bin, "run", "-q", job)
-			own.runs, times, err = append(own.runs, run), append(times, run.wall/tool.wall), errors.Join(toolErr, runErr)
+			own.runs = append(own.runs, run)
+			times = append(times, run.wall/tool.wall)
+			err = errors.Join(toolErr, runErr)
 		}
 		if err != nil {
 			return err

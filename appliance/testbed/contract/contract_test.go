@@ -46,7 +46,9 @@ func TestFilesKeepTheContract(t *testing.T) {
 			server := parts.Own(t, strings.ToLower(part))
 			e := server.Env
 			c := fileCase(name+` { host = "@HOST@", port = @PORT@, password = "@PASSWORD@", user = `+e[part+"_USER"], e["SFTP_DIR"], e["SFTP_FILES"]+e["FTP_ROOT"])
-			c.Addr, c.Password, c.Restart = e[part+"_ADDR"], e[part+"_PASSWORD"], restarting(server)
+			c.Addr = e[part+"_ADDR"]
+			c.Password = e[part+"_PASSWORD"]
+			c.Restart = restarting(server)
 			Run(t, c)
 		})
 	}
@@ -55,7 +57,9 @@ func TestFilesKeepTheContract(t *testing.T) {
 		server := parts.Own(t, "s3")
 		e := server.Env
 		c := fileCase(fmt.Sprintf(`S3File { bucket = "s3a://%s", fs.s3a.endpoint = "http://@ADDR@", access_key = %q, secret_key = "@PASSWORD@"`, e["S3_BUCKET"], e["S3_ACCESS_KEY"]), "", "")
-		c.Addr, c.Password, c.Restart = e["S3_ADDR"], e["S3_SECRET_KEY"], restarting(server)
+		c.Addr = e["S3_ADDR"]
+		c.Password = e["S3_SECRET_KEY"]
+		c.Restart = restarting(server)
 		get := func(path string) (string, error) {
 			return Client("curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"], e["S3_ENDPOINT"]+"/"+e["S3_BUCKET"]+path)
 		}
@@ -72,7 +76,9 @@ func TestFilesKeepTheContract(t *testing.T) {
 		server := parts.Own(t, "oss")
 		e := server.Env
 		c := fileCase(fmt.Sprintf(`OssFile { bucket = "oss://%s", endpoint = "http://@ADDR@", region = %s, access_key = %q, access_secret = "@PASSWORD@"`, e["OSS_BUCKET"], e["OSS_REGION"], e["OSS_ACCESS_KEY_ID"]), "", "")
-		c.Addr, c.Password, c.Restart = e["OSS_ADDR"], e["OSS_ACCESS_KEY_SECRET"], restarting(server)
+		c.Addr = e["OSS_ADDR"]
+		c.Password = e["OSS_ACCESS_KEY_SECRET"]
+		c.Restart = restarting(server)
 		c.Rows = objectRows(func(path string) (string, error) {
 			now, mac := time.Now().UTC().Format(http.TimeFormat), hmac.New(sha1.New, []byte(c.Password))
 			path = "/" + e["OSS_BUCKET"] + "/" + strings.TrimPrefix(path, "/")

@@ -69,7 +69,10 @@ func (s *Shell) Start(args ...string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
 	c := exec.CommandContext(ctx, s.program, args...)
 	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	c.Dir, c.Stdout, c.Stderr, c.Env = s.Dir, log, log, append(slices.Concat(os.Environ(), s.Env), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
+	c.Dir = s.Dir
+	c.Stdout = log
+	c.Stderr = log
+	c.Env = append(slices.Concat(os.Environ(), s.Env), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
 	s.t.Cleanup(func() {
 		cancel()
 		_ = c.Wait()

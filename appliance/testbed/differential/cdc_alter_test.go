@@ -46,9 +46,13 @@ var (
 
 // alter runs DDL on a table, and reports whether the server has accepted it.
 func (w *workload) alter(t *liveTable) bool {
-	clauses, statements, partitioning := mysqlClauses, mysqlStatements, mysqlPartitioning
+	clauses := mysqlClauses
+	statements := mysqlStatements
+	partitioning := mysqlPartitioning
 	if w.postgres {
-		clauses, statements, partitioning = postgresClauses, postgresStatements, postgresPartitioning
+		clauses = postgresClauses
+		statements = postgresStatements
+		partitioning = postgresPartitioning
 	}
 	clause := oneOf(w.r, slices.Concat(commonClauses, clauses))
 	after := *t

@@ -119,7 +119,9 @@ func (lake) decode(typ string, field []byte) value {
 func TestIcebergKeepsEachRowOnce(t *testing.T) {
 	t.Parallel()
 	address := parts.Own(t, "iceberg").Env["ICEBERG_URL"]
-	session, from, s := startLakeReaders(t, address), newServer(t, "postgres", "lake"), contract.NewShell(t)
+	session := startLakeReaders(t, address)
+	from := newServer(t, "postgres", "lake")
+	s := contract.NewShell(t)
 	from.run(t, "CREATE TABLE orders (id int PRIMARY KEY, n int, state text); INSERT INTO orders SELECT i, 0, 'new' FROM generate_series(1, 3000) i")
 	printed, err := testbed.Command(t, s.Dir, "copy", from.url(), "iceberg+"+address+"/shop/", "--follow", "--print").Output()
 	job := strings.Replace(must(t, string(printed), err), "Iceberg {", "Iceberg {\niceberg.table.partition-keys = state", 1) + "env { checkpoint.interval = 200, parallelism = 2 }"

@@ -17,7 +17,9 @@ import (
 func TestChangesKeepInstantsAndHistory(t *testing.T) {
 	t.Parallel()
 	const instant, shifted = "1750212000", "1750240800"
-	from, pg, s := newServer(t, "MySQL", "meaning"), newServer(t, "postgres", "meaning"), contract.NewShell(t)
+	from := newServer(t, "MySQL", "meaning")
+	pg := newServer(t, "postgres", "meaning")
+	s := contract.NewShell(t)
 	to := lake{session: startLakeReaders(t, ""), dir: t.TempDir()}
 	from.run(t, "CREATE TABLE orders (id int PRIMARY KEY, state varchar(9), paid timestamp NULL); INSERT INTO orders VALUES (1, 'new', from_unixtime("+instant+"))")
 	pg.run(t, "CREATE TABLE orders (id int PRIMARY KEY, state text, paid timestamptz)")

@@ -50,7 +50,9 @@ func (c *comparison) table(table *table, source, target *content) {
 	}
 	for _, generated := range table.rows {
 		n := generated.values[0]
-		rows, copies, errors := source.rows[n], target.rows[n], c.said.rejected[rowID{table.name, n}]
+		rows := source.rows[n]
+		copies := target.rows[n]
+		errors := c.said.rejected[rowID{table.name, n}]
 		if len(copies)+len(errors) < len(rows) && c.replaced(table, rows[0], source) {
 			c.counts.warned++
 			continue

@@ -122,7 +122,9 @@ func must(t *testing.T, out string, err error) string {
 func tryClient(script string, env []string, program string, args ...string) (string, error) {
 	c := exec.Command(program, args...)
 	var stderr strings.Builder
-	c.Stdin, c.Stderr, c.Env = strings.NewReader(script), &stderr, append(os.Environ(), env...)
+	c.Stdin = strings.NewReader(script)
+	c.Stderr = &stderr
+	c.Env = append(os.Environ(), env...)
 	out, err := c.Output()
 	if err != nil {
 		text := stderr.String()

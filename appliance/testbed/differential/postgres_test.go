@@ -90,7 +90,9 @@ func (d postgres) decode(typ string, field []byte) value {
 		v.class = float
 	case "real":
 		f, _ := strconv.ParseFloat(v.text, 32)
-		v.class, v.bits, v.text = float, 32, strconv.FormatFloat(f, 'g', -1, 64)
+		v.class = float
+		v.bits = 32
+		v.text = strconv.FormatFloat(f, 'g', -1, 64)
 	case "money":
 		v.class, v.text = number, strings.NewReplacer("$", "", ",", "").Replace(v.text)
 	case "bytea":

@@ -98,7 +98,9 @@ AND NOT EXISTS (SELECT FROM pg_type WHERE typarray = t.oid)`
 		base = append(base, pgCast(c))
 	}
 	for i := range 2 {
-		a, b, name := oneOf(r, base), oneOf(r, base), fmt.Sprint("composite_", i)
+		a := oneOf(r, base)
+		b := oneOf(r, base)
+		name := fmt.Sprint("composite_", i)
 		script += fmt.Sprintf("CREATE TYPE %s AS (a %s, b %s);\n", name, a.name, b.name)
 		base = append(base, pgCast(columnType{name: name, key: a.key && b.key, values: []string{"ROW(NULL, NULL)", "ROW(" + a.pick(r) + ", NULL)"},
 			random: func(r *rand.Rand) string { return "ROW(" + a.pick(r) + ", " + b.pick(r) + ")" }}))

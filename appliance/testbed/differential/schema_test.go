@@ -108,7 +108,9 @@ func generate(r *rand.Rand, types []columnType) []table {
 	for _, shape := range []table{{primary: []int{1}}, {primary: []int{2}}, {primary: []int{2, 1}}, {unique: []int{1 + r.IntN(2)}},
 		{primary: []int{0}, unique: []int{1, 2}[:1+r.IntN(2)], index: []int{2}}} {
 		t := newTable(r, []columnType{oneOf(r, texts), oneOf(r, keys), oneOf(r, types)})
-		t.primary, t.unique, t.index = shape.primary, shape.unique, shape.index
+		t.primary = shape.primary
+		t.unique = shape.unique
+		t.index = shape.index
 		out = append(out, t)
 	}
 	name := namer(r, "t")

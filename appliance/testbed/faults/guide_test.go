@@ -213,7 +213,9 @@ func TestDeploymentGuide(t *testing.T) {
 	t.Parallel()
 	all := guideHosts(t)
 	hosts, client := all[:3], all[3]
-	first, second, third := hosts[0], hosts[1], hosts[2]
+	first := hosts[0]
+	second := hosts[1]
+	third := hosts[2]
 	second.receive(first)
 	third.receive(first)
 	said := start(hosts)

@@ -53,7 +53,9 @@ func check(id int) int { return id*7919%104729 + 1 }
 
 // Text is the job file.
 func (l ledgerJob) Text() string {
-	place, sinks, every := "", l.Target.sink(filepath.Join(testbed.IsolatedData, l.Dir)), cmp.Or(l.Every, 300*time.Millisecond)
+	place := ""
+	sinks := l.Target.sink(filepath.Join(testbed.IsolatedData, l.Dir))
+	every := cmp.Or(l.Every, 300*time.Millisecond)
 	if l.Loud {
 		sinks += "\n  Console { plugin_input = rows }"
 	}

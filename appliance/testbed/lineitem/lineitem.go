@@ -14,7 +14,9 @@ import (
 
 // Schema is the table's schema.
 func Schema() *record.Schema {
-	str, date, money := record.Of(record.String), record.Of(record.Date), record.DecimalOf(15, 2)
+	str := record.Of(record.String)
+	date := record.Of(record.Date)
+	money := record.DecimalOf(15, 2)
 	s := &record.Schema{Path: record.TablePath{Table: "lineitem"}, Columns: []record.Column{
 		{Name: "l_orderkey", Type: record.Of(record.BigInt)},
 		{Name: "l_partkey", Type: record.Of(record.BigInt)},

@@ -46,18 +46,26 @@ func (s *site) newDatabase(product string) *database {
 	}
 	prefix := strings.ToUpper(product)
 	env := parts.Env(s.t, product, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
-	addr, user, password := env[prefix+"_ADDR"], env[prefix+"_USER"], env[prefix+"_PASSWORD"]
+	addr := env[prefix+"_ADDR"]
+	user := env[prefix+"_USER"]
+	password := env[prefix+"_PASSWORD"]
 	connect := func(name string) (db *database) {
 		if product == "postgres" {
 			db = open(s.t, "pgx", (&url.URL{Scheme: "postgres", User: url.UserPassword(user, password), Host: addr, Path: name}).String())
 			db.url, db.prefix = "jdbc:postgresql://"+addr+"/"+name, "public."
 		} else {
 			config := mysql.NewConfig()
-			config.Net, config.Addr, config.User, config.Passwd, config.DBName = "tcp", addr, user, password, name
+			config.Net = "tcp"
+			config.Addr = addr
+			config.User = user
+			config.Passwd = password
+			config.DBName = name
 			db = open(s.t, "mysql", config.FormatDSN())
 			db.url = "jdbc:mysql://" + addr + "/" + name
 		}
-		db.name, db.user, db.password = name, user, password
+		db.name = name
+		db.user = user
+		db.password = password
 		return db
 	}
 	server, name := connect(env[prefix+"_DB"]), uniqueName()

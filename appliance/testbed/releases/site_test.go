@@ -139,7 +139,9 @@ func (s *site) try(input string, args ...string) result {
 	defer cancel()
 	var stdout, stderr bytes.Buffer
 	c := s.command(ctx, args...)
-	c.Stdin, c.Stdout, c.Stderr = strings.NewReader(input), &stdout, &stderr
+	c.Stdin = strings.NewReader(input)
+	c.Stdout = &stdout
+	c.Stderr = &stderr
 	err := c.Run()
 	if ctx.Err() != nil {
 		s.t.Fatalf("%s seikan %s has ended\n%s", wait.TimedOut, strings.Join(args, " "), &stderr)

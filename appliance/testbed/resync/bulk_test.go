@@ -68,7 +68,10 @@ func TestMirrorNeverDeletesFromASharedTarget(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")
 	j.source.run("CREATE TABLE a (id int PRIMARY KEY, note varchar(9)); CREATE TABLE b LIKE a; INSERT INTO a VALUES (1, 'a'); INSERT INTO b VALUES (2, 'b')")
-	j.tables, j.env, j.options, j.sink = "a b", "mirror = true", "schema-changes.enabled = true", "table = merged"
+	j.tables = "a b"
+	j.env = "mirror = true"
+	j.options = "schema-changes.enabled = true"
+	j.sink = "table = merged"
 	j.start()
 	j.has("SELECT id FROM merged ORDER BY id", "1, 2")
 	j.source.run("TRUNCATE a; INSERT INTO a VALUES (3, 'c')")
@@ -91,7 +94,9 @@ func TestAFailedTableStopsAloneUntilAResync(t *testing.T) {
 	bothWays(t, func(j *job) {
 		j.source.run(users + "INSERT INTO users VALUES (1, 'a'); CREATE TABLE sums (id int PRIMARY KEY, n int); INSERT INTO sums VALUES (1, 1), (2, 2)")
 		j.target.run("CREATE TABLE sums (id int PRIMARY KEY, n int, CONSTRAINT small CHECK (n < 10))")
-		j.tables, j.env, j.options = "users sums", "mirror = true, job.retry.times = 0", "schema-changes.enabled = true"
+		j.tables = "users sums"
+		j.env = "mirror = true, job.retry.times = 0"
+		j.options = "schema-changes.enabled = true"
 		j.start()
 		j.equal("SELECT * FROM sums ORDER BY id")
 		j.source.run("BEGIN; INSERT INTO users VALUES (2, 'b'); UPDATE sums SET n = 10 WHERE id = 1; INSERT INTO users VALUES (3, 'c'); COMMIT")

@@ -35,7 +35,9 @@ func newDatabase(t *testing.T, kind, script string) database {
 	t.Helper()
 	prefix := strings.ToUpper(kind)
 	env := parts.Env(t, kind, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
-	address, user, password := env[prefix+"_ADDR"], env[prefix+"_USER"], env[prefix+"_PASSWORD"]
+	address := env[prefix+"_ADDR"]
+	user := env[prefix+"_USER"]
+	password := env[prefix+"_PASSWORD"]
 	open := func(name string) database {
 		host, port, _ := net.SplitHostPort(address)
 		protocol, client := "mysql", []string{"mariadb", "--no-defaults", "-BN", "-h", host, "-P", port, "-u", user, "-p" + password, name}

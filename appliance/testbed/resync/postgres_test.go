@@ -14,7 +14,9 @@ INSERT INTO odd VALUES (1, ` + special + `);
 CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE prices (id int PRIMARY KEY, cents int, mood mood); INSERT INTO prices VALUES (1, 5, 'sad');
 CREATE TABLE events (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE early PARTITION OF events FOR VALUES FROM (0) TO (10); INSERT INTO events VALUES (1);
 CREATE TABLE swapped (id int PRIMARY KEY); INSERT INTO swapped VALUES (1)`)
-	j.tables, j.env, j.options = "odd prices events swapped", "mirror = true", "schema-changes.enabled = true"
+	j.tables = "odd prices events swapped"
+	j.env = "mirror = true"
+	j.options = "schema-changes.enabled = true"
 	j.start()
 	const all = "SELECT * FROM odd ORDER BY id; SELECT * FROM prices ORDER BY id; SELECT * FROM events ORDER BY id; SELECT * FROM swapped ORDER BY id"
 	j.equal(all)

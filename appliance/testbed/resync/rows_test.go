@@ -12,7 +12,9 @@ import (
 func TestAMirrorOfFilteredRowsWithAnotherKey(t *testing.T) {
 	bothWays(t, func(j *job) {
 		j.source.run("CREATE TABLE orders (id int PRIMARY KEY, code varchar(9), state varchar(9)); INSERT INTO orders VALUES (1, 'a', 'open'), (2, 'b', 'open'), (3, 'c', 'done'), (4, 'd', 'open')")
-		j.tables, j.env, j.sink = "orders", "mirror = true", "primary_keys = [k], multi_table_sink_replica = 3"
+		j.tables = "orders"
+		j.env = "mirror = true"
+		j.sink = "primary_keys = [k], multi_table_sink_replica = 3"
 		j.transforms = `Sql { query = "select id, ascii(code) as k from orders where state = 'open'" }`
 		if j.source.kind == "postgres" {
 			out, err := testbed.Command(j.t, j.dir, "check", j.file()).CombinedOutput()

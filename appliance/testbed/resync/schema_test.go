@@ -10,7 +10,9 @@ import (
 func TestSchemaChangesPassThroughTransforms(t *testing.T) {
 	bothWays(t, func(j *job) {
 		j.source.run("CREATE TABLE users (id int PRIMARY KEY, mail varchar(20), city varchar(9), gone int); INSERT INTO users VALUES (1, 'a', 'Faro', 0)")
-		j.tables, j.options, j.sink = "users", "schema-changes.enabled = true, plugin_output = users", "plugin_input = renamed"
+		j.tables = "users"
+		j.options = "schema-changes.enabled = true, plugin_output = users"
+		j.sink = "plugin_input = renamed"
 		const renamed = `plugin_input = users, plugin_output = loud }, FieldRename { prefix = "u_", plugin_input = loud, plugin_output = renamed }`
 		j.transforms = `Sql { query = "select *, upper(mail) as loud from users", ` + renamed
 		j.start()
@@ -33,7 +35,9 @@ func TestCheckNamesATransformThatCannotFollow(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")
 	j.source.run("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b LIKE a")
-	j.tables, j.options, j.transforms = "a b", "schema-changes.enabled = true", "TableMerge { table = merged }"
+	j.tables = "a b"
+	j.options = "schema-changes.enabled = true"
+	j.transforms = "TableMerge { table = merged }"
 	if out := j.seikan("check", j.file()); !strings.Contains(out, "schema changes cannot pass Transform[0]-TableMerge") {
 		t.Error(out)
 	}
@@ -45,7 +49,9 @@ func TestTheTargetFollowsKeysAndRewrites(t *testing.T) {
 		s.run(`CREATE TABLE orders (id int PRIMARY KEY, tenant int NOT NULL, note varchar(3) NOT NULL, CONSTRAINT once UNIQUE (note));
 INSERT INTO orders VALUES (1, 1, 'a'), (2, 1, 'b')`)
 		const rows = "SELECT * FROM orders ORDER BY 1, 2"
-		j.tables, j.env, j.options = "orders", "mirror = true", "schema-changes.enabled = true"
+		j.tables = "orders"
+		j.env = "mirror = true"
+		j.options = "schema-changes.enabled = true"
 		j.start()
 		j.equal(rows)
 		for _, statements := range []string{
@@ -105,7 +111,9 @@ func TestAShardKeepsItsValuesWhenAnotherOneIsAltered(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")
 	j.source.run("CREATE TABLE a (id int PRIMARY KEY, v decimal(8,3)); CREATE TABLE b LIKE a; INSERT INTO a VALUES (1, 1.111); INSERT INTO b VALUES (2, 2.222)")
-	j.tables, j.options, j.sink = "a b", "schema-changes.enabled = true", "table = merged"
+	j.tables = "a b"
+	j.options = "schema-changes.enabled = true"
+	j.sink = "table = merged"
 	j.start()
 	const rows = "SELECT * FROM merged ORDER BY id"
 	j.has(rows, "1 1.111, 2 2.222")
@@ -137,7 +145,9 @@ func TestADefaultWithoutACastDoesNotBlockANewType(t *testing.T) {
 	const table = "CREATE TABLE t (id int PRIMARY KEY, ref text DEFAULT md5('a'), note varchar(40) DEFAULT md5('b'))"
 	j.source.run(table + "; INSERT INTO t VALUES (1)")
 	j.target.run(table)
-	j.tables, j.env, j.options = "t", "mirror = true", "schema-changes.enabled = true"
+	j.tables = "t"
+	j.env = "mirror = true"
+	j.options = "schema-changes.enabled = true"
 	j.start()
 	j.equal("SELECT * FROM t")
 	j.source.run("ALTER TABLE t ALTER ref DROP DEFAULT, ALTER ref TYPE uuid USING ref::uuid, ALTER note TYPE text; INSERT INTO t VALUES (2)")

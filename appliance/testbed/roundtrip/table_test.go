@@ -143,7 +143,9 @@ func same(want, got string) bool {
 // compare checks JSON Lines against the table. Differences are allowed if excused says so.
 func (t table) compare(tb testing.TB, lines []byte, excused func(column, want, got string) bool) {
 	tb.Helper()
-	d, seen, wrong := json.NewDecoder(bytes.NewReader(lines)), map[int]bool{}, map[int]bool{}
+	d := json.NewDecoder(bytes.NewReader(lines))
+	seen := map[int]bool{}
+	wrong := map[int]bool{}
 	for d.UseNumber(); d.More(); {
 		var object map[string]any
 		if err := d.Decode(&object); err != nil {

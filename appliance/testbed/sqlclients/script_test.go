@@ -43,7 +43,9 @@ func (n *node) run(t testing.TB, in string, env []string, program string, args .
 	var out, diag bytes.Buffer
 	c := exec.CommandContext(t.Context(), program, args...)
 	c.Env = append(append(os.Environ(), "SEIKAN_URL="+n.url, "SEIKAN_PORT="+strconv.Itoa(n.Home.HTTP), "SEIKAN_POSTGRES="+strconv.Itoa(n.postgres), "SEIKAN_TOKEN="+n.token), env...)
-	c.Stdin, c.Stdout, c.Stderr = bytes.NewBufferString(in), &out, &diag
+	c.Stdin = bytes.NewBufferString(in)
+	c.Stdout = &out
+	c.Stderr = &diag
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s %v: %v\n%s%s", program, args, err, diag.String(), out.String())
 	}

@@ -86,7 +86,9 @@ func Start(product string, httpPort, queryPort int) (s *Server, err error) {
 	if err := errors.Join(failed, noFront, noBack, noQuery); err != nil {
 		return nil, err
 	}
-	s.Frontend, s.Backend, s.MySQL = front.Addr().String(), back.Addr().String(), query.Addr().String()
+	s.Frontend = front.Addr().String()
+	s.Backend = back.Addr().String()
+	s.MySQL = query.Addr().String()
 	s.listeners = []io.Closer{query}
 	for listener, handler := range map[net.Listener]http.Handler{front: s.frontend(), back: s.backend()} {
 		server := &http.Server{Handler: handler}

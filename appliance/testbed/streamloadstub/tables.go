@@ -95,9 +95,14 @@ func (s *Server) parseColumn(text string) (c column, rest string, _ error) {
 	valid := slices.Contains(sortable, c.base) || slices.Contains(unsortable, c.base)
 	switch {
 	case c.base == "string" && s.doris:
-		c.base, c.declared, valid = "text", "text", true
+		c.base = "text"
+		c.declared = "text"
+		valid = true
 	case c.base == "string":
-		c.base, c.declared, c.size, valid = "varchar", "varchar(65533)", 65533, true
+		c.base = "varchar"
+		c.declared = "varchar(65533)"
+		c.size = 65533
+		valid = true
 	case c.base == "datetime" && s.doris:
 		c.scale, valid = c.size, c.size <= 6
 	case c.base == "datetime":
@@ -141,7 +146,10 @@ func (s *Server) create(t *table, text string) error {
 	if m == nil || !s.doris && strings.EqualFold(m[6], "AUTO") || s.doris && strings.EqualFold(m[1], "PRIMARY") {
 		return fmt.Errorf("syntax error, or unsupported by the stand-in: %q", text)
 	}
-	t.model, t.key, t.partitionColumn, t.partitionValues = cmp.Or(strings.ToUpper(m[1]), "DUPLICATE"), identifiers(m[2]), bare(m[3]), identifiers(m[4])
+	t.model = cmp.Or(strings.ToUpper(m[1]), "DUPLICATE")
+	t.key = identifiers(m[2])
+	t.partitionColumn = bare(m[3])
+	t.partitionValues = identifiers(m[4])
 	if t.key == nil && !(s.doris && strings.Contains(m[7], "enable_duplicate_without_keys_by_default")) {
 		t.key = t.names()[:1]
 	}
@@ -221,7 +229,9 @@ func (s *Server) alter(t *table, clause string) error {
 	if m == nil || s.doris && m[4] != "" {
 		return fmt.Errorf("syntax error near %q", clause)
 	}
-	verb, name, alter := strings.ToUpper(m[1]), quote(bare(m[3])), "ALTER TABLE "+t.stored()
+	verb := strings.ToUpper(m[1])
+	name := quote(bare(m[3]))
+	alter := "ALTER TABLE " + t.stored()
 	i, columns := slices.Index(t.names(), bare(m[3])), slices.Clone(t.columns)
 	c, rest, invalid := s.parseColumn(m[2])
 	var script string
@@ -278,7 +288,9 @@ func (s *Server) alterJobs(t *table) (rows [][]any, err error) {
 	case job.state == "", slices.ContainsFunc(s.transactions, func(open *transaction) bool { return open.table == t && open.id < job.id && !open.ended() }):
 		job.state = "WAITING_TXN"
 	case s.strikes(t.name, CanceledAlter):
-		job.state, job.apply, message = "CANCELLED", nil, "schema change tasks failed"
+		job.state = "CANCELLED"
+		job.apply = nil
+		message = "schema change tasks failed"
 	default:
 		err = job.apply()
 		job.state, job.apply = "FINISHED", nil

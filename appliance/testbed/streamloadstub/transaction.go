@@ -97,7 +97,9 @@ func (s *Server) receive(t *transaction, h http.Header, body []byte) error {
 	if len(rows) > 0 && s.strikes(t.table.name, MissingRow) {
 		rows = rows[1:]
 	}
-	t.rows, t.loaded, t.filtered = append(t.rows, rows...), t.loaded+len(rows), t.filtered+len(reasons)
+	t.rows = append(t.rows, rows...)
+	t.loaded = t.loaded + len(rows)
+	t.filtered = t.filtered + len(reasons)
 	if len(reasons) > 0 {
 		t.errorURL = fmt.Sprintf("http://%s/api/_load_error_log?file=%d", s.Backend, len(s.errorLogs))
 		s.errorLogs = append(s.errorLogs, strings.Join(reasons, "\n"))
@@ -123,7 +125,9 @@ func (s *Server) succeed(t *transaction, state, status string) object {
 		t.polls, t.next = 2, state
 		return nil
 	case state == "VISIBLE" && s.strikes(name, PublishTimeout):
-		t.state, t.polls, t.next = "COMMITTED", 2, state
+		t.state = "COMMITTED"
+		t.polls = 2
+		t.next = state
 		return t.answer("Publish Timeout", "transaction commit successfully, BUT data will be visible later")
 	}
 	switch s.enter(t, state); {

@@ -139,7 +139,9 @@ func TestTablesOfOneNameStayApart(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "postgres", `CREATE SCHEMA eu; CREATE TABLE orders (id int PRIMARY KEY, v text); CREATE TABLE eu.orders (id int PRIMARY KEY, v text);
 CREATE TABLE empty (id int); CREATE TABLE eu_orders (id int); CREATE TABLE "../up" (id int); INSERT INTO orders VALUES (1, 'us'); INSERT INTO eu.orders VALUES (1, 'eu')`)
-	target, state, folder := newDatabase(t, "sqlite", ""), t.TempDir(), filepath.Join(t.TempDir(), "out")
+	target := newDatabase(t, "sqlite", "")
+	state := t.TempDir()
+	folder := filepath.Join(t.TempDir(), "out")
 	contains(t, seikan(t, state, 1, "copy", source.url, target.url), "tables eu.orders and eu_orders would both be written to eu_orders")
 	contains(t, seikan(t, state, 3, "copy", source.url, target.url, "--tables", "orders,typo"), "matches typo")
 	seikan(t, state, 0, "run", printedJob(t, "", source.url, target.url, "--tables", "eu.*,*orders", "--exclude", "eu_*"))

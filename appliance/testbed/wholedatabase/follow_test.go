@@ -51,7 +51,9 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 	for from, to := range map[string]string{"postgres": "mariadb", "mysql": "postgres", "mariadb": "mariadb"} {
 		t.Run(from, func(t *testing.T) {
 			t.Parallel()
-			source, target, state := newShop(t, from), newDatabase(t, to, ""), t.TempDir()
+			source := newShop(t, from)
+			target := newDatabase(t, to, "")
+			state := t.TempDir()
 			key := map[bool]string{true: "serial", false: "int AUTO_INCREMENT"}[from == "postgres"] + " PRIMARY KEY"
 			source.run("ALTER TABLE visits ADD n " + key + "; CREATE TABLE log (line int); CREATE TABLE notes (id " + key + "); INSERT INTO notes VALUES (1), (2)")
 			args := []string{"copy", source.url, target.url, "--follow"}
@@ -113,7 +115,9 @@ func TestAFailedTableDelaysTheCutover(t *testing.T) {
 // PostgreSQL does not log a new column until a row of its table changes.
 func TestACutoverAppliesALastSchemaChange(t *testing.T) {
 	t.Parallel()
-	source, target, state := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)"), newDatabase(t, "postgres", ""), t.TempDir()
+	source := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
+	target := newDatabase(t, "postgres", "")
+	state := t.TempDir()
 	args := []string{"copy", source.url, target.url, "--follow"}
 	follow(t, state, args, syscall.SIGINT, func() {
 		source.run("INSERT INTO t VALUES (2)")

@@ -121,7 +121,9 @@ func (l tokenList) constantTime(i int, now time.Time) (at time.Time, next int) {
 		at = at.Truncate(24 * time.Hour)
 	}
 	for ok && (l.at(next).is("+") || l.at(next).is("-")) {
-		sign, amount, length := 1, l.at(next+2).text, 3
+		sign := 1
+		amount := l.at(next + 2).text
+		length := 3
 		if l[next].is("-") {
 			sign = -1
 		}

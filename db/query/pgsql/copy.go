@@ -38,7 +38,9 @@ func (p *parser) copy() Statement {
 	} else {
 		out = p.copyView(from, to)
 	}
-	out.Kind, out.Tag, out.Copy = Copy, "COPY", p.copyFormat()
+	out.Kind = Copy
+	out.Tag = "COPY"
+	out.Copy = p.copyFormat()
 	return out
 }
 

@@ -13,7 +13,9 @@ func (p *parser) declare() Statement {
 	}
 	p.at++
 	out := translate(&parser{text: p.text, tokens: p.tokens[p.at:]}, p.session)
-	out.Kind, out.Tag, out.Name = Declare, "DECLARE CURSOR", name
+	out.Kind = Declare
+	out.Tag = "DECLARE CURSOR"
+	out.Name = name
 	return out
 }
 

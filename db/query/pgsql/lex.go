@@ -223,9 +223,13 @@ func escape(b *strings.Builder, s string) int {
 		b.WriteByte("\b\f\n\r\t"[at])
 		return 1
 	}
-	from, most, base := 1, map[byte]int{'x': 2, 'u': 4, 'U': 8}[s[0]], 16
+	from := 1
+	most := map[byte]int{'x': 2, 'u': 4, 'U': 8}[s[0]]
+	base := 16
 	if s[0] >= '0' && s[0] <= '7' {
-		from, most, base = 0, 3, 8
+		from = 0
+		most = 3
+		base = 8
 	}
 	end := from
 	for end < len(s) && end < from+most {

@@ -169,7 +169,9 @@ func (w *writer) converts(a, b *node) bool {
 }
 
 func (w *writer) between(n *node) {
-	x, low, high := n.kids[0], n.kids[1], n.kids[2]
+	x := n.kids[0]
+	low := n.kids[1]
+	high := n.kids[2]
 	symmetric := w.tokens[low.from-1].is("symmetric")
 	if symmetric {
 		w.refuse(low, "BETWEEN SYMMETRIC is not supported: write the smaller value first")

@@ -191,7 +191,9 @@ func object(a []driver.Value, what string, find func(string) (int64, bool)) (dri
 }
 
 func pad(a []driver.Value, before bool) (driver.Value, error) {
-	s, n, fill := []rune(textOf(a[0])), intOf(a[1]), []rune(" ")
+	s := []rune(textOf(a[0]))
+	n := intOf(a[1])
+	fill := []rune(" ")
 	if len(a) > 2 {
 		fill = []rune(textOf(a[2]))
 	}

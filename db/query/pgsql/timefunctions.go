@@ -127,7 +127,9 @@ func series(a []driver.Value) (driver.Value, error) {
 		return nil
 	}
 	if _, isText := a[0].(string); !isText {
-		from, to, step := floatOf(a[0]), floatOf(a[1]), 1.0
+		from := floatOf(a[0])
+		to := floatOf(a[1])
+		step := 1.0
 		if len(a) > 2 {
 			step = floatOf(a[2])
 		}

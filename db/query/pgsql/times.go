@@ -181,9 +181,13 @@ func truncate(unit string, t time.Time) (time.Time, bool) {
 	case "year":
 		m, d = 1, 1
 	case "decade":
-		y, m, d = y/10*10, 1, 1
+		y = y / 10 * 10
+		m = 1
+		d = 1
 	case "century":
-		y, m, d = (y-1)/100*100+1, 1, 1
+		y = (y-1)/100*100 + 1
+		m = 1
+		d = 1
 	default:
 		return t, false
 	}

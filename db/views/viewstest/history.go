@@ -108,7 +108,9 @@ func (g *generator) newRun(j *job, id string, start int64, at time.Time) *run {
 func (g *generator) did(what string, r *run, at int64, by *views.Event) {
 	e := happened{Event: views.Event{AtMS: at, Severity: "info", Type: what, StartKey: r.StartKey, Attrs: "{}"}}
 	if by != nil {
-		e.Actor, e.Client, e.ClientIP = by.Actor, by.Client, by.ClientIP
+		e.Actor = by.Actor
+		e.Client = by.Client
+		e.ClientIP = by.ClientIP
 	}
 	g.events = append(g.events, e)
 }
@@ -166,11 +168,16 @@ func (g *generator) stream(j *job) {
 		change = change.Add(-31 * time.Minute)
 	}
 	old := g.newRun(j, id, 1, begin)
-	old.StartMS, old.FinishMS, old.Status, old.StopReason = old.SubmitMS+700, change.UnixMilli(), "SAVEPOINT_DONE", "SAVEPOINT"
+	old.StartMS = old.SubmitMS + 700
+	old.FinishMS = change.UnixMilli()
+	old.Status = "SAVEPOINT_DONE"
+	old.StopReason = "SAVEPOINT"
 	g.did("job_savepoint", old, old.FinishMS-5, &users[0])
 	g.count(old, 20)
 	r := g.newRun(j, id, 2, change.Add(9*time.Second))
-	r.StartMS, r.Status, r.Restarts = r.SubmitMS+800, "RUNNING", int64(g.IntN(3))
+	r.StartMS = r.SubmitMS + 800
+	r.Status = "RUNNING"
+	r.Restarts = int64(g.IntN(3))
 	g.count(r, 50)
 	step := time.Duration(g.Days) * day / 200
 	if g.Runs > 10_000 {
@@ -188,7 +195,11 @@ func (g *generator) stream(j *job) {
 		c := views.Checkpoint{JobID: id, Pipeline: 1, ID: number, Kind: "CHECKPOINT", Status: "COMPLETED", Attempt: 1, TriggerMS: at.UnixMilli(), CompleteMS: at.UnixMilli() + int64(20+g.IntN(900)),
 			Bytes: size + int64(g.IntN(20)), Manifest: fmt.Sprintf("seikan/%s/1/%012d-1.manifest", id, number)}
 		if g.IntN(60) == 0 {
-			c.Status, c.Bytes, c.Manifest, c.Error, c.CompleteMS = "FAILED", 0, "", "not complete after 10m0s", 0
+			c.Status = "FAILED"
+			c.Bytes = 0
+			c.Manifest = ""
+			c.Error = "not complete after 10m0s"
+			c.CompleteMS = 0
 		}
 		g.checkpoints = append(g.checkpoints, c)
 	}

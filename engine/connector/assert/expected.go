@@ -90,7 +90,9 @@ func (e *expected) choose(opts *option.Values, tree *conf.Node, table *record.Sc
 	}
 	for i, c := range table.Columns {
 		if all || named[c.Name] {
-			e.columns, e.types, e.names = append(e.columns, i), append(e.types, c.Type), append(e.names, c.Name)
+			e.columns = append(e.columns, i)
+			e.types = append(e.types, c.Type)
+			e.names = append(e.names, c.Name)
 		}
 	}
 	return nil

@@ -83,7 +83,12 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	if len(found) == 0 {
 		return nil, err
 	}
-	engine, full, sorting, views, zone, definition := found[0][0], found[0][1], found[0][2], found[0][3], found[0][4], found[0][5]
+	engine := found[0][0]
+	full := found[0][1]
+	sorting := found[0][2]
+	views := found[0][3]
+	zone := found[0][4]
+	definition := found[0][5]
 	s := &storage{path: path, engine: engine, hasViews: views != "0", partitioned: strings.Contains(full, " PARTITION BY ")}
 	t := &warehouse.Table{Path: path, Native: s, Unprunable: strings.HasPrefix(engine, "Replicated")} // the key table would be on one replica
 	columns, err := c.Query(ctx, "SELECT name, type, comment FROM system.columns"+where+" AND table = "+literal(path.Table)+" AND "+condition+" ORDER BY position")
@@ -138,7 +143,9 @@ func (c *client) describeShards(ctx context.Context, t *warehouse.Table, args []
 		}
 	}
 	s := storageOf(t)
-	s.path, s.distributed, t.Unprunable = path, true, true
+	s.path = path
+	s.distributed = true
+	t.Unprunable = true
 	hosts, err := c.number(ctx, "SELECT count() FROM system.clusters WHERE cluster = "+literal(unquote(args[0])))
 	if hosts != 1 { // ON CLUSTER needs Keeper, which a single server may lack
 		if s.onCluster = " ON CLUSTER " + literal(unquote(args[0])); len(args) > 3 {

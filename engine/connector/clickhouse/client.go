@@ -61,7 +61,9 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 	}
 	c := &client{http: endpoint.NewClient(config, endpoint.ConnectTimeout, 0), log: cmp.Or(job.Log, slog.Default()), config: url.Values{}, login: endpoint.BasicAuth(opts.String("username"), opts.String("password"))}
 	transport := c.http.Transport.(*http.Transport)
-	transport.DisableCompression, transport.ResponseHeaderTimeout, transport.IdleConnTimeout = true, responseTimeout, 2*time.Second // old servers close after 3 s
+	transport.DisableCompression = true
+	transport.ResponseHeaderTimeout = responseTimeout
+	transport.IdleConnTimeout = 2 * time.Second // old servers close after 3 s
 	if opts.Given("server_time_zone") {
 		c.zone = opts.String("server_time_zone")
 		if _, err := time.LoadLocation(c.zone); err != nil {

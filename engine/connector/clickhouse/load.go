@@ -145,7 +145,9 @@ func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) 
 	names, fields := load.Rows[0].Schema.Names(), load.Rows[0].Data.Schema().Fields()
 	var constants []uint64
 	add := func(name string, value uint64) {
-		names, fields, constants = append(names, name), append(fields, arrow.Field{Name: name, Type: arrow.PrimitiveTypes.Uint64}), append(constants, value)
+		names = append(names, name)
+		fields = append(fields, arrow.Field{Name: name, Type: arrow.PrimitiveTypes.Uint64})
+		constants = append(constants, value)
 	}
 	if ownsVersion(load) {
 		version, err := l.nextVersion(ctx, load.Table)

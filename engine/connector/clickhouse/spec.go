@@ -71,7 +71,9 @@ func init() {
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."
 	register(writeOptions)
-	spec.Name, spec.ConnectionOf, spec.Summary = "ClickhouseFile", pluginName, "Runs ClickhouseFile jobs as inserts, without clickhouse-local or SSH."
+	spec.Name = "ClickhouseFile"
+	spec.ConnectionOf = pluginName
+	spec.Summary = "Runs ClickhouseFile jobs as inserts, without clickhouse-local or SSH."
 	register(fileOptions())
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"clickhouse"}, Form: "clickhouse[+https]://HOST/DATABASE/TABLE", Parse: parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: "CLICKHOUSE_PASSWORD", Write: copyOptions, Read: func(table string) *conf.Node { return conf.ObjectOf("table_path", table) }})

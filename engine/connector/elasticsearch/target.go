@@ -67,7 +67,9 @@ func (t *target) Create(ctx context.Context) error {
 }
 
 func (t *target) mapping(system string) mapping {
-	vector, major, minor := "float", 0, 0
+	vector := "float"
+	major := 0
+	minor := 0
 	if _, err := fmt.Sscanf(system, "Elasticsearch %d.%d", &major, &minor); err == nil && major*100+minor >= 811 { // it takes the dimensions from the first document
 		vector = "dense_vector"
 	}

@@ -112,7 +112,9 @@ func pauses(t *testing.T) func(after string, do func()) {
 	return func(after string, do func()) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.after, p.do, p.sent = after, do, false
+		p.after = after
+		p.do = do
+		p.sent = false
 	}
 }
 
@@ -139,7 +141,9 @@ func (p *pause) next(command string) (do func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.sent {
-		do, p.do, p.sent = p.do, nil, false
+		do = p.do
+		p.do = nil
+		p.sent = false
 		return do
 	}
 	p.sent = p.do != nil && strings.HasPrefix(command, p.after)

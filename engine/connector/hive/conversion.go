@@ -119,7 +119,9 @@ func mapTimestamps(t record.Type, change func(*record.Type)) record.Type {
 // adapted returns a column of a table as it exchanges values with one of the job: with its nanoseconds, and its case of field names.
 func adapted(c, job fit.Column) fit.Column {
 	if c.Type.Kind == record.Timestamp && job.Type.Nanos() {
-		c.Type.Scale, c.Min, c.Max = job.Type.Scale, 0, 0
+		c.Type.Scale = job.Type.Scale
+		c.Min = 0
+		c.Max = 0
 	}
 	if c.Children == nil || len(c.Children) != len(job.Children) {
 		return c

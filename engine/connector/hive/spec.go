@@ -53,7 +53,9 @@ var readOptions = []option.Option{
 func writeOptions() []option.Option {
 	modes, codec := savemode.Options(), compress.WriteOption()
 	modes[1].Doc = "What to do with existing rows. DROP_DATA replaces them when the job publishes its first files."
-	codec.Group, codec.Default, codec.Doc = option.Format, nil, "How to compress the files. Default: the table's `parquet.compression` or `orc.compress`, else none."
+	codec.Group = option.Format
+	codec.Default = nil
+	codec.Doc = "How to compress the files. Default: the table's `parquet.compression` or `orc.compress`, else none."
 	return slices.Concat([]option.Option{
 		{Key: tableKey, Group: option.Table, Main: true, Example: "shop.orders", Doc: "Table to write, as `database.table`."},
 		{Key: "partition", Group: option.Table, Main: true, Example: "day=2024-01-01", Doc: "Static values of partition keys, as `key=value/key=value`. Other keys take their values from the rows."},

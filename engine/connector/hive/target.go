@@ -57,7 +57,9 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 		}
 	}
 	if t.isStatic() {
-		config.Static, t.conversion.schema, t.conversion.columns = t.static.String(), config.Schema, t.conversion.columns[:len(t.Storage.Columns)]
+		config.Static = t.static.String()
+		t.conversion.schema = config.Schema
+		t.conversion.columns = t.conversion.columns[:len(t.Storage.Columns)]
 	} else {
 		config.Partition = t.partitioner()
 	}

@@ -174,7 +174,9 @@ func oauth(c *client, opts *option.Values) {
 	if !opts.Given("oauth2_token_url") {
 		return
 	}
-	id, secret, form := url.QueryEscape(opts.String("oauth2_client_id")), url.QueryEscape(opts.String("oauth2_client_secret")), "grant_type=client_credentials"
+	id := url.QueryEscape(opts.String("oauth2_client_id"))
+	secret := url.QueryEscape(opts.String("oauth2_client_secret"))
+	form := "grant_type=client_credentials"
 	if scope := opts.String("oauth2_scope"); scope != "" {
 		form += "&scope=" + url.QueryEscape(scope)
 	}

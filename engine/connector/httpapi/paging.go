@@ -43,7 +43,9 @@ func newPaging(opts *option.Values) (p paging, err error) {
 		p.path, err = parsePath(opts, "cursor_response_field", opts.String("cursor_response_field"))
 		return p, err
 	case byNumber:
-		p.field, p.first, p.last = "page", "1", opts.Int("total_page_size")
+		p.field = "page"
+		p.first = "1"
+		p.last = opts.Int("total_page_size")
 	case byOffset:
 		p.field, p.first = "offset", "0"
 	}

@@ -73,7 +73,10 @@ func (t template) checkFilled(opts *option.Values) error {
 func (t template) request() endpoint.Request {
 	r := endpoint.Request{Method: t.method, URL: withParams(t.url, t.params), Header: t.header}
 	if t.form && len(t.params) > 0 {
-		r.URL, r.Body, r.Header, r.Secrets = t.url, []byte(t.params.Encode()), t.header.Clone(), slices.Concat(slices.Collect(maps.Values(t.params))...)
+		r.URL = t.url
+		r.Body = []byte(t.params.Encode())
+		r.Header = t.header.Clone()
+		r.Secrets = slices.Concat(slices.Collect(maps.Values(t.params))...)
 		r.Header.Set("Content-Type", formType)
 	} else if t.method != http.MethodGet {
 		r.Body = []byte(t.body)

@@ -48,7 +48,9 @@ type binding struct {
 func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err error) {
 	defer func() { err = retry.Permanent(err) }()
 	b := &binding{input: input, Table: fit.Table{Schema: &record.Schema{Path: input.Path}, KeyHint: "set " + keysKey}}
-	all, sources, key := t.Schema().Fields(), map[int]int{}, s.keyOf(input)
+	all := t.Schema().Fields()
+	sources := map[int]int{}
+	key := s.keyOf(input)
 	if t.Refs[s.branch].Type == "tag" {
 		return nil, fmt.Errorf("%s is a tag, not a branch", s.branch)
 	}
@@ -69,7 +71,9 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 			shift.InKey = findsRows && slices.Contains(b.Key, i) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
 			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
 		}
-		b.Columns, b.Schema.Columns, sources[at] = append(b.Columns, c), append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type}), i
+		b.Columns = append(b.Columns, c)
+		b.Schema.Columns = append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type})
+		sources[at] = i
 	}
 	if len(b.Key) < cmp.Or(len(key), len(t.Schema().IdentifierFieldIDs)) {
 		if b.Key = nil; s.upsert {

@@ -60,7 +60,9 @@ func TestAStaleWriterCannotReuseADeletedVersion(t *testing.T) {
 }
 
 func TestAStaleHintDoesNotHideNewerVersions(t *testing.T) {
-	ctx, name, dir := t.Context(), catalog.Name{Namespace: "n", Table: "t"}, t.TempDir()
+	ctx := t.Context()
+	name := catalog.Name{Namespace: "n", Table: "t"}
+	dir := t.TempDir()
 	config := catalog.Config{Properties: ice.Properties{"type": "hadoop", "warehouse": dir}, Files: fileio.New(hadoop.Settings{})}
 	writer, _ := catalog.New(config)
 	err := writer.Create(ctx, name, catalog.Definition{Schema: ice.NewSchema(0)})

@@ -155,7 +155,9 @@ func (p *planner) add(s *catalog.Snapshot, n int, f *datafile.File, deletes int6
 	if !p.pruner.keepsFile(p.current.Spec(f.Spec), f) {
 		return nil
 	}
-	f.Nulls, f.Lower, f.Upper = nil, nil, nil
+	f.Nulls = nil
+	f.Lower = nil
+	f.Upper = nil
 	pieces := max(1, min(int64(p.readers), f.Size/splitSize))
 	for i := range pieces {
 		data, err := json.Marshal(splitData{File: f, Part: int(i), Parts: int(pieces), Snapshot: deletes})

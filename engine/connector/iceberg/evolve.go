@@ -197,7 +197,9 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 		return nil
 	}
 	old := *f
-	old.Name, old.Required, to.Type = fmt.Sprint(f.Name, replacedInfix, f.ID), false, wider
+	old.Name = fmt.Sprint(f.Name, replacedInfix, f.ID)
+	old.Required = false
+	to.Type = wider
 	*f = a.newField(to)
 	a.fields = append(a.fields, old)
 	return a.await(*f, backfill{From: old.ID})

@@ -86,7 +86,9 @@ func (t *sourceTable) choose(all *record.Schema, fields []ice.NestedField, chose
 	var columns []record.Column
 	for _, i := range chosen {
 		c := all.Columns[i]
-		t.fields, t.columns, columns = append(t.fields, fields[i]), append(t.columns, fit.Of(c.Name, c.Type)), append(columns, c)
+		t.fields = append(t.fields, fields[i])
+		t.columns = append(t.columns, fit.Of(c.Name, c.Type))
+		columns = append(columns, c)
 	}
 	if t.stored, err = datafile.Schema(t.fields); err != nil {
 		return fmt.Errorf("%w; select the other columns with query", err)

@@ -65,7 +65,9 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (_ plugin.SplitRe
 		return nil, t.fail(err)
 	}
 	s.file.Part(data.Part, data.Parts)
-	s.start, s.cancel, s.file.BatchRows = s.file.Position, cancel, int64(r.task.MaxRows())
+	s.start = s.file.Position
+	s.cancel = cancel
+	s.file.BatchRows = int64(r.task.MaxRows())
 	s.file.Position += split.At.Rows
 	return s, nil
 }

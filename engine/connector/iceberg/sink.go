@@ -106,7 +106,9 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	if format := s.writeProperties.Get("write.format.default", s.createProperties.Get("write.format.default", "parquet")); !strings.EqualFold(format, "parquet") {
 		opts.Warn(opts.Problem(writePropsKey, "", "data files are written as Parquet, whatever write.format.default says"))
 	}
-	_, _, _ = opts.Bool(evolutionKey), opts.Bool("maintenance"), opts.Bool("case_sensitive") // see option.Values.Unused
+	_ = opts.Bool(evolutionKey)
+	_ = opts.Bool("maintenance")
+	_ = opts.Bool("case_sensitive") // see option.Values.Unused
 	s.inputs[s.name]++
 	_, err = s.definition()
 	return s, err

@@ -79,7 +79,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		if err != nil {
 			return nil, block.Problem("table", "", "%v", err)
 		}
-		t.uuid, t.dataset, t.schemaID = stored.UUID, dataset(stored), schema.ID
+		t.uuid = stored.UUID
+		t.dataset = dataset(stored)
+		t.schemaID = schema.ID
 		if err := t.project(opts, block, schema); err != nil {
 			return nil, err
 		}

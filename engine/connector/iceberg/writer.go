@@ -213,7 +213,9 @@ func (w *writer) Act(ctx context.Context, input int, action record.TableAction) 
 	if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.AbandonPass {
 		return nil
 	} else if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.BeginPass && o.opts.String("schema_save_mode") == savemode.CreateIfMissing {
-		o.uuid, o.restored, err = "", "", target{sink: o.sink}.Create(ctx)
+		o.uuid = ""
+		o.restored = ""
+		err = target{sink: o.sink}.Create(ctx)
 	}
 	o.steps = append(o.steps, step{Action: &action})
 	return o.fail(err)
@@ -238,7 +240,9 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		if uuid := cmp.Or(o.uuid, o.restored); uuid != "" {
 			out[o.index].Writer = plugin.State{Version: 1, Data: []byte(uuid)}
 		}
-		o.steps, o.stored, o.bindings = nil, nil, nil
+		o.steps = nil
+		o.stored = nil
+		o.bindings = nil
 	}
 	return out, nil
 }

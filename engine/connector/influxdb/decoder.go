@@ -123,6 +123,8 @@ func appendTimestamp(b *array.TimestampBuilder, t record.Type, nanos int64) erro
 // take returns the collected rows, and the errors of those that are invalid.
 func (d *decoder) take() (*record.Batch, map[int]error) {
 	rejected := d.rejected
-	d.count, d.bytes, d.rejected = 0, 0, map[int]error{}
+	d.count = 0
+	d.bytes = 0
+	d.rejected = map[int]error{}
 	return record.NewBatch(d.table, d.builder.NewRecordBatch()), rejected
 }

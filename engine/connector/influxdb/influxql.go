@@ -79,7 +79,9 @@ func nextToken(text, previous string) string {
 
 // parseStatement returns false unless text is one SELECT without INTO, or one SHOW. The server would run any statement, even for a preview.
 func parseStatement(text string) (s statement, ok bool) {
-	part, previous, depth := &s.head, "", 0
+	part := &s.head
+	previous := ""
+	depth := 0
 	var tokens []string
 	for s.divisible = true; text != ""; {
 		token := nextToken(text, previous)

@@ -108,7 +108,9 @@ func (s *source) divide(opts *option.Values) error {
 	if n == 0 {
 		return nil
 	}
-	column, lower, upper := opts.String("split_column"), opts.Int("lower_bound"), opts.Int("upper_bound")
+	column := opts.String("split_column")
+	lower := opts.Int("lower_bound")
+	upper := opts.Int("upper_bound")
 	if column == "" || lower > upper {
 		return opts.Problem("partition_num", "", "partition_num requires split_column, and a lower_bound that does not exceed upper_bound")
 	}
@@ -127,7 +129,9 @@ func (s *source) divide(opts *option.Values) error {
 
 func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
 	defer s.client.http.CloseIdleConnections()
-	rows, query, began := newDecoder(s.table, s.unit), s.statement.where(string(split.Data)), false
+	rows := newDecoder(s.table, s.unit)
+	query := s.statement.where(string(split.Data))
+	began := false
 	defer rows.builder.Release()
 	emit := func() error {
 		if rows.truncated {

@@ -125,7 +125,10 @@ func (w *tableWriter) follow(change *record.SchemaChange) error {
 // with returns the sink for the table after a change. Other writers still use s.
 func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	out := *s
-	out.Input, out.Columns, out.Keys, out.Computed = change.After, nil, nil, nil
+	out.Input = change.After
+	out.Columns = nil
+	out.Keys = nil
+	out.Computed = nil
 	all := make([]int, len(change.After.Columns))
 	for i, c := range change.After.Columns {
 		out.Columns, all[i] = append(out.Columns, s.columnName(c.Name)), i

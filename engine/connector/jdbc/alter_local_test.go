@@ -48,7 +48,9 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := batch(t, after, []string{"+U|1|1.5|1|0.5", "+I|3|3|3|3"}[i])
-		b.Split, b.From, b.To = []string{"s0", "s1"}[i], record.Position{Rows: 1}, record.Position{Rows: 2}
+		b.Split = []string{"s0", "s1"}[i]
+		b.From = record.Position{Rows: 1}
+		b.To = record.Position{Rows: 2}
 		if err := w.Write(t.Context(), b); err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,9 @@ func fives(schema *record.Schema, from, to int64) *record.Batch {
 		ids = append(ids, i)
 	}
 	out := fivesOf(schema, ids)
-	out.Split, out.From, out.To = "s", record.Position{Rows: from}, record.Position{Rows: to}
+	out.Split = "s"
+	out.From = record.Position{Rows: from}
+	out.To = record.Position{Rows: to}
 	return out
 }
 

@@ -36,7 +36,9 @@ func (s *sink) join(job plugin.Job) {
 		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming || job.Consumed, mirror: job.Mirror,
 			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
 		if source, ok := job.Source.(*source); ok {
-			s.block.source, s.block.defining, s.block.whole = source, source, source.hasPattern()
+			s.block.source = source
+			s.block.defining = source
+			s.block.whole = source.hasPattern()
 		} else if c, ok := cdc.CaptureOf(job.Source).(*Capture); ok {
 			s.block.defining, s.block.whole = c.source, job.Source.Traits().FindsTables
 		}

@@ -39,7 +39,9 @@ func connector(write bool) plugin.ConnectFunc {
 			}
 		}
 		var names []string
-		c.Write, c.Probe, c.pool = false, true, nil
+		c.Write = false
+		c.Probe = true
+		c.pool = nil
 		db, conn, err := connect(ctx, d, c)
 		if err != nil {
 			return found, blame(opts, "url", err)

@@ -188,7 +188,9 @@ func TestReplacedFileIsNotWrittenThroughAnOldConnection(t *testing.T) {
 // After a job, there are no other files next to the database, so it can be copied, replaced or deleted.
 func TestNoFileOfAWriteAheadLogIsLeft(t *testing.T) {
 	t.Parallel()
-	j, from, to := keeping(t), t.TempDir()+"/from.db", t.TempDir()+"/new.db"
+	j := keeping(t)
+	from := t.TempDir() + "/from.db"
+	to := t.TempDir() + "/new.db"
 	db := pool(t, from)
 	for _, statement := range []string{makeT, "INSERT INTO t VALUES (1, 'a')"} {
 		if _, err := db.Exec(statement); err != nil {
@@ -276,7 +278,9 @@ func TestSessionStateStaysWithItsJob(t *testing.T) {
 // An idle connection that waits for the next job does not lock the file.
 func TestConnectionThatWaitsHoldsNoLock(t *testing.T) {
 	t.Parallel()
-	j, from, to := keeping(t), rollback(t, makeT, "INSERT INTO t VALUES (1, 'a')"), rollback(t, makeT)
+	j := keeping(t)
+	from := rollback(t, makeT, "INSERT INTO t VALUES (1, 'a')")
+	to := rollback(t, makeT)
 	for _, mode := range []string{"", "\nproperties { locking_mode = EXCLUSIVE, cache_size = \"-77\" }"} {
 		s, err := newSink(t.Context(), j, schemaOf("id int", "v string"), options(t, sinkSpec(), to, writeT+mode))
 		if err != nil {

@@ -96,7 +96,9 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(all.keyOption)+")")
 	}
 	for _, index := range layout.Indexes {
-		kind, name, list := "INDEX ", index.Name, s.indexColumns(index)
+		kind := "INDEX "
+		name := index.Name
+		list := s.indexColumns(index)
 		if index.Unique {
 			kind = "UNIQUE INDEX "
 		}

@@ -57,7 +57,9 @@ func (b *block) definitions(ctx context.Context) (*definitions, error) {
 	var paths []record.TablePath
 	for _, t := range s.tables {
 		if name := t.schema.Table(); t.info != nil {
-			out.at[name], out.sinks, paths = len(paths), append(out.sinks, b.byInput[name]), append(paths, t.path)
+			out.at[name] = len(paths)
+			out.sinks = append(out.sinks, b.byInput[name])
+			paths = append(paths, t.path)
 		}
 	}
 	db, conn, err := await(ctx, s.d, s.c)

@@ -131,7 +131,10 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 		var made dialect.Generator
 		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
 		if ok = ok && column.NotNull && column.Type.Kind.Numeric(); ok { // it would replace nulls
-			p.clause, p.typ, g.before, g.after = made.Clause, made.Type, append(g.before, made.Before...), append(g.after, made.After...)
+			p.clause = made.Clause
+			p.typ = made.Type
+			g.before = append(g.before, made.Before...)
+			g.after = append(g.after, made.After...)
 		}
 	case c.Kind == dialect.Enumeration && len(c.Values) > 0:
 		values := make([]string, len(c.Values))

@@ -55,7 +55,9 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 				}
 
 				lost := write(2, 10, 20)
-				inside, awake, ended := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+				inside := make(chan struct{})
+				awake := make(chan struct{})
+				ended := make(chan error, 1)
 				store := lost.record
 				lost.record = func(ctx context.Context) error {
 					if after {

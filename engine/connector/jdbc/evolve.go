@@ -77,7 +77,10 @@ func (s *sink) widened(stored, in record.Column) (wide record.Column, needed boo
 		kept = d.Precision(stored.Source)
 	}
 	wide = stored
-	wide.Type, wide.Source, wide.Length, wide.Numeral = record.Wider(stored.Type, in.Type), "", nil, nil
+	wide.Type = record.Wider(stored.Type, in.Type)
+	wide.Source = ""
+	wide.Length = nil
+	wide.Numeral = nil
 	switch from := stored.Type.Kind; {
 	case in.Source != "" && in.Source == stored.Source, in.Numeral != nil, from.Integer() && in.Type.Kind == record.Boolean:
 		return wide, false

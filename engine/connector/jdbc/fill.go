@@ -151,6 +151,10 @@ func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, e
 		}
 		b = filtered
 	}
-	f.at, f.rows, f.bytes, f.drop, f.bad = b.To, 0, 0, f.drop[:0], nil
+	f.at = b.To
+	f.rows = 0
+	f.bytes = 0
+	f.drop = f.drop[:0]
+	f.bad = nil
 	return b, bad, nil
 }

@@ -23,7 +23,10 @@ type folding struct {
 }
 
 func (f *folding) reset() {
-	f.on, f.refill, f.kept, f.never = false, false, false, false
+	f.on = false
+	f.refill = false
+	f.kept = false
+	f.never = false
 	clear(f.apart)
 }
 
@@ -70,7 +73,9 @@ func (w *tableWriter) lastStates() (deletes, upserts, partial []dialect.Piece) {
 				w.refuse(b, row, errNullKey)
 			}
 		}
-		deletes, upserts, partial = prepend(deletes, b, gone), prepend(upserts, b, there), prepend(partial, b, some)
+		deletes = prepend(deletes, b, gone)
+		upserts = prepend(upserts, b, there)
+		partial = prepend(partial, b, some)
 	}
 	slices.Reverse(deletes)
 	slices.Reverse(upserts)

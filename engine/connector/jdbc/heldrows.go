@@ -135,7 +135,9 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.s, t.held, t.decided = t.s.holding(w.task.JobID), true, true
+		t.s = t.s.holding(w.task.JobID)
+		t.held = true
+		t.decided = true
 	}
 	return err
 }

@@ -108,7 +108,10 @@ func (w *tableWriter) writeHeld(ctx context.Context) error {
 	}
 	h := w.holder
 	h.shifts = w.shifts
-	h.pending, h.rejected, h.collisions, h.inserts = w.pending, nil, nil, h.inserts[:0]
+	h.pending = w.pending
+	h.rejected = nil
+	h.collisions = nil
+	h.inserts = h.inserts[:0]
 	err := h.writePending(ctx)
 	h.pending, w.rejected = nil, append(w.rejected, h.rejected...)
 	return err

@@ -19,7 +19,9 @@ func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 		unknown.Deletes = append(unknown.Deletes, data.Name)
 	}
 	c := s.c
-	c.Write, c.Probe, c.pool = false, true, nil
+	c.Write = false
+	c.Probe = true
+	c.pool = nil
 	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			return plugin.TargetImpact{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
@@ -97,7 +99,9 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 		out.NumberDigits = d.NumberDigits()
 	}
 	c := s.c
-	c.Write, c.Probe, c.pool = false, true, nil
+	c.Write = false
+	c.Probe = true
+	c.pool = nil
 	file := s.Dialect.File(c.Endpoint)
 	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.schemaMode == recreateSchema {
 		out.New = s.own == nil

@@ -245,9 +245,14 @@ func (g *design) withoutIndexes() *dialect.Layout {
 // try creates the table with some parts, and returns why the database refuses that. Without keep, it leaves no table.
 func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, keep bool) (reason string, _ error) {
 	s, d := g.s, g.s.Dialect
-	begin, commit, undo := []string{"SAVEPOINT seikan_create"}, []string{"RELEASE SAVEPOINT seikan_create"}, []string{"ROLLBACK TO SAVEPOINT seikan_create", "RELEASE SAVEPOINT seikan_create"}
+	begin := []string{"SAVEPOINT seikan_create"}
+	commit := []string{"RELEASE SAVEPOINT seikan_create"}
+	undo := []string{"ROLLBACK TO SAVEPOINT seikan_create", "RELEASE SAVEPOINT seikan_create"}
 	if !d.TransactionalDDL() {
-		if begin, commit, undo = nil, nil, nil; !keep { // after a kill, the table must not look finished
+		begin = nil
+		commit = nil
+		undo = nil
+		if !keep { // after a kill, the table must not look finished
 			s = s.staging("")
 			undo = []string{"DROP TABLE IF EXISTS " + d.Table(s.Path)}
 			begin = undo

@@ -46,7 +46,9 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	if t.overlap = block.Int("incremental_overlap"); t.overlap > 0 && c.Type.Kind == record.String {
 		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
 	}
-	t.column, t.nullable, t.onlyNew = &orderColumn{name: name, typ: c.Type, index: i}, !c.NotNull, true
+	t.column = &orderColumn{name: name, typ: c.Type, index: i}
+	t.nullable = !c.NotNull
+	t.onlyNew = true
 	return nil
 }
 

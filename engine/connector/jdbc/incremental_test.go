@@ -48,7 +48,9 @@ func (e *earlier) run(t *testing.T, db, options string, halfway bool) string {
 	s := mustSource(t, db, options)
 	task := plugintest.Task(t, 1)
 	e.log.Reset()
-	task.History, task.Overwrites, task.Log = e, e.overwrites, slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	task.History = e
+	task.Overwrites = e.overwrites
+	task.Log = slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	var splits []plugin.Split
 	var state *plugin.State
 	for done := false; !done; {

@@ -82,7 +82,9 @@ func TestEveryRowComesOnceWhateverTheKey(t *testing.T) {
 			cases, fill := mysqlKeys, "WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < %d) SELECT n, %s FROM s"
 			var db string
 			if part == "postgres" {
-				cases, fill, db = postgresKeys, "SELECT n, %[2]s FROM generate_series(1, %[1]d) n", postgresDB(t)
+				cases = postgresKeys
+				fill = "SELECT n, %[2]s FROM generate_series(1, %[1]d) n"
+				db = postgresDB(t)
 			} else {
 				db = mysqlServer(t, part)
 			}

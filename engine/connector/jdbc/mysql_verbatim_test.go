@@ -73,7 +73,9 @@ var mysqlExtremes = [][]string{
 
 // extremesTable returns the statements that create a table with five rows, and the query that shows its values.
 func extremesTable(table string, types [][]string) (statements []string, query string) {
-	columns, shown, values := []string{"id int PRIMARY KEY"}, []string{"id"}, []string{"(0", "(1", "(2", "(3", "(4"}
+	columns := []string{"id int PRIMARY KEY"}
+	shown := []string{"id"}
+	values := []string{"(0", "(1", "(2", "(3", "(4"}
 	for i, typ := range types {
 		columns = append(columns, fmt.Sprintf("c%d %s", i, typ[0]))
 		if typ[0] == "float" {

@@ -29,7 +29,10 @@ func newReplica(t *testing.T, db string, mirror bool, text string, tables ...str
 	t.Helper()
 	r := &replica{T: t, db: db, consistent: true}
 	j := job(t)
-	j.Streaming, j.Captured, j.Mirror, j.Source = true, true, mirror, &source{}
+	j.Streaming = true
+	j.Captured = true
+	j.Mirror = mirror
+	j.Source = &source{}
 	var sinks []plugin.Sink
 	for _, table := range tables {
 		names := strings.Split(table, "=")
@@ -38,7 +41,9 @@ func newReplica(t *testing.T, db string, mirror bool, text string, tables ...str
 		in.Constraints = []record.ConstraintKey{{Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: "note"}}}}
 		s, err := newSink(t.Context(), j, in.Freeze(), options(t, sinkSpec(), db, "generate_sink_sql = true, table = "+names[len(names)-1]+"\n"+text))
 		r.must(err)
-		j.Previous, sinks, r.inputs = s, append(sinks, s), append(r.inputs, in)
+		j.Previous = s
+		sinks = append(sinks, s)
+		r.inputs = append(r.inputs, in)
 	}
 	task := plugintest.Task(t, 1)
 	task.Completes = true
@@ -75,13 +80,22 @@ func (r *replica) window(continues bool, changes ...string) {
 			if strings.HasSuffix(c, "?") {
 				note.Unchanged = []int{2}
 			}
-			lines, ordinals, notes = append(lines, strings.TrimRight(line, "~?")), append(ordinals, from.Rows+int64(i)+1), append(notes, note)
+			lines = append(lines, strings.TrimRight(line, "~?"))
+			ordinals = append(ordinals, from.Rows+int64(i)+1)
+			notes = append(notes, note)
 		}
 		if lines == nil {
 			continue
 		}
 		b := batch(r, r.inputs[table], lines...)
-		b.Split, b.From, b.To, b.Ordinals, b.Notes, b.FromLog, b.Continues, b.Consistent = "log", from, from, ordinals, notes, true, true, r.consistent
+		b.Split = "log"
+		b.From = from
+		b.To = from
+		b.Ordinals = ordinals
+		b.Notes = notes
+		b.FromLog = true
+		b.Continues = true
+		b.Consistent = r.consistent
 		r.must(r.w.Write(r.Context(), table, b))
 		b.Release()
 	}

@@ -241,7 +241,10 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 		if !fok || !tok {
 			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.t.column.name, low, high)
 		}
-		a, b, aok, bok = from, to, true, true
+		a = from
+		b = to
+		aok = true
+		bok = true
 		at = func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
 	}
 	var cuts []driver.Value

@@ -44,7 +44,12 @@ func (s *sink) keyTable(job string, pass int) *sink {
 	hash := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", s.key(), pass))
 	suffix := fmt.Sprintf("%s%x", keyTableMark(job), hash[:4])
 	out.Path.Table, out.stagedFor = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix))+suffix, s.Path.String()
-	out.Columns, out.Keys, out.Computed, out.Info, out.linkedColumns, out.index = s.Names(s.Keys), nil, nil, nil, nil, false
+	out.Columns = s.Names(s.Keys)
+	out.Keys = nil
+	out.Computed = nil
+	out.Info = nil
+	out.linkedColumns = nil
+	out.index = false
 	var columns []record.Column
 	for i, k := range s.Keys {
 		columns, out.Keys = append(columns, s.Input.Columns[k]), append(out.Keys, i)

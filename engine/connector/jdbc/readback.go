@@ -15,7 +15,9 @@ import (
 
 // ReadBack implements plugin.ReadableSink.
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
-	path, w, at := s.Path, plugin.ReadBackConfig{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}, "table"
+	path := s.Path
+	w := plugin.ReadBackConfig{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}
+	at := "table"
 	if s.own != nil {
 		var ok bool
 		if path, w.Columns, w.Updates, ok = s.own.inserts(s.Dialect, len(s.Input.Columns)); !ok {
@@ -25,7 +27,9 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	} else if s.Dialect.SchemaFirst() || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database
 		path.Database = ""
 	}
-	w.Plugin, w.Name, w.Block = "Jdbc", "table "+path.String(), &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
+	w.Plugin = "Jdbc"
+	w.Name = "table " + path.String()
+	w.Block = &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	w.Zone = s.c.zone()
 	for _, o := range connectionOptions {
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
@@ -55,8 +59,13 @@ func (s *sink) RepairSink() (plugin.Sink, error) {
 // RetrySink implements plugin.RepairableSink.
 func (s *sink) RetrySink() plugin.Sink {
 	out := *s
-	out.schemaMode, out.dataMode, out.customSQL, out.joins = ignoreSchema, appendData, "", false
-	out.ledger, out.required, out.log = "", false, nil
+	out.schemaMode = ignoreSchema
+	out.dataMode = appendData
+	out.customSQL = ""
+	out.joins = false
+	out.ledger = ""
+	out.required = false
+	out.log = nil
 	return &out
 }
 

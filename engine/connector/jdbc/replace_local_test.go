@@ -25,7 +25,9 @@ type run struct {
 func start(t *testing.T, s plugin.Sink, job string, subtask int, pending []plugin.State, states ...plugin.State) *run {
 	t.Helper()
 	r := &run{t: t, task: plugintest.Task(t, 1)}
-	r.task.JobID, r.task.RunID, r.task.Subtask = job, "run "+job, subtask
+	r.task.JobID = job
+	r.task.RunID = "run " + job
+	r.task.Subtask = subtask
 	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), r.task); err != nil {
 		t.Fatal(err)
 	}

@@ -105,7 +105,9 @@ func (s *source) Select(name string, p plugin.RowSubset) (plugin.Source, bool) {
 	}
 	out, part := *s, *t
 	part.sorted = ""
-	out.snapshot, out.begin, out.tables = false, nil, []*table{&part}
+	out.snapshot = false
+	out.begin = nil
+	out.tables = []*table{&part}
 	out.preferred = nil
 	all := []bounds{{}}
 	if p.Column != "" {

@@ -61,7 +61,9 @@ func (s *session) reconnect(ctx context.Context) error {
 		return err
 	}
 	err = s.db.Close()
-	s.db, s.conn, s.lastUsed = db, conn, time.Now()
+	s.db = db
+	s.conn = conn
+	s.lastUsed = time.Now()
 	if s.name != "" {
 		s.claim(ctx, s.name)
 	}

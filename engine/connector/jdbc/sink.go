@@ -101,7 +101,9 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
 		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
 		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
-	s.rounding, s.runLog, s.UpdatesKey = opts.String("rounding"), job.Log, s.dataMode == upsertData
+	s.rounding = opts.String("rounding")
+	s.runLog = job.Log
+	s.UpdatesKey = s.dataMode == upsertData
 	s.correctsInstants = job.Upgraded("0.3.0")
 	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
 	if opts.Given("batch_size") {

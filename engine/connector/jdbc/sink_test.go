@@ -71,7 +71,9 @@ func batch(t testing.TB, schema *record.Schema, lines ...string) *record.Batch {
 		}
 	}
 	out := record.NewBatch(schema, b.NewRecordBatch())
-	out.Kinds, out.Split, out.To = kinds, "s", record.Position{Rows: int64(len(lines))}
+	out.Kinds = kinds
+	out.Split = "s"
+	out.To = record.Position{Rows: int64(len(lines))}
 	return out
 }
 

@@ -14,7 +14,10 @@ import (
 // snapshotTask returns the task of a reader. The lock of a server needs a name of its own for each test.
 func snapshotTask(t *testing.T, attempt int64, subtask int) plugin.Task {
 	task := plugintest.Task(t, attempt)
-	task.RunID, task.Subtask, task.Parallelism, task.Attempt = t.Name(), subtask, 3, attempt
+	task.RunID = t.Name()
+	task.Subtask = subtask
+	task.Parallelism = 3
+	task.Attempt = attempt
 	return task
 }
 

@@ -36,7 +36,9 @@ func (p *planner) step(ctx context.Context) ([]bounds, error) {
 	}
 	if next != nil && !equal(next, r.High.v) && !equal(next, r.After.v) {
 		out := []bounds{{From: r.From, To: keep(next)}}
-		r.From, r.After, r.Next = keep(next), keep(next), r.Next+1
+		r.From = keep(next)
+		r.After = keep(next)
+		r.Next = r.Next + 1
 		return out, nil
 	}
 	p.rest = nil

@@ -217,7 +217,11 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		}
 		return retry.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name())})
 	}
-	t.info, t.schema, t.from, t.generated, t.parent = info, info.Schema, d.Table(t.path), info.Generated, info.Parent
+	t.info = info
+	t.schema = info.Schema
+	t.from = d.Table(t.path)
+	t.generated = info.Generated
+	t.parent = info.Parent
 	t.key = notNullKey(info.Schema)
 	if !d.Typed() {
 		t.forms = new(sync.Map)

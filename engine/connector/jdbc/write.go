@@ -121,13 +121,20 @@ func (w *tableWriter) closeStatements() (err error) {
 	if w.holder != nil {
 		err = errors.Join(err, w.holder.closeStatements())
 	}
-	w.statements, w.bulk, w.bulkOf, w.run, w.inserts, w.fold.seen = nil, nil, nil, nil, nil, nil
+	w.statements = nil
+	w.bulk = nil
+	w.bulkOf = nil
+	w.run = nil
+	w.inserts = nil
+	w.fold.seen = nil
 	return errors.Join(err, w.forgetKeys())
 }
 
 // committed ends the table's part of a transaction.
 func (w *tableWriter) committed() {
-	w.careful, w.rejected, w.untied = false, nil, false
+	w.careful = false
+	w.rejected = nil
+	w.untied = false
 	w.fold.reset()
 	if w.link != nil {
 		w.link.strict = false
@@ -164,7 +171,10 @@ func (w *tableWriter) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	w.rejected, w.collisions, w.inserts, w.careful = nil, nil, w.inserts[:0], w.careful || w.holder != nil
+	w.rejected = nil
+	w.collisions = nil
+	w.inserts = w.inserts[:0]
+	w.careful = w.careful || w.holder != nil
 	if w.d.Savepoints() && (w.careful || !w.d.AbortsOnError()) { // see transactionOpen
 		return w.exec(ctx, "SAVEPOINT seikan_rows")
 	}

@@ -310,7 +310,11 @@ func (w *writer) flush(ctx context.Context) error {
 	w.pace = w.pace.after(began, time.Now(), grows)
 	w.positions.committed()
 	err = w.closeUnused()
-	w.waiting, w.arrivals, w.rows, w.bytes, w.changes = w.waiting[:0], nil, 0, 0, false
+	w.waiting = w.waiting[:0]
+	w.arrivals = nil
+	w.rows = 0
+	w.bytes = 0
+	w.changes = false
 	return err
 }
 

@@ -167,7 +167,9 @@ func (c cluster) stalls(t *testing.T, lost, kept string) (restore func()) {
 		c.move(t, topic, 1)
 		return topic
 	}
-	in, out, plain := onFirst(), onFirst(), onFirst()
+	in := onFirst()
+	out := onFirst()
+	plain := onFirst()
 	block := fmt.Sprintf("Kafka { bootstrap.servers = %q, ", c.address)
 	job := sh.Job("job.mode = STREAMING, checkpoint.interval = 3000, checkpoint.timeout = 120000, job.retry.times = 20", block+options(in, "}"), block+"semantics = EXACTLY_ONCE, topic = "+out+" }")
 	arrive := func(topic string, last int) {

@@ -182,7 +182,9 @@ func (e *enumerator) search(ctx context.Context, t *table) ([]partition, error) 
 		}
 		first := old.Partitions
 		if next := (foundTopic{ID: id, Partitions: max(n, first)}); again {
-			first, next.Partitions, next.First = 0, n, cmp.Or(old.First, old.ID)
+			first = 0
+			next.Partitions = n
+			next.First = cmp.Or(old.First, old.ID)
 			known[name] = next
 		} else {
 			next.First = old.First

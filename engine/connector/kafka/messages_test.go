@@ -99,7 +99,9 @@ func TestColumnsAsHeaders(t *testing.T) {
 
 func TestNativeCopyToFewerPartitionsKeepsTheOrder(t *testing.T) {
 	t.Parallel()
-	b, g, task := shared(t), newTarget(t, 2), plugintest.Task(t, 1)
+	b := shared(t)
+	g := newTarget(t, 2)
+	task := plugintest.Task(t, 1)
 	topic := b.topic(4)
 	b.send(topic, 0, "a", "b")
 	b.send(topic, 3, "c", "d", "e")

@@ -78,7 +78,9 @@ func (native) Decode(_ context.Context, messages []plugin.Message) (plugin.Decod
 
 // Encode implements plugin.MessageEncoder.
 func (native) Encode(_ context.Context, b *record.Batch, messages []plugin.Message) (map[int]error, error) {
-	headers, partitions, times := b.Data.Column(0).(*array.Map), b.Data.Column(2).(*array.Int32), b.Data.Column(3).(*array.Timestamp)
+	headers := b.Data.Column(0).(*array.Map)
+	partitions := b.Data.Column(2).(*array.Int32)
+	times := b.Data.Column(3).(*array.Timestamp)
 	unit := times.DataType().(*arrow.TimestampType).Unit
 	for i := range messages {
 		m := &messages[i]

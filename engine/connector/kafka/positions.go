@@ -128,7 +128,9 @@ func (p *positions) committed(ctx context.Context, group string) (at int64, meta
 			return err
 		}
 		if o, ok := found.Lookup(p.topic, 0); ok {
-			at, metadata, err = o.At, o.Metadata, o.Err
+			at = o.At
+			metadata = o.Metadata
+			err = o.Err
 		}
 		return err
 	})

@@ -169,7 +169,9 @@ func (r *reader) Poll(ctx context.Context) (record.Event, error) {
 		return record.Event{}, nil
 	}
 	p := &r.fetched[0]
-	a, shared, records := p.progress, p.shared, p.records[:min(len(p.records), r.task.MaxRows())]
+	a := p.progress
+	shared := p.shared
+	records := p.records[:min(len(p.records), r.task.MaxRows())]
 	if p.records = p.records[len(records):]; len(p.records) == 0 {
 		r.fetched = r.fetched[1:]
 	}

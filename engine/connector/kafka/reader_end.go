@@ -111,11 +111,16 @@ func (r *reader) skipEmpty(ctx context.Context, topic kadm.TopicDetail, n int32,
 // peek asks the leader of a partition for its next messages.
 func (r *reader) peek(ctx context.Context, topic kadm.TopicDetail, n int32, at int64) (*kmsg.FetchResponseTopicPartition, error) {
 	q := kmsg.NewPtrFetchRequest()
-	q.MaxBytes, q.IsolationLevel, q.SessionEpoch = 1<<16, r.isolation(), -1
+	q.MaxBytes = 1 << 16
+	q.IsolationLevel = r.isolation()
+	q.SessionEpoch = -1
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID = topic.Topic, topic.ID
 	p := kmsg.NewFetchRequestTopicPartition()
-	p.Partition, p.FetchOffset, p.PartitionMaxBytes, p.CurrentLeaderEpoch = n, at, 1<<16, -1
+	p.Partition = n
+	p.FetchOffset = at
+	p.PartitionMaxBytes = 1 << 16
+	p.CurrentLeaderEpoch = -1
 	t.Partitions = append(t.Partitions, p)
 	q.Topics = append(q.Topics, t)
 	answer, err := r.client.Broker(int(topic.Partitions[n].Leader)).Request(ctx, q)

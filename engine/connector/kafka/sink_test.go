@@ -29,7 +29,9 @@ func newTarget(t testing.TB, partitions int32) *target {
 	g := &target{t: t, broker: broker, topic: name, client: client}
 	req := kmsg.NewPtrCreateTopicsRequest()
 	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = name, partitions, 1
+	topic.Topic = name
+	topic.NumPartitions = partitions
+	topic.ReplicationFactor = 1
 	req.Topics = append(req.Topics, topic)
 	if resp, err := req.RequestWith(t.Context(), client); err != nil || resp.Topics[0].ErrorCode != 0 {
 		t.Fatalf("create topic %s: %+v, %v", name, resp, err)

@@ -75,7 +75,10 @@ type offset struct {
 func (t transactions) store(ctx context.Context, in transaction, o offset) error {
 	err := repeated(ctx, func() error {
 		req := kmsg.NewPtrAddOffsetsToTxnRequest()
-		req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Group = in.id, in.producer, in.epoch, o.group
+		req.TransactionalID = in.id
+		req.ProducerID = in.producer
+		req.ProducerEpoch = in.epoch
+		req.Group = o.group
 		resp, err := req.RequestWith(ctx, t.client)
 		if err != nil {
 			return err
@@ -89,7 +92,10 @@ func (t transactions) store(ctx context.Context, in transaction, o offset) error
 			topic := kmsg.NewTxnOffsetCommitRequestTopic()
 			topic.Topic, topic.Partitions = o.topic, append(topic.Partitions, partition)
 			req := kmsg.NewPtrTxnOffsetCommitRequest()
-			req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Group = in.id, in.producer, in.epoch, o.group
+			req.TransactionalID = in.id
+			req.ProducerID = in.producer
+			req.ProducerEpoch = in.epoch
+			req.Group = o.group
 			req.Topics = append(req.Topics, topic)
 			resp, err := req.RequestWith(ctx, t.client)
 			if err != nil {
@@ -107,7 +113,10 @@ func (t transactions) store(ctx context.Context, in transaction, o offset) error
 func (t transactions) commit(ctx context.Context, in transaction) error {
 	err := repeated(ctx, func() error {
 		req := kmsg.NewPtrEndTxnRequest()
-		req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = in.id, in.producer, in.epoch, true
+		req.TransactionalID = in.id
+		req.ProducerID = in.producer
+		req.ProducerEpoch = in.epoch
+		req.Commit = true
 		resp, err := req.RequestWith(ctx, t.client)
 		if err != nil {
 			return err

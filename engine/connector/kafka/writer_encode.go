@@ -118,7 +118,11 @@ type failure struct{ error }
 // record sets r to the message of row i.
 func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Record) error {
 	c, m := &e.s.columns, &e.messages[i]
-	r.Key, r.Value, r.Topic, r.Partition, r.Timestamp = e.keyOf(b, i), m.Value, m.Topic, m.Partition, m.Time
+	r.Key = e.keyOf(b, i)
+	r.Value = m.Value
+	r.Topic = m.Topic
+	r.Partition = m.Partition
+	r.Timestamp = m.Time
 	for _, h := range m.Headers {
 		r.Headers = append(r.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Value})
 	}

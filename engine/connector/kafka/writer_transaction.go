@@ -230,7 +230,9 @@ func (w *transactionWriter) store(ctx context.Context) error {
 	if err := w.client.EndTransaction(ctx, kgo.TryCommit); err != nil {
 		return w.connection.failed(useTransaction(w.id), err)
 	}
-	w.open, w.due, w.rows = false, false, 0
+	w.open = false
+	w.due = false
+	w.rows = 0
 	return nil
 }
 

@@ -120,7 +120,9 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 	decoder := s.Decoder(t.schema)
 	defer decoder.Release()
 	var last bson.RawValue
-	rows, size, rejected := 0, 0, map[int]error{}
+	rows := 0
+	size := 0
+	rejected := map[int]error{}
 	flush := func() (err error) {
 		var token []byte
 		if t.indexed {
@@ -133,7 +135,9 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 		if err == nil {
 			err = emit(record.NewBatch(t.schema, decoder.Build()), rejected, token)
 		}
-		rows, size, rejected = 0, 0, map[int]error{}
+		rows = 0
+		size = 0
+		rejected = map[int]error{}
 		return err
 	}
 	err = s.find(ctx, c, t, s.query(t, b), func(doc bson.Raw) error {

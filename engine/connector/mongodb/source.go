@@ -146,7 +146,9 @@ func (s *Source) add(ctx context.Context, c Client, collection Collection) (err 
 			return fmt.Errorf("collection %s: %w", t.Path, err)
 		}
 	}
-	s.tables[t.schema.Table()], s.Readings, s.Stored = t, append(s.Readings, scan.Typed(t.schema)), s.Stored && t.indexed
+	s.tables[t.schema.Table()] = t
+	s.Readings = append(s.Readings, scan.Typed(t.schema))
+	s.Stored = s.Stored && t.indexed
 	return nil
 }
 

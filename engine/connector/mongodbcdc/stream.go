@@ -36,7 +36,9 @@ func (db *database) watch(ctx context.Context, c mongodb.Client, o *options.Chan
 	for _, t := range db.source.Tables() {
 		names[t.Path.Database] = append(names[t.Path.Database], t.Path.Table)
 	}
-	open, scope, wanted := c.Watch, "readAnyDatabase", bson.A{bson.M{"operationType": invalidate}}
+	open := c.Watch
+	scope := "readAnyDatabase"
+	wanted := bson.A{bson.M{"operationType": invalidate}}
 	for name, collections := range names {
 		wanted = append(wanted, bson.M{"ns.db": name, "ns.coll": bson.M{"$in": collections}}, bson.M{"to.db": name, "to.coll": bson.M{"$in": collections}})
 		if len(names) == 1 {

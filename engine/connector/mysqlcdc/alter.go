@@ -60,7 +60,9 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 	d.columns = nil
 	replacement := func(c declaration, old column) column {
 		out := a.column(c, d.Collation)
-		out.was, out.derived, out.changed = old.was, old.derived, old.changed || out.generated
+		out.was = old.was
+		out.derived = old.derived
+		out.changed = old.changed || out.generated
 		renamed[old.Name] = out.Name
 		return out
 	}

@@ -49,7 +49,9 @@ type database struct {
 // ask asks the server for its settings.
 func (db *database) ask(ctx context.Context) error {
 	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		db.variables, db.collations, db.charsets = map[string]string{}, map[int]string{}, map[string]charset{}
+		db.variables = map[string]string{}
+		db.collations = map[int]string{}
+		db.charsets = map[string]charset{}
 		const variables = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_metadata',
   'binlog_row_value_options', 'gtid_mode', 'server_uuid', 'server_uid', 'hostname', 'port', 'binlog_expire_logs_seconds', 'expire_logs_days', 'lower_case_table_names',
   'explicit_defaults_for_timestamp', 'log_slave_updates', 'log_replica_updates', 'wsrep_on')`
@@ -195,7 +197,9 @@ func (db *database) openAt(ctx context.Context, at offset, tables []*record.Sche
 		databases: map[string]bool{}, indirect: map[record.TablePath]bool{}, prepared: map[string][]int{}}
 	for i, s := range tables {
 		t, name := &table{number: i, schema: s}, db.key(s.Path)
-		l.tables, l.named[name], l.databases[name.Database] = append(l.tables, t), t, true
+		l.tables = append(l.tables, t)
+		l.named[name] = t
+		l.databases[name.Database] = true
 	}
 	byFile, err := db.find(ctx, at)
 	if err != nil {

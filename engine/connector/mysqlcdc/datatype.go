@@ -96,7 +96,9 @@ func memberOf(t tokens) (string, bool) {
 func typeOf(c record.Column) dataType {
 	t := scan(c.Source, syntax{mariadb: true})
 	typ, _ := parseType(&t, 0)
-	typ.unsigned, typ.zerofill, typ.compressed = t.has("UNSIGNED"), t.has("ZEROFILL"), t.has("COMPRESSED")
+	typ.unsigned = t.has("UNSIGNED")
+	typ.zerofill = t.has("ZEROFILL")
+	typ.compressed = t.has("COMPRESSED")
 	return typ
 }
 
@@ -148,7 +150,10 @@ func (db *database) normalize(t dataType, collation string) dataType {
 	case t.is(fractions...) && size == 0:
 		t.args = nil
 	case t.is("year"):
-		if t.args, t.unsigned, t.zerofill = nil, false, false; db.showsWidths() {
+		t.args = nil
+		t.unsigned = false
+		t.zerofill = false
+		if db.showsWidths() {
 			t.args = []int64{4}
 		}
 	case t.is("text") && size > 0, t.is("varchar") && size*width > maxVarchar:

@@ -110,7 +110,9 @@ func (d *definition) schema(before *record.Schema) *record.Schema {
 		}
 	}
 	s := before.WithColumns(columns)
-	s.Comment, s.PrimaryKey, s.Constraints = d.comment, nil, nil
+	s.Comment = d.comment
+	s.PrimaryKey = nil
+	s.Constraints = nil
 	indexes := slices.Clone(d.indexes)
 	slices.SortFunc(indexes, compareIndexes)
 	for _, x := range indexes {

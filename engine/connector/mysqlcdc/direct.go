@@ -16,7 +16,9 @@ import (
 // direct returns a function that appends a value without a detour through the values of the driver, or nil. It reports whether it
 // could: dates that do not exist, and all values that may be bad, take the detour.
 func (d *decoder) direct(column int) func(raw []byte) bool {
-	f, t, unsigned := d.table.formats[column], d.schema.Columns[column].Type, d.table.unsigned[column]
+	f := d.table.formats[column]
+	t := d.schema.Columns[column].Type
+	unsigned := d.table.unsigned[column]
 	integer := f.kind == typeTiny || f.kind == typeShort || f.kind == typeInt24 || f.kind == typeLong || f.kind == typeLongLong
 	integers := func(add func(int64)) func([]byte) bool {
 		if !integer {

@@ -74,7 +74,9 @@ func (d *definition) changes(before, after *record.Schema) (out []record.ColumnC
 		case namesake >= 0 && before.Columns[namesake].Source == c.Source:
 			origin, rewritten = namesake, true
 		default:
-			change.Kind, change.OldName, origin = record.AddColumn, "", -1
+			change.Kind = record.AddColumn
+			change.OldName = ""
+			origin = -1
 			rewritten = rewritten || c.was != "" || !c.derived || namesake >= 0
 			if i > 0 {
 				change.After = d.columns[i-1].Name

@@ -53,7 +53,9 @@ func (r *recording) step(statements string) {
 
 // read returns the events of each step as text, and the definitions after it. Like a job, it opens the log again after each Columns event.
 func (r *recording) read() (events []string, tables [][]*record.Schema, err error) {
-	ctx, at, now := r.s.t.Context(), r.from, append([]*record.Schema{}, r.tables...)
+	ctx := r.s.t.Context()
+	at := r.from
+	now := append([]*record.Schema{}, r.tables...)
 	var l cdc.Log
 	defer func() {
 		if l != nil {
@@ -65,7 +67,9 @@ func (r *recording) read() (events []string, tables [][]*record.Schema, err erro
 	deadline := time.Now().Add(wait.Timeout)
 	reach := func(place cdc.Offset) {
 		for len(events) < len(r.ends) && r.db.Reached(place, r.ends[len(events)]) {
-			events, tables, step = append(events, strings.Join(step, ", ")), append(tables, append([]*record.Schema{}, now...)), nil
+			events = append(events, strings.Join(step, ", "))
+			tables = append(tables, append([]*record.Schema{}, now...))
+			step = nil
 			deadline = time.Now().Add(wait.Timeout)
 		}
 	}

@@ -21,7 +21,9 @@ type copied map[string]string
 
 func (c copied) apply(rows []string) error {
 	for _, row := range rows {
-		kind, id, text := row[:2], "", ""
+		kind := row[:2]
+		id := ""
+		text := ""
 		id, text, _ = strings.Cut(row[3:], "|")
 		old, known := c[id]
 		switch {

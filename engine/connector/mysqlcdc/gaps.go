@@ -31,7 +31,9 @@ func (i *inspection) filters(ctx context.Context, option string, tables []*recor
 	if err != nil || len(rows) == 0 {
 		return err
 	}
-	included, ignored, seen := rows[0][2], rows[0][3], map[string]bool{}
+	included := rows[0][2]
+	ignored := rows[0][3]
+	seen := map[string]bool{}
 	for _, t := range tables {
 		name := i.db.key(t.Path).Database
 		listed := func(list string) bool {

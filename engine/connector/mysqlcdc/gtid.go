@@ -122,7 +122,9 @@ func (s taggedSet) Clone() gtidSet {
 
 // taggedGTID returns the GTID of an event that begins a transaction with a tag.
 func taggedGTID(body []byte) (string, error) {
-	server, number, tag := &serialization.FieldIntFixed{Length: 16}, &serialization.FieldIntVar{}, &serialization.FieldString{}
+	server := &serialization.FieldIntFixed{Length: 16}
+	number := &serialization.FieldIntVar{}
+	tag := &serialization.FieldString{}
 	m := serialization.Message{Format: serialization.Format{Fields: []serialization.Field{{Type: &serialization.FieldIntFixed{Length: 1}}, {Type: server}, {Type: number}, {Type: tag}}}}
 	if len(body) < 3 {
 		return "", errShort

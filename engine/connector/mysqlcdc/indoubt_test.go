@@ -25,7 +25,9 @@ func TestWhatASnapshotLacksIsWritten(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(20_000) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		server, snapshot, ahead := map[int]int{}, map[int]int{}, map[int]bool{}
+		server := map[int]int{}
+		snapshot := map[int]int{}
+		ahead := map[int]bool{}
 		for key := range 6 {
 			server[key] = random.IntN(3)
 			snapshot[key] = server[key]

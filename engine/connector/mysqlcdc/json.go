@@ -196,7 +196,9 @@ func jsonMoment(dst []byte, kind byte, n int64) []byte {
 		dst, n = append(dst, '-'), -n
 	}
 	micros, whole := n&(1<<24-1), n>>24
-	second, minute, hour := whole&63, whole>>6&63, whole>>12
+	second := whole & 63
+	minute := whole >> 6 & 63
+	hour := whole >> 12
 	if kind == typeTime {
 		return fmt.Appendf(dst, "%02d:%02d:%02d.%06d", hour&1023, minute, second, micros)
 	}

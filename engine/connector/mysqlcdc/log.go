@@ -189,7 +189,10 @@ func (l *log) begin(e *event) {
 	at := l.at
 	at.pos -= uint64(e.size)
 	l.transaction = cdc.Transaction{Name: l.gtid, At: at.text(), Time: e.time}
-	l.open, l.compound, l.told, l.searchEnd = true, false, false, ""
+	l.open = true
+	l.compound = false
+	l.told = false
+	l.searchEnd = ""
 	l.warn(e.time)
 }
 
@@ -230,7 +233,10 @@ func (l *log) commit(e *event) {
 		l.moved = false
 		l.queue = append(l.queue, cdc.Event{Kind: cdc.Commit, Offset: l.at.text()})
 	}
-	l.open, l.compound, l.told, l.gtid = false, false, false, ""
+	l.open = false
+	l.compound = false
+	l.told = false
+	l.gtid = ""
 }
 
 // query reads a statement: the limits of a transaction, a statement inside one, or DDL.

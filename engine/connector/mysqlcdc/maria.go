@@ -60,7 +60,9 @@ func mariaText(source string, raw []byte) string {
 // inet6Text writes an address as MariaDB does. Unlike RFC 5952, it also shortens a single group of zeros, and keeps the form ::1.2.3.4.
 func inet6Text(b []byte) string {
 	groups := make([]string, 8)
-	gap, longest, run := 0, 0, 0
+	gap := 0
+	longest := 0
+	run := 0
 	for i := range groups {
 		groups[i] = strconv.FormatUint(bigUint(b[2*i:2*i+2]), 16)
 		if run++; groups[i] != "0" {

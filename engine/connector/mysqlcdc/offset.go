@@ -86,7 +86,9 @@ func previousGTIDs(e *event) gtidSet {
 	c := cursor{b: e.body}
 	var texts []string
 	for range c.uint(4) & (1<<28 - 1) {
-		domain, server, number := c.uint(4), c.uint(4), c.uint(8)
+		domain := c.uint(4)
+		server := c.uint(4)
+		number := c.uint(8)
 		texts = append(texts, fmt.Sprintf("%d-%d-%d", domain, server, number))
 	}
 	if c.bad {

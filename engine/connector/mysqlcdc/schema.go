@@ -129,14 +129,18 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 	n := len(t.schema.Columns)
 	t.version++
 	t.wire, t.place = m.columns, slices.Repeat([]int{-1}, len(m.columns))
-	t.formats, t.texts, t.unsigned = make([]format, n), make([]textDecoder, n), make([]bool, n)
+	t.formats = make([]format, n)
+	t.texts = make([]textDecoder, n)
+	t.unsigned = make([]bool, n)
 	t.members = make([][]string, n)
 	t.before, t.after = make([][]byte, n), make([][]byte, n)
 	for i, f := range m.visible() {
 		at := m.place(t.schema, i)
 		c := t.schema.Columns[at]
 		typ := typeOf(c)
-		t.place[i], t.formats[at], t.members[at] = at, f, typ.members
+		t.place[i] = at
+		t.formats[at] = f
+		t.members[at] = typ.members
 		if t.unsigned[at] = f.unsigned; !m.signed {
 			t.unsigned[at] = typ.unsigned
 		}

@@ -80,7 +80,9 @@ func (d definition) column(a *attribute) record.Column {
 
 // kept returns what has become of a column of d, and adds the steps to c.
 func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Column, columnFacts) {
-	old, was, is := d.schema.Columns[from], d.Columns[from], a.facts()
+	old := d.schema.Columns[from]
+	was := d.Columns[from]
+	is := a.facts()
 	out := old
 	if out.Name = a.Name; old.Name != a.Name {
 		c.steps = append(c.steps, record.ColumnChange{Kind: record.RenameColumn, OldName: old.Name, Column: out})

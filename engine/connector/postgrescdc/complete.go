@@ -124,7 +124,9 @@ func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []mi
 		key, lacking := u.rows(c)
 		place := strconv.Itoa(i)
 		for _, k := range l.key {
-			raw, oids, formats = append(raw, key[k]), append(oids, l.columns[k].sent), append(formats, l.formats[k])
+			raw = append(raw, key[k])
+			oids = append(oids, l.columns[k].sent)
+			formats = append(formats, l.formats[k])
 			place += ",$" + strconv.Itoa(len(raw))
 		}
 		places[i] = "(" + place + ")"

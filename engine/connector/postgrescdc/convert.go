@@ -111,7 +111,9 @@ func arrayText(binary []byte) ([]byte, error) {
 	lengths, shifted := make([]int, dimensions), false
 	for i := range lengths {
 		length, lower := int32(in.uint32()), int32(in.uint32())
-		lengths[i], shifted, bounds = int(length), shifted || lower != 1, fmt.Appendf(bounds, "[%d:%d]", lower, lower+length-1)
+		lengths[i] = int(length)
+		shifted = shifted || lower != 1
+		bounds = fmt.Appendf(bounds, "[%d:%d]", lower, lower+length-1)
 	}
 	if shifted {
 		out = append(bounds, '=')

@@ -44,7 +44,9 @@ func (d definition) atCatalog(e *entry, empty map[uint32]bool) *change {
 	}
 	c.setKeys(c.keys(e))
 	c.adopt(e)
-	c.Last, c.Assumed, c.Doubt = e.Last, false, ""
+	c.Last = e.Last
+	c.Assumed = false
+	c.Doubt = ""
 	return c
 }
 
@@ -204,7 +206,9 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 	if from >= 0 {
 		was, old := d.Columns[from], d.schema.Columns[from]
 		if a.NotNull = old.NotNull && (a.NotNull || e == nil); was.Type == a.Type && was.Modifier == a.Modifier {
-			a.Stamp, a.Collation, a.typ = was.Stamp, was.Collation, &dataType{Base: was.Base, Text: was.Text, Texts: was.Texts, Source: old.Source, Checksums: was.Members}
+			a.Stamp = was.Stamp
+			a.Collation = was.Collation
+			a.typ = &dataType{Base: was.Base, Text: was.Text, Texts: was.Texts, Source: old.Source, Checksums: was.Members}
 		}
 	}
 	if a.typ == nil {

@@ -124,7 +124,9 @@ func (a *attribute) facts() columnFacts {
 
 // adopt takes the facts of an entry that are not about columns.
 func (f *facts) adopt(e *entry) {
-	f.OID, f.Gone, f.Parts = e.OID, false, make([]storage, len(e.Parts))
+	f.OID = e.OID
+	f.Gone = false
+	f.Parts = make([]storage, len(e.Parts))
 	for i, p := range e.Parts {
 		f.Parts[i] = p.storage
 	}
@@ -136,7 +138,9 @@ func (f *facts) adopt(e *entry) {
 // join takes the facts of the publication.
 func (f *facts) join(e *entry) {
 	p := e.Publication
-	f.Member, f.Revision, f.Settings = p.Member, p.Revision, strconv.FormatUint(uint64(p.Owner), 10)+" "+strconv.FormatBool(p.ViaRoot)
+	f.Member = p.Member
+	f.Revision = p.Revision
+	f.Settings = strconv.FormatUint(uint64(p.Owner), 10) + " " + strconv.FormatBool(p.ViaRoot)
 }
 
 // part returns the index of a part, or where it belongs.

@@ -19,7 +19,9 @@ func (g gap) String() string { return g.text + "; " + g.help }
 
 // gaps returns those of a table, apart from a publication that lacks it.
 func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
-	table, name, p := quoted(t.Path.Schema, t.Path.Table), quoted(db.publication.name), e.Publication
+	table := quoted(t.Path.Schema, t.Path.Table)
+	name := quoted(db.publication.name)
+	p := e.Publication
 	add := func(applies bool, option, help, format string, args ...any) {
 		if applies {
 			out = append(out, gap{option: option, text: fmt.Sprintf(format, args...), help: help, inLog: true})

@@ -66,7 +66,9 @@ func (i *inspection) tables(ctx context.Context, tables []*record.Schema, entrie
 		for n, t := range tables {
 			f := facts[n]
 			if i.table(t, entries[n], f); entries[n].Publication.Member == "" {
-				lacking, owned, safe = append(lacking, t), owned && f.own, safe && hazardOf(f.identities) == nil
+				lacking = append(lacking, t)
+				owned = owned && f.own
+				safe = safe && hazardOf(f.identities) == nil
 			}
 		}
 		if len(lacking) > 0 && safe { // otherwise, the advice would be to block the application

@@ -38,7 +38,9 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 		if at < 0 {
 			return nil, fmt.Errorf("the log does not have column %s", c.Name)
 		}
-		l.from, l.columns, l.straight = append(l.from, at), append(l.columns, column{oid: f.Base, sent: f.Base}), l.straight && at == i
+		l.from = append(l.from, at)
+		l.columns = append(l.columns, column{oid: f.Base, sent: f.Base})
+		l.straight = l.straight && at == i
 		format := pgbinary.Formats([]pgbinary.Column{{OID: f.Base, Type: c.Type, Verbatim: c.Verbatim}})[0]
 		switch l.formats = append(l.formats, format); {
 		case f.Text && len(f.Members) > 0:

@@ -64,8 +64,12 @@ func (r *receiver) add(e cdc.Event) { r.chunk.events = append(r.chunk.events, e)
 func (r *receiver) change(in input) error {
 	switch kind := in.byte(); kind {
 	case beginMessage:
-		at, micros, number := lsn(in.uint64()), in.uint64(), in.uint32()
-		r.inside, r.xid, r.position = true, number, position{Commit: at}
+		at := lsn(in.uint64())
+		micros := in.uint64()
+		number := in.uint32()
+		r.inside = true
+		r.xid = number
+		r.position = position{Commit: at}
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:
 		in.take(9)

@@ -75,7 +75,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
-	o.Begin, o.Unlogged, o.OwnRows = db.Begin, true, job.Mirror
+	o.Begin = db.Begin
+	o.Unlogged = true
+	o.OwnRows = job.Mirror
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.choose(ctx, opts) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {

@@ -52,7 +52,9 @@ type watcher struct {
 
 // track reads the definitions of the tables.
 func (r *receiver) track(tables []*record.Schema) error {
-	r.tables, r.byName, r.byOID = make([]tracked, len(tables)), map[[2]string]int{}, map[uint32]int{}
+	r.tables = make([]tracked, len(tables))
+	r.byName = map[[2]string]int{}
+	r.byOID = map[uint32]int{}
 	for i, t := range tables {
 		r.tables[i].schema, r.tables[i].dirty, r.byName[[2]string{t.Path.Schema, t.Path.Table}] = t, true, i
 	}
@@ -97,7 +99,9 @@ func (r *receiver) refresh(table int) error {
 	t, current := &r.tables[table], &cdc.Transaction{Number: uint64(r.xid)}
 	for began, pause := time.Now(), time.Duration(0); !t.sees(current); pause = 2*pause + time.Millisecond {
 		if time.Since(began) > visibleIn { // it waits for a synchronous standby
-			t.newest, t.dirty, t.due = current, true, 0
+			t.newest = current
+			t.dirty = true
+			t.due = 0
 			return nil
 		}
 		from, to := table, table+1

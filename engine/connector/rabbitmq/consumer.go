@@ -58,7 +58,9 @@ func (c *consumer) cancel(s subscription) error {
 // must never be without a consumer.
 func (c *consumer) renew() (err error) {
 	old := c.current
-	c.window, c.taken, c.largest = max(min(8*c.window, c.maxMessages, c.maxBytes/max(c.largest, 1)), 1), 0, c.largest/2
+	c.window = max(min(8*c.window, c.maxMessages, c.maxBytes/max(c.largest, 1)), 1)
+	c.taken = 0
+	c.largest = c.largest / 2
 	if c.current, err = c.subscribe(c.window); err != nil || old.name == "" {
 		return err
 	}

@@ -187,7 +187,9 @@ sqlite3.connect(sys.argv[1]).execute("CREATE TABLE t (id INTEGER PRIMARY KEY, na
 // kills mixes restores with new jobs, which have only the queue to go by.
 func kills(q queue) {
 	seeds.Each(q.t, 1, 1, func(t *testing.T, seed uint64) {
-		q, random, n := queue{contract.NewShell(t), t, q.env, fmt.Sprint(q.name, seed)}, rand.New(rand.NewPCG(seed, 0)), seeds.Count(6, 50)
+		q := queue{contract.NewShell(t), t, q.env, fmt.Sprint(q.name, seed)}
+		random := rand.New(rand.NewPCG(seed, 0))
+		n := seeds.Count(6, 50)
 		q.pika(fmt.Sprintf("fill(%d)", 600*n))
 		run := []string{"run", q.toFiles(streaming+", parallelism = 2, read_limit.rows_per_second = 100", "prefetch_count = 30"), "--restore", "last"}
 		points := []string{"barrier.sent", "manifest.put.after", "row.complete.before", "row.complete.after"}

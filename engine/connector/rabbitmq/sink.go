@@ -27,7 +27,11 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if err = cmp.Or(err, checkNames(opts, "queue_name", "exchange", "routing_key")); err != nil {
 		return nil, err
 	}
-	queue, exchange, key, flags, format := opts.String("queue_name"), opts.String("exchange"), opts.String("routing_key"), flagsOf(opts), opts.String("format")
+	queue := opts.String("queue_name")
+	exchange := opts.String("exchange")
+	key := opts.String("routing_key")
+	flags := flagsOf(opts)
+	format := opts.String("format")
 	if flags.exclusive {
 		return nil, opts.Problem("exclusive", "", "an exclusive queue is deleted with its messages when the sink disconnects; set exclusive = false")
 	}
@@ -113,7 +117,9 @@ func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error)
 
 func (p *publisher) publish(data []byte) (*amqp.DeferredConfirmation, error) {
 	parts := bytes.SplitN(data, []byte(separator), 4)
-	queue, exchange, key := string(parts[0]), string(parts[1]), string(parts[2])
+	queue := string(parts[0])
+	exchange := string(parts[1])
+	key := string(parts[2])
 	if queue != "" && !p.declared[queue] {
 		_, used := p.used.Load(queue)
 		if err := p.ensureQueue(p.log, queue, p.flags, used); err != nil {

@@ -91,7 +91,9 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 		{"connects per table", "many tables", "connections for"}, {"ignores save modes", "save modes", "does not fail"}, {"claims exactly-once", "cut connection", "rows differ"},
 	} {
 		c := s.contractCase()
-		c.Program, c.SaveModes, c.Sink = program, true, fmt.Sprintf("Broken%s, batch_size = 100, fault = %q", strings.TrimPrefix(c.Sink, "Redis"), broken.fault)
+		c.Program = program
+		c.SaveModes = true
+		c.Sink = fmt.Sprintf("Broken%s, batch_size = 100, fault = %q", strings.TrimPrefix(c.Sink, "Redis"), broken.fault)
 		if broken.fault == "claims exactly-once" {
 			c.Keyed, c.Sink = false, strings.Replace(c.Sink, "= hash", "= list", 1)
 		}

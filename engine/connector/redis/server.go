@@ -205,7 +205,9 @@ var errEnough = errors.New("the sample is complete")
 
 // connect lists the prefixes of the first keys as patterns.
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
-	found, patterns, scanned := plugin.Connection{System: "Redis"}, map[string]bool{}, 0
+	found := plugin.Connection{System: "Redis"}
+	patterns := map[string]bool{}
+	scanned := 0
 	s, err := newServer(job, opts)
 	if err != nil {
 		return found, err

@@ -19,7 +19,9 @@ import (
 func TestMain(m *testing.M) { contract.Main(m) }
 
 func TestAnAccountLimitedToOnePrefix(t *testing.T) {
-	e, s, rows := parts.Own(t, "s3").Env, contract.NewShell(t), contract.Numbered(1, 3)
+	e := parts.Own(t, "s3").Env
+	s := contract.NewShell(t)
+	rows := contract.Numbered(1, 3)
 	curl := func(service, path string, args ...string) string {
 		out, err := contract.Client("curl", append(args, "-fsS", "--aws-sigv4", "aws:amz:us-east-1:"+service, "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"], e["S3_ENDPOINT"]+"/"+path)...)
 		s.Must(err)

@@ -13,7 +13,9 @@ import (
 func negotiable(opts *option.Values) (ssh.Config, error) {
 	var c ssh.Config
 	c.SetDefaults()
-	secure, weak, allowed := ssh.SupportedAlgorithms(), ssh.InsecureAlgorithms(), opts.List(legacy)
+	secure := ssh.SupportedAlgorithms()
+	weak := ssh.InsecureAlgorithms()
+	allowed := opts.List(legacy)
 	extend := func(list, secure, weak []string) []string {
 		for _, name := range slices.Concat(secure, weak) {
 			if !slices.Contains(list, name) && (slices.Contains(secure, name) || slices.Contains(allowed, name)) {

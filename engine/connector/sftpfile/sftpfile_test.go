@@ -73,7 +73,9 @@ func TestConnection(t *testing.T) {
 		return p
 	}
 	encrypted := write("encrypted", string(pem.EncodeToMemory(locked)))
-	known, wrong, none := write("known", at+" "+e["SFTP_HOST_KEY"]+"\n"), write("wrong", at+" "+other+"\n"), write("none", "")
+	known := write("known", at+" "+e["SFTP_HOST_KEY"]+"\n")
+	wrong := write("wrong", at+" "+other+"\n")
+	none := write("none", "")
 	secret := write("secret", "")
 	for name, c := range map[string]struct {
 		options map[string]string

@@ -31,7 +31,9 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 }
 
 func TestSocketToSocket(t *testing.T) {
-	sh, received, long := contract.NewShell(t), make(chan []byte, 1), strings.Repeat("x", 100_000)
+	sh := contract.NewShell(t)
+	received := make(chan []byte, 1)
+	long := strings.Repeat("x", 100_000)
 	from := listen(t, func(c net.Conn) { fmt.Fprint(c, "Jörg\r\n\n\xff\n"+long) })
 	to := listen(t, func(c net.Conn) {
 		text, _ := io.ReadAll(c)

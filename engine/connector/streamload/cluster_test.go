@@ -53,7 +53,10 @@ func standIn(t *testing.T, product string) cluster {
 
 func (c cluster) open(t *testing.T) cluster {
 	config := mysql.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "tcp", c.MySQL, c.user, c.password
+	config.Net = "tcp"
+	config.Addr = c.MySQL
+	config.User = c.user
+	config.Passwd = c.password
 	connector, err := mysql.NewConnector(config)
 	c.Shell = contract.NewShell(t)
 	c.Must(err)
@@ -146,7 +149,10 @@ func (c cluster) contract(t *testing.T) {
 	k := contract.Case{Sink: viaSQL + keyed, Source: viaSQL, Addr: c.MySQL, Password: c.password, Rows: c.rows, Refuse: c.refusing, Keyed: true, SaveModes: true,
 		Without: []string{"c_instant", "c_array", "c_map", "c_row", "c_vector"}}
 	contract.Run(t, k, "types", "changes", "many tables", "save modes", "wrong password", "cut connection", "kill")
-	k.Sink, k.Source, k.Addr, k.Keyed = viaHTTP+", sink.enable-2pc = true", viaHTTP, c.Frontend, false
+	k.Sink = viaHTTP + ", sink.enable-2pc = true"
+	k.Source = viaHTTP
+	k.Addr = c.Frontend
+	k.Keyed = false
 	t.Run("two-phase commit", func(t *testing.T) { contract.Run(t, k, "rejected row", "cut connection", "hung call", "kill") })
 }
 

@@ -32,7 +32,9 @@ func (s *server) end(ctx context.Context, t transaction, operation string) error
 	r := request{nodes: s.loadNodes, method: http.MethodPut, path: apiPath(t.Database, "_stream_load_2pc"), header: http.Header{"txn_operation": {operation}}}
 	switch {
 	case s.product == starRocks:
-		r.method, r.path, r.header = http.MethodPost, apiPath("transaction", strings.Replace(operation, "abort", "rollback", 1)), t.header()
+		r.method = http.MethodPost
+		r.path = apiPath("transaction", strings.Replace(operation, "abort", "rollback", 1))
+		r.header = t.header()
 	case t.ID > 0:
 		r.header.Set("txn_id", fmt.Sprint(t.ID))
 	default:

@@ -101,7 +101,9 @@ func (c *connection) openSQL(job plugin.Job, opts *option.Values) error {
 			}
 		}
 	}
-	target.Product, target.User, target.Password = c.name, c.user, c.password
+	target.Product = c.name
+	target.User = c.user
+	target.Password = c.password
 	target.Database = "" // it may not exist yet
 	c.dialect = mysql.New(target)
 	if c.db, err = c.dialect.Open(dialect.Endpoint{URL: c.jdbcURL, Target: target, Timeout: connectTimeout, Write: true}); err != nil {

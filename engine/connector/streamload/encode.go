@@ -22,9 +22,13 @@ var formats = textvalue.Options{DateTime: textvalue.DateTimeDashShort}
 // encode writes rows as JSON: a line for each for Doris, and an array for StarRocks. marked adds the delete marker.
 func (p *product) encode(w io.Writer, l warehouse.Load, marked bool) error {
 	const chunk = 32 << 10
-	start, between, end := "", "\n", ""
+	start := ""
+	between := "\n"
+	end := ""
 	if p == starRocks {
-		start, between, end = "[", ",", "]"
+		start = "["
+		between = ","
+		end = "]"
 	}
 	out, separator := append(make([]byte, 0, 2*chunk), start...), ""
 	var columns []*fit.Column

@@ -93,14 +93,20 @@ func (s *server) column(name, declared string) fit.Column {
 	case "double":
 		c.Type, c.Accepts = record.Of(record.Double), func(v arrow.Array, row int) bool { return finite(v.(*array.Float64).Value(row)) }
 	case "date", "datev2":
-		c.Type, c.Min, c.Max = record.Of(record.Date), firstDay, lastDay
+		c.Type = record.Of(record.Date)
+		c.Min = firstDay
+		c.Max = lastDay
 	case "datetime", "datetimev2":
-		c.Type, c.Min, c.Max = record.Of(record.Timestamp), firstDay*microsPerDay, (lastDay+1)*microsPerDay-1
+		c.Type = record.Of(record.Timestamp)
+		c.Min = firstDay * microsPerDay
+		c.Max = (lastDay+1)*microsPerDay - 1
 		if s.product == doris {
 			c.Step, c.Type.Scale = int64(math.Pow10(6-size)), max(size, 1)%6 // a Scale of 0 stands for 6
 		}
 	case "char", "varchar", "string", "text":
-		c.Type, c.Binary, c.Accepts = record.Of(record.String), true, fitsText(cmp.Or(size, math.MaxInt))
+		c.Type = record.Of(record.String)
+		c.Binary = true
+		c.Accepts = fitsText(cmp.Or(size, math.MaxInt))
 	case "json", "jsonb":
 		c.Type, c.Accepts = record.Of(record.String), func(v arrow.Array, row int) bool { return json.Valid([]byte(v.(*array.String).Value(row))) }
 	case "array", "map", "struct":

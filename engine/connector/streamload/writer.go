@@ -76,7 +76,9 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 }
 
 func (w *writer) load(ctx context.Context, l warehouse.Load) error {
-	s, staging, path := w.server, w.stages[l.Input], l.Table.Path
+	s := w.server
+	staging := w.stages[l.Input]
+	path := l.Table.Path
 	u := &upload{server: s, rows: l, log: w.log, staged: staging != nil, marked: strings.Contains(s.settings[path]["columns"], s.deleteMarker),
 		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
 	m, before := l.Table.Native.(model), 0

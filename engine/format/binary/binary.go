@@ -171,7 +171,9 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 	}
 	b := array.NewRecordBuilder(memory.DefaultAllocator, r.schema.Arrow())
 	defer b.Release()
-	data, names, index := b.Field(0).(*array.BinaryBuilder), b.Field(1).(*array.StringBuilder), b.Field(2).(*array.Int64Builder)
+	data := b.Field(0).(*array.BinaryBuilder)
+	names := b.Field(1).(*array.StringBuilder)
+	index := b.Field(2).(*array.Int64Builder)
 	parts := (len(content) + size - 1) / size
 	b.Reserve(parts)
 	data.ReserveData(len(content))
@@ -263,7 +265,9 @@ type encoder struct {
 
 // Write implements plugin.FileEncoder.
 func (e *encoder) Write(b *record.Batch) error {
-	data, names, index := b.Data.Column(0).(*array.Binary), b.Data.Column(1).(*array.String), b.Data.Column(2).(*array.Int64)
+	data := b.Data.Column(0).(*array.Binary)
+	names := b.Data.Column(1).(*array.String)
+	index := b.Data.Column(2).(*array.Int64)
 	for i := range b.Rows() {
 		switch {
 		case data.IsNull(i) || index.IsNull(i):

@@ -52,7 +52,9 @@ func (r wholeReading) Decoder() (plugin.MessageDecoder, error) { return r, nil }
 
 // Decode implements plugin.MessageDecoder.
 func (r wholeReading) Decode(_ context.Context, messages []plugin.Message) (plugin.Decoded, error) {
-	topics, keys, values := array.NewStringBuilder(memory.DefaultAllocator), array.NewStringBuilder(memory.DefaultAllocator), array.NewStringBuilder(memory.DefaultAllocator)
+	topics := array.NewStringBuilder(memory.DefaultAllocator)
+	keys := array.NewStringBuilder(memory.DefaultAllocator)
+	values := array.NewStringBuilder(memory.DefaultAllocator)
 	add := func(b *array.StringBuilder, text []byte) {
 		if text == nil {
 			b.AppendNull()

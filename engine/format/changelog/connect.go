@@ -76,7 +76,9 @@ func (p *connectParser) parse(m *plugin.Message, out *changes) error {
 		}
 	}
 	if !p.known || schema != p.valueSchema || keySchema != p.keySchema {
-		p.known, p.valueSchema, p.keySchema = true, schema, keySchema
+		p.known = true
+		p.valueSchema = schema
+		p.keySchema = keySchema
 		p.form = out.values.unknown
 		if schema != nil && schema.Type == "array" && schema.Items != nil {
 			schema = schema.Items

@@ -26,7 +26,10 @@ type decoder struct {
 // Decode implements plugin.MessageDecoder.
 func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin.Decoded, error) {
 	c := &d.changes
-	c.text, c.kinds, c.starts, c.ends = c.text[:0], c.kinds[:0], c.starts[:0], c.ends[:0]
+	c.text = c.text[:0]
+	c.kinds = c.kinds[:0]
+	c.starts = c.starts[:0]
+	c.ends = c.ends[:0]
 	var rejected []plugin.RejectedMessage
 	for i := range messages {
 		c.begin()
@@ -84,7 +87,9 @@ type end struct{ text, rows int }
 func (c *changes) begin() { c.from = end{len(c.text), len(c.kinds)} }
 
 func (c *changes) undo() {
-	c.text, c.kinds, c.starts = c.text[:c.from.text], c.kinds[:c.from.rows], c.starts[:c.from.rows]
+	c.text = c.text[:c.from.text]
+	c.kinds = c.kinds[:c.from.rows]
+	c.starts = c.starts[:c.from.rows]
 }
 
 func (c *changes) end() {

@@ -46,7 +46,9 @@ func (r *Records) Of(b *record.Batch, now time.Time) *record.Batch {
 	t := r.table(b.Schema)
 	builder := array.NewRecordBuilder(memory.DefaultAllocator, RecordSchema.Arrow())
 	defer builder.Release()
-	topics, keys, values := builder.Field(0).(*array.StringBuilder), builder.Field(1).(*array.StringBuilder), builder.Field(2).(*array.StringBuilder)
+	topics := builder.Field(0).(*array.StringBuilder)
+	keys := builder.Field(1).(*array.StringBuilder)
+	values := builder.Field(2).(*array.StringBuilder)
 	changed := changeTimes(b)
 	var ordinals, times []int64
 	var text []byte
@@ -65,19 +67,25 @@ func (r *Records) Of(b *record.Batch, now time.Time) *record.Batch {
 		ordinals, times = append(ordinals, b.Ordinal(row)), append(times, changed(row))
 	}
 	for i := 0; i < b.Rows(); i++ {
-		before, after, op := -1, i, "c"
+		before := -1
+		after := i
+		op := "c"
 		switch kind := b.Kind(i); {
 		case b.Kinds == nil:
 			op = "r"
 		case kind == record.UpdateBefore && i+1 < b.Rows() && b.Kind(i+1) == record.UpdateAfter:
-			before, after, op = i, i+1, "u"
+			before = i
+			after = i + 1
+			op = "u"
 			i++
 		case kind == record.UpdateBefore: // its new row was rejected
 			continue
 		case kind == record.UpdateAfter:
 			op = "u"
 		case kind == record.Delete:
-			before, after, op = i, -1, "d"
+			before = i
+			after = -1
+			op = "d"
 		}
 		text = t.appendRow(append(append(text[:0], t.valuePrefix...), `{"before":`...), b, t.all, before)
 		text = t.appendRow(append(text, `,"after":`...), b, t.all, after)
@@ -90,7 +98,10 @@ func (r *Records) Of(b *record.Batch, now time.Time) *record.Batch {
 		}
 	}
 	out := record.NewBatch(RecordSchema, builder.NewRecordBatch())
-	out.Split, out.From, out.To, out.Ordinals = b.Split, b.From, b.To, ordinals
+	out.Split = b.Split
+	out.From = b.From
+	out.To = b.To
+	out.Ordinals = ordinals
 	if b.Events != nil {
 		out.SetTimes(times, now)
 	}
@@ -141,7 +152,10 @@ func (r *Records) table(s *record.Schema) *recordTable {
 	for i, c := range s.Columns {
 		typ, appender := r.encoding(c.Type, c.Source)
 		typ.Field, typ.Optional = c.Name, true // the old row of PostgreSQL may have only the key
-		fields, t.all, t.names, t.values = append(fields, typ), append(t.all, i), append(t.names, quoted(c.Name)+":"), append(t.values, appender)
+		fields = append(fields, typ)
+		t.all = append(t.all, i)
+		t.names = append(t.names, quoted(c.Name)+":")
+		t.values = append(t.values, appender)
 	}
 	if s.PrimaryKey != nil {
 		for _, name := range s.PrimaryKey.Columns {

@@ -33,7 +33,9 @@ func fromJSON(t *testing.T, dt arrow.DataType, text string) arrow.Array {
 
 func TestConversions(t *testing.T) {
 	t.Parallel()
-	ms, ns, sec := &arrow.TimestampType{Unit: arrow.Millisecond}, &arrow.TimestampType{Unit: arrow.Nanosecond}, &arrow.TimestampType{Unit: arrow.Second, TimeZone: "UTC"}
+	ms := &arrow.TimestampType{Unit: arrow.Millisecond}
+	ns := &arrow.TimestampType{Unit: arrow.Nanosecond}
+	sec := &arrow.TimestampType{Unit: arrow.Second, TimeZone: "UTC"}
 	pairList := arrow.ListOf(arrow.StructOf(arrow.Field{Name: "k", Type: arrow.BinaryTypes.String, Nullable: true}, arrow.Field{Name: "v", Type: arrow.PrimitiveTypes.Int64, Nullable: true}))
 	d92 := &arrow.Decimal128Type{Precision: 9, Scale: 2}
 	for _, c := range []struct {

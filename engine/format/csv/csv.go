@@ -46,7 +46,9 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	if err != nil {
 		return nil, err
 	}
-	lines.Whole, lines.SkipEmpty, lines.Fixed = declared == nil, len(s.Cells) > 1, declared != nil
+	lines.Whole = declared == nil
+	lines.SkipEmpty = len(s.Cells) > 1
+	lines.Fixed = declared != nil
 	s.Scanner, s.Rules = lines, rules
 	if declared != nil {
 		s.FindFields(opts, func(delim string) delimited.Splitter {

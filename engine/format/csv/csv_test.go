@@ -113,7 +113,9 @@ func TestPiecesHaveAllRows(t *testing.T) {
 		text := strings.ReplaceAll(tricky, ",", delim)
 		more := ""
 		if delim == "'" { // as a quote
-			text, delim, more = strings.ReplaceAll(tricky, `"`, "'"), ",", "quote_char = \"'\"\n"
+			text = strings.ReplaceAll(tricky, `"`, "'")
+			delim = ","
+			more = "quote_char = \"'\"\n"
 		}
 		f := formattest.File("f", []byte(text))
 		for _, options := range []string{more, more + "skip_header_row_number = 1", more + "skip_header_row_number = 3"} {

@@ -108,7 +108,9 @@ func (b *builder) batch(ctx context.Context, split string, from, to record.Posit
 		defer columns[i].Release()
 	}
 	out := record.NewBatch(b.schema, array.NewRecordBatch(b.schema.Arrow(), columns, int64(b.rows)))
-	out.Split, out.From, out.To = split, from, to
+	out.Split = split
+	out.From = from
+	out.To = to
 	keep := make([]bool, b.rows)
 	dropped := b.dropped
 	b.rows, b.dropped = 0, b.dropped[:0]

@@ -64,7 +64,9 @@ func (c *base) data(buffers ...*memory.Buffer) arrow.Array {
 	}
 	d := array.NewData(c.typ.Arrow(), c.rows, buffers, nil, c.nulls, 0)
 	defer d.Release()
-	c.rows, c.nulls, c.valid = 0, 0, nil
+	c.rows = 0
+	c.nulls = 0
+	c.valid = nil
 	return array.MakeFromData(d)
 }
 

@@ -31,7 +31,10 @@ func (c *texts) add(b *block, col int) {
 	start := c.rows
 	c.rows += b.Rows
 	c.offsets = slices.Grow(c.offsets, b.Rows)[:c.rows+1]
-	values, ends, json, cells := c.values, c.offsets[start+1:], c.rules.JSON, b.Cells[col*b.Max:][:b.Rows]
+	values := c.values
+	ends := c.offsets[start+1:]
+	json := c.rules.JSON
+	cells := b.Cells[col*b.Max:][:b.Rows]
 	for i := 0; i < len(cells); i++ {
 		var n int
 		values, n = usualTexts(values, ends[i:], cells[i:], b.data, json)

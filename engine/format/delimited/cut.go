@@ -43,7 +43,9 @@ func (s *Source) Cut(ctx context.Context, f plugin.File, target int64) ([]plugin
 	}
 	c := &cutter{ra: ra, size: size, step: (size-1)/pieces + 1, minOffset: head.offset, end: s.End, maxRow: maxRow}
 	if quotes {
-		c.delim, c.quote, c.escape = l.Delim, l.Quote, l.Escape
+		c.delim = l.Delim
+		c.quote = l.Quote
+		c.escape = l.Escape
 		err = c.betweenQuotes(ctx)
 	} else {
 		err = c.byLines(ctx)

@@ -51,7 +51,9 @@ func shortNumber(data []byte, at, n uint32) (v int64, places int) {
 	}
 	sign := int64(1)
 	if data[at] == '-' && n > 1 {
-		at, n, sign = at+1, n-1, -1
+		at = at + 1
+		n = n - 1
+		sign = -1
 	}
 	point := n // its index, if there is one
 	if n <= 8 {
@@ -108,7 +110,9 @@ func usualInts[T int8 | int16 | int32 | int64](r *Rules) usualCells[T] {
 var smallest = [8]uint64{0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7}
 
 func usualDecimals(r *Rules, t record.Type) usualCells[decimal128.Num] {
-	mask, limit, scale := r.numberMask(), int64(math.Pow10(min(t.Precision, 18))), t.Scale
+	mask := r.numberMask()
+	limit := int64(math.Pow10(min(t.Precision, 18)))
+	scale := t.Scale
 	return func(out []decimal128.Num, cells []Cell, data []byte) int {
 		for i, cell := range cells {
 			v, places := shortNumber(data, cell.From, cell.N&mask)
@@ -154,7 +158,9 @@ func usualDate(s []byte, starts *[256*12 + 1]int32) (int32, bool) {
 	w := binary.LittleEndian.Uint64(s) ^ 0x2d30302d30303030
 	digits := w&0xffffffff | w>>8&0xffff00000000 | uint64(binary.LittleEndian.Uint16(s[8:])^0x3030)<<48
 	pairs := digits*10 + digits>>8
-	year, month, day := pairs&0xff*100+pairs>>16&0xff-firstYear, pairs>>32&0xff-1, pairs>>48&0xff-1
+	year := pairs&0xff*100 + pairs>>16&0xff - firstYear
+	month := pairs>>32&0xff - 1
+	day := pairs>>48&0xff - 1
 	if w&dashes != 0 || !allDigits(digits) || year > 255 || month > 11 {
 		return 0, false
 	}
@@ -193,7 +199,9 @@ func usualTimestamps(t record.Type) usualCells[int64] {
 			const colons = 0x0000ff0000ff0000
 			w := binary.LittleEndian.Uint64(s[11:]) ^ 0x30303a30303a3030
 			pairs := w*10 + w>>8
-			hour, minute, second := pairs&0xff, pairs>>24&0xff, pairs>>48&0xff
+			hour := pairs & 0xff
+			minute := pairs >> 24 & 0xff
+			second := pairs >> 48 & 0xff
 			if !ok || s[10] != ' ' && s[10] != 'T' || w&colons != 0 || !allDigits(w) || hour > 23 || minute > 59 || second > 59 || zone > 0 && s[n] != 'Z' {
 				return i
 			}

@@ -97,7 +97,10 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 	if err != nil {
 		return err
 	}
-	l.Scanner, l.Fields, l.Width, l.Header = m.scanner, m.Fields, m.Width, m.Header
+	l.Scanner = m.scanner
+	l.Fields = m.Fields
+	l.Width = m.Width
+	l.Header = m.Header
 	l.Skip = h.skip(m.scanner, m.Skip)
 	if lines, ok := m.scanner.(*Lines); ok && c.Escaped != nil && h.escapes(lines, l) {
 		escaped := *lines
@@ -178,7 +181,9 @@ func spaced(rows [][]byte, s Splitter) (most, every bool) {
 	if !ok || len(l.Delim) != 1 || l.Delim[0] == ' ' {
 		return false, false
 	}
-	delims, blanks, several := 0, 0, 0
+	delims := 0
+	blanks := 0
+	several := 0
 	for _, row := range rows {
 		n := bytes.Count(row, l.Delim)
 		delims += n
@@ -198,7 +203,9 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (delimiterTrial, error)
 	for _, row := range h.Skipped {
 		sample.Skipped = append(sample.Skipped, s.Split(row))
 	}
-	width, fit, rest := -1, 0, 0
+	width := -1
+	fit := 0
+	rest := 0
 	for _, row := range rows {
 		fields := s.Split(row)
 		sample.Rows = append(sample.Rows, fields)

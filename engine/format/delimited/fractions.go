@@ -20,7 +20,9 @@ func cutFractionsOf(opts *option.Values) cutFractions {
 // warning returns a warning if a batch has such a value, else "".
 func (c cutFractions) warning(b *record.Batch) string {
 	for i, column := range b.Schema.Columns {
-		key, exact, second := textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime, int64(1e6)
+		key := textvalue.DateTimeFormatOption.Key
+		exact := textvalue.ExactDateTime
+		second := int64(1e6)
 		if column.Type.Kind == record.Time && c.times {
 			key, exact = textvalue.TimeFormatOption.Key, textvalue.ExactTime
 		} else if column.Type.Kind != record.Timestamp || !c.timestamps {

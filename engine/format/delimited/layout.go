@@ -86,7 +86,10 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 		look = s.Fields.look
 	}
 	for look != nil {
-		head.Skipped, head.Text, head.Last, head.Grows = skipped, in.data(), in.eof, !in.eof && !in.full()
+		head.Skipped = skipped
+		head.Text = in.data()
+		head.Last = in.eof
+		head.Grows = !in.eof && !in.full()
 		err := look(ctx, head, l)
 		if err == nil {
 			break

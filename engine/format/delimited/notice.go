@@ -27,7 +27,13 @@ var (
 func (c *Fields) notice(h Head, l *Layout) {
 	s := l.Scanner.(Splitter)
 	below := Head{Text: h.Text[l.Skip:], Last: h.Last}
-	commas, groups, null, formula, quotes, all, quote := false, false, false, false, 0, false, byte(0)
+	commas := false
+	groups := false
+	null := false
+	formula := false
+	quotes := 0
+	all := false
+	quote := byte(0)
 	rows := below.rows(s)
 	h.noticeEnds(c.end, rows, l)
 	for _, row := range rows {

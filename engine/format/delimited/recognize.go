@@ -95,7 +95,9 @@ func GivenHeader(opts *option.Values) infer.Given {
 func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ error) {
 	const maxFields = 20 * infer.MaxColumns // of all rows
 	split := func(delim string) (lines [][]byte, rows [][]string) {
-		l, g, fields := given, newGrid(1), 0
+		l := given
+		g := newGrid(1)
+		fields := 0
 		l.Delim = []byte(delim)
 		for text := h.Text; len(rows) < most && fields < maxFields; g.reset() {
 			g.Max = 1
@@ -104,7 +106,9 @@ func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ e
 				break
 			}
 			line := text[g.Spans[0].From:][:g.Spans[0].N]
-			lines, rows, text = append(lines, line), append(rows, l.splitN(line, infer.MaxColumns+1)), text[n:]
+			lines = append(lines, line)
+			rows = append(rows, l.splitN(line, infer.MaxColumns+1))
+			text = text[n:]
 			fields += len(rows[len(rows)-1])
 		}
 		return lines, rows
@@ -117,7 +121,9 @@ func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ e
 		}
 		lines, these := split(d)
 		if share, n := regular(these); n > 1 && (share > best || share == best && delim != "" && n > width) {
-			best, width, delim = share, n, d
+			best = share
+			width = n
+			delim = d
 			if _, every := spaced(lines, &Lines{Delim: []byte(d)}); every {
 				delim += " "
 			}

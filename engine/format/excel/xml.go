@@ -140,7 +140,9 @@ func (p *parser) text() error {
 		}
 		from = len(p.buf) - p.at
 		if err := p.fill(); err == io.EOF && len(p.ends) == 0 {
-			p.chars, p.literal, p.at = p.buf[p.at:], false, len(p.buf)
+			p.chars = p.buf[p.at:]
+			p.literal = false
+			p.at = len(p.buf)
 			return nil
 		} else if err != nil {
 			return p.early(err)

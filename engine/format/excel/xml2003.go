@@ -213,7 +213,9 @@ func (s *sheet2003) row(r *row) error {
 				c.style = s.table
 			}
 		case name == "Data" && c != nil && !comment:
-			data, c.present, r.filled = true, true, true
+			data = true
+			c.present = true
+			r.filled = true
 			c.kind = map[string]string{"Number": "n", "Boolean": "b", "DateTime": "d", "Error": "e"}[p.attribute("Type")]
 			if c.kind == "" {
 				c.kind = "str"

@@ -18,7 +18,9 @@ import (
 // at any line, or one for all other files, such as a single array of objects.
 func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (err error) {
 	s := newRowScanner(r.Rows)
-	s.fixed, s.observed, s.names.Exact = true, r.observed, r.Values.Strictness != textvalue.Lenient
+	s.fixed = true
+	s.observed = r.observed
+	s.names.Exact = r.Values.Strictness != textvalue.Lenient
 	s.nested = s.nested && !s.strict()
 	skip, spread := s.arrangement(h)
 	field := ""
@@ -33,12 +35,16 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 		}
 	case r.findsField:
 		if name, at := s.wrapped(h.Text, i, h.Last); at > 0 {
-			field, skip, spread = name, at, true
+			field = name
+			skip = at
+			spread = true
 		}
 	}
 	o := &objects{rowScanner: s, array: skip > 0, field: field}
 	if l.Scanner = (&lines{s}); spread {
-		l.Scanner, l.Skip, l.Whole = o, skip, true
+		l.Scanner = o
+		l.Skip = skip
+		l.Whole = true
 	}
 	fromPath(r.Rows, h, l, spread)
 	l.End = func(f plugin.File) (*delimited.Note, error) {

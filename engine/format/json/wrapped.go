@@ -11,7 +11,9 @@ import (
 // text[i] has no column itself, in the array whose first object has most. It returns the name of its field and the
 // offset after [. only says that the text is the whole file.
 func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at int) {
-	best, empty, outside := 0, 0, false
+	best := 0
+	empty := 0
+	outside := false
 	_ = members(text, i, func(name string, value int) { // an error is found again when the rows are read
 		outside = outside || s.has(name)
 		if value == len(text) || text[value] != '[' {
@@ -30,7 +32,9 @@ func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at in
 			})
 		}
 		if n > best || best == 0 && first < len(text) && text[first] == ']' {
-			field, at, best = name, value+1, n
+			field = name
+			at = value + 1
+			best = n
 		}
 	})
 	if best == 0 && empty > 0 { // no rows, unless it is an unusual first row

@@ -120,7 +120,10 @@ func integer(dst []byte, tokens []token, v float64) []byte {
 // approximate returns the last convergent of v's continued fraction whose denominator is at most limit.
 func approximate(v float64, limit int64) (above, below int64) {
 	const noise = 5e-8
-	p0, q0, p, q := int64(0), int64(1), int64(1), int64(0)
+	p0 := int64(0)
+	q0 := int64(1)
+	p := int64(1)
+	q := int64(0)
 	for rest := v; ; {
 		a := math.Floor(rest)
 		if a > 1e12 {
@@ -130,7 +133,10 @@ func approximate(v float64, limit int64) (above, below int64) {
 		if q1 > limit {
 			return p, q
 		}
-		p0, q0, p, q = p, q, p1, q1
+		p0 = p
+		q0 = q
+		p = p1
+		q = q1
 		if rest-a < noise {
 			return p, q
 		}

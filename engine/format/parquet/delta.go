@@ -44,7 +44,10 @@ func deltaInts(src []byte, most int) (out []int64, rest []byte, err error) {
 		return v
 	}
 	varint := func() int64 { v := uvarint(); return int64(v>>1) ^ -int64(v&1) }
-	block, groups, total, value := uvarint(), uvarint(), uvarint(), varint()
+	block := uvarint()
+	groups := uvarint()
+	total := uvarint()
+	value := varint()
 	if err != nil || groups == 0 || groups > block || block > 1<<16 || block%groups != 0 || block/groups%8 != 0 || total > uint64(most) {
 		return nil, nil, errDelta
 	}

@@ -73,7 +73,9 @@ func (c *flatColumn) nextPage() error {
 		if !c.pages.Next() {
 			return cmp.Or(c.pages.Err(), io.EOF)
 		}
-		data, from, to := c.pages.Page().Data(), 0, 0 // the levels are data[from:to]
+		data := c.pages.Page().Data()
+		from := 0
+		to := 0 // the levels are data[from:to]
 		switch page := c.pages.Page().(type) {
 		case *pqfile.DictionaryPage:
 			if err := c.values.setDictionary(data, int(page.NumValues())); err != nil {
@@ -94,7 +96,10 @@ func (c *flatColumn) nextPage() error {
 			return errPage
 		}
 		encoding := pq.Encoding(c.pages.Page().Encoding())
-		c.left, c.levels, c.plain, c.indexes = int(c.pages.Page().NumValues()), parquet.NewHybridReader(data[from:to], 1), data[to:], parquet.HybridReader{}
+		c.left = int(c.pages.Page().NumValues())
+		c.levels = parquet.NewHybridReader(data[from:to], 1)
+		c.plain = data[to:]
+		c.indexes = parquet.HybridReader{}
 		if c.indexed = encoding == pq.Encodings.RLEDict || encoding == pq.Encodings.PlainDict; !c.indexed && encoding != pq.Encodings.Plain {
 			return errEncoding
 		} else if c.indexed && len(c.plain) > 0 {

@@ -110,7 +110,9 @@ func (v *flatTexts) addPlain(plain []byte, n int) ([]byte, error) {
 
 func (v *flatTexts) addIndexed(indexes []uint32) error {
 	dictionary := cmp.Or(v.dictionary, &flatTexts{})
-	texts, bounds, size := dictionary.data, dictionary.offsets, len(v.data)
+	texts := dictionary.data
+	bounds := dictionary.offsets
+	size := len(v.data)
 	v.offsets = v.offsets[:len(v.offsets)+len(indexes)]
 	ends := v.offsets[len(v.offsets)-len(indexes):]
 	for i, index := range indexes {

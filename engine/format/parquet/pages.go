@@ -78,7 +78,9 @@ func (r *rewriter) next() error {
 	if err != nil {
 		return err
 	}
-	kind, plain, packed := head[1], head[2], head[3]
+	kind := head[1]
+	plain := head[2]
+	packed := head[3]
 	if packed < 0 || packed > r.size || plain < 0 || plain > r.maxPlain || head[5<<8|1] < 0 || head[8<<8|1] < 0 {
 		return fmt.Errorf("the file is damaged: a page of %d bytes claims to have %d uncompressed", packed, plain)
 	}
@@ -114,7 +116,10 @@ func (r *rewriter) next() error {
 		}
 		r.write(kind, 5, body, count, encoding, head[5<<8|3], head[5<<8|4])
 	case dataPageV2:
-		count, encoding, def, rep := head[8<<8|1], head[8<<8|4], head[8<<8|5], head[8<<8|6]
+		count := head[8<<8|1]
+		encoding := head[8<<8|4]
+		def := head[8<<8|5]
+		rep := head[8<<8|6]
 		at := def + rep
 		if def < 0 || rep < 0 || at > packed || at > plain {
 			return errDelta

@@ -90,7 +90,9 @@ func rowsOf(t *testing.T, file []byte, declared *record.Schema) (columns, rows s
 
 func TestFormsOfListsAndMaps(t *testing.T) {
 	t.Parallel()
-	optional, repeated, required := pq.Repetitions.Optional, pq.Repetitions.Repeated, pq.Repetitions.Required
+	optional := pq.Repetitions.Optional
+	repeated := pq.Repetitions.Repeated
+	required := pq.Repetitions.Required
 	text := func(name string, r pq.Repetition) schema.Node {
 		return leaf(name, r, schema.StringLogicalType{}, pq.Types.ByteArray, -1)
 	}

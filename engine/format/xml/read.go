@@ -279,7 +279,9 @@ func (r *row) child(s *scanner, local string, depth int) {
 		case c.given:
 			r.fail(fmt.Errorf("element %s appears twice in the row", local))
 		}
-		r.in, c.given, s.places[0] = column, true, true
+		r.in = column
+		c.given = true
+		s.places[0] = true
 	case r.in >= 0:
 		r.fail(fmt.Errorf("field %q holds another element, %s; expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag", s.names.Columns[r.in], local))
 	}
@@ -304,7 +306,9 @@ func (s *scanner) begin() {
 		r = &row{cells: make([]cell, len(s.types))}
 	}
 	s.found++
-	r.depth, r.in, r.number = len(s.path), -1, s.found
+	r.depth = len(s.path)
+	r.in = -1
+	r.number = s.found
 	r.line, _ = s.decoder.InputPos()
 	s.open = append(s.open, r)
 	for _, a := range slices.Concat(s.attrs[len(s.path)-1-len(s.reading.outer):]...) {
@@ -319,7 +323,9 @@ func (s *scanner) begin() {
 		if c.given {
 			r.fail(fmt.Errorf("attribute %s appears twice in the row", a.Name.Local))
 		}
-		c.given, c.attribute, s.places[1] = true, true, true
+		c.given = true
+		c.attribute = true
+		s.places[1] = true
 		c.text = append(c.text, a.Value...)
 		r.bytes += len(a.Value)
 	}

@@ -191,13 +191,17 @@ func (e *element) tag(root *element) string {
 	if e == nil {
 		return ""
 	}
-	path, top, attributes := []string{e.name}, e, e.attributes
+	path := []string{e.name}
+	top := e
+	attributes := e.attributes
 	for len(e.children) == 1 && !e.text {
 		c := e.children[0]
 		if !c.repeats || !c.hasFields() || c.parents < e.count || slices.ContainsFunc(c.attributes, func(a string) bool { return slices.Contains(attributes, a) }) {
 			break
 		}
-		path, e, attributes = append(path, c.name), c, slices.Concat(attributes, c.attributes)
+		path = append(path, c.name)
+		e = c
+		attributes = slices.Concat(attributes, c.attributes)
 	}
 	for top != root && root.find(path)[0] != e { // outer elements have the same name
 		top = top.parent

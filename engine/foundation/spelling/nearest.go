@@ -16,7 +16,9 @@ func Nearest(word string, candidates []string) string {
 }
 
 func distance(a, b string) int {
-	prev2, prev, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	prev2 := make([]int, len(b)+1)
+	prev := make([]int, len(b)+1)
+	row := make([]int, len(b)+1)
 	for j := range row {
 		prev[j] = j
 	}

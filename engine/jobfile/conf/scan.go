@@ -125,8 +125,12 @@ func (s *scanner) take(word string) bool {
 	return true
 }
 
-func (s *scanner) mark() mark      { return mark{s.off, s.line, s.col} }
-func (s *scanner) reset(m mark)    { s.off, s.line, s.col = m.off, m.line, m.col }
+func (s *scanner) mark() mark { return mark{s.off, s.line, s.col} }
+func (s *scanner) reset(m mark) {
+	s.off = m.off
+	s.line = m.line
+	s.col = m.col
+}
 func (s *scanner) here() Pos       { return s.ahead(1) }
 func (s *scanner) ahead(n int) Pos { return Pos{s.file, s.line, s.col, s.col + n} }
 

@@ -191,7 +191,9 @@ func (w *filler) checkKey(e *conf.Field, at valueContext) {
 		p.Message, p.Label = fmt.Sprintf("the name %s has quotes that HOCON makes part of it", e.Key), `write double quotes: "…"`
 		w.report(p)
 	case strings.ContainsFunc(e.Key, conf.Invisible):
-		p.Warning, p.Message, p.Help = true, fmt.Sprintf("the name %q contains an invisible character", e.Key), "type it again instead of copying it"
+		p.Warning = true
+		p.Message = fmt.Sprintf("the name %q contains an invisible character", e.Key)
+		p.Help = "type it again instead of copying it"
 		w.report(p)
 	}
 }
@@ -235,11 +237,17 @@ func (w *filler) checkText(v *conf.Node, at valueContext) {
 	case runtime.GOOS != "windows" && windowsPath.MatchString(v.Text):
 		p.Message, p.Help = "is a Windows path, and this is not Windows", "write the path as it is on the machine that runs the job, such as /data/out"
 	case blankEnds.MatchString(v.Text):
-		p.Warning, p.Message, p.Help = true, "has a directory whose name begins or ends with a space", "remove the space, also in the value of -i"
+		p.Warning = true
+		p.Message = "has a directory whose name begins or ends with a space"
+		p.Help = "remove the space, also in the value of -i"
 	case strings.ContainsRune(v.Text, 0xa0):
-		p.Warning, p.Message, p.Help = true, "contains a non-breaking space", "type the space again instead of copying it"
+		p.Warning = true
+		p.Message = "contains a non-breaking space"
+		p.Help = "type the space again instead of copying it"
 	case shellValue.MatchString(v.Text):
-		p.Warning, p.Message, p.Help = true, "contains a variable of a shell or scheduler, which stays as text", "write ${name}, and pass -i name=…"
+		p.Warning = true
+		p.Message = "contains a variable of a shell or scheduler, which stays as text"
+		p.Help = "write ${name}, and pass -i name=…"
 	default:
 		return
 	}

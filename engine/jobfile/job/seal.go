@@ -168,7 +168,9 @@ func changeIn(v *conf.Node, plugin, path string, f func(plugin, path string, e *
 			return err
 		}
 		if text != e.Value.Text {
-			e.Value.Text, e.Value.Kind, e.Value.Quoted = text, conf.String, true
+			e.Value.Text = text
+			e.Value.Kind = conf.String
+			e.Value.Quoted = true
 		}
 	}
 	return nil

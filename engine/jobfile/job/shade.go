@@ -202,7 +202,9 @@ func (f *File) reshade(change func(option, text string) (string, error), failure
 				continue
 			}
 			if text != e.Value.Text {
-				e.Value.Kind, e.Value.Text, e.Value.Quoted = conf.String, text, true
+				e.Value.Kind = conf.String
+				e.Value.Text = text
+				e.Value.Quoted = true
 			}
 		}
 	}

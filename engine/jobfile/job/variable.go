@@ -136,7 +136,9 @@ func parseReference(text string) (r reference, ok bool) {
 			}
 		case text[i] == '}':
 			if depth--; depth == 0 {
-				r.value, r.hasDefault, r.length = text[end+1:i], true, i+1
+				r.value = text[end+1 : i]
+				r.hasDefault = true
+				r.length = i + 1
 				return r, true
 			}
 		}

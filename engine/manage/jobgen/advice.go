@@ -39,7 +39,9 @@ var (
 func AsFlags(message string) string {
 	message = setAdvice.ReplaceAllStringFunc(flagsFor.Replace(message), func(advice string) string {
 		m := setAdvice.FindStringSubmatch(advice)
-		verb, key, value := m[2], m[3], m[5]
+		verb := m[2]
+		key := m[3]
+		value := m[5]
 		if value == "" && !strings.EqualFold(verb, "set") || !slices.ContainsFunc(plugin.Specs(""), func(s *option.Spec) bool { return s.At(key) != nil }) {
 			return advice
 		}

@@ -74,7 +74,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 		} else if err != nil {
 			return nil, err
 		}
-		j.tables, j.Notes, j.Provisional = append(j.tables, t), append(j.Notes, t.Notes...), j.Provisional || t.Sampled && !printed
+		j.tables = append(j.tables, t)
+		j.Notes = append(j.Notes, t.Notes...)
+		j.Provisional = j.Provisional || t.Sampled && !printed
 	}
 	if len(j.tables) == 0 {
 		return nil, errNoColumns
@@ -125,7 +127,9 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	}
 	target := infer.Target{Types: c.Types, Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: t.stored.Holds}
 	if c.Query == "" { // otherwise, the columns of the target are not those of the source
-		target.Existing, target.Flat, target.Verbatim = t.stored.Columns, c.flat(), c.verbatim()
+		target.Existing = t.stored.Columns
+		target.Flat = c.flat()
+		target.Verbatim = c.verbatim()
 	}
 	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }

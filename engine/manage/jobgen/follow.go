@@ -56,7 +56,9 @@ func (d Database) followText() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	plugin, schema, prefix := "MySQL-CDC", "", regexp.QuoteMeta(t.Database+".")
+	plugin := "MySQL-CDC"
+	schema := ""
+	prefix := regexp.QuoteMeta(t.Database + ".")
 	if t.Product == jdbcurl.PostgreSQL {
 		if plugin, schema = "Postgres-CDC", "public"; len(t.Schemas) > 0 {
 			schema = t.Schemas[0]

@@ -138,7 +138,9 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 		out.Kind, list = "files", false
 	} else if p.IsDatabase() {
 		_, unfollowed := d.followed()
-		out.Kind, out.Schemas, out.Follows = "database", d.keepsSchemas(), unfollowed == nil || p.Scheme.ReadTables != nil
+		out.Kind = "database"
+		out.Schemas = d.keepsSchemas()
+		out.Follows = unfollowed == nil || p.Scheme.ReadTables != nil
 	} else if p.StoresTables() {
 		out.Kind = "warehouse"
 	}

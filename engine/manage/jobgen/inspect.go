@@ -79,7 +79,9 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 			return nil, err
 		}
 		found, err := factory.Connect(ctx, unlogged, opts, "")
-		s.System, s.Tables, s.More = found.System, found.Tables, found.More
+		s.System = found.System
+		s.Tables = found.Tables
+		s.More = found.More
 		return s, err
 	case factory.Inspect != nil:
 		found, err := factory.Inspect(ctx, place.job(), block, size)

@@ -75,7 +75,9 @@ func (e *between[A, T]) add(column arrow.Array) {
 		}
 		v := e.value(values, i)
 		if !e.found {
-			e.smallest, e.largest, e.found = v, v, true
+			e.smallest = v
+			e.largest = v
+			e.found = true
 			low, high = i, i
 		} else if e.compare(v, e.smallest) < 0 {
 			e.smallest, low = v, i

@@ -102,13 +102,17 @@ func (v *Service) equal(a, b state.Submit) (bool, error) {
 
 // parse reads and checks the file of a request, and fills in its masked secrets.
 func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
-	format, text, opts := cmp.Or(r.Format, "hocon"), r.Text, job.Options{Variables: WithStart(r.Variables, time.Time{}), Specs: submit.Specs}
+	format := cmp.Or(r.Format, "hocon")
+	text := r.Text
+	opts := job.Options{Variables: WithStart(r.Variables, time.Time{}), Specs: submit.Specs}
 	request := submit.Request{Name: r.Name, Filled: true, Source: r.Text, SourceFormat: format}
 	if !slices.Contains([]string{"hocon", "json", "sql"}, format) {
 		return nil, submit.Invalid("unknown format %.70q: expected hocon, json or sql", format)
 	}
 	if r.Resolved != "" {
-		format, text, opts = "json", r.Resolved, job.Options{Decoded: true}
+		format = "json"
+		text = r.Resolved
+		opts = job.Options{Decoded: true}
 	}
 	if filepath.IsAbs(r.Name) {
 		request.Name, request.Path = "", r.Name

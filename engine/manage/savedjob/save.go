@@ -239,7 +239,9 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 	}
 	switch trigger := cmp.Or(c.Trigger, triggerOf(*s)); {
 	case trigger == Scheduled:
-		s.Times, s.Zone, s.Continuous = cmp.Or(c.Schedule, s.Times), cmp.Or(c.Timezone, s.Zone, "UTC"), false
+		s.Times = cmp.Or(c.Schedule, s.Times)
+		s.Zone = cmp.Or(c.Timezone, s.Zone, "UTC")
+		s.Continuous = false
 		if _, err := schedule.Parse(s.Times, s.Zone); err != nil {
 			return submit.Invalid("invalid schedule: %v", err)
 		}
@@ -250,7 +252,9 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 	case trigger == Continuous && mode != streaming:
 		return submit.Invalid(`a continuous job needs job.mode = "STREAMING"; give a batch job a schedule`)
 	default:
-		s.Times, s.Zone, s.Continuous = "", "", trigger == Continuous
+		s.Times = ""
+		s.Zone = ""
+		s.Continuous = trigger == Continuous
 		s.Paused = s.Paused && s.Continuous
 	}
 	if !slices.Contains([]string{"", state.ResumeAfterFailure, state.RestartAfterFailure}, c.AfterFailure) {

@@ -142,7 +142,9 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 		return err
 	}
 	start := startOf(s)
-	run.Name, run.Text, run.Owner = fillStart(run.Name, start), fillStart(run.Text, start), user
+	run.Name = fillStart(run.Name, start)
+	run.Text = fillStart(run.Text, start)
+	run.Owner = user
 	if filepath.IsAbs(s.Name) {
 		run.File = s.Name
 	} // of a job without a name

@@ -12,7 +12,9 @@ import (
 // sometimes in between: Due says which is which.
 func (t Times) Calendar(from time.Time) []string {
 	hours, minutes := values(t.spec.Hour, 0, 23), values(t.spec.Minute, 0, 59)
-	days, months, weekdays := values(t.spec.Dom, 1, 31), values(t.spec.Month, 1, 12), values(t.spec.Dow, 0, 6)
+	days := values(t.spec.Dom, 1, 31)
+	months := values(t.spec.Month, 1, 12)
+	weekdays := values(t.spec.Dow, 0, 6)
 	clock := " " + hours + ":" + minutes + ":00"
 	if t.zone != time.Local {
 		clock += " " + t.zone.String()
@@ -50,7 +52,9 @@ func (t Times) changes(from time.Time) (out []string) {
 				n = &night{first: u.Day(), last: u.Day()}
 				nights[u.Month()] = n
 			}
-			n.weekdays, n.hours, n.minutes = n.weekdays|1<<u.Weekday(), n.hours|1<<u.Hour(), n.minutes|1<<u.Minute()
+			n.weekdays = n.weekdays | 1<<u.Weekday()
+			n.hours = n.hours | 1<<u.Hour()
+			n.minutes = n.minutes | 1<<u.Minute()
 			n.first, n.last = min(n.first, u.Day()), max(n.last, u.Day())
 		}
 	}

@@ -58,7 +58,9 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 			return Wait, s, err
 		}
 		if planned, is := times.Due(s.Done, f.Now); is {
-			start, due, s.Done = planned.UTC(), true, planned.UTC()
+			start = planned.UTC()
+			due = true
+			s.Done = planned.UTC()
 		}
 	}
 	if f.Running {
@@ -70,7 +72,9 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 		s.Started = start
 	}
 	if action != Wait {
-		s.Problem, s.Skipped, s.RunVersion = "", 0, s.Version
+		s.Problem = ""
+		s.Skipped = 0
+		s.RunVersion = s.Version
 	}
 	return action, s, nil
 }

@@ -42,7 +42,9 @@ func TestDecide(t *testing.T) {
 		"expired stream":          {job: state.SavedJob{Continuous: true, Request: state.RequestRun}, lost: true},
 		"start over":              {job: state.SavedJob{Request: state.RequestStartOver}, last: run(stream, state.SavepointDone), want: Start},
 	} {
-		c.job.Zone, c.job.JobID, c.job.Done = "UTC", "1", night.AddDate(0, 0, -3)
+		c.job.Zone = "UTC"
+		c.job.JobID = "1"
+		c.job.Done = night.AddDate(0, 0, -3)
 		f := Facts{Now: night.Add(time.Hour), Last: c.last, Running: c.last.Status == state.Running}
 		got, next, err := Decide(c.job, f)
 		if err != nil || got != c.want || next.Request != c.pending || (next.Problem == NoPosition) != c.lost {

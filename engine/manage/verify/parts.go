@@ -4,7 +4,9 @@ package verify
 
 // beginPart starts the comparison of the rows that both sides are given until endPart.
 func (t *Table) beginPart() {
-	t.phase, t.wanted, t.inPart = locating, nil, true
+	t.phase = locating
+	t.wanted = nil
+	t.inPart = true
 }
 
 // endPart compares the rows. It reports whether both sides must be given the same part again, now for the values of the rows that
@@ -43,7 +45,10 @@ func (t *Table) beginLook(keys []uint64) (values []string, ok bool) {
 
 // reset forgets everything, to compare the tables from the start.
 func (t *Table) reset() {
-	t.phase, t.found, t.suspects, t.beyond = summing, map[uint64]int{}, map[uint64]*suspect{}, 0
+	t.phase = summing
+	t.found = map[uint64]int{}
+	t.suspects = map[uint64]*suspect{}
+	t.beyond = 0
 	t.result = Result{Keys: t.result.Keys, Missing: t.result.Missing, Rounded: t.result.Rounded}
 	t.counted, t.inPart = map[uint64]count{}, false
 	t.source.rows, t.target.rows = nil, nil

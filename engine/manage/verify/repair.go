@@ -187,7 +187,9 @@ func (t *Table) deletes(input *record.Schema, b *record.Batch, keep []bool) (*re
 // copyValues appends values of a column of the target as the sink gets them.
 func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *record.Batch, keep []bool) error {
 	var from arrow.Array = b.Data.Column(t.target.index[column])
-	print, add, text := textvalue.Printer(t.target.types[column], textvalue.Options{}), textvalue.Appender(typ, textvalue.Options{}), []byte{}
+	print := textvalue.Printer(t.target.types[column], textvalue.Options{})
+	add := textvalue.Appender(typ, textvalue.Options{})
+	text := []byte{}
 	for i, k := range keep {
 		switch {
 		case !k:

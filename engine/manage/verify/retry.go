@@ -167,7 +167,9 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	if t.active = false; err != nil {
 		return err
 	}
-	missing, present, reasons := map[uint64][]cells{}, t.table.target.values, map[uint64]error{}
+	missing := map[uint64][]cells{}
+	present := t.table.target.values
+	reasons := map[uint64]error{}
 	for key, inSource := range t.table.source.values {
 		missing[key] = unmatched(inSource, present[key])
 	}

@@ -151,7 +151,9 @@ func (t *Table) names() []string {
 }
 
 func (s *side) add(index int, typ record.Type, hash hashing) {
-	s.index, s.types, s.hash = append(s.index, index), append(s.types, typ), append(s.hash, hash)
+	s.index = append(s.index, index)
+	s.types = append(s.types, typ)
+	s.hash = append(s.hash, hash)
 	s.literals, s.special = append(s.literals, nil), append(s.special, nil)
 }
 

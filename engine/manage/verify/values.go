@@ -28,7 +28,9 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 	if len(held) >= heldCopies { // a further row still counts, but is shown only if it is like the one before
 		out := held[len(held)-1]
 		if out.row != s.hashes[row] {
-			out.row, out.hashes, out.texts = s.hashes[row], nil, nil
+			out.row = s.hashes[row]
+			out.hashes = nil
+			out.texts = nil
 		}
 		out.deleted = deleted
 		s.values[key] = append(held, out)

@@ -65,7 +65,10 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			kind = record.Insert
 		}
 		c, err := encode(w.scratch[:0], row, kind == record.Delete || kind == record.UpdateBefore)
-		c.batch, c.table, c.row, w.scratch = b, table, row, c.Data
+		c.batch = b
+		c.table = table
+		c.row = row
+		w.scratch = c.Data
 		switch {
 		case kind == record.UpdateBefore && keepsOldRow(c, encode):
 			continue

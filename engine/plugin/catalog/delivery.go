@@ -50,7 +50,9 @@ func DeliveryOf(f *plugin.SinkFactory) Delivery {
 		}
 		for _, value := range values {
 			if g := guarantee(o.Key, value); g > d.Best {
-				d.Best, d.Key, d.Value = g, o.Key, value
+				d.Best = g
+				d.Key = o.Key
+				d.Value = value
 			}
 		}
 	}

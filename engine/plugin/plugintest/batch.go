@@ -64,7 +64,9 @@ func Batch(schema *record.Schema, split string, from, to int64) *record.Batch {
 		b.Field(1).(*array.StringBuilder).Append(fmt.Sprintf("name %d", i))
 	}
 	out := record.NewBatch(schema, b.NewRecordBatch())
-	out.Split, out.From, out.To = split, record.Position{Rows: from}, record.Position{Rows: to}
+	out.Split = split
+	out.From = record.Position{Rows: from}
+	out.To = record.Position{Rows: to}
 	return out
 }
 

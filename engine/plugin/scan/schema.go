@@ -90,7 +90,9 @@ func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, op
 		}
 	})
 	if objects && len(values.Names()) > 0 {
-		found.Values, found.Sampled, found.Partial = values, !all, !all
+		found.Values = values
+		found.Sampled = !all
+		found.Partial = !all
 	}
 	return objects, cmp.Or(values.Err(), err)
 }

@@ -109,7 +109,9 @@ func (c *Column) Add(text []byte, form textvalue.Form) {
 
 // AddDay adds a date that is also the timestamp of its midnight, as in workbooks.
 func (c *Column) AddDay() {
-	c.values, c.typed, c.excluded = c.values+1, c.typed+1, c.excluded|^(date|moment)
+	c.values = c.values + 1
+	c.typed = c.typed + 1
+	c.excluded = c.excluded | ^(date | moment)
 }
 
 func excerpt(text []byte) string { return fmt.Sprintf("%.40q", text[:min(len(text), 160)]) }

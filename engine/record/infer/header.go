@@ -99,7 +99,9 @@ func usualWidth(rows [][]string) int {
 // a column that is not text, or mostly not appear as values.
 func isHeader(row []string, below [][]string) bool {
 	below = slices.DeleteFunc(slices.Clone(below), func(r []string) bool { return slices.Equal(r, row) })
-	years, repeated, typed := 0, 0, false
+	years := 0
+	repeated := 0
+	typed := false
 	for i, name := range row {
 		if name = strings.TrimSpace(name); name == "" {
 			continue
@@ -146,7 +148,9 @@ func filled(row []string) int {
 // Distinct returns the names of columns. Empty and repeated ones get a number.
 func Distinct(names []string) []string {
 	out := make([]string, len(names))
-	given, taken, numbers := map[string]bool{}, map[string]bool{}, map[string]int{}
+	given := map[string]bool{}
+	taken := map[string]bool{}
+	numbers := map[string]int{}
 	for _, name := range names {
 		given[header.Fold(name)] = true
 	}

@@ -157,5 +157,8 @@ func (t *Table) keepAsText(v *value, why string) {
 		t.keepAsText(v.element, why)
 	}
 	t.columns -= len(v.members)
-	v.opaque, v.members, v.index, v.element = why, nil, nil, nil
+	v.opaque = why
+	v.members = nil
+	v.index = nil
+	v.element = nil
 }

@@ -115,7 +115,10 @@ func ParseDecimal(s []byte, precision, scale int) (decimal128.Num, bool) {
 
 // parseLongDecimal parses numbers that do not fit into 64 bits or have an exponent.
 func parseLongDecimal(s []byte, neg bool, precision, scale int) (decimal128.Num, bool) {
-	exponent, digits, seen, dot := 0, 0, false, false
+	exponent := 0
+	digits := 0
+	seen := false
+	dot := false
 	var hi, lo uint64
 	zeros := 0 // pending zeros, which are dropped if they are trailing
 	for i := 0; i < len(s); i++ {

@@ -148,7 +148,9 @@ func ParseDateTime(s []byte) (Instant, bool) {
 	}
 	switch {
 	case len(s) == 14:
-		h, m, sec := two(s, 8), two(s, 10), two(s, 12)
+		h := two(s, 8)
+		m := two(s, 10)
+		sec := two(s, 12)
 		days, ok := ParseDate(s[:8])
 		if !ok || h > 23 || m > 59 || sec > 59 {
 			return Instant{}, false

@@ -94,7 +94,9 @@ func AppendTime(dst []byte, nanos int64, f TimeFormat) []byte {
 
 func appendClock(dst []byte, nanos int64, sep, fraction byte) []byte {
 	sec := uint64(nanos) / 1e9
-	h, m, s := 2*(sec/3600%24), 2*(sec/60%60), 2*(sec%60)
+	h := 2 * (sec / 3600 % 24)
+	m := 2 * (sec / 60 % 60)
+	s := 2 * (sec % 60)
 	if sep == 0 {
 		dst = append(dst, pairs[h], pairs[h+1], pairs[m], pairs[m+1], pairs[s], pairs[s+1])
 	} else {

@@ -212,7 +212,9 @@ func find(ctx context.Context, reader *manifestReader, s Object) (Found, error) 
 	var failed *storage.Error
 	switch {
 	case err == nil:
-		f.RunID, f.Kind, f.Size = m.RunID, state.Kind(m.Kind), i.Size
+		f.RunID = m.RunID
+		f.Kind = state.Kind(m.Kind)
+		f.Size = i.Size
 		if f.Size <= InlineLimit {
 			f.Bytes = data
 		}

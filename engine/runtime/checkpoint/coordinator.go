@@ -225,7 +225,12 @@ func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
 		defer cancel()
 	}
 	m, o := d.Manifest, c.Origin
-	m.JobID, m.RunID, m.Pipeline, m.Attempt, m.Owner, m.Dialect = o.JobID, o.RunID, o.Pipeline, o.Attempt, o.Owner, o.Dialect
+	m.JobID = o.JobID
+	m.RunID = o.RunID
+	m.Pipeline = o.Pipeline
+	m.Attempt = o.Attempt
+	m.Owner = o.Owner
+	m.Dialect = o.Dialect
 	pieces := StateBlobs{Blobs: c.Blobs, JobID: m.JobID, Pipeline: m.Pipeline, Attempt: m.Attempt, Limit: c.StateBlobLimit}
 	if err := pieces.enumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return Ref{}, err

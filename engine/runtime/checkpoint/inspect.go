@@ -140,8 +140,15 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 	if err != nil {
 		return nil, i, fmt.Errorf("manifest %s: %w", name, err)
 	}
-	i.RunID, i.Kind, i.Parallelism, i.Counters, i.Owner = m.RunID, state.Kind(m.Kind), m.Parallelism, m.Counters, m.Owner
-	i.Splits, i.AllFound, i.Writers, i.Commits = m.Enumeration.Len(), m.Enumeration.Done, len(m.Writers), len(m.Commits)
+	i.RunID = m.RunID
+	i.Kind = state.Kind(m.Kind)
+	i.Parallelism = m.Parallelism
+	i.Counters = m.Counters
+	i.Owner = m.Owner
+	i.Splits = m.Enumeration.Len()
+	i.AllFound = m.Enumeration.Done
+	i.Writers = len(m.Writers)
+	i.Commits = len(m.Commits)
 	if m.Enumeration.State != nil {
 		i.StateBytes = int64(len(m.Enumeration.State.Data))
 	}

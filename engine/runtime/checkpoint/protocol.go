@@ -239,7 +239,9 @@ func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 			out = append(out, Abort{e.Checkpoint, "aborted before its number was known"}) // its kind may differ from that of q
 			break
 		}
-		q.id, q.step, q.since = e.Checkpoint, collecting, now
+		q.id = e.Checkpoint
+		q.step = collecting
+		q.since = now
 		out = append(out, Send{q.barrier()})
 	case Ack:
 		out = p.ack(now, e)
@@ -350,7 +352,10 @@ func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
 }
 
 func (p *Protocol) complete(now time.Duration, q *pending) []Decision {
-	p.pending, p.failures, p.pause, p.recorded = nil, 0, 0, q.id
+	p.pending = nil
+	p.failures = 0
+	p.pause = 0
+	p.recorded = q.id
 	p.uncommitted = append(p.uncommitted, q.commits...)
 	p.due = now + p.cfg.Interval
 	if q.last {

@@ -61,7 +61,9 @@ func (b *simBlobs) pieces(attempt int64) StateBlobs {
 
 // put is Coordinator.store.
 func (b *simBlobs) put(m *Manifest, attempt int64) error {
-	m.JobID, m.Pipeline, m.Attempt = "1", 1, attempt
+	m.JobID = "1"
+	m.Pipeline = 1
+	m.Attempt = attempt
 	ctx := context.Background()
 	if err := b.pieces(attempt).enumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return err

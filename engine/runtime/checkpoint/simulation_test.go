@@ -201,7 +201,9 @@ func (s *sim) obey(d Decision) {
 			}
 			s.nextID++
 			s.acked = max(s.acked, d.Acknowledged)
-			s.rows[s.nextID], s.kinds[s.nextID], s.attempts[s.nextID] = "PENDING", d.Kind, s.attempt
+			s.rows[s.nextID] = "PENDING"
+			s.kinds[s.nextID] = d.Kind
+			s.attempts[s.nextID] = s.attempt
 			s.tell(Allocated{s.nextID, d.Try})
 		}
 		if s.random.IntN(30) > 0 {

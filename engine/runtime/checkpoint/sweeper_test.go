@@ -137,7 +137,9 @@ func (p *sweepFixture) names() (out []string) {
 func TestSweepDeletesOldAndReportsUnknownObjects(t *testing.T) {
 	t.Parallel()
 	p := newSweepFixture(t)
-	live, done, failed := p.job("1001"), p.job("1002"), p.job("1003")
+	live := p.job("1001")
+	done := p.job("1002")
+	failed := p.job("1003")
 	p.take(live, record.Checkpoint, p.complete)   // 1: beyond what is retained
 	p.take(live, record.Checkpoint, p.abort)      // 2
 	p.take(live, record.Checkpoint, p.complete)   // 3

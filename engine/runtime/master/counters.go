@@ -34,7 +34,10 @@ func (t *pipelineCounters) begin(attempt int64) {
 		t.addTo(sum)
 		t.before = sum
 	}
-	t.attempt, t.placed, t.first, t.final = attempt, 0, false, nil
+	t.attempt = attempt
+	t.placed = 0
+	t.first = false
+	t.final = nil
 	clear(t.tasks)
 }
 

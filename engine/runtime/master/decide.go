@@ -209,7 +209,9 @@ func (d *decider) running(j JobSnapshot) {
 		d.failOverdueSavepoint(j)
 		return
 	}
-	finished, saved, gone := 0, false, true
+	finished := 0
+	saved := false
+	gone := true
 	for _, p := range j.Summary.Pipelines {
 		if d.pipeline(j, p, tasksOf(p)) {
 			finished++
@@ -264,7 +266,9 @@ func DesiredTasks(f Snapshot) map[NodeInstance][]rpc.TaskSpec {
 					Restore: p.Row.Restores > 0 || j.Job.RestoredFrom != "", Completes: completes}
 				spec.CoordinatorAddr = p.Placement[string(rpc.Coordinator)].Addr
 				if name == string(rpc.Coordinator) {
-					spec.Savepoint, spec.Move, spec.StateBlobs = j.Job.Status == state.DoingSavepoint, move, stateBlobs
+					spec.Savepoint = j.Job.Status == state.DoingSavepoint
+					spec.Move = move
+					spec.StateBlobs = stateBlobs
 				}
 				spec.Canceled = name == string(rpc.Settle) && j.Job.Status == state.Canceling
 				instance := NodeInstance{at.Node, at.Incarnation}

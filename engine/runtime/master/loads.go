@@ -135,7 +135,9 @@ func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
 	if n := len(t.reports); n > 0 {
 		before = t.reports[n-1]
 		if len(before) != len(now) || before[0].Elapsed > now[0].Elapsed {
-			t.reports, t.rows, before = nil, nil, nil
+			t.reports = nil
+			t.rows = nil
+			before = nil
 		}
 	}
 	if len(t.reports) == 0 && elapsed(now) <= liveWindow {
@@ -188,7 +190,9 @@ func (l *loads) sample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
 		v, b := &s.Vertices[at], before[i]
 		if first {
 			v.Subtasks++
-			b.Queue, b.QueueLimit, b.QueueRows = 0, 0, 0
+			b.Queue = 0
+			b.QueueLimit = 0
+			b.QueueRows = 0
 		}
 		v.Busy += n.Busy - b.Busy
 		v.Backpressured += n.Backpressured - b.Backpressured

@@ -270,7 +270,9 @@ func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, 
 	case err != nil:
 		status, falls = state.PipelineFailed, []state.FailureReason{state.ReasonFailure}
 	case kind == record.Checkpoint && !r.isSuspending():
-		status, falls, row.Error = state.PipelineCanceled, []state.FailureReason{state.ReasonMoved}, otherTables
+		status = state.PipelineCanceled
+		falls = []state.FailureReason{state.ReasonMoved}
+		row.Error = otherTables
 	}
 	_, recorded = r.local.Jobs.SavePipeline(context.WithoutCancel(ctx), withStatus(row, status, err), falls...)
 	return kind, err, recorded
@@ -336,7 +338,9 @@ func describe(err error) *state.Failure {
 func withStatus(p state.Pipeline, s state.PipelineStatus, err error) state.Pipeline {
 	p.Status = s
 	if err != nil {
-		p.Error, p.Permanent, p.Failure = err.Error(), retry.IsPermanent(err), describe(err)
+		p.Error = err.Error()
+		p.Permanent = retry.IsPermanent(err)
+		p.Failure = describe(err)
 	}
 	return p
 }

@@ -59,7 +59,9 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	defer cancel()
 	switch {
 	case err != nil && status == state.Canceled:
-		status, message, out.Err = state.Failed, err.Error(), err
+		status = state.Failed
+		message = err.Error()
+		out.Err = err
 	case err != nil: // the job's own error matters more; a restore settles again
 		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}

@@ -33,7 +33,9 @@ func (r *LocalRun) reportLoad(a *task.Attempt, s rpc.TaskState) {
 			r.local.Ended(t)
 		}
 		if t.Subtask == 0 {
-			t.Role, t.State, t.Progress = rpc.Coordinator, rpc.Running, a.TableProgress()
+			t.Role = rpc.Coordinator
+			t.State = rpc.Running
+			t.Progress = a.TableProgress()
 			r.loads.report("", t)
 		}
 	}

@@ -138,7 +138,9 @@ func (r *simLeadership) blind(f Snapshot, p PipelineSnapshot) {
 		maps.DeleteFunc(tasks, func(k rpc.TaskKey, _ rpc.TaskReport) bool {
 			return k.JobID == p.Row.JobID && int64(k.Pipeline) == p.Row.ID
 		})
-		n.Tasks, n.ObservedGeneration, n.Heard = tasks, 1<<60, f.Now
+		n.Tasks = tasks
+		n.ObservedGeneration = 1 << 60
+		n.Heard = f.Now
 		f.Nodes[id] = n
 	}
 }

@@ -147,7 +147,9 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 		}
 	}
 	if t, failed := d.failure(reports, f); failed {
-		row.Status, row.Error, row.Permanent = state.PipelineFailed, t.Error, t.Permanent
+		row.Status = state.PipelineFailed
+		row.Error = t.Error
+		row.Permanent = t.Permanent
 		row.Failure = failureOf(t, f)
 		return Save{row, d.failureReason(f)}
 	}

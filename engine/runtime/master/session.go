@@ -178,7 +178,9 @@ func (w *workers) admit(n *node, session uint64, report *rpc.Report) (push chan 
 		return nil, false
 	}
 	n.proven = max(n.proven, first)
-	n.session, n.seq, n.confirmed = session, 0, 0
+	n.session = session
+	n.seq = 0
+	n.confirmed = 0
 	push = make(chan struct{}, 1)
 	n.push, n.disconnected = push, false
 	w.mu.Unlock()

@@ -58,7 +58,9 @@ func (h *simCoordinator) begin(restore bool, ready func()) {
 }
 
 func (h *simCoordinator) settle(ready func()) {
-	t, w, m := h.t, h.t.w.n.w, h.manifest
+	t := h.t
+	w := h.t.w.n.w
+	m := h.manifest
 	h.commit(m.Commits, func() {
 		wait := w.between(time.Millisecond, 20*time.Millisecond)
 		if w.chance(12) {
@@ -168,7 +170,9 @@ func (h *simCoordinator) each(f func(c *simSubtask)) {
 // obey does what checkpoint.Coordinator does.
 func (h *simCoordinator) obey(d checkpoint.Decision) {
 	t, w := h.t, h.t.w.n.w
-	job, pipeline, attempt := t.spec.JobID, t.spec.Pipeline, t.spec.Attempt
+	job := t.spec.JobID
+	pipeline := t.spec.Pipeline
+	attempt := t.spec.Attempt
 	switch d := d.(type) {
 	case checkpoint.Allocate:
 		h.try = d.Try

@@ -127,7 +127,9 @@ func (w *world) trouble() {
 
 // partition cuts a node off the others, both ways or one way, or one pair.
 func (w *world) partition(n *simNode) {
-	out, in, one := w.random.IntN(3) > 0, w.random.IntN(3) > 0, w.random.IntN(2) == 0
+	out := w.random.IntN(3) > 0
+	in := w.random.IntN(3) > 0
+	one := w.random.IntN(2) == 0
 	other := w.random.IntN(len(w.nodes))
 	w.note("%s is cut off: out %v, in %v, from one %v", n.id, out, in, one)
 	set := func(v bool) {

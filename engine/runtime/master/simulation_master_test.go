@@ -141,7 +141,9 @@ func (r *simLeadership) step() {
 		f := r.facts(jobs)
 		r.number++
 		before, asked := r.orders, r.paths
-		r.orders, r.paths, r.decided = DesiredTasks(f), Paths(f), map[string]bool{}
+		r.orders = DesiredTasks(f)
+		r.paths = Paths(f)
+		r.decided = map[string]bool{}
 		for _, id := range sortedKeys(r.peers) {
 			p := r.peers[id]
 			r.decided[id] = p.session != nil

@@ -25,7 +25,10 @@ func (n *simNode) hear(s *simSession, report *rpc.Report) {
 	}
 	if s.leadership == nil {
 		r.sessions++
-		s.leadership, s.number, s.id, s.incarnation = r, r.sessions, id, incarnation
+		s.leadership = r
+		s.number = r.sessions
+		s.id = id
+		s.incarnation = incarnation
 		if p.first[incarnation] == 0 {
 			p.first[incarnation] = r.sessions
 		}
@@ -45,7 +48,10 @@ func (n *simNode) hear(s *simSession, report *rpc.Report) {
 	entered := false
 	if p.session != s {
 		p.proven = max(p.proven, p.first[incarnation])
-		p.session, p.number, p.confirmed, entered = s, s.number, 0, true
+		p.session = s
+		p.number = s.number
+		p.confirmed = 0
+		entered = true
 	}
 	fact, changed := p.fact.next(report, r.now(), r.number)
 	p.fact = fact

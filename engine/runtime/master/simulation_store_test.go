@@ -216,7 +216,10 @@ func (w *world) desire(j *jobRow, want state.Desired) {
 // restart does what `-r` does for a job that ended with a savepoint.
 func (w *world) restart(j *jobRow) {
 	w.note("%s is restarted from its savepoint", j.row.ID)
-	j.row.Status, j.row.Desired, j.row.Shape, j.row.Error = state.Initializing, state.WantRun, "", ""
+	j.row.Status = state.Initializing
+	j.row.Desired = state.WantRun
+	j.row.Shape = ""
+	j.row.Error = ""
 	j.row.RunNo++
 	j.failed, j.settled = map[int]map[int64]bool{}, map[int]bool{}
 	j.version++
@@ -270,7 +273,9 @@ func (p *pipeRow) abort() {
 }
 
 func (w *world) placeAttempt(b Begin) error {
-	id, pipeline, place := b.JobID, b.Pipeline, b.Placement
+	id := b.JobID
+	pipeline := b.Pipeline
+	place := b.Placement
 	j := w.store.jobs[id]
 	if j.row.Status.Ended() {
 		return state.ErrConflict
@@ -319,7 +324,11 @@ func (w *world) savePipeline(s state.Pipeline, fall state.FailureReason) error {
 	}
 	w.note("%s/%d attempt %d: %s -> %s %s %s", s.JobID, s.ID, s.Attempt, p.row.Status, s.Status, s.Error, fall)
 	p.ran = p.row.Status == state.PipelineRunning
-	p.row.Status, p.row.Error, p.row.Permanent, p.row.FinalKind, p.row.Allowed = s.Status, s.Error, s.Permanent, s.FinalKind, s.Allowed
+	p.row.Status = s.Status
+	p.row.Error = s.Error
+	p.row.Permanent = s.Permanent
+	p.row.FinalKind = s.FinalKind
+	p.row.Allowed = s.Allowed
 	p.falls.Last = fall
 	switch fall {
 	case state.ReasonFailure:

@@ -142,7 +142,9 @@ func (c *simSubtask) flushLedger(done func()) {
 		done()
 		return
 	}
-	split, from, to := c.split, c.flush, c.at
+	split := c.split
+	from := c.flush
+	to := c.at
 	wait := w.between(time.Millisecond, 10*time.Millisecond)
 	if w.chance(30) {
 		wait = w.between(100*time.Millisecond, 2*simLease)

@@ -130,7 +130,9 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	if sw.gone {
 		return
 	}
-	w, order, sent := sw.n.w, *o, s.sent[o.Seq]
+	w := sw.n.w
+	order := *o
+	sent := s.sent[o.Seq]
 	if order.Epoch < sw.rules.Epoch() && w.mutant == mutantStaleEpoch {
 		order.Epoch, order.Generation = sw.rules.Epoch(), sw.rules.ObservedGeneration()
 	}
@@ -370,7 +372,9 @@ func (sw *simWorker) start(spec rpc.TaskSpec) {
 // prepare runs the job's save modes. (Invariant 8)
 func (t *simTask) prepare() {
 	t.set(rpc.Running)
-	w, j, done := t.w.n.w, t.job(), false
+	w := t.w.n.w
+	j := t.job()
+	done := false
 	w.read(t.w.n, 0, func() { done = j.saved }, t.then(func(error) {
 		if done && w.mutant != mutantSaveModeTwice {
 			t.end(rpc.Finished, "")

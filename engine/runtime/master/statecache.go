@@ -164,7 +164,9 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 				l.counters.countLater(finished{row.Job.ID, int(p.ID), p.Attempt})
 			}
 		}
-		f.Since, f.SinceGeneration, f.Failures = s.at, s.generation, s.failures
+		f.Since = s.at
+		f.SinceGeneration = s.generation
+		f.Failures = s.failures
 		f.Outlasts, f.Outage = s.outlasts, s.outage
 		out.Pipelines[int(p.ID)] = f
 	}

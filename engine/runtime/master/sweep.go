@@ -64,7 +64,9 @@ func (l *leadership) stats() []any {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	jobs := map[state.Status]int{}
-	pipelines, tasks, waiting := 0, 0, len(l.waiting)
+	pipelines := 0
+	tasks := 0
+	waiting := len(l.waiting)
 	for _, j := range l.allJobs {
 		jobs[j.Job.Status]++
 		for id, p := range j.Pipelines {

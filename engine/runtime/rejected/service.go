@@ -100,7 +100,9 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 }
 
 func (r Request) selected(objects []object) []Row {
-	out, seen, search := []Row{}, map[string]bool{}, strings.ToLower(r.Search)
+	out := []Row{}
+	seen := map[string]bool{}
+	search := strings.ToLower(r.Search)
 	for _, o := range slices.Backward(objects) {
 		for _, row := range slices.Backward(o.rows) {
 			if !seen[row.ID] && (r.IDs == nil || slices.Contains(r.IDs, row.ID)) && (r.UntilMS == 0 || row.AtMS <= r.UntilMS) && strings.Contains(strings.ToLower(row.Table+"\n"+row.Reason), search) {

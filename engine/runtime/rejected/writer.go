@@ -56,7 +56,9 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 		return ErrFull
 	}
 	w.last = max(now.UnixMicro(), w.last+1)
-	w.pending, w.rows, w.bytes = append(w.pending, rowOf(task, dirty, w.last)), w.rows+1, w.bytes+size
+	w.pending = append(w.pending, rowOf(task, dirty, w.last))
+	w.rows = w.rows + 1
+	w.bytes = w.bytes + size
 	if w.Durable {
 		defer func() { w.pending = nil }()
 		return w.flush(ctx)

@@ -67,7 +67,9 @@ func crashes(t *testing.T, random *rand.Rand) {
 	}
 	source.poll = func(context.Context, string, int64) (record.Event, error) { return record.Event{}, c.step() }
 	hook := func(context.Context, *fakeWriter) error { return c.step() }
-	staged, ledger, half := newSink(plugin.TwoPhaseCommit), newSink(plugin.Ledger), newSink(plugin.Ledger)
+	staged := newSink(plugin.TwoPhaseCommit)
+	ledger := newSink(plugin.Ledger)
+	half := newSink(plugin.Ledger)
 	for _, s := range []*fakeSink{staged, ledger, half} {
 		s.write, s.prepare = hook, hook
 	}

@@ -84,7 +84,9 @@ func (d *simulatedDatabase) create(name string) {
 		id := d.random.Int64N(100)
 		rows[id] = values{"id": id, "v": d.random.Int64N(1000)}
 	}
-	d.schemas, d.rows, d.reading = append(d.schemas, s), append(d.rows, rows), append(d.reading, 0)
+	d.schemas = append(d.schemas, s)
+	d.rows = append(d.rows, rows)
+	d.reading = append(d.reading, 0)
 }
 
 // tell wakes those who wait for a transaction. d.mu is held.

@@ -352,7 +352,9 @@ func (pc *PipelineCoordinator) sinks() []*plan.SinkNode {
 
 func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	t := pc.cfg.Task
-	t.Action, t.Parallelism, t.Log = action, pc.cfg.Pipeline.Parallelism, pc.cfg.Log
+	t.Action = action
+	t.Parallelism = pc.cfg.Pipeline.Parallelism
+	t.Log = pc.cfg.Log
 	t.Overwrites = !slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return !s.Overwrites })
 	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
 	if pc.cfg.Delivered != nil {

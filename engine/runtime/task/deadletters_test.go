@@ -137,7 +137,9 @@ func TestDeadLettersAndTheirBudgetSurviveCrashes(t *testing.T) {
 		source.poll = func(context.Context, string, int64) (record.Event, error) { return record.Event{}, c.step() }
 		slow, quick := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit)
 		hook := func(context.Context, *fakeWriter) error { return c.step() }
-		slow.write, slow.prepare, quick.write = hook, hook, hook
+		slow.write = hook
+		slow.prepare = hook
+		quick.write = hook
 		p := newPipeline(t, source, 2, slow, quick)
 		letters := p.dirty(plan.Dirty{MaxCount: 200}) // there are just as many
 		p.interval = time.Millisecond

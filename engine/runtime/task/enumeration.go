@@ -177,7 +177,9 @@ func (e *Enumeration) found(d plugin.Discovery) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.reports.found(report)
-	e.state, e.done, e.outdated = &state, d.Done, e.outdated || d.Replan
+	e.state = &state
+	e.done = d.Done
+	e.outdated = e.outdated || d.Replan
 	e.handover.read = slices.DeleteFunc(e.handover.read, func(r readSplit) bool { return r.told })
 	for _, s := range d.Splits {
 		e.countSplit(s)

@@ -84,7 +84,9 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 // ReleaseSinks removes what the sinks of a pipeline keep for a restore of the job that identity names. Errors are only logged.
 func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, log *slog.Logger) {
 	for _, s := range p.Sinks {
-		identity.Pipeline, identity.Action, identity.Log = p.ID, s.Action, log
+		identity.Pipeline = p.ID
+		identity.Action = s.Action
+		identity.Log = log
 		for _, g := range s.Groups() {
 			if r, ok := g.Joined.(plugin.SinkReleaser); ok {
 				if err := r.Release(ctx, identity); err != nil {

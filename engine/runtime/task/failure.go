@@ -68,7 +68,9 @@ func Describe(err error) *state.Failure {
 	out := &state.Failure{RootCause: cut(rootCause(err), longestCause), Permanent: retry.IsPermanent(err)}
 	var vertex *vertexError
 	if errors.As(err, &vertex) {
-		out.Vertex, out.Plugin, out.Line = vertex.vertex, vertex.plugin, vertex.line
+		out.Vertex = vertex.vertex
+		out.Plugin = vertex.plugin
+		out.Line = vertex.line
 	}
 	if p, ok := diagnostic(err); ok {
 		out.Code, out.Option = p.Code, p.Option

@@ -162,7 +162,10 @@ func (r *fakeReader) Poll(ctx context.Context) (record.Event, error) {
 	column := b.NewArray()
 	defer column.Release()
 	out := record.NewBatch(r.source.schema, array.NewRecordBatch(r.source.schema.Arrow(), []arrow.Array{column}, int64(column.Len())))
-	out.Split, out.From, out.To, out.Ordinals = s.ID, from, s.At, ordinals
+	out.Split = s.ID
+	out.From = from
+	out.To = s.At
+	out.Ordinals = ordinals
 	return record.Event{Batch: out}, nil
 }
 
@@ -347,7 +350,9 @@ func wantRows(t *testing.T, who string, got []int64, sizes []int, keep func(id i
 	for _, id := range got {
 		seen[id]++
 	}
-	missing, doubled, want := 0, 0, 0
+	missing := 0
+	doubled := 0
+	want := 0
 	for i, rows := range sizes {
 		for j := range rows {
 			id := int64(i)*1e6 + int64(j)

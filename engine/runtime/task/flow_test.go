@@ -23,7 +23,9 @@ func TestEveryRowReachesEverySinkOnce(t *testing.T) {
 		t.Run(fmt.Sprint("budget ", budget), func(t *testing.T) {
 			t.Parallel()
 			source := &fakeSource{schema: table("t"), rounds: splits(7, 205), traits: plugin.SourceTraits{Replayable: true, Stored: true}}
-			direct, union, ledger := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit), newSink(plugin.Ledger)
+			direct := newSink(plugin.TwoPhaseCommit)
+			union := newSink(plugin.TwoPhaseCommit)
+			ledger := newSink(plugin.Ledger)
 			p := newPipeline(t, source, 3, direct)
 			p.budget, p.interval = NewBudget(budget), millisecond
 			p.transform(keepOdd{schema: source.schema}, 0)

@@ -147,7 +147,9 @@ func (c *Subtask) Load() []rpc.Load {
 	}
 	for i, rs := range c.runners {
 		l := c.sinkLoad(rs)
-		l.Vertex, l.Elapsed, l.Blocking = c.cfg.FirstVertex+len(out), elapsed.Microseconds(), spent[c.meter.waitFor(i)].Microseconds()
+		l.Vertex = c.cfg.FirstVertex + len(out)
+		l.Elapsed = elapsed.Microseconds()
+		l.Blocking = spent[c.meter.waitFor(i)].Microseconds()
 		out = append(out, l)
 	}
 	return out
@@ -173,7 +175,9 @@ func (c *Subtask) sinkLoad(rs []*sinkRunner) rpc.Load {
 		}
 		bytes, limit := r.queue.size()
 		if fill := float64(bytes) / float64(limit); fill > fullest {
-			fullest, l.Queue, l.QueueLimit = fill, bytes, limit
+			fullest = fill
+			l.Queue = bytes
+			l.QueueLimit = limit
 		}
 	}
 	return l

@@ -29,7 +29,9 @@ func (c *Subtask) beginBatch() {
 	if u := c.batch; u != nil {
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		u.open, u.before, u.rejected = true, c.reading.Map(), nil
+		u.open = true
+		u.before = c.reading.Map()
+		u.rejected = nil
 	}
 }
 

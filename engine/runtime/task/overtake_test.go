@@ -70,7 +70,9 @@ func TestCheckpointsOvertakeASlowTransform(t *testing.T) {
 		p := newPipeline(t, source, 1)
 		p.sink(sink, 0, 1)
 		letters := p.dirty(plan.Dirty{MaxCount: 8})
-		p.interval, p.timeout, p.plan.Env.TolerableFailures = 10*time.Minute, time.Minute, 0
+		p.interval = 10 * time.Minute
+		p.timeout = time.Minute
+		p.plan.Env.TolerableFailures = 0
 		var applied []int64
 		var a *Attempt
 		slow := hourly{source.schema, &applied, func(call int) error {

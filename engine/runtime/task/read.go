@@ -189,7 +189,9 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		c.countKinds(&t.readKinds, b)
 		c.meter.rows[0].out.Add(int64(n))
 	}
-	id, to, continues := b.Split, b.To, b.Continues
+	id := b.Split
+	to := b.To
+	continues := b.Continues
 	part, schema := b.IsPart(), b.Schema
 	c.between = c.between || part
 	c.activity.Store("processing rows of " + id)

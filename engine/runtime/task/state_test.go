@@ -141,7 +141,9 @@ func TestFailedStateBlobFailsOnlyItsCheckpoint(t *testing.T) {
 	source := &fakeSource{schema: table("t"), rounds: splits(3, 50)}
 	p := newPipeline(t, source, 1, staged)
 	blobs := &fussy{Store: p.blobs, refuses: 3}
-	p.blobs, p.interval, p.pieceLimit = blobs, millisecond, 20
+	p.blobs = blobs
+	p.interval = millisecond
+	p.pieceLimit = 20
 	source.poll = func(_ context.Context, _ string, at int64) (record.Event, error) {
 		blobs.mu.Lock()
 		defer blobs.mu.Unlock()

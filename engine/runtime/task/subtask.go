@@ -264,7 +264,9 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 		c.reading.Table(row.Table).Read.Add(1) // it will be in no batch
 		return reject(ctx, row)
 	}
-	task.Transformed, task.Prunes, task.Shares = len(p.Transforms) > 0, p.Prunes, p.Shares
+	task.Transformed = len(p.Transforms) > 0
+	task.Prunes = p.Prunes
+	task.Shares = p.Shares
 	task.Replaces = p.Replaces
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)

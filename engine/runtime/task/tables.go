@@ -26,7 +26,9 @@ func (e *Enumeration) countSplit(s plugin.Split) {
 		t = &tableSplits{}
 		e.tables[s.Table] = t
 	}
-	t.open, t.rows, e.dividing = t.open+1, t.rows+s.Rows, s.Table
+	t.open = t.open + 1
+	t.rows = t.rows + s.Rows
+	e.dividing = s.Table
 }
 
 // countFinished notes the end of a split; e.mu is held.
@@ -54,7 +56,9 @@ func copiedTable(source *plan.SourceNode, ofSplit string) (name string, ok bool)
 // TableProgress returns the tables that have yet to be copied, or nil before Prepare.
 func (pc *PipelineCoordinator) TableProgress() *rpc.Progress {
 	pc.mu.Lock()
-	e, source, out := pc.enumeration, pc.cfg.Pipeline.Source, &rpc.Progress{}
+	e := pc.enumeration
+	source := pc.cfg.Pipeline.Source
+	out := &rpc.Progress{}
 	pc.mu.Unlock()
 	if e == nil {
 		return nil

@@ -24,7 +24,9 @@ func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
 	}
 	if !w.draining { // else this call waits for the same end as the earlier one
 		w.draining, w.resumed = true, make(chan struct{})
-		w.idle.in, w.idle.seq, w.idle.heard = nil, 0, make(chan struct{})
+		w.idle.in = nil
+		w.idle.seq = 0
+		w.idle.heard = make(chan struct{})
 	}
 	heard, resumed := w.idle.heard, w.resumed
 	w.mu.Unlock()

@@ -11,7 +11,9 @@ import (
 // TestOlderSubtaskGetsNoUnreadableState: to it the reference would be an empty state.
 func TestOlderSubtaskGetsNoUnreadableState(t *testing.T) {
 	t.Parallel()
-	inline, piece, streamed := checkpoint.WriterState{Table: "t"}, checkpoint.WriterState{Blob: &checkpoint.StateBlob{}}, checkpoint.WriterState{Streamed: true}
+	inline := checkpoint.WriterState{Table: "t"}
+	piece := checkpoint.WriterState{Blob: &checkpoint.StateBlob{}}
+	streamed := checkpoint.WriterState{Streamed: true}
 	for _, c := range []struct {
 		knows   bool
 		writers []checkpoint.WriterState

@@ -70,7 +70,9 @@ func (w *Worker) start(spec rpc.TaskSpec) *running {
 			r.state, r.err = rpc.Failed, w.cfg.Explain(err)
 			r.failure = task.Describe(r.err)
 			if errors.Is(err, errLink) { // not the vertex's fault that was working
-				r.failure.Vertex, r.failure.Plugin, r.failure.Line = 0, "", 0
+				r.failure.Vertex = 0
+				r.failure.Plugin = ""
+				r.failure.Line = 0
 			}
 		default:
 			r.state, r.kind = rpc.Finished, kind
@@ -178,7 +180,9 @@ func (r *running) report() rpc.TaskReport {
 	defer r.mu.Unlock()
 	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
 	if r.err != nil {
-		out.Error, out.Permanent, out.Link = r.err.Error(), retry.IsPermanent(r.err), errors.Is(r.err, errLink)
+		out.Error = r.err.Error()
+		out.Permanent = retry.IsPermanent(r.err)
+		out.Link = errors.Is(r.err, errLink)
 		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))
 		out.Failure, out.Replan = r.failure, out.TableStopped || errors.Is(r.err, errOtherTables)
 	}
@@ -284,7 +288,9 @@ func (r *running) runCoordinator(ctx context.Context, shared *planned) (kind rec
 		return "", err
 	}
 	r.mu.Lock()
-	r.coordinator, r.ready, r.tables = h, true, tables
+	r.coordinator = h
+	r.ready = true
+	r.tables = tables
 	request := r.request
 	close(r.changed) // Link may serve subtasks now
 	r.mu.Unlock()

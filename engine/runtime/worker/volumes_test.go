@@ -33,7 +33,9 @@ func look() *looker {
 }
 
 func (l *looker) asks(paths ...string) {
-	l.order.Epoch, l.order.Generation, l.order.Paths = 1, l.order.Generation+1, paths
+	l.order.Epoch = 1
+	l.order.Generation = l.order.Generation + 1
+	l.order.Paths = paths
 	l.apply(&l.order, l.sent)
 	synctest.Wait()
 }

@@ -23,7 +23,9 @@ func batch(t *testing.T) *record.Batch {
 		t.Fatal(err)
 	}
 	b := record.NewBatch(s, data)
-	b.Split, b.From, b.To = "s", record.Position{Rows: 10}, record.Position{Rows: 13}
+	b.Split = "s"
+	b.From = record.Position{Rows: 10}
+	b.To = record.Position{Rows: 13}
 	b.Kinds = []record.RowKind{record.Insert, record.UpdateAfter, record.Delete}
 	return b
 }

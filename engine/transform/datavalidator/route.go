@@ -69,8 +69,14 @@ func (r *router) Route(_ context.Context, task plugin.Task, in *record.Batch) ([
 		b.Field(4).(*array.TimestampBuilder).Append(now)
 	}
 	bad := record.NewBatch(r.errors, b.NewRecordBatch())
-	bad.Split, bad.From, bad.To, bad.Ordinals, bad.Events = in.Split, in.From, in.To, slices.Clip(ordinals), in.Events
-	bad.FromLog, bad.Continues, bad.Consistent = in.FromLog, in.Continues, in.Consistent
+	bad.Split = in.Split
+	bad.From = in.From
+	bad.To = in.To
+	bad.Ordinals = slices.Clip(ordinals)
+	bad.Events = in.Events
+	bad.FromLog = in.FromLog
+	bad.Continues = in.Continues
+	bad.Consistent = in.Consistent
 	in.Retain()
 	good, err := rows.Finish(in)
 	if err != nil {

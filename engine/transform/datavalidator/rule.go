@@ -74,7 +74,9 @@ func parseField(input *record.Schema, f *option.Values, messages bool) ([]rule, 
 func (r *rule) parse(v *option.Values, t record.Type) error {
 	switch v.String("rule_type") {
 	case notNull:
-		r.text, r.check, r.nulls = "must not be null", limit.Null, true
+		r.text = "must not be null"
+		r.check = limit.Null
+		r.nulls = true
 		return nil
 	case inRange:
 		return r.parseRange(v, t)

@@ -157,7 +157,9 @@ func (c *compiler) floatArith(e syntax.Expr, op byte, l, r *node) *node {
 	return c.node(e, record.Of(record.Double), []*node{l, r}, func(f *frame, out *vec) {
 		a, b := l.run(f), r.run(f)
 		out.strictNulls(f.n, a, b)
-		am, bm, dst := a.mask, b.mask, out.f
+		am := a.mask
+		bm := b.mask
+		dst := out.f
 		switch op {
 		case '+':
 			for i := range dst {
@@ -212,7 +214,9 @@ func (c *compiler) intArith(e syntax.Expr, op byte, t record.Type, l, r *node) *
 
 // computeInts computes + - * of values of 32 bits and reports whether a result may need more.
 func computeInts(op byte, a, b *vec, dst []int64) bool {
-	am, bm, wide := a.mask, b.mask, uint64(0)
+	am := a.mask
+	bm := b.mask
+	wide := uint64(0)
 	switch op {
 	case '+':
 		for i := range dst {
@@ -238,7 +242,9 @@ func computeInts(op byte, a, b *vec, dst []int64) bool {
 
 // computeBigInts computes + - * and reports whether a result may need more than 64 bits.
 func computeBigInts(op byte, a, b *vec, dst []int64) bool {
-	am, bm, over := a.mask, b.mask, int64(0) // over becomes negative
+	am := a.mask
+	bm := b.mask
+	over := int64(0) // over becomes negative
 	switch op {
 	case '+':
 		for i := range dst {

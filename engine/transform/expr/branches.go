@@ -153,7 +153,9 @@ func wider(a, b record.Type) record.Type {
 // condition, or null.
 func (c *compiler) choose(e syntax.Expr, conds, values []*node) *node {
 	args := append(append([]*node{}, conds...), values...)
-	open, mine, choices := c.slot(), c.slot(), c.slot()
+	open := c.slot()
+	mine := c.slot()
+	choices := c.slot()
 	return c.node(e, values[0].typ, args, func(f *frame, out *vec) {
 		saved := f.live
 		live := f.mask(open)
@@ -169,7 +171,9 @@ func (c *compiler) choose(e syntax.Expr, conds, values []*node) *node {
 		take := func(k int, cond *vec) (any bool) {
 			for i := range live {
 				if live[i] && (cond == nil || cond.isTrue(i)) {
-					choice[i], live[i], any = int32(k), false, true
+					choice[i] = int32(k)
+					live[i] = false
+					any = true
 				}
 			}
 			return any

@@ -106,7 +106,9 @@ func typed(n *node) *node {
 		return n
 	}
 	out := *n
-	out.literal, out.inner, out.quotient = false, nil, nil
+	out.literal = false
+	out.inner = nil
+	out.quotient = nil
 	return &out
 }
 

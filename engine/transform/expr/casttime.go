@@ -77,7 +77,9 @@ func (c *compiler) castTemporal(x syntax.Expr, n *node, t record.Type) (*node, e
 }
 
 func packedDate(v int64) (time.Time, error) {
-	y, m, d := int(v/10000), time.Month(v/100%100), int(v%100)
+	y := int(v / 10000)
+	m := time.Month(v / 100 % 100)
+	d := int(v % 100)
 	t := time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 	if v < 0 || t.Month() != m || t.Day() != d {
 		return t, fmt.Errorf("%d is not a date written yyyyMMdd", v)
@@ -86,7 +88,9 @@ func packedDate(v int64) (time.Time, error) {
 }
 
 func packedTime(v int64) (time.Time, error) {
-	h, m, s := v/10000, v/100%100, v%100
+	h := v / 10000
+	m := v / 100 % 100
+	s := v % 100
 	if v < 0 || h > 23 || m > 59 || s > 59 {
 		return time.Time{}, fmt.Errorf("%d is not a time written HHmmss", v)
 	}

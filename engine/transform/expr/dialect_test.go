@@ -18,7 +18,11 @@ import (
 // dialectRow returns a batch with the row, two times, for which testdata/dialect.tsv has the results.
 func dialectRow(t testing.TB) *record.Batch {
 	t.Helper()
-	integer, big, double, text, stamp := record.Of(record.Int), record.Of(record.BigInt), record.Of(record.Double), record.Of(record.String), record.Of(record.Timestamp)
+	integer := record.Of(record.Int)
+	big := record.Of(record.BigInt)
+	double := record.Of(record.Double)
+	text := record.Of(record.String)
+	stamp := record.Of(record.Timestamp)
 	money := record.DecimalOf(10, 2)
 	decimal := func(s string, p int32) decimal128.Num {
 		n, err := decimal128.FromString(s, p, 2)

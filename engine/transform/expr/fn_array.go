@@ -91,7 +91,9 @@ func (f *frame) setList(out, items *vec, offsets []int32) {
 
 // split compiles SPLIT. An empty separator is nowhere in a text, so the array has the text as it is.
 func split(k *call) (*node, error) {
-	text, separator, slot := k.args[0], k.args[1], k.c.slot()
+	text := k.args[0]
+	separator := k.args[1]
+	slot := k.c.slot()
 	return k.c.node(k.e, record.ArrayOf(record.Of(record.String)), k.args, func(f *frame, out *vec) {
 		s, sep := text.run(f), separator.run(f)
 		out.strictNulls(f.n, s, sep)

@@ -26,7 +26,9 @@ func mapOf(k *call) (*node, error) {
 			return nil, err
 		}
 	}
-	keySlot, valueSlot, each := k.c.slot(), k.c.slot(), len(k.args)/2
+	keySlot := k.c.slot()
+	valueSlot := k.c.slot()
+	each := len(k.args) / 2
 	key, value := sides[0][0].typ, sides[1][0].typ
 	return k.c.node(k.e, record.MapOf(key, value), append(sides[0], sides[1]...), func(f *frame, out *vec) {
 		keys, values := f.interleave(keySlot, key, sides[0]), f.interleave(valueSlot, value, sides[1])

@@ -261,7 +261,9 @@ func regexSubstr(k *call) (*node, error) {
 			}
 			return otherwise
 		}
-		pos, occ, group := arg(2, 1), arg(3, 1), arg(5, 0)
+		pos := arg(2, 1)
+		occ := arg(3, 1)
+		group := arg(5, 0)
 		if group < 0 || group > int64(re.Groups()) {
 			return fmt.Errorf("REGEXP_SUBSTR: group %d does not exist; the expression has %d", group, re.Groups())
 		}

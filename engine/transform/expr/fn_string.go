@@ -240,7 +240,9 @@ const hexDigits = "0123456789abcdef"
 
 // insertText compiles INSERT.
 func insertText(r *row) error {
-	s, start, length := r.text(0), r.int(1)-1, r.int(2)
+	s := r.text(0)
+	start := r.int(1) - 1
+	length := r.int(2)
 	if n := int64(charLen(s)); start < 0 || start > n || length < 0 {
 		r.append(s...)
 		return nil

@@ -162,15 +162,31 @@ func dateTrunc(k *call) (*node, error) {
 		h, mi, s := t.Clock()
 		switch unit {
 		case "YEAR":
-			m, d, h, mi, s = 1, 1, 0, 0, 0
+			m = 1
+			d = 1
+			h = 0
+			mi = 0
+			s = 0
 		case "QUARTER":
-			m, d, h, mi, s = (m-1)/3*3+1, 1, 0, 0, 0
+			m = (m-1)/3*3 + 1
+			d = 1
+			h = 0
+			mi = 0
+			s = 0
 		case "MONTH":
-			d, h, mi, s = 1, 0, 0, 0
+			d = 1
+			h = 0
+			mi = 0
+			s = 0
 		case "WEEK":
-			d, h, mi, s = d+1-isoDay(t), 0, 0, 0
+			d = d + 1 - isoDay(t)
+			h = 0
+			mi = 0
+			s = 0
 		case "DAY":
-			h, mi, s = 0, 0, 0
+			h = 0
+			mi = 0
+			s = 0
 		case "HOUR":
 			mi, s = 0, 0
 		case "MINUTE":

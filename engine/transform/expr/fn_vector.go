@@ -76,7 +76,9 @@ func measure(fn func(x, y []float64) float64) func(k *call) (*node, error) {
 // vectors returns a node that is computed row by row from vectors. It is null where one of them is null.
 func (k *call) vectors(t record.Kind, set func(r *row, v [][]float64) error) (*node, error) {
 	return k.c.node(k.e, record.Of(t), k.args, func(f *frame, out *vec) {
-		vecs, readers, values := make([]*vec, len(k.args)), make([]vectorReader, len(k.args)), make([][]float64, len(k.args))
+		vecs := make([]*vec, len(k.args))
+		readers := make([]vectorReader, len(k.args))
+		values := make([][]float64, len(k.args))
 		for i, a := range k.args {
 			vecs[i] = a.run(f)
 			readers[i].in = vecs[i]

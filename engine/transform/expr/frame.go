@@ -76,8 +76,13 @@ type regexEntry struct {
 }
 
 func (f *frame) start(ctx context.Context, data arrow.RecordBatch, n int, env Env) {
-	f.ctx, f.data, f.n, f.env = ctx, data, n, env
-	f.live, f.fatal, f.slow = nil, nil, 0
+	f.ctx = ctx
+	f.data = data
+	f.n = n
+	f.env = env
+	f.live = nil
+	f.fatal = nil
+	f.slow = 0
 	f.failed, f.clock = nil, time.Time{}
 }
 
@@ -111,7 +116,9 @@ func (f *frame) clear() bool {
 		a.Release()
 	}
 	f.held = f.held[:0]
-	f.data, f.ctx, f.bad = nil, nil, f.bad[:0]
+	f.data = nil
+	f.ctx = nil
+	f.bad = f.bad[:0]
 	size := 0
 	for i := range f.slots {
 		f.slots[i].unload()

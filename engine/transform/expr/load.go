@@ -13,7 +13,10 @@ import (
 // load fills v from an Arrow array, without copying texts, 64-bit integers and doubles.
 func (v *vec) load(a arrow.Array, t record.Type) error {
 	n := a.Len()
-	v.typ, v.mask, v.null, v.arr = t, -1, nil, nil
+	v.typ = t
+	v.mask = -1
+	v.null = nil
+	v.arr = nil
 	v.view = true
 	if a.NullN() > 0 {
 		v.nulls = grow(v.nulls, n)
@@ -96,7 +99,11 @@ func widen[T ~int8 | ~int16 | ~int32 | ~int64](dst []int64, src []T) []int64 {
 // unload drops memory that may belong to the batch, so that it is not overwritten later.
 func (v *vec) unload() {
 	if v.view {
-		v.i, v.f, v.d, v.off, v.data = nil, nil, nil, nil, nil
+		v.i = nil
+		v.f = nil
+		v.d = nil
+		v.off = nil
+		v.data = nil
 		v.view = false
 	}
 	v.arr, v.last = nil, nil

@@ -36,7 +36,9 @@ func (c *compiler) member(e syntax.Expr, row *node, k int) *node {
 
 // entry returns the value for a key of a MAP, or null if there is none.
 func (c *compiler) entry(e syntax.Expr, m *node, key string) *node {
-	slot, items, t := c.slot(), c.slot(), *m.typ.Elem
+	slot := c.slot()
+	items := c.slot()
+	t := *m.typ.Elem
 	return &node{typ: t, at: e.At(), volatile: m.volatile, eval: func(f *frame) *vec {
 		in := m.run(f)
 		v, values := &f.slots[slot], &f.slots[items]

@@ -59,7 +59,9 @@ func TestDecimalArithmeticIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := wideInt(t, "a"), wideInt(t, "b")
 		scales := rapid.SliceOfN(rapid.IntRange(0, 20), 3, 3).Draw(t, "scales")
-		sa, sb, so := scales[0], scales[1], scales[2]
+		sa := scales[0]
+		sb := scales[1]
+		so := scales[2]
 		op := rapid.SampledFrom([]byte("+-*/%")).Draw(t, "op")
 		mode := rapid.SampledFrom([]rounding{up, halfUp}).Draw(t, "rounding")
 		got, err := decimalOp(op, decimal128.FromBigInt(a), sa, decimal128.FromBigInt(b), sb, so, mode)
@@ -69,7 +71,9 @@ func TestDecimalArithmeticIsExact(t *testing.T) {
 			}
 			return
 		}
-		x, y, want := rat(a, sa), rat(b, sb), new(big.Rat)
+		x := rat(a, sa)
+		y := rat(b, sb)
+		want := new(big.Rat)
 		use := halfUp
 		switch op {
 		case '+':
@@ -182,7 +186,9 @@ func TestOverflowIsFound(t *testing.T) {
 		if rapid.Bool().Draw(t, "any") {
 			a, b = rapid.Int64().Draw(t, "x"), rapid.Int64().Draw(t, "y")
 		}
-		x, y, z := big.NewInt(a), big.NewInt(b), new(big.Int)
+		x := big.NewInt(a)
+		y := big.NewInt(b)
+		z := new(big.Int)
 		for op, result := range map[byte]int64{'+': a + b, '-': a - b, '*': a * b} {
 			switch op {
 			case '+':

@@ -222,7 +222,9 @@ func TestLawsOfThreeValuedLogic(t *testing.T) {
 	t.Parallel()
 	b := booleans()
 	rapid.Check(t, func(t *rapid.T) {
-		x, y, z := truth(t, 2), truth(t, 2), truth(t, 2)
+		x := truth(t, 2)
+		y := truth(t, 2)
+		z := truth(t, 2)
 		for _, law := range [][2]string{
 			{"NOT ((%[1]s) AND (%[2]s))", "NOT (%[1]s) OR NOT (%[2]s)"},
 			{"NOT ((%[1]s) OR (%[2]s))", "NOT (%[1]s) AND NOT (%[2]s)"},

@@ -63,7 +63,10 @@ func familyOf(k record.Kind) family {
 // reset prepares v for n values of type t, none of them null. The caller assigns fixed-width values and appends
 // texts.
 func (v *vec) reset(t record.Type, n int) {
-	v.typ, v.mask, v.null, v.arr = t, -1, nil, nil
+	v.typ = t
+	v.mask = -1
+	v.null = nil
+	v.arr = nil
 	switch familyOf(t.Kind) {
 	case famInt:
 		v.i = grow(v.i, n)

@@ -46,7 +46,9 @@ func batch(n int) *record.Batch {
 		b.Field(2).(*array.Int32Builder).Append(int32(10 * i))
 	}
 	out := record.NewBatch(schema, b.NewRecordBatch())
-	out.Split, out.From, out.To = "s", record.Position{Rows: 100}, record.Position{Rows: 100 + int64(n)}
+	out.Split = "s"
+	out.From = record.Position{Rows: 100}
+	out.To = record.Position{Rows: 100 + int64(n)}
 	return out
 }
 

@@ -64,7 +64,10 @@ func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 		}
 		all, at := slices.Clone(input.Columns), input.Index(v.Name)
 		if at < 0 {
-			at, all, number, next = len(all), append(all, record.Column{}), append(number, next), next+1
+			at = len(all)
+			all = append(all, record.Column{})
+			number = append(number, next)
+			next = next + 1
 		}
 		all[at] = record.Column{Name: v.Name, Type: *p.Type().Elem}
 		added := view{name: v.Name, array: p, outer: v.Outer}
@@ -74,13 +77,17 @@ func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 			if read != nil && !read[i][number[c]] {
 				continue
 			}
-			columns, kept, added.from = append(columns, all[c]), append(kept, number[c]), append(added.from, c)
+			columns = append(columns, all[c])
+			kept = append(kept, number[c])
+			added.from = append(added.from, c)
 			if c == at {
 				added.from[len(added.from)-1] = -1
 			}
 		}
 		added.schema = withoutKeys(input.WithColumns(columns))
-		m.views, input, number = append(m.views, added), added.schema, kept
+		m.views = append(m.views, added)
+		input = added.schema
+		number = kept
 	}
 	var err error
 	m.transform, err = compile(sel, input, mode, column)
@@ -181,7 +188,9 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 			return fmt.Errorf("transform Sql, LATERAL VIEW %s: %w", v.name, err)
 		}
 		defer b.Release()
-		part.rows, part.items, part.nulls = part.rows[:0], part.items[:0], false
+		part.rows = part.rows[:0]
+		part.items = part.items[:0]
+		part.nulls = false
 		return m.expand(ctx, task, b, views[1:], maxRows, yield)
 	}
 	updates := make([]bool, in.Rows()) // rows of an update, which stay in one batch
@@ -217,7 +226,9 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 			if !v.outer {
 				continue
 			}
-			from, to, part.nulls = -1, 0, true
+			from = -1
+			to = 0
+			part.nulls = true
 		}
 		for k := from; k < to; k++ {
 			part.rows, part.items = append(part.rows, int32(i)), append(part.items, int32(k))

@@ -39,7 +39,9 @@ func Batch(t testing.TB, s *record.Schema, json string, kinds ...record.RowKind)
 	}
 	b := record.NewBatch(s, data)
 	b.Kinds = kinds
-	b.Split, b.From, b.To = "s", record.Position{Rows: 100}, record.Position{Rows: 100 + data.NumRows()}
+	b.Split = "s"
+	b.From = record.Position{Rows: 100}
+	b.To = record.Position{Rows: 100 + data.NumRows()}
 	return b
 }
 

@@ -182,7 +182,11 @@ func (b *Backend) Fill(t testing.TB) map[state.Status]string {
 		return master.VertexSample{Subtasks: 2, Load: rpc.Load{Vertex: vertex, Elapsed: 10e6, Busy: busy, Backpressured: blocked, RowsIn: rowsIn, RowsOut: rowsOut, Lag: -1}}
 	}
 	sink := load(3, 9e6, 0, 60, 50)
-	sink.Queue, sink.QueueLimit, sink.QueueRows, sink.Blocking, sink.Lag = 3000, 4000, 30, 5e6, 70
+	sink.Queue = 3000
+	sink.QueueLimit = 4000
+	sink.QueueRows = 30
+	sink.Blocking = 5e6
+	sink.Lag = 70
 	b.Loads = map[string][]master.Sample{ids[state.Running]: {{Begin: begin.Add(-time.Hour)},
 		{Begin: begin, Vertices: []master.VertexSample{load(1, 1e6, 7e6, 0, 100), load(2, 2e6, 5e6, 100, 60), sink}}}}
 	return ids

@@ -35,7 +35,9 @@ func main() {
 }
 
 func inject(s *bulk.Sink, opts *option.Values) {
-	fault, encode, open := opts.String("fault"), s.Encode, s.Open
+	fault := opts.String("fault")
+	encode := s.Encode
+	open := s.Open
 	if fault == "connects per table" {
 		s.SenderKey = s.Name
 	}

@@ -115,7 +115,9 @@ const (
 // full reports whether the window is large enough. It rather ends between two transactions.
 func (c *collector) full() bool {
 	task := &c.f.r.task
-	rows, maxRows, maxBytes := c.most, task.MaxRows(), min(plugin.BatchBytes+len(c.changed)*tableBytes, windowBytes)
+	rows := c.most
+	maxRows := task.MaxRows()
+	maxBytes := min(plugin.BatchBytes+len(c.changed)*tableBytes, windowBytes)
 	if task.BatchRows > 0 { // barriers wait for the whole window
 		rows = c.rows
 	}
@@ -219,7 +221,9 @@ func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
 		c.changed = append(c.changed, r)
 	}
 	c.rows, c.most = c.rows+1, max(c.most, len(r.kinds)+1)
-	r.kinds, r.ordinals, r.times = append(r.kinds, kind), append(r.ordinals, c.f.rows), append(r.times, c.f.current.Time.UnixMilli())
+	r.kinds = append(r.kinds, kind)
+	r.ordinals = append(r.ordinals, c.f.rows)
+	r.times = append(r.times, c.f.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
 		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
@@ -259,7 +263,10 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 			w.release()
 			return err
 		}
-		b.Split, b.From, b.To, b.Continues = c.f.split.ID, c.from, c.from, true
+		b.Split = c.f.split.ID
+		b.From = c.from
+		b.To = c.from
+		b.Continues = true
 		w.events = append(w.events, record.Event{Batch: b})
 	}
 	if len(w.events) == 1 {
@@ -273,7 +280,12 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 		e.Batch.Consistent = c.consistent
 	}
 	c.consistent = c.consistent || c.passed()
-	c.from, c.rows, c.bytes, c.bad, c.changed, c.most = to, 0, 0, nil, c.changed[:0], 0
+	c.from = to
+	c.rows = 0
+	c.bytes = 0
+	c.bad = nil
+	c.changed = c.changed[:0]
+	c.most = 0
 	c.f.send(ctx, w)
 	return ctx.Err()
 }
@@ -288,10 +300,16 @@ func (r *rows) batch() (*record.Batch, error) {
 	if r.notes != nil {
 		r.note(len(r.kinds) - 1)
 	}
-	b.Kinds, b.Notes, b.Ordinals = r.kinds, r.notes, r.ordinals
+	b.Kinds = r.kinds
+	b.Notes = r.notes
+	b.Ordinals = r.ordinals
 	b.SetTimes(r.times, time.Now())
 	rejected := r.rejected
-	r.kinds, r.notes, r.ordinals, r.times, r.rejected = nil, nil, nil, nil, nil
+	r.kinds = nil
+	r.notes = nil
+	r.ordinals = nil
+	r.times = nil
+	r.rejected = nil
 	if len(rejected) == 0 {
 		return b, nil
 	}

@@ -155,7 +155,9 @@ func recordsOf(opts *option.Values, tables []*record.Schema) *changelog.Records 
 		r.Connector, r.Prefix = "postgresql", "postgres_cdc_source"
 	}
 	if d := opts.Object("debezium"); d != nil {
-		r.Prefix, r.Decimals, r.Tombstones = cmp.Or(d.String("database.server.name"), r.Prefix), d.String("decimal.handling.mode"), d.Bool("tombstones.on.delete")
+		r.Prefix = cmp.Or(d.String("database.server.name"), r.Prefix)
+		r.Decimals = d.String("decimal.handling.mode")
+		r.Tombstones = d.Bool("tombstones.on.delete")
 		r.KeySchema, r.ValueSchema = d.Bool("key.converter.schemas.enable"), d.Bool("value.converter.schemas.enable")
 	}
 	return r

@@ -105,7 +105,11 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 
 // read begins to read tables.
 func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
-	e.Reading, e.Plan, e.Planned, e.Unread, e.Read = nil, nil, false, map[string]bool{}, nil
+	e.Reading = nil
+	e.Plan = nil
+	e.Planned = false
+	e.Unread = map[string]bool{}
+	e.Read = nil
 	for _, t := range tables {
 		e.Reading = append(e.Reading, t.Table())
 	}
@@ -114,8 +118,12 @@ func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
 
 // readBefore reads tables before the next section of the log.
 func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*record.Schema) error {
-	e.From, e.Tables, e.Kept = next.From, next.Tables, next.Kept
-	e.States, e.Handled, e.Actions = next.States, next.Handled, next.Actions
+	e.From = next.From
+	e.Tables = next.Tables
+	e.Kept = next.Kept
+	e.States = next.States
+	e.Handled = next.Handled
+	e.Actions = next.Actions
 	return e.read(ctx, tables)
 }
 
@@ -152,7 +160,9 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		if !d.Done {
 			return d, nil
 		}
-		d.Done, e.Planned, e.Plan = false, true, nil
+		d.Done = false
+		e.Planned = true
+		e.Plan = nil
 		err = e.snapshot.Close()
 		if e.snapshot = nil; err != nil || len(e.Unread) > 0 {
 			return d, err
@@ -249,7 +259,10 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 		}
 	}
 	next.CopyAgain = len(e.Stale) > 0
-	e.Next, e.Reading, e.Read, e.Actions = next, nil, nil, nil
+	e.Next = next
+	e.Reading = nil
+	e.Read = nil
+	e.Actions = nil
 	return nil
 }
 

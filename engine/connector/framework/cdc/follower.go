@@ -245,7 +245,9 @@ func (f *follower) session(ctx context.Context) (err error) {
 	}
 	defer c.release()
 	f.skip, f.seen = f.at.Skip, 0
-	moved, asked, opening := time.Now(), time.Now(), f.finish != ""
+	moved := time.Now()
+	asked := time.Now()
+	opening := f.finish != ""
 	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
 	resuming := inside // the transaction that was read in part has not begun again
 	for {
@@ -276,7 +278,9 @@ func (f *follower) session(ctx context.Context) (err error) {
 				end = f.endAt(f.at.Offset)
 			}
 		case e.Kind == Begin:
-			f.current, f.seen, inside = e.Transaction, 0, true
+			f.current = e.Transaction
+			f.seen = 0
+			inside = true
 			f.r.deliver(e.Transaction)
 			end = f.endAt(e.Transaction.At)
 			for _, j := range f.judges {
@@ -339,7 +343,9 @@ func (f *follower) moveTo(at Offset) {
 	if at != f.at.Offset {
 		f.at.Cleared = nil
 	}
-	f.at.Offset, f.at.Skip, f.skip = at, 0, 0
+	f.at.Offset = at
+	f.at.Skip = 0
+	f.skip = 0
 }
 
 // endAt returns why the section ends before the transaction at this place, or nil. It must end there each time it is read.

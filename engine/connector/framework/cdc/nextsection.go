@@ -31,7 +31,11 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 	next := last
 	next.Tables = end.withOptions(last.Tables)
 	next.From = positionToken{Offset: end.Offset, Skip: end.Skip, Omitted: end.Omitted, Cleared: end.Cleared, Pages: end.Pages}
-	next.Changed, next.Actions, next.Brief, next.Unread, next.CopyAgain = nil, nil, false, false, false
+	next.Changed = nil
+	next.Actions = nil
+	next.Brief = false
+	next.Unread = false
+	next.CopyAgain = false
 	if e.s.changes == Evolve { // the target has got the columns of last.Tables
 		next.Kept = nil
 	}
@@ -139,7 +143,9 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
 		in := tableEvent{Table: t.Table(), Missing: e.task.Completes && e.s.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
 		if i := slices.Index(e.Removed, in.Table); i >= 0 {
-			e.Removed, in.Effect, in.What = slices.Delete(e.Removed, i, i+1), Removes, "it was removed from the job and added again"
+			e.Removed = slices.Delete(e.Removed, i, i+1)
+			in.Effect = Removes
+			in.What = "it was removed from the job and added again"
 		}
 		if !in.Missing {
 			first = append(first, t)
@@ -166,7 +172,11 @@ func (e *enumerator) warnIfGone(next *section, table string) {
 func (e *enumerator) issue() (plugin.Split, error) {
 	next := e.Next
 	next.Brief = next.Changed != nil || len(next.Actions) > 0 || len(next.Kept) > 0 && e.s.changes == Evolve
-	e.Tables, e.Kept, e.States, e.Handled, e.Pruning = next.Tables, next.Kept, maps.Clone(next.States), next.Handled, nil
+	e.Tables = next.Tables
+	e.Kept = next.Kept
+	e.States = maps.Clone(next.States)
+	e.Handled = next.Handled
+	e.Pruning = nil
 	for _, a := range next.Actions {
 		if a.Kind == record.EndPass {
 			e.Pruning = append(e.Pruning, a.Table)

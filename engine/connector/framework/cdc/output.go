@@ -28,7 +28,9 @@ func (r *reader) rules(table string) rules { return r.s.rules(r.task, table, r.f
 func (r *reader) output(sec *section, table int) (out output, err error) {
 	t := sec.Tables[table]
 	name := t.Table()
-	known, to, kept := r.tables[name], t, sec.Kept[name]
+	known := r.tables[name]
+	to := t
+	kept := sec.Kept[name]
 	change := record.SchemaChange{Before: known, Disposable: r.s.mirror && sec.States[name].Prune}
 	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && r.fixed()) {
 		if change.Changes, change.Statement = c.Changes, c.Statement; c.Before != nil {

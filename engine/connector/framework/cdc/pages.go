@@ -134,7 +134,9 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 		}
 		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.
 		rows.Ordinals = slices.Repeat([]int64{math.MaxInt64}, rows.Rows())
-		rows.Split, rows.From, rows.To = f.split.ID, out.from, out.from
+		rows.Split = f.split.ID
+		rows.From = out.from
+		rows.To = out.from
 		w.events = append(w.events, record.Event{Batch: rows})
 	}
 	to, err := out.position(nil)

@@ -41,7 +41,9 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	if err != nil {
 		return err
 	}
-	r.split, r.projection, r.pass = split, nil, p.Pass
+	r.split = split
+	r.projection = nil
+	r.pass = p.Pass
 	if p.Again || r.stopped(split.Table) {
 		r.end(split, []byte(givenUp))
 		return nil

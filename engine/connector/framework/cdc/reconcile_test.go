@@ -9,7 +9,9 @@ import (
 
 func TestTheFormerDefinitionSuitsEveryCandidate(t *testing.T) {
 	table := func(columns ...record.Column) *record.Schema { return &record.Schema{Columns: columns} }
-	a, b, c := record.Column{Name: "a"}, record.Column{Name: "b"}, record.Column{Name: "c"}
+	a := record.Column{Name: "a"}
+	b := record.Column{Name: "b"}
+	c := record.Column{Name: "c"}
 	shortB := record.Column{Name: "b", Source: "smallint"}
 	now := table(a, b)
 	for want, candidates := range map[string][]*record.Schema{

@@ -93,7 +93,9 @@ func (s tableState) after(in tableEvent, r rules, pass int) tableState {
 	case effect&Removes != 0:
 		s.Differs = cmp.Or(s.Differs, in.What+"; the target keeps the rows that the source no longer has")
 	}
-	s.Pass, s.Cause, s.Prune = pass, in.What, prunes
+	s.Pass = pass
+	s.Cause = in.What
+	s.Prune = prunes
 	return s
 }
 

@@ -104,7 +104,9 @@ func (b *budget) finish(p *part) error {
 		p.handle.Close()
 		return err
 	}
-	p.buffer, p.packed, p.encoder = nil, nil, nil // their memory is no longer counted
+	p.buffer = nil
+	p.packed = nil
+	p.encoder = nil // their memory is no longer counted
 	b.syncs.Go(func() error { return p.writer.wrap(p.syncAndClose()) })
 	return nil
 }

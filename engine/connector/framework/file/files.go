@@ -49,14 +49,18 @@ func (f *files) add(i Info) {
 
 // write appends how a file differs from e, and makes e that file.
 func (e *entry) write(block []byte, i Info) []byte {
-	most, head, tail := min(len(e.path), len(i.Path)), 0, 0
+	most := min(len(e.path), len(i.Path))
+	head := 0
+	tail := 0
 	for head < most && e.path[head] == i.Path[head] {
 		head++
 	}
 	for head+tail < most && e.path[len(e.path)-1-tail] == i.Path[len(i.Path)-1-tail] {
 		tail++
 	}
-	middle, modified, flags := i.Path[head:len(i.Path)-tail], e.modified, int64(0)
+	middle := i.Path[head : len(i.Path)-tail]
+	modified := e.modified
+	flags := int64(0)
 	if !i.ModTime.IsZero() {
 		modified, flags = i.ModTime.UnixNano(), hasTime
 	}
@@ -78,9 +82,13 @@ func (e *entry) read(block []byte) []byte {
 		v[i], n = binary.Varint(block)
 		block = block[n:]
 	}
-	head, tail, middle := int(v[0]), int(v[1]), int(v[2])
+	head := int(v[0])
+	tail := int(v[1])
+	middle := int(v[2])
 	e.path = slices.Replace(e.path, head, len(e.path)-tail, block[:middle]...)
-	e.size, e.modified, e.flags = v[3], e.modified+v[4], byte(v[5])
+	e.size = v[3]
+	e.modified = e.modified + v[4]
+	e.flags = byte(v[5])
 	return block[middle:]
 }
 

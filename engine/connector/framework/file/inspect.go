@@ -153,7 +153,9 @@ func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
 	}
 	s := compare(all)
-	s.Notes, s.Files, s.Bytes = append(skipped, s.Notes...), l.found.files.len(), l.found.bytes()
+	s.Notes = append(skipped, s.Notes...)
+	s.Files = l.found.files.len()
+	s.Bytes = l.found.bytes()
 	if len(choices) < s.Files && (s.Observed || s.Format == "xml" || s.Header > 1) {
 		s.Partial = true
 	}

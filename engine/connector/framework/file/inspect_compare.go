@@ -32,7 +32,9 @@ func compare(all []inspectedFile) *plugin.Inspection {
 		}
 	}
 	s := &plugin.Inspection{Format: first.format, Recognized: *first.Recognized}
-	s.Options, s.Columns, s.Notes = slices.Clone(s.Options), slices.Clone(s.Columns), nil
+	s.Options = slices.Clone(s.Options)
+	s.Columns = slices.Clone(s.Columns)
+	s.Notes = nil
 	files := map[string][]string{} // of each note, which has their name at its start
 	var notes []string
 	for _, f := range all {

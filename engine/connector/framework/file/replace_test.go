@@ -40,7 +40,9 @@ type stage struct {
 func open(t *testing.T, s plugin.Sink, job string, subtask int, states ...plugin.State) *stage {
 	t.Helper()
 	g := &stage{t: t, sink: s, task: plugintest.Task(t, 1)}
-	g.task.JobID, g.task.RunID, g.task.Subtask = job, "run "+job, subtask
+	g.task.JobID = job
+	g.task.RunID = "run " + job
+	g.task.Subtask = subtask
 	var err error
 	if g.writer, err = s.Writer(t.Context(), g.task, states); err != nil {
 		t.Fatal(err)

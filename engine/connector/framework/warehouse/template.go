@@ -14,7 +14,9 @@ import (
 
 // SplitCall divides SQL at its first parentheses outside quotes. items are separated by commas, and nil if there are no parentheses.
 func SplitCall(text string) (before string, items []string, after string) {
-	depth, start, quote := 0, 0, byte(0)
+	depth := 0
+	start := 0
+	quote := byte(0)
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case quote != 0 && c == '\\':
@@ -68,7 +70,9 @@ func (s *Sink) CreateStatement() (string, error) {
 		for _, name := range names {
 			if !defined[name] {
 				text, invalid := s.definition(name, template, keys)
-				out, err, defined[name] = append(out, text), cmp.Or(err, invalid), true
+				out = append(out, text)
+				err = cmp.Or(err, invalid)
+				defined[name] = true
 			}
 		}
 		return out

@@ -163,7 +163,9 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 		w.parts = append(w.parts, rows)
 	}
 	size := rows.Bytes + int64(columnOverhead*len(bound.Columns))
-	q.Rows, q.rows, q.bytes = append(q.Rows, rows), q.rows+rows.Rows(), q.bytes+size
+	q.Rows = append(q.Rows, rows)
+	q.rows = q.rows + rows.Rows()
+	q.bytes = q.bytes + size
 	w.bytes, w.full = w.bytes+size, w.full || q.rows >= w.limits.Rows
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
@@ -192,7 +194,9 @@ func (w *Writer) send(ctx context.Context, due func(*queue) bool) error {
 		if due(q) {
 			w.parts = slices.DeleteFunc(w.parts, func(b *record.Batch) bool { return slices.Contains(q.Rows, b) })
 			w.bytes -= q.bytes
-			loads[q], q.pending, q.sent = q.pending, pending{}, w.task.Now()
+			loads[q] = q.pending
+			q.pending = pending{}
+			q.sent = w.task.Now()
 		}
 		return q.Rows == nil
 	})

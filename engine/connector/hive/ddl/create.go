@@ -51,7 +51,9 @@ func Define(r Request) (*metastore.Table, error) {
 	}
 	s.completeColumns()
 	c, sd := classes[s.Format], &t.Storage
-	sd.InputFormat, sd.OutputFormat, sd.SerDe = cmp.Or(sd.InputFormat, c.input), cmp.Or(sd.OutputFormat, c.output), cmp.Or(sd.SerDe, c.serde)
+	sd.InputFormat = cmp.Or(sd.InputFormat, c.input)
+	sd.OutputFormat = cmp.Or(sd.OutputFormat, c.output)
+	sd.SerDe = cmp.Or(sd.SerDe, c.serde)
 	if r.Template == "" && s.Format == Text { // so that the table holds any string
 		sd.SerDeParameters["escape.delim"], sd.SerDeParameters["serialization.escape.crlf"] = `\`, "true"
 	}

@@ -56,7 +56,9 @@ func appendRows(text []byte, b *record.Batch) []byte {
 }
 
 func read(d Dialect, schema *record.Schema, text string, pieceBytes int64) (values string, rejected int) {
-	ctx, r, f := context.Background(), Reading{d, schema.Names()}, memoryFile{Reader: strings.NewReader(text)}
+	ctx := context.Background()
+	r := Reading{d, schema.Names()}
+	f := memoryFile{Reader: strings.NewReader(text)}
 	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { rejected++; return nil }}
 	var out []byte
 	for _, piece := range must(r.Cut(ctx, f, pieceBytes)) {

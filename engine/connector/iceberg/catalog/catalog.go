@@ -58,7 +58,11 @@ type Table struct {
 // ForWriting returns what a writer of data files needs: t with more properties and without its snapshots, which may take much memory.
 func (t Table) ForWriting(properties ice.Properties) *Table {
 	m := *t.Metadata
-	m.Snapshots, m.Log, m.byID, m.raw, m.Properties = nil, nil, nil, nil, merged(m.Properties, properties)
+	m.Snapshots = nil
+	m.Log = nil
+	m.byID = nil
+	m.raw = nil
+	m.Properties = merged(m.Properties, properties)
 	t.Metadata, t.Catalog = &m, nil
 	return &t
 }

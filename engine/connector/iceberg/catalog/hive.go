@@ -104,7 +104,10 @@ func (h *hive) Create(ctx context.Context, n Name, d Definition) error {
 	parameters := map[string]string{"EXTERNAL": "TRUE", "table_type": "ICEBERG", locationKey: location}
 	if d.Properties.GetBool("engine.hive.enabled", false) {
 		const class = "org.apache.iceberg.mr.hive.HiveIceberg"
-		files.SerDe, files.InputFormat, files.OutputFormat, parameters["storage_handler"] = class+"SerDe", class+"InputFormat", class+"OutputFormat", class+"StorageHandler"
+		files.SerDe = class + "SerDe"
+		files.InputFormat = class + "InputFormat"
+		files.OutputFormat = class + "OutputFormat"
+		parameters["storage_handler"] = class + "StorageHandler"
 	}
 	return classify(h.client.CreateTable(ctx, &metastore.Table{Database: n.Namespace, Name: n.Table, Type: "EXTERNAL_TABLE", Storage: files, Parameters: parameters}))
 }

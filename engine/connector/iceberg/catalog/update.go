@@ -69,7 +69,10 @@ func (u *Update) apply(m *Metadata, location string) (data []byte, old []string,
 	out["properties"], out["last-updated-ms"] = properties, u.Time
 	if u.Schema != nil {
 		schema, last := u.numberedSchema(m)
-		if out["schemas"], out["current-schema-id"], out["last-column-id"] = with("schemas", schema), schema.ID, last; m.Version == 1 {
+		out["schemas"] = with("schemas", schema)
+		out["current-schema-id"] = schema.ID
+		out["last-column-id"] = last
+		if m.Version == 1 {
 			out["schema"] = schema
 		}
 	}

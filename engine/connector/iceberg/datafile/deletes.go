@@ -58,7 +58,9 @@ func (d *Deletes) For(data *File) []*File {
 // Read returns the rows of a data file that some of its delete files delete. If these have equality deletes, they must have all of them.
 func (d *Deletes) Read(ctx context.Context, data *File, files []*File) (_ *Positions, err error) {
 	if d.held > maxEqualityDeletes/10 && !slices.ContainsFunc(files, func(f *File) bool { return d.loaded[f] }) { // the keys are of other partitions
-		d.loaded, d.keys, d.held = map[*File]bool{}, map[string]map[Key]int64{}, 0
+		d.loaded = map[*File]bool{}
+		d.keys = map[string]map[Key]int64{}
+		d.held = 0
 	}
 	out, compared := NewPositions(), map[string][]ice.NestedField{}
 	for _, f := range files {

@@ -50,7 +50,9 @@ func FromEntry(e ice.ManifestEntry, columns []int) (*File, error) {
 		}
 	}
 	if len(columns) > 0 {
-		f.Nulls, f.Lower, f.Upper = only(d.NullValueCounts(), columns), only(d.LowerBoundValues(), columns), only(d.UpperBoundValues(), columns)
+		f.Nulls = only(d.NullValueCounts(), columns)
+		f.Lower = only(d.LowerBoundValues(), columns)
+		f.Upper = only(d.UpperBoundValues(), columns)
 	}
 	if f.Content != ice.EntryContentPosDeletes {
 		return f, nil

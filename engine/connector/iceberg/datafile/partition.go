@@ -60,7 +60,9 @@ func Divide(spec ice.PartitionSpec, fields []ice.NestedField, columns []arrow.Ar
 	if transforms == nil && len(rows) > 0 {
 		return []*Partition{{Rows: rows}}, nil
 	}
-	byKey, key, values := map[string]*Partition{}, []byte{}, make([][]byte, len(sources))
+	byKey := map[string]*Partition{}
+	key := []byte{}
+	values := make([][]byte, len(sources))
 	for _, row := range rows {
 		key = key[:0]
 		for i, source := range sources {

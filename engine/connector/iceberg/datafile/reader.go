@@ -144,7 +144,9 @@ func (r *Reader) next(ctx context.Context) (out []arrow.Array, err error) {
 }
 
 func (r *Reader) openBlock(ctx context.Context) (err error) {
-	blocks, i, skip := r.file.Blocks(), 0, r.Position
+	blocks := r.file.Blocks()
+	i := 0
+	skip := r.Position
 	for ; skip >= blocks[i].Rows; i++ {
 		skip -= blocks[i].Rows
 	}

@@ -103,7 +103,10 @@ func Column(f ice.NestedField) (c fit.Column, _ error) {
 			return c, retry.Permanent(fmt.Errorf("column %s has the unsupported type %s", f.Name, t))
 		}
 	}
-	if c.Name, c.Declared, c.NotNull = f.Name, f.Type.String(), f.Required; f.Required {
+	c.Name = f.Name
+	c.Declared = f.Type.String()
+	c.NotNull = f.Required
+	if f.Required {
 		c.Declared += " (required)"
 	}
 	return c, nil

@@ -69,7 +69,11 @@ func (w *Writer) Close() error {
 		return err
 	}
 	f := w.File
-	f.Size, f.Offsets, f.Nulls, f.Lower, f.Upper = w.out.Size, w.GroupOffsets(), map[int]int64{}, map[int][]byte{}, map[int][]byte{}
+	f.Size = w.out.Size
+	f.Offsets = w.GroupOffsets()
+	f.Nulls = map[int]int64{}
+	f.Lower = map[int][]byte{}
+	f.Upper = map[int][]byte{}
 	for i, field := range w.fields {
 		chunks := w.Chunks(i)
 		for _, c := range chunks {

@@ -69,7 +69,10 @@ func (j *join) add(key datafile.Key, row address, isChange bool) {
 	}
 	if b.tail = le.AppendUint64(le.AppendUint64(le.AppendUint64(b.tail, key[0]), key[1]), uint64(row)); len(b.tail) == chunkSize {
 		_, err := j.spill.Write(b.tail)
-		b.chunks, b.tail, j.size, j.err = append(b.chunks, j.size), b.tail[:0], j.size+chunkSize, cmp.Or(j.err, err)
+		b.chunks = append(b.chunks, j.size)
+		b.tail = b.tail[:0]
+		j.size = j.size + chunkSize
+		j.err = cmp.Or(j.err, err)
 	}
 }
 

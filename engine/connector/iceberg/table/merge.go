@@ -196,7 +196,9 @@ func (e *Edit) deleteRows(ctx context.Context, d deletion) error {
 func (e *Edit) deleteFrom(ctx context.Context, index *datafile.Deletes, data *datafile.File, rows *datafile.Positions) error {
 	vector, earlier := e.Table.Version >= 3, index.For(data)
 	slices.SortFunc(earlier, func(a, b *datafile.File) int { return cmp.Compare(a.Rows, b.Rows) })
-	all, content, size := datafile.NewPositions(), datafile.NewPositions(), rows.Cardinality()
+	all := datafile.NewPositions()
+	content := datafile.NewPositions()
+	size := rows.Cardinality()
 	var absorbed []*datafile.File
 	for i, f := range earlier {
 		deleted, err := index.Read(ctx, data, earlier[i:i+1])

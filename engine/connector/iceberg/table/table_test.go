@@ -19,7 +19,10 @@ import (
 func TestASpilledJoinKeepsTheLastChangeOfEachKey(t *testing.T) {
 	const changes, keys = 30_000, 20_000
 	for _, limit := range []int64{changes, 7000} {
-		r, got, want, last := rand.New(rand.NewPCG(1, 2)), map[address]bool{}, map[address]bool{}, map[uint64]address{}
+		r := rand.New(rand.NewPCG(1, 2))
+		got := map[address]bool{}
+		want := map[address]bool{}
+		last := map[uint64]address{}
 		j := &join{superseded: func(row address) { got[row] = true }, stored: func(row address, changed bool) { got[row] = changed }}
 		err := j.open(changes, limit)
 		for i := range address(changes) {

@@ -102,7 +102,10 @@ func start(classPath string) (*jvm, error) {
 	_, unwritten := file.Write(jar)
 	cmd, output := exec.Command(java, slices.Concat(javaOptions, strings.Fields(os.Getenv("SEIKAN_JAVA_OPTS")), []string{"-cp", file.Name() + ":" + classPath, "Bridge"})...), &tail{}
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool { return !inherited.MatchString(entry) })
-	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles, cmd.WaitDelay = output, output, []*os.File{child}, time.Second
+	cmd.Stdout = output
+	cmd.Stderr = output
+	cmd.ExtraFiles = []*os.File{child}
+	cmd.WaitDelay = time.Second
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // after Ctrl-C, a job still commits
 	j := &jvm{classPath: classPath, ended: make(chan struct{}), sessions: map[uint32]chan response{}}
 	j.requests, err = cmd.StdinPipe()

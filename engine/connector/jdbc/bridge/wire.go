@@ -153,7 +153,9 @@ func (r *response) next() Value {
 	v, rest := Value{Tag: Tag((*r)[0])}, (*r)[1:]
 	switch {
 	case v.Tag >= Date:
-		v.Number, v.Nanos, rest = int64(binary.BigEndian.Uint64(rest)), int32(binary.BigEndian.Uint32(rest[8:])), rest[12:]
+		v.Number = int64(binary.BigEndian.Uint64(rest))
+		v.Nanos = int32(binary.BigEndian.Uint32(rest[8:]))
+		rest = rest[12:]
 	case v.Tag >= Boolean:
 		v.Number, rest = int64(binary.BigEndian.Uint64(rest)), rest[8:]
 	case v.Tag != Null:

@@ -44,7 +44,9 @@ func (k Collations) Choose(c record.Column, key bool) string {
 
 // Change is choose for a column that exists with the collation old. The column never gets a character set with fewer characters.
 func (k Collations) Change(old string, c record.Column, key bool) string {
-	chosen, from, to := k.Choose(c, key), charsetOf(old), charsetOf(sourceCollation(c))
+	chosen := k.Choose(c, key)
+	from := charsetOf(old)
+	to := charsetOf(sourceCollation(c))
 	if k == nil || old == "" || to == from && chosen != "" || to != from && to == "utf8mb4" {
 		return chosen
 	}

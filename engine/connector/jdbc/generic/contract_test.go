@@ -100,7 +100,9 @@ func TestOwnServer(t *testing.T) {
 }
 
 func TestDrivers(t *testing.T) {
-	java, pg, my := parts.Own(t, "jdbc"), parts.Own(t, "postgres"), parts.Own(t, "mysql")
+	java := parts.Own(t, "jdbc")
+	pg := parts.Own(t, "postgres")
+	my := parts.Own(t, "mysql")
 	t.Setenv("SEATUNNEL_HOME", java.Env["JDBC_HOME"])
 	t.Setenv("SEIKAN_JDBC_BRIDGE", "always")
 	t.Setenv("SEIKAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1") // these JVMs are short-lived

@@ -60,7 +60,9 @@ func typesFrom(rows [][]string) typeNames {
 	if length >= 1<<24 {
 		t.clob = sized(t.varchar, length)
 	} // large objects are slower
-	t.maxVarchar, t.maxDigits, t.maxFraction = cmp.Or(length, t.maxVarchar), cmp.Or(digits, t.maxDigits), cmp.Or(fraction, t.maxFraction)
+	t.maxVarchar = cmp.Or(length, t.maxVarchar)
+	t.maxDigits = cmp.Or(digits, t.maxDigits)
+	t.maxFraction = cmp.Or(fraction, t.maxFraction)
 	return t
 }
 

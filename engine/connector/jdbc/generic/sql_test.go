@@ -45,7 +45,9 @@ func TestVendorsSQL(t *testing.T) {
 		for _, c := range layout.Columns {
 			fmt.Fprint(&out, " ", c.Type, ";")
 		}
-		table, at, upsert := d.Table(s.Path), *s.Existing(1), d.insertPlan(s)
+		table := d.Table(s.Path)
+		at := *s.Existing(1)
+		upsert := d.insertPlan(s)
 		s.Keys = []int{0, 1}
 		statements := []string{d.setup, d.LedgerDDL("ledger"), upsert.Before, upsert.First.SQL, upsert.Otherwise.SQL, upsert.After, d.insertPlan(s).First.SQL, d.Truncate(table),
 			d.AllowNull(table, "at"), d.Retype(table, at, at, "DATE"), d.First("SELECT c FROM t WHERE c > "+d.Compared(1, at)+" ORDER BY "+d.Ascending("c", at, false), 5)}

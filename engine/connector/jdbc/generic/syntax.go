@@ -166,7 +166,9 @@ func (d *database) PrepareInsert(conn *sql.Conn, s *dialect.Target) (stmt driver
 
 // insertPlan puts each parameter next to its column, from which it takes its type. A CAST could truncate it silently.
 func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
-	table, stored, overriding := d.Table(s.Path), s.Stored(), ""
+	table := d.Table(s.Path)
+	stored := s.Stored()
+	overriding := ""
 	isIdentity := func(i int) bool { return s.Existing(i) != nil && slices.Contains(s.Info.Identity, s.Existing(i).Name) }
 	if sets := slices.ContainsFunc(stored, isIdentity); sets && d.identity == byClause {
 		overriding = " OVERRIDING SYSTEM VALUE"

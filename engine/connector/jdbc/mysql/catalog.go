@@ -64,7 +64,10 @@ func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string)
 			continue
 		}
 		c := info.Schema.Columns[info.Schema.Index(from.column)]
-		c.Name, c.NotNull, c.Default, c.Comment = out[i].Name, false, nil, "" // an outer join may return null for it
+		c.Name = out[i].Name
+		c.NotNull = false
+		c.Default = nil
+		c.Comment = "" // an outer join may return null for it
 		out[i] = dialect.QueryColumn{Column: c, Table: from.table, Stored: from.column}
 	}
 	return out, nil

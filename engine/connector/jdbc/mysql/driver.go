@@ -43,7 +43,9 @@ func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
 func mysqlConfig(c dialect.Endpoint, host jdbcurl.Host) (*mysql.Config, error) {
 	t := c.Target
 	config := mysql.NewConfig()
-	config.Net, config.Addr, config.DBName = "tcp", host.String(), t.Database
+	config.Net = "tcp"
+	config.Addr = host.String()
+	config.DBName = t.Database
 	config.User, config.Passwd = t.User, t.Password
 	config.Timeout, config.ReadTimeout = cmp.Or(t.Connect, c.Timeout), t.Socket
 	config.Logger = &mysql.NopLogger{}

@@ -95,7 +95,9 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		if c.Type, c.Length = Type(oid, modifier); domain {
 			domains[oid] = append(domains[oid], [2]int{n, len(schema.Columns)})
 		}
-		c.Comment, schema.Comment, info.Defaults = comment.String, about.String, info.Defaults || value.Valid || counts
+		c.Comment = comment.String
+		schema.Comment = about.String
+		info.Defaults = info.Defaults || value.Valid || counts
 		if c.Default = pgDefault(value.String); generated {
 			c.Default = nil
 			info.Generated = append(info.Generated, c.Name)
@@ -115,7 +117,11 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		}
 		for _, at := range places {
 			c := &infos[at[0]].Schema.Columns[at[1]]
-			c.Native.Domain, c.Source, c.Type, c.Length, c.NotNull = c.Source, base.Source, base.Type, base.Length, c.NotNull || base.NotNull
+			c.Native.Domain = c.Source
+			c.Source = base.Source
+			c.Type = base.Type
+			c.Length = base.Length
+			c.NotNull = c.NotNull || base.NotNull
 		}
 	}
 	return infos, d.indexes(ctx, conn, paths, infos)

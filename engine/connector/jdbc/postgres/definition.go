@@ -47,7 +47,11 @@ LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
 WHERE a.atthasdef OR a.attidentity <> '' OR t.typtype IN ('e', 'd') ORDER BY r.n, a.attnum`
 
 func addClauses(t *dialect.TableDefinition, row []string) {
-	column, expression, generated, identity, ofDomain := row[0], row[1], row[2], row[3], row[4]
+	column := row[0]
+	expression := row[1]
+	generated := row[2]
+	identity := row[3]
+	ofDomain := row[4]
 	c := dialect.ColumnClause{Column: column, Kind: dialect.Default, Expression: cmp.Or(expression, ofDomain)}
 	switch {
 	case generated != "":

@@ -70,7 +70,9 @@ WHERE n.nspname = COALESCE($1, current_schema()) AND c.relname = $2 AND a.attnum
 			return nil, dialect.Failed(d, err, list)
 		}
 		c.Type, c.Length = Type(oid, modifier)
-		c.Default, c.Comment, schema.Comment = pgDefault(value.String), comment.String, about.String
+		c.Default = pgDefault(value.String)
+		c.Comment = comment.String
+		schema.Comment = about.String
 		schema.Columns = append(schema.Columns, c)
 	}
 	if err := rows.Err(); err != nil || len(schema.Columns) == 0 {

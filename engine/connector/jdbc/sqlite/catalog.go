@@ -144,7 +144,10 @@ func (d files) DescribeQuery(ctx context.Context, conn *sql.Conn, query string) 
 	var unknown []int
 	for i, info := range infos {
 		c := &out[i]
-		c.Name, c.Source, c.Table.Table, c.Stored = info.Name, info.DeclType, info.TableName, info.OriginName
+		c.Name = info.Name
+		c.Source = info.DeclType
+		c.Table.Table = info.TableName
+		c.Stored = info.OriginName
 		if c.Type, c.Length = sqliteType(info.DeclType); info.DeclType == "" {
 			unknown = append(unknown, i)
 		}

@@ -35,7 +35,10 @@ func (d files) Define(ctx context.Context, conn *sql.Conn, tables []record.Table
 	find, counts := finder(tables), false
 	const list = "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY type <> 'table', type, name"
 	err := dialect.Texts(ctx, conn, d, list, nil, func(row []string) {
-		kind, name, n, statement := row[0], row[1], find(row[2]), row[3]
+		kind := row[0]
+		name := row[1]
+		n := find(row[2])
+		statement := row[3]
 		switch counts = counts || name == "sqlite_sequence"; {
 		case n == dialect.Outside:
 			if whole && kind == "view" {

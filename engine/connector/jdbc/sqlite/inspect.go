@@ -155,9 +155,13 @@ func (d files) bindOldKey(c record.Column) func(arrow.Array) dialect.Cell {
 // restoreKeys gives the rows with normalized keys those of the batch, unless the table has these too.
 func (x *inspector) restoreKeys(ctx context.Context, conn *sql.Conn, b *record.Batch) (err error) {
 	n := len(x.s.Keys)
-	cells, terms, affinities := make([]dialect.Cell, 2*n), make([]string, n), make([]affinity, n) // the new keys, then the old ones
+	cells := make([]dialect.Cell, 2*n)
+	terms := make([]string, n)
+	affinities := make([]affinity, n) // the new keys, then the old ones
 	for k, i := range x.s.Keys {
-		c, values, to := x.s.Input.Columns[i], b.Data.Column(i), x.s.Existing(i)
+		c := x.s.Input.Columns[i]
+		values := b.Data.Column(i)
+		to := x.s.Existing(i)
 		if to == nil { // the INSERT reports it
 			return nil
 		}

@@ -67,7 +67,9 @@ WHERE i."unique" = 1 AND i.origin = 'c' AND i.partial = 0 AND c.key = 1 ORDER BY
 // Replace renames the new table, which costs the same for any number of rows. Triggers and foreign keys must see the rows,
 // so a table that has some gets them one by one. So does one with AUTOINCREMENT, which keeps its last key.
 func (d files) Replace(ctx context.Context, conn *sql.Conn, from, to record.TablePath, create []string) ([]string, error) {
-	watched, own, staged := false, []string(nil), []string(nil)
+	watched := false
+	own := []string(nil)
+	staged := []string(nil)
 	const list = `SELECT type, sql, tbl_name = ? COLLATE NOCASE, name, foreign_keys FROM sqlite_schema, pragma_foreign_keys
 WHERE sql IS NOT NULL AND (tbl_name = ? COLLATE NOCASE OR tbl_name = ? COLLATE NOCASE)`
 	rows, err := conn.QueryContext(ctx, list, to.Table, to.Table, from.Table)

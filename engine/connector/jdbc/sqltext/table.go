@@ -60,10 +60,14 @@ func clauses(ts Tokens, begins func(i int) bool) (out []Clause) {
 	for i := 0; i < len(ts); {
 		switch {
 		case ts[i].Is("CONSTRAINT"):
-			name, start, i = ts.At(i+1).Name(), -1, i+2
+			name = ts.At(i + 1).Name()
+			start = -1
+			i = i + 2
 			continue
 		case begins(i):
-			out, name, start = append(out, Clause{Name: name}), "", i
+			out = append(out, Clause{Name: name})
+			name = ""
+			start = i
 		}
 		if i = ts.Next(i); start >= 0 {
 			out[len(out)-1].Tokens = ts[start:i]

@@ -223,7 +223,9 @@ func containers(kind bsoncore.Type, begin func(valid bool), add func(name []byte
 
 // members appends documents to a ROW. If the table keeps all fields, one with other members does not fit.
 func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string) appender {
-	index, members, filled := map[string]int{}, make([]appender, len(t.Fields)), make([]bool, len(t.Fields))
+	index := map[string]int{}
+	members := make([]appender, len(t.Fields))
+	filled := make([]bool, len(t.Fields))
 	for i, f := range t.Fields {
 		index[f.Name], members[i] = i, d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name))
 	}

@@ -92,7 +92,9 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	} else if len(d) < need {
 		return dst, short(r.kind)
 	}
-	u16, u32, u64 := binary.LittleEndian.Uint16, binary.LittleEndian.Uint32, binary.LittleEndian.Uint64
+	u16 := binary.LittleEndian.Uint16
+	u32 := binary.LittleEndian.Uint32
+	u64 := binary.LittleEndian.Uint64
 	c := Cell{Row: u16(d), Column: u16(d[2:]), Style: u16(d[4:])}
 	switch r.kind {
 	case typeMulRK:

@@ -39,7 +39,9 @@ func (d *Ints) Number(dst []uint32, values []int64) []uint32 {
 
 // known numbers values up to the first new one. It returns how many these are, and the slot for the new one.
 func (d *Ints) known(out []uint32, values []int64) (n int, free uint64) {
-	slots, entries, shift := d.slots, d.values, d.shift&63
+	slots := d.slots
+	entries := d.values
+	shift := d.shift & 63
 	out = out[:len(values)]
 	for i, v := range values {
 		for h := uint64(v) * 0x9e3779b97f4a7c15 >> shift; ; h = (h + 1) & uint64(len(slots)-1) {
@@ -102,7 +104,9 @@ func (d *Bytes) Reset() {
 		d.slots = make([]bytesSlot, 1024)
 	}
 	clear(d.slots)
-	d.tiny, d.data, d.ends = nil, d.data[:0], append(d.ends[:0], 0)
+	d.tiny = nil
+	d.data = d.data[:0]
+	d.ends = append(d.ends[:0], 0)
 }
 
 // Entry is the byte string with number i.

@@ -9,7 +9,9 @@ import (
 func TestNumberAllNumbersLikeAMap(t *testing.T) {
 	t.Parallel()
 	r, numbers := rand.New(rand.NewPCG(1, 2)), map[string]uint32{}
-	data, offsets, want := []byte{}, []int32{0}, []uint32{}
+	data := []byte{}
+	offsets := []int32{0}
+	want := []uint32{}
 	for i := range 50_000 {
 		text := make([]byte, r.IntN(1+i/800)) // zeros, like the padding
 		if len(text) > 0 {

@@ -95,7 +95,9 @@ func (d *decoder) run() error {
 			if err != nil {
 				return err
 			}
-			distance, length, follow = high<<2+op>>2+1, 2, op&3
+			distance = high<<2 + op>>2 + 1
+			length = 2
+			follow = op & 3
 			if state == 4 {
 				distance, length = distance+m2Distance, 3
 			}

@@ -110,7 +110,9 @@ func (d *timestamps) offsetAt(sec int64) int64 {
 		t := time.Unix(sec, 0).In(d.zone)
 		_, offset := t.Zone()
 		from, to := t.ZoneBounds()
-		d.from, d.to, d.offset = math.MinInt64, math.MaxInt64, int64(offset)
+		d.from = math.MinInt64
+		d.to = math.MaxInt64
+		d.offset = int64(offset)
 		if !from.IsZero() {
 			d.from = from.Unix()
 		}

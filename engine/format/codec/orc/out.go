@@ -205,7 +205,9 @@ func (w *intWriter) repeat(v int64, n int) {
 func (w *intWriter) different(v []int64) {
 	var all uint64
 	lo, hi := v[0], v[0]
-	up, down, fixed := true, true, true
+	up := true
+	down := true
+	fixed := true
 	for i, x := range v {
 		all |= w.raw(x)
 		lo, hi = min(lo, x), max(hi, x)

@@ -26,7 +26,9 @@ type statistics struct {
 
 func (s *statistics) integer(v int64) {
 	if !s.known {
-		s.min, s.max, s.known = v, v, true
+		s.min = v
+		s.max = v
+		s.known = true
 	}
 	s.min, s.max = min(s.min, v), max(s.max, v)
 	s.add(v)
@@ -47,7 +49,9 @@ func (s *statistics) float(v float64) {
 		return
 	}
 	if !s.known {
-		s.minFloat, s.maxFloat, s.known = v, v, true
+		s.minFloat = v
+		s.maxFloat = v
+		s.known = true
 	}
 	s.minFloat, s.maxFloat = math.Min(s.minFloat, v), math.Max(s.maxFloat, v)
 }
@@ -59,7 +63,9 @@ func (s *statistics) text(v []byte) {
 		return
 	}
 	if !s.known {
-		s.minText, s.maxText, s.known = string(v), string(v), true
+		s.minText = string(v)
+		s.maxText = string(v)
+		s.known = true
 		return
 	}
 	if string(v) < s.minText {
@@ -71,7 +77,9 @@ func (s *statistics) text(v []byte) {
 
 func (s *statistics) decimal(v decimal128.Num) {
 	if !s.known {
-		s.minDecimal, s.maxDecimal, s.known = v, v, true
+		s.minDecimal = v
+		s.maxDecimal = v
+		s.known = true
 	}
 	if v.Less(s.minDecimal) {
 		s.minDecimal = v
@@ -88,9 +96,18 @@ func (s *statistics) merge(o *statistics) {
 	s.nan = s.nan || o.nan
 	s.sumFloat += o.sumFloat
 	if o.known && !s.known {
-		sum, values, nulls, overflow, nan, float := s.sum, s.values, s.nulls, s.overflow, s.nan, s.sumFloat
+		sum := s.sum
+		values := s.values
+		nulls := s.nulls
+		overflow := s.overflow
+		nan := s.nan
+		float := s.sumFloat
 		*s = *o
-		s.values, s.nulls, s.overflow, s.nan, s.sumFloat = values, nulls, overflow, nan, float
+		s.values = values
+		s.nulls = nulls
+		s.overflow = overflow
+		s.nan = nan
+		s.sumFloat = float
 		s.sum = sum
 	} else if o.known {
 		s.min, s.max = min(s.min, o.min), max(s.max, o.max)

@@ -30,7 +30,10 @@ func (n *node) annotate(f Field) {
 	case n.converted == convMap:
 		children = children[0].children
 	case f.UUID:
-		n.physical, n.width, n.converted, n.logical = fixed, 16, convNone, empty(14)
+		n.physical = fixed
+		n.width = 16
+		n.converted = convNone
+		n.logical = empty(14)
 	case f.Width > 0:
 		n.physical, n.width = fixed, f.Width
 	case n.converted == convDecimal && n.precision <= 9:

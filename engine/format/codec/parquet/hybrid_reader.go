@@ -30,9 +30,14 @@ func (h *HybridReader) nextRun() error {
 			return errRuns
 		}
 		data, size := h.data[n:], int(h.width+7)/8
-		if h.left, h.value, h.packed = int(head>>1), 0, nil; head&1 != 0 && h.width > 0 {
+		h.left = int(head >> 1)
+		h.value = 0
+		h.packed = nil
+		if head&1 != 0 && h.width > 0 {
 			size = min(h.left*int(h.width), len(data)) // some writers leave out the padding
-			h.left, h.packed, h.bit = size*8/int(h.width), data, 0
+			h.left = size * 8 / int(h.width)
+			h.packed = data
+			h.bit = 0
 		} else if head&1 != 0 {
 			h.left *= 8
 		} else if size > len(data) {
@@ -79,7 +84,10 @@ func unpack(out []uint32, data []byte, bit, width uint) uint {
 	mask := uint32(1<<width - 1)
 	for ; width <= 14 && len(out) >= 4 && bit/8+8 <= uint(len(data)); out, bit = out[4:], bit+4*width {
 		w := binary.LittleEndian.Uint64(data[bit/8:bit/8+8]) >> (bit % 8)
-		out[0], out[1], out[2], out[3] = uint32(w)&mask, uint32(w>>width)&mask, uint32(w>>width>>width)&mask, uint32(w>>width>>width>>width)&mask
+		out[0] = uint32(w) & mask
+		out[1] = uint32(w>>width) & mask
+		out[2] = uint32(w>>width>>width) & mask
+		out[3] = uint32(w>>width>>width>>width) & mask
 	}
 	for i := range out {
 		word := data[bit/8:]

@@ -96,7 +96,11 @@ func integer(bits int8) func(*thrift) {
 func build(name string, t record.Type, int96 bool) (*node, error) {
 	n := &node{name: name, repetition: optional, converted: convNone}
 	leaf := func(p physical, width int, converted int32, logical func(*thrift)) (*node, error) {
-		n.physical, n.width, n.converted, n.logical, n.arrow = p, width, converted, logical, t.Arrow()
+		n.physical = p
+		n.width = width
+		n.converted = converted
+		n.logical = logical
+		n.arrow = t.Arrow()
 		return n, nil
 	}
 	switch t.Kind {

@@ -57,7 +57,10 @@ func (c *column) writePage() error {
 	values := int32(c.slots)
 	c.chunk.values += int64(values)
 	c.slots, c.plainSize = 0, 0
-	c.def, c.rep, c.plain, c.numbers = c.def[:0], c.rep[:0], c.plain[:0], c.numbers[:0]
+	c.def = c.def[:0]
+	c.rep = c.rep[:0]
+	c.plain = c.plain[:0]
+	c.numbers = c.numbers[:0]
 	return c.file.page(&c.chunk.pages, &c.chunk.uncompressed, body, dataPage, values, encoding)
 }
 

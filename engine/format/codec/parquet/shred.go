@@ -99,7 +99,9 @@ func (s slots) repeat(offsets func(int) (int64, int64), rep uint8) slots {
 }
 
 func (s *slots) add(at int32, rep, def uint8) {
-	s.at, s.rep, s.def = append(s.at, at), append(s.rep, rep), append(s.def, def)
+	s.at = append(s.at, at)
+	s.rep = append(s.rep, rep)
+	s.def = append(s.def, def)
 }
 
 // topLevel returns the slots for n rows.

@@ -30,7 +30,9 @@ func (b *bounds) ints(values []int64) {
 	for _, v := range values {
 		lo, hi = min(lo, v), max(hi, v)
 	}
-	b.min, b.max, b.known = lo, hi, true
+	b.min = lo
+	b.max = hi
+	b.known = true
 }
 
 // floats updates the bounds with floating-point numbers, given as bits. It skips NaN, which has no order.
@@ -61,7 +63,9 @@ func floatOf(bits int64, width int) float64 {
 // raw updates the bounds with a byte string.
 func (b *bounds) raw(v []byte, signed bool) {
 	if !b.known {
-		b.minRaw, b.maxR, b.known = append(b.minRaw[:0], v...), append(b.maxR[:0], v...), true
+		b.minRaw = append(b.minRaw[:0], v...)
+		b.maxR = append(b.maxR[:0], v...)
+		b.known = true
 		return
 	}
 	if less(v, b.minRaw, signed) {

@@ -125,7 +125,9 @@ func TestDecimalsAreOrderedAsNumbers(t *testing.T) {
 		for i := range lo {
 			lo[i] = 0xff
 		}
-		lo[n-2], lo[n-1], hi[n-1] = 0xf4, 0x43, 70 // -3005 and 70
+		lo[n-2] = 0xf4
+		lo[n-1] = 0x43
+		hi[n-1] = 70 // -3005 and 70
 		if !bytes.Equal(s.EncodeMin(), lo) || !bytes.Equal(s.EncodeMax(), hi) {
 			t.Errorf("precision %d: bounds %x and %x, want %x and %x", p, s.EncodeMin(), s.EncodeMax(), lo, hi)
 		}

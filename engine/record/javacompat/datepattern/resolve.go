@@ -20,11 +20,15 @@ func (f *fields) resolve() (Parsed, error) {
 			year = 1 - year
 		}
 	}
-	y, m, d := 1970, time.January, 1
+	y := 1970
+	m := time.January
+	d := 1
 	if f.set&(hasYear|hasYearOfEra) != 0 {
 		switch {
 		case f.has(hasMonth | hasDay):
-			y, m, d = year, time.Month(f.month), min(f.day, daysIn(year, time.Month(f.month)))
+			y = year
+			m = time.Month(f.month)
+			d = min(f.day, daysIn(year, time.Month(f.month)))
 			out.HasDate, out.Moved = true, d < f.day
 		case f.has(hasYearDay):
 			if f.yearDay == 366 && daysIn(year, time.February) == 28 {

@@ -269,7 +269,9 @@ func (t *translator) set(depth int) (out set, negated bool, err error) {
 			if hasLeft {
 				out = left.intersect(out)
 			}
-			left, hasLeft, out = out, true, nil
+			left = out
+			hasLeft = true
+			out = nil
 		case t.src[t.at] == '[':
 			inner, neg, err := t.set(depth + 1)
 			if err != nil {

@@ -262,7 +262,9 @@ func (t *translator) close(start int) error {
 // flags translates (?ims) and (?i-s:x).
 func (t *translator) flags(start int) (bool, error) {
 	t.at++ // ?
-	saved, on, fold := t.mode, true, ""
+	saved := t.mode
+	on := true
+	fold := ""
 	for ; t.at < len(t.src); t.at++ {
 		switch t.src[t.at] {
 		case '-':

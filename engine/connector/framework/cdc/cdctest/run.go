@@ -133,7 +133,9 @@ func (r *Run) Step() ([]string, error) {
 	ctx := r.t.Context()
 	if len(r.splits) == 0 {
 		d, err := r.enumerator.Discover(ctx)
-		r.splits, r.Done, r.Outdated = append(r.splits, d.Splits...), d.Done, r.Outdated || d.Replan
+		r.splits = append(r.splits, d.Splits...)
+		r.Done = d.Done
+		r.Outdated = r.Outdated || d.Replan
 		return nil, err
 	}
 	if !r.reading {
@@ -156,7 +158,9 @@ func (r *Run) Step() ([]string, error) {
 	}
 	if r.splits[0].At = e.Batch.To; e.Batch.To.Done {
 		done := r.splits[0]
-		r.splits, r.reading, r.ended = r.splits[1:], false, append(r.ended, done)
+		r.splits = r.splits[1:]
+		r.reading = false
+		r.ended = append(r.ended, done)
 		err = r.enumerator.(plugin.SplitListener).SplitsRead(ctx, []plugin.Split{done})
 	}
 	return rows, err

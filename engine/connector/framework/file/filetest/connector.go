@@ -236,7 +236,9 @@ func sinks(t *testing.T, c Case) {
 
 func source(t *testing.T, c Case) {
 	dir := c.dir(t)
-	files, n, count := map[string]string{}, 0, 6
+	files := map[string]string{}
+	n := 0
+	count := 6
 	if c.turn(0) {
 		count = 70 // needs more than one Discover
 	}

@@ -66,7 +66,9 @@ func (c Case) play(t *testing.T, r *rand.Rand, dir, options string, rows int64) 
 			t.Fatalf("%v\n%s", err, strings.Join(history, "\n"))
 		}
 	}
-	schema, number, checkpoint := plugintest.Schema(), int64(0), int64(0)
+	schema := plugintest.Schema()
+	number := int64(0)
+	checkpoint := int64(0)
 	var kept manifest
 	var old []*attempt
 	start := func() *attempt {

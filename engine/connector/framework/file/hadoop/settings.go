@@ -57,7 +57,9 @@ func (s Settings) Open(ctx context.Context, l Location) (file.System, error) {
 			site["fs.defaultFS"] = "hdfs://" + l.Authority
 		}
 		if !strings.EqualFold(site["hadoop.security.authentication"], "simple") {
-			site["kerberos_principal"], site["kerberos_keytab_path"], site["krb5_path"] = s.Principal, s.Keytab, s.Krb5
+			site["kerberos_principal"] = s.Principal
+			site["kerberos_keytab_path"] = s.Keytab
+			site["krb5_path"] = s.Krb5
 		}
 		config, values := hdfs.Parse(site, "/")
 		if err := errors.Join(values.Errors()...); err != nil {

@@ -103,7 +103,9 @@ func (s *System) hasFolder(ctx context.Context, name string) (found bool, err er
 // ReadDir implements file.System.
 func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 	var out []file.Info
-	prefix, base, found := transfer.RootOf(key(dir)), strings.TrimSuffix(dir, "/")+"/", false
+	prefix := transfer.RootOf(key(dir))
+	base := strings.TrimSuffix(dir, "/") + "/"
+	found := false
 	err := s.bucket.Scan(ctx, transfer.Scan{Prefix: prefix, Folders: true}, func(page []transfer.Entry) (bool, error) {
 		found = found || len(page) > 0
 		for _, e := range page {

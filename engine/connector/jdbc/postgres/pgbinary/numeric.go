@@ -134,7 +134,9 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 	if len(v) < numericHeader {
 		return n, false, fmt.Errorf("a numeric value of %d bytes", len(v))
 	}
-	digits, weight, sign := int(binary.BigEndian.Uint16(v)), int(int16(binary.BigEndian.Uint16(v[2:]))), binary.BigEndian.Uint16(v[4:])
+	digits := int(binary.BigEndian.Uint16(v))
+	weight := int(int16(binary.BigEndian.Uint16(v[2:])))
+	sign := binary.BigEndian.Uint16(v[4:])
 	switch sign {
 	case 0:
 	case negative:
@@ -162,7 +164,9 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 		if rest%10 != 0 {
 			return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
 		}
-		by, rest, exponent = by/10, rest/10, exponent+1
+		by = by / 10
+		rest = rest / 10
+		exponent = exponent + 1
 	}
 	if exponent < 0 {
 		return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
@@ -198,7 +202,9 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 	if part := scale % 4; part > 0 {
 		rest := uint64(0)
 		v, rest = v.by(powers[part])
-		digits[0], count, after = uint16(rest*powers[4-part]), 1, after+1
+		digits[0] = uint16(rest * powers[4-part])
+		count = 1
+		after = after + 1
 	}
 	for v != (uint128{}) {
 		chunk := v.lo

@@ -331,7 +331,9 @@ func rowsOf(b *testing.B) (types []record.Type, to []Target, columns []arrow.Arr
 		for i := range n {
 			fill(c, i)
 		}
-		types, to, columns = append(types, typ), append(to, Target{"c", oid}), append(columns, c.NewArray())
+		types = append(types, typ)
+		to = append(to, Target{"c", oid})
+		columns = append(columns, c.NewArray())
 	}
 	for range 4 {
 		add(record.Of(record.BigInt), int8OID, func(b array.Builder, i int) { b.(*array.Int64Builder).Append(int64(i)) })

@@ -29,7 +29,9 @@ type slot struct {
 }
 
 func (s *slot) bind(column arrow.Array) {
-	s.column, s.nulls, s.layout = column, column.NullN() > 0, other
+	s.column = column
+	s.nulls = column.NullN() > 0
+	s.layout = other
 	switch c := column.(type) {
 	case *array.Int64:
 		if s.oid == int8OID {
@@ -56,7 +58,9 @@ func (s *slot) bind(column arrow.Array) {
 		case textOID, varcharOID, bpcharOID, nameOID, xmlOID, jsonOID:
 			// PostgreSQL takes no NUL: if there is one, each text is looked at.
 			if all := c.ValueBytes(); c.Len() > 0 && bytes.IndexByte(all, 0) < 0 {
-				s.layout, s.bytes, s.ends = texts, all, c.ValueOffsets()
+				s.layout = texts
+				s.bytes = all
+				s.ends = c.ValueOffsets()
 			}
 		}
 	}
