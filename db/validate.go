@@ -225,7 +225,8 @@ func readsClock(call []token) bool {
 		case t.is("("):
 			depth++
 		case t.is(")"):
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i == 1
 			}
 		case t.kind == tokenText || t.kind == tokenQuoted:

@@ -19,7 +19,8 @@ func TestReadKeysByNameAndAlias(t *testing.T) {
 	if !v.Known("older.b") || v.Known("z") || v.Known("b") {
 		t.Error("the wrong names count as used")
 	}
-	if v = ReadKeys(testKeys, map[string]string{"a": "1", "b": "3", "old.b": "4"}); v.String("b") != "3" {
+	v = ReadKeys(testKeys, map[string]string{"a": "1", "b": "3", "old.b": "4"})
+	if v.String("b") != "3" {
 		t.Errorf("the old name wins: %q", v.String("b"))
 	}
 }
@@ -56,7 +57,8 @@ func TestSize(t *testing.T) {
 	}
 	for _, text := range []string{"-1", "x", "1.5G", "99999999999T", "M"} {
 		v := ReadKeys([]Key{{Name: "n"}}, map[string]string{"n": text})
-		if v.Size("n", 0, 1<<40); v.Errors() == nil {
+		v.Size("n", 0, 1<<40)
+		if v.Errors() == nil {
 			t.Errorf("%s is taken", text)
 		}
 	}

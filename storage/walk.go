@@ -9,7 +9,8 @@ import (
 func All(ctx context.Context, s Store, prefix string) (out []Info, _ error) {
 	for after := ""; ; {
 		page, err := s.List(ctx, prefix, after, 1000)
-		if out, after = append(out, page.Objects...), page.Next; err != nil || after == "" {
+		out, after = append(out, page.Objects...), page.Next
+		if err != nil || after == "" {
 			return out, err
 		}
 	}

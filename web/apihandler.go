@@ -66,7 +66,8 @@ func (c *Config) addConsole(e *echo.Echo, a *api.API) {
 					"histories. Remove it there. " + auth.TokenHint}
 			}
 			if err == nil {
-				if err = call.Again(); call.User == nil && r.Do.Asks && !byScript(ctx.Request()) {
+				err = call.Again()
+				if call.User == nil && r.Do.Asks && !byScript(ctx.Request()) {
 					ctx.Response().Header().Set("WWW-Authenticate", askForToken)
 				}
 			}

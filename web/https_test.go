@@ -81,7 +81,8 @@ func TestOtherHostsMustUseHTTPS(t *testing.T) {
 	t.Parallel()
 	member := netip.MustParseAddr("192.0.2.7")
 	s := newSite(t, func(_ *resttest.Backend, _ *rest.Config, c *web.Config) {
-		c.HTTPS, c.Guard = true, &auth.Guard{AllowRemote: true, Member: func(a netip.Addr) bool { return a == member }}
+		c.HTTPS = true
+		c.Guard = &auth.Guard{AllowRemote: true, Member: func(a netip.Addr) bool { return a == member }}
 	})
 	const page, any = "text/html,*/*;q=0.8", "*/*"
 	for _, c := range []struct {

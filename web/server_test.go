@@ -67,7 +67,8 @@ func TestSubmitReturnsOnceTheJobIsPlanned(t *testing.T) {
 	late := newSite(t, func(b *resttest.Backend, c *rest.Config, _ *web.Config) {
 		b.Plan = func(string) {}
 		c.Poll = func(context.Context) error {
-			if reads++; reads == 3 {
+			reads++
+			if reads == 3 {
 				b.Planned("5")
 			}
 			return nil
@@ -80,7 +81,10 @@ func TestSubmitReturnsOnceTheJobIsPlanned(t *testing.T) {
 	slow := newSite(t, func(b *resttest.Backend, c *rest.Config, _ *web.Config) {
 		b.Plan = func(string) {}
 		c.InitWithin = time.Nanosecond
-		c.Poll = func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+		c.Poll = func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		}
 	})
 	if got := ask(slow.v2, "POST", "/submit-job?jobId=5", oneJob); !strings.HasPrefix(got, "200 ") {
 		t.Errorf("a job that is submitted but not planned in time: %s", got)
@@ -89,7 +93,10 @@ func TestSubmitReturnsOnceTheJobIsPlanned(t *testing.T) {
 
 func TestSlowRequestTimesOut(t *testing.T) {
 	t.Parallel()
-	b := &broken{Backend: resttest.New(t), members: func(ctx context.Context) ([]rest.Member, error) { <-ctx.Done(); return nil, ctx.Err() }}
+	b := &broken{Backend: resttest.New(t), members: func(ctx context.Context) ([]rest.Member, error) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}}
 	h := web.Handler(web.Config{Guard: &auth.Guard{AllowRemote: true}, Within: time.Millisecond}, rest.New(b, rest.Config{}), api.New(nil, api.Config{}))
 	if got := ask(h, "GET", "/overview", ""); !strings.HasPrefix(got, "500 ") || !strings.Contains(got, "timed out") {
 		t.Errorf("answer is %s", got)

@@ -104,7 +104,8 @@ func TestSignInAndOut(t *testing.T) {
 	if c := b.cookies[0]; !strings.HasPrefix(c.Name, "seikan_session") || !c.HttpOnly || c.SameSite != http.SameSiteStrictMode || c.Path != "/" || c.Secure {
 		t.Errorf("the cookie is %v", c)
 	}
-	r, w := httptest.NewRequest("GET", "https://localhost:8443/", nil), httptest.NewRecorder()
+	r := httptest.NewRequest("GET", "https://localhost:8443/", nil)
+	w := httptest.NewRecorder()
 	s.accounts.SetCookie(w, r, "secret")
 	if c := w.Result().Cookies()[0]; !c.Secure || c.Name != "__Host-"+b.cookies[0].Name {
 		t.Errorf("over HTTPS, the cookie is %v", c)

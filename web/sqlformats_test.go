@@ -119,7 +119,8 @@ func lines(t *testing.T, text string) (columns []string, rows [][]any) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			columns, row = append(columns, name.(string)), append(row, value)
+			columns = append(columns, name.(string))
+			row = append(row, value)
 		}
 		rows = append(rows, row)
 	}

@@ -15,7 +15,8 @@ func TestAJobThatWaitsIsCountedAsPending(t *testing.T) {
 		{`"pendingJobs":"4"`, `type="running"} 0`, `type="pending"} 2`},
 	} {
 		s.Stalled = i
-		overview, metrics := ask(s.v2, "GET", "/overview", ""), ask(s.v2, "GET", "/metrics", "")
+		overview := ask(s.v2, "GET", "/overview", "")
+		metrics := ask(s.v2, "GET", "/metrics", "")
 		if !strings.Contains(overview, want.overview) || !strings.Contains(metrics, want.running) || !strings.Contains(metrics, want.pending) {
 			t.Errorf("with %d waiting jobs:\n%s\n%s", i, overview, metrics)
 		}

@@ -221,7 +221,8 @@ func TestV1MatchesPathsByPrefix(t *testing.T) {
 	s.Fill(t)
 	same := func(odd, plain string) {
 		t.Helper()
-		a, b := ask(s.v1, "GET", rest.V1Prefix+odd, ""), ask(s.v1, "GET", rest.V1Prefix+plain, "")
+		a := ask(s.v1, "GET", rest.V1Prefix+odd, "")
+		b := ask(s.v1, "GET", rest.V1Prefix+plain, "")
 		if a != b {
 			t.Errorf("%s answers\n%s\n%s answers\n%s", odd, a, plain, b)
 		}

@@ -50,7 +50,8 @@ func (s *ClusterStatus) Builds() map[string]string {
 	}
 	delete(commits, "") // unknown
 	for _, n := range s.Nodes {
-		if out[n.Addr] = n.Version; len(commits) > 1 && n.Commit != "" {
+		out[n.Addr] = n.Version
+		if len(commits) > 1 && n.Commit != "" {
 			out[n.Addr] += " (" + n.Commit + ")"
 		}
 	}

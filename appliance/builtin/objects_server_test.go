@@ -232,7 +232,8 @@ func list(w http.ResponseWriter, q url.Values) error {
 		if err != nil {
 			return err
 		}
-		name, at := strings.TrimPrefix(path, "/"), info.ModTime().UTC().Format("2006-01-02T15:04:05.000Z")
+		name := strings.TrimPrefix(path, "/")
+		at := info.ModTime().UTC().Format("2006-01-02T15:04:05.000Z")
 		if d.IsDir() {
 			name += "/"
 		}

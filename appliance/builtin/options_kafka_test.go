@@ -87,7 +87,8 @@ func startCluster(t *testing.T) *cluster {
 	c := &cluster{t: t, address: fmt.Sprintf("localhost:%d", port), began: time.Now()}
 	c.client = c.connect(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	for i, r := range orderMessages {
-		r.Topic, r.Timestamp = cmp.Or(r.Topic, "orders"), time.Date(1999, 1, 1, i, 0, 0, 0, time.UTC)
+		r.Topic = cmp.Or(r.Topic, "orders")
+		r.Timestamp = time.Date(1999, 1, 1, i, 0, 0, 0, time.UTC)
 		if err := c.client.ProduceSync(t.Context(), &r).FirstErr(); err != nil {
 			t.Fatal(err)
 		}
@@ -160,7 +161,8 @@ func (c *cluster) outcome() (out outcome) {
 		must(fetched.Err())
 		fetched.EachRecord(func(r *kgo.Record) {
 			if end, _ := ends.Lookup(r.Topic, r.Partition); r.Offset+1 == end.Offset {
-				if delete(left[r.Topic], r.Partition); len(left[r.Topic]) == 0 {
+				delete(left[r.Topic], r.Partition)
+				if len(left[r.Topic]) == 0 {
 					n--
 				}
 			}

@@ -119,7 +119,8 @@ func (l *laboratory) run(files string, text []byte, locked bool) outcome {
 		defer l.lock(filepath.Join(dir, "orders.db"))()
 	}
 	var kafka *cluster
-	if l.broker = ""; usesKafka(text) {
+	l.broker = ""
+	if usesKafka(text) {
 		kafka = startCluster(l.t)
 		defer kafka.close()
 		l.broker = kafka.address
@@ -310,7 +311,10 @@ func (l *lines) Handle(_ context.Context, r slog.Record) error {
 	for _, a := range l.with {
 		line += " " + a.String()
 	}
-	r.Attrs(func(a slog.Attr) bool { line += " " + a.String(); return true })
+	r.Attrs(func(a slog.Attr) bool {
+		line += " " + a.String()
+		return true
+	})
 	root := l.root()
 	root.mu.Lock()
 	defer root.mu.Unlock()

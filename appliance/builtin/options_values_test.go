@@ -42,7 +42,8 @@ func blockOf(root *conf.Node, spec *option.Spec, path []string) *conf.Node {
 		if f == nil {
 			return nil
 		}
-		if block = f.Value; block.Kind == conf.List {
+		block = f.Value
+		if block.Kind == conf.List {
 			block = block.Items[0]
 		}
 	}

@@ -36,7 +36,8 @@ func TestInitWritesFilesThatParse(t *testing.T) {
 			checkStarter(t, seikan(t, "init", source.Name, sink.Name), source, sink)
 		}
 	}
-	fake, console := spec(t, "source", "FakeSource"), spec(t, "sink", "Console")
+	fake := spec(t, "source", "FakeSource")
+	console := spec(t, "sink", "Console")
 	for _, transform := range plugin.Specs("transform") {
 		checkStarter(t, seikan(t, "init", "FakeSource", "Console", "-t", transform.Name), fake, transform, console)
 	}
@@ -96,7 +97,8 @@ func TestExamplesParse(t *testing.T) {
 // `make generate` writes them again.
 func TestReferencePagesAreUpToDate(t *testing.T) {
 	t.Parallel()
-	fresh, kept := t.TempDir(), filepath.Join("..", "..", "web", "docs", "reference")
+	fresh := t.TempDir()
+	kept := filepath.Join("..", "..", "web", "docs", "reference")
 	seikan(t, "docs", fresh)
 	want, got := pages(t, fresh), pages(t, kept)
 	delete(got, "sql-samples.md") // generated and checked by the tests in web/docs
@@ -138,7 +140,8 @@ func TestReferenceRemovesOnlyItsOwnPages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	gone, note := filepath.Join(dir, "sink", "Gone.md"), filepath.Join(dir, "sink", "note.md")
+	gone := filepath.Join(dir, "sink", "Gone.md")
+	note := filepath.Join(dir, "sink", "note.md")
 	for path, text := range map[string]string{gone: string(page), note: "by hand"} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -118,7 +118,8 @@ func fileSource(format string) trial {
 }
 
 func fileSink(format string) trial {
-	source, before := rowsOfFiles, writeFiles(rowsOfFiles, "csv", "")
+	source := rowsOfFiles
+	before := writeFiles(rowsOfFiles, "csv", "")
 	if format == "binary" {
 		source = `LocalFile { path = "${dir}/out", file_format_type = binary }`
 	}

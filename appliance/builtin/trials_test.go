@@ -159,12 +159,14 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/x.db", table = t, generate_sink_sql = tr
 }
 
 func init() {
-	trials["source Jdbc"], trials["sink Jdbc"] = []trial{databaseSource}, []trial{databaseSink}
+	trials["source Jdbc"] = []trial{databaseSource}
+	trials["sink Jdbc"] = []trial{databaseSink}
 	for _, format := range []string{"text", "csv", "json", "orc", "parquet", "excel", "xml", "binary"} {
 		trials["source LocalFile"] = append(trials["source LocalFile"], fileSource(format))
 		trials["sink LocalFile"] = append(trials["sink LocalFile"], fileSink(format))
 	}
 	for name, connection := range fileServers {
-		trials["source "+name], trials["sink "+name] = []trial{serverSource(name, connection)}, []trial{serverSink(name, connection)}
+		trials["source "+name] = []trial{serverSource(name, connection)}
+		trials["sink "+name] = []trial{serverSink(name, connection)}
 	}
 }

@@ -72,7 +72,8 @@ func setChannelCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 			"security (starttls, tls or none). KEY=- reads the value from standard input."}
 	c.Flags().StringVar(&channel.Kind, "kind", "", "email, slack, dingtalk, feishu, wecom or webhook")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if channel.Name = args[0]; channel.Kind == "" {
+		channel.Name = args[0]
+		if channel.Kind == "" {
 			return coded{exitUsage, errors.New("set needs --kind: email, slack, dingtalk, feishu, wecom or webhook")}
 		}
 		given, err := t.readAssignments(c.Context(), args[1:])

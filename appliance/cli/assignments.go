@@ -27,11 +27,13 @@ func (t *terminal) readAssignments(ctx context.Context, args []string) (map[stri
 			} else {
 				value, _ = lines.ReadString('\n')
 			}
-			if value = strings.TrimRight(value, "\r\n"); value == "" {
+			value = strings.TrimRight(value, "\r\n")
+			if value == "" {
 				return nil, coded{exitUsage, fmt.Errorf("no value for %s on standard input", key)}
 			}
 		}
-		if out[key] = value; value == "" {
+		out[key] = value
+		if value == "" {
 			out[key] = nil
 		}
 	}

@@ -33,7 +33,8 @@ func showCheckpoint(ctx context.Context, t *terminal, b checkpointStore, text, o
 	if err != nil {
 		return noCheckpoint(err, key)
 	}
-	c, v := found.Row, manifestView{storedCheckpoint: viewStored(found.Row)}
+	c := found.Row
+	v := manifestView{storedCheckpoint: viewStored(found.Row)}
 	if i := found.Manifest; i != nil {
 		v.RunID = i.RunID
 		v.Parallelism = i.Parallelism

@@ -119,7 +119,11 @@ func interruptible(t *terminal) (context.Context, func()) {
 			cancel()
 		}
 	}()
-	return ctx, func() { signal.Stop(ch); close(ch); cancel() }
+	return ctx, func() {
+		signal.Stop(ch)
+		close(ch)
+		cancel()
+	}
 }
 
 func rootCommand(t *terminal) *cobra.Command {

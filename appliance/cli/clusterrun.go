@@ -165,10 +165,12 @@ func sendJob(ctx context.Context, c *api.Client, r runRequest, file *job.File) (
 		s.Text = string(conf.JSON(file.Plain()))
 		s.Format = "json"
 		s.Filled = true
-		s.Source, s.SourceFormat = string(file.Text), job.FormatOf(file.Name)
+		s.Source = string(file.Text)
+		s.SourceFormat = job.FormatOf(file.Name)
 	}
 	if s.ID == "" { // chosen here, so that sending it again makes no second job
-		s.ID, s.GeneratedID = state.NewJobIDs(time.Now, uint16(rand.Uint32())).Next(), true
+		s.ID = state.NewJobIDs(time.Now, uint16(rand.Uint32())).Next()
+		s.GeneratedID = true
 	}
 	return c.Submit(ctx, s)
 }

@@ -22,7 +22,8 @@ func connectionCommand(t *terminal) *cobra.Command {
 			"Connections belong to this user or, with -m cluster, to the cluster.",
 		Example: "  seikan connection set shop --type Jdbc url=jdbc:postgresql://db/shop user=etl password=-\n" +
 			"  seikan connection set shop password=- -m cluster\n  seikan copy @shop/orders orders.parquet"}
-	s, output := scopeFlags(c, "local", "whose connections"), outputFlag(c)
+	s := scopeFlags(c, "local", "whose connections")
+	output := outputFlag(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		all, err := onConnections(c.Context(), t, s, "connection.list", api.Empty{}, func(v *connection.Service, ctx context.Context, _ api.Empty) ([]connection.View, error) {
 			return connection.List(ctx, v.Jobs)
@@ -86,7 +87,10 @@ func onConnections[Q, A any](ctx context.Context, t *terminal, s *scope, method 
 	if s.cluster() {
 		err = ask(ctx, t, *s.clusterTarget, method, request, &answer)
 	} else {
-		err = withState(ctx, t, func(l *local.State) (err error) { answer, err = call(l.Connections(), ctx, request); return err })
+		err = withState(ctx, t, func(l *local.State) (err error) {
+			answer, err = call(l.Connections(), ctx, request)
+			return err
+		})
 	}
 	return answer, err
 }
@@ -103,6 +107,9 @@ func printOutcome(t *terminal, o connection.Outcome, output, failure string) err
 
 // findConnection is a plugin.Job.FindConnection for this user's connections.
 func (t *terminal) findConnection(ctx context.Context, name string) (spec *option.Spec, values *conf.Node, err error) {
-	err = withState(ctx, t, func(l *local.State) (err error) { spec, values, err = l.Connections().Find(ctx, name); return err })
+	err = withState(ctx, t, func(l *local.State) (err error) {
+		spec, values, err = l.Connections().Find(ctx, name)
+		return err
+	})
 	return spec, values, err
 }

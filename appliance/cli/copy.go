@@ -116,7 +116,8 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart || r.follows || r.cutover {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
-	c.Name, c.WriteRequest = r.name(c.From, c.To), plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
+	c.Name = r.name(c.From, c.To)
+	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
 	c.Snapshot = true
 	err = r.copyTable(ctx, t, c)
 	switch failed, reported := errors.AsType[jobError](err); {
@@ -171,7 +172,8 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 		printNotes(t, j.Notes...)
 		return t.printCopy(j.Text, c.From, c.To)
 	}
-	r.run.quiet, r.run.appends = r.run.quiet || c.To.Stream, !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
+	r.run.quiet = r.run.quiet || c.To.Stream
+	r.run.appends = !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
 	return c.Run(ctx, jobgen.Runner{Out: t.out,
 		Note: func(text string) { printNotes(t, text) },
 		Warn: func(text string) { fmt.Fprintln(t.err, "warning:", withoutControls(text)) },
@@ -180,7 +182,8 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 			r.run.text = j.Text
 			r.run.provisional = j.Provisional
 			r.run.cause = &failed.cause
-			if failed.code = runJob(ctx, t, r.run); failed.code != exitOK {
+			failed.code = runJob(ctx, t, r.run)
+			if failed.code != exitOK {
 				return failed
 			}
 			return nil

@@ -126,7 +126,8 @@ func TestCopyOfAnArchiveAdvisesToUnpackIt(t *testing.T) {
 
 func TestCopyStagesBesideItsTarget(t *testing.T) {
 	b := newBench(t)
-	in, dir := b.file("a.csv", evenPrices), filepath.Join(b.dir, "work")
+	in := b.file("a.csv", evenPrices)
+	dir := filepath.Join(b.dir, "work")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}

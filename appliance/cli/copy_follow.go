@@ -92,7 +92,10 @@ func (f *followRun) begin(ctx context.Context, t *terminal, jobs *state.Jobs, ru
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() { f.reportCopied(ctx, t, jobs) })
-	return func() { cancel(); watching.Wait() }
+	return func() {
+		cancel()
+		watching.Wait()
+	}
 }
 
 // reportCopied waits until no table is being copied, and says so.

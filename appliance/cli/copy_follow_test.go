@@ -83,7 +83,8 @@ func onTerminal(b *bench, args ...string) (c *exec.Cmd, person *os.File, shows f
 	var screen watched
 	go func() { _, _ = io.Copy(&screen, person) }() // until the program has ended
 	t.Cleanup(func() {
-		if _ = c.Process.Kill(); t.Failed() {
+		_ = c.Process.Kill()
+		if t.Failed() {
 			t.Log(screen.String())
 		}
 	})
@@ -107,7 +108,8 @@ func TestFollowAsksBeforeItDeletesRowsOfTheTarget(t *testing.T) {
 	shows("Continue?")
 	_, _ = person.WriteString("\n")
 	shows("nothing was copied or deleted")
-	if _ = c.Wait(); c.ProcessState.ExitCode() != 6 {
+	_ = c.Wait()
+	if c.ProcessState.ExitCode() != 6 {
 		t.Errorf("exit code %d", c.ProcessState.ExitCode())
 	}
 	expect("1 8 9")
@@ -135,7 +137,8 @@ func TestFollowAsksBeforeItDeletesRowsOfTheTarget(t *testing.T) {
 	b.run(append(args, "--set", "mirror=false")...).check(t, 0, nil, nil)
 	expect("1 2 7")
 	r := b.run(args...)
-	if r.check(t, 0, nil, []string{"already have rows", "orders: 3 rows"}); strings.Contains(r.err, "empty: ") {
+	r.check(t, 0, nil, []string{"already have rows", "orders: 3 rows"})
+	if strings.Contains(r.err, "empty: ") {
 		t.Errorf("an empty table is listed:\n%s", r.err)
 	}
 	expect("1 2")

@@ -53,7 +53,8 @@ func TestCopyGuesses(t *testing.T) {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			flags := strings.FieldsFunc(c.flags, func(r rune) bool { return r == ' ' })
 			r := b.run(append([]string{"copy", b.file("in."+c.name, c.text), "-", "--format", "json"}, flags...)...)
-			if r.check(t, c.code, []string{c.out}, []string{c.said}); c.said == "" && r.err != "" {
+			r.check(t, c.code, []string{c.out}, []string{c.said})
+			if c.said == "" && r.err != "" {
 				t.Errorf("unexpected message: %s", r.err)
 			}
 		})

@@ -12,7 +12,8 @@ import (
 
 func TestCopyToKafkaAndBack(t *testing.T) {
 	b := newBench(t)
-	broker, topic := "kafka://"+parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"], fmt.Sprintf("copy%d", os.Getpid())
+	broker := "kafka://" + parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
+	topic := fmt.Sprintf("copy%d", os.Getpid())
 	at := broker + "/" + topic
 	b.run("copy", b.file("a.csv", twoCities), at, "--key", "id", "--set", "topic_partitions=4").check(t, 0, nil, nil)
 	b.run("copy", b.file("b.csv", "id,zip\n3,01067\n"), at).check(t, 0, nil, nil)

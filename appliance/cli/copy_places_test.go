@@ -47,7 +47,8 @@ func TestCopyFromAWebServerAndStandardInput(t *testing.T) {
 	b.run("copy", server.URL+"/a.csv?sig=hunter2", "-").check(t, 0, []string{twoCities}, nil)
 	for name, want := range map[string]string{"cut": "unexpected EOF", "page": "web page", "gone": "404"} {
 		r := b.run("copy", server.URL+"/"+name+".csv?sig=hunter2", "-")
-		if r.check(t, 1, nil, []string{want}); strings.Contains(r.err+b.run("jobs").out, "hunter2") {
+		r.check(t, 1, nil, []string{want})
+		if strings.Contains(r.err+b.run("jobs").out, "hunter2") {
 			t.Errorf("the signature is shown: %+v", r)
 		}
 	}

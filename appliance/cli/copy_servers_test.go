@@ -25,7 +25,8 @@ func TestCopyToFileServersAndBack(t *testing.T) {
 			expand := func(text string) string {
 				return os.Expand(text, func(name string) string { return parts.Env(t, c.part, name)[name] })
 			}
-			env, at := strings.Fields(expand(c.env)), fmt.Sprintf("%s/copy%d", expand(c.url), os.Getpid())
+			env := strings.Fields(expand(c.env))
+			at := fmt.Sprintf("%s/copy%d", expand(c.url), os.Getpid())
 			run := func(args ...string) result {
 				command := testbed.Command(t, b.state, args...)
 				command.Env = append(command.Env, env...)

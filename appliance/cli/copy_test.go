@@ -12,7 +12,8 @@ import (
 func TestCopy(t *testing.T) {
 	b := newBench(t)
 	orders := b.file("orders.csv", "id,city\n1,Osaka\n2,Nara\n")
-	out, db := filepath.Join(b.dir, "out.jsonl"), "sqlite:"+filepath.Join(b.dir, "shop.db")
+	out := filepath.Join(b.dir, "out.jsonl")
+	db := "sqlite:" + filepath.Join(b.dir, "shop.db")
 	b.run("copy", orders, out).check(t, 0, []string{"Total Write Count         :                   2"}, nil)
 	const rows = `{"id":1,"city":"Osaka"}` + "\n" + `{"id":2,"city":"Nara"}`
 	if text, err := os.ReadFile(out); err != nil || strings.TrimSpace(string(text)) != rows {

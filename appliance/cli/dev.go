@@ -107,7 +107,10 @@ func runDev(ctx context.Context, t *terminal, r devRequest) (err error) {
 	watching, stopWatching := context.WithCancel(ctx)
 	go watchMaster(watching, t, nodes)
 	ended := make(chan struct{})
-	go func() { running.Wait(); close(ended) }()
+	go func() {
+		running.Wait()
+		close(ended)
+	}()
 	select {
 	case <-ctx.Done():
 		stopWatching()

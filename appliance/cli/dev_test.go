@@ -31,7 +31,10 @@ func (b *bench) startDev(n int) *cluster {
 	c := &cluster{bench: b, dir: filepath.Join(b.dir, "dev"), port: freeRun(b.t, 2*n)}
 	c.dev = b.start("dev", "--nodes", strconv.Itoa(n), "--dir", c.dir, "--port", strconv.Itoa(c.port), "--http-port", strconv.Itoa(c.port+n))
 	c.dev.waitFor("cluster", func() bool { return strings.Contains(c.dev.out.String(), "stop:    Ctrl-C") })
-	b.t.Cleanup(func() { _ = c.dev.cmd.Process.Signal(syscall.SIGTERM); <-c.dev.ended })
+	b.t.Cleanup(func() {
+		_ = c.dev.cmd.Process.Signal(syscall.SIGTERM)
+		<-c.dev.ended
+	})
 	return c
 }
 
@@ -151,7 +154,8 @@ func TestDevRefusesPortsOfOtherClusters(t *testing.T) {
 	p.signal(syscall.SIGTERM)
 	p.wait()
 	var s struct{ Nodes []struct{ Addr string } }
-	if c.json(&s, "cluster", "status"); len(s.Nodes) != 1 {
+	c.json(&s, "cluster", "status")
+	if len(s.Nodes) != 1 {
 		t.Errorf("another node has joined: %+v", s)
 	}
 }
@@ -243,7 +247,10 @@ sink { Console { log.print.data = false } }`)
 
 	c.json(&job, "job", "submit", slow, "--job-id", "57")
 	c.run("job", "restore", "57").check(t, 1, nil, []string{"it is RUNNING. Stop it first"})
-	c.dev.waitFor("rows", func() bool { c.json(&job, "job", "show", "57"); return job.Read > 0 })
+	c.dev.waitFor("rows", func() bool {
+		c.json(&job, "job", "show", "57")
+		return job.Read > 0
+	})
 	c.json(&job, "job", "savepoint", "57")
 	if job.Status != "SAVEPOINT_DONE" {
 		t.Errorf("%+v", job)
@@ -252,7 +259,8 @@ sink { Console { log.print.data = false } }`)
 		Same  bool
 		Lines []string
 	}
-	if c.json(&diff, "job", "diff", "57", slow); !diff.Same {
+	c.json(&diff, "job", "diff", "57", slow)
+	if !diff.Same {
 		t.Errorf("%+v", diff)
 	}
 	faster := changed("faster.conf", "= 50 }", "= 60 }")
@@ -270,7 +278,8 @@ sink { Console { log.print.data = false } }`)
 		t.Errorf("%+v", job)
 	}
 	var jobs []struct{ ID string }
-	if c.json(&jobs, "job", "list"); len(jobs) < 3 {
+	c.json(&jobs, "job", "list")
+	if len(jobs) < 3 {
 		t.Errorf("%+v", jobs)
 	}
 	if r := c.finish(c.command("seatunnel.sh", "-j", "55")); strings.Contains(r.out, "pipelineId=0") || !strings.Contains(r.out, "pipelineId=1)\":\"FINISHED\"") {

@@ -64,8 +64,10 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 	if out.Env, err = jobgen.ParseSettings(c.settings, &out.From, to); err != nil {
 		return out, err
 	}
-	if out.Query = c.query; out.Query != "" && out.From.URL != "" {
-		out.From.Settings, out.Query = append(out.From.Settings, conf.Entry("query", c.query)), ""
+	out.Query = c.query
+	if out.Query != "" && out.From.URL != "" {
+		out.From.Settings = append(out.From.Settings, conf.Entry("query", c.query))
+		out.Query = ""
 	}
 	out.Types, err = jobgen.ParseTypes(c.types)
 	return out, err

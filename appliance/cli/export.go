@@ -56,7 +56,8 @@ func writeFolder(t *terminal, dir string, jobs []savedjob.Details) error {
 	after, texts := manifest{}, map[string][]byte{}
 	taken, fileOf := map[string]bool{}, map[string]string{} // taken is in lower case, as some file systems compare names
 	for file, entry := range before {
-		if after[file] = entry; entry.Name != "" {
+		after[file] = entry
+		if entry.Name != "" {
 			taken[strings.ToLower(file)], fileOf[entry.Name] = true, file
 		}
 	}

@@ -51,7 +51,8 @@ func listJobs(ctx context.Context, t *terminal, l jobStore, output string) error
 		if err != nil {
 			return err
 		}
-		read, written := fmt.Sprint(task.Sum(m, "SourceReceivedCount")), fmt.Sprint(task.Sum(m, "SinkWriteCount"))
+		read := fmt.Sprint(task.Sum(m, "SourceReceivedCount"))
+		written := fmt.Sprint(task.Sum(m, "SinkWriteCount"))
 		if m == nil {
 			read, written = "-", "-"
 		}

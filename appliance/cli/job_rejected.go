@@ -33,15 +33,18 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 	f.StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in that file (repeatable)")
 	c.MarkFlagsMutuallyExclusive("retry", "discard")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if r.Action = "list"; retry {
+		r.Action = "list"
+		if retry {
 			r.Action = "retry"
 		} else if discard {
 			r.Action = "discard"
 		}
 		return with(c.Context(), args[0], func(l jobStore) (err error) {
-			if r.JobID = args[0]; checkID(r.JobID) != nil { // the rows may outlive the job's record
+			r.JobID = args[0]
+			if checkID(r.JobID) != nil { // the rows may outlive the job's record
 				j, err := findByIDOrName(c.Context(), l, args[0])
-				if r.JobID = j.ID; err != nil {
+				r.JobID = j.ID
+				if err != nil {
 					return err
 				}
 			}

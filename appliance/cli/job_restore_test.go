@@ -65,7 +65,8 @@ func (n numbered) oldest(id string, decode func(v any, args ...string)) (oldest 
 	var inside struct{ Counters map[string]int }
 	last := kept[len(kept)-1]
 	decode(&inside, "checkpoint", "show", last)
-	if rows = inside.Counters["SinkWriteCount#"]; rows == 0 {
+	rows = inside.Counters["SinkWriteCount#"]
+	if rows == 0 {
 		n.t.Fatalf("checkpoint %s counts %v", last, inside.Counters)
 	}
 	return strings.TrimPrefix(last, id+"/1/"), rows, strings.TrimPrefix(kept[0], id+"/1/")

@@ -119,5 +119,8 @@ func findByIDOrName(ctx context.Context, l jobStore, what string) (state.Job, er
 
 // ranLocally reports whether the job with an ID ran on this machine without a cluster.
 func ranLocally(ctx context.Context, t *terminal, id string) bool {
-	return hasLocalState() && withLocal(ctx, t, func(l jobStore) error { _, err := l.Job(ctx, id); return err }) == nil
+	return hasLocalState() && withLocal(ctx, t, func(l jobStore) error {
+		_, err := l.Job(ctx, id)
+		return err
+	}) == nil
 }

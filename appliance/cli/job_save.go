@@ -42,7 +42,8 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	f.StringVar(&r.Apply, "apply", "", "`HOW` a streaming job gets the file: resume (default), start_over (without its position) or later")
 	f.Int64Var(&r.RestoreVersion, "restore-version", 0, "save version `N` again instead of a file")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		switch r.AfterFailure = *afterFailure; {
+		r.AfterFailure = *afterFailure
+		switch {
 		case len(args) == 0 && r.Name == "", len(args) == 1 && r.RestoreVersion != 0:
 			return coded{exitUsage, errors.New("save expects a job file, or -n with the name of a saved job")}
 		case len(args) == 1:

@@ -9,7 +9,8 @@ import (
 
 // countTables sets how many of the job's tables need a resync.
 func (v *jobView) countTables(counts state.TableCounts) {
-	v.TablesOutOfSync, v.TablesFailed = counts[state.TableOutOfSync], counts[state.TableFailed]
+	v.TablesOutOfSync = counts[state.TableOutOfSync]
+	v.TablesFailed = counts[state.TableFailed]
 }
 
 // unsyncedTables says how many tables need a resync, such as "2 tables out of sync, 1 table failed", or returns "".

@@ -22,7 +22,10 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 			if s.cluster() {
 				return cluster(ctx, name)
 			}
-			if err := withSchedules(ctx, t, func(jobs *state.Jobs) (err error) { name, err = scheduledAs(ctx, jobs, name); return err }); err != nil {
+			if err := withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
+				name, err = scheduledAs(ctx, jobs, name)
+				return err
+			}); err != nil {
 				return err
 			}
 			return local(ctx, name)

@@ -72,7 +72,8 @@ func validateCommand(line string, complete bool) error {
 		// The final --help serves as the value of a trailing flag that is mentioned without one.
 		err = c.Flags().ParseAll(append(args, "--help"), func(*pflag.Flag, string) error { return nil })
 	}
-	switch args = c.Flags().Args(); {
+	args = c.Flags().Args()
+	switch {
 	case err != nil:
 		return err
 	case c.HasSubCommands() && c.Use == c.Name() && len(args) > 0:

@@ -53,7 +53,8 @@ func (h *hunt) command(args ...string) *exec.Cmd {
 	if h.home.Dir != "" {
 		c = h.home.Command("seikan", args...)
 	}
-	c.Dir, c.Env = h.dir, append(c.Env, "PATH="+h.dir+":"+os.Getenv("PATH"), "UNITS="+filepath.Join(h.dir, "units"))
+	c.Dir = h.dir
+	c.Env = append(c.Env, "PATH="+h.dir+":"+os.Getenv("PATH"), "UNITS="+filepath.Join(h.dir, "units"))
 	return c
 }
 
@@ -82,7 +83,10 @@ func (h *hunt) startNode() *process {
 		h.t.Fatal(err)
 	}
 	node := h.begin(h.command("server"))
-	node.waitFor("readiness", func() bool { status, _ := h.request("GET", "/-/ready", ""); return status == http.StatusOK })
+	node.waitFor("readiness", func() bool {
+		status, _ := h.request("GET", "/-/ready", "")
+		return status == http.StatusOK
+	})
 	return node
 }
 

@@ -21,7 +21,8 @@ func TestCopyAndLookTakeThePasswordOfPsql(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close(t.Context())
-	role, password := fmt.Sprintf("pgpass%d", os.Getpid()), marker+`:$x"`
+	role := fmt.Sprintf("pgpass%d", os.Getpid())
+	password := marker + `:$x"`
 	if _, err := db.Exec(t.Context(), fmt.Sprintf(`CREATE ROLE %[1]s LOGIN PASSWORD '%[2]s'; CREATE SCHEMA AUTHORIZATION %[1]s;
 		SET ROLE %[1]s; CREATE TABLE %[1]s.a AS SELECT 1 AS id; RESET ROLE`, role, password)); err != nil {
 		t.Fatal(err)

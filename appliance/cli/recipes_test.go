@@ -84,7 +84,10 @@ func runExample(t *testing.T, text string) {
 		writeBranches(t, filepath.Join(dir, "branches.xlsx"))
 	}
 	for _, block := range codeBlock.FindAllStringSubmatch(text, -1) {
-		switch file, language, code := block[1], block[2], block[3]; {
+		file := block[1]
+		language := block[2]
+		code := block[3]
+		switch {
 		case file != "":
 			if err := os.WriteFile(filepath.Join(dir, file), []byte(code), 0o600); err != nil {
 				t.Fatal(err)
@@ -106,7 +109,8 @@ func runExample(t *testing.T, text string) {
 func shows(out, want string) bool {
 	var pattern strings.Builder
 	for _, line := range strings.Split(strings.TrimSpace(want), "\n") {
-		if line = strings.TrimSpace(line); line == "…" {
+		line = strings.TrimSpace(line)
+		if line == "…" {
 			pattern.WriteString(`(?s:.*?)`)
 			continue
 		}

@@ -41,7 +41,8 @@ func restoreStateCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		place.restores, place.here = to == "", c.Flags().Changed("instance")
+		place.restores = to == ""
+		place.here = c.Flags().Changed("instance")
 		return place.with(c.Context(), t, func(o openedBackups) error {
 			if to == "" && !o.valid { // the configuration says neither the cluster nor the state directory
 				return coded{code: exitConfig}
@@ -106,7 +107,8 @@ func restoreState(ctx context.Context, t *terminal, o openedBackups, asOf time.T
 	}
 	if output == "json" {
 		v := viewBackup(i)
-		if v.File = to; to == "" {
+		v.File = to
+		if to == "" {
 			v.StateDir = o.cfg.StateDir
 		}
 		return printJSON(t, v)

@@ -105,7 +105,8 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 			if last.Status == state.SavepointDone {
 				ended = "was stopped with a savepoint"
 			} else if strings.HasPrefix(last.Error, new(master.SuspendedError).Error()) {
-				if ended = "was stopped"; r.follow == nil {
+				ended = "was stopped"
+				if r.follow == nil {
 					ended += " by SIGTERM"
 				}
 			}

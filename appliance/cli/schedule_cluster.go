@@ -41,7 +41,8 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 		return coded{exitUsage, errors.New("--env-file is for timers: on a cluster, the job keeps the values that the environment has now")}
 	}
 	if r.zone == "" {
-		if r.zone = hostZone(); r.zone == "" {
+		r.zone = hostZone()
+		if r.zone == "" {
 			return coded{exitUsage, errors.New("the time zone of this machine has no name: add --timezone, such as --timezone Europe/Berlin")}
 		}
 	}
@@ -57,7 +58,8 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 	request.Text = string(conf.JSON(file.Plain()))
 	request.Format = "json"
 	request.Filled = true
-	request.Source, request.SourceFormat = string(file.Text), job.FormatOf(file.Name)
+	request.Source = string(file.Text)
+	request.SourceFormat = job.FormatOf(file.Name)
 	var v schedules.View
 	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {
 		return err

@@ -142,7 +142,8 @@ func printSchedules(t *terminal, views []schedules.View, output string) error {
 			next = startIn(v.Timezone, *v.Next)
 		}
 		if v.Last != nil {
-			last, result = startIn(v.Timezone, *v.Last), cmp.Or(v.Status, "-")
+			last = startIn(v.Timezone, *v.Last)
+			result = cmp.Or(v.Status, "-")
 		}
 		if v.Skipped > 0 {
 			result += fmt.Sprintf(", %s skipped", counted(v.Skipped, "start"))

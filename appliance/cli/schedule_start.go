@@ -91,7 +91,8 @@ func beginStart(ctx context.Context, t *terminal, jobs *state.Jobs, name string,
 		if running {
 			skipped = fmt.Sprintf("the run that started at %s, job %s, has not ended", startIn(s.Zone, s.Started.Local()), s.JobID)
 		}
-		switch *s = next; {
+		*s = next
+		switch {
 		case err != nil:
 			return err
 		case running && !due:
@@ -99,7 +100,9 @@ func beginStart(ctx context.Context, t *terminal, jobs *state.Jobs, name string,
 		case action == schedule.Wait:
 			return errNotDue
 		case action == schedule.Start:
-			if s.JobID, s.Problem = id, "the process ended before the job began"; !due {
+			s.JobID = id
+			s.Problem = "the process ended before the job began"
+			if !due {
 				s.Started = now
 			}
 		}

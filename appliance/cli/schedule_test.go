@@ -39,7 +39,10 @@ func (s scheduling) start(args ...string) *process {
 	return s.begin(c)
 }
 
-func (s scheduling) run(args ...string) result { s.t.Helper(); return s.start(args...).wait() }
+func (s scheduling) run(args ...string) result {
+	s.t.Helper()
+	return s.start(args...).wait()
+}
 
 // change changes the state of a schedule as time would.
 func (s scheduling) change(name string, change func(*state.SavedJob)) {
@@ -49,7 +52,10 @@ func (s scheduling) change(name string, change func(*state.SavedJob)) {
 		s.t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := l.Jobs.ChangeSavedJob(s.t.Context(), name, func(row *state.SavedJob) error { change(row); return nil }); err != nil {
+	if _, err := l.Jobs.ChangeSavedJob(s.t.Context(), name, func(row *state.SavedJob) error {
+		change(row)
+		return nil
+	}); err != nil {
 		s.t.Fatal(err)
 	}
 }

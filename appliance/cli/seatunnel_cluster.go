@@ -38,7 +38,8 @@ func compatCluster(ctx context.Context, t *terminal, argv []string) int {
 			r.daemon = true
 		case "-r", "--role", "-cn", "--cluster":
 			if !inline {
-				if i++; i >= len(argv) {
+				i++
+				if i >= len(argv) {
 					fmt.Fprintf(t.err, "expected a value after parameter %s\n%s", word, compatClusterUsage)
 					return compatUsageCode
 				}

@@ -45,7 +45,10 @@ type compatArgs struct {
 	jvm     string // of -DJvmOption="…"
 }
 
-func (a compatArgs) has(name string) bool { _, ok := a.values[name]; return ok }
+func (a compatArgs) has(name string) bool {
+	_, ok := a.values[name]
+	return ok
+}
 
 func (a compatArgs) last(name string) string {
 	if v := a.values[name]; len(v) > 0 {

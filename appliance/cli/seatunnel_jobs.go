@@ -176,7 +176,8 @@ func compatMeasures(j state.Job, counters map[string]int64, now time.Time) map[s
 	if !j.Started.IsZero() {
 		seconds = end.Sub(j.Started).Seconds()
 	}
-	gained, out := task.Since(counters, master.BaselineCounters(j)), map[string][]measure{}
+	gained := task.Since(counters, master.BaselineCounters(j))
+	out := map[string][]measure{}
 	add := func(name string, value any) {
 		out[name] = []measure{{Tags: map[string]string{"jobId": j.ID}, Metric: name, Value: value, Timestamp: end.UnixMilli()}}
 	}

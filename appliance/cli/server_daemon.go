@@ -85,7 +85,8 @@ func startDetached(cfg *config.Config) (ready bool, doing string, err error) {
 	}
 	lines := bufio.NewScanner(progress)
 	for !ready && lines.Scan() {
-		switch doing = lines.Text(); doing {
+		doing = lines.Text()
+		switch doing {
 		case nodeStarted:
 			if err := progress.SetReadDeadline(time.Now().Add(readyWithin)); err != nil {
 				return false, "", fmt.Errorf("wait for the node: %w", err)

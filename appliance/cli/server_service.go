@@ -45,7 +45,10 @@ func (v *service) extendStart(ctx context.Context) (over func()) {
 			v.notified(v.systemd.Extend())
 		}
 	}()
-	return func() { cancel(); <-done }
+	return func() {
+		cancel()
+		<-done
+	}
 }
 
 // supervise watches a node until ctx ends.

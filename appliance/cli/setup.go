@@ -109,7 +109,8 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 		o := o
 		o.Role = config.Hybrid
 		if other, problems := config.Load(o); found(other, "hazelcast.yaml") && problems.Err() == nil {
-			offered.ClusterName, offered.Members = other.ClusterName, setup.Of(other).Members
+			offered.ClusterName = other.ClusterName
+			offered.Members = setup.Of(other).Members
 		}
 	}
 	answers, err := r.answers(offered)
@@ -299,7 +300,8 @@ func (r setupRequest) answers(a setup.Answers) (setup.Answers, error) {
 		a.BackupDir = filepath.Clean(r.backupDir)
 	}
 	if r.given("remote") {
-		if a.Remote = setup.Remote(r.remote); !slices.Contains(setup.Remotes, a.Remote) {
+		a.Remote = setup.Remote(r.remote)
+		if !slices.Contains(setup.Remotes, a.Remote) {
 			return a, fmt.Errorf("--remote %s: expected %s", r.remote, remotes)
 		}
 	}

@@ -159,7 +159,8 @@ func (p *sqlPlace) remote(t *terminal) (sqlshell.Source, error) {
 		}
 		n.Token = string(text)
 	}
-	if n.Token = strings.TrimSpace(n.Token); strings.ContainsAny(n.Token, " \r\n\t") {
+	n.Token = strings.TrimSpace(n.Token)
+	if strings.ContainsAny(n.Token, " \r\n\t") {
 		return nil, errors.New("the API token has several lines or words: expected only the token, such as seikan_…")
 	}
 	if address.Scheme == "https" {

@@ -58,7 +58,10 @@ func TestSQLOnATerminal(t *testing.T) {
 			if keys == ctrlC { // the shell may not have noticed that the prompt or the query has begun
 				again := time.NewTicker(200 * time.Millisecond)
 				seen := make(chan struct{})
-				defer func() { again.Stop(); close(seen) }()
+				defer func() {
+					again.Stop()
+					close(seen)
+				}()
 				go func() {
 					for {
 						select {

@@ -141,7 +141,8 @@ func isServer(argv []string, cluster string) bool {
 	for i, word := range args {
 		flag, value, inline := strings.Cut(word, "=")
 		if flag == "-cn" || flag == "--cluster" {
-			if named = value; !inline && i+1 < len(args) {
+			named = value
+			if !inline && i+1 < len(args) {
 				named = args[i+1]
 			}
 		}

@@ -124,9 +124,11 @@ func (g gatherer) node(ctx context.Context, n doctor.Node) {
 func (g gatherer) fetch(ctx context.Context, page string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	scheme, transport := "http://", &http.Transport{DisableKeepAlives: true}
+	scheme := "http://"
+	transport := &http.Transport{DisableKeepAlives: true}
 	if g.cfg.TLS.On() {
-		scheme, transport.TLSClientConfig = "https://", &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // nothing secret is sent
+		scheme = "https://"
+		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // nothing secret is sent
 		if pair, err := tls.LoadX509KeyPair(g.cfg.TLS.Cert, g.cfg.TLS.Key); err == nil {
 			transport.TLSClientConfig.Certificates = []tls.Certificate{pair}
 		}

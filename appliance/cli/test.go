@@ -43,7 +43,8 @@ func testCommand(t *terminal) *cobra.Command {
 			worst := exitOK
 			for _, path := range args {
 				code := testFile(c.Context(), t, path, variables)
-				if worst = max(worst, code); code == exitCanceled {
+				worst = max(worst, code)
+				if code == exitCanceled {
 					break
 				}
 			}
@@ -80,7 +81,8 @@ func testFile(ctx context.Context, t *terminal, path string, variables []string)
 	}
 	vars, warnings := job.ParseVariables(variables)
 	opts := job.Local(vars)
-	opts.Specs, opts.Test = submit.Specs, &job.TestFile{Name: testOf(path), Text: text}
+	opts.Specs = submit.Specs
+	opts.Test = &job.TestFile{Name: testOf(path), Text: text}
 	file, err := job.Load(path, opts)
 	if err == nil {
 		err = warnings.Err()
@@ -97,7 +99,10 @@ func testFile(ctx context.Context, t *terminal, path string, variables []string)
 
 // runTest runs a job whose sources and sinks are replaced. Nothing of it is kept.
 func runTest(ctx context.Context, t *terminal, path string, file *job.File) int {
-	failed := func(err error) int { t.show(err, submit.Excerpts(file)); return exitFailed }
+	failed := func(err error) int {
+		t.show(err, submit.Excerpts(file))
+		return exitFailed
+	}
 	dir, err := os.MkdirTemp("", "seikan-test-")
 	if err != nil {
 		return failed(fmt.Errorf("create a temporary directory: %w", err))

@@ -28,7 +28,8 @@ func (p *throughput) add(now master.PipelineProgress, at time.Time) {
 	if p.began.IsZero() {
 		p.began = at
 	}
-	if p.ended = !now.Running; p.ended {
+	p.ended = !now.Running
+	if p.ended {
 		p.rows, p.bytes = now.Read, now.ReadBytes
 		return
 	}

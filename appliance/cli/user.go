@@ -150,7 +150,8 @@ func newPassword(ctx context.Context, t *terminal, orNone string) (string, error
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)
 		}
-		if typed[i] = text; i == 0 {
+		typed[i] = text
+		if i == 0 {
 			if text == "" && orNone != "" {
 				return "", nil
 			}

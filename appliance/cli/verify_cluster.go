@@ -33,7 +33,10 @@ func ranHere(ctx context.Context, t *terminal, id string) bool {
 	if !hasLocalState() {
 		return false
 	}
-	return withLocal(ctx, t, func(l jobStore) error { _, err := l.Job(ctx, id); return err }) == nil
+	return withLocal(ctx, t, func(l jobStore) error {
+		_, err := l.Job(ctx, id)
+		return err
+	}) == nil
 }
 
 // compareThere lets the cluster compare source and target of a job.

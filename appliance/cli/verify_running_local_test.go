@@ -66,7 +66,10 @@ func (l *live) change(ctx context.Context) (stop func()) {
 			l.atTarget(string(s))
 		}
 	}()
-	return func() { cancel(); <-done }
+	return func() {
+		cancel()
+		<-done
+	}
 }
 
 // TestVerifyAJobOfACluster: its ID is enough, because the nodes have the file with its secrets.

@@ -48,7 +48,8 @@ sink { Jdbc { url = "jdbc:sqlite:`+filepath.Join(b.dir, "shop.db")+`", generate_
 
 func TestVerifyComparesStorageClassesOfSQLite(t *testing.T) {
 	b := newBench(t)
-	from, to := filepath.Join(b.dir, "from.db"), filepath.Join(b.dir, "to.db")
+	from := filepath.Join(b.dir, "from.db")
+	to := filepath.Join(b.dir, "to.db")
 	exec := func(path, statements string) {
 		t.Helper()
 		db, err := sql.Open("sqlite", path)

@@ -54,7 +54,10 @@ const foundEvery = 5 * time.Second
 
 // Run finds or forms the cluster of this node, and then starts gossip.
 func (f *Formation) Run(ctx context.Context) {
-	look := &member.Prober{Self: func() member.Answer { f.Keys.reread(); return f.Identity() }, BasePort: f.Config.Network.Port, Ask: f.Network.Port.Ask, Prepared: filepath.Join(f.Config.StateDir, pastDir), Announce: f.lowest.Store, Returning: f.Raft.Rejoining, Log: f.Log,
+	look := &member.Prober{Self: func() member.Answer {
+		f.Keys.reread()
+		return f.Identity()
+	}, BasePort: f.Config.Network.Port, Ask: f.Network.Port.Ask, Prepared: filepath.Join(f.Config.StateDir, pastDir), Announce: f.lowest.Store, Returning: f.Raft.Rejoining, Log: f.Log,
 		Waits: func(d member.Decision) { f.WaitingFor.Store(&d.Reason) }}
 	look.Extra = f.Network.extraPorts()
 	logged, wait := "", time.Second
@@ -98,7 +101,8 @@ func (f *Formation) Run(ctx context.Context) {
 			logged = why
 			f.WaitingFor.Store(&why)
 			_ = clock.Sleep(ctx, wait)
-			if wait = time.Second; d.Do == member.Bootstrap { // the cause is an offline storage, or needs an administrator
+			wait = time.Second
+			if d.Do == member.Bootstrap { // the cause is an offline storage, or needs an administrator
 				wait = foundEvery
 			}
 		}

@@ -117,7 +117,8 @@ func (f *Formation) Identity() mux.Identity {
 		id.NodeID = f.Raft.ID()
 	}
 	if f.Network.Port != nil {
-		id.Addr, id.Incremented = f.Network.Advertised(), f.Network.Port.Incremented()
+		id.Addr = f.Network.Advertised()
+		id.Incremented = f.Network.Port.Incremented()
 	}
 	return id
 }

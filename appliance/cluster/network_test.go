@@ -12,7 +12,8 @@ import (
 // nodes would look for on their own host.
 func TestANodeCallsItselfAsTheMemberListDoes(t *testing.T) {
 	t.Parallel()
-	own, elsewhere := netip.MustParseAddr("192.168.56.11"), netip.MustParseAddr("192.168.56.12")
+	own := netip.MustParseAddr("192.168.56.11")
+	elsewhere := netip.MustParseAddr("192.168.56.12")
 	peers := []config.Peer{{Member: config.Member{Host: "node2", Port: 5801}, Addrs: []netip.Addr{elsewhere}},
 		{Member: config.Member{Host: "node1", Port: 5801}, Addrs: []netip.Addr{own}}}
 	for _, c := range []struct{ bound, want string }{

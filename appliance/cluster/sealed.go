@@ -125,7 +125,8 @@ func (k *Keyring) FindSealed(ctx context.Context) error {
 		return err
 	}
 	sealer := k.Sealer.Load()
-	why, message := map[string]string{}, "THE CLUSTER KEY IS MISSING: jobs whose secrets it seals wait for it"
+	why := map[string]string{}
+	message := "THE CLUSTER KEY IS MISSING: jobs whose secrets it seals wait for it"
 	for _, id := range ids {
 		if sealer == nil {
 			why[id] = k.MissingError().Error()
@@ -140,7 +141,8 @@ func (k *Keyring) FindSealed(ctx context.Context) error {
 			continue // planning the job reports this error
 		}
 		if _, err := sealer.Open(file.Root); err != nil {
-			why[id], message = k.keyOther().Error(), "THE CLUSTER KEY HAS CHANGED: jobs whose secrets are sealed with the old key wait for it"
+			why[id] = k.keyOther().Error()
+			message = "THE CLUSTER KEY HAS CHANGED: jobs whose secrets are sealed with the old key wait for it"
 		}
 	}
 	k.shut.why.Store(&why)

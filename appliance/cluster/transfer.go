@@ -86,7 +86,8 @@ func nextVoter(self, wanted string, all []transferCandidate) string {
 	best := transferCandidate{}
 	for _, h := range all {
 		able := h.id != self && h.mayVote && (wanted == "" || h.id == wanted)
-		if h.voter = true; able && h.unfit(index) == "" && (best.id == "" || h.index > best.index) {
+		h.voter = true
+		if able && h.unfit(index) == "" && (best.id == "" || h.index > best.index) {
 			best = h
 		}
 	}

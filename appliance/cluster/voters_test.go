@@ -18,7 +18,8 @@ func TestANodeThatLagsIsNoCandidate(t *testing.T) {
 	peer := func(id string, voter bool, index uint64) raft.Peer {
 		return raft.Peer{Member: raft.Member{ID: id, Voter: voter}, Reachable: true, Compatible: true, CommitIndex: index}
 	}
-	silent, unfit := peer("silent", false, 10000), peer("unfit", false, 10000)
+	silent := peer("silent", false, 10000)
+	unfit := peer("unfit", false, 10000)
 	silent.Reachable, unfit.Compatible = false, false
 	peers := []raft.Peer{peer("leader", true, 10000), peer("voter", true, 5000), peer("near", false, 10000-closeBehind), peer("far", false, 10000-closeBehind-1),
 		silent, unfit, peer("stranger", false, 10000), peer("worker", false, 10000)}
@@ -69,7 +70,8 @@ func TestAdviceIsGivenOnceItHolds(t *testing.T) {
 		{"", ""}, {"", "level=INFO"}, {"", ""},
 	} {
 		out.Reset()
-		if a.tell(log, c.found); (out.Len() > 0) != (c.says != "") || !strings.Contains(out.String(), c.says) {
+		a.tell(log, c.found)
+		if (out.Len() > 0) != (c.says != "") || !strings.Contains(out.String(), c.says) {
 			t.Errorf("found %q: says %q, want %q", c.found, &out, c.says)
 		}
 	}

@@ -15,10 +15,12 @@ func (l *loader) home() {
 	from := "flag"
 	home := l.o.Home
 	if home == "" {
-		home, from = l.o.Properties["SEATUNNEL_HOME"], "flag -DSEATUNNEL_HOME"
+		home = l.o.Properties["SEATUNNEL_HOME"]
+		from = "flag -DSEATUNNEL_HOME"
 	}
 	if home == "" {
-		home, from = l.o.Env("SEATUNNEL_HOME"), "environment SEATUNNEL_HOME"
+		home = l.o.Env("SEATUNNEL_HOME")
+		from = "environment SEATUNNEL_HOME"
 	}
 	if home == "" && l.o.Executable != "" {
 		if bin := filepath.Dir(l.o.Executable); filepath.Base(bin) == "bin" {
@@ -117,7 +119,8 @@ func (l *loader) unreadable(path, why string, err error) {
 	case errors.Is(err, fs.ErrNotExist):
 		message = fmt.Sprintf("Error: File %s does not exist.", path)
 	case errors.Is(err, fs.ErrPermission):
-		message, help = "this user cannot read "+path, "run the command as root or as the node's user; a node must be able to read the file"
+		message = "this user cannot read " + path
+		help = "run the command as root or as the node's user; a node must be able to read the file"
 	}
 	l.fail(conf.Pos{}, codeFile, help, "%s", message)
 }

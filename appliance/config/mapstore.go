@@ -33,7 +33,10 @@ func (l *loader) mapStore(tree *conf.Node) {
 			}
 		}
 		store := f.Value.Get("map-store")
-		if store == nil || !slices.ContainsFunc(stateMaps, func(m string) bool { ok, _ := path.Match(f.Key, m); return ok }) {
+		if store == nil || !slices.ContainsFunc(stateMaps, func(m string) bool {
+			ok, _ := path.Match(f.Key, m)
+			return ok
+		}) {
 			continue
 		}
 		if store.Value.Kind != conf.Object {

@@ -95,7 +95,8 @@ func parseMembers(entries []string, at func(i int) conf.Pos, ps *conf.Diagnostic
 // expandRange returns the addresses of a range such as 10.0.0.1-5:5801.
 func expandRange(s string) []string {
 	host, port, hasPort := strings.Cut(s, ":")
-	i, dash := strings.LastIndex(host, "."), strings.LastIndex(host, "-")
+	i := strings.LastIndex(host, ".")
+	dash := strings.LastIndex(host, "-")
 	if i < 0 || dash < i || strings.Trim(host, "0123456789.-") != "" {
 		return []string{s}
 	}

@@ -71,7 +71,8 @@ func (l *loader) members(join *option.Values) {
 			l.problems.Add(kube.Problem("service-dns", "expected the name of a headless service", "%v", err))
 			return
 		}
-		m.Port, m.Pos = int(kube.Int("service-port")), kube.ValuePos("service-dns")
+		m.Port = int(kube.Int("service-port"))
+		m.Pos = kube.ValuePos("service-dns")
 		n.Members = append(n.Members, m)
 	}
 	if len(n.Members) == 0 {

@@ -14,7 +14,8 @@ func (l *loader) readOverrides() {
 	if text == "" {
 		return
 	}
-	if l.overrides = parse("$"+overridesVariable, []byte(text), &l.problems); l.overrides == nil {
+	l.overrides = parse("$"+overridesVariable, []byte(text), &l.problems)
+	if l.overrides == nil {
 		return
 	}
 	for _, f := range l.overrides.Fields {

@@ -19,7 +19,8 @@ const stateDirProperty = "seikan.state-dir"
 // systemd or the user's home. In the user's home, a worker has a subdirectory, so that a master can run
 // from the same home; shared data such as checkpoints stays outside it.
 func (l *loader) stateDir(tree *conf.Node) {
-	dir, origin := l.o.Env("SEIKAN_STATE_DIR"), "environment SEIKAN_STATE_DIR"
+	dir := l.o.Env("SEIKAN_STATE_DIR")
+	origin := "environment SEIKAN_STATE_DIR"
 	if root := tree.Get("seatunnel"); dir == "" && root.Value.Get("seikan") != nil {
 		if f := root.Value.Get("seikan").Value.Get("state-dir"); f != nil && f.Value.Kind == conf.String {
 			l.source().replace(f.Value)
@@ -59,18 +60,22 @@ func (l *loader) beside(path string) string {
 func (l *loader) seikan(s *option.Values) {
 	c := l.cfg
 	c.Network.BindAddress = s.String("bind-address")
-	c.Lease, c.VoterReplace = millis(s, "lease-ms"), seconds(s, "voter-replace-seconds")
+	c.Lease = millis(s, "lease-ms")
+	c.VoterReplace = seconds(s, "voter-replace-seconds")
 	c.Drain = seconds(s, "drain-seconds")
 	for i, folder := range s.List("allowed-folders") {
-		if c.AllowedFolders = append(c.AllowedFolders, folder); !filepath.IsAbs(folder) {
+		c.AllowedFolders = append(c.AllowedFolders, folder)
+		if !filepath.IsAbs(folder) {
 			l.fail(itemPos(s, "allowed-folders")(i), codeValue, "such as /srv/data", "allowed-folders expects absolute paths, not %q", folder)
 		}
 	}
-	if c.Witness = s.Bool("witness"); c.Witness && (c.Role == Hybrid || c.Role == Worker) {
+	c.Witness = s.Bool("witness")
+	if c.Witness && (c.Role == Hybrid || c.Role == Worker) {
 		c.Witness = false
 		l.warn(s.ValuePos("witness"), codeConflict, "start the node with -r master", "seikan.witness has no effect: this node has the role %s", c.Role)
 	}
-	c.EarlyDeathProof, c.MinFreeBytes = s.Bool("early-death-proof"), l.size(s, "min-free-bytes")
+	c.EarlyDeathProof = s.Bool("early-death-proof")
+	c.MinFreeBytes = l.size(s, "min-free-bytes")
 	c.ClusterKeyFile = l.beside(s.String("cluster-key-file"))
 	l.memory(s)
 	l.tls(s.Object("tls"))
@@ -140,14 +145,16 @@ func (l *loader) logs(v *option.Values) {
 	case lg.Dir != "":
 		s.From = from(v.ValuePos("dir"), true)
 	case l.props["seatunnel.logs.path"] != "":
-		s.Value, s.From = l.props["seatunnel.logs.path"], "-Dseatunnel.logs.path"
+		s.Value = l.props["seatunnel.logs.path"]
+		s.From = "-Dseatunnel.logs.path"
 	case dir != "":
 		dir, _, _ = strings.Cut(dir, ":")
 		s.Value, s.From = dir, "environment LOGS_DIRECTORY"
 	case l.cfg.Home != "":
 		s.Value, s.From = filepath.Join(l.cfg.Home, "logs"), "default"
 	default:
-		s.Value, s.From = filepath.Join(l.cfg.StateDir, "logs"), "default"
+		s.Value = filepath.Join(l.cfg.StateDir, "logs")
+		s.From = "default"
 	}
 	lg.Dir = s.Value
 	s.Note = fmt.Sprintf("the file is %s.log", lg.FileName)

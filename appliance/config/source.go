@@ -114,7 +114,8 @@ func (s *source) imported(from string, item *conf.Node, seen map[string]bool) (d
 			}
 			continue
 		}
-		if c = filepath.Clean(c); seen[c] {
+		c = filepath.Clean(c)
+		if seen[c] {
 			return nil, "", fmt.Sprintf("%s is imported twice", c)
 		}
 		if len(seen) >= maxImports {

@@ -153,7 +153,8 @@ func (t *treeReader) add(n *yaml.Node, code, label, format string, args ...any) 
 
 func (t *treeReader) value(n *yaml.Node, depth int) *conf.Node {
 	v := &conf.Node{Pos: t.pos(n)}
-	if t.nodes++; t.nodes > maxNodes || depth > maxDepth {
+	t.nodes++
+	if t.nodes > maxNodes || depth > maxDepth {
 		if !t.full {
 			t.full = true
 			t.add(n, codeLimit, fmt.Sprintf("at most %d values, nested %d deep", maxNodes, maxDepth), "the file is too large or nested too deeply")
@@ -172,7 +173,8 @@ func (t *treeReader) value(n *yaml.Node, depth int) *conf.Node {
 		v.Kind = conf.Object
 		t.mapping(v, n, depth)
 	case yaml.ScalarNode:
-		v.Text, v.Quoted = n.Value, n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) != 0
+		v.Text = n.Value
+		v.Quoted = n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) != 0
 		switch n.ShortTag() {
 		case "!!null":
 			v.Kind = conf.Null

@@ -105,7 +105,8 @@ func TestWithoutMembersTheNodeListsItself(t *testing.T) {
 func TestListenAddress(t *testing.T) {
 	t.Parallel()
 	local := []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("10.3.10.5"), netip.MustParseAddr("192.168.1.7")}
-	installed, named := []Member{{Host: "localhost"}}, []Member{{Host: "hostname1"}}
+	installed := []Member{{Host: "localhost"}}
+	named := []Member{{Host: "hostname1"}}
 	for _, c := range []struct {
 		n    Network
 		want string

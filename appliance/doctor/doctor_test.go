@@ -70,7 +70,9 @@ func TestEachProblemIsFoundWithAFix(t *testing.T) {
 		"a unit that fails":        {func(f *Facts) { f.Units[0].Active, f.Units[0].Result = "failed", "exit-code" }, "unit", Problem, "exit-code"},
 		"a unit with a taken port": {func(f *Facts) { f.Units[0].Active, f.Units[0].Text = "failed", "failed: port 8080" }, "unit", Problem, ": port 8080"},
 		"a state that is a link": {func(f *Facts) {
-			f.Units[0].Active, f.Units[0].Sub, f.Units[0].Exit = "activating", "auto-restart", "238"
+			f.Units[0].Active = "activating"
+			f.Units[0].Sub = "auto-restart"
+			f.Units[0].Exit = "238"
 		}, "unit", Problem, "mount --bind"},
 		"a log that root has written": {func(f *Facts) {
 			f.Foreign = []Foreign{{Dir: "/var/log/seikan", Count: 1, First: File{Path: "/var/log/seikan/seatunnel-engine-server.log", Mode: 0o644}}}
@@ -105,22 +107,26 @@ func TestEachProblemIsFoundWithAFix(t *testing.T) {
 		"no majority": {func(f *Facts) {
 			f.Ports = append(f.Ports, f.Ports[0]) // for HTTP
 			f.Ports[0].Node, f.Ports[1].Node = &api.About{ClusterName: "c"}, &api.About{ClusterName: "c"}
-			f.Status.Nodes[0].Reachable, f.Status.Warnings = false, []string{"no master: only 1 of 3"}
+			f.Status.Nodes[0].Reachable = false
+			f.Status.Warnings = []string{"no master: only 1 of 3"}
 		}, "port", Problem, "no master: only 1 of 3"},
 		"a name without address": {func(f *Facts) {
 			f.Names = []config.Peer{{Member: config.Member{Host: "b"}, Err: errors.New("no such host")}}
 		}, "name", Problem, "no such host"},
-		"a disk nearly full":              {func(f *Facts) { f.Disks[0].Free = 1<<30 + 1 }, "free space", Warning, "1.0 GiB"},
-		"a full disk":                     {func(f *Facts) { f.Disks[0].Free = 1 << 20 }, "free space", Problem, "1 MiB"},
-		"no inodes":                       {func(f *Facts) { f.Disks[0].Inodes = 3 }, "free space", Problem, "3 free inodes"},
-		"a slow disk":                     {func(f *Facts) { f.Sync.Median = 50 * time.Millisecond }, "disk speed", Warning, "50ms"},
-		"a hopeless disk":                 {func(f *Facts) { f.Sync.Median = time.Second }, "disk speed", Problem, "1s"},
-		"a disk of others":                {func(f *Facts) { f.Sync.Denied = true }, "disk speed", Unknown, "cannot write"},
-		"a storage that refuses":          {func(f *Facts) { f.Storages[0].Err = "403" }, "storage", Problem, "403"},
-		"backups that may be elsewhere":   {func(f *Facts) { f.Storages[0].Missing, f.Storages[0].Needed = true, true }, "storage", Problem, "does not start"},
-		"a missing checkpoint folder":     {func(f *Facts) { f.Status.Nodes[1].Waits = "/mnt/ck is not there" }, "storage", Problem, "takes no jobs: /mnt/ck"},
-		"few files":                       {func(f *Facts) { f.Limits[0].OpenFiles = 1024 }, "limits", Warning, "1024"},
-		"more memory than it has":         {func(f *Facts) { f.Limits[0].Memory = 1 << 30; f.Config.MemoryBytes = 2 << 30 }, "limits", Problem, "2.0 GiB"},
+		"a disk nearly full":            {func(f *Facts) { f.Disks[0].Free = 1<<30 + 1 }, "free space", Warning, "1.0 GiB"},
+		"a full disk":                   {func(f *Facts) { f.Disks[0].Free = 1 << 20 }, "free space", Problem, "1 MiB"},
+		"no inodes":                     {func(f *Facts) { f.Disks[0].Inodes = 3 }, "free space", Problem, "3 free inodes"},
+		"a slow disk":                   {func(f *Facts) { f.Sync.Median = 50 * time.Millisecond }, "disk speed", Warning, "50ms"},
+		"a hopeless disk":               {func(f *Facts) { f.Sync.Median = time.Second }, "disk speed", Problem, "1s"},
+		"a disk of others":              {func(f *Facts) { f.Sync.Denied = true }, "disk speed", Unknown, "cannot write"},
+		"a storage that refuses":        {func(f *Facts) { f.Storages[0].Err = "403" }, "storage", Problem, "403"},
+		"backups that may be elsewhere": {func(f *Facts) { f.Storages[0].Missing, f.Storages[0].Needed = true, true }, "storage", Problem, "does not start"},
+		"a missing checkpoint folder":   {func(f *Facts) { f.Status.Nodes[1].Waits = "/mnt/ck is not there" }, "storage", Problem, "takes no jobs: /mnt/ck"},
+		"few files":                     {func(f *Facts) { f.Limits[0].OpenFiles = 1024 }, "limits", Warning, "1024"},
+		"more memory than it has": {func(f *Facts) {
+			f.Limits[0].Memory = 1 << 30
+			f.Config.MemoryBytes = 2 << 30
+		}, "limits", Problem, "2.0 GiB"},
 		"a port with a bad certificate":   {func(f *Facts) { f.Ports[0].Other, f.Ports[0].Distrusted = true, "unknown authority" }, "port", Problem, "not accepted: unknown authority"},
 		"a member with a bad certificate": {func(f *Facts) { f.Nodes[1].Err, f.Nodes[1].Distrusted = "unknown authority", true }, "members", Problem, "not accepted: unknown authority"},
 		"a silent member":                 {func(f *Facts) { f.Nodes[1].Err = "refused" }, "members", Problem, "refused"},
@@ -139,10 +145,16 @@ func TestEachProblemIsFoundWithAFix(t *testing.T) {
 		"a clock far behind": {func(f *Facts) { f.Nodes[1].Clock = -time.Hour }, "clock", Problem, "1h"},
 		"an old node":        {func(f *Facts) { f.Nodes[1].About.Version = "0.9" }, "version", Warning, "0.9 on 10.0.0.2:5801"},
 		"another build": {func(f *Facts) {
-			f.Status.Nodes[0].Version, f.Status.Nodes[0].Commit, f.Status.Nodes[1].Version, f.Status.Nodes[1].Commit = "1.0", "a", "1.0", "b"
+			f.Status.Nodes[0].Version = "1.0"
+			f.Status.Nodes[0].Commit = "a"
+			f.Status.Nodes[1].Version = "1.0"
+			f.Status.Nodes[1].Commit = "b"
 		}, "version", Warning, "1.0 (a) on 10.0.0.1:5801; 1.0 (b) on 10.0.0.2:5801"},
-		"an old program":          {func(f *Facts) { f.Version = "0.9" }, "version", Warning, "0.9"},
-		"two nodes":               {func(f *Facts) { f.Status.Nodes = f.Status.Nodes[:2]; f.Status.Nodes[1].Voter = false }, "votes", Warning, "one of 2"},
+		"an old program": {func(f *Facts) { f.Version = "0.9" }, "version", Warning, "0.9"},
+		"two nodes": {func(f *Facts) {
+			f.Status.Nodes = f.Status.Nodes[:2]
+			f.Status.Nodes[1].Voter = false
+		}, "votes", Warning, "one of 2"},
 		"too few for the backups": {func(f *Facts) { f.Config.BackupCount = 2 }, "votes", Warning, "1 may fail"},
 		"a state that is full":    {func(f *Facts) { f.Status.State = api.StateStatus{Bytes: 5 << 30, Warn: 1 << 30, Max: 4 << 30} }, "state", Problem, "5120 MiB of at most 4096"},
 		"a large state":           {func(f *Facts) { f.Status.State = api.StateStatus{Bytes: 2 << 30, Warn: 1 << 30, Max: 4 << 30} }, "state", Warning, "2048 MiB"},
@@ -156,7 +168,8 @@ func TestEachProblemIsFoundWithAFix(t *testing.T) {
 		"backups that take long": {func(f *Facts) { f.Status.Backups = &api.BackupStatus{Storage: "s3://b", Late: "it takes 14s"} }, "backup", Warning, "takes 14s"},
 		"no backups":             {func(f *Facts) { f.Status.Backups = nil }, "backup", Warning, "no map-store"},
 		"copies without backups": {func(f *Facts) {
-			f.Status.Backups, f.Units = nil, append(f.Units, unit.Status{Name: unit.BackupTimer, Enabled: "enabled"})
+			f.Status.Backups = nil
+			f.Units = append(f.Units, unit.Status{Name: unit.BackupTimer, Enabled: "enabled"})
 		}, "backup", Warning, "seikan-backup.timer fail"},
 		"no word of backups":     {func(f *Facts) { f.Status.Backups, f.Config.MapStore.Enabled = nil, true }, "backup", Warning, "unknown"},
 		"a vote that is missing": {func(f *Facts) { f.Status.Nodes[2].Voter = false }, "votes", Warning, "2 of 3"},

@@ -9,7 +9,8 @@ import (
 )
 
 func TestDriversNeedJava(t *testing.T) {
-	oracle, missing := []string{"ojdbc8.jar"}, errors.New("java was not found")
+	oracle := []string{"ojdbc8.jar"}
+	missing := errors.New("java was not found")
 	for _, c := range []struct {
 		facts Drivers
 		want  Level

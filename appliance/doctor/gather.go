@@ -62,7 +62,8 @@ func Gather(ctx context.Context, r Request) Facts {
 	f.Names = resolved(ctx, c.Network.Members)
 	f.Certs = certificateFacts(c, f.Names)
 	f.Disks, f.Sync = diskFacts(c)
-	f.Storages, f.Unwritable = storageFacts(ctx, c), CheckDirectories(c)
+	f.Storages = storageFacts(ctx, c)
+	f.Unwritable = CheckDirectories(c)
 	f.Limits = limitFacts()
 	f.Ports = portFacts(ctx, c)
 	return f

@@ -88,7 +88,8 @@ func tried(ctx context.Context, what string, s config.Storage) Storage {
 		out.Device = deviceOf(folder)
 		err = writeAndRead(folder)
 	}
-	out.Took, out.Denied = time.Since(began), errors.Is(err, fs.ErrPermission) && s.Kind == open.Local
+	out.Took = time.Since(began)
+	out.Denied = errors.Is(err, fs.ErrPermission) && s.Kind == open.Local
 	if err != nil {
 		out.Err = err.Error()
 	}

@@ -37,9 +37,11 @@ func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
 		return d
 	}
 	java, err := bridge.Java()
-	if d.JavaError = err; err == nil {
+	d.JavaError = err
+	if err == nil {
 		version, err := exec.CommandContext(ctx, java, "-version").CombinedOutput()
-		if d.Java, _, _ = strings.Cut(string(version), "\n"); err != nil {
+		d.Java, _, _ = strings.Cut(string(version), "\n")
+		if err != nil {
 			d.JavaError = fmt.Errorf("%s does not run: %w", java, err)
 		}
 	}

@@ -76,7 +76,8 @@ func clusterFacts(ctx context.Context, c *config.Config) ([]Node, *api.ClusterSt
 	down := "the member list is empty"
 	for _, n := range out {
 		if n.Err != "" {
-			if down = n.Err; !strings.Contains(down, n.Addr) { // some errors do not name the address
+			down = n.Err
+			if !strings.Contains(down, n.Addr) { // some errors do not name the address
 				down = n.Addr + ": " + down
 			}
 			continue
@@ -127,9 +128,11 @@ func askAll(ctx context.Context, c *config.Config, addrs []string, listed bool) 
 func clockAt(ctx context.Context, c *config.Config, addr string) (ahead, margin time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	scheme, transport := "http", &http.Transport{DisableKeepAlives: true}
+	scheme := "http"
+	transport := &http.Transport{DisableKeepAlives: true}
 	if c.TLS.On() {
-		scheme, transport.TLSClientConfig = "https", &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // only the time is read
+		scheme = "https"
+		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // only the time is read
 		if pair, err := tls.LoadX509KeyPair(c.TLS.Cert, c.TLS.Key); err == nil {
 			transport.TLSClientConfig.Certificates = []tls.Certificate{pair}
 		}
@@ -269,7 +272,8 @@ func certificateAt(setting, cert, key string) (Certificate, []*x509.Certificate)
 func certificatesIn(text []byte) (out []*x509.Certificate, err error) {
 	for {
 		var block *pem.Block
-		if block, text = pem.Decode(text); block == nil {
+		block, text = pem.Decode(text)
+		if block == nil {
 			return out, nil
 		}
 		if block.Type != "CERTIFICATE" {

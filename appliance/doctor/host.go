@@ -171,7 +171,8 @@ const soon = 30 * 24 * time.Hour
 func certificates(f Facts) []Finding {
 	l := list{check: "certificate"}
 	for _, c := range f.Certs {
-		left, renew := c.NotAfter.Sub(f.Now), "renew it; the node uses the new files at once"
+		left := c.NotAfter.Sub(f.Now)
+		renew := "renew it; the node uses the new files at once"
 		if c.SelfMade {
 			renew = "run seikan setup --remote login, which renews it"
 		}

@@ -26,7 +26,8 @@ func foreign(owner Account, dirs ...string) (out []Foreign) {
 				return nil
 			}
 			if f := file(path); f.Exists && f.UID != owner.UID && !f.writableBy(owner) {
-				if s.Count++; s.Count == 1 {
+				s.Count++
+				if s.Count == 1 {
 					s.First = f
 				}
 			}

@@ -165,7 +165,8 @@ func (a archive) dropOld(ctx context.Context, before time.Time) (n int, err erro
 				}
 			}
 			n += len(old)
-			if after = page.Next; after == "" || len(old) < len(page.Objects) { // names are sorted by day
+			after = page.Next
+			if after == "" || len(old) < len(page.Objects) { // names are sorted by day
 				break
 			}
 		}

@@ -62,7 +62,11 @@ func BenchmarkKeepHistory(b *testing.B) {
 	var waiting []views.Batch
 	k := &Keeper{Copy: c.Copy, Sampler: &Sampler{Node: "0"}, Journal: &Journal{Life: "x"}, Log: c.Log, Now: c.Now, Kept: 400 * 24 * time.Hour, MetricsKept: 30 * 24 * time.Hour,
 		Tasks: func() []rpc.TaskReport { return tasks(0) }, Usage: func() views.Usage { return views.Usage{} }, Self: func() views.Node { return views.Node{ID: "0"} },
-		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) { out := waiting; waiting = nil; return out, nil },
+		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) {
+			out := waiting
+			waiting = nil
+			return out, nil
+		},
 		Counters: func(_ context.Context, ids []string) (map[string]map[string]int64, error) {
 			out := map[string]map[string]int64{}
 			for _, id := range ids {

@@ -161,7 +161,8 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 	pipeline, queue := map[int64]int64{}, map[int64]int64{}
 	for _, v := range dag.Vertices {
 		id := int64(v.ID)
-		if pipeline[id] = v.Pipeline(); v.Type == views.Sink {
+		pipeline[id] = v.Pipeline()
+		if v.Type == views.Sink {
 			queue[id] = s.MemoryBytes
 		}
 		g.Vertices = append(g.Vertices, views.Vertex{ID: id, Pipeline: v.Pipeline(), Kind: v.Type, Plugin: v.Plugin(), Name: v.Name,

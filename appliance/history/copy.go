@@ -92,7 +92,8 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	c.watch = c.Jobs.Watch()
 	c.seq = -1
 	c.live = map[string]*state.LiveJob{}
-	c.checkpoints, c.known = map[state.Key]int64{}, map[views.StartKey]bool{}
+	c.checkpoints = map[state.Key]int64{}
+	c.known = map[views.StartKey]bool{}
 	if c.lives, err = c.Jobs.Lives(ctx); err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
@@ -110,7 +111,8 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
-	if c.rest = nil; c.event == 0 || first > c.event+1 {
+	c.rest = nil
+	if c.event == 0 || first > c.event+1 {
 		last, err := c.Jobs.LastEvent(ctx)
 		if err != nil {
 			return fmt.Errorf("copy the history: %w", err)
@@ -142,7 +144,8 @@ func (c *Copy) copyRest(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("copy the history: %w", err)
 			}
-			if next.jobs = len(ids) == 0; !next.jobs {
+			next.jobs = len(ids) == 0
+			if !next.jobs {
 				next.job = ids[len(ids)-1]
 				if err := c.withCheckpoints(ctx, ids, &b); err != nil {
 					return err
@@ -155,7 +158,8 @@ func (c *Copy) copyRest(ctx context.Context) error {
 			}
 			done = len(events) == 0 || next.event >= next.until
 			for _, e := range events {
-				if next.event = e.ID; e.ID <= next.until {
+				next.event = e.ID
+				if e.ID <= next.until {
 					c.addEvent(&b, e)
 				}
 			}
@@ -166,7 +170,8 @@ func (c *Copy) copyRest(ctx context.Context) error {
 		if err := c.To.Put(ctx, b); err != nil {
 			return err
 		}
-		if c.rest = &next; done {
+		c.rest = &next
+		if done {
 			c.rest = nil
 		}
 	}
@@ -198,7 +203,8 @@ func (c *Copy) changes(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
-	changed, live := map[string]bool{}, make(map[string]*state.LiveJob, len(jobs))
+	changed := map[string]bool{}
+	live := make(map[string]*state.LiveJob, len(jobs))
 	for _, j := range jobs {
 		live[j.Job.ID] = j
 		if c.live[j.Job.ID] != j {

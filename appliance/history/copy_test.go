@@ -78,7 +78,8 @@ func lines(ctx context.Context, from *sql.DB, query string) (out []string, err e
 		return nil, err
 	}
 	for rows.Next() {
-		values, to := make([]any, len(columns)), make([]any, len(columns))
+		values := make([]any, len(columns))
+		to := make([]any, len(columns))
 		for i := range values {
 			to[i] = &values[i]
 		}

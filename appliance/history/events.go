@@ -102,7 +102,8 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 				out.Attrs = string(rest)
 			}
 		}
-		if out.Type = e.Message; out.Type == state.SignInFailed {
+		out.Type = e.Message
+		if out.Type == state.SignInFailed {
 			out.Severity = "warning"
 		}
 	case state.NodeKind:
@@ -113,7 +114,8 @@ func (c *Copy) addEvent(b *views.Batch, e state.Event) {
 				attrs(map[string]string{"count": fmt.Sprint(d.Tasks)})
 			}
 		}
-		if out.Type = e.Message; out.Type == state.NodeOffline {
+		out.Type = e.Message
+		if out.Type == state.NodeOffline {
 			out.Severity = "warning"
 		}
 	default:
@@ -142,7 +144,10 @@ func exceptionOf(e state.Event, n int64) views.Exception {
 	if x.RootCause == "" {
 		x.RootCause = firstLine(e.Message)
 	}
-	number := func(n int) *int64 { v := int64(n); return &v }
+	number := func(n int) *int64 {
+		v := int64(n)
+		return &v
+	}
 	if d.Vertex > 0 {
 		x.Vertex = number(d.Vertex)
 	}

@@ -75,7 +75,8 @@ func (g *Gap) fill(ctx context.Context, since, oldest time.Time) bool {
 		from, best := "", since
 		for node, has := range others {
 			if has.Missing.IsZero() || has.Missing.After(best) {
-				if from, best = node, has.Missing; has.Missing.IsZero() {
+				from, best = node, has.Missing
+				if has.Missing.IsZero() {
 					break
 				}
 			}

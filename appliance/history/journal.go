@@ -54,7 +54,8 @@ func (j *Journal) add(b views.Batch, now time.Time) {
 		old++
 	}
 	if old > 0 {
-		j.entries, j.first = append([]journalEntry(nil), j.entries[old:]...), j.first+int64(old)
+		j.entries = append([]journalEntry(nil), j.entries[old:]...)
+		j.first = j.first + int64(old)
 	}
 }
 

@@ -276,14 +276,16 @@ func (k *Keeper) count(ctx context.Context) (b views.Batch) {
 		return b
 	}
 	if rows, err := k.tableProgress(ctx, counters); err == nil && (k.totals == nil || !reflect.DeepEqual(rows, k.tables)) {
-		k.tables, b.Lists = rows, map[views.List][][]any{views.TableProgress: rows}
+		k.tables = rows
+		b.Lists = map[views.List][][]any{views.TableProgress: rows}
 	}
 	before := k.totals
 	k.totals = make(map[views.StartKey]map[string]int64, len(counters))
 	for id, c := range counters {
 		j := k.Copy.live[id].Job
 		run := views.StartKey{JobID: id, StartNo: j.RunNo}
-		if k.totals[run] = c; !maps.Equal(c, before[run]) {
+		k.totals[run] = c
+		if !maps.Equal(c, before[run]) {
 			b.Totals = append(b.Totals, views.Totals{StartKey: run, Tables: countersOf(c, master.BaselineCounters(j))})
 		}
 	}

@@ -21,7 +21,11 @@ func TestReportsWaitForTheirJobs(t *testing.T) {
 		Measures:    []views.Measures{{Node: "n2", AtMS: now.UnixMilli(), Minute: true, Jobs: []views.Sample{{JobID: "9", Pipeline: 1, Vertex: 1, RowsOut: &rows}}}}}}
 	k := &Keeper{Copy: c.Copy, Sampler: &Sampler{Node: "n1"}, Log: c.Log, Now: func() time.Time { return now }, Kept: time.Hour, MetricsKept: time.Hour,
 		Tasks: func() []rpc.TaskReport { return nil }, Usage: func() views.Usage { return views.Usage{} }, Self: func() views.Node { return views.Node{ID: "n1"} },
-		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) { out := reported; reported = nil; return out, nil }}
+		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) {
+			out := reported
+			reported = nil
+			return out, nil
+		}}
 	const counts = "SELECT (SELECT count(*) FROM tasks), (SELECT count(*) FROM checkpoints), (SELECT count(*) FROM metrics_1m)"
 	for _, want := range []string{"0 0 0", "1 1 1", "1 1 1"} {
 		if err := k.Pass(t.Context()); err != nil {

@@ -70,7 +70,8 @@ func (w *NodeWatch) See(nodes []NodeFacts) (events []state.Event) {
 	for _, n := range nodes {
 		k := w.known[n.ID]
 		ran := k.Tasks
-		switch k.NodeFacts = n; {
+		k.NodeFacts = n
+		switch {
 		case n.Online:
 			k.missing = 0
 			switch k.event {
@@ -83,7 +84,8 @@ func (w *NodeWatch) See(nodes []NodeFacts) (events []state.Event) {
 			}
 		case k.event != state.NodeOffline && k.event != state.NodeStopped:
 			k.Tasks = ran
-			if k.missing++; k.missing >= missedChecks {
+			k.missing++
+			if k.missing >= missedChecks {
 				k.event = state.NodeOffline
 				if n.Stopped {
 					k.event = state.NodeStopped

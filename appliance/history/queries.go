@@ -142,7 +142,8 @@ func (l *queryLedger) count(now time.Time, all bool) {
 			l.event(same.latest, same.detail, same.count)
 		}
 		delete(l.repeated, key)
-		if l.distinct[key.by.User]--; l.distinct[key.by.User] == 0 {
+		l.distinct[key.by.User]--
+		if l.distinct[key.by.User] == 0 {
 			delete(l.distinct, key.by.User)
 		}
 	}
@@ -169,11 +170,14 @@ func detailOf(r query.Record) state.QueryDetail {
 	switch {
 	case r.Err == nil:
 	case errors.Is(r.Err, context.Canceled):
-		out.Code, out.Error = "canceled", "The client canceled the query."
+		out.Code = "canceled"
+		out.Error = "The client canceled the query."
 	case errors.As(r.Err, &known):
-		out.Code, out.Error = string(known.Code), shorten(known.Message, errorKept)
+		out.Code = string(known.Code)
+		out.Error = shorten(known.Message, errorKept)
 	default:
-		out.Code, out.Error = "failed", shorten(r.Err.Error(), errorKept)
+		out.Code = "failed"
+		out.Error = shorten(r.Err.Error(), errorKept)
 	}
 	return out
 }
@@ -181,7 +185,8 @@ func detailOf(r query.Record) state.QueryDetail {
 // shorten returns the first n characters.
 func shorten(s string, n int) string {
 	for i := range s {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			return s[:i] + "…"
 		}
 	}

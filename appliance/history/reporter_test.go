@@ -36,7 +36,8 @@ func newReceiver(t *testing.T) *receiver {
 		if err = errors.Join(err, json.Unmarshal(body, &events)); err != nil || q.Method != http.MethodPost {
 			t.Errorf("%s %s: %v", q.Method, body, err)
 		}
-		if r.header = q.Header; r.status/100 == 2 {
+		r.header = q.Header
+		if r.status/100 == 2 {
 			r.posts = append(r.posts, events)
 		}
 		w.Header().Set("Location", "/elsewhere")

@@ -71,7 +71,8 @@ func (r *Retention) Pass(ctx context.Context) error {
 	}
 	if r.ArchiveAge > 0 && now.Sub(r.swept) >= 24*time.Hour {
 		n, err := archive{r.Jobs, r.Blobs}.dropOld(ctx, now.Add(-r.ArchiveAge))
-		if all = append(all, err); err == nil {
+		all = append(all, err)
+		if err == nil {
 			r.swept = now
 		}
 		if n > 0 {
@@ -135,7 +136,8 @@ func (r *Retention) dropJobs(ctx context.Context, due state.Expired, now time.Ti
 					continue
 				}
 				if err := r.dropCheckpoints(ctx, e.ID, e.Status); err != nil {
-					if failed = append(failed, err); len(failed) > mostFailed {
+					failed = append(failed, err)
+					if len(failed) > mostFailed {
 						failed = failed[:mostFailed]
 					}
 					continue

@@ -67,7 +67,8 @@ func (b *brittleBlobs) Put(ctx context.Context, name string, r io.Reader) (stora
 	if b.n <= 0 {
 		return b.Store.Put(ctx, name, r)
 	}
-	if b.n--; b.n != 0 {
+	b.n--
+	if b.n != 0 {
 		return b.Store.Put(ctx, name, r)
 	}
 	b.n = -1 // and then never again
@@ -107,7 +108,10 @@ func newPast(t testing.TB, jobs int) *bygone {
 	return p
 }
 
-func (p *bygone) clock() time.Time { p.now = p.now.Add(time.Millisecond); return p.now }
+func (p *bygone) clock() time.Time {
+	p.now = p.now.Add(time.Millisecond)
+	return p.now
+}
 
 func (p *bygone) rows(s db.Store) *state.Jobs {
 	return state.New(s, p.clock, state.RandomID).WithPause(func(ctx context.Context, _ int) error { return ctx.Err() })

@@ -182,7 +182,8 @@ func (s *Sampler) add(sums map[counterKey]*amount, r rpc.TaskReport) {
 		load := amount{busy: l.Busy - e.Busy, blocked: l.Backpressured - e.Backpressured, elapsed: l.Elapsed - e.Elapsed,
 			rows: max(l.RowsIn-e.RowsIn, l.RowsOut-e.RowsOut)}
 		if l.QueueLimit > 0 {
-			load.queue, load.queues = min(1000, l.Queue*1000/l.QueueLimit), 1
+			load.queue = min(1000, l.Queue*1000/l.QueueLimit)
+			load.queues = 1
 			if l.Lag >= 0 {
 				load.lags = []int64{l.Lag}
 			}

@@ -64,7 +64,8 @@ func TestSamplesAreWhatTasksDidSinceTheLastOne(t *testing.T) {
 
 func TestTheJournalGivesEachEntryOnce(t *testing.T) {
 	t.Parallel()
-	j, now := &Journal{Life: "a"}, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	j := &Journal{Life: "a"}
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for i := range int64(3) {
 		j.add(views.Batch{Tasks: []views.Task{{Attempt: i}}}, now.Add(time.Duration(i)*time.Minute))
 	}

@@ -141,7 +141,8 @@ func (r *search) forward(file int, offset int64) (Part, error) {
 				out.Entries = append(out.Entries, entryOf(rest, begin, out.End))
 			case ours && len(out.Entries) > 0:
 				e := &out.Entries[len(out.Entries)-1]
-				e.Message, e.End = e.Message+"\n"+strings.TrimSuffix(string(line), "\n"), out.End
+				e.Message = e.Message + "\n" + strings.TrimSuffix(string(line), "\n")
+				e.End = out.End
 			}
 		}
 		if out.More {
@@ -255,12 +256,14 @@ func (r *search) in(text []byte, start Position, from int64) (out []Entry, first
 			if !begun {
 				first, begun = at, true
 			}
-			if ours = string(job) == r.prefix; ours {
+			ours = string(job) == r.prefix
+			if ours {
 				out = append(out, entryOf(rest, start+Position(at), start+Position(end)))
 			}
 		case ours:
 			e := &out[len(out)-1]
-			e.Message, e.End = e.Message+"\n"+strings.TrimSuffix(string(line), "\n"), start+Position(end)
+			e.Message = e.Message + "\n" + strings.TrimSuffix(string(line), "\n")
+			e.End = start + Position(end)
 		}
 		text, at = text[i:], end
 	}

@@ -17,7 +17,8 @@ func JournalText(job, line string) string {
 	origin, message, found := strings.Cut(text, " - ")
 	if found {
 		text = message
-		if origin = strings.Join(strings.Fields(origin), " "); origin != "[seikan ] [main]" {
+		origin = strings.Join(strings.Fields(origin), " ")
+		if origin != "[seikan ] [main]" {
 			text = origin + " " + message
 		}
 	}

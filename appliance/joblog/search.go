@@ -60,7 +60,8 @@ func (l *Logs) Lines(job string, from Position) (lines []string, next Position, 
 			at = from
 		}
 		offset := int64(at) & (1<<offsetBits - 1)
-		in, ours := bufio.NewReader(io.NewSectionReader(f, offset, math.MaxInt64-offset)), false
+		in := bufio.NewReader(io.NewSectionReader(f, offset, math.MaxInt64-offset))
+		ours := false
 		for {
 			line, err := in.ReadBytes('\n')
 			if errors.Is(err, io.EOF) {

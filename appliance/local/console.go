@@ -214,7 +214,8 @@ func (c *Console) Nodes(context.Context) (consoleapi.NodeFacts, error) {
 	stats.Started = c.started
 	var disk unix.Statfs_t
 	if unix.Statfs(c.l.dir, &disk) == nil {
-		stats.DiskTotal, stats.DiskFree = disk.Blocks*uint64(disk.Bsize), disk.Bavail*uint64(disk.Bsize)
+		stats.DiskTotal = disk.Blocks * uint64(disk.Bsize)
+		stats.DiskFree = disk.Bavail * uint64(disk.Bsize)
 	}
 	return consoleapi.NodeFacts{Nodes: []consoleapi.NodeFact{{ID: self, Addr: self, Role: "master_and_worker", Version: c.version, Master: true, Reachable: true,
 		Tasks: c.tasks(), Stats: &stats}}}, nil

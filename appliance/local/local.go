@@ -196,7 +196,8 @@ func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, 
 		m.Log.Debug("old rejected rows are deleted later", "error", err)
 	}
 	common := plugin.Job{ID: j.ID, Log: m.Log, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
-	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
+	common.OldTypes = dialect.OldTypes()
+	common.OldDefaults = dialect.OldDefaults()
 	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err
@@ -223,7 +224,10 @@ func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, 
 		return nil, nil, nil, err
 	}
 	run, err = m.Start(ctx, p, row, j.Restore)
-	return run, p, func() { pool.Close(); _ = unlock(f) }, err // if the file cannot be removed, the kernel still releases the lock
+	return run, p, func() {
+		pool.Close()
+		_ = unlock(f)
+	}, err // if the file cannot be removed, the kernel still releases the lock
 }
 
 // record stores the job with its secrets masked. A restore reads them from the job file again.

@@ -30,7 +30,8 @@ func (c *conn) detect() (protocol, error) {
 func (c *conn) Read(p []byte) (int, error) {
 	if len(c.seen) > 0 {
 		n := copy(p, c.seen)
-		if c.seen = c.seen[n:]; len(c.seen) == 0 {
+		c.seen = c.seen[n:]
+		if len(c.seen) == 0 {
 			c.seen = nil
 		}
 		return n, nil

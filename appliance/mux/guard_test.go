@@ -82,11 +82,14 @@ func TestUnlistedPeerNeedsTheKey(t *testing.T) {
 		dialer  func(*setup)
 		refused string
 	}{
-		"with the key":    {key("secret"), ""},
-		"with another":    {key("guess"), "different cluster keys"},
-		"without":         {func(*setup) {}, "add `- 203.0.113.9` to member-list"},
-		"with another id": {func(s *setup) { key("secret")(s); named("other")(s) }, `is in "seatunnel"`},
-		"a name's guess":  {named("other"), "this node is in another"},
+		"with the key": {key("secret"), ""},
+		"with another": {key("guess"), "different cluster keys"},
+		"without":      {func(*setup) {}, "add `- 203.0.113.9` to member-list"},
+		"with another id": {func(s *setup) {
+			key("secret")(s)
+			named("other")(s)
+		}, `is in "seatunnel"`},
+		"a name's guess": {named("other"), "this node is in another"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := open(t, c.dialer)

@@ -149,7 +149,8 @@ func TestAskReturnsTheIdentity(t *testing.T) {
 
 func TestOtherClusterNameIsRefusedOnBothSides(t *testing.T) {
 	t.Parallel()
-	a, b := open(t, named("blue"), key("one")), open(t, named("green"), key("two")) // usually the keys differ, too
+	a := open(t, named("blue"), key("one"))
+	b := open(t, named("green"), key("two")) // usually the keys differ, too
 	echo(t, a.Mux, Gossip)
 	err := tryEcho(b.Mux, a.Addr().String(), Gossip, "x")
 	var refused *RefusedError

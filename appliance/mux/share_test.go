@@ -105,10 +105,14 @@ func TestHTTPAndGRPCShareThePort(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			a, b := shared(t, append(c.change, key("k"))...), open(t, append(c.change, key("k"))...)
+			a := shared(t, append(c.change, key("k"))...)
+			b := open(t, append(c.change, key("k"))...)
 			for proto, set := range map[string]func(*http.Protocols){
 				"HTTP/1.1": func(p *http.Protocols) { p.SetHTTP1(true) },
-				"HTTP/2.0": func(p *http.Protocols) { p.SetHTTP2(true); p.SetUnencryptedHTTP2(true) },
+				"HTTP/2.0": func(p *http.Protocols) {
+					p.SetHTTP2(true)
+					p.SetUnencryptedHTTP2(true)
+				},
 			} {
 				tr := &http.Transport{TLSClientConfig: client.Clone(), Protocols: new(http.Protocols)}
 				set(tr.Protocols)
@@ -147,7 +151,8 @@ func TestAllProtocolsShareThePortUnderLoad(t *testing.T) {
 			t.Parallel()
 			change, scheme := []func(*setup){key("k")}, "http"
 			if secure {
-				change, scheme = append(change, secured(server, client)), "https"
+				change = append(change, secured(server, client))
+				scheme = "https"
 			}
 			a, b := shared(t, change...), open(t, change...)
 			rpc := between(t, b, a)
@@ -176,7 +181,10 @@ func TestAllProtocolsShareThePortUnderLoad(t *testing.T) {
 				return err
 			})
 			run("rpc", func() error { return check(rpc) })
-			run("who", func() error { _, err := b.Ask(context.Background(), a.Addr().String(), ""); return err })
+			run("who", func() error {
+				_, err := b.Ask(context.Background(), a.Addr().String(), "")
+				return err
+			})
 			run("noise", func() error {
 				c, err := net.Dial("tcp", a.Addr().String())
 				if err != nil {

@@ -53,7 +53,8 @@ func TestTLSCarriesEveryKind(t *testing.T) {
 	t.Parallel()
 	server, client := authority(t)
 	server.ClientAuth = tls.RequireAndVerifyClientCert
-	a, b := open(t, key("k"), secured(server, client)), open(t, key("k"), secured(server, client))
+	a := open(t, key("k"), secured(server, client))
+	b := open(t, key("k"), secured(server, client))
 	for _, kind := range []Kind{Raft, Store, Gossip, RPC} {
 		echo(t, a.Mux, kind)
 		if err := tryEcho(b.Mux, a.Addr().String(), kind, strings.Repeat("x", 100_000)); err != nil {

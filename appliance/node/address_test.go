@@ -25,13 +25,15 @@ func TestNodesNeedCertificatesForTheirNamesAlone(t *testing.T) {
 			}
 			dir := t.TempDir()
 			writeCertificate(t, dir, host)
-			cert, key := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+			cert := filepath.Join(dir, "cert.pem")
+			key := filepath.Join(dir, "key.pem")
 			ports := freePorts(t, 2)
 			members := []string{fmt.Sprintf("%s:%d", host, ports[0]), fmt.Sprintf("%s:%d", host, ports[1])}
 			var all []*Server
 			for _, p := range ports {
 				s, _, err := startNode(t, p, members, func(c *config.Config) {
-					c.TLS, c.Network.BindAddress = config.TLS{Cert: cert, Key: key, CA: cert, ClientAuth: "require"}, bound
+					c.TLS = config.TLS{Cert: cert, Key: key, CA: cert, ClientAuth: "require"}
+					c.Network.BindAddress = bound
 				})
 				if err != nil {
 					t.Fatal(err)

@@ -230,14 +230,16 @@ func (c *clusterAPI) transfer(ctx context.Context, q api.NodeRequest) (api.Empty
 
 func (c *clusterAPI) statsHere(ctx context.Context, _ api.Empty) (rest.NodeStats, error) {
 	v := c.meter.Read()
-	v.Connections, v.Clients = c.peers.Count(), int(c.figures.clients.Load())
+	v.Connections = c.peers.Count()
+	v.Clients = int(c.figures.clients.Load())
 	size := c.figures.size.status()
 	v.Started = c.started
 	v.StateBytes = size.Bytes
 	v.StateMax = size.Max
 	var disk unix.Statfs_t
 	if unix.Statfs(c.Config.StateDir, &disk) == nil {
-		v.DiskTotal, v.DiskFree = disk.Blocks*uint64(disk.Bsize), disk.Bavail*uint64(disk.Bsize)
+		v.DiskTotal = disk.Blocks * uint64(disk.Bsize)
+		v.DiskFree = disk.Bavail * uint64(disk.Bsize)
 	}
 	if cert := c.https.certificate(); cert != nil {
 		v.CertificateEnds = cert.NotAfter

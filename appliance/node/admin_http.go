@@ -102,7 +102,8 @@ func (s *httpServer) readBody(r *http.Request) (body []byte, release func(), err
 
 // proven reports whether a request proves knowledge of the cluster key.
 func (s *httpServer) proven(r *http.Request) bool {
-	proof, key := r.Header.Get(api.ProofHeader), bytes.TrimSpace(s.Guard.Key())
+	proof := r.Header.Get(api.ProofHeader)
+	key := bytes.TrimSpace(s.Guard.Key())
 	seconds, _, ok := strings.Cut(proof, ":")
 	n, err := strconv.ParseInt(seconds, 10, 64)
 	if !ok || err != nil || len(key) == 0 {
@@ -117,7 +118,8 @@ func (s *httpServer) proven(r *http.Request) bool {
 	if err != nil {
 		return false
 	}
-	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	r.ContentLength = int64(len(body))
 	path := r.URL.Path
 	if r.URL.RawQuery != "" {
 		path += "?" + r.URL.RawQuery
@@ -202,7 +204,8 @@ type handler struct{ http.Handler }
 
 // handle installs REST handlers for the given configuration.
 func (s *httpServer) handle(c *config.Config) {
-	secure, certificate := s.https.config.Load() != nil, s.https.requires(s.network.TLS)
+	secure := s.https.config.Load() != nil
+	certificate := s.https.requires(s.network.TLS)
 	seatunnel := rest.New(s.backend, rest.Config{Log: s.Log, HTTPPort: s.restHandlers.port, ContextPath: c.HTTP.ContextPath, MaxBody: c.HTTP.MaxBodyBytes, Bodies: s.bodies,
 		Service: rest.HTTPService{Enabled: c.HTTP.Enabled, HTTPS: secure, ClientCerts: certificate, Login: c.HTTP.RequireLogin, Port: c.HTTP.Port, Dynamic: c.HTTP.DynamicPort, Range: c.HTTP.PortRange}})
 	cfg := web.Config{ContextPath: c.HTTP.ContextPath, V1: web.V1{Enabled: c.RESTV1.Enabled, Groups: c.RESTV1.Groups}, Log: s.Log,

@@ -51,7 +51,10 @@ func (s *Server) handlers() map[string]adminHandler {
 	return map[string]adminHandler{
 		"about": to(func(ctx context.Context, _ api.Empty) (api.About, error) { return s.clusterAPI.about(ctx), nil }),
 
-		"wake":     to(func(context.Context, api.Empty) (api.Empty, error) { s.Master.Wake(); return api.Empty{}, nil }),
+		"wake": to(func(context.Context, api.Empty) (api.Empty, error) {
+			s.Master.Wake()
+			return api.Empty{}, nil
+		}),
 		"progress": to(s.jobAPI.progressHere),
 		"stalled":  to(func(context.Context, api.Empty) (map[string]string, error) { return s.Master.Stalled() }),
 		"counters": to(s.jobAPI.countersHere),

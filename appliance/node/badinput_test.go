@@ -121,7 +121,8 @@ func TestDifferentMemberListsAreReported(t *testing.T) {
 	before := a.Disk.ClusterID()
 	a.Stop(t.Context())
 	a, logA, err = startNode(t, ports[0], []string{loopback(ports[0]), loopback(ports[1])}, func(c *config.Config) {
-		c.StateDir, c.ClusterKeyFile = a.Config.StateDir, a.Config.ClusterKeyFile
+		c.StateDir = a.Config.StateDir
+		c.ClusterKeyFile = a.Config.ClusterKeyFile
 	})
 	if err != nil {
 		t.Fatal(err)

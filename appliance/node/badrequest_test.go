@@ -41,7 +41,8 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if done = c.ended(done.ID); done.Status != state.Finished {
+	done = c.ended(done.ID)
+	if done.Status != state.Finished {
 		t.Fatalf("job is %s: %s", done.Status, done.Error)
 	}
 	for name, q := range map[string]struct {
@@ -134,7 +135,8 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if last = c.ended(last.ID); last.Status != state.Finished {
+	last = c.ended(last.ID)
+	if last.Status != state.Finished {
 		t.Errorf("after all this a job is %s: %s", last.Status, last.Error)
 	}
 }
@@ -183,7 +185,8 @@ func large(t *testing.T, url string, limit int64) {
 	}
 	runtime.GC()
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	if metrics.Read(s); s[0].Value.Uint64() > 200<<20 {
+	metrics.Read(s)
+	if s[0].Value.Uint64() > 200<<20 {
 		t.Errorf("%d MiB are alive after %s", s[0].Value.Uint64()>>20, url)
 	}
 }

@@ -41,7 +41,8 @@ func TestStateThatIsFullTakesNoNewJobUntilItIsSmaller(t *testing.T) {
 	}
 	s.take(1000)
 	s.limits.Store(&config.StateSize{Max: 2000}) // an administrator raises the limit
-	if s.take(1000); s.refuses() != nil {
+	s.take(1000)
+	if s.refuses() != nil {
 		t.Errorf("more is allowed, and: %v", s.refuses())
 	}
 	if unlimited := api.LevelOf(math.MaxInt64, config.StateSize{}, api.SizeFine); unlimited != api.SizeFine {

@@ -54,7 +54,8 @@ func (c *checkpointFolder) current() folderState {
 // open recognizes the folder that the node had before. If it is not there, a node with jobs takes none until watch has
 // found out why.
 func (c *checkpointFolder) open(ctx context.Context) error {
-	if c.folder = storage.FolderOf(c.Blobs); c.folder == nil {
+	c.folder = storage.FolderOf(c.Blobs)
+	if c.folder == nil {
 		return nil
 	}
 	text, err := os.ReadFile(filepath.Join(c.Config.StateDir, folderFile))
@@ -208,7 +209,8 @@ func (c *checkpointFolder) lacks(ctx context.Context) (string, error) {
 				}
 			}
 		}
-		if after = next; after == "" {
+		after = next
+		if after == "" {
 			c.needed = time.Now()
 			return missing, nil
 		}

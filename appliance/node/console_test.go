@@ -103,9 +103,11 @@ func (c *consoleTest) call(r web.APIRoute, path, body string, status int) string
 	if status == http.StatusNoContent {
 		return ""
 	}
-	kind, schema := "application/json", "/paths/"+strings.ReplaceAll(r.Path, "/", "~1")+"/"+strings.ToLower(r.Method)+"/responses/200/content/application~1json/schema"
+	kind := "application/json"
+	schema := "/paths/" + strings.ReplaceAll(r.Path, "/", "~1") + "/" + strings.ToLower(r.Method) + "/responses/200/content/application~1json/schema"
 	if status >= 400 {
-		kind, schema = "application/problem+json", "/components/schemas/Problem"
+		kind = "application/problem+json"
+		schema = "/components/schemas/Problem"
 	}
 	if got, _, _ := strings.Cut(answer.Header.Get("Content-Type"), ";"); got != kind {
 		c.t.Errorf("%s: the answer is %s, want %s", what, got, kind)

@@ -21,7 +21,8 @@ func TestIgnoredSettingsTakeOneLine(t *testing.T) {
 		t.Errorf("logged %q", text)
 	}
 	out.Reset()
-	if explainOnce(&config.Config{}, slog.New(slog.NewTextHandler(&out, nil))); out.Len() != 0 {
+	explainOnce(&config.Config{}, slog.New(slog.NewTextHandler(&out, nil)))
+	if out.Len() != 0 {
 		t.Errorf("logged %q about nothing", out.String())
 	}
 }

@@ -73,7 +73,8 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 	for _, p := range all[:min(len(all), factsOf)] {
 		c := rest.CheckpointFacts{JobID: p.JobID, Pipeline: p.PipelineID, Bytes: p.Bytes, Failed: p.Failed}
 		if !p.Completed.IsZero() {
-			c.Age, c.Took = max(0, now.Sub(p.Completed)), p.Completed.Sub(p.Began)
+			c.Age = max(0, now.Sub(p.Completed))
+			c.Took = p.Completed.Sub(p.Began)
 		}
 		out.Checkpoints = append(out.Checkpoints, c)
 	}

@@ -36,7 +36,8 @@ func TestANodeThatGetsItsKeyBackIsAmongTheOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	other, _, err := startNode(t, ports[1-master], members, func(c *config.Config) {
-		c.StateDir, c.ClusterKeyFile = other.Config.StateDir, other.Config.ClusterKeyFile
+		c.StateDir = other.Config.StateDir
+		c.ClusterKeyFile = other.Config.ClusterKeyFile
 	})
 	if err != nil {
 		t.Fatal(err)

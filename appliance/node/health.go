@@ -119,7 +119,8 @@ func (s *httpServer) answers(ctx context.Context) error {
 	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {
 		host = "localhost"
 	}
-	scheme, transport := "http", &http.Transport{DisableKeepAlives: true}
+	scheme := "http"
+	transport := &http.Transport{DisableKeepAlives: true}
 	if s.network.TLS != nil {
 		scheme = "https"
 		// The node connects to itself, so the name in the certificate does not matter.
@@ -168,7 +169,10 @@ type probe struct {
 // Watchdog returns the watchdog of this node.
 func (s *Server) Watchdog() *Watchdog {
 	p := &Watchdog{leads: s.Raft.IsLeader, bytes: s.Raft.DirSize, sync: s.Raft.DiskSync}
-	p.raft = probe{name: "Raft", ask: func() error { s.Raft.Ping(); return nil }}
+	p.raft = probe{name: "Raft", ask: func() error {
+		s.Raft.Ping()
+		return nil
+	}}
 	p.master = probe{name: "the master", ask: func() error {
 		if ago, leads := s.Master.SinceLastStep(); leads && ago > stepWithin {
 			return fmt.Errorf("it has not completed a step for %s", ago.Round(time.Second))

@@ -23,12 +23,19 @@ func TestWatchdogNamesTheStuckLoop(t *testing.T) {
 		t.Fatal(err)
 	}
 	held, free := make(chan struct{}), make(chan struct{})
-	p.worker.ask = func() error { close(held); <-free; return nil }
+	p.worker.ask = func() error {
+		close(held)
+		<-free
+		return nil
+	}
 	wait.For(t, "the check names the worker", func() bool { // on a busy machine, Raft or the master may time out first
 		return strings.Contains(fmt.Sprint(p.Check(10*time.Millisecond)), "the worker hangs")
 	})
 	<-held
-	p.worker.ask = func() error { t.Error("asked again while a question is under way"); return nil }
+	p.worker.ask = func() error {
+		t.Error("asked again while a question is under way")
+		return nil
+	}
 	if err := p.Check(10 * time.Millisecond); err == nil {
 		t.Fatal("it was fed while the first question had no answer")
 	}
@@ -78,7 +85,10 @@ func TestASlowDiskIsGivenTimeWhileANodeStarts(t *testing.T) {
 func TestAStepOfTheMasterThatDoesNotEndIsNoticed(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 1)
-	wait.For(c.t, "the node is the master", func() bool { _, leads := c.nodes[0].Master.SinceLastStep(); return leads })
+	wait.For(c.t, "the node is the master", func() bool {
+		_, leads := c.nodes[0].Master.SinceLastStep()
+		return leads
+	})
 	if ago, _ := c.nodes[0].Master.SinceLastStep(); ago > within {
 		t.Errorf("the step got on %s ago", ago)
 	}

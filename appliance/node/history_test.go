@@ -110,7 +110,8 @@ func BenchmarkAnswersWithLongHistory(b *testing.B) {
 	})
 	b.Run("retention of all", func(b *testing.B) {
 		r := c.nodes[0].leader.retention()
-		r.Policy, r.Archive = state.RetentionPolicy{Expire: time.Hour, MaxJobs: 1, MaxEvents: 1000}, true
+		r.Policy = state.RetentionPolicy{Expire: time.Hour, MaxJobs: 1, MaxEvents: 1000}
+		r.Archive = true
 		for b.Loop() {
 			if err := r.Pass(b.Context()); err != nil {
 				b.Fatal(err)

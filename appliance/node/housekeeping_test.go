@@ -24,7 +24,10 @@ type tidied struct {
 	times atomic.Int64
 }
 
-func (s *tidied) Sweep(context.Context) error { s.times.Add(1); return nil }
+func (s *tidied) Sweep(context.Context) error {
+	s.times.Add(1)
+	return nil
+}
 
 // The master deletes the remaining manifest of a finished job, but not one of an unknown job.
 func TestTheMasterKeepsTheStoragesClean(t *testing.T) {
@@ -54,7 +57,10 @@ func TestTheMasterKeepsTheStoragesClean(t *testing.T) {
 		log: slog.New(slog.DiscardHandler), after: time.Millisecond, every: time.Millisecond, daily: time.Nanosecond}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
-	go func() { k.run(ctx); close(ended) }()
+	go func() {
+		k.run(ctx)
+		close(ended)
+	}()
 	wait.For(l.t, "the dead manifest is gone", func() bool { return !there(dead) && store.times.Load() > 2 })
 	cancel()
 	<-ended

@@ -65,7 +65,8 @@ func TestLogsOfAJobAreCollectedFromAllNodes(t *testing.T) {
 			t.Errorf("what was read comes again: %+v (%v)", again, err)
 		}
 		wait.For(c.t, "all nodes have heard of each other", func() bool { return len(s.gossip.Members()) == 3 })
-		v2, v1 := get(t, "http://"+s.HTTPAddr+"/logs/77?format=json"), get(t, "http://"+s.Addr()+rest.V1Prefix+"/logs/77?format=json")
+		v2 := get(t, "http://"+s.HTTPAddr+"/logs/77?format=json")
+		v1 := get(t, "http://"+s.Addr()+rest.V1Prefix+"/logs/77?format=json")
 		if n := strings.Count(v2, `"logName":"job-77.log"`); n != 3 {
 			t.Errorf("node %d lists %s", i, v2)
 		}

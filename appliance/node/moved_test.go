@@ -32,7 +32,8 @@ func TestClusterSurvivesNewAddressesOfAllNodes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			all[i], disks[i] = s, at(s.Config.StateDir, s.Config.ClusterKeyFile)
+			all[i] = s
+			disks[i] = at(s.Config.StateDir, s.Config.ClusterKeyFile)
 		}
 		for _, s := range all {
 			wait.For(t, "it serves", func() bool {

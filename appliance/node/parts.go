@@ -135,7 +135,8 @@ func (r *record) others(ctx context.Context) (map[string]history.Coverage, bool)
 		var has history.Coverage
 		err := r.peers.Ask(asking, m.Addr, "history.holding", api.Empty{}, &has)
 		cancel()
-		if all = all && err == nil; err == nil {
+		all = all && err == nil
+		if err == nil {
 			out[m.Addr] = has
 		}
 	}

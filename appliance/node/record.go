@@ -117,7 +117,8 @@ func (r *record) roomFor(size int64) error {
 	if unix.Statfs(r.Config.StateDir, &disk) != nil {
 		return nil
 	}
-	free, needs := int64(disk.Bavail)*int64(disk.Bsize), r.Config.MinFreeBytes/4*5
+	free := int64(disk.Bavail) * int64(disk.Bsize)
+	needs := r.Config.MinFreeBytes / 4 * 5
 	if free < needs {
 		return fmt.Errorf("%s has %d MiB free, and the history requires %d MiB; free up disk space", r.Config.StateDir, free>>20, needs>>20)
 	}
@@ -173,7 +174,8 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	found, failed := make([][]views.Batch, len(members)), make([]error, len(members))
+	found := make([][]views.Batch, len(members))
+	failed := make([]error, len(members))
 	next := make([]history.JournalRequest, len(members))
 	for i, m := range members {
 		next[i] = r.read[m.ID]
@@ -189,7 +191,8 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 					return
 				}
 				found[i] = append(found[i], page.Batches...)
-				next[i], more = history.JournalRequest{Life: page.Life, After: page.Last}, page.More
+				next[i] = history.JournalRequest{Life: page.Life, After: page.Last}
+				more = page.More
 			}
 		})
 	}

@@ -116,7 +116,8 @@ func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{membersKey, "hazelcast.member-attributes.zone.type", "hazelcast.member-attributes.zone.value", "seatunnel.engine.http.context-path", "seatunnel.seikan.logs.level"}
-	if slices.Sort(want); !slices.Equal(done.Applied, want) {
+	slices.Sort(want)
+	if !slices.Equal(done.Applied, want) {
 		t.Errorf("applied %q", done.Applied)
 	}
 	if len(done.Restart) != 2 || !strings.HasPrefix(done.Restart[0], "bind-address: this node listens on 127.0.0.1 only") || done.Restart[1] != "seatunnel.engine.backup-count" {

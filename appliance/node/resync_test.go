@@ -112,7 +112,8 @@ func (r *sectionReader) Poll(ctx context.Context) (rows.Event, error) {
 		orders.State = plugin.TableFailed
 		orders.Reason = q.Failure
 		if q.Failure == "" {
-			orders.State, orders.Reason = plugin.TableCopying, fmt.Sprint("prune ", q.Prune)
+			orders.State = plugin.TableCopying
+			orders.Reason = fmt.Sprint("prune ", q.Prune)
 		}
 	case orders.State == plugin.TableCopying:
 		orders.State, orders.Reason = plugin.TableFollowing, ""
@@ -221,8 +222,14 @@ func TestAFailedTableStopsAloneWithoutACluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		ended := make(chan struct{})
-		go func() { defer close(ended); _, _ = run.Wait(t.Context()) }()
-		t.Cleanup(func() { <-ended; release() })
+		go func() {
+			defer close(ended)
+			_, _ = run.Wait(t.Context())
+		}()
+		t.Cleanup(func() {
+			<-ended
+			release()
+		})
 		return run.JobID()
 	}
 	checkTables(t, l.Jobs, start, func(id string) {

@@ -14,7 +14,8 @@ import (
 // Retention fails on a follower; what the leader deletes disappears on all nodes.
 func TestHistoryLeavesACluster(t *testing.T) {
 	c := startCluster(t, 3, func(cfg *config.Config) {
-		cfg.HistoryJobExpire, cfg.History = time.Millisecond, config.History{MaxJobs: 10, MaxEvents: 1000, Archive: true}
+		cfg.HistoryJobExpire = time.Millisecond
+		cfg.History = config.History{MaxJobs: 10, MaxEvents: 1000, Archive: true}
 	})
 	j, err := c.nodes[1].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `env {}
 		source { FakeSource { row.num = 10, schema { fields { id = bigint } } } }

@@ -54,7 +54,10 @@ func TestTheMasterStartsScheduledJobs(t *testing.T) {
 	}
 	planned := time.Now().UTC().Add(-2 * time.Hour).Format(time.DateOnly)
 	for _, name := range []string{"nightly", "broken"} { // two nights pass
-		if _, err := a.jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Done = s.Done.AddDate(0, 0, -2); return nil }); err != nil {
+		if _, err := a.jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
+			s.Done = s.Done.AddDate(0, 0, -2)
+			return nil
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -20,7 +20,8 @@ func (l *leader) scrubState(ctx context.Context) {
 		done, err := s.History(ctx)
 		err = errors.Join(unscheduled, err)
 		failures.Note(ctx, err)
-		if pause = time.Hour; !done || err != nil {
+		pause = time.Hour
+		if !done || err != nil {
 			pause = time.Minute
 		}
 	}

@@ -101,7 +101,8 @@ func (c *testCluster) start(i int) {
 		c.cfg = usual()
 	}
 	cfg := c.cfg
-	cfg.StateDir, cfg.ClusterKeyFile = filepath.Join(c.dir, fmt.Sprintf("node-%d", i)), filepath.Join(c.dir, fmt.Sprintf("key-%d", i))
+	cfg.StateDir = filepath.Join(c.dir, fmt.Sprintf("node-%d", i))
+	cfg.ClusterKeyFile = filepath.Join(c.dir, fmt.Sprintf("key-%d", i))
 	cfg.Network = config.Network{Port: c.ports[i], PortCount: 1, Members: members}
 	log := slog.New(slog.NewTextHandler(logTo{c.t}, &slog.HandlerOptions{Level: slog.LevelInfo})).With("node", i)
 	if c.also != nil {
@@ -167,7 +168,8 @@ func TestAJobRunsOnACluster(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if j = c.ended(j.ID); j.Status != state.Finished {
+			j = c.ended(j.ID)
+			if j.Status != state.Finished {
 				t.Fatalf("job is %s: %s", j.Status, j.Error)
 			}
 			t.Logf("submit to FINISHED: %v; %s", time.Since(began), j.Metrics)

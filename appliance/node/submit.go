@@ -288,8 +288,10 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	common.ID = row.ID
 	common.Guard = a.private
 	common.Connections = a.warm
-	common.OldTypes, common.OldDefaults = dialect.OldTypes(), dialect.OldDefaults()
-	common.FindConnection, common.ReadUpload = a.services.Connections.Find, a.services.Uploads.Read
+	common.OldTypes = dialect.OldTypes()
+	common.OldDefaults = dialect.OldDefaults()
+	common.FindConnection = a.services.Connections.Find
+	common.ReadUpload = a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
 	common.Identity = func(ctx context.Context) (string, error) {
 		name, file, err := a.jobs.Identity(ctx, row)

@@ -71,7 +71,8 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	var asking sync.WaitGroup
 	for i := range members {
 		m := &members[i]
-		if m.release = cmp.Or(m.release, recorded[m.id]); m.release == "" {
+		m.release = cmp.Or(m.release, recorded[m.id])
+		if m.release == "" {
 			asking.Go(func() { g.ask(ctx, m) })
 		}
 	}
@@ -92,7 +93,8 @@ func (g *upgradeGate) ask(ctx context.Context, m *memberRelease) {
 	var about api.About
 	m.release = release.Unreported
 	if err := g.peers.Ask(ctx, m.addr, "about", api.Empty{}, &about); err == nil && about.Node == m.id {
-		m.release, m.online = cmp.Or(about.Release, release.Unreported), true
+		m.release = cmp.Or(about.Release, release.Unreported)
+		m.online = true
 	}
 }
 

@@ -55,7 +55,8 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if j = c.ended(j.ID); j.Status != state.Finished {
+				j = c.ended(j.ID)
+				if j.Status != state.Finished {
 					t.Fatalf("job is %s: %s", j.Status, j.Error)
 				}
 			}

@@ -120,7 +120,10 @@ func Report(ctx context.Context, jobs *state.Jobs, name, where string, open func
 	if err := alert.SendHook(ctx, to, messageOf(s, status, cause, where)); err != nil {
 		return err
 	}
-	_, err = jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Alerted = failed; return nil })
+	_, err = jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
+		s.Alerted = failed
+		return nil
+	})
 	return err
 }
 

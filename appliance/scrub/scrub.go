@@ -138,7 +138,8 @@ func (s State) clusterSchedule(ctx context.Context, old state.SavedJob) error {
 		return fmt.Errorf("read the schedule of %s: %w", old.Name, err)
 	}
 	after := before
-	after.Name, after.Source.Text = secret.Mask(before.Name), maskedSource(before.Source.Text, before.Text)
+	after.Name = secret.Mask(before.Name)
+	after.Source.Text = maskedSource(before.Source.Text, before.Text)
 	var err error
 	if after.Text, err = s.protect(before.Text); err != nil || after == before {
 		return err

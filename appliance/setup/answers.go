@@ -94,7 +94,8 @@ func Of(c *config.Config) Answers {
 	for _, m := range c.Client.Members {
 		a.client = append(a.client, m.String())
 	}
-	if a.mapName = cmp.Or(c.MapStore.Map, "engine*"); c.MapStore.Enabled && c.MapStore.Storage.Kind == open.Local {
+	a.mapName = cmp.Or(c.MapStore.Map, "engine*")
+	if c.MapStore.Enabled && c.MapStore.Storage.Kind == open.Local {
 		a.BackupDir = c.MapStore.Storage.Location
 	}
 	s := c.Checkpoint.Storage

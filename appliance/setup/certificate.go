@@ -29,7 +29,8 @@ func (a Answers) OwnCertificate() bool {
 // PlanCertificate returns the changes that give the HTTP port a self-signed certificate for the names of this host. They change
 // nothing if there is one for these names that does not expire soon, or one that somebody else issued.
 func PlanCertificate(dir string, names []string, now time.Time, read func(string) ([]byte, error)) ([]Change, error) {
-	cert, key := Change{Name: CertificateFile, Path: filepath.Join(dir, CertificateFile), Made: true}, Change{Name: keyFile, Path: filepath.Join(dir, keyFile), Made: true}
+	cert := Change{Name: CertificateFile, Path: filepath.Join(dir, CertificateFile), Made: true}
+	key := Change{Name: keyFile, Path: filepath.Join(dir, keyFile), Made: true}
 	for _, c := range []*Change{&cert, &key} {
 		var err error
 		c.Before, err = read(c.Path)

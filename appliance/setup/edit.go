@@ -40,7 +40,8 @@ func (d *document) bytes() ([]byte, error) {
 func (d *document) find(path ...string) *yaml.Node {
 	n := d.root.Content[0]
 	for _, key := range path {
-		if n = child(n, key); n == nil {
+		n = child(n, key)
+		if n == nil {
 			return nil
 		}
 	}
@@ -91,7 +92,8 @@ func (d *document) set(value any, path ...string) error {
 	if err := n.Encode(value); err != nil {
 		return err
 	}
-	parent, key := d.section(path[:len(path)-1]...), path[len(path)-1]
+	parent := d.section(path[:len(path)-1]...)
+	key := path[len(path)-1]
 	old := child(parent, key)
 	switch {
 	case old == nil:

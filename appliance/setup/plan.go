@@ -144,10 +144,12 @@ func editStorage(before, s Storage, d *document, at ...string) error {
 	known, given := StorageKeys(s.Kind), maps.Clone(s.Keys)
 	kind, namespace := s.Kind, s.Namespace
 	if kind == open.Local { // as SeaTunnel writes it
-		kind, given = open.HDFS, map[string]string{"fs.defaultFS": "file:///"}
+		kind = open.HDFS
+		given = map[string]string{"fs.defaultFS": "file:///"}
 	}
 	if moved && (namespace == "" || namespace == before.Namespace) {
-		if namespace = otherNamespace; s.Kind == open.Local {
+		namespace = otherNamespace
+		if s.Kind == open.Local {
 			namespace = localNamespace
 		}
 	}

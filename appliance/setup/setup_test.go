@@ -126,7 +126,8 @@ func TestNodeReadsTheAnswers(t *testing.T) {
 					}
 				}
 				if kind == open.Swift { // one of two ways to log in
-					want.Storage.Keys["swift.user"], want.Storage.Keys["swift.key"] = "me", "mine"
+					want.Storage.Keys["swift.user"] = "me"
+					want.Storage.Keys["swift.key"] = "mine"
 				}
 				h.run(func(a *Answers) { *a = want })
 				cfg := h.load()
@@ -267,7 +268,10 @@ func TestReferencesToSecretsAreNotResolved(t *testing.T) {
 	h.run(func(a *Answers) {
 		a.Storage = Storage{Kind: open.S3, Keys: map[string]string{"s3.bucket": "s3a://b", "fs.s3a.access.key": "id", "fs.s3a.secret.key": "${env:S3_SECRET}"}}
 	})
-	h.run(func(a *Answers) { a.Storage.Keys["s3.bucket"] = "s3a://other"; a.ClusterName = "x" })
+	h.run(func(a *Answers) {
+		a.Storage.Keys["s3.bucket"] = "s3a://other"
+		a.ClusterName = "x"
+	})
 	got := h.text("seatunnel.yaml")
 	if !strings.Contains(got, "fs.s3a.secret.key: ${env:S3_SECRET}") || strings.Contains(got, "s3cret-value") || !strings.Contains(got, "s3.bucket: s3a://other") {
 		t.Errorf("%s", got)

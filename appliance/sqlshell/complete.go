@@ -35,7 +35,8 @@ func (s *Schema) complete(before, line string, pos int) (head string, found []st
 	}
 	head = strings.TrimSuffix(left, typed)
 	names := s.names(before+line, words(text, earlier), typed)
-	if found = startingWith(names, typed); found == nil { // JOB_N
+	found = startingWith(names, typed)
+	if found == nil { // JOB_N
 		for i := range names {
 			names[i] = strings.ToLower(names[i])
 		}

@@ -44,7 +44,8 @@ func (s *Shell) Interact(ctx context.Context, history string) error {
 		line, err := ask(ctx, l, promptAfter(before))
 		switch {
 		case errors.Is(err, liner.ErrPromptAborted):
-			if aborted++; aborted > 1 {
+			aborted++
+			if aborted > 1 {
 				fmt.Fprintln(s.Err, "Ctrl-D exits the shell.")
 			}
 			before = ""
@@ -65,7 +66,8 @@ func (s *Shell) Interact(ctx context.Context, history string) error {
 			if !complete {
 				break
 			}
-			if before = rest; one == "" {
+			before = rest
+			if one == "" {
 				continue
 			}
 			if line, ok := oneLine(one); ok {

@@ -63,7 +63,8 @@ func TestNodeAnswers(t *testing.T) {
 		for name, a := range answers {
 			if path == name || bytes.Contains(body, []byte(name)) {
 				if r.Header.Get("Authorization") != "Bearer seikan_token" {
-					a.status, a.body = 401, `{"status":401,"code":"not_signed_in","detail":"Sign in, or send an API token."}`
+					a.status = 401
+					a.body = `{"status":401,"code":"not_signed_in","detail":"Sign in, or send an API token."}`
 				}
 				w.WriteHeader(a.status)
 				fmt.Fprint(w, a.body)

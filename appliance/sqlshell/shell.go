@@ -134,7 +134,8 @@ func (s *Shell) write(rows Rows) (n int, err error) {
 		return 0, err
 	}
 	if to == s.Out && !IsText(f) {
-		if s.results++; s.results > 1 {
+		s.results++
+		if s.results > 1 {
 			return 0, fmt.Errorf("%s can hold only one result: run each statement on its own", f.Name)
 		}
 	}

@@ -25,7 +25,8 @@ const shortest = 4
 func NewScrubber(secrets []string) *Scrubber {
 	s := &Scrubber{}
 	for _, text := range secrets {
-		if text = strings.TrimSpace(text); len(text) >= shortest && text != masked {
+		text = strings.TrimSpace(text)
+		if len(text) >= shortest && text != masked {
 			s.secrets = append(s.secrets, text, url.QueryEscape(text), url.PathEscape(text))
 			for _, escape := range []bool{true, false} {
 				s.secrets = append(s.secrets, asJSON(text, escape))

@@ -23,12 +23,16 @@ func TestALiveCopyStaysEqual(t *testing.T) {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			t.Parallel()
 			live(t, "live_"+pair[0]+"_"+pair[1], func(t *testing.T, name string, seed uint64) {
-				from, to := newSite(t, pair[0], name+"_from"), newSite(t, pair[1], name+"_to")
+				from := newSite(t, pair[0], name+"_from")
+				to := newSite(t, pair[1], name+"_to")
 				proxies := map[string]*proxy{"source": from.through(), "target": to.through()}
 				w := newWorkload(t, from, seed)
 				w.start()
 				c := newLiveCopy(t, from.source(", schema-changes.enabled = true"), to.sink(", create_index = false"), seed)
-				wait.For(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
+				wait.For(t, "the first rows arrive", func() bool {
+					rows, err := to.rows("customers")
+					return err == nil && len(rows) > 0
+				})
 				var altered sync.WaitGroup
 				altered.Go(func() {
 					if (seed+uint64(i))%2 == 0 && pair[0] != "mysql56" { // else the tables are still being copied; without GTIDs, no ledger tells

@@ -18,7 +18,8 @@ func TestALiveCopyThroughKafka(t *testing.T) {
 	t.Parallel()
 	live(t, "topics", func(t *testing.T, name string, seed uint64) {
 		broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
-		from, to := newSite(t, "postgres", name+"_from"), newSite(t, "postgres", name+"_to")
+		from := newSite(t, "postgres", name+"_from")
+		to := newSite(t, "postgres", name+"_to")
 		topics := newTopics(t, broker, name+"_")
 		w := newWorkload(t, from, seed)
 		proxies := map[string]*proxy{"source": from.through()}

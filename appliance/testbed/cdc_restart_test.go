@@ -19,11 +19,15 @@ func TestALiveCopySurvivesARestartOfItsSource(t *testing.T) {
 			t.Parallel()
 			live(t, "restart_"+part, func(t *testing.T, name string, seed uint64) {
 				server := parts.Own(t, part)
-				from, to := siteAt(t, part, name+"_from", server.Env), newSite(t, "postgres", name+"_to")
+				from := siteAt(t, part, name+"_from", server.Env)
+				to := newSite(t, "postgres", name+"_to")
 				w := newWorkload(t, from, seed)
 				w.start()
 				c := newLiveCopy(t, from.source(""), to.sink(", create_index = false"), seed)
-				wait.For(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
+				wait.For(t, "the first rows arrive", func() bool {
+					rows, err := to.rows("customers")
+					return err == nil && len(rows) > 0
+				})
 				for range 2 {
 					<-time.After(time.Duration(c.random.IntN(3000)) * time.Millisecond)
 					c.note("restart %s", part)

@@ -47,7 +47,8 @@ func siteAt(t *testing.T, part, name string, env map[string]string) *site {
 		if err != nil {
 			t.Fatal(err)
 		}
-		config.User, config.Password = s.variable("USER"), s.variable("PASSWORD")
+		config.User = s.variable("USER")
+		config.Password = s.variable("PASSWORD")
 		s.db = stdlib.OpenDB(*config)
 	} else {
 		config := mysql.NewConfig()
@@ -132,7 +133,8 @@ func (s *site) prefix() string {
 func (s *site) source(options string) string {
 	plugin := "MySQL-CDC"
 	if s.postgres() {
-		plugin, options = "Postgres-CDC", options+fmt.Sprintf(", slot.name = %q", s.name)
+		plugin = "Postgres-CDC"
+		options = options + fmt.Sprintf(", slot.name = %q", s.name)
 	}
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(liveTables)) {

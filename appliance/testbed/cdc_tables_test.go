@@ -38,7 +38,8 @@ func (s *site) slots() (n int) {
 func TestAClusterCopiesTablesThatAreCreatedLater(t *testing.T) {
 	t.Parallel()
 	live(t, "later", func(t *testing.T, name string, seed uint64) {
-		from, to := newSite(t, "postgres", name+"_from"), newSite(t, "postgres", name+"_to")
+		from := newSite(t, "postgres", name+"_from")
+		to := newSite(t, "postgres", name+"_to")
 		from.run("CREATE TABLE first (id int PRIMARY KEY)", "INSERT INTO first VALUES (1)")
 		c := StartCluster(t, 3, quick())
 		client := c.Client()
@@ -54,11 +55,17 @@ func TestAClusterCopiesTablesThatAreCreatedLater(t *testing.T) {
 				return done()
 			})
 		}
-		while("the first table is copied", func() bool { rows, err := to.rows("first"); return err == nil && len(rows) == 1 })
+		while("the first table is copied", func() bool {
+			rows, err := to.rows("first")
+			return err == nil && len(rows) == 1
+		})
 		from.run("CREATE TABLE without_key (id int)")
 		w := newWorkload(t, from, seed)
 		w.start()
-		while("the new tables are copied", func() bool { rows, err := to.rows("orders"); return err == nil && len(rows) > 0 })
+		while("the new tables are copied", func() bool {
+			rows, err := to.rows("orders")
+			return err == nil && len(rows) > 0
+		})
 		w.finish()
 		wait.Equal(t, "the copy", func() string { return from.difference(to) })
 
@@ -117,11 +124,15 @@ func TestATableThatLosesColumnsWhileItIsCopied(t *testing.T) {
 		t.Run(fmt.Sprint(c.part, " stopped ", c.stopped), func(t *testing.T) {
 			t.Parallel()
 			name := fmt.Sprintf("loses_%s_%t_%d", c.part, c.stopped, os.Getpid())
-			from, to := newSite(t, c.part, name+"_from"), newSite(t, "postgres", name+"_to")
+			from := newSite(t, c.part, name+"_from")
+			to := newSite(t, "postgres", name+"_to")
 			const seed = 1
 			newWorkload(t, from, seed)
 			job := newLiveCopy(t, from.source(", schema-changes.enabled = true"), to.sink(""), seed)
-			wait.For(t, "the first rows arrive", func() bool { rows, err := to.rows("customers"); return err == nil && len(rows) > 0 })
+			wait.For(t, "the first rows arrive", func() bool {
+				rows, err := to.rows("customers")
+				return err == nil && len(rows) > 0
+			})
 			if c.stopped {
 				job.end()
 			}

@@ -105,7 +105,10 @@ func (w *workload) set(key string) string {
 func (w *workload) start() {
 	ctx, stop := context.WithCancel(context.Background())
 	w.stop = stop
-	w.t.Cleanup(func() { stop(); w.ended.Wait() })
+	w.t.Cleanup(func() {
+		stop()
+		w.ended.Wait()
+	})
 	for _, random := range w.random {
 		w.ended.Go(func() {
 			for ctx.Err() == nil {

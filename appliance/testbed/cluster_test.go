@@ -15,7 +15,8 @@ import (
 func TestAClusterServesItsClients(t *testing.T) {
 	t.Parallel()
 	c := StartCluster(t, 3, quick())
-	one, forever := c.file("one.conf", oneRow), c.file("endless.conf", endless)
+	one := c.file("one.conf", oneRow)
+	forever := c.file("endless.conf", endless)
 	for i := range c.Nodes {
 		out := c.Nodes[i].Run("seatunnel.sh", "-c", one)
 		for _, want := range []string{"Submit job finished, job id: ", "end with state FINISHED", "Total Write Count         :                   1"} {

@@ -157,7 +157,8 @@ func (c *Cluster) WaitNode(what string, matches func(api.NodeStatus) bool) (foun
 	wait.NoError(c.t, "there is "+what, func() error {
 		s, err := c.Status()
 		for _, m := range s.Nodes {
-			if found = c.NodeAt(m.Addr); found != nil && found.Running() && matches(m) {
+			found = c.NodeAt(m.Addr)
+			if found != nil && found.Running() && matches(m) {
 				return nil
 			}
 		}
@@ -170,7 +171,8 @@ func (c *Cluster) WaitNode(what string, matches func(api.NodeStatus) bool) (foun
 func (c *Cluster) WaitStatus(id, status string, asked ...*Node) (j Job) {
 	c.t.Helper()
 	wait.NoError(c.t, "job "+id+" is "+status, func() (err error) {
-		switch j, err = c.Job(id, asked...); {
+		j, err = c.Job(id, asked...)
+		switch {
 		case err != nil || j.Status == status:
 			return err
 		case j.Status == "FINISHED" || j.Status == "FAILED" || j.Status == "CANCELED":

@@ -100,7 +100,8 @@ func killCopies(t *testing.T, pairs []pair) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			seeds.Each(t, 1, 100, func(t *testing.T, seed uint64) {
-				random, place := rand.New(rand.NewPCG(seed, uint64(number))), newPlace(t)
+				random := rand.New(rand.NewPCG(seed, uint64(number)))
+				place := newPlace(t)
 				c := newCopying(t, p, uniqueName("kill"), 20_000)
 				defer c.drop()
 				gate := place.gate("copy")

@@ -57,7 +57,8 @@ func storageKeys(t *testing.T, kind string) (keys map[string]string, folder stri
 func withBackups(keys map[string]string, folder, name string) Options {
 	o := Options{Name: name, Checkpoints: maps.Clone(keys), Backups: maps.Clone(keys)}
 	o.Checkpoints["namespace"] = folder + "/checkpoint"
-	o.Backups["namespace"], o.Backups["clusterName"] = folder+"/imap", "copied"
+	o.Backups["namespace"] = folder + "/imap"
+	o.Backups["clusterName"] = "copied"
 	return o
 }
 

@@ -139,7 +139,8 @@ sink { Jdbc { url = "jdbc:sqlite:$DIR/x.db", driver = "org.sqlite.JDBC", usernam
 	if e.code != 0 || strings.Contains(e.out, secret) {
 		t.Fatalf("encrypting: exit code %d\n%s", e.code, e.out)
 	}
-	if e = p.seikan("run", p.write("sealed.json", e.out)); e.code != 0 {
+	e = p.seikan("run", p.write("sealed.json", e.out))
+	if e.code != 0 {
 		t.Fatalf("exit code %d\n%s", e.code, tail(e.out))
 	}
 	if n := p.count("x.db", "SELECT count(*) FROM t"); n != 2 {
@@ -154,7 +155,8 @@ sink { Jdbc { url = "jdbc:sqlite:$DIR/x.db", driver = "org.sqlite.JDBC", usernam
 			t.Errorf("the password is in clear in the state, file %s", name)
 		}
 	}
-	if e = p.job(strings.Replace(text, "base64", "rot13", 1)); e.code != 3 || !strings.Contains(e.out, "rot13") {
+	e = p.job(strings.Replace(text, "base64", "rot13", 1))
+	if e.code != 3 || !strings.Contains(e.out, "rot13") {
 		t.Errorf("an unknown scheme: exit code %d\n%s", e.code, tail(e.out))
 	}
 }

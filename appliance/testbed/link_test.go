@@ -45,7 +45,10 @@ func newLink(t *testing.T, target string) *link {
 	}
 	n := &link{listener: l, target: target, pass: make(chan struct{})}
 	close(n.pass)
-	t.Cleanup(func() { _ = l.Close(); n.heal() })
+	t.Cleanup(func() {
+		_ = l.Close()
+		n.heal()
+	})
 	go func() {
 		for {
 			c, err := l.Accept()

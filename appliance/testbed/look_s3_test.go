@@ -15,7 +15,8 @@ import (
 func TestLookInitAndCopyReadS3(t *testing.T) {
 	t.Parallel()
 	e := parts.Env(t, "s3", "S3_ENDPOINT", "S3_ACCESS_KEY", "S3_SECRET_KEY", "S3_BUCKET")
-	dir, folder := t.TempDir(), fmt.Sprintf("/look-%d/", os.Getpid())
+	dir := t.TempDir()
+	folder := fmt.Sprintf("/look-%d/", os.Getpid())
 	job := filepath.Join(dir, "job.conf")
 	text := fmt.Sprintf(`env {}
 source { FakeSource { schema { fields { id = int, city = string } }, rows = [{ kind = INSERT, fields = [1, Osaka] }] } }

@@ -57,7 +57,8 @@ func decode(what string, text []byte, err error, answer any) error {
 func (n *Node) request(timeout time.Duration, method string, port int, path, body string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	scheme, transport := "http", &http.Transport{DisableKeepAlives: true}
+	scheme := "http"
+	transport := &http.Transport{DisableKeepAlives: true}
 	if n.host != nil {
 		transport.DialContext = n.host.Dial
 	}

@@ -18,7 +18,8 @@ func pauseCopies(t *testing.T, pairs []pair) {
 		pairs = pairs[:1]
 	}
 	seeds.Each(t, 1, 100, func(t *testing.T, seed uint64) {
-		random, c := rand.New(rand.NewPCG(seed, 4)), StartCluster(t, 3, quick())
+		random := rand.New(rand.NewPCG(seed, 4))
+		c := StartCluster(t, 3, quick())
 		gate, running := c.Gate("copy"), map[string]copying{} // by job
 		gate.HoldAt(lastCopyKey / 4)
 		for _, p := range pairs {

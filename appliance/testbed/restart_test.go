@@ -181,7 +181,11 @@ func TestCancelDuringSaveModesIsACancel(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	l := jobs(t)
-	s := &stubborn{prepare: func(ctx context.Context) error { cancel(); <-ctx.Done(); return ctx.Err() }}
+	s := &stubborn{prepare: func(ctx context.Context) error {
+		cancel()
+		<-ctx.Done()
+		return ctx.Err()
+	}}
 	job, err := l.Jobs.CreateJob(ctx, state.Submit{ID: "1", Name: "n", Mode: "BATCH"}, "op")
 	if err != nil {
 		t.Fatal(err)
@@ -222,7 +226,10 @@ sink { Jdbc { url = "jdbc:sqlite:$DIR/x.db", driver = "org.sqlite.JDBC", generat
 		_ = db.QueryRow(`SELECT coalesce(max(id), 0), count(*) FROM checkpoint WHERE status = 'COMPLETED'`).Scan(&newest, &n)
 		return newest, n
 	}
-	wait.For(t, "there are checkpoints", func() bool { newest, n := completed(); return n >= 2 && newest > 20 })
+	wait.For(t, "there are checkpoints", func() bool {
+		newest, n := completed()
+		return n >= 2 && newest > 20
+	})
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

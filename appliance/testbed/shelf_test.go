@@ -65,7 +65,10 @@ func postgresShelfAt(t *testing.T, name string, e map[string]string, jdbc string
 	}
 	run := func(statement string) {
 		t.Helper()
-		with(func(db *pgx.Conn) error { _, err := db.Exec(context.Background(), statement); return err })
+		with(func(db *pgx.Conn) error {
+			_, err := db.Exec(context.Background(), statement)
+			return err
+		})
 	}
 	run("CREATE SCHEMA " + name)
 	url := jdbc + "?currentSchema=" + name

@@ -117,7 +117,10 @@ func TestNotifierLimitsMessages(t *testing.T) {
 	t.Parallel()
 	var sent []string
 	now := time.Unix(1000, 0)
-	n := &Notifier{now: func() time.Time { return now }, send: func(s string) error { sent = append(sent, s); return nil }}
+	n := &Notifier{now: func() time.Time { return now }, send: func(s string) error {
+		sent = append(sent, s)
+		return nil
+	}}
 	say := func(text string) {
 		t.Helper()
 		if err := errors.Join(n.Status(text), n.Extend()); err != nil {

@@ -60,7 +60,10 @@ func (i Installation) Directories(dir string, role config.Role) (Directories, bo
 }
 
 // Owns reports whether a configuration directory belongs to the packages.
-func (i Installation) Owns(dir string) bool { _, ok := i.Directories(dir, config.Hybrid); return ok }
+func (i Installation) Owns(dir string) bool {
+	_, ok := i.Directories(dir, config.Hybrid)
+	return ok
+}
 
 // Instances returns the names of the configured instances of seikan@.
 func (i Installation) Instances() (names []string) {

@@ -45,7 +45,8 @@ func (i Installation) Statuses(ctx context.Context) (out []Status) {
 	for _, n := range names {
 		args = append(args, n+".service")
 	}
-	names, args = append(names, BackupTimer), append(args, BackupTimer)
+	names = append(names, BackupTimer)
+	args = append(args, BackupTimer)
 	text, err := exec.CommandContext(ctx, "systemctl", args...).Output()
 	if err != nil {
 		return nil

@@ -32,7 +32,8 @@ func expired(all []Info, now time.Time, newest int) (names []string) {
 		age := now.Sub(i.Taken)
 		hour := age < hourly && first(time.Hour, i.Taken)
 		day := age < daily && first(24*time.Hour, i.Taken)
-		if keep[n] = n < max(newest, 1) || hour || day; keep[n] && !i.Full() {
+		keep[n] = n < max(newest, 1) || hour || day
+		if keep[n] && !i.Full() {
 			needed[base{i.ClusterID, i.BaseSeq}] = true
 		}
 	}

@@ -92,7 +92,8 @@ func TestOtherNamesAreNotBackups(t *testing.T) {
 	}
 	delta := Info{Seq: 7, Taken: start, ClusterID: "c1", BaseSeq: 3}
 	got, ok := parseName("seatunnel", storage.Info{Name: delta.name("seatunnel"), Size: 5})
-	if delta.Name, delta.Size = got.Name, 5; !ok || got.Name != delta.name("seatunnel") || got.BaseSeq != 3 || !got.Taken.Equal(start) {
+	delta.Name, delta.Size = got.Name, 5
+	if !ok || got.Name != delta.name("seatunnel") || got.BaseSeq != 3 || !got.Taken.Equal(start) {
 		t.Errorf("%+v", got)
 	}
 }

@@ -28,7 +28,8 @@ func trimmedKey(key []byte) []byte { return bytes.TrimSpace(key) }
 
 // keyID identifies a key without revealing it; empty if there is none.
 func keyID(key []byte) (string, error) {
-	if key = trimmedKey(key); len(key) == 0 {
+	key = trimmedKey(key)
+	if len(key) == 0 {
 		return "", nil
 	}
 	id, err := hkdf.Key(sha256.New, key, nil, "seikan state backup: key id", 8)

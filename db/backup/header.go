@@ -85,7 +85,8 @@ func readHeader(r io.Reader) (h Header, sum []byte, err error) {
 	got := sha256.New()
 	got.Write(head)
 	got.Write(rest[:length])
-	if sum = rest[length:]; !bytes.Equal(got.Sum(nil), sum) {
+	sum = rest[length:]
+	if !bytes.Equal(got.Sum(nil), sum) {
 		return h, nil, fmt.Errorf("%w: wrong checksum of the header", ErrDamaged)
 	}
 	if v := binary.BigEndian.Uint32(head[len(magic):]); v != formatVersion {

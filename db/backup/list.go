@@ -65,7 +65,10 @@ func parseName(cluster string, o storage.Info) (Info, bool) {
 	if m == nil {
 		return Info{}, false
 	}
-	number := func(s string) int64 { n, _ := strconv.ParseInt(s, 10, 64); return n } // only digits, see nameRule
+	number := func(s string) int64 {
+		n, _ := strconv.ParseInt(s, 10, 64)
+		return n
+	} // only digits, see nameRule
 	i := Info{Name: o.Name, Size: o.Size, Seq: number(m[1]), Taken: time.UnixMilli(number(m[2])).UTC(), ClusterID: m[3], BaseSeq: number(m[4])}
 	return i, i.name(cluster) == o.Name
 }
@@ -96,7 +99,8 @@ func listStored(ctx context.Context, store storage.Store, cluster string) ([]Inf
 				out = append(out, i)
 			}
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			break
 		}
 	}
@@ -161,7 +165,8 @@ func ListClusters(ctx context.Context, store storage.Store) (names []string, err
 			break
 		}
 		name, _, isFolder := strings.Cut(page.Objects[0].Name, "/")
-		if after = page.Objects[0].Name; !isFolder {
+		after = page.Objects[0].Name
+		if !isFolder {
 			continue
 		}
 		if all, err := List(ctx, store, name); err == nil && len(all) > 0 {

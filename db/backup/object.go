@@ -31,7 +31,8 @@ func writeObject(w io.Writer, h Header, key []byte, body func(io.Writer) error) 
 	if err != nil {
 		return err
 	}
-	if h.KeyID = id; id != "" {
+	h.KeyID = id
+	if id != "" {
 		h.Salt = make([]byte, saltSize)
 		_, _ = rand.Read(h.Salt) // crypto/rand.Read never fails, by its contract
 	}

@@ -38,7 +38,8 @@ func node(t testing.TB, restore string) *raft.Node {
 		t.Fatal(err)
 	}
 	mux.Logger.SetOutput(io.Discard)
-	forRaft, forCluster := mux.Listen(cluster.MuxRaftHeader), mux.Listen(cluster.MuxClusterHeader)
+	forRaft := mux.Listen(cluster.MuxRaftHeader)
+	forCluster := mux.Listen(cluster.MuxClusterHeader)
 	go func() { _ = mux.Serve() }()
 	n, err := raft.Open(raft.Config{Dir: t.TempDir(), Advertise: ln.Addr().String(), MinFreeBytes: 1 << 20,
 		Raft:    tcp.NewLayer(forRaft, tcp.NewDialer(cluster.MuxRaftHeader, nil)),
@@ -119,7 +120,8 @@ func TestBackupContainsAllAcknowledgedWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	count, last := rows.Values[0][0].(int64), rows.Values[0][2].(int64)
+	count := rows.Values[0][0].(int64)
+	last := rows.Values[0][2].(int64)
 	if count < before.Load() || last > acknowledged.Load()+1 || last != count {
 		t.Errorf("%d jobs up to %d, %d were acknowledged before the backup and %d in all", count, last, before.Load(), acknowledged.Load())
 	}

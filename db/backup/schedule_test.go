@@ -34,7 +34,11 @@ func TestBackupsUseAtMostHalfOfTheTime(t *testing.T) {
 				var log strings.Builder
 				u.Log = slog.New(slog.NewTextHandler(&log, nil))
 				var working time.Duration
-				u.Version = func(context.Context) (int64, error) { w.bytes[0]++; w.version++; return w.version, nil }
+				u.Version = func(context.Context) (int64, error) {
+					w.bytes[0]++
+					w.version++
+					return w.version, nil
+				}
 				u.Source = func(out io.Writer) error {
 					time.Sleep(c.copying)
 					working += c.copying + c.storing
@@ -146,7 +150,8 @@ func TestBackupSizeIsProportionalToChanges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if all += i.Size; i.Full() {
+		all += i.Size
+		if i.Full() {
 			full += i.Size
 		}
 		for range pages {
@@ -190,7 +195,10 @@ func TestLargeDeltaBecomesFullBackup(t *testing.T) {
 	step(t, u)
 	copies := 0
 	source := u.Source
-	u.Source = func(out io.Writer) error { copies++; return source(out) }
+	u.Source = func(out io.Writer) error {
+		copies++
+		return source(out)
+	}
 	for n := range w.bytes {
 		w.bytes[n]++
 	}

@@ -49,7 +49,8 @@ func (s *spool) keep(n uint32, sum pageSum, page []byte) error {
 		if s.base.has(n, sum, int64(len(page))) {
 			return nil
 		}
-		if s.size += 4; s.size+int64(len(page)) > s.most {
+		s.size += 4
+		if s.size+int64(len(page)) > s.most {
 			s.over = true
 			return errDeltaTooLarge
 		}

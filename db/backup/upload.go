@@ -19,7 +19,10 @@ func (u *Uploader) put(ctx context.Context, next Info, version int64, s *spool, 
 		h.BaseSum = u.base.SHA256
 		next.BaseSeq = u.base.Seq
 	}
-	body := func(w io.Writer) error { _, err := s.WriteTo(w); return err }
+	body := func(w io.Writer) error {
+		_, err := s.WriteTo(w)
+		return err
+	}
 	next.Name = next.name(u.selector().folder())
 	r, w := io.Pipe()
 	var writing sync.WaitGroup

@@ -137,7 +137,8 @@ func (u *Uploader) step(ctx context.Context, always bool) (Info, bool, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	s := &u.status
-	if s.Err = err; err != nil {
+	s.Err = err
+	if err != nil {
 		s.Failures++
 		return Info{}, false, err
 	}
@@ -185,7 +186,8 @@ func (u *Uploader) backUp(ctx context.Context, always bool) (made bool, err erro
 		if err := u.mayFollow(ctx, newest, all, version); err != nil {
 			return false, err
 		}
-		if next.Seq = newest.Seq + 1; next.Seq > maxSeq {
+		next.Seq = newest.Seq + 1
+		if next.Seq > maxSeq {
 			return false, fmt.Errorf("backup %s has the highest possible number; move it away", newest.Name)
 		}
 	}

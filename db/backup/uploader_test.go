@@ -77,7 +77,10 @@ func TestOlderStateDoesNotBecomeTheNewest(t *testing.T) {
 	old := w.uploader(t, s, nil)
 	oldBytes, oldVersion := bytes.Clone(w.bytes), w.version
 	old.Version = func(context.Context) (int64, error) { return oldVersion, nil }
-	old.Source = func(out io.Writer) error { _, err := out.Write(oldBytes); return err }
+	old.Source = func(out io.Writer) error {
+		_, err := out.Write(oldBytes)
+		return err
+	}
 	step(t, old)
 	w.change()
 	u := w.uploader(t, s, nil)
@@ -198,7 +201,8 @@ func TestRunMakesBackupsUntilStopped(t *testing.T) {
 	var seen int64
 	version := u.Version
 	u.Version = func(ctx context.Context) (int64, error) {
-		if seen++; seen == 5 {
+		seen++
+		if seen == 5 {
 			cancel()
 		}
 		return version(ctx)

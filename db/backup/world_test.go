@@ -79,7 +79,10 @@ func (w *world) change() {
 func (w *world) uploader(t testing.TB, s storage.Store, key []byte) *Uploader {
 	return &Uploader{Store: s, Cluster: "seatunnel", ClusterID: "c1", Schema: 3, Key: key, Dir: memory(t),
 		Log: slog.New(slog.DiscardHandler), Clock: func() time.Time { return w.now },
-		Source:  func(out io.Writer) error { _, err := out.Write(w.bytes); return err },
+		Source: func(out io.Writer) error {
+			_, err := out.Write(w.bytes)
+			return err
+		},
 		Version: func(context.Context) (int64, error) { return w.version, nil }}
 }
 

@@ -136,7 +136,8 @@ func Swap(ctx context.Context, stores []db.Store, n int) []Op {
 				if err != nil {
 					continue // a failed read saw nothing
 				}
-				read.Value, read.Return = rows.Values[0][0].(int64), clock.Add(1)
+				read.Value = rows.Values[0][0].(int64)
+				read.Return = clock.Add(1)
 				add(read)
 				swap := Op{ID: fmt.Sprint(client, "/", i), Old: read.Value, New: values.Add(1), Call: clock.Add(1)}
 				res, err := s.Write(ctx, append(db.Guard("(SELECT v FROM register) = ?", swap.Old),

@@ -31,7 +31,10 @@ func (s *Store) Erase(ctx context.Context) error {
 
 func (s *Store) maintain(ctx context.Context, statements ...string) error {
 	for _, statement := range statements {
-		if err := s.waitBusy(ctx, func() error { _, err := s.writer.ExecContext(ctx, statement); return err }); err != nil {
+		if err := s.waitBusy(ctx, func() error {
+			_, err := s.writer.ExecContext(ctx, statement)
+			return err
+		}); err != nil {
 			return fmt.Errorf("%s of %s: %w", statement, s.path, hint(err))
 		}
 	}

@@ -119,7 +119,8 @@ func TestTwoProcessesShareAFile(t *testing.T) {
 func TestBusyFileIsRefusedNotUnknown(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "state.db")
-	a, b := openAt(t, path, Options{}), openAt(t, path, Options{BusyTimeout: time.Millisecond})
+	a := openAt(t, path, Options{})
+	b := openAt(t, path, Options{BusyTimeout: time.Millisecond})
 	conn, err := a.writer.Conn(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -132,7 +132,8 @@ func (g *Gateway) join() (*copying, error) {
 func (s *copies) leave(c *copying) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c.users--; c.users > 0 {
+	c.users--
+	if c.users > 0 {
 		return
 	}
 	c.cancel()

@@ -105,7 +105,8 @@ func TestSimultaneousDownloadsShareACopy(t *testing.T) {
 	var rooms int
 	var said []Record
 	g, err := New(Config{File: newHistory(t), Room: func(size int64) error {
-		if rooms++; size < 100_000 {
+		rooms++
+		if size < 100_000 {
 			t.Errorf("the copy is said to need %d bytes", size)
 		}
 		return nil

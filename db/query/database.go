@@ -85,7 +85,8 @@ func openDatabase(path string, dialect Dialect) (_ *database, err error) {
 		return nil, err
 	}
 	if err = d.conn.Raw(func(driver any) error {
-		if d.handle = handleOf(driver); d.handle == 0 {
+		d.handle = handleOf(driver)
+		if d.handle == 0 {
 			return errors.New("the SQLite driver has no handle where it is expected")
 		}
 		return driver.(sqlite.AuthorizerRegisterer).RegisterAuthorizer(d.guard.check)

@@ -19,7 +19,8 @@ func (e *Error) explain(sql string) {
 	switch {
 	case named && what == "no such column":
 		if text, _, quoted := strings.Cut(name, " - should this be a string literal"); quoted {
-			e.Message, hint = "no such column: "+text, "Text is written in single quotes: '"+strings.Trim(text, `"`)+"'."
+			e.Message = "no such column: " + text
+			hint = "Text is written in single quotes: '" + strings.Trim(text, `"`) + "'."
 			break
 		}
 		hint = columnHint(name[strings.LastIndexByte(name, '.')+1:], sql)
@@ -40,7 +41,8 @@ func (e *Error) explain(sql string) {
 	case strings.HasPrefix(what, "misuse of aggregate"):
 		hint = "Conditions on aggregates belong in HAVING, after GROUP BY."
 	case what == "incomplete input":
-		e.Offset, hint = len(strings.TrimRight(sql, " \t\r\n;")), "The query ends too early. Perhaps a parenthesis is not closed."
+		e.Offset = len(strings.TrimRight(sql, " \t\r\n;"))
+		hint = "The query ends too early. Perhaps a parenthesis is not closed."
 	case strings.HasPrefix(what, "cannot modify"):
 		e.Code, e.Message = ReadOnly, errReadOnly.Message
 	}

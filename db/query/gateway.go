@@ -49,8 +49,10 @@ type Gateway struct {
 // New returns the gateway to a history database, which need not exist yet.
 func New(cfg Config) (*Gateway, error) {
 	l := &cfg.Limits
-	l.Time, l.Rows = cmp.Or(l.Time, DefaultLimits.Time), cmp.Or(l.Rows, DefaultLimits.Rows)
-	l.Bytes, l.Memory = cmp.Or(l.Bytes, DefaultLimits.Bytes), cmp.Or(l.Memory, DefaultLimits.Memory)
+	l.Time = cmp.Or(l.Time, DefaultLimits.Time)
+	l.Rows = cmp.Or(l.Rows, DefaultLimits.Rows)
+	l.Bytes = cmp.Or(l.Bytes, DefaultLimits.Bytes)
+	l.Memory = cmp.Or(l.Memory, DefaultLimits.Memory)
 	g := &Gateway{
 		cfg:     cfg,
 		queue:   &queue{perUser: cmp.Or(cfg.PerUser, 2), atOnce: cmp.Or(cfg.AtOnce, 4), wait: cmp.Or(cfg.Wait, 10*time.Second), running: map[string]int{}},

@@ -10,7 +10,8 @@ import (
 
 // problem is the error of a call that SQLite has answered with rc.
 func (d *database) problem(rc int32) error {
-	text, at := libc.GoString(sqlite3.Xsqlite3_errmsg(d.tls, d.handle)), int(sqlite3.Xsqlite3_error_offset(d.tls, d.handle))
+	text := libc.GoString(sqlite3.Xsqlite3_errmsg(d.tls, d.handle))
+	at := int(sqlite3.Xsqlite3_error_offset(d.tls, d.handle))
 	if d.guard.denied != nil {
 		denied := *d.guard.denied
 		return &denied

@@ -181,5 +181,8 @@ func (p *process) watch(ctx context.Context, id uint64, limit time.Duration) (fr
 			p.kill()
 		}
 	}()
-	return func() { close(done); <-ended }
+	return func() {
+		close(done)
+		<-ended
+	}
 }

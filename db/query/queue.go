@@ -74,7 +74,8 @@ func (q *queue) leave(user string) {
 
 func (q *queue) left(user string) {
 	q.total--
-	if q.running[user]--; q.running[user] == 0 {
+	q.running[user]--
+	if q.running[user] == 0 {
 		delete(q.running, user)
 	}
 	q.next()

@@ -84,7 +84,8 @@ func (s *statement) names() (out []string) {
 
 // bind sets the parameters. Names may be written with or without the character before them.
 func (s *statement) bind(args []any, names []string) error {
-	tls, n := s.d.tls, int(sqlite3.Xsqlite3_bind_parameter_count(s.d.tls, s.handle))
+	tls := s.d.tls
+	n := int(sqlite3.Xsqlite3_bind_parameter_count(s.d.tls, s.handle))
 	byName, plain := map[string]any{}, []any{}
 	for i, name := range names {
 		if name == "" {
@@ -94,7 +95,8 @@ func (s *statement) bind(args []any, names []string) error {
 		}
 	}
 	for i := 1; i <= n; i++ {
-		name, at := libc.GoString(sqlite3.Xsqlite3_bind_parameter_name(tls, s.handle, int32(i))), i
+		name := libc.GoString(sqlite3.Xsqlite3_bind_parameter_name(tls, s.handle, int32(i)))
+		at := i
 		value, found := byName[strings.TrimLeft(name, ":@$")]
 		if number, err := strconv.Atoi(strings.TrimLeft(name, "?$")); err == nil { // $2 may come before $1
 			at = number

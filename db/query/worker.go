@@ -80,7 +80,11 @@ func (w *worker) answer(r request) error {
 		w.stop = nil
 	}
 	w.mu.Unlock()
-	defer func() { w.mu.Lock(); w.running, w.stop = 0, nil; w.mu.Unlock() }()
+	defer func() {
+		w.mu.Lock()
+		w.running, w.stop = 0, nil
+		w.mu.Unlock()
+	}()
 
 	a := &answer{out: w.out, frame: newFrame(frameRows), limits: r.Limits}
 	err := w.run(r, a, stop)

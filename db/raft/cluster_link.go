@@ -59,7 +59,10 @@ func (l *clusterLink) Nodes(ctx context.Context, timeout time.Duration) ([]Peer,
 		}
 		wg.Go(func() {
 			a, err := l.nodeAt(ctx, m.Addr, m.ID, timeout)
-			peers[i].Reachable, peers[i].CommitIndex, peers[i].Schema, peers[i].DiskSync = err == nil, a.index, a.schema, a.sync
+			peers[i].Reachable = err == nil
+			peers[i].CommitIndex = a.index
+			peers[i].Schema = a.schema
+			peers[i].DiskSync = a.sync
 		})
 	}
 	wg.Wait()

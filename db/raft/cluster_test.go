@@ -203,7 +203,10 @@ func TestStaleConnectionsDoNotMakeWritesUnknown(t *testing.T) {
 	if leader != nodes[0] {
 		wait.For(t, "the old leader takes over", func() bool { return leader.Stepdown(nodes[0].ID()) == nil })
 	}
-	wait.For(t, "the old leader leads again", func() bool { id, _ := nodes[1].Leader(); return id == nodes[0].ID() && nodes[0].IsLeader() })
+	wait.For(t, "the old leader leads again", func() bool {
+		id, _ := nodes[1].Leader()
+		return id == nodes[0].ID() && nodes[0].IsLeader()
+	})
 	if res, err := nodes[1].Forwarding().Write(soon(t), op("b")); err != nil {
 		t.Errorf("write is %v: %v", res.Outcome, err)
 	}

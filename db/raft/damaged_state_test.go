@@ -83,7 +83,10 @@ func TestDamagedNodeRejoinsByItself(t *testing.T) {
 			nodes := three(t)
 			write(t, nodes[0].LeaderStore(), op("a"))
 			n := nodes[2]
-			wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
+			wait.For(t, "the members are kept", func() bool {
+				m, _ := recallMembers(n.cfg.Dir)
+				return len(m) == 3
+			})
 			wait.For(t, "there is a snapshot", func() bool { return n.Snapshot() == nil })
 			if err := n.stop(); err != nil {
 				t.Fatal(err)
@@ -126,7 +129,10 @@ func TestNodeWithMissingStoreTakesNewID(t *testing.T) {
 	t.Parallel()
 	nodes := three(t)
 	n := nodes[2]
-	wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(n.cfg.Dir); return len(m) == 3 })
+	wait.For(t, "the members are kept", func() bool {
+		m, _ := recallMembers(n.cfg.Dir)
+		return len(m) == 3
+	})
 	if err := n.stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +146,10 @@ func TestNodeWithMissingStoreTakesNewID(t *testing.T) {
 	awaitMember(t, nodes[0], back.ID(), func(m Member) bool { return m.Voter })
 
 	only := single(t)
-	wait.For(t, "the members are kept", func() bool { m, _ := recallMembers(only.cfg.Dir); return len(m) == 1 })
+	wait.For(t, "the members are kept", func() bool {
+		m, _ := recallMembers(only.cfg.Dir)
+		return len(m) == 1
+	})
 	if err := only.stop(); err != nil {
 		t.Fatal(err)
 	}

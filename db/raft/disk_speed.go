@@ -29,7 +29,8 @@ func syncTime(dir string) (best time.Duration, err error) {
 		if err := f.Sync(); err != nil {
 			return 0, err
 		}
-		if best = min(best, time.Since(began)); best < fast {
+		best = min(best, time.Since(began))
+		if best < fast {
 			break
 		}
 	}

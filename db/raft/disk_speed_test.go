@@ -15,7 +15,10 @@ import (
 // disk takes a configurable time for an fsync.
 type disk struct{ sync atomic.Int64 }
 
-func (d *disk) take(sync time.Duration) *disk { d.sync.Store(int64(sync)); return d }
+func (d *disk) take(sync time.Duration) *disk {
+	d.sync.Store(int64(sync))
+	return d
+}
 
 func (d *disk) of(c *Config) {
 	c.measureSync = func(string) (time.Duration, error) { return time.Duration(d.sync.Load()), nil }
@@ -27,7 +30,10 @@ func TestElectionTimeoutFollowsDiskSpeedAtStart(t *testing.T) {
 	t.Parallel()
 	log := &lockedBuffer{}
 	slow := new(disk).take(100 * time.Millisecond)
-	n := single(t, slow.of, func(c *Config) { c.WorkerLease = 2 * time.Second; c.Log = slog.New(slog.NewTextHandler(log, nil)) })
+	n := single(t, slow.of, func(c *Config) {
+		c.WorkerLease = 2 * time.Second
+		c.Log = slog.New(slog.NewTextHandler(log, nil))
+	})
 	if got := n.election(); got != 1500*time.Millisecond {
 		t.Errorf("with a disk of 100 ms the election timeout is %v", got)
 	}

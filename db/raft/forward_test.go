@@ -42,7 +42,8 @@ func (c *cable) mend() {
 }
 
 func (c *cable) plug(cfg *Config) {
-	cfg.Raft, cfg.Cluster = cabled{cfg.Raft, c}, cabled{cfg.Cluster, c}
+	cfg.Raft = cabled{cfg.Raft, c}
+	cfg.Cluster = cabled{cfg.Cluster, c}
 }
 
 type cabled struct {
@@ -246,7 +247,10 @@ func TestWriteWaitsForLeaderThatIsReelected(t *testing.T) {
 	nodes := []*testNode{single(t)}
 	for range 2 {
 		n := mustOpen(t, t.TempDir(), "127.0.0.1:0", func(c *Config) {
-			c.grace = func() <-chan time.Time { armed <- struct{}{}; return grace }
+			c.grace = func() <-chan time.Time {
+				armed <- struct{}{}
+				return grace
+			}
 		})
 		if err := n.Join(soon(t), []string{nodes[0].Addr()}, true); err != nil {
 			t.Fatal(err)
@@ -256,7 +260,10 @@ func TestWriteWaitsForLeaderThatIsReelected(t *testing.T) {
 	asking := nodes[2]
 	leads := func(n *testNode) {
 		t.Helper()
-		wait.For(t, "the leader is known", func() bool { id, _ := asking.Leader(); return id == n.ID() })
+		wait.For(t, "the leader is known", func() bool {
+			id, _ := asking.Leader()
+			return id == n.ID()
+		})
 	}
 	leads(nodes[0])
 	answer := make(chan string)
@@ -286,7 +293,8 @@ func TestWriteWaitsForLeaderThatIsReelected(t *testing.T) {
 		select {
 		case grace <- time.Time{}:
 		case err := <-read:
-			if done = true; !errors.Is(err, errReplaced) {
+			done = true
+			if !errors.Is(err, errReplaced) {
 				t.Errorf("the read: %v", err)
 			}
 		}

@@ -183,7 +183,8 @@ func (g *gate) dial(address string, timeout time.Duration) (net.Conn, error) {
 	defer func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if c.pending--; c.pending == 0 && g.calls[address] == c {
+		c.pending--
+		if c.pending == 0 && g.calls[address] == c {
 			delete(g.calls, address)
 		}
 	}()

@@ -22,7 +22,10 @@ func TestStaleReadsOnlyWithoutLeader(t *testing.T) {
 	s, count := alone.Forwarding(), db.S("SELECT count(*) FROM op")
 	write(t, s, op("a"))
 	asked, may := 0, true
-	own := db.StaleIfLeaderless(soon(t), func() bool { asked++; return may })
+	own := db.StaleIfLeaderless(soon(t), func() bool {
+		asked++
+		return may
+	})
 	if rows, err := s.Query(own, count); err != nil || rows.Values[0][0] != int64(1) || asked != 0 {
 		t.Errorf("with a leader the copy was read %d times: %v (%v)", asked, rows, err)
 	}

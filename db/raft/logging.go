@@ -36,7 +36,8 @@ func newCapture(log *slog.Logger) (*capture, error) {
 		lines, said := bufio.NewReader(r), repeated{}
 		for {
 			line, err := lines.ReadString('\n')
-			if line = strings.TrimSpace(line); line != "" {
+			line = strings.TrimSpace(line)
+			if line != "" {
 				relay(log, line, said)
 			}
 			if err != nil {
@@ -95,7 +96,8 @@ func parseLine(line string) (part string, level slog.Level, text string) {
 	case "ERROR":
 		level = slog.LevelError
 	case "":
-		if level = slog.LevelDebug; strings.Contains(m[3], "fail") {
+		level = slog.LevelDebug
+		if strings.Contains(m[3], "fail") {
 			level = slog.LevelWarn
 		}
 	}

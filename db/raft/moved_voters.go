@@ -29,7 +29,11 @@ type movedVoters struct {
 // endpoint is an address and the node that responds there.
 type endpoint struct{ addr, id, process string }
 
-func (m *movedVoters) get(id string) endpoint { m.mu.Lock(); defer m.mu.Unlock(); return m.at[id] }
+func (m *movedVoters) get(id string) endpoint {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.at[id]
+}
 
 // swap replaces the endpoint of a voter if it is still old.
 func (m *movedVoters) swap(id string, old, now endpoint) bool {
@@ -49,7 +53,8 @@ func (m *movedVoters) swap(id string, old, now endpoint) bool {
 func (m *movedVoters) forget(id string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if delete(m.at, id); id == "" {
+	delete(m.at, id)
+	if id == "" {
 		clear(m.at)
 	}
 }

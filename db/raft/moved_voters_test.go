@@ -42,10 +42,18 @@ type list struct {
 	addrs []string
 }
 
-func (l *list) add(addr string) { l.mu.Lock(); defer l.mu.Unlock(); l.addrs = append(l.addrs, addr) }
+func (l *list) add(addr string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.addrs = append(l.addrs, addr)
+}
 
 func (l *list) of(c *Config) {
-	c.KnownAddresses = func(context.Context) []string { l.mu.Lock(); defer l.mu.Unlock(); return slices.Clone(l.addrs) }
+	c.KnownAddresses = func(context.Context) []string {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return slices.Clone(l.addrs)
+	}
 }
 
 func stopAll(t *testing.T, nodes []*testNode) {

@@ -84,7 +84,8 @@ func votes(peers []Peer) (voters int, offline []string) {
 		if !p.Voter {
 			continue
 		}
-		if voters++; !p.Reachable {
+		voters++
+		if !p.Reachable {
 			offline = append(offline, p.Addr)
 		}
 	}
@@ -130,7 +131,8 @@ func (o *outage) adaptElectionTimeout() {
 	}
 	conf := o.inner.ReloadableConfig()
 	was := conf.ElectionTimeout
-	if conf.ElectionTimeout = o.electionTimeout(slowest); conf.ElectionTimeout == was {
+	conf.ElectionTimeout = o.electionTimeout(slowest)
+	if conf.ElectionTimeout == was {
 		return
 	}
 	if err := o.inner.ReloadConfig(conf); err != nil {

@@ -50,7 +50,8 @@ func openNode(t testing.TB, dir, addr string, change ...func(*Config)) (*testNod
 		t.Fatal(err)
 	}
 	mux.Logger.SetOutput(io.Discard)
-	raftLn, clusterLn := mux.Listen(cluster.MuxRaftHeader), mux.Listen(cluster.MuxClusterHeader)
+	raftLn := mux.Listen(cluster.MuxRaftHeader)
+	clusterLn := mux.Listen(cluster.MuxClusterHeader)
 	go func() { _ = mux.Serve() }()
 	cfg := Config{
 		Dir: dir, Advertise: ln.Addr().String(),

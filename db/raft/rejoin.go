@@ -58,7 +58,8 @@ func (j *rejoiner) rejoin(members []Member) {
 
 // tryRejoin asks the leader to accept this node again. Electing a leader may need this node's vote.
 func (j *rejoiner) tryRejoin(members []Member, voter bool) error {
-	responding, gate := j.addresses.probeMembers(j.ctx, members), j.raftGate.Load()
+	responding := j.addresses.probeMembers(j.ctx, members)
+	gate := j.raftGate.Load()
 	if err := duplicateID(j.id, j.process, responding); err != nil {
 		gate.block()
 		return err

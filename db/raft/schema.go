@@ -113,7 +113,8 @@ func (m *migrator) upgrade() {
 		}
 		if schema.Version < m.cfg.OldestSchema {
 			var blocker string
-			if schema, blocker, err = m.raise(m.ctx, v); blocker != "" && !logged {
+			schema, blocker, err = m.raise(m.ctx, v)
+			if blocker != "" && !logged {
 				m.cfg.Log.Warn("this program requires a newer schema than the cluster has", "version", schema.Version,
 					"required", m.cfg.OldestSchema, "blocked_by", blocker)
 				logged = true

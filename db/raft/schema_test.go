@@ -157,7 +157,8 @@ func TestSchemaIsMigratedOnlyAsFarAsAllProgramsSupport(t *testing.T) {
 	for text, want := range map[string]nodeInfo{"http://schema=7": {schema: 7}, "http://schema=7,process=ab,voteless,later=1": {schema: 7, process: "ab", nonVoter: true},
 		"http://": {schema: defaultSchema}, "": {schema: defaultSchema}, "https://schema=x": {schema: defaultSchema}} {
 		var got nodeInfo
-		if got.parse(text); got != want {
+		got.parse(text)
+		if got != want {
 			t.Errorf("%q tells %+v", text, got)
 		}
 	}

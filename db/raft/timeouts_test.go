@@ -20,7 +20,8 @@ func TestElectionFitsIntoWorkerLease(t *testing.T) {
 		}
 	}
 	c := Config{WorkerLease: time.Second, Heartbeat: 700 * time.Millisecond}
-	if c.deriveTimeouts(); c.Heartbeat != 700*time.Millisecond {
+	c.deriveTimeouts()
+	if c.Heartbeat != 700*time.Millisecond {
 		t.Errorf("a heartbeat that is given becomes %v", c.Heartbeat)
 	}
 }

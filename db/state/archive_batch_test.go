@@ -31,7 +31,8 @@ func TestBatchIsStableAcrossNodes(t *testing.T) {
 	ok(t, j.DropBatch(ctx, first))
 	next := must[Batch](t)(j.NextBatch(ctx, ArchiveRuns, everything(), 100))
 	ok(t, j.DropBatch(ctx, first)) // late: there is another batch
-	if runs = must[[]ArchivedRun](t)(j.BatchRuns(ctx, next.ID, 0, 100)); next.Rows != 2 || len(runs) != 2 || runs[0].JobID != "3" || runs[1].JobID != "0" {
+	runs = must[[]ArchivedRun](t)(j.BatchRuns(ctx, next.ID, 0, 100))
+	if next.Rows != 2 || len(runs) != 2 || runs[0].JobID != "3" || runs[1].JobID != "0" {
 		t.Errorf("the next batch is %+v: %+v", next, runs)
 	}
 	if len(must[[]Run](t)(j.Runs(ctx, "1")))+len(must[[]Run](t)(j.Runs(ctx, "2"))) != 0 {

@@ -31,7 +31,8 @@ func TestCheckpointsOfManyPipelinesShareWrites(t *testing.T) {
 					}
 				})
 			}
-			if all.Wait(); store.writes.Load() != writes {
+			all.Wait()
+			if store.writes.Load() != writes {
 				t.Errorf("%d writes, want %d", store.writes.Load(), writes)
 			}
 		}

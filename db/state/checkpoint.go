@@ -101,7 +101,11 @@ func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]o
 		d.result = make([]outcome[Checkpoint], len(rows))
 		for i, r := range rows {
 			c, out := requests[i], &d.result[i]
-			switch status, runID, attempt, last := Status(r.text()), r.text(), r.number(), r.number(); {
+			status := Status(r.text())
+			runID := r.text()
+			attempt := r.number()
+			last := r.number()
+			switch {
 			case status == "":
 				out.err = fmt.Errorf("pipeline %d of job %s: %w", c.PipelineID, c.JobID, ErrNotFound)
 			case status.Ended():
@@ -115,7 +119,8 @@ func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]o
 				c.ID = last + 1
 				c.RunID = runID
 				c.Triggered = j.now()
-				out.value, begun = c, append(begun, c.row(attempt, string(c.Kind), runID, c.Triggered.UnixMilli(), fmt.Sprint(op, "-", i)))
+				out.value = c
+				begun = append(begun, c.row(attempt, string(c.Kind), runID, c.Triggered.UnixMilli(), fmt.Sprint(op, "-", i)))
 			}
 		}
 		if len(begun) == 0 || len(begun) < len(rows) && db.IsWeak(ctx) { // no guard would prove the refusals
@@ -158,7 +163,13 @@ func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) (
 			k := requests[i].Key
 			m := requests[i].Manifest
 			out := &d.result[i]
-			switch status, name, checksum, reason, current, last := CheckpointStatus(r.text()), r.text(), r.text(), r.text(), r.number(), r.number(); {
+			status := CheckpointStatus(r.text())
+			name := r.text()
+			checksum := r.text()
+			reason := r.text()
+			current := r.number()
+			last := r.number()
+			switch {
 			case status == "":
 				out.err = fmt.Errorf("%v: %w", k, ErrNotFound)
 			case status == CheckpointCompleted && name == m.Name && checksum == m.Checksum:
@@ -173,7 +184,8 @@ func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) (
 				if m.Inline != nil {
 					inline = m.Inline
 				}
-				keys, completed = append(keys, k.row()), append(completed, k.row(j.now().UnixMilli(), m.Name, m.Size, m.Checksum, inline))
+				keys = append(keys, k.row())
+				completed = append(completed, k.row(j.now().UnixMilli(), m.Name, m.Size, m.Checksum, inline))
 				if m.Settled {
 					settled = append(settled, k.row())
 				}

@@ -26,7 +26,8 @@ func (j *Jobs) Checkpoint(ctx context.Context, k Key) (Checkpoint, error) {
 // LatestCheckpoint returns the completed checkpoint with the highest number, of the given kinds or
 // of any kind, with its inline manifest, or ErrNotFound.
 func (j *Jobs) LatestCheckpoint(ctx context.Context, jobID string, pipelineID int64, kinds ...Kind) (Checkpoint, error) {
-	where, args := "job_id = ? AND pipeline_id = ? AND status = 'COMPLETED'", []any{jobID, pipelineID}
+	where := "job_id = ? AND pipeline_id = ? AND status = 'COMPLETED'"
+	args := []any{jobID, pipelineID}
 	if len(kinds) > 0 {
 		where += " AND kind IN (?" + strings.Repeat(", ?", len(kinds)-1) + ")"
 		for _, k := range kinds {

@@ -10,7 +10,8 @@ import (
 func TestCheckpointsAreOrderedByNumberNotByClock(t *testing.T) {
 	t.Parallel()
 	now := time.UnixMilli(1_800_000_000_000)
-	j, ctx := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause), t.Context()
+	j := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause)
+	ctx := t.Context()
 	running(t, j, "1")
 	p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
 	first := must[Checkpoint](t)(j.BeginCheckpoint(ctx, "1", 1, p.Attempt, Periodic, 0))

@@ -172,7 +172,8 @@ func (j *Jobs) Failing(ctx context.Context) ([]FailingJob, error) {
 	out := make([]FailingJob, len(jobs))
 	for i, job := range jobs {
 		cause, unknown := j.Cause(ctx, job.ID, job.RunNo, job.Error)
-		out[i], err = FailingJob{job.Name, job.ID, cause}, cmp.Or(err, unknown)
+		out[i] = FailingJob{job.Name, job.ID, cause}
+		err = cmp.Or(err, unknown)
 	}
 	return out, err
 }

@@ -57,7 +57,11 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 		acknowledged                                    = true
 	)
 	// count notes a change of the job's row that records an event.
-	count := func(_ Job, err error) error { version++; events++; return err }
+	count := func(_ Job, err error) error {
+		version++
+		events++
+		return err
+	}
 
 	if err := count(again(func() (Job, error) { return j.CreateJob(ctx, submit(id), id) })); err != nil {
 		return err
@@ -70,7 +74,8 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 		}
 		for range 1 + rng.IntN(3) {
 			p, err := j.StartAttempt(ctx, id, 1)
-			if attempt++; err != nil || p.Attempt != attempt {
+			attempt++
+			if err != nil || p.Attempt != attempt {
 				return fmt.Errorf("attempt %d, want %d: %w", p.Attempt, attempt, err)
 			}
 			p.Status = PipelineRunning
@@ -79,7 +84,8 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 			}
 			for range rng.IntN(3) {
 				c, err := j.BeginCheckpoint(ctx, id, 1, attempt, Periodic, 0)
-				if last++; err != nil || c.ID != last {
+				last++
+				if err != nil || c.ID != last {
 					return fmt.Errorf("checkpoint %d, want %d: %w", c.ID, last, err)
 				}
 				switch rng.IntN(3) {

@@ -245,7 +245,8 @@ func (j *Jobs) Jobs(ctx context.Context, f Filter, after string, limit int) (job
 		if _, err := fmt.Sscanf(after, "%d:%s", &at, &id); err != nil {
 			return nil, "", fmt.Errorf("list jobs: %q is not a valid page token", after)
 		}
-		where, args = append(where, "(submit_ms, id) < (?, ?)"), append(args, at, id)
+		where = append(where, "(submit_ms, id) < (?, ?)")
+		args = append(args, at, id)
 	}
 	limit = max(limit, 1)
 	rows, err := j.query(ctx, "SELECT "+jobColumns+" FROM job WHERE "+strings.Join(where, " AND ")+

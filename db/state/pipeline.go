@@ -151,7 +151,8 @@ func (j *Jobs) SavePipeline(ctx context.Context, p Pipeline, reasons ...FailureR
 		d.result.Status = p.Status
 		d.result.Error = p.Error
 		d.result.Allowed = p.Allowed
-		d.result.Permanent, d.result.FinalKind = p.Permanent, p.FinalKind
+		d.result.Permanent = p.Permanent
+		d.result.FinalKind = p.FinalKind
 		if p.Status == PipelineRunning && d.result.Started.IsZero() {
 			d.result.Started = j.now()
 		}

@@ -34,7 +34,8 @@ func (j *Jobs) AfterRestore(ctx context.Context, r RestoredState) error {
 			return nil, nil
 		}
 		now := j.now()
-		attempt, checkpoint := max(now.Unix(), r.Attempt+afterRestore), max(now.Unix(), r.Checkpoint+afterRestore)
+		attempt := max(now.Unix(), r.Attempt+afterRestore)
+		checkpoint := max(now.Unix(), r.Checkpoint+afterRestore)
 		more := int64(afterRestore)
 		return []db.Statement{
 			db.S("INSERT INTO incarnation(id, began_ms, restored_from, settled) VALUES (?, ?, ?, 0)", r.Incarnation, now.UnixMilli(), r.From),
@@ -128,7 +129,10 @@ func (j *Jobs) AdoptCheckpoint(ctx context.Context, c Checkpoint) error {
 			return d, err
 		}
 		for _, r := range rows {
-			switch id, status, manifest := r.number(), CheckpointStatus(r.text()), r.text(); {
+			id := r.number()
+			status := CheckpointStatus(r.text())
+			manifest := r.text()
+			switch {
 			case id == c.ID && status == CheckpointCompleted && manifest == c.Manifest.Name:
 				return d, nil
 			case id > c.ID:

@@ -58,7 +58,8 @@ func TestNumbersAreNotReusedAfterRestore(t *testing.T) {
 func TestSecondRestoreOfSameBackupUsesNewNumbers(t *testing.T) {
 	t.Parallel()
 	restored := func(at time.Time) Pipeline {
-		j, ctx := New(newStore(t), func() time.Time { return at }, counting("op-")).WithPause(noPause), t.Context()
+		j := New(newStore(t), func() time.Time { return at }, counting("op-")).WithPause(noPause)
+		ctx := t.Context()
 		running(t, j, "1")
 		must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
 		ok(t, j.AfterRestore(ctx, RestoredState{Incarnation: at.String()}))

@@ -55,13 +55,25 @@ type row struct {
 	at     int
 }
 
-func (r *row) next() any { r.at++; return r.values[r.at-1] }
+func (r *row) next() any {
+	r.at++
+	return r.values[r.at-1]
+}
 
-func (r *row) text() string { s, _ := r.next().(string); return s }
+func (r *row) text() string {
+	s, _ := r.next().(string)
+	return s
+}
 
-func (r *row) number() int64 { n, _ := r.next().(int64); return n }
+func (r *row) number() int64 {
+	n, _ := r.next().(int64)
+	return n
+}
 
-func (r *row) blob() []byte { b, _ := r.next().([]byte); return b }
+func (r *row) blob() []byte {
+	b, _ := r.next().([]byte)
+	return b
+}
 
 func (r *row) duration() time.Duration { return time.Duration(r.number()) * time.Millisecond }
 

@@ -27,7 +27,8 @@ func (j *Jobs) Identity(ctx context.Context, job Job) (name, file string, err er
 func (j *Jobs) SameJob(ctx context.Context, name, file string, limit int) ([]Job, error) {
 	where, arg := "name = ?", name
 	if name == "" {
-		where, arg = "id IN (SELECT job_id FROM event WHERE kind = '"+FileKind+"' AND message = ?)", file
+		where = "id IN (SELECT job_id FROM event WHERE kind = '" + FileKind + "' AND message = ?)"
+		arg = file
 	}
 	rows, err := j.query(ctx, "SELECT "+jobColumns+" FROM job WHERE "+where+" ORDER BY submit_ms DESC, id DESC LIMIT ?", arg, int64(max(limit, 1)))
 	if err != nil {

@@ -71,7 +71,8 @@ const (
 func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, legacy bool, err error) {
 	added := addedColumns
 	_, err = j.query(ctx, hasSavedJobs)
-	if legacy = errors.Is(err, ErrUpgrading); legacy {
+	legacy = errors.Is(err, ErrUpgrading)
+	if legacy {
 		added = "0, '', 1, 1, '', '', NULL, ''"
 	} else if err != nil {
 		return nil, false, err

@@ -30,7 +30,10 @@ func TestSchedules(t *testing.T) {
 	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", begin))
 	_, err := j.ChangeSavedJob(ctx, "sales", begin)
 	want(t, err, ErrConflict)
-	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", func(s *SavedJob) error { s.Paused, s.Alerted = true, true; return nil }))
+	must[SavedJob](t)(j.ChangeSavedJob(ctx, "sales", func(s *SavedJob) error {
+		s.Paused, s.Alerted = true, true
+		return nil
+	}))
 
 	ok(t, j.SaveSchedule(ctx, SavedJob{Name: "sales", Times: "0 3 * * *", Job: "{}"})) // its past remains
 	all := must[[]SavedJob](t)(j.SavedJobs(ctx))

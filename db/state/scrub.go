@@ -67,11 +67,17 @@ func (j *Jobs) RewriteSources(ctx context.Context, f func(source, text string) s
 // the stored text of the job, which is empty if the job has expired.
 func (j *Jobs) RewriteCommands(ctx context.Context, f func(command, variables, text string) (newCommand, newVariables string)) error {
 	c := column{table: "event", key: "id", name: "message", where: "kind = '" + CommandKind + "'", with: commandWith}
-	if err := j.rewrite(ctx, c, func(command string, r *row) string { command, _ = f(command, r.text(), r.text()); return command }); err != nil {
+	if err := j.rewrite(ctx, c, func(command string, r *row) string {
+		command, _ = f(command, r.text(), r.text())
+		return command
+	}); err != nil {
 		return err
 	}
 	c.name = "detail"
-	return j.rewrite(ctx, c, func(_ string, r *row) string { _, variables := f("", r.text(), r.text()); return variables })
+	return j.rewrite(ctx, c, func(_ string, r *row) string {
+		_, variables := f("", r.text(), r.text())
+		return variables
+	})
 }
 
 // scrubPage is how many rows a scrub reads, and at most writes, at once.
@@ -82,7 +88,8 @@ func (j *Jobs) rewrite(ctx context.Context, c column, f func(text string, with *
 	keys := strings.Count(c.key, ",") + 1
 	marks := "(?" + strings.Repeat(", ?", keys-1) + ")"
 	same := fmt.Sprintf(" WHERE %s = ? AND (%s) = %s", c.name, c.key, marks)
-	update, remove := "UPDATE "+c.table+" SET "+c.name+" = ?"+same, "DELETE FROM "+c.table+same
+	update := "UPDATE " + c.table + " SET " + c.name + " = ?" + same
+	remove := "DELETE FROM " + c.table + same
 	for after := []any(nil); ; {
 		where := c.name + " <> ''"
 		if c.where != "" {

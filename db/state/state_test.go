@@ -130,7 +130,8 @@ func TestStatusMovesByCompareAndSet(t *testing.T) {
 	}
 	got := must[Job](t)(j.FinishJob(ctx, "1", Failed, "second error", `{"read":1}`))
 	stored := must[Job](t)(j.Job(ctx, "1"))
-	if got.Text = stored.Text; !reflect.DeepEqual(got, stored) {
+	got.Text = stored.Text
+	if !reflect.DeepEqual(got, stored) {
 		t.Errorf("returned\n%+v\nstored\n%+v", got, stored)
 	}
 	if stored.Error != "disk full" || stored.Metrics != `{"read":1}` || stored.Started.IsZero() || stored.Finished.IsZero() {
@@ -271,7 +272,8 @@ func TestListingPagesNewestFirst(t *testing.T) {
 				}
 				ids = append(ids, job.ID)
 			}
-			if after = next; next == "" {
+			after = next
+			if next == "" {
 				return ids
 			}
 		}

@@ -160,7 +160,8 @@ func (j *Jobs) tableChange(jobID string, old, t Table) []db.Statement {
 	if old.Name != "" && old.State == t.State && old.Reason == t.Reason && old.NoResync == t.NoResync && slices.Equal(old.Prunes, t.Prunes) {
 		return nil
 	}
-	if t.Since = old.Since; old.State != t.State {
+	t.Since = old.Since
+	if old.State != t.State {
 		t.Since = j.now()
 	}
 	var kind string

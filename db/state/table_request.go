@@ -83,7 +83,8 @@ func tableNames(tables []Table) string {
 	for _, t := range tables {
 		names = append(names, t.Name)
 	}
-	if names = slices.Compact(names); len(names) > shown {
+	names = slices.Compact(names)
+	if len(names) > shown {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 	}
 	return strings.Join(names, ", ")

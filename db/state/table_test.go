@@ -103,7 +103,8 @@ func TestNumbersOfRequestsAreNeverReused(t *testing.T) {
 
 func TestATableIsStoppedOnlyOnce(t *testing.T) {
 	t.Parallel()
-	j, ctx := withTables(t, Table{Name: "a", State: TableFollowing}), t.Context()
+	j := withTables(t, Table{Name: "a", State: TableFollowing})
+	ctx := t.Context()
 	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "password=hunter2"))
 	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "another subtask"))
 	if got := must[[]TableRequest](t)(j.TableRequests(ctx, "1", 1)); len(got) != 1 || got[0].Failure != "password=******" {

@@ -90,19 +90,37 @@ func TestGuardedChangeTakesOneRoundTrip(t *testing.T) {
 			t.Errorf("%s: %d queries with a proof, want %d", what, got, want)
 		}
 	}
-	took("submit", 1, func() error { _, err := j.CreateJob(ctx, submit("1"), "op"); return err }) // the job as it is then
-	took("look", 1, func() error { _, err := w.Read(ctx); return err })
+	took("submit", 1, func() error {
+		_, err := j.CreateJob(ctx, submit("1"), "op")
+		return err
+	}) // the job as it is then
+	took("look", 1, func() error {
+		_, err := w.Read(ctx)
+		return err
+	})
 	took("move", 0, func() error {
 		_, err := j.Move(ctx, "1", Move{Via: []Status{Created, Pending}, To: Running})
 		return err
 	})
 	var row Pipeline
-	took("place", 0, func() (err error) { row, err = j.PlaceAttempt(ctx, "1", 1, 0, "{}", 0); return err })
+	took("place", 0, func() (err error) {
+		row, err = j.PlaceAttempt(ctx, "1", 1, 0, "{}", 0)
+		return err
+	})
 	row.Status = PipelineRunning
-	took("save", 0, func() error { _, err := j.SavePipeline(ctx, row); return err })
+	took("save", 0, func() error {
+		_, err := j.SavePipeline(ctx, row)
+		return err
+	})
 	var c Checkpoint
-	took("begin", 0, func() (err error) { c, err = j.BeginCheckpoint(ctx, "1", 1, 1, CompletedPoint, 0); return err })
+	took("begin", 0, func() (err error) {
+		c, err = j.BeginCheckpoint(ctx, "1", 1, 1, CompletedPoint, 0)
+		return err
+	})
 	took("complete", 0, func() error { return j.CompleteCheckpoint(ctx, c.Key, Manifest{Name: "m"}) })
 	took("acknowledge", 0, func() error { return j.AcknowledgeCommits(ctx, c.Key) })
-	took("finish", 0, func() error { _, err := j.FinishJob(ctx, "1", Finished, "", "{}"); return err })
+	took("finish", 0, func() error {
+		_, err := j.FinishJob(ctx, "1", Finished, "", "{}")
+		return err
+	})
 }

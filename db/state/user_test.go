@@ -33,7 +33,8 @@ func TestOnlyOneFirstAdminIsCreated(t *testing.T) {
 func TestSessionEndsAfterAWeekWithoutUse(t *testing.T) {
 	t.Parallel()
 	now := start
-	j, ctx := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause), t.Context()
+	j := New(newStore(t), func() time.Time { return now }, counting("op-")).WithPause(noPause)
+	ctx := t.Context()
 	ana := User{Name: "ana", Role: "viewer", Password: "h"}
 	ok(t, j.AddUser(ctx, Actor{}, ana, false))
 	ok(t, j.AddSession(ctx, Actor{Name: "ana", Address: "192.0.2.7"}, ana, "s1"))
@@ -59,7 +60,10 @@ func TestUsersWaitForTheUpgrade(t *testing.T) {
 	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:7]})
 	ok(t, err)
 	defer s.Close()
-	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error { t.Error("tried again"); return nil })
+	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error {
+		t.Error("tried again")
+		return nil
+	})
 	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), ErrUpgrading)
 	_, err = j.Session(t.Context(), "s")
 	want(t, err, ErrUpgrading)
@@ -72,7 +76,10 @@ func TestANewClusterIsNotBeingUpgraded(t *testing.T) {
 	ok(t, err)
 	defer s.Close()
 	again := 0
-	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error { again++; return nil })
+	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error {
+		again++
+		return nil
+	})
 	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), errStarting)
 	if again == 0 {
 		t.Error("it was not tried again")

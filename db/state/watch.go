@@ -82,7 +82,8 @@ func (w *Watch) update(ctx context.Context, listed string) (list []*LiveJob, err
 		id, version, _ := strings.Cut(line, " ")
 		order = append(order, id)
 		if old := w.byID[id]; old == nil || old.version != version {
-			changed, versions[id] = append(changed, id), strings.Clone(version)
+			changed = append(changed, id)
+			versions[id] = strings.Clone(version)
 		}
 	}
 	for some := range slices.Chunk(changed, inOneQuery) {
@@ -102,7 +103,8 @@ func (w *Watch) update(ctx context.Context, listed string) (list []*LiveJob, err
 // take reads jobs. They get the version that was read before, which is never newer than the rows,
 // so that a row that changed in between is read again.
 func (w *Watch) take(ctx context.Context, ids []string, versions map[string]string) error {
-	in, args := " IN (?"+strings.Repeat(", ?", len(ids)-1)+")", make([]any, len(ids))
+	in := " IN (?" + strings.Repeat(", ?", len(ids)-1) + ")"
+	args := make([]any, len(ids))
 	for i, id := range ids {
 		args[i] = id
 	}

@@ -143,7 +143,8 @@ type failing struct {
 }
 
 func (f *failing) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
-	if f.in--; f.in == 0 {
+	f.in--
+	if f.in == 0 {
 		return nil, errors.New("the disk does not answer")
 	}
 	return f.Store.Query(ctx, s)

@@ -29,7 +29,8 @@ func (w *Writer) Expire(ctx context.Context, l Limits) error {
 		err := w.write(ctx, func() error {
 			clear(w.series)
 			old, err := w.numbers(ctx, "SELECT n FROM run WHERE finish_ms < ? ORDER BY finish_ms LIMIT ?", runs, runsAtOnce)
-			if more = len(old) == runsAtOnce; err != nil || len(old) == 0 {
+			more = len(old) == runsAtOnce
+			if err != nil || len(old) == 0 {
 				return err
 			}
 			all, err := json.Marshal(old)

@@ -30,7 +30,9 @@ func someHistory(now int64, finish int64) Batch {
 		Pipelines: []Pipeline{{StartKey: long, Pipeline: 1, Status: "RUNNING", Attempt: 1}},
 		Events:    []Event{{N: 1, AtMS: now - 2*day, StartKey: old}, {N: 2, AtMS: now - 10, StartKey: long}}}
 	if finish > 0 {
-		b.Runs[1].Status, b.Runs[1].FinishMS, b.Pipelines[0].Status = "FINISHED", finish, "FINISHED"
+		b.Runs[1].Status = "FINISHED"
+		b.Runs[1].FinishMS = finish
+		b.Pipelines[0].Status = "FINISHED"
 	}
 	for _, at := range []int64{now - 2*day, now - 60_000} {
 		b.Measures = append(b.Measures, Measures{Node: "n2", AtMS: at, Minute: true, Jobs: []Sample{{JobID: "2", Pipeline: 1, Vertex: 1, Table: "a", RowsOut: number(5)}}})

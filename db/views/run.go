@@ -82,7 +82,8 @@ func totals(tables []TableCounters) (source, sink Counters) {
 		sum.Rows = sum.Rows + t.Rows
 		sum.Bytes = sum.Bytes + t.Bytes
 		sum.Rejected = sum.Rejected + t.Rejected
-		sum.RowsBefore, sum.BytesBefore = sum.RowsBefore+t.RowsBefore, sum.BytesBefore+t.BytesBefore
+		sum.RowsBefore = sum.RowsBefore + t.RowsBefore
+		sum.BytesBefore = sum.BytesBefore + t.BytesBefore
 	}
 	return source, sink
 }
@@ -224,7 +225,8 @@ func (w *Writer) putGraph(ctx context.Context, g *Graph) (hash string, err error
 		if !slices.Contains(plugins[v.Kind], v.Plugin) {
 			plugins[v.Kind] = append(plugins[v.Kind], v.Plugin)
 		}
-		parallelism, pipelines[v.Pipeline] = max(parallelism, v.Parallelism), true
+		parallelism = max(parallelism, v.Parallelism)
+		pipelines[v.Pipeline] = true
 	}
 	if err := w.exec(ctx, "INSERT INTO graph(sha256, source_plugins, sink_plugins, pipelines, parallelism, tasks, tags_json) VALUES (?, ?, ?, ?, ?, ?, ?)",
 		hash, strings.Join(plugins[Source], ","), strings.Join(plugins[Sink], ","), len(pipelines), parallelism, g.Tasks, string(tags)); err != nil {

@@ -101,7 +101,8 @@ func (w *Writer) withPasswords(ctx context.Context, table, column string) (found
 	}
 	for err == nil && rows.Next() {
 		var text string
-		if err = rows.Scan(&text); secret.Contains(text) {
+		err = rows.Scan(&text)
+		if secret.Contains(text) {
 			found = append(found, text)
 		}
 	}

@@ -103,7 +103,8 @@ func (b *builder) connect(n *node) bool {
 		b.problems.AddErr(n.at, err)
 		return false
 	}
-	if n.connection = n.spec().ConnectionName(n.block); n.connection != "" {
+	n.connection = n.spec().ConnectionName(n.block)
+	if n.connection != "" {
 		written, planned := n.block, conf.JSON(block)
 		b.connections = append(b.connections, func(ctx context.Context) bool {
 			now, err := b.common.Resolve(ctx, n.spec(), written)
@@ -318,7 +319,8 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 			sn.Replicas = max(1, int(o.Int("multi_table_sink_replica")))
 		}
 		j := b.job(p.Parallelism)
-		j.Tables, j.AllowsRejected = paths, b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
+		j.Tables = paths
+		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
 		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		if len(n.parents) == 1 && inputs[0] == 0 {

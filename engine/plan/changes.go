@@ -49,7 +49,8 @@ func (b *builder) changes(p *Pipeline) error {
 			if err != nil {
 				return err
 			}
-			if paths[i+1] = append(paths[i+1], out...); in.mutable(tested) {
+			paths[i+1] = append(paths[i+1], out...)
+			if in.mutable(tested) {
 				needs = append(needs, oldValues{in, tested, t.Action, t.Options.Pos()})
 			}
 		}
@@ -96,7 +97,8 @@ func (b *builder) lackOldValues(source plugin.ChangeSource, needs []oldValues) e
 	for _, n := range needs {
 		old, lacks := incomplete[n.source.Table()]
 		if n.withoutOld != "" {
-			old, lacks = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}, true
+			old = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}
+			lacks = true
 		}
 		if names := n.beyond(n.columns, old.Columns); lacks && len(names) > 0 {
 			b.problems.Add(conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
@@ -135,7 +137,8 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 		return nil, nil, nil
 	}
 	table, next := node.Tables[k], in
-	if next.table = table.Outputs[0]; table.Options == nil {
+	next.table = table.Outputs[0]
+	if table.Options == nil {
 		return []changePath{next}, nil, nil
 	}
 	t, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
@@ -143,12 +146,14 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 		return nil, nil, err
 	}
 	if f, ok := t.(plugin.KindFilter); ok && !f.Passes(record.UpdateBefore) {
-		if next.withoutOld = node.Action; !f.Passes(record.Delete) { // the job is meant to keep old rows
+		next.withoutOld = node.Action
+		if !f.Passes(record.Delete) { // the job is meant to keep old rows
 			return nil, nil, t.Close()
 		}
 	}
 	if f, ok := t.(plugin.RowFilter); ok {
-		if tested = f.FilterColumns(); in.mutable(tested) {
+		tested = f.FilterColumns()
+		if in.mutable(tested) {
 			next.leaves = node
 		}
 	}

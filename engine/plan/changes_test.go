@@ -85,14 +85,16 @@ func TestChangesThatWouldNotArrive(t *testing.T) {
 		var problems conf.Diagnostics
 		var got []string
 		if p, err := plan.Build(t.Context(), file, plugin.Job{}); !errors.As(err, &problems) {
-			if problems = p.Warnings; p.Pipelines[0].Source.Source.(*logged).omitted != nil {
+			problems = p.Warnings
+			if p.Pipelines[0].Source.Source.(*logged).omitted != nil {
 				got = append(got, "omits")
 			}
 		}
 		for _, p := range problems {
 			got = append(got, map[bool]string{true: "warning ", false: "error "}[p.Warning]+p.Code)
 		}
-		if slices.Sort(got); strings.Join(got, ", ") != c.want {
+		slices.Sort(got)
+		if strings.Join(got, ", ") != c.want {
 			t.Errorf("%s\n%v: %v", text, got, problems)
 		}
 	}

@@ -28,7 +28,8 @@ type Connection struct {
 // List sets Tables and More.
 func (c *Connection) List(names []string) {
 	slices.Sort(names)
-	c.Tables, c.More = names[:min(len(names), MaxTables)], len(names) > MaxTables
+	c.Tables = names[:min(len(names), MaxTables)]
+	c.More = len(names) > MaxTables
 }
 
 // MatchesSearch reports whether name contains search, ignoring case.
@@ -48,7 +49,8 @@ func (j Job) Resolve(ctx context.Context, spec *option.Spec, block *conf.Node) (
 	}
 	of, values, err := j.FindConnection(ctx, name)
 	if err != nil {
-		if problem.Message = err.Error(); !retry.IsPermanent(err) {
+		problem.Message = err.Error()
+		if !retry.IsPermanent(err) {
 			problem.Cause = retry.Transient(err)
 		}
 		return nil, conf.Diagnostics{problem}

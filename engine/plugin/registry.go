@@ -48,7 +48,10 @@ func FindTransform(name string) (*TransformFactory, bool) {
 }
 
 // FindSink returns the factory of a sink, by name, ignoring case.
-func FindSink(name string) (*SinkFactory, bool) { f, ok := sinks[strings.ToLower(name)]; return f, ok }
+func FindSink(name string) (*SinkFactory, bool) {
+	f, ok := sinks[strings.ToLower(name)]
+	return f, ok
+}
 
 // FindSpec returns the options of a source, transform or sink, by name, ignoring case, or nil.
 func FindSpec(kind, name string) *option.Spec {

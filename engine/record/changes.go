@@ -37,7 +37,8 @@ func (b *Batch) Updates() iter.Seq[Update] {
 				continue
 			}
 			u.End = b.endOfCopies(i)
-			if i = u.End; !yield(u) {
+			i = u.End
+			if !yield(u) {
 				return
 			}
 		}

@@ -28,7 +28,8 @@ func cutQuoted(text string) (name, rest string, ok bool) {
 		if piece, rest, ok = strings.Cut(rest, quote); !ok {
 			return "", "", false
 		}
-		if name += piece; !strings.HasPrefix(rest, quote) {
+		name += piece
+		if !strings.HasPrefix(rest, quote) {
 			return name, rest, strings.Contains(name, ".") && (rest == "" || rest[0] == '.')
 		}
 	}

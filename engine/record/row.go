@@ -12,7 +12,8 @@ import (
 
 // EncodeRow returns a row with its exact values: a byte for its kind, and an Arrow stream. It is nil if Arrow cannot write the row.
 func (b *Batch) EncodeRow(i int) []byte {
-	row, out := b.Data.NewSlice(int64(i), int64(i+1)), bytes.NewBuffer([]byte{byte(b.Kind(i))})
+	row := b.Data.NewSlice(int64(i), int64(i+1))
+	out := bytes.NewBuffer([]byte{byte(b.Kind(i))})
 	defer row.Release()
 	w := ipc.NewWriter(out, ipc.WithSchema(row.Schema()))
 	if errors.Join(w.Write(row), w.Close()) != nil {
@@ -37,7 +38,8 @@ func DecodeRow(table *Schema, data []byte) (b *Batch, missing []string, err erro
 		if at := row.Schema().FieldIndices(f.Name); len(at) == 1 && arrow.TypeEqual(row.Column(at[0]).DataType(), f.Type) {
 			columns = append(columns, row.Column(at[0]))
 		} else {
-			columns, missing = append(columns, array.MakeArrayOfNull(memory.DefaultAllocator, f.Type, 1)), append(missing, f.Name)
+			columns = append(columns, array.MakeArrayOfNull(memory.DefaultAllocator, f.Type, 1))
+			missing = append(missing, f.Name)
 		}
 	}
 	b = NewBatch(table, array.NewRecordBatch(table.Arrow(), columns, 1))

@@ -162,7 +162,10 @@ func (s *Schema) Arrow() *arrow.Schema {
 }
 
 // Freeze makes the Arrow schema and returns s, ready to be shared.
-func (s *Schema) Freeze() *Schema { s.Arrow(); return s }
+func (s *Schema) Freeze() *Schema {
+	s.Arrow()
+	return s
+}
 
 // WithColumns returns a copy with other columns; keys whose columns are gone
 // are dropped.

@@ -85,7 +85,8 @@ func TestFilterKeepsSelectedRows(t *testing.T) {
 func TestPartitionKeepsEveryRowOnceAndKeysTogether(t *testing.T) {
 	t.Parallel()
 	b := mixed(200)
-	b.Schema.PrimaryKey, b.Kinds = &PrimaryKey{Columns: []string{"d"}}, nil
+	b.Schema.PrimaryKey = &PrimaryKey{Columns: []string{"d"}}
+	b.Kinds = nil
 	parts, err := Partition(b, 3)
 	if err != nil {
 		t.Fatal(err)

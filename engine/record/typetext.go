@@ -30,7 +30,8 @@ func ParseType(text string) (Type, error) {
 	if err != nil {
 		return Type{}, err
 	}
-	if p.skip(); p.rest != "" {
+	p.skip()
+	if p.rest != "" {
 		return Type{}, p.fail("unexpected %q after the type", p.rest)
 	}
 	return t, nil
@@ -201,7 +202,8 @@ func (p *typeParser) row(depth int) (Type, error) {
 		}
 		fields = append(fields, Field{Name: name, Type: t})
 		p.take(",")
-		if p.skip(); p.rest == "" {
+		p.skip()
+		if p.rest == "" {
 			return Type{}, p.fail("missing }")
 		}
 	}

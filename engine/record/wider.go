@@ -27,7 +27,8 @@ func widerNumber(stored, other Type) Type {
 	const maxDigits, floatDigits = 38, 6
 	whole := func(t Type) int { return max(integerDigits[t.Kind], t.Precision-t.Scale) }
 	a, b := stored.Kind, other.Kind
-	digits, places := max(whole(stored), whole(other)), max(stored.Scale, other.Scale)
+	digits := max(whole(stored), whole(other))
+	places := max(stored.Scale, other.Scale)
 	switch {
 	case a == Double, a == Float && b != Double && digits+places <= floatDigits:
 		return stored

@@ -39,7 +39,8 @@ func (b book) commandPages() ([]page, error) {
 		if c.Name() == "completion" || c.Name() == "help" || (c.HasParent() && !c.IsAvailableCommand()) {
 			return nil
 		}
-		name, section := strings.ReplaceAll(c.CommandPath(), " ", "-"), sectionOf(c)
+		name := strings.ReplaceAll(c.CommandPath(), " ", "-")
+		section := sectionOf(c)
 		var out bytes.Buffer
 		header := &doc.GenManHeader{Title: strings.ToUpper(name), Section: strconv.Itoa(section), Source: "Seikan " + b.version, Manual: "Seikan", Date: &b.date}
 		if err := doc.GenMan(c, header, &out); err != nil {

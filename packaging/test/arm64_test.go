@@ -27,7 +27,8 @@ func TestPackagesForTheOtherArchitectureHoldTheSame(t *testing.T) {
 	rpm := buildFor(t, "rpm", older, "arm64")
 	tarball := buildFor(t, "tarball", older, "arm64")
 	m.put(deb, rpm)
-	deb, rpm = "/root/"+filepath.Base(deb), "/root/"+filepath.Base(rpm)
+	deb = "/root/" + filepath.Base(deb)
+	rpm = "/root/" + filepath.Base(rpm)
 	if got := m.sh("dpkg-deb -f " + deb + " Architecture; rpm -qp --nosignature --qf '%{ARCH} %{OS}' " + rpm); got != "arm64\naarch64 linux" {
 		t.Errorf("the packages say they are for %q", got)
 	}

@@ -43,7 +43,8 @@ func TestTwoBuildsAreTheSameBytes(t *testing.T) {
 			t.Error(err)
 			continue
 		}
-		if compared++; !bytes.Equal(first, []byte(read(t, path))) {
+		compared++
+		if !bytes.Equal(first, []byte(read(t, path))) {
 			t.Errorf("%s differs from build to build", filepath.Base(path))
 		}
 	}

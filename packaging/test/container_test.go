@@ -73,7 +73,8 @@ func (c *container) spec() (spec object) {
 		namespaces = append(namespaces, object{"type": "network", "path": "/run/netns/" + c.netns})
 	}
 	spec["linux"].(object)["namespaces"] = namespaces
-	spec["hostname"], spec["root"] = c.name, object{"path": image + "/rootfs", "readonly": true}
+	spec["hostname"] = c.name
+	spec["root"] = object{"path": image + "/rootfs", "readonly": true}
 	return spec
 }
 
@@ -94,7 +95,8 @@ func (c *container) start() {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(func() {
-		if _ = c.stop("KILL"); c.t.Failed() {
+		_ = c.stop("KILL")
+		if c.t.Failed() {
 			c.t.Logf("%s printed:\n%s", c.name, &output)
 		}
 	})

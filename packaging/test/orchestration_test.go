@@ -50,7 +50,8 @@ func (n *containerNetwork) start(c *container, nth int) {
 		hosts += fmt.Sprintf("%s %s%s\n", address, name, n.domain)
 	}
 	writeFile(n.t, n.hostsFile, hosts)
-	c.netns, c.mounts["/etc/hosts"] = fmt.Sprintf("%s-h%d", n.tag, nth), n.hostsFile
+	c.netns = fmt.Sprintf("%s-h%d", n.tag, nth)
+	c.mounts["/etc/hosts"] = n.hostsFile
 	c.start()
 }
 
@@ -107,7 +108,8 @@ func TestComposeFileRunsThreeNodes(t *testing.T) {
 	if err := json.Unmarshal([]byte(rendered), &compose); err != nil {
 		t.Fatal(err)
 	}
-	network, volumes := newContainerNetwork(t, "compose", ""), map[string]string{}
+	network := newContainerNetwork(t, "compose", "")
+	volumes := map[string]string{}
 	var nodes []*container
 	for i, name := range slices.Sorted(maps.Keys(compose.Services)) {
 		c := &container{t: t, name: name, mounts: map[string]string{"/tmp": newVolume(t, "/tmp")}}
@@ -187,7 +189,8 @@ func TestHelmChartRunsThreeNodes(t *testing.T) {
 			shared[v.Name] = newVolume(t, "/data")
 		}
 	}
-	network, pod := newContainerNetwork(t, "helm", "."+set.ServiceName+".data.svc.cluster.local"), set.Template.Spec.Containers[0]
+	network := newContainerNetwork(t, "helm", "."+set.ServiceName+".data.svc.cluster.local")
+	pod := set.Template.Spec.Containers[0]
 	var nodes []*container
 	for i := range set.Replicas {
 		c := &container{t: t, name: fmt.Sprint("etl-", i), mounts: map[string]string{}}
@@ -199,7 +202,8 @@ func TestHelmChartRunsThreeNodes(t *testing.T) {
 		}
 		network.start(c, i+1)
 		network.awaitStatus(c, pod.LivenessProbe.HTTPGet, "200") // even though the other names do not resolve yet
-		if nodes = append(nodes, c); i == 0 {
+		nodes = append(nodes, c)
+		if i == 0 {
 			network.awaitStatus(c, pod.ReadinessProbe.HTTPGet, "503")
 		}
 	}

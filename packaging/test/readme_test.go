@@ -16,7 +16,8 @@ func TestReadmeFollowsMySQL(t *testing.T) {
 	pg := parts.Env(t, "postgres", "POSTGRES_ADDR", "POSTGRES_USER", "POSTGRES_PASSWORD", "POSTGRES_URL")
 	host, port, _ := strings.Cut(my["MYSQL_ADDR"], ":")
 	readme := read(t, root+"/README.md")
-	grant, command := regexp.MustCompile(`GRANT [^;]*`).FindString(readme), regexp.MustCompile(`copy mysql.* --follow`).FindAllString(readme, -1)
+	grant := regexp.MustCompile(`GRANT [^;]*`).FindString(readme)
+	command := regexp.MustCompile(`copy mysql.* --follow`).FindAllString(readme, -1)
 	for i, name := range []string{"by_package", "by_image"} {
 		t.Run(name, func(t *testing.T) {
 			mysql := func(sql string) {

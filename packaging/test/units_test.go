@@ -44,7 +44,8 @@ func TestUnitsDifferOnlyInTheirRole(t *testing.T) {
 	settings := func(path string) []string {
 		var out []string
 		for line := range strings.Lines(read(t, path)) {
-			if line = strings.TrimSpace(line); line != "" && !own.MatchString(line) {
+			line = strings.TrimSpace(line)
+			if line != "" && !own.MatchString(line) {
 				out = append(out, line)
 			}
 		}

@@ -35,7 +35,8 @@ func connect(c Config) (*hdfs.Client, error) {
 	if len(c.Addresses) == 1 {
 		o.Addresses = slices.Repeat(c.Addresses, spares)
 	}
-	o.NamenodeDialFunc, o.DatanodeDialFunc = once(dial(true)), dial(false)
+	o.NamenodeDialFunc = once(dial(true))
+	o.DatanodeDialFunc = dial(false)
 	if c.Principal != "" {
 		k, err := login(c)
 		if err != nil {
@@ -112,7 +113,8 @@ func once(dial func(context.Context, string, string) (net.Conn, error)) func(con
 			return nil, f.err
 		}
 		c, err := dial(ctx, network, address)
-		if delete(failed, address); err != nil {
+		delete(failed, address)
+		if err != nil {
 			failed[address] = failure{err, time.Now()}
 		}
 		return c, err

@@ -79,7 +79,8 @@ func Parse(given map[string]string, namespace string) (Config, *storage.Values) 
 	kerberosKeys(v, &c)
 	own := storage.ReadKeys([]storage.Key{{Name: keyReplication, Default: "0"}, {Name: keyBlockSize, Default: "0"}},
 		map[string]string{keyReplication: c.Hadoop["dfs.replication"], keyBlockSize: c.Hadoop["dfs.blocksize"]})
-	c.Replication, c.BlockSize = int(own.Size(keyReplication, 0, 512)), own.Size(keyBlockSize, 0, 1<<40)
+	c.Replication = int(own.Size(keyReplication, 0, 512))
+	c.BlockSize = own.Size(keyBlockSize, 0, 1<<40)
 	for _, err := range own.Errors() {
 		var e *storage.KeyError
 		if errors.As(err, &e) {
@@ -117,7 +118,8 @@ func addresses(v *storage.Values, c *Config) {
 		return
 	}
 	for host := range strings.SplitSeq(rest, ",") {
-		if host = strings.TrimSpace(host); host == "" || strings.ContainsAny(host, " @?#") {
+		host = strings.TrimSpace(host)
+		if host == "" || strings.ContainsAny(host, " @?#") {
 			v.Fail(keyFS, "%q is not a valid host:port", storage.Redact(host))
 			continue
 		}

@@ -54,7 +54,8 @@ func (s *Store) open(ctx context.Context, name string, offset, length int64) (*o
 		return nil, errors.Join(os.ErrNotExist, f.Close())
 	}
 	size := f.Stat().Size()
-	if o.left = max(0, size-offset); length >= 0 {
+	o.left = max(0, size-offset)
+	if length >= 0 {
 		o.left = min(o.left, length)
 	}
 	if o.left == 0 {
@@ -133,7 +134,8 @@ func (o *object) Read(p []byte) (int, error) {
 	}
 	n := copy(p, o.buf)
 	o.left -= int64(n)
-	if o.buf = o.buf[n:]; len(o.buf) == 0 {
+	o.buf = o.buf[n:]
+	if len(o.buf) == 0 {
 		o.buf = nil
 	}
 	return n, nil

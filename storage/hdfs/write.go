@@ -54,7 +54,10 @@ func (s *Store) fill(ctx context.Context, temp string, r io.Reader) (size int64,
 	create := func() (*hdfs.FileWriter, error) {
 		return s.client.CreateFile(s.at(temp), s.replication, s.blockSize, s.fileMode)
 	}
-	abandon := func(f *hdfs.FileWriter) { _ = f.Close(); _ = s.client.RemoveAll(s.at(temp)) }
+	abandon := func(f *hdfs.FileWriter) {
+		_ = f.Close()
+		_ = s.client.RemoveAll(s.at(temp))
+	}
 	f, err := retry(ctx, create, abandon)
 	if errors.Is(err, os.ErrNotExist) { // the directory was deleted
 		if err = s.makeDir(ctx, path.Dir(temp)); err == nil {

@@ -39,8 +39,10 @@ type krb5Profile struct {
 type krb5Relations struct{ keys, lines []string }
 
 func (r *krb5Relations) add(key, value string) {
-	if key = strings.ToLower(key); !slices.Contains(r.keys, key) {
-		r.keys, r.lines = append(r.keys, key), append(r.lines, key+" = "+value)
+	key = strings.ToLower(key)
+	if !slices.Contains(r.keys, key) {
+		r.keys = append(r.keys, key)
+		r.lines = append(r.lines, key+" = "+value)
 	}
 }
 
@@ -91,7 +93,8 @@ func (p *krb5Profile) read(path string, depth int) error {
 		case open == 0 && line[0] == '[':
 			section = strings.ToLower(strings.Trim(line, "[]* \t"))
 		case strings.HasPrefix(value, "{") && !strings.Contains(value, "}"):
-			if open++; open == 1 {
+			open++
+			if open == 1 {
 				realm = key
 			}
 		case line[0] == '}':

@@ -63,7 +63,8 @@ func (s *Store) checkPath() error {
 		if err := os.Mkdir(s.path, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}
-		now, deleted = "the directory was deleted with all its objects, and was created again", true
+		now = "the directory was deleted with all its objects, and was created again"
+		deleted = true
 	case err != nil:
 		return fmt.Errorf("%w: %v", errNoFolder, err)
 	case was.mounted && !mounted(there, above):

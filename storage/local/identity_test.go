@@ -14,7 +14,8 @@ import (
 func TestOnlyTheExpectedFolderIsUsed(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	root, away := filepath.Join(dir, "root"), filepath.Join(dir, "away")
+	root := filepath.Join(dir, "root")
+	away := filepath.Join(dir, "away")
 	s, notes := told(t, root)
 	put(t, s, "a", "x")
 	id, err := s.Identify(t.Context())
@@ -70,7 +71,8 @@ func TestADeletedFolderKeepsItsIdentity(t *testing.T) {
 func TestAnotherFolderIsNotCreatedAgain(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	root, away := filepath.Join(dir, "root"), filepath.Join(dir, "away")
+	root := filepath.Join(dir, "root")
+	away := filepath.Join(dir, "away")
 	s, _ := told(t, root)
 	put(t, s, "a", "x")
 	id, err := s.Identify(t.Context())

@@ -41,7 +41,10 @@ func BenchmarkGigabyte(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			b.Cleanup(func() { _ = s.Delete(b.Context(), "gigabyte"); _ = s.Close() })
+			b.Cleanup(func() {
+				_ = s.Delete(b.Context(), "gigabyte")
+				_ = s.Close()
+			})
 			b.Run("put", func(b *testing.B) {
 				measure(b, func() error {
 					_, err := s.Put(b.Context(), "gigabyte", pattern(gigabyte))

@@ -104,7 +104,8 @@ func (l *lazy) Sweep(ctx context.Context) error {
 func (l *lazy) OnNotice(notify func(note string)) {
 	l.turn <- struct{}{}
 	defer func() { <-l.turn }()
-	if l.notify = notify; l.store != nil {
+	l.notify = notify
+	if l.store != nil {
 		storage.OnNotice(l.store, notify)
 	}
 }
@@ -155,7 +156,8 @@ func (l lazyFolder) Identify(ctx context.Context) (string, error) {
 func (l lazyFolder) Expect(identity string) {
 	l.turn <- struct{}{}
 	defer func() { <-l.turn }()
-	if l.expected = identity; l.store != nil {
+	l.expected = identity
+	if l.store != nil {
 		storage.FolderOf(l.store).Expect(identity)
 	}
 }

@@ -117,7 +117,10 @@ func watchHeap() (peak func() int64) {
 			}
 		}
 	}()
-	return func() int64 { close(done); return <-most }
+	return func() int64 {
+		close(done)
+		return <-most
+	}
 }
 
 // same compares both up to the end of the first and returns the number of equal bytes.

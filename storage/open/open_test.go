@@ -214,7 +214,8 @@ type lagging struct {
 }
 
 func (l lagging) List(ctx context.Context, prefix, after string, limit int) (storage.Page, error) {
-	if *l.left--; *l.left >= 0 {
+	*l.left--
+	if *l.left >= 0 {
 		return storage.Page{}, nil
 	}
 	return l.Store.List(ctx, prefix, after, limit)

@@ -57,7 +57,8 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		err = errForeign // OSS returns 404 for a write only with one of goneCodes
 		e.Err = fmt.Errorf("%w (HTTP %d)", err, r.StatusCode)
 	}
-	e.Hint, e.Denied = s.hint(r.Code, r.StatusCode, err), r.Code == "AccessDenied"
+	e.Hint = s.hint(r.Code, r.StatusCode, err)
+	e.Denied = r.Code == "AccessDenied"
 	if r.Code == "FileAlreadyExists" {
 		e.Err, e.Hint = storage.ErrExist, ""
 	}

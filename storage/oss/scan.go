@@ -43,7 +43,8 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		if more, err := do(page); !more || err != nil {
 			return err
 		}
-		if request.ContinuationToken = out.NextContinuationToken; !out.IsTruncated {
+		request.ContinuationToken = out.NextContinuationToken
+		if !out.IsTruncated {
 			return nil
 		}
 		if sdk.ToString(request.ContinuationToken) == "" {

@@ -44,7 +44,8 @@ func credentialsOf(c Config) credentials.CredentialsProvider {
 	if c.Access != "" {
 		return credentials.NewStaticCredentialsProvider(c.Access, c.Secret, c.Token)
 	}
-	environment, role := credentials.NewEnvironmentVariableCredentialsProvider(), credentials.NewEcsRoleCredentialsProvider()
+	environment := credentials.NewEnvironmentVariableCredentialsProvider()
+	role := credentials.NewEcsRoleCredentialsProvider()
 	return credentials.CredentialsProviderFunc(func(ctx context.Context) (credentials.Credentials, error) {
 		found, err := environment.GetCredentials(ctx)
 		if err == nil && found.HasKeys() {
@@ -86,7 +87,8 @@ func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.
 		case err != nil:
 			return transfer.Body{}, err
 		}
-		if err = transfer.ErrNoLength; out.Headers.Get("Content-Length") != "" {
+		err = transfer.ErrNoLength
+		if out.Headers.Get("Content-Length") != "" {
 			err = transfer.CheckRange(sdk.ToString(in.Range), sdk.ToString(out.ContentRange), out.ContentLength)
 		}
 		if err != nil {

@@ -19,7 +19,10 @@ import (
 
 func uploads(t *testing.T, s *Store) (n int) {
 	t.Helper()
-	err := uploader{s}.Uploads(t.Context(), s.bucket.Root, func(string, string, time.Time) error { n++; return nil })
+	err := uploader{s}.Uploads(t.Context(), s.bucket.Root, func(string, string, time.Time) error {
+		n++
+		return nil
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

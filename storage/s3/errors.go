@@ -75,7 +75,8 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		err = errForeign // S3 returns 404 for a write only with one of goneCodes
 		e.Err = fmt.Errorf("%w (HTTP %d)", err, status)
 	}
-	e.Hint, e.Denied = s.hint(code, status, err), code == "AccessDenied" || code == "Forbidden"
+	e.Hint = s.hint(code, status, err)
+	e.Denied = code == "AccessDenied" || code == "Forbidden"
 	if !writing && (code == "NoSuchKey" || status == http.StatusNotFound && code != "NoSuchBucket") {
 		e.Err, e.Hint = storage.ErrNotExist, ""
 	}

@@ -47,7 +47,8 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		if more, err := do(page); !more || err != nil {
 			return err
 		}
-		if request.ContinuationToken = out.NextContinuationToken; !aws.ToBool(out.IsTruncated) {
+		request.ContinuationToken = out.NextContinuationToken
+		if !aws.ToBool(out.IsTruncated) {
 			return nil
 		}
 		if aws.ToString(request.ContinuationToken) == "" {
@@ -61,7 +62,8 @@ func (s *Store) listPage(ctx context.Context, request awss3.ListObjectsV2Input) 
 	request.EncodingType = types.EncodingTypeUrl
 	out, err := s.client.ListObjectsV2(ctx, &request)
 	for err == nil && len(out.Contents)+len(out.CommonPrefixes) == 0 && aws.ToBool(out.IsTruncated) {
-		if request.ContinuationToken = out.NextContinuationToken; aws.ToString(request.ContinuationToken) == "" {
+		request.ContinuationToken = out.NextContinuationToken
+		if aws.ToString(request.ContinuationToken) == "" {
 			return nil, transfer.ErrTruncated
 		}
 		out, err = s.client.ListObjectsV2(ctx, &request)

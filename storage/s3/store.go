@@ -95,7 +95,8 @@ func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.
 		case err != nil:
 			return transfer.Body{}, err
 		}
-		if err = transfer.ErrNoLength; out.ContentLength != nil {
+		err = transfer.ErrNoLength
+		if out.ContentLength != nil {
 			err = transfer.CheckRange(aws.ToString(in.Range), aws.ToString(out.ContentRange), *out.ContentLength)
 		}
 		if err != nil {

@@ -30,7 +30,12 @@ func KilledServer(t *testing.T, server Server, open func(t *testing.T) storage.S
 		}
 	}
 	killed := false
-	interrupted("old", func() { interrupted("new", func() { server.Kill(); killed = true }) })
+	interrupted("old", func() {
+		interrupted("new", func() {
+			server.Kill()
+			killed = true
+		})
+	})
 	if !killed {
 		t.Fatal("a Put failed before the server was killed")
 	}

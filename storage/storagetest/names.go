@@ -44,7 +44,10 @@ func listPaged(t *testing.T, s storage.Store, n int) {
 	g, ctx := errgroup.WithContext(t.Context())
 	g.SetLimit(32)
 	for _, name := range all {
-		g.Go(func() error { _, err := s.Put(ctx, name, strings.NewReader(name)); return err })
+		g.Go(func() error {
+			_, err := s.Put(ctx, name, strings.NewReader(name))
+			return err
+		})
 	}
 	if err := g.Wait(); err != nil {
 		t.Fatal(err)

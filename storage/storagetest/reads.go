@@ -104,7 +104,8 @@ type cancelling struct {
 }
 
 func (c *cancelling) Read(p []byte) (int, error) {
-	if c.left--; c.left == 32 {
+	c.left--
+	if c.left == 32 {
 		c.cancel()
 	}
 	if c.left < 0 {

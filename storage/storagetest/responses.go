@@ -38,7 +38,10 @@ func LostResponses(t *testing.T, server string, last func(*http.Request) bool, o
 				t.Parallel()
 				var lost atomic.Bool
 				proxy := httptest.NewServer(&httputil.ReverseProxy{
-					Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target); r.Out.Host = r.In.Host }, // the host is signed
+					Rewrite: func(r *httputil.ProxyRequest) {
+						r.SetURL(target)
+						r.Out.Host = r.In.Host
+					}, // the host is signed
 					ModifyResponse: func(resp *http.Response) error {
 						if last(resp.Request) && (lost.CompareAndSwap(false, true) || c.all) {
 							panic(http.ErrAbortHandler)

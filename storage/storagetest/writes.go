@@ -150,7 +150,8 @@ func racingCreators(t *testing.T, s storage.Store) {
 		for w := range writers {
 			wg.Go(func() {
 				_, err := s.Create(t.Context(), name, strings.NewReader(fmt.Sprint(w)))
-				if won[w] = err == nil; err != nil {
+				won[w] = err == nil
+				if err != nil {
 					want(t, "the loser", err, storage.ErrExist)
 				}
 			})

@@ -82,7 +82,8 @@ func (u *upload) Part(ctx context.Context, n int, body []byte) error {
 func (u *upload) Complete(ctx context.Context, n int) error {
 	err := u.name(ctx, n)
 	var again *repeatedError
-	if u.inDoubt = err != nil && (isTransient(err) || errors.As(err, &again)); !u.inDoubt || ctx.Err() != nil {
+	u.inDoubt = err != nil && (isTransient(err) || errors.As(err, &again))
+	if !u.inDoubt || ctx.Err() != nil {
 		return err
 	}
 	if named, lookErr := u.s.uses(ctx, u.key, u.folder); lookErr == nil && named {

@@ -118,7 +118,8 @@ func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.
 		case err != nil:
 			return transfer.Body{}, err
 		}
-		if err = transfer.ErrNoLength; resp.ContentLength >= 0 {
+		err = transfer.ErrNoLength
+		if resp.ContentLength >= 0 {
 			err = transfer.CheckRange(h["Range"], resp.Header.Get("Content-Range"), resp.ContentLength)
 		}
 		if err != nil {

@@ -77,7 +77,10 @@ func TestSegmentsInDoubtAreKept(t *testing.T) {
 	}
 	var silent atomic.Bool
 	proxy := httptest.NewServer(&httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target); r.Out.Host = r.In.Host },
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(target)
+			r.Out.Host = r.In.Host
+		},
 		ModifyResponse: func(resp *http.Response) error {
 			if silent.Load() && strings.HasSuffix(resp.Request.URL.Path, "/folder/inside/a") {
 				panic(http.ErrAbortHandler)

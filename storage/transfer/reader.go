@@ -103,7 +103,8 @@ func (r *reader) Read(p []byte) (int, error) {
 // resume requests the rest after the connection failed with cause.
 func (r *reader) resume(cause error) error {
 	for {
-		if r.reopens++; r.reopens > maxReopens {
+		r.reopens++
+		if r.reopens > maxReopens {
 			return fmt.Errorf("connection lost %d bytes before the end: %w", r.left, cause)
 		}
 		_ = r.body.Close()
@@ -136,7 +137,10 @@ func (e Final) Error() string { return e.Err.Error() }
 // Unwrap returns Err.
 func (e Final) Unwrap() error { return e.Err }
 
-func final(err error) bool { var f Final; return errors.As(err, &f) }
+func final(err error) bool {
+	var f Final
+	return errors.As(err, &f)
+}
 
 func (r *reader) end(err error) error {
 	r.err = r.fail(err)

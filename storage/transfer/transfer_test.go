@@ -137,7 +137,8 @@ type counting struct {
 func (c *counting) Part(ctx context.Context, _ int, body []byte) error {
 	c.mu.Lock()
 	c.buffers[&body[0]] = true
-	if c.begun++; c.begun == 4 {
+	c.begun++
+	if c.begun == 4 {
 		close(c.four)
 	}
 	c.mu.Unlock()

@@ -103,7 +103,8 @@ func uploadParts(ctx context.Context, r io.Reader, body []byte, partSize, maxPar
 	}
 	g, gctx := errgroup.WithContext(ctx)
 	for end := false; len(body) > 0; {
-		if parts++; parts > maxParts {
+		parts++
+		if parts > maxParts {
 			err = fmt.Errorf("the object is larger than %d parts of %d bytes; use larger parts", maxParts, partSize)
 			break
 		}

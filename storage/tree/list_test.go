@@ -36,7 +36,8 @@ func TestListIsInByteOrder(t *testing.T) {
 			for _, o := range page.Objects {
 				got = append(got, o.Name)
 			}
-			if after = page.Next; after == "" {
+			after = page.Next
+			if after == "" {
 				break
 			}
 		}

@@ -58,7 +58,8 @@ func Fail(c echo.Context, err error) error {
 		p = &Problem{Status: http.StatusInternalServerError, Detail: "This didn't work because of an internal error. The log of this node has the details."}
 	}
 	full := *p
-	full.Title, full.Detail = http.StatusText(full.Status), secret.Mask(say(c.Request(), full.Detail))
+	full.Title = http.StatusText(full.Status)
+	full.Detail = secret.Mask(say(c.Request(), full.Detail))
 	if full.Code == "" {
 		full.Code = strings.ReplaceAll(strings.ToLower(full.Title), " ", "_")
 	}

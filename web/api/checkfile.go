@@ -29,7 +29,8 @@ func (a *API) parse(ctx context.Context, f *JobFile, opts job.Options) (*job.Fil
 	if !slices.Contains(jobFormats, f.Format) {
 		return nil, badParameter("format: expected %s, not %q.", orList(jobFormats), clip(f.Format))
 	}
-	if opts.Variables = f.Variables; opts.Variables == nil {
+	opts.Variables = f.Variables
+	if opts.Variables == nil {
 		opts.Variables = map[string]string{}
 	}
 	now := a.now().UTC()
@@ -80,7 +81,10 @@ func (a *API) try(ctx context.Context) (within context.Context, done func(), err
 	within, cancel := context.WithTimeout(ctx, tryFor)
 	select {
 	case a.trying <- struct{}{}:
-		return within, func() { cancel(); <-a.trying }, nil
+		return within, func() {
+			cancel()
+			<-a.trying
+		}, nil
 	case <-within.Done():
 		cancel()
 		return nil, nil, &Problem{Status: http.StatusTooManyRequests, Code: "busy", Detail: "Other users are trying out jobs on this node. Try again in a minute."}

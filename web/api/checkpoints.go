@@ -41,7 +41,8 @@ func (a *API) checkpoints(c *Call) error {
 		if err := r.Scan(&k.CheckpointID, &k.PipelineID, &k.Type, &k.Status, &k.TriggeredMS, &took, &k.StateBytes, &total, &acked, &k.FailureReason); err != nil {
 			return err
 		}
-		k.Type, k.Status = strings.ToLower(strings.ReplaceAll(k.Type, "_", "-")), strings.ToLower(k.Status)
+		k.Type = strings.ToLower(strings.ReplaceAll(k.Type, "_", "-"))
+		k.Status = strings.ToLower(k.Status)
 		k.DurationMS = took.Int64
 		k.TasksTotal = int(total.Int64)
 		k.TasksAcked = int(acked.Int64)

@@ -42,7 +42,8 @@ func describePlan(ctx context.Context, p *plan.Plan) *Plan {
 			for _, t := range s.Tables {
 				if f, ok := t.Sink.(plugin.ImpactReporter); ok {
 					would := f.Impact(ctx)
-					v.Creates, v.Deletes = merge(v.Creates, would.Creates), merge(v.Deletes, would.Deletes)
+					v.Creates = merge(v.Creates, would.Creates)
+					v.Deletes = merge(v.Deletes, would.Deletes)
 				}
 			}
 		}

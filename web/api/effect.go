@@ -80,7 +80,8 @@ func (a *API) jobEffect(c *Call) error {
 	switch action {
 	case "cancel", "savepoint":
 		if h.Job.Status.Ended() {
-			out.Allowed, out.Reason = false, fmt.Sprintf("The job is %s.", h.Job.Status)
+			out.Allowed = false
+			out.Reason = fmt.Sprintf("The job is %s.", h.Job.Status)
 			break
 		}
 		if action == "cancel" {

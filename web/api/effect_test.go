@@ -44,7 +44,8 @@ func TestTheEffectDependsOnTheGuarantee(t *testing.T) {
 	restored := facts(state.Pending, "exactly-once", saved)
 	restored.history.Job.RestoredFrom = "latest"
 	replacing := facts(state.Failed, "exactly-once", nil)
-	replacing.replaces, replacing.job.SinkPlugins = true, []string{"LocalFile"}
+	replacing.replaces = true
+	replacing.job.SinkPlugins = []string{"LocalFile"}
 	for name, c := range map[string]struct {
 		got  []EffectLine
 		want string

@@ -76,8 +76,10 @@ func newEntry(row state.Job) *entry {
 
 // count sets the totals.
 func (j *Job) count(counters map[string]int64) {
-	j.SourceRows, j.SinkRows = task.Sum(counters, "SourceReceivedCount"), task.Sum(counters, "SinkWriteCount")
-	j.RejectedRows, j.NotKeptRows = task.Sum(counters, "DirtyCount"), task.Sum(counters, "DirtyNotKept")
+	j.SourceRows = task.Sum(counters, "SourceReceivedCount")
+	j.SinkRows = task.Sum(counters, "SinkWriteCount")
+	j.RejectedRows = task.Sum(counters, "DirtyCount")
+	j.NotKeptRows = task.Sum(counters, "DirtyNotKept")
 }
 
 // stateOf groups the statuses. A running job may still turn out to be waiting.

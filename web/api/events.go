@@ -32,7 +32,8 @@ func (a *API) events(c *Call) error {
 		return err
 	}
 	if since > 0 {
-		where, args = append(where, "event_ms >= ?"), append(args, a.now().Add(-since).UnixMilli())
+		where = append(where, "event_ms >= ?")
+		args = append(args, a.now().Add(-since).UnixMilli())
 	}
 	if q := c.QueryParam("q"); q != "" {
 		_, byID, err := a.entries(c.ctx())
@@ -63,7 +64,8 @@ func (a *API) events(c *Call) error {
 		return err
 	}
 	if p.after != nil {
-		where, args = append(where, "(event_ms < ? OR event_ms = ? AND CAST(event_id AS INTEGER) < CAST(? AS INTEGER))"), append(args, p.after.At, p.after.At, p.after.ID)
+		where = append(where, "(event_ms < ? OR event_ms = ? AND CAST(event_id AS INTEGER) < CAST(? AS INTEGER))")
+		args = append(args, p.after.At, p.after.At, p.after.ID)
 	}
 	if out.Events, err = a.eventsWhere(c.ctx(), p.limit+1, strings.Join(where, " AND "), args...); err != nil {
 		return err

@@ -148,7 +148,8 @@ func (v *Vertex) add(t master.LiveTask, l master.LiveVertex) {
 	v.RowsIn = v.RowsIn + l.RowsIn
 	v.RowsOut = v.RowsOut + l.RowsOut
 	v.RowsPerS = v.RowsPerS + l.RowsPerS
-	v.BusyRatio, v.BackpressuredRatio = v.BusyRatio+l.BusyRatio, v.BackpressuredRatio+l.BackpressuredRatio
+	v.BusyRatio = v.BusyRatio + l.BusyRatio
+	v.BackpressuredRatio = v.BackpressuredRatio + l.BackpressuredRatio
 	if l.LagMS >= 0 && v.Kind == "sink" && (v.LagMS == nil || *v.LagMS < l.LagMS) {
 		v.LagMS = &l.LagMS
 	}
@@ -161,7 +162,8 @@ func (v *Vertex) finish() {
 	if n == 0 {
 		return
 	}
-	v.BusyRatio, v.BackpressuredRatio = v.BusyRatio/n, v.BackpressuredRatio/n
+	v.BusyRatio = v.BusyRatio / n
+	v.BackpressuredRatio = v.BackpressuredRatio / n
 	v.BusyRatio = round(v.BusyRatio, 2)
 	v.BackpressuredRatio = round(v.BackpressuredRatio, 2)
 	v.RowsPerS = round(v.RowsPerS, 1)

@@ -82,7 +82,8 @@ func (a *API) runs(c *Call) error {
 			run.FinishedMS = j.FinishedMS
 			run.Error = j.Error
 		}
-		out.Runs, configs = append(out.Runs, run), append(configs, config.String)
+		out.Runs = append(out.Runs, run)
+		configs = append(configs, config.String)
 		return nil
 	}, `SELECT run_no, job_id, status, submitted_ms, started_ms, finished_ms, restored_checkpoint_id, source_rows, sink_rows, submitted_by, error_summary,
 		config_sha256, is_latest `+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)

@@ -54,7 +54,8 @@ func topicOf(name string) (*topic, error) {
 	what, args, _ := strings.Cut(name, "?")
 	t.args = args
 	kind, id, hasID := strings.Cut(what, ":")
-	t.of, t.job = map[string]*Operation{"overview": &GetOverview, "jobs": &ListJobs, "nodes": &ListNodes, "job": &GetJob, "graph": &GetGraph, "logs": &GetJobLogs}[kind], id
+	t.of = map[string]*Operation{"overview": &GetOverview, "jobs": &ListJobs, "nodes": &ListNodes, "job": &GetJob, "graph": &GetGraph, "logs": &GetJobLogs}[kind]
+	t.job = id
 	if needsID := kind == "job" || kind == "graph" || kind == "logs"; t.of == nil || needsID != hasID || needsID && !isJobID(id) {
 		return nil, badParameter("Unknown topic %q: expected overview, jobs, nodes, job:ID, graph:ID or logs:ID.", clip(name))
 	}
@@ -164,7 +165,8 @@ func (h *hub) publish(t *topic, data []byte) {
 	if version == t.version {
 		return
 	}
-	t.version, t.event = version, fmt.Appendf(nil, "event: %s\ndata: %s\n\n", t.name, data)
+	t.version = version
+	t.event = fmt.Appendf(nil, "event: %s\ndata: %s\n\n", t.name, data)
 	for l := range t.listeners {
 		select {
 		case l.wake <- struct{}{}:

@@ -209,7 +209,9 @@ func (a *API) readOlder(ctx context.Context) error {
 		list := func(text string) []string {
 			return slices.DeleteFunc(strings.Split(text, ","), func(w string) bool { return w == "" })
 		}
-		j.SourcePlugins, j.SinkPlugins, j.State = list(sources), list(sinks), stateOf(state.Status(j.Status))
+		j.SourcePlugins = list(sources)
+		j.SinkPlugins = list(sinks)
+		j.State = stateOf(state.Status(j.Status))
 		e.text = searchText(j.JobName, j.JobID, nil)
 		e.row.ID = j.JobID
 		e.row.Status = state.Status(j.Status)

@@ -40,7 +40,10 @@ func TestTheIndexFollowsTheState(t *testing.T) {
 	defer store.Close()
 	now, op := time.Unix(1_700_000_000, 0), 0
 	clock := func() time.Time { return now }
-	jobs := state.New(store, clock, func() string { op++; return fmt.Sprint("op-", op) })
+	jobs := state.New(store, clock, func() string {
+		op++
+		return fmt.Sprint("op-", op)
+	})
 	a := New(alone{jobs}, Config{Clock: clock})
 	check := func(what string) {
 		t.Helper()
@@ -115,8 +118,14 @@ func TestARestoredJobHasTheNumberOfItsNewRun(t *testing.T) {
 	}
 	defer past.Close()
 	now, op := time.Unix(1_700_000_000, 0), 0
-	clock := func() time.Time { now = now.Add(time.Second); return now }
-	jobs := state.New(store, clock, func() string { op++; return fmt.Sprint("op-", op) })
+	clock := func() time.Time {
+		now = now.Add(time.Second)
+		return now
+	}
+	jobs := state.New(store, clock, func() string {
+		op++
+		return fmt.Sprint("op-", op)
+	})
 	job := state.Submit{ID: "1", Name: "a", Text: "{}", TextFormat: "json"}
 	if _, err := jobs.CreateJob(t.Context(), job, "first"); err != nil {
 		t.Fatal(err)

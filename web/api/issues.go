@@ -54,7 +54,8 @@ func issuesOf(f issueFacts) []Issue {
 			issue.StalledMS = j.StalledMS
 			issue.AtMS = f.now - j.StalledMS
 		case f.failing[j.JobID] >= manyFailures && j.FinishedMS == nil:
-			issue.Kind, issue.Count = IssueCheckpointsFailing, f.failing[j.JobID]
+			issue.Kind = IssueCheckpointsFailing
+			issue.Count = f.failing[j.JobID]
 		case j.LagMS != nil && *j.LagMS >= highLag.Milliseconds():
 			issue.Kind = IssueHighLag
 			issue.LagMS = *j.LagMS

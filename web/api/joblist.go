@@ -141,14 +141,17 @@ func (e *entry) now(live Running) Job {
 	}
 	j.count(live.Counters[j.JobID])
 	j.Waiting = live.Waiting[j.JobID]
-	j.TablesOutOfSync, j.TablesFailed = live.tables[j.JobID][state.TableOutOfSync], live.tables[j.JobID][state.TableFailed]
+	j.TablesOutOfSync = live.tables[j.JobID][state.TableOutOfSync]
+	j.TablesFailed = live.tables[j.JobID][state.TableFailed]
 	rate, runs := live.Rates[j.JobID]
 	if runs && j.State == JobRunning {
-		source, sink := round(rate.SourceRowsPerS, 1), round(rate.SinkRowsPerS, 1)
+		source := round(rate.SourceRowsPerS, 1)
+		sink := round(rate.SinkRowsPerS, 1)
 		j.SourceRowsPerS = &source
 		j.SinkRowsPerS = &sink
 		j.Slots = e.slots
-		if j.StalledMS = rate.StalledMS; rate.Log != (plugin.RetainedLog{}) {
+		j.StalledMS = rate.StalledMS
+		if rate.Log != (plugin.RetainedLog{}) {
 			j.RetainedLog = &rate.Log
 		}
 		if rate.LagMS >= 0 {

@@ -19,7 +19,9 @@ func say(r *http.Request, text string) string {
 
 // translate replaces the texts for readers.
 func (p *Plugin) translate(say func(string) string) {
-	p.Summary, p.Doc, p.Instead = say(p.Summary), say(p.Doc), say(p.Instead)
+	p.Summary = say(p.Summary)
+	p.Doc = say(p.Doc)
+	p.Instead = say(p.Instead)
 	for i := range p.Rules {
 		p.Rules[i] = say(p.Rules[i])
 	}
@@ -36,7 +38,9 @@ func translateOptions(options []PluginOption, say func(string) string) {
 func (j *JobCheck) translate(say func(string) string) {
 	for i := range j.Problems {
 		p := &j.Problems[i]
-		p.Message, p.Expected, p.Help = say(p.Message), say(p.Expected), say(p.Help)
+		p.Message = say(p.Message)
+		p.Expected = say(p.Expected)
+		p.Help = say(p.Help)
 	}
 	if j.Plan != nil {
 		for i := range j.Plan.Vertices {

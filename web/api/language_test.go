@@ -31,7 +31,8 @@ func askIn(t *testing.T, language string, o *Operation, body any) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	request, answer := httptest.NewRequest("POST", "/?depth=syntax", bytes.NewReader(text)), httptest.NewRecorder()
+	request := httptest.NewRequest("POST", "/?depth=syntax", bytes.NewReader(text))
+	answer := httptest.NewRecorder()
 	request.Header.Set("Accept-Language", language)
 	c := echo.New().NewContext(request, answer)
 	if err := Fail(c, o.Do(New(alone{}, Config{}), &Call{Context: c})); err != nil {

@@ -59,7 +59,8 @@ func (a *API) lineage(c *Call) error {
 			index[key], all = len(all), append(all, t)
 		}
 		found := &all[index[key]]
-		found.Connection, found.LastWriteMS = cmp.Or(found.Connection, t.Connection), max(found.LastWriteMS, t.LastWriteMS)
+		found.Connection = cmp.Or(found.Connection, t.Connection)
+		found.LastWriteMS = max(found.LastWriteMS, t.LastWriteMS)
 		return found
 	}
 	if err := a.query(c.ctx(), func(r *sql.Rows) error {

@@ -222,7 +222,8 @@ func mergeLogs(parts []LogPart, s LogSearch) Logs {
 			kept = kept[:s.Limit]
 		}
 	}
-	next, previous := logPlace{From: map[string]int64{}}, logPlace{From: map[string]int64{}, Back: true}
+	next := logPlace{From: map[string]int64{}}
+	previous := logPlace{From: map[string]int64{}, Back: true}
 	first := true
 	for i, p := range parts {
 		begin, end := p.Begin, p.End

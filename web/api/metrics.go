@@ -86,7 +86,8 @@ func (s *series) trim() {
 			first = min(first, i)
 		}
 	}
-	if first = min(first, count-fewest); first <= 0 {
+	first = min(first, count-fewest)
+	if first <= 0 {
 		return
 	}
 	for name, list := range s.values {
@@ -222,7 +223,8 @@ func (a *API) jobMetrics(c *Call) error {
 		if lag.Valid {
 			lags[m.at] = max(lags[m.at], lag.Float64)
 		}
-		vertices[vertex], busy[vertex] = append(vertices[vertex], m), busy[vertex]+m.busy.Float64
+		vertices[vertex] = append(vertices[vertex], m)
+		busy[vertex] = busy[vertex] + m.busy.Float64
 		return nil
 	}, fmt.Sprintf(`SELECT bucket_ms / %d * %[1]d AS at, vertex_id, sum(rows_out), sum(bytes_out), avg(busy_ratio), avg(backpressured_ratio), avg(queue_fill_ratio), max(lag_ms_p50)
 		FROM metrics_%s WHERE job_id = ? AND bucket_ms >= ? AND bucket_ms < ? GROUP BY at, vertex_id`, s.step, s.table), e.job.JobID, s.from, s.to)

@@ -80,7 +80,8 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 		return err
 	}
 	defer done()
-	places, blocks := make([]jobgen.Endpoint, len(names)), &conf.Node{Kind: conf.List}
+	places := make([]jobgen.Endpoint, len(names))
+	blocks := &conf.Node{Kind: conf.List}
 	for i, name := range names {
 		if place, is := jobgen.Uploaded(name, control.Plugins()); is && i == 0 {
 			places[i] = place

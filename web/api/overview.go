@@ -30,7 +30,8 @@ func (a *API) overview(c *Call) error {
 		return err
 	}
 	issues := issuesOf(issueFacts{now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
-	out.IssueCount, out.Issues = len(issues), issues[:min(len(issues), 5)]
+	out.IssueCount = len(issues)
+	out.Issues = issues[:min(len(issues), 5)]
 	out.MoreIssues = issues[len(out.Issues):min(len(issues), 105)]
 	for i := range out.Issues {
 		if out.Issues[i].Kind == IssueHighLag {
@@ -111,7 +112,8 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 			h.Canceled++
 		}
 	}
-	out.SourceRowsPerS, out.SinkRowsPerS = round(out.SourceRowsPerS, 1), round(out.SinkRowsPerS, 1)
+	out.SourceRowsPerS = round(out.SourceRowsPerS, 1)
+	out.SinkRowsPerS = round(out.SinkRowsPerS, 1)
 	slices.SortStableFunc(out.Busiest, func(a, b Job) int { return cmp.Compare(*b.SinkRowsPerS, *a.SinkRowsPerS) })
 	out.Busiest = out.Busiest[:min(len(out.Busiest), 6)]
 	return out

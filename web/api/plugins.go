@@ -57,7 +57,8 @@ func pluginOptions(options []option.Option, rules []option.Rule) []PluginOption 
 		p := PluginOption{Key: o.Key, Type: o.Type.String(), Required: mustBeGiven(rules, o.Key), Default: o.Default, Choices: o.Choices, Aliases: o.Aliases, Sensitive: o.Sensitive, Group: o.Group, Main: o.Main,
 			Doc: o.Description(), Example: o.Example}
 		if len(o.Fields) > 0 {
-			p.Options, p.Rules = pluginOptions(o.Fields, o.Rules), ruleTexts(o.Rules)
+			p.Options = pluginOptions(o.Fields, o.Rules)
+			p.Rules = ruleTexts(o.Rules)
 		}
 		out = append(out, p)
 	}

@@ -94,6 +94,7 @@ func (p *Preview) add(vertex int, plugin string, b *record.Batch) {
 				cells[n] = &text
 			}
 		}
-		t.Rows, t.Kinds = append(t.Rows, cells), append(t.Kinds, b.Kind(row).Short())
+		t.Rows = append(t.Rows, cells)
+		t.Kinds = append(t.Kinds, b.Kind(row).Short())
 	}
 }

@@ -40,7 +40,8 @@ func (a *API) writtenSince(ctx context.Context, e *entry, k *state.Checkpoint) [
 		if err := r.Scan(&vertex, &w.table, &w.rows); err != nil {
 			return err
 		}
-		if w.sink = sinks[vertex]; w.sink != "" && w.rows > 0 {
+		w.sink = sinks[vertex]
+		if w.sink != "" && w.rows > 0 {
 			out = append(out, w)
 		}
 		return nil
@@ -56,7 +57,8 @@ const mostTables = 5
 
 // repeats says which rows are written again, whether they overwrite themselves, and in which tables they are.
 func (f jobFacts) repeats(r submit.Restore) (out []EffectLine) {
-	again, over := EffectLine{Kind: "lost", Code: EffectRepeated}, EffectLine{Kind: "kept", Code: EffectOverwritten}
+	again := EffectLine{Kind: "lost", Code: EffectRepeated}
+	over := EffectLine{Kind: "kept", Code: EffectOverwritten}
 	rows, tables := map[string]float64{}, map[string]float64{}
 	for _, w := range f.written {
 		rows[w.sink] += w.rows

@@ -46,7 +46,8 @@ func (a *API) saveQuery(c *Call) error {
 	if err := c.body(&in); err != nil {
 		return err
 	}
-	name, sql := strings.TrimSpace(in.Name), strings.TrimSpace(in.SQL)
+	name := strings.TrimSpace(in.Name)
+	sql := strings.TrimSpace(in.SQL)
 	switch {
 	case name == "" || utf8.RuneCountInString(name) > maxQueryName || strings.ContainsFunc(name, unicode.IsControl):
 		return &Problem{Status: http.StatusBadRequest, Code: "invalid_name", Detail: fmt.Sprintf("The name of the query must have 1 to %d characters.", maxQueryName)}

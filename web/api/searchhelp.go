@@ -45,7 +45,8 @@ func searchPlugins(q string) []Found {
 		return -1
 	}
 	for _, s := range append([]*option.Spec{plan.EnvSpec}, plugin.Specs("")...) {
-		id, name := s.Kind+"/"+s.Name, strings.TrimPrefix(s.Name+" "+s.Kind, "env ")
+		id := s.Kind + "/" + s.Name
+		name := strings.TrimPrefix(s.Name+" "+s.Kind, "env ")
 		if r := rank(s.Name, q); r >= 0 {
 			connectors[r] = append(connectors[r], Found{Kind: "connector", ID: id, Title: name, Text: s.Summary})
 		}

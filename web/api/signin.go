@@ -109,7 +109,8 @@ func (a *API) changePassword(c *Call) error {
 	err := Explain(a.cfg.Accounts.ChangePassword(c.Request(), c.User, q.Current, q.New))
 	var p *Problem
 	if errors.As(err, &p) && p.Status == http.StatusUnauthorized { // the session is still valid
-		p.Status, p.Detail = http.StatusForbidden, "The current password is wrong."
+		p.Status = http.StatusForbidden
+		p.Detail = "The current password is wrong."
 	}
 	if err != nil {
 		return err
@@ -135,7 +136,8 @@ func Explain(err error) error {
 		p.Code = "wrong_password"
 		p.AttemptsLeft = &wrong.Left
 	case errors.As(err, &invalid):
-		p.Status, p.Code = http.StatusBadRequest, "invalid_"+invalid.Field
+		p.Status = http.StatusBadRequest
+		p.Code = "invalid_" + invalid.Field
 	case errors.Is(err, state.ErrNotFound):
 		p.Status, p.Code = http.StatusNotFound, "not_found"
 	case errors.Is(err, state.ErrExists):

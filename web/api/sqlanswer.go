@@ -147,7 +147,8 @@ func sqlProblem(sql string, err error) error {
 	}
 	if e.Offset >= 0 && e.Offset <= len(sql) {
 		before := sql[:e.Offset]
-		p.Line, p.Column = strings.Count(before, "\n")+1, utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])+1
+		p.Line = strings.Count(before, "\n") + 1
+		p.Column = utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
 	}
 	return p
 }

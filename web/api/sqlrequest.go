@@ -56,7 +56,8 @@ func (c *Call) sqlBody(in *SQLQuery) error {
 
 // fill sets what a query string or a form says.
 func (q *SQLQuery) fill(values url.Values) error {
-	q.SQL, q.Format = cmp.Or(values.Get("sql"), q.SQL), cmp.Or(q.Format, values.Get("format"))
+	q.SQL = cmp.Or(values.Get("sql"), q.SQL)
+	q.Format = cmp.Or(q.Format, values.Get("format"))
 	if text := values.Get("max_rows"); text != "" && q.MaxRows == 0 {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 {

@@ -44,7 +44,8 @@ func (a *API) stream(c *Call) error {
 	c.Response().Header().Set("X-Accel-Buffering", "no") // for nginx
 	out := http.NewResponseController(c.Response())
 	ping := fmt.Appendf(nil, "event: ping\ndata: %s\n\n", a.b.Addr())
-	pings, logins := time.NewTicker(pingEvery), time.NewTicker(loginEvery)
+	pings := time.NewTicker(pingEvery)
+	logins := time.NewTicker(loginEvery)
 	defer pings.Stop()
 	defer logins.Stop()
 	events := [][]byte{[]byte("retry: 1000\n\n"), ping}

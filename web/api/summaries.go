@@ -47,7 +47,8 @@ func (a *API) summaries(ctx context.Context) ([]*JobSummary, error) {
 
 // summarize groups runs, the newest first, by name. A run without a name is a job of its own.
 func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
-	byName, byID := map[string]*JobSummary{}, map[string]*JobSummary{}
+	byName := map[string]*JobSummary{}
+	byID := map[string]*JobSummary{}
 	for i, j := range all {
 		s := &JobSummary{Name: j.Name, Saved: &all[i], Runs: []RunMark{}, text: strings.ToLower(j.Name)}
 		out = append(out, s)
@@ -59,7 +60,8 @@ func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
 		s := cmp.Or(byID[r.JobID], byName[r.JobName])
 		if s == nil {
 			s = &JobSummary{Name: r.JobName}
-			if out = append(out, s); !submit.Unnamed(r.JobName) {
+			out = append(out, s)
+			if !submit.Unnamed(r.JobName) {
 				byName[r.JobName] = s
 			}
 		}
@@ -116,7 +118,8 @@ func (a *API) jobSummaries(c *Call) error {
 	if err = cmp.Or(showErr, triggerErr, pageErr, err); err != nil {
 		return err
 	}
-	out, q := JobSummaries{Jobs: []JobSummary{}, Counts: map[string]int{}}, strings.ToLower(c.QueryParam("q"))
+	out := JobSummaries{Jobs: []JobSummary{}, Counts: map[string]int{}}
+	q := strings.ToLower(c.QueryParam("q"))
 	var found []*JobSummary
 	for _, s := range all {
 		if !strings.Contains(s.text, q) || trigger != "" && (s.Saved == nil || s.Saved.Trigger != trigger) {

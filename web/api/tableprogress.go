@@ -19,7 +19,8 @@ func withRoutes(tables []TableStats, flows []plan.Flow) []TableStats {
 	for _, f := range flows {
 		for _, r := range f.Routes {
 			if _, known := index[r.Read]; !known {
-				index[r.Read], tables = len(tables), append(tables, TableStats{Table: r.Read})
+				index[r.Read] = len(tables)
+				tables = append(tables, TableStats{Table: r.Read})
 			}
 			for _, path := range []string{r.Read, r.Wrote} {
 				if i, known := index[path]; known && r.Target != "" && !slices.Contains(tables[i].Targets, r.Target) {
@@ -34,7 +35,8 @@ func withRoutes(tables []TableStats, flows []plan.Flow) []TableStats {
 
 // addProgress sets the state and the progress of the sources' tables, and returns the totals.
 func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) Tables {
-	out, estimated := Tables{Tables: []TableStats{}, Counts: map[string]int{}}, true
+	out := Tables{Tables: []TableStats{}, Counts: map[string]int{}}
+	estimated := true
 	var remaining int64
 	for i := range tables {
 		t := &tables[i]
@@ -55,7 +57,8 @@ func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) T
 		}
 	}
 	if estimated && remaining > 0 {
-		if out.EstimatedRows = out.CopiedRows + remaining; live.RowsPerS > 0 && !live.Stalled {
+		out.EstimatedRows = out.CopiedRows + remaining
+		if live.RowsPerS > 0 && !live.Stalled {
 			out.LeftMS = int64(1000 * float64(remaining) / live.RowsPerS)
 		}
 	}
@@ -67,8 +70,10 @@ func addChecks(tables []TableStats, checks []state.TableCheck, finished bool) {
 	for i := range tables {
 		t := &tables[i]
 		if k, found := slices.BinarySearchFunc(checks, t.Table, func(c state.TableCheck, name string) int { return cmp.Compare(c.Table, name) }); found {
-			if t.EqualMS = ms(checks[k].Equal); finished && checks[k].Difference != "" {
-				t.State, t.Reason = string(state.TableOutOfSync), checks[k].Difference
+			t.EqualMS = ms(checks[k].Equal)
+			if finished && checks[k].Difference != "" {
+				t.State = string(state.TableOutOfSync)
+				t.Reason = checks[k].Difference
 			}
 		}
 	}

@@ -27,7 +27,8 @@ func TestProgressOfACopy(t *testing.T) {
 		for _, table := range tables {
 			got += fmt.Sprint(" ", table.Targets, table.State, table.CopyProgress)
 		}
-		if got = strings.ReplaceAll(got, "{0 0 0}", ""); got != text {
+		got = strings.ReplaceAll(got, "{0 0 0}", "")
+		if got != text {
 			t.Errorf("got  %s\nwant %s", got, text)
 		}
 	}

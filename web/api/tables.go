@@ -48,7 +48,8 @@ func (a *API) jobTables(c *Call) error {
 		return err
 	}
 	addChecks(all, checks, e.row.Status == state.Finished)
-	out, q := addProgress(all, e.row, progress), strings.ToLower(c.QueryParam("q"))
+	out := addProgress(all, e.row, progress)
+	q := strings.ToLower(c.QueryParam("q"))
 	all = slices.DeleteFunc(all, func(t TableStats) bool {
 		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)
 	})
@@ -128,7 +129,8 @@ func tablesOf(counters map[string]int64, rates map[string]float64) []TableStats 
 		case "SourceReceivedBytes":
 			t.SourceBytes = n
 		case "SinkWriteCount":
-			t.SinkRows, t.RowsPerS = n, round(max(t.RowsPerS, rates[key]), 1)
+			t.SinkRows = n
+			t.RowsPerS = round(max(t.RowsPerS, rates[key]), 1)
 		case "SinkWriteBytes":
 			t.SinkBytes = n
 		case "SourceInserts":

@@ -53,7 +53,8 @@ func (a *API) testConnection(c *Call) error {
 	}
 	block := blocks[in.Block]
 	name := block.Get("plugin_name").Value.Text
-	connect, spec := connects(in.Kind, name), connectionSpec(in.Kind, name)
+	connect := connects(in.Kind, name)
+	spec := connectionSpec(in.Kind, name)
 	if connect == nil {
 		return badParameter("block: the %s %q has no connection to test.", in.Kind, clip(name))
 	}

@@ -166,7 +166,8 @@ func TestHiddenSecretsStayWithTheirSystem(t *testing.T) {
 		if !wrong || !strings.Contains(strings.ReplaceAll(answer, `\"`, `"`), strings.ReplaceAll(why, `\"`, `"`)) {
 			t.Errorf("%s of another system: %d %s", c.name, status, answer)
 		}
-		if status, answer = ask(t, b, c.o, c.body(JobFile{Format: "hocon", BasedOn: "7", Text: text("other.db", "new")})); status != 200 {
+		status, answer = ask(t, b, c.o, c.body(JobFile{Format: "hocon", BasedOn: "7", Text: text("other.db", "new")}))
+		if status != 200 {
 			t.Errorf("%s of another system with its password: %d %s", c.name, status, answer)
 		}
 		if c.name != "submit" && b.submitted != nil {

@@ -20,7 +20,8 @@ const InviteValid = 7 * 24 * time.Hour
 // inviteToken makes the token of a link with which a user sets a password. It is valid until the user changes in any way, so
 // it works once, and not for a later user of the same name. Every node accepts it.
 func inviteToken(key []byte, u state.User, expires time.Time) string {
-	name, seconds := base64.RawURLEncoding.EncodeToString([]byte(u.Name)), strconv.FormatInt(expires.Unix(), 36)
+	name := base64.RawURLEncoding.EncodeToString([]byte(u.Name))
+	seconds := strconv.FormatInt(expires.Unix(), 36)
 	m := hmac.New(sha256.New, key)
 	_, _ = m.Write([]byte("seikan invitation\n" + name + "\n" + seconds + "\n" + strconv.FormatInt(u.Version, 10) + "\n" + strconv.FormatInt(u.Created.UnixMilli(), 10)))
 	return name + "." + seconds + "." + base64.RawURLEncoding.EncodeToString(m.Sum(nil))

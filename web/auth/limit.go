@@ -56,7 +56,8 @@ func network(address string) string {
 	if err != nil {
 		return address
 	}
-	if ip = ip.Unmap().WithZone(""); ip.Is6() {
+	ip = ip.Unmap().WithZone("")
+	if ip.Is6() {
 		if p, err := ip.Prefix(64); err == nil {
 			return p.String()
 		}
@@ -79,7 +80,8 @@ func (a *attempts) take(now time.Time, user, address string, known bool) (*attem
 	}
 	if len(a.buckets) > maxBuckets {
 		for key, b := range a.buckets {
-			if b.fill(now); b.left >= b.most {
+			b.fill(now)
+			if b.left >= b.most {
 				delete(a.buckets, key)
 			}
 		}

@@ -33,7 +33,8 @@ func (a *Accounts) NewToken(r *http.Request, user *Login, name string, role Role
 	case days < 0 || days > maxDays:
 		return state.Token{}, "", invalid("days", fmt.Sprintf("A token must expire within 1 to %d days, or never (0).", maxDays))
 	}
-	secret, now := tokenPrefix+rand.Text(), time.UnixMilli(a.Clock().UnixMilli()).UTC()
+	secret := tokenPrefix + rand.Text()
+	now := time.UnixMilli(a.Clock().UnixMilli()).UTC()
 	t := state.Token{ID: strings.ToLower(rand.Text()[:12]), Hash: digest(secret), User: user.Name, Name: name, Role: string(role), UserRole: string(user.Role), Created: now}
 	if days > 0 {
 		t.Expires = now.AddDate(0, 0, days)

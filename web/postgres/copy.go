@@ -40,7 +40,8 @@ func (c *session) copyOut(r *result) error {
 		}
 		line = append(line, '\n')
 		c.out.Send(&pgproto3.CopyData{Data: line})
-		if unsent += len(line); unsent > flushAt {
+		unsent += len(line)
+		if unsent > flushAt {
 			if err := c.flush(); err != nil {
 				return err
 			}

@@ -70,7 +70,8 @@ func guess(rows [][]any, column int) kind {
 		case []byte:
 			now = "bytea"
 		case string:
-			if now = "text"; instant.MatchString(v) {
+			now = "text"
+			if instant.MatchString(v) {
 				now = "timestamptz"
 			}
 		}

@@ -48,7 +48,8 @@ func TestAPortalReturnsRowsInParts(t *testing.T) {
 	}
 	defer func() { _ = conn.Close() }()
 	front := pgproto3.NewFrontend(conn, conn)
-	sync, next := &pgproto3.Sync{}, &pgproto3.Execute{Portal: "p", MaxRows: 1}
+	sync := &pgproto3.Sync{}
+	next := &pgproto3.Execute{Portal: "p", MaxRows: 1}
 	query := &pgproto3.Parse{Query: "SELECT run_id FROM job_runs ORDER BY 1"}
 	for i, step := range []struct {
 		send []pgproto3.FrontendMessage

@@ -104,7 +104,8 @@ func (r *result) next() ([]any, error) {
 	}
 	row := r.ahead[0]
 	r.ahead[0] = nil
-	if r.ahead = r.ahead[1:]; len(r.ahead) == 0 {
+	r.ahead = r.ahead[1:]
+	if len(r.ahead) == 0 {
 		r.ahead = nil
 		r.release()
 	}
@@ -181,7 +182,8 @@ func (c *session) send(r *result, formats []int16, most int) (done bool, err err
 		}
 		c.out.Send(&row)
 		r.sent++
-		if unsent += len(buf) + 8*len(values); unsent > flushAt {
+		unsent += len(buf) + 8*len(values)
+		if unsent > flushAt {
 			if err := c.flush(); err != nil {
 				return true, err
 			}

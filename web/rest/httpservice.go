@@ -29,7 +29,8 @@ type httpStatus struct {
 
 // HTTPStatus shows on which ports this node serves HTTP and HTTPS. Both are the same port.
 func (a *API) HTTPStatus(c *Call) error {
-	s, used := a.cfg.Service, cmp.Or(a.cfg.HTTPPort, a.cfg.Service.Port)
+	s := a.cfg.Service
+	used := cmp.Or(a.cfg.HTTPPort, a.cfg.Service.Port)
 	return c.json(httpStatus{HTTP: s.Enabled, HTTPS: s.Enabled && s.HTTPS, Dynamic: s.Dynamic, BasicAuth: s.Login, MutualTLS: s.HTTPS && s.ClientCerts,
 		ConfiguredHTTP: s.Port, ConfiguredHTTPS: s.Port, HTTPPort: used, HTTPSPort: used, Range: s.Range, ContextPath: cmp.Or(a.cfg.ContextPath, "/")})
 }

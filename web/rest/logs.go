@@ -62,7 +62,8 @@ func (a *API) Logs(c *Call) error {
 	for _, f := range named {
 		port, prefix := f.Port, V1Prefix
 		if c.Version == V2 {
-			port, prefix = cmp.Or(f.HTTPPort, a.cfg.HTTPPort), a.cfg.ContextPath
+			port = cmp.Or(f.HTTPPort, a.cfg.HTTPPort)
+			prefix = a.cfg.ContextPath
 		}
 		node := net.JoinHostPort(f.Host, strconv.Itoa(port))
 		list = append(list, logEntry{node, scheme + node + prefix + "/logs/" + url.PathEscape(f.Name), f.Name})

@@ -72,7 +72,8 @@ func (a *API) OptionRules(c *Call) error {
 		}
 		return c.Blob(status, echo.MIMEApplicationJSON, text)
 	}
-	kind, name := strings.ToLower(query.Get("type")), query.Get("plugin")
+	kind := strings.ToLower(query.Get("type"))
+	name := query.Get("plugin")
 	switch {
 	case !slices.Contains([]string{"source", "transform", "sink"}, kind):
 		return refuse(http.StatusBadRequest, "type %q: expected source, transform or sink", clip(query.Get("type")))

@@ -125,7 +125,8 @@ func vertexLoads(d dag, samples []master.Sample) []vertexSeries {
 			busy := v.Busy * 1000
 			switch vertex.Type {
 			case "source":
-				p.ReadNS, p.IdleNS = busy, max(0, v.Elapsed-v.Busy-v.Backpressured)*1000
+				p.ReadNS = busy
+				p.IdleNS = max(0, v.Elapsed-v.Busy-v.Backpressured) * 1000
 				p.ReadRatio, p.IdleRatio = ratio(busy, v), ratio(p.IdleNS, v)
 			case "transform":
 				p.TransformNS, p.TransformRatio = busy, ratio(busy, v)

@@ -59,7 +59,8 @@ func (a *answer) result(rows *query.Rows, began time.Time) error {
 	if a.asOf.IsZero() || rows.AsOf.Before(a.asOf) {
 		a.asOf = rows.AsOf
 	}
-	names, types := make([]string, len(rows.Columns)), make([]string, len(rows.Columns))
+	names := make([]string, len(rows.Columns))
+	types := make([]string, len(rows.Columns))
 	byName := map[string]string{}
 	for i, c := range rows.Columns {
 		names[i] = c.Name
@@ -159,14 +160,16 @@ func (w *indenter) Write(p []byte) (int, error) {
 	for _, b := range p {
 		switch {
 		case w.quoted:
-			w.quoted, w.escape = b != '"' || w.escape, b == '\\' && !w.escape
+			w.quoted = b != '"' || w.escape
+			w.escape = b == '\\' && !w.escape
 		case b == '{' || b == '[':
 			w.begin()
 			w.line = append(w.line, b)
 			w.depth, w.opened = w.depth+1, true
 			continue
 		case b == '}' || b == ']':
-			if w.depth--; !w.opened {
+			w.depth--
+			if !w.opened {
 				w.newline()
 			}
 			w.opened = false

@@ -42,7 +42,8 @@ func (s *Server) send(t *testing.T, path, body string) (*httptest.ResponseRecord
 	if body != "" {
 		method = "POST"
 	}
-	r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
+	r := httptest.NewRequest(method, path, strings.NewReader(body))
+	w := httptest.NewRecorder()
 	for _, route := range Routes {
 		if route.Path == r.URL.Path {
 			return w, route.Do(s, &Call{W: w, Request: r, By: query.Asker{User: "ana", Client: "rqlite"}})

@@ -145,7 +145,8 @@ func Form(f Facts) Decision {
 				}
 			}
 		}
-		if d.Conflict = strings.Join(conflicts, "; "); d.Conflict != "" {
+		d.Conflict = strings.Join(conflicts, "; ")
+		if d.Conflict != "" {
 			d.Reason += "; " + d.Conflict
 		}
 		return d
@@ -190,7 +191,8 @@ func Form(f Facts) Decision {
 		d.Reason = fmt.Sprintf("`%s` told this node to form a cluster, but %s is forming one: waiting for the result; to form a cluster here instead, stop that node",
 			f.Self.Forms, whys(forming))
 	case told(f.Self):
-		d.Do, d.Reason = Bootstrap, "`"+f.Self.Forms+"` told it to form a cluster"+silent
+		d.Do = Bootstrap
+		d.Reason = "`" + f.Self.Forms + "` told it to form a cluster" + silent
 	case len(ordered)+len(forming) > 0:
 		d.Reason = "waiting for " + whys(append(ordered, forming...)) + " to form the cluster; if it does not, see its log"
 	case f.Self.Incremented:
@@ -207,9 +209,11 @@ func Form(f Facts) Decision {
 	case lowest.NodeID != f.Self.NodeID:
 		d.Reason = "waiting for " + lowest.Addr + ", the lowest address, to form the cluster"
 	case f.Self.Forms == "":
-		d.Do, d.Reason = Announce, f.Self.Addr+" is the lowest address: checking once more before it forms the cluster"
+		d.Do = Announce
+		d.Reason = f.Self.Addr + " is the lowest address: checking once more before it forms the cluster"
 	default:
-		d.Do, d.Reason = Bootstrap, "every listed node answered, none is in a cluster, and "+f.Self.Addr+" is the lowest address"
+		d.Do = Bootstrap
+		d.Reason = "every listed node answered, none is in a cluster, and " + f.Self.Addr + " is the lowest address"
 	}
 	return d
 }
@@ -343,7 +347,8 @@ func missing(list []Entry) (out []string, rejected bool, text string) {
 			silent = append(silent, with(e.Text, e.Problem))
 			continue
 		}
-		four, six := unanswered(e, netip.Addr.Is4), unanswered(e, netip.Addr.Is6)
+		four := unanswered(e, netip.Addr.Is4)
+		six := unanswered(e, netip.Addr.Is6)
 		if four != nil && len(four) == 0 || six != nil && len(six) == 0 {
 			continue
 		}

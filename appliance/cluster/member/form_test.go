@@ -32,7 +32,10 @@ func self(addr string, a *Answer) ProbedAddress {
 	return p
 }
 
-func extra(p ProbedAddress) ProbedAddress { p.Extra = true; return p }
+func extra(p ProbedAddress) ProbedAddress {
+	p.Extra = true
+	return p
+}
 
 func TestFirstFormation(t *testing.T) {
 	t.Parallel()

@@ -54,7 +54,8 @@ func (w *world) decide(m *machine) Decision {
 	case mutantOverLive:
 		each(func(p *ProbedAddress) { p.Answer.ClusterID = "" })
 	case mutantOwnDisk:
-		if f.Self.ClusterID = ""; m.announced {
+		f.Self.ClusterID = ""
+		if m.announced {
 			f.Self.Forms = AsLowest
 		}
 		each(func(p *ProbedAddress) {

@@ -334,7 +334,8 @@ func newWorld(seed uint64, mutant formMutant) *world {
 func simulate(seed uint64, mutant formMutant) (broken string, trace []string, w *world) {
 	w = newWorld(seed, mutant)
 	for range 80 * len(w.nodes) {
-		if w.step(); w.broken != "" {
+		w.step()
+		if w.broken != "" {
 			return w.broken, w.trace, w
 		}
 	}
@@ -402,7 +403,8 @@ func TestFormationKeepsClustersAndDataApart(t *testing.T) {
 			t.Fatalf("%s\n%s", broken, strings.Join(trace, "\n"))
 		}
 		if w.ends {
-			if ended++; !w.formed() {
+			ended++
+			if !w.formed() {
 				t.Fatalf("seed %d: not all are in one cluster in the end\n%s", seed, strings.Join(trace, "\n"))
 			}
 		}

@@ -26,7 +26,8 @@ func (l *List) Join(ctx context.Context, addrs []string) error {
 			}
 			l.tr.call(place.String(), addr)
 			n, err := l.join(ctx, place.String())
-			if met += n; err != nil {
+			met += n
+			if err != nil {
 				errs = append(errs, err)
 			}
 		}

@@ -87,7 +87,8 @@ func quick(c *memberlist.Config) {
 	c.ProbeTimeout = 80 * time.Millisecond
 	c.SuspicionMult = 30
 	c.SuspicionMaxTimeoutMult = 1
-	c.GossipInterval, c.PushPullInterval = 20*time.Millisecond, 500*time.Millisecond
+	c.GossipInterval = 20 * time.Millisecond
+	c.PushPullInterval = 500 * time.Millisecond
 }
 
 func (n *node) meet(t testing.TB, others ...*node) error {
@@ -112,7 +113,8 @@ func await(t testing.TB, events <-chan Event, wanted func(Event) bool) Event {
 			if !ok {
 				t.Fatalf("the events end after %+v", seen)
 			}
-			if seen = append(seen, e); wanted(e) {
+			seen = append(seen, e)
+			if wanted(e) {
 				return e
 			}
 		case <-end:
@@ -257,7 +259,8 @@ func TestListStartsAgainOnTheSamePort(t *testing.T) {
 
 func TestOtherNameIsRefusedOnBothSides(t *testing.T) {
 	t.Parallel()
-	a, b := begin(t, setup{id: "a", name: "blue"}), begin(t, setup{id: "b", name: "green"})
+	a := begin(t, setup{id: "a", name: "blue"})
+	b := begin(t, setup{id: "b", name: "green"})
 	err := b.meet(t, a)
 	if err == nil || !strings.Contains(err.Error(), `"blue"`) || !strings.Contains(err.Error(), `"green"`) || !strings.Contains(err.Error(), "cluster-name") {
 		t.Errorf("the one who joins hears: %v", err)
@@ -270,7 +273,8 @@ func TestOtherNameIsRefusedOnBothSides(t *testing.T) {
 
 func TestPacketsOfAnotherNameAreDropped(t *testing.T) {
 	t.Parallel()
-	a, b := begin(t, setup{id: "a", name: "blue"}), begin(t, setup{id: "b", name: "green"})
+	a := begin(t, setup{id: "a", name: "blue"})
+	b := begin(t, setup{id: "b", name: "green"})
 	if _, err := b.tr.WriteTo([]byte("\xf4\x05green\x00"), a.port.Addr().String()); err != nil {
 		t.Fatal(err)
 	}
@@ -279,7 +283,8 @@ func TestPacketsOfAnotherNameAreDropped(t *testing.T) {
 
 func TestOtherKeyIsRefused(t *testing.T) {
 	t.Parallel()
-	a, b := begin(t, setup{id: "a", key: "one"}), begin(t, setup{id: "b", key: "two"})
+	a := begin(t, setup{id: "a", key: "one"})
+	b := begin(t, setup{id: "b", key: "two"})
 	if err := b.meet(t, a); err == nil || !strings.Contains(err.Error(), "different cluster keys") {
 		t.Error(err)
 	}
@@ -288,7 +293,8 @@ func TestOtherKeyIsRefused(t *testing.T) {
 
 func TestClustersOfOneNameDoNotGossip(t *testing.T) {
 	t.Parallel()
-	a, b := begin(t, setup{id: "a", cluster: "c1"}), begin(t, setup{id: "b", cluster: "c2"})
+	a := begin(t, setup{id: "a", cluster: "c1"})
+	b := begin(t, setup{id: "b", cluster: "c2"})
 	if err := b.meet(t, a); err == nil || !strings.Contains(err.Error(), "cannot merge") {
 		t.Error(err)
 	}

@@ -20,7 +20,8 @@ func (w logWriter) Write(line []byte) (int, error) {
 		"[DEBUG]": slog.LevelDebug, "[INFO]": slog.LevelInfo, "[WARN]": slog.LevelWarn, "[ERR]": slog.LevelWarn, "[ERROR]": slog.LevelWarn,
 	} {
 		if rest, ok := strings.CutPrefix(text, mark); ok {
-			level, text = l, strings.TrimPrefix(strings.TrimSpace(rest), "memberlist: ")
+			level = l
+			text = strings.TrimPrefix(strings.TrimSpace(rest), "memberlist: ")
 			break
 		}
 	}

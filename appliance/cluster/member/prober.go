@@ -114,7 +114,8 @@ func (l *Prober) fill(ctx context.Context, text string, p *ProbedAddress, self A
 	a, err := l.Ask(ctx, p.Addr.String(), host)
 	if err != nil {
 		var refused *mux.RefusedError
-		if p.Problem, p.Refused = brief(err), errors.As(err, &refused); p.Refused {
+		p.Problem, p.Refused = brief(err), errors.As(err, &refused)
+		if p.Refused {
 			p.Problem = refused.Reason
 		}
 		return

@@ -127,7 +127,8 @@ func TestWaitingIsLoggedWhenItsReasonChanges(t *testing.T) {
 	rounds := 0
 	l := &Prober{Self: d.self, List: []string{d.Addr().String(), "10.9.9.9:5801"}, Announce: d.says.Store, Log: slog.New(slog.NewTextHandler(log, nil)),
 		Ask: func(context.Context, string, string) (Answer, error) {
-			if rounds++; rounds == 5 {
+			rounds++
+			if rounds == 5 {
 				other.Store(true)
 			}
 			if rounds == 10 {

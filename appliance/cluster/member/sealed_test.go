@@ -40,7 +40,8 @@ func TestPacketsAreSealedWithTheKey(t *testing.T) {
 
 func TestPacketsWithoutTheKeyDoNotCount(t *testing.T) {
 	t.Parallel()
-	a, stranger := begin(t, setup{id: "a", key: "k"}), begin(t, setup{id: "b"})
+	a := begin(t, setup{id: "a", key: "k"})
+	stranger := begin(t, setup{id: "b"})
 	to := memberlist.Address{Addr: a.port.Addr().String(), Name: "a"}
 	if err := stranger.ml.SendToAddress(to, []byte(`{"bye":"a","i":"i1"}`)); err != nil {
 		t.Fatal(err)
@@ -56,7 +57,8 @@ func TestPacketsWithoutTheKeyDoNotCount(t *testing.T) {
 // A node that receives the key while it gossips can communicate with the others from then on.
 func TestNodeIsAcceptedAfterItGetsTheKey(t *testing.T) {
 	t.Parallel()
-	a, b := begin(t, setup{id: "a", key: "k"}), begin(t, setup{id: "b"})
+	a := begin(t, setup{id: "a", key: "k"})
+	b := begin(t, setup{id: "b"})
 	b.port.Guard().SetKey([]byte("k"))
 	b.TakeKey()
 	events := a.Events(t.Context())

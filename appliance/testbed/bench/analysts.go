@@ -249,7 +249,8 @@ FROM checkpoints WHERE triggered_ms BETWEEN %d AND %d) WHERE gap IS NOT NULL ORD
 	if err != nil {
 		return out, err
 	}
-	if out.checkpoints = len(gaps); out.checkpoints == 0 {
+	out.checkpoints = len(gaps)
+	if out.checkpoints == 0 {
 		return out, errors.New("there were no checkpoints")
 	}
 	gap, _ := gaps[len(gaps)*99/100][0].(float64)
@@ -298,7 +299,8 @@ func (n *node) ask(ctx context.Context) func() ([]float64, error) {
 					return
 				}
 				mu.Lock()
-				took, failed = append(took, float64(time.Since(began).Milliseconds())), errors.Join(failed, err)
+				took = append(took, float64(time.Since(began).Milliseconds()))
+				failed = errors.Join(failed, err)
 				mu.Unlock()
 			}
 		})

@@ -80,7 +80,8 @@ sink { Console { log.print.data = false } }`
 		}
 		for _, cp := range shown.Checkpoints {
 			if cp.Status == "COMPLETED" {
-				each[cp.ID], size = float64(cp.Completed.Sub(cp.Triggered).Milliseconds()), cp.Bytes
+				each[cp.ID] = float64(cp.Completed.Sub(cp.Triggered).Milliseconds())
+				size = cp.Bytes
 			}
 		}
 	}

@@ -23,7 +23,8 @@ func (b *bench) conversions() error {
 	sink := map[string]string{"csv": "sink_csv(%q)", "parquet": "sink_parquet(%q, compression='snappy')", "jsonl": "sink_ndjson(%q)"}
 	fmt.Printf("\n%d rows\n\n| conversion | CPU s | Polars | DuckDB | against the faster | peak MiB |\n|---|---|---|---|---|---|\n", b.rows)
 	for _, pair := range [][2]string{{"csv", "parquet"}, {"csv", "csv"}, {"csv", "jsonl"}, {"parquet", "csv"}, {"parquet", "parquet"}, {"jsonl", "parquet"}} {
-		from, to := inputs[pair[0]], filepath.Join(b.dir, "converted."+pair[1])
+		from := inputs[pair[0]]
+		to := filepath.Join(b.dir, "converted."+pair[1])
 		commands := [][]string{{b.bin, "copy", "-q", from, to},
 			{b.duck, "-c", fmt.Sprintf("import polars; polars."+scan[pair[0]]+"."+sink[pair[1]], from, to)}, {b.duck, "-c", "import polars"},
 			{b.duck, "-c", duck(from, to)}, {b.duck, "-c", "import duckdb"}}
@@ -34,7 +35,8 @@ func (b *bench) conversions() error {
 				if err != nil {
 					return err
 				}
-				if cpu[i] = append(cpu[i], c.cpu); i == 0 {
+				cpu[i] = append(cpu[i], c.cpu)
+				if i == 0 {
 					peak = max(peak, c.rss)
 				}
 			}

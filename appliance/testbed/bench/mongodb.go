@@ -46,7 +46,8 @@ func (b *bench) mongodb(rows int64) error {
 		return err
 	}
 	defer servers.Close()
-	venv, file := filepath.Join(b.dir, "pymongoarrow"), filepath.Join(b.dir, "documents.parquet")
+	venv := filepath.Join(b.dir, "pymongoarrow")
+	file := filepath.Join(b.dir, "documents.parquet")
 	if err := errors.Join(servers.Start(), said(exec.Command("python3", "-m", "venv", venv)), said(exec.Command(venv+"/bin/pip", "install", "pymongoarrow", "psycopg[binary]"))); err != nil {
 		return err
 	}
@@ -63,7 +64,9 @@ func (b *bench) mongodb(rows int64) error {
 			export := python(mongoExport, n)
 			tool, toolErr := b.once(remove, export.Path, export.Args[1:]...)
 			run, runErr := b.once(remove, b.bin, "copy", "-q", e["MONGODB_URL"]+"/bench/orders?authSource=admin", file)
-			own.runs, ratios, err = append(own.runs, run), append(ratios, run.cpu/tool.cpu), errors.Join(toolErr, runErr, said(python(mongoCount, n)))
+			own.runs = append(own.runs, run)
+			ratios = append(ratios, run.cpu/tool.cpu)
+			err = errors.Join(toolErr, runErr, said(python(mongoCount, n)))
 		}
 		if err != nil {
 			return err

@@ -122,7 +122,8 @@ c.execute("SET preserve_insertion_order = false")
 c.execute("CREATE SECRET (TYPE s3, KEY_ID '%s', SECRET '%s', ENDPOINT '%s', URL_STYLE path, USE_SSL false)")
 c.execute("COPY (SELECT * FROM 's3://%s/bench/%s/**/*.parquet') TO '%s/duck.parquet' (FORMAT parquet, COMPRESSION snappy)")`,
 		os.Getenv("S3_ACCESS_KEY"), os.Getenv("S3_SECRET_KEY"), os.Getenv("S3_ADDR"), os.Getenv("S3_BUCKET"), parquetObjects, b.dir)
-	theirs, ours := &racer{name: "DuckDB", args: []string{b.duck, "-c", duck}}, &racer{name: "S3 Parquet to local Parquet", args: []string{b.bin, "run", "-q", job}}
+	theirs := &racer{name: "DuckDB", args: []string{b.duck, "-c", duck}}
+	ours := &racer{name: "S3 Parquet to local Parquet", args: []string{b.bin, "run", "-q", job}}
 	ratio, err := b.race(ours, theirs)
 	if err != nil {
 		return err
@@ -175,7 +176,8 @@ func (b *bench) race(x, y *racer) (string, error) {
 			if err != nil {
 				return "", err
 			}
-			r.runs, r.server = append(r.runs, c), append(r.server, serverCPU()-before)
+			r.runs = append(r.runs, c)
+			r.server = append(r.server, serverCPU()-before)
 		}
 		ratios = append(ratios, x.runs[len(x.runs)-1].wall/y.runs[len(y.runs)-1].wall)
 	}

@@ -162,7 +162,8 @@ func moveBySDK(ctx context.Context, f *os.File) error {
 	const part, atOnce = 5 << 20, 5
 	client := awss3.New(awss3.Options{Region: "us-east-1", UsePathStyle: true, BaseEndpoint: aws.String(os.Getenv("S3_ENDPOINT")),
 		Credentials: credentials.NewStaticCredentialsProvider(os.Getenv("S3_ACCESS_KEY"), os.Getenv("S3_SECRET_KEY"), "")})
-	bucket, key := aws.String(os.Getenv("S3_BUCKET")), aws.String("bench/sdk")
+	bucket := aws.String(os.Getenv("S3_BUCKET"))
+	key := aws.String("bench/sdk")
 	begun, err := client.CreateMultipartUpload(ctx, &awss3.CreateMultipartUploadInput{Bucket: bucket, Key: key})
 	if err != nil {
 		return err

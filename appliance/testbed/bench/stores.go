@@ -34,9 +34,11 @@ func (b *bench) stores(rows int64) error {
 		return err
 	}
 	e := servers.Env
-	cli, index := "redis-cli -e -a "+e["REDIS_PASSWORD"]+" -h "+strings.Replace(e["REDIS_ADDR"], ":", " -p ", 1), e["ELASTICSEARCH8_URL"]+"/bench"
+	cli := "redis-cli -e -a " + e["REDIS_PASSWORD"] + " -h " + strings.Replace(e["REDIS_ADDR"], ":", " -p ", 1)
+	index := e["ELASTICSEARCH8_URL"] + "/bench"
 	emptyIndex := fmt.Sprintf("curl %[1]s/_refresh; curl %[1]s/_count | grep -E 'count.:(0|%[2]d),|not_found' && curl -XDELETE %[1]s && curl -fXPUT %[1]s", index, rows/5)
-	python, search := []string{b.duck, "-c", pythonBulk, e["ELASTICSEARCH8_URL"], fifth}, fmt.Sprintf("Elasticsearch { hosts = [%q], index = bench, primary_keys = [id]", e["ELASTICSEARCH8_ADDR"])
+	python := []string{b.duck, "-c", pythonBulk, e["ELASTICSEARCH8_URL"], fifth}
+	search := fmt.Sprintf("Elasticsearch { hosts = [%q], index = bench, primary_keys = [id]", e["ELASTICSEARCH8_ADDR"])
 	fmt.Printf("\nmedians of %d rounds\n\n| Target | wall s | CPU s | peak MiB | speed against the tool |\n|---|---|---|---|---|\n", rounds)
 	for _, c := range []struct {
 		name, input, sink string
@@ -76,7 +78,8 @@ func writeOrders(jsonFile, commandFile string, rows int64) error {
 	if err = cmp.Or(err, failed); err != nil {
 		return err
 	}
-	toLines, toCommands := bufio.NewWriter(lines), bufio.NewWriter(commands)
+	toLines := bufio.NewWriter(lines)
+	toCommands := bufio.NewWriter(commands)
 	for i := range rows {
 		id := 1_000_000_000 + i
 		row := fmt.Sprintf(`{"id":%d,"customer":"customer-%07d","city":"%s","amount":%d.%02d,"at":"%s"}`, id, i*7919%10_000_000,

@@ -29,7 +29,8 @@ func (b *bench) warehouses(rows int64) error {
 	if err := servers.Start(); err != nil {
 		return err
 	}
-	address, file := servers.Env["CLICKHOUSE_HTTP"], filepath.Join(b.dir, "orders.parquet")
+	address := servers.Env["CLICKHOUSE_HTTP"]
+	file := filepath.Join(b.dir, "orders.parquet")
 	query := func(sql string, more ...string) (string, error) {
 		out, err := exec.Command("curl", append(more, "-fsS", address+"/?database=parts&final=1", "-d", sql)...).Output()
 		return strings.TrimSpace(string(out)), err

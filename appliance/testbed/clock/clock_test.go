@@ -68,7 +68,10 @@ func TestAClockThatIsReadAllTheTimeIsShifted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	})
 	said := bufio.NewScanner(out)
 	said.Scan() // Start may return before the kernel has mapped the vDSO
 	c, err := Of(cmd.Process.Pid)
@@ -83,7 +86,8 @@ func TestAClockThatIsReadAllTheTimeIsShifted(t *testing.T) {
 			t.Fatalf("shift %d: %v", i, err)
 		}
 	}
-	if said.Scan(); said.Text() != "an hour later" {
+	said.Scan()
+	if said.Text() != "an hour later" {
 		t.Errorf("it says %q", said.Text())
 	}
 }

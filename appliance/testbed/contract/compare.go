@@ -53,7 +53,8 @@ func canonical(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		for name := range v {
-			if v[name] = canonical(v[name]); v[name] == nil {
+			v[name] = canonical(v[name])
+			if v[name] == nil {
 				delete(v, name)
 			}
 		}

@@ -70,7 +70,8 @@ func Run(t *testing.T, c Case, names ...string) {
 			running.Go(func() { run(name) })
 		}
 	}
-	if running.Wait(); slices.Contains(names, "restart") {
+	running.Wait()
+	if slices.Contains(names, "restart") {
 		run("restart")
 	}
 }

@@ -80,7 +80,8 @@ func TestFilesKeepTheContract(t *testing.T) {
 		c.Password = e["OSS_ACCESS_KEY_SECRET"]
 		c.Restart = restarting(server)
 		c.Rows = objectRows(func(path string) (string, error) {
-			now, mac := time.Now().UTC().Format(http.TimeFormat), hmac.New(sha1.New, []byte(c.Password))
+			now := time.Now().UTC().Format(http.TimeFormat)
+			mac := hmac.New(sha1.New, []byte(c.Password))
 			path = "/" + e["OSS_BUCKET"] + "/" + strings.TrimPrefix(path, "/")
 			resource, _, _ := strings.Cut(path, "?")
 			fmt.Fprintf(mac, "GET\n\n\n%s\n%s", now, resource)

@@ -64,7 +64,8 @@ func typedRows(without []string) (schema, rows string) {
 
 // Changes returns a source with the columns id and name. Each change is written like "+I 1 a" or "-D 1 null".
 func Changes(changes ...string) string {
-	kinds, rows := map[string]string{"+I": "INSERT", "-U": "UPDATE_BEFORE", "+U": "UPDATE_AFTER", "-D": "DELETE"}, ""
+	kinds := map[string]string{"+I": "INSERT", "-U": "UPDATE_BEFORE", "+U": "UPDATE_AFTER", "-D": "DELETE"}
+	rows := ""
 	for _, change := range changes {
 		parts := strings.Fields(change)
 		rows += fmt.Sprintf("{ kind = %s, fields = [%s, %s] }\n", kinds[parts[0]], parts[1], parts[2])

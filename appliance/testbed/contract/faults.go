@@ -128,7 +128,8 @@ func newProxy(t testing.TB, target string, advertised func(string) []byte) *prox
 				return
 			}
 			server, err := net.Dial("tcp", target)
-			if p.accepted.Add(1); err != nil {
+			p.accepted.Add(1)
+			if err != nil {
 				_ = client.Close()
 				continue
 			}

@@ -91,7 +91,8 @@ func (s *Shell) KilledAt(point string, passes int, args ...string) error {
 	defer func(env []string) { s.Env = env }(s.Env)
 	s.Env = append(s.Env, fmt.Sprintf("SEIKAN_FAILPOINT=%s:%d", point, passes))
 	c := s.Start(args...)
-	if _ = c.Wait(); c.ProcessState.Exited() {
+	_ = c.Wait()
+	if c.ProcessState.Exited() {
 		return fmt.Errorf("the command has ended before %s: %v", point, c.ProcessState)
 	}
 	return nil
@@ -105,21 +106,24 @@ func (s *Shell) Output() string {
 
 // Must ends the test after an error, and shows the output.
 func (s *Shell) Must(err error) {
-	if s.t.Helper(); err != nil {
+	s.t.Helper()
+	if err != nil {
 		s.t.Fatalf("%v\n%s", err, s.Output())
 	}
 }
 
 // Says ends the test unless the output matches a pattern.
 func (s *Shell) Says(pattern string) {
-	if s.t.Helper(); !regexp.MustCompile(pattern).MatchString(s.Output()) {
+	s.t.Helper()
+	if !regexp.MustCompile(pattern).MatchString(s.Output()) {
 		s.Must(fmt.Errorf("the output does not match %s", pattern))
 	}
 }
 
 // Fails ends the test unless a command has failed with an output that matches a pattern.
 func (s *Shell) Fails(pattern string, err error) {
-	if s.t.Helper(); !errors.As(err, new(*exec.ExitError)) {
+	s.t.Helper()
+	if !errors.As(err, new(*exec.ExitError)) {
 		s.Must(errors.Join(errors.New("the command has succeeded"), err))
 	}
 	s.Says(pattern)

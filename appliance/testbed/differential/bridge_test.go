@@ -48,7 +48,8 @@ func (b bridged) copy(t *testing.T, from, to string, options jobOptions) report 
 		t.Setenv("SEIKAN_JDBC_BRIDGE", "always")
 		return runCopy(t, driverURL(from), driverURL(to), options)
 	}
-	first, second := runCopy(t, from, b.via, options), runCopy(t, b.via, to, options)
+	first := runCopy(t, from, b.via, options)
+	second := runCopy(t, b.via, to, options)
 	maps.Copy(first.rejected, second.rejected)
 	return report{first.rejected, append(first.warnings, second.warnings...)}
 }

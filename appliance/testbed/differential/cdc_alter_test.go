@@ -89,7 +89,8 @@ func (w *workload) alter(t *liveTable) bool {
 func (w *workload) columnClause(t *liveTable) string {
 	i, fresh := w.r.IntN(len(t.columns)), w.newColumn(t)
 	c := &t.columns[i]
-	name, place := w.quote(c.label), w.either("", oneOf(w.r, []string{"", "", " FIRST", " AFTER tenant"}))
+	name := w.quote(c.label)
+	place := w.either("", oneOf(w.r, []string{"", "", " FIRST", " AFTER tenant"}))
 	switch n := w.r.IntN(16); {
 	case n < 2 && len(t.columns) > 1:
 		t.columns = slices.Delete(t.columns, i, i+1)
@@ -121,7 +122,8 @@ func (w *workload) columnClause(t *liveTable) string {
 		c.columnType = textType("text", 100, quoteText)
 		return w.either("ALTER "+name+" TYPE text", "MODIFY "+name+" text"+nullability(*c))
 	}
-	if c.columnType = fresh.columnType; w.postgres {
+	c.columnType = fresh.columnType
+	if w.postgres {
 		return "ALTER " + name + " DROP DEFAULT, ALTER " + name + " TYPE " + c.name + " USING " + c.pick(w.r)
 	}
 	c.label = oneOf(w.r, []string{c.label, fresh.label})

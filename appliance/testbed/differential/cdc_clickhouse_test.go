@@ -40,7 +40,8 @@ func (d clickHouse) url() string   { return "clickhouse+" + d.address + "/" + d.
 func (d clickHouse) try(script string) (all string, _ error) {
 	for sql := range strings.Lines(script) {
 		out, err := tryClient(sql, nil, "curl", "--fail-with-body", "-sS", d.address+"/?final=1&database="+d.name, "--data-binary", "@-")
-		if all += out; err != nil {
+		all += out
+		if err != nil {
 			return "", fmt.Errorf("%w: %s", err, out)
 		}
 	}

@@ -127,7 +127,8 @@ func TestIcebergKeepsEachRowOnce(t *testing.T) {
 	job := strings.Replace(must(t, string(printed), err), "Iceberg {", "Iceberg {\niceberg.table.partition-keys = state", 1) + "env { checkpoint.interval = 200, parallelism = 2 }"
 	args := []string{"run", s.File(".conf", job)}
 	arrives := func(readers ...string) {
-		want, running := from.run(t, "SELECT row_to_json(o) FROM orders o"), s.Start(args...)
+		want := from.run(t, "SELECT row_to_json(o) FROM orders o")
+		running := s.Start(args...)
 		for _, reader := range readers {
 			s.Must(wait.Poll(func() error {
 				got, err := session.Read(reader, "shop.orders")
@@ -142,7 +143,8 @@ func TestIcebergKeepsEachRowOnce(t *testing.T) {
 	for i := range seeds.Count(5, 50) {
 		from.run(t, fmt.Sprintf(`UPDATE orders SET n = n + 1, state = 's' || (id + %d) %% 3 WHERE id %% 41 = %[1]d %% 41; DELETE FROM orders WHERE id %% 997 = %[1]d;
 UPDATE orders SET id = -id WHERE id %% 499 = %[1]d; INSERT INTO orders SELECT 10000 + %[1]d * 50 + i, 0, 'new' FROM generate_series(1, 50) i`, i))
-		if s.Must(s.KilledAt(points[i%len(points)], 0, args...)); i == 25 || i == 31 {
+		s.Must(s.KilledAt(points[i%len(points)], 0, args...))
+		if i == 25 || i == 31 {
 			spark := parts.Command("spark", "sql", "CALL rest.system.rewrite_data_files(table => 'shop.orders', options => map('rewrite-all', 'true'))",
 				"CALL rest.system.expire_snapshots('shop.orders', TIMESTAMP '2999-01-01 00:00:00')", "SELECT assert_true(count(*) = count(DISTINCT id)) FROM rest.shop.orders")
 			spark.Env = append(os.Environ(), "ICEBERG_URL="+address)
@@ -158,7 +160,8 @@ UPDATE orders SET id = -id WHERE id %% 499 = %[1]d; INSERT INTO orders SELECT 10
 
 func TestAMirrorReportsALostIcebergTableAndResyncRestoresIt(t *testing.T) {
 	t.Parallel()
-	from, to := newServer(t, "postgres", "lost"), lake{session: startLakeReaders(t, ""), dir: t.TempDir()}
+	from := newServer(t, "postgres", "lost")
+	to := lake{session: startLakeReaders(t, ""), dir: t.TempDir()}
 	from.run(t, "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1)")
 	j := newStream(t, rand.New(rand.NewPCG(1, 1)), from, to, []string{"orders"}, true)
 	j.catchUp()

@@ -48,7 +48,8 @@ func newStream(t *testing.T, r *rand.Rand, from, to server, tables []string, mir
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if j.kill(); t.Failed() || seeds.Replaying() {
+		j.kill()
+		if t.Failed() || seeds.Replaying() {
 			t.Logf("the job:\n%s\n%s", job, j.log())
 		}
 	})

@@ -45,7 +45,8 @@ sink { %s }`, source, sinks)))
 		t.Helper()
 		s.Must(wait.Poll(func() error {
 			got, err := d.try(query)
-			if got = strings.Join(strings.Fields(got), " "); err == nil && got != want {
+			got = strings.Join(strings.Fields(got), " ")
+			if err == nil && got != want {
 				err = fmt.Errorf("%s returns %q, want %q", query, got, want)
 			}
 			return err

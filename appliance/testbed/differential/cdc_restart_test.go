@@ -25,7 +25,8 @@ func TestAJobKilledBeforeItsFirstCheckpointFollowsSchemaChanges(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.from, "_to_", c.to), func(t *testing.T) {
 			t.Parallel()
-			from, to := newServer(t, c.from, fmt.Sprint("early_s", i)), newServer(t, c.to, fmt.Sprint("early_t", i))
+			from := newServer(t, c.from, fmt.Sprint("early_s", i))
+			to := newServer(t, c.to, fmt.Sprint("early_t", i))
 			from.run(t, "CREATE TABLE notes (id int PRIMARY KEY, old int); INSERT INTO notes VALUES (1, 0)")
 			to.run(t, "CREATE TABLE notes (id int PRIMARY KEY, old int, own int); INSERT INTO notes VALUES (1, 0, 7)")
 			alterBeforeFirstCheckpoint(t, from, to, c.point, c.mirror, "ALTER TABLE notes DROP old")
@@ -57,7 +58,8 @@ func alterBeforeFirstCheckpoint(t *testing.T, from, to server, point string, mir
 		from.run(t, statement)
 	}
 	s.Start("run", job, "--restore", "last")
-	source, j := dump(t, from), &stream{t: t, from: from, to: to, dir: s.Dir}
+	source := dump(t, from)
+	j := &stream{t: t, from: from, to: to, dir: s.Dir}
 	wait.Equal(t, "the altered tables", func() string {
 		reader := &changingServer{server: to}
 		target := dump(t, reader)

@@ -106,7 +106,8 @@ func follow(t *testing.T, r *rand.Rand, from, to server, s scenario, total *stre
 	w := newWorkload(t, r, from, from.family() == to.family(), total)
 	w.keepsTypes = s.keepsTypes
 	j := newStream(t, r, from, to, w.names(), s.mirror)
-	if j.start(); !s.duringCopy {
+	j.start()
+	if !s.duringCopy {
 		j.catchUp()
 	}
 	for range 5 {
@@ -142,7 +143,8 @@ func follow(t *testing.T, r *rand.Rand, from, to server, s scenario, total *stre
 func compareStream(t *testing.T, w *workload, j *stream) (reported map[string]string) {
 	source := dump(t, j.from)
 	wait.Equal(t, "each table is equal or reported", func() string {
-		if reported = map[string]string{}; !j.catchUp() {
+		reported = map[string]string{}
+		if !j.catchUp() {
 			reported["*"] = j.failure()
 			return ""
 		}

@@ -19,7 +19,8 @@ func newPostgres(t *testing.T, part, role string) server {
 	prefix := strings.ToUpper(part)
 	env := parts.Env(t, part, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
 	server := fmt.Sprintf("postgres://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
-	admin, d := postgres{server, env[prefix+"_DB"]}, postgres{server, databaseName(role)}
+	admin := postgres{server, env[prefix+"_DB"]}
+	d := postgres{server, databaseName(role)}
 	admin.run(t, "CREATE DATABASE "+d.name)
 	t.Cleanup(func() {
 		wait.NoError(t, "the database is dropped", func() error { // once its replication slot is inactive
@@ -83,7 +84,8 @@ func (d postgres) decode(typ string, field []byte) value {
 	}
 	switch typ {
 	case "boolean":
-		v.class, v.text = number, map[string]string{"t": "1", "f": "0"}[v.text]
+		v.class = number
+		v.text = map[string]string{"t": "1", "f": "0"}[v.text]
 	case "smallint", "integer", "bigint", "oid", "numeric":
 		v.class = number
 	case "double precision":
@@ -94,7 +96,8 @@ func (d postgres) decode(typ string, field []byte) value {
 		v.bits = 32
 		v.text = strconv.FormatFloat(f, 'g', -1, 64)
 	case "money":
-		v.class, v.text = number, strings.NewReplacer("$", "", ",", "").Replace(v.text)
+		v.class = number
+		v.text = strings.NewReplacer("$", "", ",", "").Replace(v.text)
 	case "bytea":
 		raw, _ := hex.DecodeString(v.text[2:])
 		v.class, v.text = binary, string(raw)

@@ -134,7 +134,9 @@ func pgArray(r *rand.Rand, element columnType) columnType {
 		limits: []string{oneOf(r, []string{array(array(v, "NULL"), array(v, v)), "array_fill(" + v + ", ARRAY[2], ARRAY[0])"})},
 		random: func(r *rand.Rand) string { return array(element.pick(r), "NULL", element.pick(r)) }}
 	if element.wide { // the elements of an ARRAY are a DECIMAL
-		c.values, c.limits, c.random = c.values[:2], append(c.limits, c.values[2]), nil
+		c.limits = append(c.limits, c.values[2])
+		c.values = c.values[:2]
+		c.random = nil
 		return pgCast(c)
 	}
 	for _, limit := range element.limits {

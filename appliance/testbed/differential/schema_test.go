@@ -74,7 +74,8 @@ var names = []string{"order", "select", "Group", "user", "two words", `a"b`, "a`
 func namer(r *rand.Rand, prefix string) func() string {
 	left, n := shuffled(r, names), 0
 	return func() string {
-		if n++; n > len(left) || r.IntN(2) == 0 {
+		n++
+		if n > len(left) || r.IntN(2) == 0 {
 			return fmt.Sprintf("%s%03d", prefix, n)
 		}
 		return left[n-1]

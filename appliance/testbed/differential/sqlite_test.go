@@ -61,7 +61,8 @@ func (sqlite) decode(typ string, field []byte) value {
 	case 'i':
 		v.class = number
 	case 'r':
-		v.class, v.text = float, strconv.FormatFloat(math.Float64frombits(endian.BigEndian.Uint64(field[1:])), 'g', -1, 64)
+		v.class = float
+		v.text = strconv.FormatFloat(math.Float64frombits(endian.BigEndian.Uint64(field[1:])), 'g', -1, 64)
 	case 'b':
 		v.class = binary
 	}

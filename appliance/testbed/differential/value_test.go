@@ -119,7 +119,10 @@ func moment(s string) string {
 	if m == nil || s == "" {
 		return s
 	}
-	n := mapped(m, func(digits string) int { i, _ := strconv.Atoi(digits); return i })
+	n := mapped(m, func(digits string) int {
+		i, _ := strconv.Atoi(digits)
+		return i
+	})
 	if m[1] == "" {
 		n[2], n[3] = 1, 1
 	}

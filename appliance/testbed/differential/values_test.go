@@ -108,7 +108,8 @@ func temporalType(name, layout string, digits, firstYear, lastYear int) columnTy
 	if digits > 0 {
 		layout += "." + strings.Repeat("0", digits)
 	}
-	first, end := time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(lastYear+1, 1, 1, 0, 0, 0, 0, time.UTC)
+	first := time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC)
+	end := time.Date(lastYear+1, 1, 1, 0, 0, 0, 0, time.UTC)
 	c := columnType{name: name, key: true, plain: true, random: func(r *rand.Rand) string {
 		return time.Unix(first.Unix()+r.Int64N(end.Unix()-first.Unix()), r.Int64N(1e9)).UTC().Format("'" + layout + "'")
 	}}

@@ -47,7 +47,10 @@ func BenchmarkStart(b *testing.B) {
 				n.Start()
 				spin(b, "REST responds", func() bool { return n.REST(http.MethodGet, "/overview", "", nil) == nil })
 				rest += time.Since(began)
-				spin(b, "the node is ready", func() bool { a, _ := n.About(); return a.Ready })
+				spin(b, "the node is ready", func() bool {
+					a, _ := n.About()
+					return a.Ready
+				})
 				ready += time.Since(began)
 				said := printed(c.Nodes...)
 				c.Submit(n, spreadText(2, 1000, 1))
@@ -209,7 +212,8 @@ func BenchmarkNodeGone(b *testing.B) {
 				const steady = 4
 				before := stored("SELECT max(seq) FROM op")
 				reach(1 + steady)
-				writes, checkpoints = writes+stored("SELECT max(seq) FROM op")-before, checkpoints+steady
+				writes = writes + stored("SELECT max(seq) FROM op") - before
+				checkpoints = checkpoints + steady
 				began := time.Now()
 				fault(c, reader)
 				wait.NoError(b, "a checkpoint of another attempt", func() error {

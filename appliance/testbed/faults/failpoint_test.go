@@ -149,7 +149,8 @@ func (d death) play(t *testing.T, c *testbed.Cluster, i int) {
 			t.Error("it is answered")
 		}
 	case "epoch": // when the node becomes master
-		if answered = submit(asked); d.who == both {
+		answered = submit(asked)
+		if d.who == both {
 			c.Lead(asked)
 		} else {
 			dies = c.Others(leader, l.Place)[0]
@@ -165,7 +166,10 @@ func (d death) play(t *testing.T, c *testbed.Cluster, i int) {
 	case "abort": // when the storage rejects the manifest
 		answered = submit(asked)
 		saves()
-		wait.NoError(t, "a manifest is stored", func() error { _, err := os.Stat(stored); return err })
+		wait.NoError(t, "a manifest is stored", func() error {
+			_, err := os.Stat(stored)
+			return err
+		})
 		dies.Arm(d.point)
 		aside(t, stored)
 	default:

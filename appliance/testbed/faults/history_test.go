@@ -155,7 +155,10 @@ func TestANodeMayDieWhileItRestoresTheCluster(t *testing.T) {
 			})
 			aside(t, backups) // so that there are checkpoints newer than the newest backup
 			gate.HoldAt(stepRows - fileRows)
-			wait.For(t, "rows are committed after the backup", func() bool { n, _ := l.Committed(founder.Data); return n > stepRows/3 })
+			wait.For(t, "rows are committed after the backup", func() bool {
+				n, _ := l.Committed(founder.Data)
+				return n > stepRows/3
+			})
 			seen := newest(t, founder, job)
 			wait.NoError(t, "there are checkpoints that the backup does not know", func() error {
 				if now := newest(t, founder, job); now < seen+2 {

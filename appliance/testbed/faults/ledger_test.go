@@ -123,7 +123,10 @@ func (l ledgerJob) Count(t testing.TB, data string, j testbed.Job) {
 
 // Committed is how many rows the target holds for good now.
 func (l ledgerJob) Committed(data string) (n int, err error) {
-	err = l.Target.read(filepath.Join(data, l.Dir), func(int, int) error { n++; return nil })
+	err = l.Target.read(filepath.Join(data, l.Dir), func(int, int) error {
+		n++
+		return nil
+	})
 	return n, err
 }
 

@@ -99,7 +99,8 @@ func under(t *testing.T, n int, o testbed.Options, l ledgerJob, fault func(*scen
 // allow moves the gate so that headroom rows may follow the given one.
 func (s *scene) allow(row int) {
 	s.t.Helper()
-	if s.held = max(s.held, row+headroom); s.held >= s.ledger.Rows {
+	s.held = max(s.held, row+headroom)
+	if s.held >= s.ledger.Rows {
 		s.t.Fatalf("the scene needs more than the ledger's %d rows", s.ledger.Rows)
 	}
 	s.Gate("ledger").HoldAt(s.held)

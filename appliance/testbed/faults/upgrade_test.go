@@ -28,7 +28,8 @@ func upgradeFrom(t *testing.T, commit string, first int) testbed.Options {
 		seeds.Variation(t)
 	}
 	o := calm()
-	o.Programs, o.Program = []string{testbed.At(t, commit), testbed.Failpoints(t)}, first
+	o.Programs = []string{testbed.At(t, commit), testbed.Failpoints(t)}
+	o.Program = first
 	return o
 }
 

@@ -76,12 +76,18 @@ func Write(w io.Writer, seed uint64, size int64) (rows int64, err error) {
 
 func appendRow(b []byte, r *rand.Rand, order int64, number int) []byte {
 	comma := func() { b = append(b, ',') }
-	whole := func(v int64) { b = strconv.AppendInt(b, v, 10); comma() }
+	whole := func(v int64) {
+		b = strconv.AppendInt(b, v, 10)
+		comma()
+	}
 	money := func(cents int64) {
 		b = strconv.AppendInt(b, cents/100, 10)
 		b = append(b, '.', byte('0'+cents/10%10), byte('0'+cents%10), ',')
 	}
-	word := func(s string) { b = append(b, s...); comma() }
+	word := func(s string) {
+		b = append(b, s...)
+		comma()
+	}
 	quantity, part := 1+r.Int64N(50), 1+r.Int64N(200_000)
 	whole(order)
 	whole(part)

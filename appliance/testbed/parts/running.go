@@ -19,7 +19,8 @@ func Env(t testing.TB, part string, variables ...string) map[string]string {
 	t.Helper()
 	values := map[string]string{}
 	for _, name := range variables {
-		if values[name] = os.Getenv(name); values[name] == "" && os.Getenv(StageVariable) == "" {
+		values[name] = os.Getenv(name)
+		if values[name] == "" && os.Getenv(StageVariable) == "" {
 			values[name] = running(part)[name]
 		}
 		if values[name] == "" {

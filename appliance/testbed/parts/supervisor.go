@@ -63,7 +63,8 @@ func (s *Supervisor) Start() (err error) {
 
 // Run runs a command of all start scripts at the same time, and returns the variables that they export.
 func (s *Supervisor) Run(command ...string) (map[string]string, error) {
-	outputs, errs := make([][]byte, len(s.parts)), make([]error, len(s.parts))
+	outputs := make([][]byte, len(s.parts))
+	errs := make([]error, len(s.parts))
 	var scripts sync.WaitGroup
 	for i, part := range s.parts {
 		scripts.Go(func() {

@@ -37,7 +37,8 @@ func Free(n int) ([]int, error) {
 			}
 		}
 		ports, err := listenOnce(given.next, n)
-		if given.next += n; err == nil {
+		given.next += n
+		if err == nil {
 			return ports, nil
 		}
 		errs = append(errs, err)
@@ -50,7 +51,8 @@ func claim() (err error) {
 	for _, block := range rand.Perm(blocks) {
 		var l net.Listener
 		if l, err = net.Listen("unix", fmt.Sprintf("@seikan-test-ports-%d", block)); err == nil {
-			given.next, given.claims = lowest+block*blockSize, append(given.claims, l)
+			given.next = lowest + block*blockSize
+			given.claims = append(given.claims, l)
 			given.end = given.next + blockSize
 			return nil
 		}

@@ -70,7 +70,8 @@ func (s *site) unpack(file string) {
 			break
 		}
 		must(s.t, err)
-		path, mode := s.path(header.Name), header.FileInfo().Mode().Perm()
+		path := s.path(header.Name)
+		mode := header.FileInfo().Mode().Perm()
 		if header.Typeflag == tar.TypeDir {
 			must(s.t, os.MkdirAll(path, mode))
 			continue

@@ -48,7 +48,8 @@ func TestLiveCopyContinues(t *testing.T) {
 		t.Run(product, func(t *testing.T) {
 			t.Parallel()
 			eachRelease(t, sinceCDC, func(t *testing.T, s *site) {
-				source, target := s.newDatabase(product), s.newDatabase("postgres")
+				source := s.newDatabase(product)
+				target := s.newDatabase("postgres")
 				conf := writeCDCJob(s, product, source, target)
 
 				source.exec("INSERT INTO items VALUES (1, 'a'), (2, 'b'), (3, 'c')")
@@ -77,7 +78,8 @@ func TestLiveCopyContinues(t *testing.T) {
 func TestATableStaysOutOfSyncUntilItsResync(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, sinceConnectors, func(t *testing.T, s *site) {
-		source, target := s.newDatabase("postgres"), s.newDatabase("postgres")
+		source := s.newDatabase("postgres")
+		target := s.newDatabase("postgres")
 		conf := writeCDCJob(s, "postgres", source, target)
 		source.exec("INSERT INTO items VALUES (1, 'a')")
 		old := s.start("run", conf, "--job-id", "1")

@@ -52,7 +52,8 @@ func (s *site) newDatabase(product string) *database {
 	connect := func(name string) (db *database) {
 		if product == "postgres" {
 			db = open(s.t, "pgx", (&url.URL{Scheme: "postgres", User: url.UserPassword(user, password), Host: addr, Path: name}).String())
-			db.url, db.prefix = "jdbc:postgresql://"+addr+"/"+name, "public."
+			db.url = "jdbc:postgresql://" + addr + "/" + name
+			db.prefix = "public."
 		} else {
 			config := mysql.NewConfig()
 			config.Net = "tcp"
@@ -106,7 +107,8 @@ func (d *database) values(query string) (all [][]any) {
 	columns, err := rows.Columns()
 	must(d.t, err)
 	for rows.Next() {
-		row, pointers := make([]any, len(columns)), make([]any, len(columns))
+		row := make([]any, len(columns))
+		pointers := make([]any, len(columns))
 		for i := range row {
 			pointers[i] = &row[i]
 		}

@@ -99,7 +99,8 @@ func TestRestoredChangesStayWithoutAKey(t *testing.T) {
 }
 
 func restoreChangesWithoutAKey(t *testing.T, s *site) {
-	broker, topic := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"], uniqueName()
+	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
+	topic := uniqueName()
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
 	must(t, err)
 	t.Cleanup(client.Close)

@@ -99,7 +99,8 @@ sink { Console {} }`))
 
 // recordTableStates leaves the stopped CDC job 601, with a table that is out of sync and a request to copy it again.
 func recordTableStates(s *site) {
-	source, target := s.newDatabase("postgres"), s.newDatabase("postgres")
+	source := s.newDatabase("postgres")
+	target := s.newDatabase("postgres")
 	s.run("job", "submit", writeCDCJob(s, "postgres", source, target), "--job-id", "601")
 	s.waitForJob("601", "follows changes", hasTable("items", following))
 	source.exec("TRUNCATE items")

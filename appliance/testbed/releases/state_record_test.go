@@ -123,7 +123,8 @@ func recordEndedJobs(s *site, file string) {
 	var ended, statuses []string
 	for _, j := range s.jobs() {
 		if j.ended() {
-			ended, statuses = append(ended, j.String()), append(statuses, j.Status)
+			ended = append(ended, j.String())
+			statuses = append(statuses, j.Status)
 		}
 	}
 	if d := difference(statuses, []string{"FINISHED", "FAILED", "CANCELED", "SAVEPOINT_DONE"}); d != "" {

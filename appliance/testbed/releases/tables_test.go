@@ -26,7 +26,8 @@ func TestAJobOfManyTablesMovesBetweenVersions(t *testing.T) {
 func moveBetweenVersions(t *testing.T, s *site, transform string) {
 	const tables, rows = 5, 10_000
 	programs := []string{s.program, testbed.Seikan(t)}
-	source, target := s.sqlite("source.db"), s.newDatabase("postgres")
+	source := s.sqlite("source.db")
+	target := s.newDatabase("postgres")
 	gate, err := target.Conn(t.Context())
 	must(t, err)
 	defer gate.Close()

@@ -14,7 +14,8 @@ func TestMirrorDeletesWhatTheSourceLacks(t *testing.T) {
 	bothWays(t, func(j *job) {
 		j.source.run(users + "INSERT INTO users VALUES (1, 'a'), (2, 'b'); CREATE TABLE logins (id int PRIMARY KEY); INSERT INTO logins VALUES (1)")
 		j.target.run(users + "INSERT INTO users VALUES (2, 'old'), (3, 'left over')")
-		j.tables, j.env = "users logins", "mirror = true, parallelism = 2"
+		j.tables = "users logins"
+		j.env = "mirror = true, parallelism = 2"
 		j.start()
 		j.equal("SELECT * FROM users ORDER BY id")
 
@@ -124,7 +125,8 @@ func TestAnAddedTableIsCopiedBesideTheLog(t *testing.T) {
 CREATE TABLE large (name varchar(9) PRIMARY KEY, n int);
 INSERT INTO large SELECT concat('k', a.d, b.d, c.d, d.d, e.d), e.d FROM digits a, digits b, digits c, digits d, digits e WHERE a.d < 4`)
 		j.target.run("CREATE TABLE large (name varchar(9) PRIMARY KEY, n int); INSERT INTO large VALUES ('k00000', -1), ('left over', 1)")
-		j.tables, j.env = "users", "mirror = true, read_limit.rows_per_second = 20000"
+		j.tables = "users"
+		j.env = "mirror = true, read_limit.rows_per_second = 20000"
 		j.start()
 		j.equal("SELECT * FROM users")
 		j.tables = "users large"
@@ -142,7 +144,8 @@ func TestATruncateIsRepeatedAfterAFailure(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")
 	j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
-	j.tables, j.env = "users", "mirror = true, job.retry.interval.seconds = 1"
+	j.tables = "users"
+	j.env = "mirror = true, job.retry.interval.seconds = 1"
 	j.start()
 	j.state("users", "following")
 	j.target.run(`CREATE SEQUENCE tries; CREATE FUNCTION once() RETURNS trigger LANGUAGE plpgsql AS $$

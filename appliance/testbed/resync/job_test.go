@@ -40,13 +40,16 @@ func newDatabase(t *testing.T, kind, script string) database {
 	password := env[prefix+"_PASSWORD"]
 	open := func(name string) database {
 		host, port, _ := net.SplitHostPort(address)
-		protocol, client := "mysql", []string{"mariadb", "--no-defaults", "-BN", "-h", host, "-P", port, "-u", user, "-p" + password, name}
+		protocol := "mysql"
+		client := []string{"mariadb", "--no-defaults", "-BN", "-h", host, "-P", port, "-u", user, "-p" + password, name}
 		if kind == "postgres" {
-			protocol, client = "postgresql", []string{"psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F", " ", "-P", "null=NULL", fmt.Sprintf("postgresql://%s:%s@%s/%s", user, password, address, name)}
+			protocol = "postgresql"
+			client = []string{"psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F", " ", "-P", "null=NULL", fmt.Sprintf("postgresql://%s:%s@%s/%s", user, password, address, name)}
 		}
 		return database{t, kind, name, fmt.Sprintf(`url = "jdbc:%s://%s/%s", username = %q, password = %q`, protocol, address, name, user, password), client}
 	}
-	admin, d := open(env[prefix+"_DB"]), open(fmt.Sprintf("resync_%d_%d", os.Getpid(), databases.Add(1)))
+	admin := open(env[prefix+"_DB"])
+	d := open(fmt.Sprintf("resync_%d_%d", os.Getpid(), databases.Add(1)))
 	admin.run("CREATE DATABASE " + d.name)
 	t.Cleanup(func() {
 		if kind != "postgres" {
@@ -116,7 +119,8 @@ func bothWays(t *testing.T, test func(j *job)) {
 func newJob(t *testing.T, source, target string) *job {
 	j := &job{t: t, source: newDatabase(t, source, ""), target: newDatabase(t, target, ""), dir: t.TempDir()}
 	t.Cleanup(func() {
-		if j.kill(); t.Failed() {
+		j.kill()
+		if t.Failed() {
 			t.Logf("the job's log:\n%s", j.log())
 		}
 	})
@@ -170,7 +174,8 @@ func (j *job) await(what string, difference func() string) {
 		found := difference()
 		select {
 		case <-j.process.Ended:
-			if found = difference(); found != "" {
+			found = difference()
+			if found != "" {
 				j.t.Fatalf("%s: %s, and the job has ended", what, found)
 			}
 		default:
@@ -236,7 +241,8 @@ func (j *job) state(table, want string) (line string) {
 		id := jobID.FindString(j.log())
 		out, _ := testbed.Command(j.t, j.dir, "jobs", "show", id).CombinedOutput() // the job may not exist yet
 		_, line, _ = strings.Cut(string(out), "table "+j.table(table)+": ")
-		if line, _, _ = strings.Cut(line, "\n"); !strings.HasPrefix(line, want) {
+		line, _, _ = strings.Cut(line, "\n")
+		if !strings.HasPrefix(line, want) {
 			return fmt.Sprintf("got %q, want %q", line, want)
 		}
 		return ""

@@ -54,7 +54,8 @@ func TestTheManualOfMySQL(t *testing.T) {
 			<-j.process.Ended
 			j.restart()
 			for i, m := range regexp.MustCompile("`((?:ALTER|TRUNCATE|DROP) [^`]+)`").FindAllStringSubmatch(string(page), -1) {
-				if j.source.run(m[1]); !strings.HasPrefix(m[1], "DROP") {
+				j.source.run(m[1])
+				if !strings.HasPrefix(m[1], "DROP") {
 					j.source.run(fmt.Sprintf("INSERT INTO orders (id, total) VALUES (%d, 2)", i+1))
 					j.equal(rows)
 				}

@@ -19,7 +19,8 @@ func TestExcludedColumnsStayAsTheyAreInTheTarget(t *testing.T) {
 		const table = "CREATE TABLE users (id int PRIMARY KEY, secret varchar(9), mail varchar(9)); "
 		j.source.run(table + "INSERT INTO users VALUES (1, 'source', 'a')")
 		j.target.run(table + "INSERT INTO users VALUES (1, 'target', 'old')")
-		j.tables, j.options = "users", `schema-changes.enabled = true, debezium { column.exclude.list = ".*[.]users[.]secret.*" }`
+		j.tables = "users"
+		j.options = `schema-changes.enabled = true, debezium { column.exclude.list = ".*[.]users[.]secret.*" }`
 		j.start()
 		j.has("SELECT * FROM users", "1 target a")
 		j.source.run("ALTER TABLE users ADD secret2 int, ADD level int; UPDATE users SET secret = 'x', secret2 = 1, level = 2; ALTER TABLE users DROP secret; INSERT INTO users VALUES (2, 'b', 3, 4)")
@@ -75,7 +76,8 @@ func TestRecordsOfDebezium(t *testing.T) {
 		s := j.source
 		s.run("CREATE TABLE items (id int PRIMARY KEY, price decimal(6, 2), day date, made " + s.either("timestamp(3)); ALTER TABLE items REPLICA IDENTITY FULL", "datetime(3))") +
 			"; INSERT INTO items VALUES (1, 1.50, '1970-01-03', '1970-01-01 00:00:01.5')")
-		j.tables, j.options = "items", `format = compatible_debezium_json
+		j.tables = "items"
+		j.options = `format = compatible_debezium_json
 debezium { database.server.name = shop, key.converter.schemas.enable = false, value.converter.schemas.enable = true, tombstones.on.delete = true, decimal.handling.mode = string }`
 		out := filepath.Join(j.dir, "out")
 		j.sinks = `LocalFile { path = "` + out + `", tmp_path = "` + out + `.tmp", file_format_type = json }`

@@ -86,7 +86,8 @@ func TestCheckpointsDoNotCutATransaction(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "postgres", "postgres")
 	j.source.run("CREATE TABLE t (id int PRIMARY KEY)")
-	j.tables, j.env = "t", "checkpoint.interval = 50, read_limit.rows_per_second = 2000"
+	j.tables = "t"
+	j.env = "checkpoint.interval = 50, read_limit.rows_per_second = 2000"
 	j.start()
 	j.state("t", "following")
 	j.source.run("INSERT INTO t SELECT generate_series(1, 4000)")

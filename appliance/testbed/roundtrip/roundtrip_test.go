@@ -74,7 +74,8 @@ func (p *trip) noted(column, want, got string) bool {
 // thereAndBack copies tables from each source to a new target and back.
 func thereAndBack(t *testing.T, target func(p *trip) string) {
 	eachSource(t, func(p *trip, r *rand.Rand, source string) {
-		rows, to := generate(r, chooseKinds(r, columns), 0, 30, 25), target(p)
+		rows := generate(r, chooseKinds(r, columns), 0, 30, 25)
+		to := target(p)
 		p.copy(rows.write(p, p.path(source)), to)
 		rows.compare(p, p.copy(to, "-", "--format", "json"), p.noted)
 	})
@@ -94,7 +95,8 @@ func eachSource(t *testing.T, test func(p *trip, r *rand.Rand, source string)) {
 func drift(t *testing.T, target func(p *trip) string) {
 	eachSource(t, func(p *trip, r *rand.Rand, source string) {
 		of, to := chooseKinds(r, columns), target(p)
-		first, second := generate(r, of[:columns-2], 0, 20, -1), generate(r, of, 20, 20, 15)
+		first := generate(r, of[:columns-2], 0, 20, -1)
+		second := generate(r, of, 20, 20, 15)
 		second[0][columns] = "new"
 		p.copy(first.write(p, p.path(source)), to)
 		if _, err := p.try(second.write(p, p.path(source)), to); err == nil || !strings.Contains(p.said, "--evolve") {

@@ -58,7 +58,8 @@ func generate(r *rand.Rand, of []int, first, rows, odd int) (t table) {
 			if i == odd && r.IntN(3) == 0 {
 				kind = r.IntN(len(kinds))
 			}
-			if row = append(row, kinds[kind][r.IntN(len(kinds[kind]))]); r.IntN(10) == 0 {
+			row = append(row, kinds[kind][r.IntN(len(kinds[kind]))])
+			if r.IntN(10) == 0 {
 				row[len(row)-1] = ""
 			}
 		}
@@ -84,7 +85,8 @@ func (t table) write(tb testing.TB, path string) string {
 		for _, row := range t {
 			object := map[string]any{}
 			for i, v := range row {
-				if object[name(i)] = v; v == "" {
+				object[name(i)] = v
+				if v == "" {
 					object[name(i)] = nil
 				} else if v == "true" || v == "false" || number.MatchString(v) && !strings.HasSuffix(v, "0") {
 					object[name(i)] = json.RawMessage(v)

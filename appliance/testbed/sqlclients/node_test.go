@@ -126,7 +126,8 @@ func (n *node) answers(t testing.TB) (out []viewstest.Answer) {
 			t.Fatal(err)
 		}
 		for rows.Next() {
-			row, to := make([]any, len(a.Columns)), make([]any, len(a.Columns))
+			row := make([]any, len(a.Columns))
+			to := make([]any, len(a.Columns))
 			for i := range row {
 				to[i] = &row[i]
 			}

@@ -41,7 +41,8 @@ func table(text string) (out answer) {
 		}
 		var row []any
 		for cell := range strings.SplitSeq(strings.Trim(line, "|\n"), "|") {
-			if cell = strings.TrimSpace(cell); out.Columns == nil || cell != "<nil>" {
+			cell = strings.TrimSpace(cell)
+			if out.Columns == nil || cell != "<nil>" {
 				row = append(row, cell)
 			} else {
 				row = append(row, nil)

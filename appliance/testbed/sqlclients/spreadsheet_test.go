@@ -25,7 +25,8 @@ func TestSpreadsheetRunsNoTextAsFormula(t *testing.T) {
 	} {
 		status, body := n.call(t, "GET", "/api/v1/sql?format="+c.format+c.options+"&sql="+url.QueryEscape(sql), nil)
 		dir := t.TempDir()
-		in, out := filepath.Join(dir, "result."+c.format), filepath.Join(dir, "shown.csv")
+		in := filepath.Join(dir, "result."+c.format)
+		out := filepath.Join(dir, "shown.csv")
 		if err := os.WriteFile(in, body, 0o600); err != nil || status != 200 {
 			t.Fatal(status, string(body), err)
 		}

@@ -94,14 +94,16 @@ func run(ctx context.Context, name string, flags []string) (err error) {
 	}
 	var all results
 	for _, invocations := range rounds {
-		ran, errs := make([]results, len(invocations)), make([]error, len(invocations))
+		ran := make([]results, len(invocations))
+		errs := make([]error, len(invocations))
 		var running sync.WaitGroup
 		for i, in := range invocations {
 			in.flags, in.env = slices.Concat(in.flags, flags), env
 			running.Go(func() { ran[i], errs[i] = in.runAndRerun(ctx) })
 		}
 		running.Wait()
-		all, err = append(all, slices.Concat(ran...)...), errors.Join(err, errors.Join(errs...))
+		all = append(all, slices.Concat(ran...)...)
+		err = errors.Join(err, errors.Join(errs...))
 	}
 	return errors.Join(err, all.summarize(name))
 }

@@ -31,7 +31,8 @@ func (s stage) plan(name string) (rounds [][]invocation, err error) {
 		}
 		flags = append(flags, "-tags="+buildTags+","+name, "-count=1", "-run=^("+strings.Join(tests, "|")+")$")
 	}
-	plain, raced := invocation{flags: slices.Concat(flags, s.flags)}, invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
+	plain := invocation{flags: slices.Concat(flags, s.flags)}
+	raced := invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
 	alone := invocation{flags: plain.flags}
 	for _, p := range packages {
 		path := strings.Replace(p, "./", "seikan/", 1)
@@ -69,7 +70,8 @@ func tagged(tag string) (packages, tests []string, err error) {
 		}
 		for _, d := range parsed.Decls {
 			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Name.Name != "TestMain" && (strings.HasPrefix(f.Name.Name, "Test") || strings.HasPrefix(f.Name.Name, "Fuzz")) {
-				packages, tests = append(packages, pkg), append(tests, f.Name.Name)
+				packages = append(packages, pkg)
+				tests = append(tests, f.Name.Name)
 			}
 		}
 	}

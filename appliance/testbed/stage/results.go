@@ -52,7 +52,8 @@ func read(events io.Reader, out io.Writer) (all results, err error) {
 		}
 		switch line := strings.TrimSpace(e.Output); {
 		case e.Action == "pass" || e.Action == "skip" || e.Action == "fail":
-			if r.action, r.seconds = e.Action, e.Elapsed; r.name == "" {
+			r.action, r.seconds = e.Action, e.Elapsed
+			if r.name == "" {
 				all.print(r, out)
 			}
 		case line != "PASS" && !strings.HasPrefix(line, "=== ") && !strings.HasPrefix(line, "--- "):

@@ -42,7 +42,8 @@ func (s *Server) routes() map[string]handler {
 	if s.doris {
 		routes["PUT /api/{db}/_stream_load_2pc"] = s.endDoris
 	} else {
-		routes["PUT /api/transaction/load"], routes["POST /api/transaction/{step}"] = s.transactionStep, s.transactionStep
+		routes["PUT /api/transaction/load"] = s.transactionStep
+		routes["POST /api/transaction/{step}"] = s.transactionStep
 	}
 	return routes
 }
@@ -89,7 +90,8 @@ func (s *Server) redirect(w http.ResponseWriter, r *http.Request) {
 	_, table := names(r)
 	load := strings.HasSuffix(r.URL.Path, "load")
 	unlock := s.lock()
-	slow, refused := load && s.strikes(table, SlowRedirect), s.strikes(table, FrontendRefusal)
+	slow := load && s.strikes(table, SlowRedirect)
+	refused := s.strikes(table, FrontendRefusal)
 	unlock()
 	location := "http://" + s.either(User+":"+Password+"@", "") + s.Backend + r.URL.RequestURI()
 	switch {

@@ -50,7 +50,8 @@ var (
 
 func (s session) HandleQuery(statement string) (*mysql.Result, error) {
 	defer s.lock()()
-	if statement = strings.Trim(statement, "; \n"); !reading.MatchString(statement) {
+	statement = strings.Trim(statement, "; \n")
+	if !reading.MatchString(statement) {
 		s.statements = append(s.statements, statement)
 	}
 	if m := createDatabase.FindStringSubmatch(statement); m != nil {

@@ -27,7 +27,8 @@ func (s *Server) records(h http.Header, body []byte, fields []string) (out []map
 	if !strings.EqualFold(h.Get("format"), "json") {
 		delimiter := cmp.Or(h.Get(s.either("line_delimiter", "row_delimiter")), "\n")
 		for line := range strings.SplitSeq(strings.TrimSuffix(string(body), delimiter), delimiter) {
-			texts, record := strings.Split(line, cmp.Or(h.Get("column_separator"), "\t")), map[string]string{}
+			texts := strings.Split(line, cmp.Or(h.Get("column_separator"), "\t"))
+			record := map[string]string{}
 			if len(texts) != len(fields) {
 				return nil, errors.New("the number of values does not match the columns")
 			}
@@ -57,7 +58,8 @@ func (s *Server) records(h http.Header, body []byte, fields []string) (out []map
 			if number, err := strconv.ParseFloat(text, 64); err == nil && strings.Contains(text, ".") {
 				text = strconv.FormatFloat(number, 'g', -1, 64) // digits beyond a double are lost
 			}
-			if _ = json.Unmarshal(raw, &text); string(raw) != "null" { // only a string changes text
+			_ = json.Unmarshal(raw, &text)
+			if string(raw) != "null" { // only a string changes text
 				record[name] = text
 			}
 		}
@@ -68,11 +70,13 @@ func (s *Server) records(h http.Header, body []byte, fields []string) (out []map
 
 // parse returns the good rows of a load, and why the others are filtered. As on a real server, unknown fields are ignored.
 func (s *Server) parse(t *table, h http.Header, body []byte) (rows []change, reasons []string, _ error) {
-	fields, marker := identifiers(h.Get("columns")), s.either("__DORIS_DELETE_SIGN__", "__op")
+	fields := identifiers(h.Get("columns"))
+	marker := s.either("__DORIS_DELETE_SIGN__", "__op")
 	if fields == nil {
 		fields = append(t.names(), identifiers(s.either(h.Get("hidden_columns"), ""))...)
 	}
-	marked, partial := slices.Contains(fields, marker), h.Get(s.either("partial_columns", "partial_update")) == "true"
+	marked := slices.Contains(fields, marker)
+	partial := h.Get(s.either("partial_columns", "partial_update")) == "true"
 	switch {
 	case (marked || partial) && t.model != s.either("UNIQUE", "PRIMARY"):
 		return nil, nil, errors.New("this table has neither deletes nor partial updates")
@@ -83,7 +87,8 @@ func (s *Server) parse(t *table, h http.Header, body []byte) (rows []change, rea
 	}
 	records, err := s.records(h, body, fields)
 	for _, record := range records {
-		row, reason := change{object{}, marked && record[marker] == "1"}, ""
+		row := change{object{}, marked && record[marker] == "1"}
+		reason := ""
 		for _, c := range t.columns {
 			text, given := record[c.name]
 			if listed := slices.Contains(fields, c.name); !listed && partial {
@@ -95,7 +100,8 @@ func (s *Server) parse(t *table, h http.Header, body []byte) (rows []change, rea
 			if !given || !valid {
 				value = nil
 			}
-			if row.values[c.name] = value; value == nil && (c.notNull || given && h.Get("strict_mode") == "true") {
+			row.values[c.name] = value
+			if value == nil && (c.notNull || given && h.Get("strict_mode") == "true") {
 				reason = fmt.Sprintf("column(%s) value is incorrect", c.name)
 			}
 		}
@@ -157,7 +163,8 @@ func (s *Server) apply(t *table, rows []change) error {
 		var values []any
 		var marks []string
 		for i, name := range columns {
-			values, marks = append(values, row.values[name]), append(marks, fmt.Sprint("?", i+1))
+			values = append(values, row.values[name])
+			marks = append(marks, fmt.Sprint("?", i+1))
 		}
 		format := "INSERT INTO %s (%s) VALUES (%s) ON CONFLICT DO UPDATE SET (%[2]s) = (%[3]s)"
 		if row.deleted {

@@ -49,7 +49,8 @@ func quote(names ...string) string { return "`" + strings.Join(names, "`, `") + 
 
 func identifiers(list string) (names []string) {
 	for name := range strings.SplitSeq(list, ",") {
-		if name = strings.Trim(name, "`'\" \n"); name != "" {
+		name = strings.Trim(name, "`'\" \n")
+		if name != "" {
 			names = append(names, name)
 		}
 	}
@@ -139,7 +140,8 @@ func (s *Server) create(t *table, text string) error {
 		if err != nil {
 			return err
 		}
-		t.columns, definitions = append(t.columns, c), append(definitions, c.sqlite())
+		t.columns = append(t.columns, c)
+		definitions = append(definitions, c.sqlite())
 		text, more = strings.CutPrefix(rest, ",")
 	}
 	m := tableSyntax.FindStringSubmatch(text)
@@ -212,7 +214,8 @@ func (t *table) createStatement() string {
 		if c.notNull {
 			line += " NOT"
 		}
-		if line += " NULL"; c.fallback.Valid {
+		line += " NULL"
+		if c.fallback.Valid {
 			line += " DEFAULT " + strconv.Quote(c.fallback.String)
 		}
 		lines = append(lines, line)
@@ -232,7 +235,8 @@ func (s *Server) alter(t *table, clause string) error {
 	verb := strings.ToUpper(m[1])
 	name := quote(bare(m[3]))
 	alter := "ALTER TABLE " + t.stored()
-	i, columns := slices.Index(t.names(), bare(m[3])), slices.Clone(t.columns)
+	i := slices.Index(t.names(), bare(m[3]))
+	columns := slices.Clone(t.columns)
 	c, rest, invalid := s.parseColumn(m[2])
 	var script string
 	var args []any
@@ -242,9 +246,11 @@ func (s *Server) alter(t *table, clause string) error {
 	case (i < 0) != (verb == "ADD"), slices.Contains(t.key, bare(m[3])):
 		return fmt.Errorf("cannot %s column %s", verb, name)
 	case verb == "DROP":
-		columns, script = slices.Delete(columns, i, i+1), alter+" DROP "+name
+		columns = slices.Delete(columns, i, i+1)
+		script = alter + " DROP " + name
 	case verb == "RENAME":
-		columns[i].name, script = bare(m[5]), alter+" RENAME "+name+" TO "+m[5]
+		columns[i].name = bare(m[5])
+		script = alter + " RENAME " + name + " TO " + m[5]
 	case invalid != nil || rest != "":
 		return cmp.Or(invalid, fmt.Errorf("syntax error near %q", rest))
 	case verb == "ADD" && c.notNull && !c.fallback.Valid:
@@ -252,7 +258,8 @@ func (s *Server) alter(t *table, clause string) error {
 	case verb == "ADD":
 		columns, script = append(columns, c), alter+" ADD "+c.sqlite()
 		if value, _ := c.cast(c.fallback.String); c.fallback.Valid {
-			script, args = script+"; UPDATE "+t.stored()+" SET "+name+" = ?", []any{value}
+			script = script + "; UPDATE " + t.stored() + " SET " + name + " = ?"
+			args = []any{value}
 		}
 	case c == columns[i]:
 		return fmt.Errorf("%s. please check your alter stmt", "Nothing is changed")

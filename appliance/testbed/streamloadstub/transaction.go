@@ -44,7 +44,8 @@ func (s *Server) find(database, label, id string) *transaction {
 }
 
 func (s *Server) enter(t *transaction, state string) {
-	if t.state, t.next = state, ""; state == "VISIBLE" && s.apply(t.table, t.rows) != nil {
+	t.state, t.next = state, ""
+	if state == "VISIBLE" && s.apply(t.table, t.rows) != nil {
 		t.state = "ABORTED" // the table is gone
 	}
 	if t.ended() {
@@ -57,7 +58,8 @@ func (s *Server) evict() {
 	kept := map[string]int{}
 	for i, t := range slices.Backward(s.transactions) {
 		if t.ended() {
-			if kept[t.table.database]++; kept[t.table.database] > s.labelCap {
+			kept[t.table.database]++
+			if kept[t.table.database] > s.labelCap {
 				s.transactions = slices.Delete(s.transactions, i, i+1)
 			}
 		}
@@ -78,7 +80,8 @@ func (s *Server) begin(r *http.Request, failed, taken string) (*transaction, obj
 		return nil, t.answer(failed, "[ANALYSIS_ERROR]Label format error")
 	case old != nil && old.state != "ABORTED":
 		a := t.answer(taken, fmt.Sprintf("Label [%s] has already been used, relate to txn [%d]", t.label, old.id))
-		if a["ExistingJobStatus"] = "RUNNING"; old.state == "VISIBLE" || old.state == "COMMITTED" {
+		a["ExistingJobStatus"] = "RUNNING"
+		if old.state == "VISIBLE" || old.state == "COMMITTED" {
 			a["ExistingJobStatus"] = "FINISHED"
 		}
 		return nil, a
@@ -130,7 +133,8 @@ func (s *Server) succeed(t *transaction, state, status string) object {
 		t.next = state
 		return t.answer("Publish Timeout", "transaction commit successfully, BUT data will be visible later")
 	}
-	switch s.enter(t, state); {
+	s.enter(t, state)
+	switch {
 	case s.strikes(t.table.name, LostAnswer):
 		return nil
 	case s.strikes(t.table.name, Garbled):
@@ -159,7 +163,8 @@ func (s *Server) loadState(r *http.Request, _ []byte) object {
 		if s.strikes(t.table.name, LostState) {
 			return object{"garbled": true}
 		}
-		if t.polls--; t.next != "" && t.polls < 0 {
+		t.polls--
+		if t.next != "" && t.polls < 0 {
 			s.enter(t, t.next)
 		}
 		state = t.state
@@ -185,14 +190,16 @@ func (s *Server) aged(t *transaction) *transaction {
 }
 
 func (s *Server) endDoris(r *http.Request, _ []byte) object {
-	t, operation := s.aged(s.find(r.PathValue("db"), r.Header.Get("label"), r.Header.Get("txn_id"))), r.Header.Get("txn_operation")
+	t := s.aged(s.find(r.PathValue("db"), r.Header.Get("label"), r.Header.Get("txn_id")))
+	operation := r.Header.Get("txn_operation")
 	switch {
 	case t == nil:
 		return object{"status": "ANALYSIS_ERROR", "msg": fmt.Sprintf("transaction [%s] not found", r.Header.Get("txn_id"))}
 	case operation == "abort" && !t.ended():
 		s.enter(t, "ABORTED")
 	case operation == "commit" && t.state == "PRECOMMITTED":
-		if s.enter(t, "VISIBLE"); s.strikes(t.table.name, LostCommit) {
+		s.enter(t, "VISIBLE")
+		if s.strikes(t.table.name, LostCommit) {
 			return nil
 		}
 	default:
@@ -202,14 +209,16 @@ func (s *Server) endDoris(r *http.Request, _ []byte) object {
 }
 
 func (s *Server) transactionStep(r *http.Request, body []byte) object {
-	t, step := s.find(r.Header.Get("db"), r.Header.Get("label"), ""), cmp.Or(r.PathValue("step"), "load")
+	t := s.find(r.Header.Get("db"), r.Header.Get("label"), "")
+	step := cmp.Or(r.PathValue("step"), "load")
 	if step == "commit" {
 		t = s.aged(t)
 	}
 	switch {
 	case step == "begin":
 		var refusal object
-		if t, refusal = s.begin(r, "FAILED", "LABEL_ALREADY_EXISTS"); t == nil {
+		t, refusal = s.begin(r, "FAILED", "LABEL_ALREADY_EXISTS")
+		if t == nil {
 			return refusal
 		}
 	case t == nil:
@@ -225,7 +234,8 @@ func (s *Server) transactionStep(r *http.Request, body []byte) object {
 	case step == "rollback" && t.state != "VISIBLE":
 		s.enter(t, "ABORTED")
 	case step == "commit" && t.state != "ABORTED":
-		if s.enter(t, "VISIBLE"); s.strikes(t.table.name, LostCommit) {
+		s.enter(t, "VISIBLE")
+		if s.strikes(t.table.name, LostCommit) {
 			return nil
 		}
 	default:

@@ -62,7 +62,8 @@ func (p *listed) check() (problems []error) {
 func main() {
 	log.SetFlags(0)
 	list := exec.Command("go", append([]string{"list", "-deps", "-json=ImportPath,Dir,Standard,GoFiles,CgoFiles,ImportMap"}, os.Args[1:]...)...)
-	list.Env, list.Stderr = append(os.Environ(), "GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=1"), os.Stderr
+	list.Env = append(os.Environ(), "GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=1")
+	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		log.Fatal(err)

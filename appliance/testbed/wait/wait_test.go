@@ -19,7 +19,10 @@ func (r *recorder) Fatalf(format string, args ...any) { r.message = fmt.Sprintf(
 func TestWaitEndsWhenTheConditionHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := 0
-		For(t, "the third call", func() bool { calls++; return calls == 3 })
+		For(t, "the third call", func() bool {
+			calls++
+			return calls == 3
+		})
 		if calls != 3 {
 			t.Errorf("%d calls", calls)
 		}

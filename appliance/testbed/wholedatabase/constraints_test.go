@@ -37,7 +37,8 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 						want = append(want, "compare as text: boss, pay.", "compare as text: manager.")
 					}
 					_, leftOut, _ := strings.Cut(out, "lacks these definitions of the source:\n")
-					if contains(t, leftOut, want...); strings.Count(leftOut, "\n") != len(want) {
+					contains(t, leftOut, want...)
+					if strings.Count(leftOut, "\n") != len(want) {
 						t.Errorf("more is left out than %q:\n%s", want, leftOut)
 					}
 					contains(t, out, "visits: 2 rows read", "[3/3]")
@@ -50,7 +51,8 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 
 func TestThePrintedJobRunsOnACluster(t *testing.T) {
 	t.Parallel()
-	source, target := newShop(t, "postgres"), newDatabase(t, "postgres", "")
+	source := newShop(t, "postgres")
+	target := newDatabase(t, "postgres", "")
 	c := testbed.StartCluster(t, 1, testbed.Options{})
 	c.WaitStatus(c.Submit(c.Nodes[0], read(t, printedJob(t, "", source.url, target.url))), "FINISHED")
 	checkShop(target, true)
@@ -59,7 +61,8 @@ func TestThePrintedJobRunsOnACluster(t *testing.T) {
 // TestPostgreSQLDumpsTheSame compares all definitions and rows through pg_dump.
 func TestPostgreSQLDumpsTheSame(t *testing.T) {
 	t.Parallel()
-	source, target := newDatabase(t, "postgres", read(t, "testdata/postgres_only.sql")), newDatabase(t, "postgres", "")
+	source := newDatabase(t, "postgres", read(t, "testdata/postgres_only.sql"))
+	target := newDatabase(t, "postgres", "")
 	dump := func(d database) string {
 		out, err := exec.Command("pg_dump", "-T", "seikan_ledger", d.url).CombinedOutput()
 		if err != nil {
@@ -106,10 +109,11 @@ SET session_replication_role = replica; INSERT INTO t (b, p) VALUES (NULL, 9)`)
 
 func TestMySQLKeepsItsAttributes(t *testing.T) {
 	t.Parallel()
-	source, target := newDatabase(t, "mysql", `CREATE TABLE t (a int, id int AUTO_INCREMENT, hidden int DEFAULT 1 INVISIBLE, p point NOT NULL SRID 4326, url text NOT NULL,
+	source := newDatabase(t, "mysql", `CREATE TABLE t (a int, id int AUTO_INCREMENT, hidden int DEFAULT 1 INVISIBLE, p point NOT NULL SRID 4326, url text NOT NULL,
   twice int AS (a * 2), PRIMARY KEY (a DESC), UNIQUE by_id (id), UNIQUE (url(9)), INDEX (hidden) INVISIBLE, SPATIAL INDEX (p), CHECK (a < 0) NOT ENFORCED)
   AUTO_INCREMENT = 900 CHARSET utf8mb4;
-INSERT INTO t (a, id, p, url) VALUES (1, 5, ST_GeomFromText('POINT(1 2)', 4326), 'u')`), newDatabase(t, "mysql", "")
+INSERT INTO t (a, id, p, url) VALUES (1, 5, ST_GeomFromText('POINT(1 2)', 4326), 'u')`)
+	target := newDatabase(t, "mysql", "")
 	const show = "SHOW CREATE TABLE t; SELECT hidden, twice FROM t"
 	plain := strings.NewReplacer(" CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_ai_ci", "").Replace
 	for _, args := range [][]string{nil, {"--replace"}} {
@@ -127,7 +131,8 @@ func TestDifferencesBetweenKindsAreKeptOrReported(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "postgres", `CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE t (id int PRIMARY KEY, s varchar(9) CHECK (s <> 'a'), p int, tags text[], photo bytea);
 INSERT INTO t VALUES (1, 'A', 9); ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES p NOT VALID`)
-	mysql, sqlite := newDatabase(t, "mariadb", ""), newDatabase(t, "sqlite", "CREATE TABLE p (id INT PRIMARY KEY); CREATE TRIGGER touch AFTER INSERT ON p BEGIN SELECT 1; END")
+	mysql := newDatabase(t, "mariadb", "")
+	sqlite := newDatabase(t, "sqlite", "CREATE TABLE p (id INT PRIMARY KEY); CREATE TRIGGER touch AFTER INSERT ON p BEGIN SELECT 1; END")
 	seikan(t, t.TempDir(), 0, "copy", source.url, mysql.url)
 	mysql.refuses("INSERT INTO t (id, s) VALUES (2, 'a')", "constraint")
 	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, strings.TrimSuffix(sqlite.url, "?foreign_keys=on")), "trigger touch", "1 rows of table t refer to rows that table p lacks")

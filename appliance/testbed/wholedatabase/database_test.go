@@ -35,7 +35,8 @@ func newDatabase(t *testing.T, kind, script string) (d database) {
 		file := filepath.Join(t.TempDir(), "shop.db")
 		d = database{t, "sqlite:" + file + "?foreign_keys=on", []string{"sqlite3", "-init", os.DevNull, "-bail", "-separator", " ", "-cmd", "PRAGMA foreign_keys = ON", file}}
 	} else {
-		prefix, name := strings.ToUpper(kind), fmt.Sprintf("whole_%d_%d", os.Getpid(), databases.Add(1))
+		prefix := strings.ToUpper(kind)
+		name := fmt.Sprintf("whole_%d_%d", os.Getpid(), databases.Add(1))
 		env := parts.Env(t, kind, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
 		server := fmt.Sprintf("://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
 		open := func(name string) database {

@@ -31,7 +31,8 @@ func TestExistingForeignKeys(t *testing.T) {
 	for _, kind := range kinds {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			target, state := newDatabase(t, kind, linkedTables(kind)), t.TempDir()
+			target := newDatabase(t, kind, linkedTables(kind))
+			state := t.TempDir()
 			source := newLinked(t, 1, 40)
 			seikan(t, state, 0, "copy", source.url, target.url)
 			target.expect(linkedSums, "1 40 40, 1 40 40, 1 40")
@@ -75,7 +76,8 @@ func TestLinkedTablesAreReplacedAtTheEnd(t *testing.T) {
 func TestTablesThatDifferInCaseAreBothReplaced(t *testing.T) {
 	t.Parallel()
 	const tables = `CREATE TABLE t (n int); CREATE TABLE "T" (n int); INSERT INTO t VALUES (%d); INSERT INTO "T" VALUES (%d)`
-	source, target := newDatabase(t, "postgres", fmt.Sprintf(tables, 1, 2)), newDatabase(t, "postgres", fmt.Sprintf(tables, 8, 9))
+	source := newDatabase(t, "postgres", fmt.Sprintf(tables, 1, 2))
+	target := newDatabase(t, "postgres", fmt.Sprintf(tables, 8, 9))
 	seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--replace")
 	target.expect(`TABLE t; TABLE "T"`, "1, 2")
 	for _, flag := range []string{"--replace", "--no-constraints"} {
@@ -89,7 +91,8 @@ func TestAKeyGetsItsNewCase(t *testing.T) {
 	for kind, text := range map[string]string{"mariadb": "varchar(9)", "postgres": "citext", "sqlite": "text COLLATE NOCASE"} {
 		tables := map[string]string{"postgres": "CREATE EXTENSION citext; "}[kind] +
 			fmt.Sprintf("CREATE TABLE p (k %s PRIMARY KEY); CREATE TABLE outside (k %[1]s, FOREIGN KEY (k) REFERENCES p (k)); INSERT INTO p VALUES ", text)
-		source, target := newDatabase(t, kind, tables+"('ABC')"), newDatabase(t, kind, tables+"('abc')")
+		source := newDatabase(t, kind, tables+"('ABC')")
+		target := newDatabase(t, kind, tables+"('abc')")
 		seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--replace", "--tables", "p")
 		target.expect("SELECT k FROM p", "ABC")
 		source.run("UPDATE p SET k = 'Abc'")

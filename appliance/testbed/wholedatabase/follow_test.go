@@ -19,7 +19,8 @@ func follow(t *testing.T, state string, args []string, stop syscall.Signal, chan
 	output := filepath.Join(t.TempDir(), "output")
 	c := testbed.StartBackground(t, state, output, args...)
 	defer func() {
-		if c.Kill(); t.Failed() {
+		c.Kill()
+		if t.Failed() {
 			t.Log(read(t, output))
 		}
 	}()
@@ -28,7 +29,8 @@ func follow(t *testing.T, state string, args []string, stop syscall.Signal, chan
 	if err := c.Process.Signal(stop); err != nil {
 		t.Fatal(err)
 	}
-	if <-c.Ended; c.ProcessState.ExitCode() != 6 {
+	<-c.Ended
+	if c.ProcessState.ExitCode() != 6 {
 		t.Fatalf("exit code %d after %v", c.ProcessState.ExitCode(), stop)
 	}
 	return read(t, output)
@@ -73,7 +75,8 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 			source.run("INSERT INTO stores (id, code) VALUES (3, 'east'); INSERT INTO visits (store) VALUES (3); DELETE FROM stores WHERE id = 3") // MySQL does not log the cascade
 			source.run("ALTER TABLE notes ALTER body SET DEFAULT 'e'; ALTER TABLE notes ADD old int DEFAULT 3; ALTER TABLE notes ALTER old DROP DEFAULT")
 			out = seikan(t, state, 0, append(args, "--cutover")...)
-			if contains(t, out, "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit"); strings.Contains(out, "after the table was created") {
+			contains(t, out, "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit")
+			if strings.Contains(out, "after the table was created") {
 				t.Errorf("a definition that the target has is reported as missing:\n%s", out)
 			}
 			target.expect("INSERT INTO notes (body) VALUES (DEFAULT); SELECT body, coalesce(old, 0) FROM notes ORDER BY id; INSERT INTO later (id) VALUES (DEFAULT); SELECT id, v FROM later ORDER BY id", "d 3, e 0, 1 1, 2 7")
@@ -89,7 +92,8 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 func TestAFailedTableDelaysTheCutover(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "postgres", "CREATE SCHEMA eu; CREATE TABLE orders (id int PRIMARY KEY); CREATE TABLE eu.orders (id int PRIMARY KEY)")
-	target, state := newDatabase(t, "postgres", "CREATE SCHEMA own; CREATE TABLE own.orders (id int PRIMARY KEY CONSTRAINT small CHECK (id < 9))"), t.TempDir()
+	target := newDatabase(t, "postgres", "CREATE SCHEMA own; CREATE TABLE own.orders (id int PRIMARY KEY CONSTRAINT small CHECK (id < 9))")
+	state := t.TempDir()
 	args := []string{"copy", source.url, target.url + "?currentSchema=own", "--follow"}
 	var job string
 	follow(t, state, args, syscall.SIGTERM, func() {

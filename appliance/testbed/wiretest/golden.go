@@ -138,7 +138,8 @@ func fill(v reflect.Value, within []reflect.Type) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fill(v.Index(0), within)
 	case reflect.Map:
-		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		key := reflect.New(v.Type().Key()).Elem()
+		value := reflect.New(v.Type().Elem()).Elem()
 		fill(key, within)
 		fill(value, within)
 		v.Set(reflect.MakeMap(v.Type()))

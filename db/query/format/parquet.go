@@ -110,7 +110,8 @@ func (w *parquetWriter) End() error {
 		for i, v := range row {
 			size += appendTo(group.Field(i), v)
 		}
-		if rows++; rows < groupRows && size < groupBytes {
+		rows++
+		if rows < groupRows && size < groupBytes {
 			return nil
 		}
 		return flush()

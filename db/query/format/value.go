@@ -41,7 +41,8 @@ func appendReal(to []byte, v float64) []byte {
 		return strconv.AppendFloat(to, v, 'e', -1, 64)
 	}
 	from := len(to)
-	if to = strconv.AppendFloat(to, v, 'f', -1, 64); !bytes.Contains(to[from:], []byte{'.'}) {
+	to = strconv.AppendFloat(to, v, 'f', -1, 64)
+	if !bytes.Contains(to[from:], []byte{'.'}) {
 		to = append(to, ".0"...)
 	}
 	return to

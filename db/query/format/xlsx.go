@@ -37,7 +37,8 @@ func (w *xlsxWriter) Row(row []any) error {
 	if w.book != nil {
 		return w.write(row)
 	}
-	if w.first = append(w.first, row); len(w.first) < measured {
+	w.first = append(w.first, row)
+	if len(w.first) < measured {
 		return nil
 	}
 	return w.begin()

@@ -24,7 +24,8 @@ func (c *collected) Step(_ *sqlite.FunctionContext, args []driver.Value) error {
 		return nil
 	}
 	if len(args) > 1 {
-		if c.part = floatOf(args[1]); c.part < 0 || c.part > 1 {
+		c.part = floatOf(args[1])
+		if c.part < 0 || c.part > 1 {
 			return fmt.Errorf("a percentile is between 0 and 1, not %v", c.part)
 		}
 	}
@@ -66,7 +67,8 @@ var aggregates = map[string]func([]driver.Value, float64) driver.Value{
 	"mode": func(v []driver.Value, _ float64) (out driver.Value) {
 		most, run := 0, 0
 		for i := range v {
-			if run++; i > 0 && compareValues(v[i], v[i-1]) != 0 {
+			run++
+			if i > 0 && compareValues(v[i], v[i-1]) != 0 {
 				run = 1
 			}
 			if run > most {

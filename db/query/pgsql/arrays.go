@@ -61,7 +61,8 @@ func (w *writer) elements(array *node, t Type, with *node) {
 func (w *writer) anyOf(n *node) {
 	x, list := n.kids[0], inner(n.kids[1])
 	all := n.text == "all"
-	same, other := n.op == "=" && !all, (n.op == "<>" || n.op == "!=") && all
+	same := n.op == "=" && !all
+	other := (n.op == "<>" || n.op == "!=") && all
 	if list.kind == cast {
 		if of := inner(list.kids[0]); of.kind == array {
 			list = of // ANY (ARRAY['a']::text[])

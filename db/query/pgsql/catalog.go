@@ -52,7 +52,8 @@ var catalog = sync.OnceValue(func() catalogInfo {
 		k.typeOIDs[fromCatalog(f[1])] = number(f[0])
 	}
 	for i, v := range views.Describe() {
-		k.columns["public."+v.Name], k.oids["public."+v.Name] = viewColumns(v), int64(firstOID+i)
+		k.columns["public."+v.Name] = viewColumns(v)
+		k.oids["public."+v.Name] = int64(firstOID + i)
 	}
 	return k
 })

@@ -138,7 +138,8 @@ func (l tokenList) constantTime(i int, now time.Time) (at time.Time, next int) {
 		if moved.Day() != at.Day() {
 			moved = moved.AddDate(0, 0, -moved.Day())
 		} // that month is shorter
-		at, next = moved.Add(time.Duration(float64(sign)*s.seconds*float64(time.Second))), next+length
+		at = moved.Add(time.Duration(float64(sign) * s.seconds * float64(time.Second)))
+		next = next + length
 	}
 	if !ok {
 		return at, i

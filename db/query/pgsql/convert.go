@@ -45,7 +45,8 @@ func (w *writer) as(n *node, t Type, must bool) {
 			return
 		}
 		// Parts of a time such as '2026-01' can be compared as text.
-		switch must = must || !t.isTime() || !strings.HasPrefix(s, "2"); {
+		must = must || !t.isTime() || !strings.HasPrefix(s, "2")
+		switch {
 		case must && t == "regclass":
 			w.refuse(n, "relation "+quote(s)+" does not exist: SELECT table_name FROM information_schema.tables lists the tables")
 		case must && t.isObject():

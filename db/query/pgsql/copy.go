@@ -46,7 +46,8 @@ func (p *parser) copy() Statement {
 
 // copyView translates what COPY has between two tokens: a view with or without columns.
 func (p *parser) copyView(from, to int) Statement {
-	view, columns := p.text[p.tokens[from].at:p.tokens[to-1].end], "*"
+	view := p.text[p.tokens[from].at:p.tokens[to-1].end]
+	columns := "*"
 	for i := from; i < to; i++ {
 		if p.tokens[i].is("(") {
 			columns = strings.TrimSuffix(p.text[p.tokens[i].end:p.tokens[to-1].end], ")")

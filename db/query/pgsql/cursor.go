@@ -41,7 +41,8 @@ func (p *parser) fetch() Statement {
 	if !p.take("from") {
 		p.take("in")
 	}
-	if out.Name = p.identifier(); out.Name == "" || p.now().kind != tokenEnd {
+	out.Name = p.identifier()
+	if out.Name == "" || p.now().kind != tokenEnd {
 		p.unexpected("the name of a cursor")
 	}
 	return out

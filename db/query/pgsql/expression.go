@@ -127,13 +127,15 @@ func (p *parser) infix(left *node, power int) *node {
 		}
 		p.need("]")
 	case ".":
-		if n.kind, n.op = member, p.identifier(); left.kind != row || n.op == "" {
+		n.kind, n.op = member, p.identifier()
+		if left.kind != row || n.op == "" {
 			p.at--
 			p.unexpected("an operator")
 		}
 	case "collate":
 		n.kind = collated
-		if n.text = p.identifier(); p.take(".") {
+		n.text = p.identifier()
+		if p.take(".") {
 			n.text = p.identifier()
 		}
 	case "at":

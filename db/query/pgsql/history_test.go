@@ -37,7 +37,8 @@ func history(t testing.TB) *query.Gateway {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin, rows := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli(), int64(50)
+	begin := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	rows := int64(50)
 	run := func(id, mode, status string, start, finish int64) views.Run {
 		return views.Run{StartKey: views.StartKey{JobID: id, StartNo: 1}, JobKey: "orders", Name: "orders", Mode: mode, Status: status, SubmitMS: begin, StartMS: start, FinishMS: finish,
 			Config: &views.Config{Format: "json", Masked: "{}"}}

@@ -189,7 +189,8 @@ func quoted(s string, at, i int, quote byte, kind tokenKind) (token, error) {
 			b.WriteByte(s[i])
 			continue
 		}
-		if i++; i == len(s) || s[i] != quote {
+		i++
+		if i == len(s) || s[i] != quote {
 			return token{kind: kind, at: at, end: i, text: b.String(), plain: true}, nil
 		}
 		b.WriteByte(quote)

@@ -11,7 +11,8 @@ import (
 func Parse(text string, s Session) (out []Statement, err error) {
 	defer func() {
 		if recover() != nil { // a mistake here must not end the node
-			out, err = nil, bad(-1, "this statement cannot be translated from PostgreSQL's SQL: write it in a simpler way")
+			out = nil
+			err = bad(-1, "this statement cannot be translated from PostgreSQL's SQL: write it in a simpler way")
 		}
 	}()
 	return parse(text, s)
@@ -95,7 +96,8 @@ func explain(p *parser, s Session) Statement {
 	for i := range out.marks {
 		out.marks[i].out += len(explainQuery)
 	}
-	out.Tag, out.Result = "EXPLAIN", []Column{{"id", "int8"}, {"parent", "int8"}, {"notused", "int8"}, {"QUERY PLAN", "text"}}
+	out.Tag = "EXPLAIN"
+	out.Result = []Column{{"id", "int8"}, {"parent", "int8"}, {"notused", "int8"}, {"QUERY PLAN", "text"}}
 	return out
 }
 

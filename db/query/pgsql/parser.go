@@ -65,7 +65,8 @@ func (p *parser) need(mark string) {
 }
 
 func (p *parser) enter() {
-	if p.depth++; p.depth > maxDepth {
+	p.depth++
+	if p.depth > maxDepth {
 		p.fail("the statement is nested more than %d levels deep", maxDepth)
 	}
 }
@@ -172,7 +173,8 @@ func (p *parser) part() *selectTree {
 		p.unexpected("SELECT")
 	}
 	if p.take("distinct") {
-		if s.onFrom = p.at; p.take("on") {
+		s.onFrom = p.at
+		if p.take("on") {
 			p.need("(")
 			s.distinct = p.list()
 			p.need(")")
@@ -211,7 +213,8 @@ func (p *parser) item() item {
 	}
 	out := item{from: from, expr: p.expression(0)}
 	if p.take("as") {
-		if out.alias = p.label(); out.alias == "" {
+		out.alias = p.label()
+		if out.alias == "" {
 			p.unexpected("a name")
 		}
 	} else if t := p.now(); t.kind == tokenQuoted || t.kind == tokenWord && !afterItem[t.text] {

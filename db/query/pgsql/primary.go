@@ -176,7 +176,8 @@ func (p *parser) name(n *node) *node {
 			return p.done(n)
 		}
 		n.text = n.op // the table or schema
-		if n.op = p.identifier(); n.op == "" {
+		n.op = p.identifier()
+		if n.op == "" {
 			p.unexpected("a name")
 		}
 	}

@@ -100,7 +100,8 @@ func regexpReplace(a []driver.Value) (driver.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, to := textOf(a[0]), strings.ReplaceAll(textOf(a[2]), "$", "$$")
+	s := textOf(a[0])
+	to := strings.ReplaceAll(textOf(a[2]), "$", "$$")
 	to = strings.ReplaceAll(backReference.ReplaceAllString(to, "$${$1}"), "${&}", "${0}")
 	if len(a) > 3 && strings.Contains(textOf(a[3]), "g") {
 		return r.ReplaceAllString(s, to), nil

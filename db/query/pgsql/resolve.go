@@ -54,7 +54,8 @@ func (r *resolver) query(n *node, outer *scope) *relation {
 
 // count ends the translation of statements that would need much memory.
 func (r *resolver) count(columns int) {
-	if r.columns += columns; r.columns > maxColumns {
+	r.columns += columns
+	if r.columns > maxColumns {
 		panic(syntaxError{bad(-1, "the statement has too many tables and columns")})
 	}
 }
@@ -205,7 +206,8 @@ func (r *resolver) source(s *source, sc *scope) {
 	default:
 		*rel = *r.table(s)
 	}
-	if rel.alias = s.alias; rel.alias == "" {
+	rel.alias = s.alias
+	if rel.alias == "" {
 		rel.alias = s.name
 	}
 	rename(rel, s.columns)

@@ -67,7 +67,8 @@ func (p *parser) source() []*source {
 			s.call = p.expression(powerUnary)
 		}
 	}
-	if s.to = p.at; p.take("with", "ordinality") {
+	s.to = p.at
+	if p.take("with", "ordinality") {
 		s.ordinality = true
 	}
 	if p.take("indexed", "by") {

@@ -89,9 +89,13 @@ var textFunctions = map[string]scalar{
 			return out
 		}, s)
 	}),
-	"md5": onText(func(s string) string { sum := md5.Sum([]byte(s)); return hex.EncodeToString(sum[:]) }), //nolint:gosec // as above
+	"md5": onText(func(s string) string {
+		sum := md5.Sum([]byte(s))
+		return hex.EncodeToString(sum[:])
+	}), //nolint:gosec // as above
 	"split_part": {3, 3, func(a []driver.Value) (driver.Value, error) {
-		parts, n := strings.Split(textOf(a[0]), textOf(a[1])), intOf(a[2])
+		parts := strings.Split(textOf(a[0]), textOf(a[1]))
+		n := intOf(a[2])
 		if n < 0 {
 			n += len(parts) + 1
 		}

@@ -236,8 +236,14 @@ next:
 	return out.String()
 }
 
-func year(t time.Time) int { y, _ := t.ISOWeek(); return y }
-func week(t time.Time) int { _, w := t.ISOWeek(); return w }
+func year(t time.Time) int {
+	y, _ := t.ISOWeek()
+	return y
+}
+func week(t time.Time) int {
+	_, w := t.ISOWeek()
+	return w
+}
 
 // numberToChar writes a number in a format such as FM999,990.00.
 func numberToChar(n float64, format string) string {

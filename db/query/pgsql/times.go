@@ -162,7 +162,8 @@ func parseClock(s string) (seconds float64, ok bool) {
 // truncate cuts a time off at a unit.
 func truncate(unit string, t time.Time) (time.Time, bool) {
 	y, m, d := t.Date()
-	switch unit = strings.TrimSuffix(strings.ToLower(unit), "s"); unit {
+	unit = strings.TrimSuffix(strings.ToLower(unit), "s")
+	switch unit {
 	case "millisecond", "microsecond":
 		return t.Truncate(time.Millisecond), true
 	case "second":

@@ -29,7 +29,8 @@ func (p *parser) typeName() Type {
 	}
 	p.take("varying")
 	p.take("precision")
-	if p.size = ""; p.take("(") { // (10, 2)
+	p.size = ""
+	if p.take("(") { // (10, 2)
 		for p.now().kind == tokenNumber || p.is(",") {
 			p.size = p.now().text
 			p.at++

@@ -24,12 +24,14 @@ func (r *resolver) expression(n *node, sc *scope) {
 	case literal:
 		r.literal(n)
 	case name:
-		if n.column = sc.find(n.text, n.op); n.column != nil {
+		n.column = sc.find(n.text, n.op)
+		if n.column != nil {
 			n.typ = n.column.typ
 		} else if f, ok := constants[n.op]; ok && n.text == "" {
 			n.typ = f.typ
 		} else if n.text == "" {
-			if n.whole = sc.relation(n.op); n.whole != nil {
+			n.whole = sc.relation(n.op)
+			if n.whole != nil {
 				n.typ = "json"
 			}
 		}
@@ -38,7 +40,8 @@ func (r *resolver) expression(n *node, sc *scope) {
 		n.wide = n.op == "sum" && kid(0) == "int8"
 	case operator:
 		n.typ = r.operatorType(n)
-		switch n.wide = len(n.kids) == 2 && powers[n.op] >= powerAdd && (n.kids[0].wide || n.kids[1].wide); {
+		n.wide = len(n.kids) == 2 && powers[n.op] >= powerAdd && (n.kids[0].wide || n.kids[1].wide)
+		switch {
 		case n.wide && n.op == "/" && n.typ.isInteger():
 			n.typ, n.wide = "float8", false
 		}
@@ -55,7 +58,8 @@ func (r *resolver) expression(n *node, sc *scope) {
 		n.typ = "int4"
 	case atZone:
 		r.expect(n.kids[0], "timestamptz")
-		if n.typ = "timestamp"; kid(0) == "timestamp" {
+		n.typ = "timestamp"
+		if kid(0) == "timestamp" {
 			n.typ = "timestamptz"
 		}
 	case interval:
@@ -118,7 +122,8 @@ func (r *resolver) otherType(n *node) {
 func want(nodes []*node, t Type) {
 	if t.isTime() || t == "interval" {
 		for _, k := range nodes {
-			if k = inner(k); k.kind == literal && k.typ == unknown {
+			k = inner(k)
+			if k.kind == literal && k.typ == unknown {
 				k.want = t
 			}
 		}

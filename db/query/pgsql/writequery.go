@@ -97,12 +97,14 @@ func (w *writer) source(s *source) {
 		w.copyTo(s.to)
 	case s.call != nil:
 		w.tableFunction(s)
-		if w.next = s.to; alias == "" {
+		w.next = s.to
+		if alias == "" {
 			alias = s.name
 		}
 	case s.catalog != "":
 		w.catalogTable(s.catalog)
-		if w.next = s.to; alias == "" {
+		w.next = s.to
+		if alias == "" {
 			alias = s.name
 		}
 	case s.schema == "public":

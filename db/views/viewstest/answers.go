@@ -74,7 +74,8 @@ func (h *History) failures() Answer {
 	for code, runs := range groups(failed, func(r *run) string { return r.code }) {
 		example, last := "", int64(0)
 		for _, r := range runs {
-			example, last = max(example, failures[r.job.err][2]), max(last, r.FinishMS)
+			example = max(example, failures[r.job.err][2])
+			last = max(last, r.FinishMS)
 		}
 		jobs := groups(runs, func(r *run) string { return r.JobKey })
 		out.Rows = append(out.Rows, []any{code, example, int64(len(runs)), int64(len(jobs)), text(last)})

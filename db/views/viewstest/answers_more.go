@@ -28,8 +28,10 @@ func (h *History) growth() Answer {
 	out := Answer{Columns: []string{"job", "bytes_before", "bytes_last_day"}}
 	ratio := map[string]float64{}
 	for key, s := range jobs {
-		before, last := s.before/max(1, s.beforeN), s.last/max(1, s.lastN)
-		if ratio[key] = last / before; s.beforeN > 0 && last > before {
+		before := s.before / max(1, s.beforeN)
+		last := s.last / max(1, s.lastN)
+		ratio[key] = last / before
+		if s.beforeN > 0 && last > before {
 			out.Rows = append(out.Rows, []any{key, rounded{before, 0}, rounded{last, 0}})
 		}
 	}

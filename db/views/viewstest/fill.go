@@ -73,7 +73,8 @@ func (h *History) fill(path string) error {
 			continue
 		}
 		s := span{first: next, count: 3}
-		if s.begin, s.until = minutes(r); r.job.streaming {
+		s.begin, s.until = minutes(r)
+		if r.job.streaming {
 			s.count = 3 * tables
 		}
 		for i := range s.count {

@@ -64,7 +64,8 @@ func generate(s Size) *History {
 	}
 	for _, j := range batch[:3] { // two run, one waits for slots
 		r := g.newRun(j, g.next(), 1, s.Now.Add(-time.Duration(1+g.IntN(600_000))*time.Millisecond))
-		if r.Status = "PENDING"; len(j.tables) != 3 {
+		r.Status = "PENDING"
+		if len(j.tables) != 3 {
 			r.Status, r.StartMS = "RUNNING", r.SubmitMS+1
 			g.did("job_started", r, r.StartMS, nil)
 		}
@@ -73,7 +74,8 @@ func generate(s Size) *History {
 	slices.SortStableFunc(g.events, func(a, b happened) int { return cmp.Compare(a.AtMS, b.AtMS) })
 	for i := range g.events {
 		e := &g.events[i]
-		if e.N = int64(i + 1); e.failure != nil {
+		e.N = int64(i + 1)
+		if e.failure != nil {
 			e.failure.N = e.N
 		}
 	}
@@ -98,7 +100,8 @@ func (g *generator) newRun(j *job, id string, start int64, at time.Time) *run {
 	}
 	what := views.EventSubmitted
 	if start > 1 {
-		r.RestoredFrom, what = "seikan/"+id+"/1/000000000009-1.savepoint", views.EventRestored
+		r.RestoredFrom = "seikan/" + id + "/1/000000000009-1.savepoint"
+		what = views.EventRestored
 	}
 	g.did(what, r, r.SubmitMS, &users[g.IntN(len(users))])
 	g.runs = append(g.runs, r)
@@ -186,7 +189,8 @@ func (g *generator) stream(j *job) {
 	size := int64(2000 + g.IntN(9000))
 	number := int64(0)
 	for at := begin.Add(step); at.Before(g.Now.Add(-time.Minute)); at = at.Add(step) {
-		if number++; g.leaves(at) || at.After(change.Add(-time.Minute)) && at.Before(change.Add(time.Minute)) {
+		number++
+		if g.leaves(at) || at.After(change.Add(-time.Minute)) && at.Before(change.Add(time.Minute)) {
 			continue
 		}
 		if j.growing {

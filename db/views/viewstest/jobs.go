@@ -44,7 +44,8 @@ func jobsOf(s Size, r *rand.Rand) []*job {
 		if i >= len(names) {
 			j.name = fmt.Sprintf("%s %d", j.name, i/len(names)+1)
 		}
-		if j.failing = 0.02; i%7 == 1 {
+		j.failing = 0.02
+		if i%7 == 1 {
 			j.failing = 0.3
 		}
 		j.key = j.name

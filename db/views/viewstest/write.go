@@ -46,7 +46,8 @@ func (h *History) write(w *views.Writer) error {
 	for rest := h.events; len(rest) > 0; rest = rest[min(atOnce, len(rest)):] {
 		var b views.Batch
 		for _, e := range rest[:min(atOnce, len(rest))] {
-			if b.Events = append(b.Events, e.Event); e.failure != nil {
+			b.Events = append(b.Events, e.Event)
+			if e.failure != nil {
 				b.Exceptions = append(b.Exceptions, *e.failure)
 			}
 		}
@@ -102,7 +103,8 @@ func (h *History) addRun(b *views.Batch, r *run) {
 	}
 	took := until - r.StartMS
 	for i := range 2 {
-		task.Subtask, task.Vertices = int64(i), []views.TaskLoad{{Vertex: 1, RowsOut: rows, BytesOut: &bytes, BusyMS: took / 3, BackpressuredMS: took / 5, ElapsedMS: took},
+		task.Subtask = int64(i)
+		task.Vertices = []views.TaskLoad{{Vertex: 1, RowsOut: rows, BytesOut: &bytes, BusyMS: took / 3, BackpressuredMS: took / 5, ElapsedMS: took},
 			{Vertex: 2, RowsIn: rows, RowsOut: rows, BusyMS: took / 4, ElapsedMS: took}, {Vertex: 3, RowsIn: rows, RowsOut: rows, BytesOut: &bytes, BusyMS: took / 2, ElapsedMS: took}}
 		b.Tasks = append(b.Tasks, task)
 	}

@@ -56,7 +56,8 @@ func checkTables(opts *option.Values, tables []string) error {
 	if !opts.Given("table-names") || len(tables) == 0 {
 		return nil
 	}
-	want, have := slices.Clone(opts.List("table-names")), slices.Clone(tables)
+	want := slices.Clone(opts.List("table-names"))
+	have := slices.Clone(tables)
 	slices.Sort(want)
 	slices.Sort(have)
 	if !slices.Equal(slices.Compact(want), slices.Compact(have)) {

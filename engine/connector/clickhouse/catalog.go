@@ -95,7 +95,8 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	if err != nil {
 		return nil, err
 	}
-	if _, t.Key, _ = warehouse.SplitCall("(" + sorting + ")"); sorting == "" {
+	_, t.Key, _ = warehouse.SplitCall("(" + sorting + ")")
+	if sorting == "" {
 		t.Key = nil
 	}
 	for i := range t.Key {
@@ -148,7 +149,8 @@ func (c *client) describeShards(ctx context.Context, t *warehouse.Table, args []
 	t.Unprunable = true
 	hosts, err := c.number(ctx, "SELECT count() FROM system.clusters WHERE cluster = "+literal(unquote(args[0])))
 	if hosts != 1 { // ON CLUSTER needs Keeper, which a single server may lack
-		if s.onCluster = " ON CLUSTER " + literal(unquote(args[0])); len(args) > 3 {
+		s.onCluster = " ON CLUSTER " + literal(unquote(args[0]))
+		if len(args) > 3 {
 			s.shardingKey = args[3]
 		}
 	}

@@ -63,7 +63,10 @@ func TestContract(t *testing.T) {
 	const block = `Clickhouse { host = "@ADDR@", database = parts, username = parts, password = "@PASSWORD@", `
 	c := contract.Case{Addr: s.addr, Password: s.server.Env["CLICKHOUSE_PASSWORD"], SaveModes: true, Sink: block + `table = "@TABLE@"`, Source: block + `table_path = "@TABLE@", @SCHEMA@`,
 		Without: []string{"c_date", "c_array", "c_map", "c_row", "c_vector"}, // TestValues has their limits
-		Restart: func() { s.server.Kill(); s.server.Start() },
+		Restart: func() {
+			s.server.Kill()
+			s.server.Start()
+		},
 		Rows: func(table string) (string, error) {
 			return s.try("SELECT * EXCEPT (_version, _is_deleted) REPLACE (base64Encode(c_bytes) AS c_bytes, replaceOne(toString(c_timestamp), ' ', 'T') AS c_timestamp) FROM " + table + " SETTINGS final = 1, date_time_output_format = 'iso' FORMAT JSONEachRow")
 		},
@@ -79,7 +82,8 @@ func TestContract(t *testing.T) {
 		return "", nil
 	}
 	contract.Run(t, c)
-	c.Sink, c.Keyed = c.Sink+", primary_key = id, support_upsert = true", true
+	c.Sink = c.Sink + ", primary_key = id, support_upsert = true"
+	c.Keyed = true
 	contract.Run(t, c, "changes", "rejected row", "kill", "cut connection")
 }
 
@@ -116,8 +120,10 @@ func TestValues(t *testing.T) {
 	}
 	var columns, fields, good, stored, rows []string
 	for i, c := range cases {
-		columns, fields = append(columns, fmt.Sprint("C", i, " ", c.declared)), append(fields, fmt.Sprint("c", i, " = ", c.kind))
-		good, stored = append(good, fmt.Sprintf(`"c%d":%s`, i, c.good)), append(stored, c.stored)
+		columns = append(columns, fmt.Sprint("C", i, " ", c.declared))
+		fields = append(fields, fmt.Sprint("c", i, " = ", c.kind))
+		good = append(good, fmt.Sprintf(`"c%d":%s`, i, c.good))
+		stored = append(stored, c.stored)
 	}
 	for i, c := range cases {
 		for bad := range strings.FieldsFuncSeq(c.bad, func(r rune) bool { return r == '|' }) {

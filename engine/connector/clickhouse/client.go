@@ -85,7 +85,8 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 		}
 	}
 	for host := range strings.SplitSeq(opts.String("host"), ",") {
-		if host = strings.TrimSpace(host); !strings.Contains(host, "://") {
+		host = strings.TrimSpace(host)
+		if !strings.Contains(host, "://") {
 			host = scheme + host
 		}
 		u, err := endpoint.ParseURL(host)
@@ -131,7 +132,8 @@ func exception(body []byte) error {
 		return nil
 	}
 	e := &serverError{text: fmt.Sprintf("%.1000s", strings.Join(strings.Fields(strings.TrimPrefix(string(m[2]), "DB::Exception: ")), " "))}
-	if e.code, _ = strconv.Atoi(string(m[1])); slices.Contains(transientCodes, e.code) && !strings.Contains(e.text, "Too many partitions") {
+	e.code, _ = strconv.Atoi(string(m[1]))
+	if slices.Contains(transientCodes, e.code) && !strings.Contains(e.text, "Too many partitions") {
 		return e
 	}
 	return retry.Permanent(e)
@@ -170,7 +172,8 @@ func (c *client) post(ctx context.Context, parameters url.Values, body ...[]byte
 	}
 	defer response.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<20)) // the status is enough
-	if err = fmt.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse", u.Host, response.Status, text); response.StatusCode < 500 && response.StatusCode != http.StatusTooManyRequests {
+	err = fmt.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse", u.Host, response.Status, text)
+	if response.StatusCode < 500 && response.StatusCode != http.StatusTooManyRequests {
 		err = retry.Permanent(err)
 	}
 	return nil, cmp.Or(exception(text), err)
@@ -202,7 +205,8 @@ func (c *client) open(ctx context.Context, sql string, settings []string, data .
 		var known url.Values
 		if known, err = c.knownSettings(ctx); err == nil {
 			parameters := url.Values{}
-			if maps.Copy(parameters, known); c.database != "" {
+			maps.Copy(parameters, known)
+			if c.database != "" {
 				parameters.Set("database", c.database)
 			}
 			for pair := range slices.Chunk(settings, 2) {

@@ -68,7 +68,8 @@ func (w *ledgerWriter) Write(ctx context.Context, table int, b *record.Batch) er
 }
 
 func (w *ledgerWriter) load(ctx context.Context, load warehouse.Load) error {
-	in, token := intent{Positions: map[string]position{}}, rand.Text()
+	in := intent{Positions: map[string]position{}}
+	token := rand.Text()
 	for _, b := range load.Rows {
 		key := w.key(b.Schema, b.Split)
 		p, known := in.Positions[key]

@@ -142,7 +142,8 @@ func refusal(err error, t *warehouse.Table) error {
 
 // encode returns an INSERT and its data, with the columns for the version and the delete marker.
 func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) (sql string, stream []byte, _ error) {
-	names, fields := load.Rows[0].Schema.Names(), load.Rows[0].Data.Schema().Fields()
+	names := load.Rows[0].Schema.Names()
+	fields := load.Rows[0].Data.Schema().Fields()
 	var constants []uint64
 	add := func(name string, value uint64) {
 		names = append(names, name)
@@ -163,7 +164,8 @@ func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) 
 	for _, b := range load.Rows {
 		size += int(b.Bytes) + 8*b.Rows()*len(constants) + 256*len(fields)
 	}
-	out, schema := bytes.NewBuffer(make([]byte, 0, size)), arrow.NewSchema(fields, nil)
+	out := bytes.NewBuffer(make([]byte, 0, size))
+	schema := arrow.NewSchema(fields, nil)
 	w := ipc.NewWriter(out, ipc.WithSchema(schema))
 	for _, b := range load.Rows {
 		if b.Rows() == 0 { // the server would take it for the end
@@ -176,7 +178,8 @@ func (l *loader) encode(ctx context.Context, load warehouse.Load, deleted bool) 
 		}
 		data := array.NewRecordBatch(schema, columns, b.Data.NumRows())
 		err := w.Write(data)
-		if data.Release(); err != nil {
+		data.Release()
+		if err != nil {
 			return "", nil, retry.Permanent(err)
 		}
 	}
@@ -191,9 +194,11 @@ func (l *loader) deleteKeys(ctx context.Context, keys warehouse.Load) error {
 	for _, c := range keys.Rows[0].Schema.Columns {
 		expression := l.Quote(c.Name)
 		if c.Type.Kind == record.TimestampTZ { // local times can be ambiguous
-			expression, c.Type.Kind = "CAST("+expression+" AS "+l.declare(c.Type, true)+")", record.Timestamp
+			expression = "CAST(" + expression + " AS " + l.declare(c.Type, true) + ")"
+			c.Type.Kind = record.Timestamp
 		}
-		operands, printers = append(operands, expression), append(printers, textvalue.Printer(c.Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort}))
+		operands = append(operands, expression)
+		printers = append(printers, textvalue.Printer(c.Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort}))
 	}
 	values := make([]string, len(printers))
 	for _, b := range keys.Rows {
@@ -201,7 +206,8 @@ func (l *loader) deleteKeys(ctx context.Context, keys warehouse.Load) error {
 			for i, format := range printers {
 				values[i] = literal(string(format(nil, b.Data.Column(i), row)))
 			}
-			if tuples = append(tuples, strings.Join(values, ",")); len(values) > 1 {
+			tuples = append(tuples, strings.Join(values, ","))
+			if len(values) > 1 {
 				tuples[len(tuples)-1] = "(" + tuples[len(tuples)-1] + ")"
 			}
 		}

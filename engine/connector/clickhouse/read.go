@@ -72,7 +72,8 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 }
 
 func (t *sourceTable) emit(data arrow.RecordBatch, out *scan.Output) error {
-	rejected, columns := map[int]error{}, make([]arrow.Array, len(t.columns))
+	rejected := map[int]error{}
+	columns := make([]arrow.Array, len(t.columns))
 	for i := range t.columns {
 		from, err := record.FromArrow(data.Column(i).DataType())
 		if err != nil {

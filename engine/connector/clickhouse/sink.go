@@ -43,7 +43,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	}
 	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}, CreatesInstants: true, KeyHint: "set primary_key"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
-		if name = strings.Trim(name, " `"); table.Index(name) < 0 {
+		name = strings.Trim(name, " `")
+		if table.Index(name) < 0 {
 			return nil, opts.Problem("primary_key", strings.Join(table.Names(), ", "), "the table has no column %q", name)
 		}
 		c.KeyNames = append(c.KeyNames, name)
@@ -60,7 +61,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 
 func (s *server) ExactlyOnce(ctx context.Context, tables []*warehouse.Sink) (plugin.Guarantee, error) {
 	first := tables[0]
-	opts, ledger := first.Options, record.TablePath{Database: first.Path.Database, Table: first.Options.String("ledger_table")}
+	opts := first.Options
+	ledger := record.TablePath{Database: first.Path.Database, Table: first.Options.String("ledger_table")}
 	obstacle, fixable := "", false
 	for _, t := range tables {
 		if t.Stored == nil || storageOf(t.Stored).local() {
@@ -68,7 +70,8 @@ func (s *server) ExactlyOnce(ctx context.Context, tables []*warehouse.Sink) (plu
 		}
 		warnOfMerges(t)
 		if t.KeyNames != nil || t.Job.Captured || !t.Job.Replayable {
-			obstacle, fixable = "the ledger requires a replayable source and no primary_key", false
+			obstacle = "the ledger requires a replayable source and no primary_key"
+			fixable = false
 		} else if obstacle == "" {
 			obstacle, fixable = s.obstacle(t), true
 		}
@@ -142,7 +145,8 @@ func sortsBeyondKey(t *warehouse.Sink) bool {
 }
 
 func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
-	l, limits := &loader{server: s, retry: retry.Outage(task.Log)}, warehouse.Limits{Rows: s.rows, Bytes: maxBytes}
+	l := &loader{server: s, retry: retry.Outage(task.Log)}
+	limits := warehouse.Limits{Rows: s.rows, Bytes: maxBytes}
 	if s.ledger.Table == "" {
 		return warehouse.NewWriter(ctx, task, tables, limits, l.load), nil
 	}

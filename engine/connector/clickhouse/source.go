@@ -52,8 +52,12 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if opts.Given("database") {
 		c.database = opts.String("database")
 	}
-	s, blocks := &source{client: c, readers: job.Parallelism}, opts.Objects("table_list")
-	if s.Rereads, s.Splits, s.Read = true, s.splits, s.read; len(blocks) == 0 {
+	s := &source{client: c, readers: job.Parallelism}
+	blocks := opts.Objects("table_list")
+	s.Rereads = true
+	s.Splits = s.splits
+	s.Read = s.read
+	if len(blocks) == 0 {
 		blocks = []*option.Values{opts}
 	}
 	for _, block := range blocks {
@@ -77,7 +81,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 					"table", t.schema.Table(), "column", column.Name)
 			}
 		}
-		s.tables, s.Readings = append(s.tables, t), append(s.Readings, scan.Typed(t.schema))
+		s.tables = append(s.tables, t)
+		s.Readings = append(s.Readings, scan.Typed(t.schema))
 	}
 	return s, c.checkNoTruncation(ctx)
 }
@@ -115,7 +120,8 @@ func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 
 func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, error) {
 	path, err := record.ParseTablePath(cmp.Or(opts.String("table_path"), "default"), false)
-	if path.Database = cmp.Or(path.Database, c.database, "default"); err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
+	path.Database = cmp.Or(path.Database, c.database, "default")
+	if err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
 		return nil, opts.Problem("table_path", "", "expected database.table")
 	}
 	t := &sourceTable{schema: &record.Schema{Catalog: pluginName, Path: path}}
@@ -129,14 +135,16 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 	}
 	var expressions []string
 	for _, stored := range columns {
-		column, expression := readable(stored), "CAST("+c.Quote(stored.Name)+" AS "+c.declare(stored.Type, true)+")"
+		column := readable(stored)
+		expression := "CAST(" + c.Quote(stored.Name) + " AS " + c.declare(stored.Type, true) + ")"
 		if declared != nil && declared.Index(stored.Name) >= 0 {
 			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
 		}
-		t.columns, expressions = append(t.columns, column), append(expressions, expression)
+		t.columns = append(t.columns, column)
+		expressions = append(expressions, expression)
 		t.schema.Columns = append(t.schema.Columns, record.Column{Name: column.Name, Type: column.Type, Zone: localZone(column), NotNull: stored.NotNull && stored.Type.Kind != record.Null})
 	}
 	if declared != nil {
@@ -167,7 +175,8 @@ func (c *client) relation(ctx context.Context, opts *option.Values, t *sourceTab
 	if table == nil {
 		return "", nil, cmp.Or(err, error(opts.Problem("table_path", "", "table %s does not exist", t.schema.Path)))
 	}
-	if from, t.stored = c.table(table.Path), storageOf(table); t.stored.replaces() || strings.Contains(t.stored.engine, "Collapsing") {
+	from, t.stored = c.table(table.Path), storageOf(table)
+	if t.stored.replaces() || strings.Contains(t.stored.engine, "Collapsing") {
 		from += " FINAL"
 	}
 	if t.stored.replaces() && table.Key != nil && shardsBy(t.stored.shardingKey, table.Key) {
@@ -188,9 +197,11 @@ func readable(stored fit.Column) fit.Column {
 	case c.Type.Kind == record.TimestampTZ:
 		c.Type.Kind = record.Timestamp
 	case c.Type.Kind == record.Null || c.Type.Kind == record.String:
-		c.Type, c.Accepts = record.Of(record.String), func(a arrow.Array, row int) bool { return utf8.ValidString(a.(*array.String).Value(row)) }
+		c.Type = record.Of(record.String)
+		c.Accepts = func(a arrow.Array, row int) bool { return utf8.ValidString(a.(*array.String).Value(row)) }
 	}
-	c.Name, c.Declared = stored.Name, c.Type.String()+"; declare binary strings as bytes in schema"
+	c.Name = stored.Name
+	c.Declared = c.Type.String() + "; declare binary strings as bytes in schema"
 	return c
 }
 
@@ -223,7 +234,8 @@ func retyped(stored fit.Column, t record.Type) fit.Column {
 		return usual
 	}
 	c := fit.Of(stored.Name, t)
-	if c.Zone = stored.Zone; len(c.Children) == len(stored.Children) {
+	c.Zone = stored.Zone
+	if len(c.Children) == len(stored.Children) {
 		for i, child := range stored.Children {
 			child.Name = c.Children[i].Name
 			c.Children[i] = retyped(child, c.Children[i].Type)

@@ -96,7 +96,8 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if block.Put("support_upsert", true); len(r.Keys) > 0 {
+	block.Put("support_upsert", true)
+	if len(r.Keys) > 0 {
 		block.Put("primary_key", strings.Join(r.Keys, ","))
 	}
 	return block, nil
@@ -119,7 +120,8 @@ func connect(tableKey string) plugin.ConnectFunc {
 				names = append(names, row[0])
 			}
 		}
-		found.System, found.Option = "ClickHouse "+version[0][0], tableKey
+		found.System = "ClickHouse " + version[0][0]
+		found.Option = tableKey
 		found.List(names)
 		return found, err
 	}

@@ -27,7 +27,8 @@ var simpleTypes = map[record.Kind]string{record.Boolean: "Bool", record.TinyInt:
 // declare returns the type for the values of t. Arrays, maps and tuples cannot be null.
 func (c *client) declare(t record.Type, nullable bool) string {
 	name := cmp.Or(simpleTypes[t.Kind], "String")
-	switch t = fit.Plain(t); t.Kind {
+	t = fit.Plain(t)
+	switch t.Kind {
 	case record.Array:
 		return "Array(" + c.declare(*t.Elem, true) + ")"
 	case record.Map:
@@ -43,7 +44,8 @@ func (c *client) declare(t record.Type, nullable bool) string {
 	case record.Date:
 		name = "Date32"
 	case record.Timestamp, record.TimestampTZ:
-		if name = "DateTime64(6, 'UTC')"; t.Nanos() {
+		name = "DateTime64(6, 'UTC')"
+		if t.Nanos() {
 			name = "DateTime64(9, 'UTC')"
 		}
 	}
@@ -70,7 +72,8 @@ var (
 // a DateTime without its own. The Type is NULL if the type is not supported.
 func parseColumn(name, declared, zone string) fit.Column {
 	c := parseType(declared, zone)
-	c.Name, c.Declared = name, strings.Join(strings.Fields(declared), " ")
+	c.Name = name
+	c.Declared = strings.Join(strings.Fields(declared), " ")
 	return c
 }
 
@@ -93,7 +96,8 @@ func parseType(text, zone string) (c fit.Column) {
 			} else if name == "Tuple" {
 				field = strconv.Itoa(i + 1)
 			}
-			if children = append(children, parseColumn(field, arg, zone)); children[i].Type.Kind == record.Null {
+			children = append(children, parseColumn(field, arg, zone))
+			if children[i].Type.Kind == record.Null {
 				return fit.Column{}
 			}
 		}
@@ -107,7 +111,10 @@ func parseType(text, zone string) (c fit.Column) {
 }
 
 func parseScalar(name string, args []string, zone string) fit.Column {
-	number := func(i int) int { n, _ := strconv.Atoi(args[i]); return n } // the server has written it
+	number := func(i int) int {
+		n, _ := strconv.Atoi(args[i])
+		return n
+	} // the server has written it
 	ranged := func(k record.Kind, low, high int64) fit.Column {
 		return fit.Column{Type: record.Of(k), Min: low, Max: high}
 	}
@@ -130,7 +137,8 @@ func parseScalar(name string, args []string, zone string) fit.Column {
 		return fit.Column{Type: record.DecimalOf(20, 0), Accepts: func(a arrow.Array, row int) bool { return a.(*array.Decimal128).Value(row).HighBits() == 0 }}
 	case "Int128", "Int256", "UInt128", "UInt256":
 		bits, _ := strconv.Atoi(name[len(name)-3:])
-		low, end := new(big.Int), new(big.Int).Lsh(big.NewInt(1), uint(bits))
+		low := new(big.Int)
+		end := new(big.Int).Lsh(big.NewInt(1), uint(bits))
 		if name[0] == 'I' {
 			low.Neg(end.Rsh(end, 1))
 		}
@@ -185,8 +193,10 @@ func parseScalar(name string, args []string, zone string) fit.Column {
 func allowAllYears(columns []fit.Column) {
 	for i := range columns {
 		c := &columns[i]
-		if allowAllYears(c.Children); c.Max == year2300*1e6-1 && c.Zone == time.UTC {
-			c.Min, c.Max = time.Time{}.UnixMicro(), time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()-1
+		allowAllYears(c.Children)
+		if c.Max == year2300*1e6-1 && c.Zone == time.UTC {
+			c.Min = time.Time{}.UnixMicro()
+			c.Max = time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro() - 1
 		}
 	}
 }
@@ -216,7 +226,8 @@ func wideNumber(low, end *big.Int, scale int) func(string) (string, bool) {
 			return "", false
 		}
 		n, _ := new(big.Rat).SetString(text)
-		if text = n.FloatString(scale); len(text)%16 == 0 { // the server would take 16 or 32 bytes for the binary form
+		text = n.FloatString(scale)
+		if len(text)%16 == 0 { // the server would take 16 or 32 bytes for the binary form
 			sign := strings.Count(text, "-")
 			text = text[:sign] + "0" + text[sign:]
 		}

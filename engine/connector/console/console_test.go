@@ -138,7 +138,8 @@ func TestDataIsNotPrintedWhenAskedNot(t *testing.T) {
 
 func TestSchemaChangeIsLoggedAndFollowed(t *testing.T) {
 	t.Parallel()
-	before, after := schema(t, "t", "id int"), schema(t, "t", "id int", "name string")
+	before := schema(t, "t", "id int")
+	after := schema(t, "t", "id int", "name string")
 	log, out := messages(slog.LevelInfo)
 	w, err := (&sink{schema: before, print: true}).Writer(context.Background(), plugin.Task{Log: log}, nil)
 	if err != nil {

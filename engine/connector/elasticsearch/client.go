@@ -64,7 +64,8 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 // It tries another node only if the request cannot have arrived.
 func (c *client) call(ctx context.Context, method, path string, body, result any) (err error) {
 	r := endpoint.Request{Method: method, Header: c.header}
-	if r.Body, _ = body.([]byte); body != nil && r.Body == nil {
+	r.Body, _ = body.([]byte)
+	if body != nil && r.Body == nil {
 		if r.Body, err = json.Marshal(body); err != nil {
 			return retry.Permanent(err)
 		}
@@ -176,7 +177,8 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 		if err := each(page.Hits.Hits); err != nil {
 			return err
 		}
-		if left -= len(page.Hits.Hits); left <= 0 {
+		left -= len(page.Hits.Hits)
+		if left <= 0 {
 			return nil
 		}
 		page = searchResult{ScrollID: page.ScrollID}

@@ -103,7 +103,8 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 		err = json.Unmarshal(raw, &vector)
 		raw, _ = json.Marshal(vector)
 	case raw[0] == '[' && (t.Kind != record.String || !f.opaque()):
-		if n.array(path); t.Kind != record.String {
+		n.array(path)
+		if t.Kind != record.String {
 			return nil, fmt.Errorf("field %s holds an array; declare its type in array_column", path)
 		}
 	case t.Kind == record.Row && raw[0] == '{':

@@ -103,7 +103,10 @@ func TestElasticsearch(t *testing.T) {
 				checks = nil
 			}
 			contract.Run(t, contract.Case{Sink: block + ", primary_keys = [id]", Source: block + ", parallelism = 2", Addr: s.withLogin(t), Password: "her-secret", Keyed: true, SaveModes: true,
-				Rows: s.rows, Restart: func() { own.Kill(); own.Start() },
+				Rows: s.rows, Restart: func() {
+					own.Kill()
+					own.Start()
+				},
 				Refuse: func(index string) error {
 					return s.put("/"+index, `{"mappings":{"properties":{"name":{"type":"long"}}}}`)
 				}}, checks...)

@@ -111,7 +111,8 @@ func (f field) withISODates() field {
 	}
 	f.Properties = maps.Clone(f.Properties)
 	for name, child := range f.Properties {
-		if f.Properties[name] = child.withISODates(); child.Type == "alias" {
+		f.Properties[name] = child.withISODates()
+		if child.Type == "alias" {
 			delete(f.Properties, name)
 		}
 	}

@@ -57,7 +57,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if len(s.keys) == 0 && table.Index(idField) >= 0 {
 		s.keys = []string{idField}
 	}
-	s.id, s.Modes = bulk.JoinColumns(s.keys, s.delimiter), savemode.New(opts, s.target)
+	s.id = bulk.JoinColumns(s.keys, s.delimiter)
+	s.Modes = savemode.New(opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
@@ -120,7 +121,8 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		index, invalid := indexOf(row)
 		id, err := idOf(row)
 		action := "index"
-		switch err = cmp.Or(invalid, err); {
+		err = cmp.Or(invalid, err)
+		switch {
 		case err != nil:
 			return c, err
 		case s.id == nil && b.Kind(row) != record.Insert:
@@ -137,11 +139,13 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 
 		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
 		start := len(dst)
-		if dst = textvalue.AppendJSONString(dst, strings.ToLower(string(index))); s.id != nil {
+		dst = textvalue.AppendJSONString(dst, strings.ToLower(string(index)))
+		if s.id != nil {
 			dst = textvalue.AppendJSONString(append(dst, `,"_id":`...), string(id))
 			c.Key = string(dst[start:])
 		}
-		switch c.Data = append(dst, "}}\n"...); action {
+		c.Data = append(dst, "}}\n"...)
+		switch action {
 		case "update":
 			c.Data = append(document(append(c.Data, `{"doc_as_upsert":true,"doc":`...), row), "}\n"...)
 		case "index", "create":
@@ -153,10 +157,12 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 
 // documents returns a function that appends a row of b as a JSON object.
 func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
-	names, opaque := make([][]byte, len(b.Schema.Columns)), make([]bool, len(b.Schema.Columns))
+	names := make([][]byte, len(b.Schema.Columns))
+	opaque := make([]bool, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
 		f, copied := s.target.original.find(c.Name)
-		if opaque[i] = copied && f.opaque() && c.Type.Kind == record.String; c.Name != idField {
+		opaque[i] = copied && f.opaque() && c.Type.Kind == record.String
+		if c.Name != idField {
 			names[i] = append(textvalue.AppendJSONString(nil, c.Name), ':')
 		}
 	}
@@ -168,7 +174,8 @@ func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
 			}
 			dst = append(dst, names[i]...)
 			t, start := b.Schema.Columns[i].Type, len(dst)
-			switch dst = textvalue.AppendJSON(dst, t, column, row); {
+			dst = textvalue.AppendJSON(dst, t, column, row)
+			switch {
 			case column.IsNull(row):
 			case opaque[i]:
 				if text := []byte(column.ValueStr(row)); bytes.IndexAny(text, "{[") == 0 && json.Valid(text) && !bytes.ContainsAny(text, "\r\n") {

@@ -90,7 +90,8 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	} else if hasID {
 		t.key = idField
 	}
-	schema, values := &record.Schema{Path: record.TablePath{Table: t.index}}, textvalue.Options{}
+	schema := &record.Schema{Path: record.TablePath{Table: t.index}}
+	values := textvalue.Options{}
 	for _, c := range t.columns() {
 		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type})
 	}
@@ -98,7 +99,8 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 		values.Strictness = textvalue.Exact
 	}
 	reading, err := jsonformat.Documents(schema.Freeze(), values)
-	s.tables[schema.Table()], s.Readings = t, append(s.Readings, reading)
+	s.tables[schema.Table()] = t
+	s.Readings = append(s.Readings, reading)
 	return err
 }
 
@@ -145,9 +147,11 @@ func (t *table) choose(opts *option.Values) error {
 	}
 	if i := slices.Index(chosen, "*"); i >= 0 {
 		rest := slices.DeleteFunc(t.names, func(name string) bool { return slices.Contains(chosen, name) })
-		chosen, t.complete = slices.Replace(chosen, i, i+1, rest...), true
+		chosen = slices.Replace(chosen, i, i+1, rest...)
+		t.complete = true
 	}
-	if t.names = chosen; len(chosen) == 0 {
+	t.names = chosen
+	if len(chosen) == 0 {
 		return opts.Problem("index", "", "index %s has no mapped fields; set schema", t.index)
 	}
 	return nil
@@ -207,12 +211,14 @@ func (t *table) items(hits []hit, array func(path string)) []scan.Item {
 	items, columns := make([]scan.Item, len(hits)), t.columns()
 	for i, h := range hits {
 		item := &items[i]
-		if *item = (scan.Item{Text: h.Source, Where: fmt.Sprintf("index %s, document %q", h.Index, h.ID)}); h.Source == nil {
+		*item = (scan.Item{Text: h.Source, Where: fmt.Sprintf("index %s, document %q", h.Index, h.ID)})
+		if h.Source == nil {
 			item.Err = errors.New("the index does not store _source")
 			continue
 		}
 		text, err := normalizer{t.complete, array}.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
-		if item.Err = err; err == nil {
+		item.Err = err
+		if err == nil {
 			item.Text = text
 		}
 	}

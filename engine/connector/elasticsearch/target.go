@@ -80,7 +80,8 @@ func (t *target) mapping(system string) mapping {
 			f = fieldFor(c.Type, vector)
 		}
 		if c.Name != idField {
-			m.Properties[c.Name], m.Meta.Columns = f.withISODates(), append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
+			m.Properties[c.Name] = f.withISODates()
+			m.Meta.Columns = append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
 		}
 	}
 	return m

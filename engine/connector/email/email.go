@@ -61,7 +61,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	} else if port == 25 || port == 587 {
 		mailer.Security = "starttls"
 	}
-	subject, text := opts.String("email_message_headline"), opts.String("email_message_content")
+	subject := opts.String("email_message_headline")
+	text := opts.String("email_message_content")
 	send := bulk.SendFunc(func(ctx context.Context, rows []bulk.Change) error {
 		m := notify.Mail{ID: rand.Text(), Subject: subject, Text: text, CSVName: "emailsink.csv"}
 		for _, row := range rows {

@@ -153,7 +153,8 @@ func real[T float32 | float64](m *maker, what string, dt arrow.DataType, limit f
 		}
 		return picks(dt, values), nil
 	}
-	low, high := m.opts.Double(what+".min"), m.opts.Double(what+".max")
+	low := m.opts.Double(what + ".min")
+	high := m.opts.Double(what + ".max")
 	if low > high || low < -limit || high > limit {
 		return nil, m.opts.Problem(what+".min", "at most "+what+".max", "%v is greater than %v", low, high)
 	}

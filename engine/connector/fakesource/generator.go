@@ -71,7 +71,8 @@ func floats[T float32 | float64](dt arrow.DataType, low, high float64, digits in
 			u := unit(draw(key, from+int64(i)))
 			x := low*(1-u) + high*u
 			if digits >= 0 && digits < maxDigits && math.Abs(x) < 1<<53 {
-				if x = math.Floor(x*power) / power; x < low {
+				x = math.Floor(x*power) / power
+				if x < low {
 					x = math.Ceil(low*power) / power
 				}
 			}
@@ -105,7 +106,8 @@ func picks[T arrow.FixedWidthType](dt arrow.DataType, from []T) generator {
 // texts returns a generator that picks one of the texts at random.
 func texts(from []string) generator {
 	return func(key uint64, first int64, n int) arrow.Array {
-		offsets, bytes := make([]int32, n+1), make([]byte, 0, n*len(from[0]))
+		offsets := make([]int32, n+1)
+		bytes := make([]byte, 0, n*len(from[0]))
 		for i := range n {
 			bytes = append(bytes, from[below(draw(key, first+int64(i)), uint64(len(from)))]...)
 			offsets[i+1] = int32(len(bytes))
@@ -155,7 +157,8 @@ func octets(length int) generator {
 			for j := 0; j < length; number++ {
 				for x := draw(key, number); j < length; x >>= 8 {
 					rest[j] = byte(x)
-					if j++; j%8 == 0 {
+					j++
+					if j%8 == 0 {
 						break
 					}
 				}

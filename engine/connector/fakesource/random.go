@@ -21,7 +21,10 @@ func draw(key uint64, i int64) uint64 { return mix(key + uint64(i)*golden) }
 func branch(key uint64, n int) uint64 { return mix(mix(key) + uint64(n+1)*golden) }
 
 // below scales x to [0, n).
-func below(x, n uint64) uint64 { hi, _ := bits.Mul64(x, n); return hi }
+func below(x, n uint64) uint64 {
+	hi, _ := bits.Mul64(x, n)
+	return hi
+}
 
 // unit scales x to [0, 1).
 func unit(x uint64) float64 { return float64(x>>11) / (1 << 53) }

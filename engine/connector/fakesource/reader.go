@@ -66,7 +66,8 @@ func (r *reader) next(ctx context.Context) (ready bool, err error) {
 		if err := clock.Sleep(ctx, step); err != nil {
 			return false, err
 		}
-		if r.pause -= step; r.pause > 0 {
+		r.pause -= step
+		if r.pause > 0 {
 			return false, nil
 		}
 	}

@@ -203,7 +203,8 @@ func TestResumedSplitContinuesWithTheSameRows(t *testing.T) {
 func TestSplitsPlannedAgainInTheSameRunAreTheSame(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, plugin.Job{Parallelism: 2}, `schema { fields { id = bigint } }`)
-	first, again := discover(t, s, testTask()), discover(t, s, testTask())
+	first := discover(t, s, testTask())
+	again := discover(t, s, testTask())
 	if fmt.Sprint(read(t, s, first)) != fmt.Sprint(read(t, s, again)) {
 		t.Error("the rows differ")
 	}
@@ -337,7 +338,8 @@ rows = [
 		"+U 2|b|(null)|(null)",
 		"-D 3|4|2020-01-02T03:04:05|[]",
 	}
-	if want = append(want, want...); strings.Join(got, "\n") != strings.Join(want, "\n") {
+	want = append(want, want...)
+	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 	resumed := splits[0]

@@ -116,11 +116,13 @@ func (t *table) sizes(s sizes, i int, c record.Column) (sizes, error) {
 	if !t.columnar {
 		return s, nil
 	}
-	if s.text = 0; c.Length != nil {
+	s.text = 0
+	if c.Length != nil {
 		if *c.Length > maxSize {
 			return s, t.opts.Problem("schema", fmt.Sprintf("at most %d", maxSize), "column %q is %d characters long", c.Name, *c.Length)
 		}
-		if s.text = int(*c.Length); s.text > 0 {
+		s.text = int(*c.Length)
+		if s.text > 0 {
 			s.bytes = s.text
 		}
 	}

@@ -39,7 +39,8 @@ func (m *maker) temporal(t record.Type) (generator, error) {
 		return nil, err
 	}
 	date := func(key uint64, i int64) int64 {
-		y, mo := pick(year, key, 1, i), time.Month(pick(month, key, 2, i))
+		y := pick(year, key, 1, i)
+		mo := time.Month(pick(month, key, 2, i))
 		d := min(int(pick(day, key, 3, i)), time.Date(int(y), mo+1, 0, 0, 0, 0, 0, time.UTC).Day())
 		return time.Date(int(y), mo, d, 0, 0, 0, 0, time.UTC).Unix()
 	}

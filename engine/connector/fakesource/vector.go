@@ -12,11 +12,13 @@ import (
 
 // vector returns the generator for a vector type. dimension overrides the option for it if it is positive.
 func (m *maker) vector(t record.Type, dimension int) (generator, int64, error) {
-	size, bits := int(m.opts.Int("vector.dimension")), int(m.opts.Int("binary.vector.dimension"))
+	size := int(m.opts.Int("vector.dimension"))
+	bits := int(m.opts.Int("binary.vector.dimension"))
 	if dimension > 0 {
 		size, bits = dimension, dimension
 	}
-	low, high := m.opts.Double("vector.float.min"), m.opts.Double("vector.float.max")
+	low := m.opts.Double("vector.float.min")
+	high := m.opts.Double("vector.float.max")
 	limit := math.MaxFloat32
 	if t.Kind == record.Float16Vector {
 		limit = 65504 // the largest half-precision number

@@ -53,7 +53,8 @@ func (c *client) Close() error {
 }
 
 func (c *client) use(conn net.Conn) {
-	c.conn, c.replies = conn, textproto.NewReader(bufio.NewReader(conn))
+	c.conn = conn
+	c.replies = textproto.NewReader(bufio.NewReader(conn))
 }
 
 // query sends a command and returns the text of its reply. A reply of another class is a *textproto.Error.

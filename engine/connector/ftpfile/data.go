@@ -44,7 +44,8 @@ func (c *client) start(verb, argument string, offset int64) (*dataConn, error) {
 	}
 	if err == nil && c.tls != nil {
 		secured := tls.Client(conn, c.tls)
-		if conn, err = secured, secured.Handshake(); err != nil {
+		conn, err = secured, secured.Handshake()
+		if err != nil {
 			c.conn.Close() // the transfer's reply is still due
 		}
 	}

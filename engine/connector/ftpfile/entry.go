@@ -48,7 +48,8 @@ func parseEntry(line string, now time.Time) (e entry, err error) {
 		}
 		e.Size, err = strconv.ParseInt(m[2], 10, 64)
 	} else if m := windowsLine.FindStringSubmatch(line); m != nil {
-		if e.Info = (file.Info{Path: m[3], Dir: m[2] == "<DIR>", ModTime: parseListedTime(m[1], now)}); !e.Dir {
+		e.Info = (file.Info{Path: m[3], Dir: m[2] == "<DIR>", ModTime: parseListedTime(m[1], now)})
+		if !e.Dir {
 			e.Size, err = strconv.ParseInt(m[2], 10, 64)
 		}
 	} else if strings.TrimSpace(line) != "" && !totalLine.MatchString(line) {

@@ -32,7 +32,8 @@ func TestEveryLineIsParsedOrAnError(t *testing.T) {
 		} else if e.Link {
 			got += ">" + e.target
 		}
-		if got += fmt.Sprintf(" %d %s", e.Size, e.ModTime.Format(time.DateOnly)); err != nil {
+		got += fmt.Sprintf(" %d %s", e.Size, e.ModTime.Format(time.DateOnly))
+		if err != nil {
 			got = "error"
 		}
 		if got != want {

@@ -37,7 +37,8 @@ func (c *client) stat(name string) (file.Info, error) {
 	at := c.at(name)
 	for range maxLinks {
 		e, err := c.lookup(at)
-		if e.Path = name; err != nil || !e.Link && e.Size != unknownSize {
+		e.Path = name
+		if err != nil || !e.Link && e.Size != unknownSize {
 			return e.Info, err
 		}
 		if e.target == "" {
@@ -223,7 +224,8 @@ func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 			} else if err != nil {
 				return nil, err
 			}
-			if info.Link = e.Link; info.ModTime.IsZero() {
+			info.Link = e.Link
+			if info.ModTime.IsZero() {
 				info.ModTime = e.ModTime
 			}
 		}

@@ -48,7 +48,8 @@ type login struct {
 func newLogin(job plugin.Job, opts *option.Values) (l *login, err error) {
 	l = &login{opts: opts, user: opts.String(user), secret: opts.String(password), chosen: opts.Given(mode), verifyPeer: opts.Bool(verification), implicit: opts.String(tlsMode) == implicit}
 	l.active.Store(opts.String(mode) == active)
-	name, number := strings.Trim(opts.String(host), "[]"), opts.Int(port)
+	name := strings.Trim(opts.String(host), "[]")
+	number := opts.Int(port)
 	if l.implicit && !opts.Given(port) {
 		number = implicitPort
 	}

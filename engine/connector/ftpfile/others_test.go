@@ -18,7 +18,8 @@ import (
 func TestOthersChangeTheSameFiles(t *testing.T) { // not parallel, see pauses
 	options := server(t)
 	pause := pauses(t)
-	s, other := filetest.Open(t, connector, options).(*System), filetest.Open(t, connector, options)
+	s := filetest.Open(t, connector, options).(*System)
+	other := filetest.Open(t, connector, options)
 	s.exact = true
 	ctx := t.Context()
 	create := func(name string) error {

@@ -72,7 +72,8 @@ func TestLargeFilesAreAppendedOrSentWhole(t *testing.T) {
 }
 
 func TestMorePartitionsThanConnections(t *testing.T) {
-	p, rows := newPartner(t, "max_per_ip=2"), contract.Numbered(1, 20)
+	p := newPartner(t, "max_per_ip=2")
+	rows := contract.Numbered(1, 20)
 	p.Must(p.Writes(rows, p.block("have_partition = true, partition_by = [name], is_partition_field_write_in_file = true")))
 	p.Holds(p.root+"/in/*", rows)
 }
@@ -119,7 +120,8 @@ func TestRandomAccessWhileASinkUsesTheServer(t *testing.T) {
 		t.Run(settings, func(t *testing.T) {
 			p := newPartner(t, settings)
 			p.Put(p.root+"/in/a", content)
-			source, sink := filetest.Open(t, connector, p.options), filetest.Open(t, connector, p.options)
+			source := filetest.Open(t, connector, p.options)
+			sink := filetest.Open(t, connector, p.options)
 			wait.For(t, "the connection of the server's startup check has ended", func() bool { return sink.MkdirAll(t.Context(), "/in") == nil })
 			r, err := source.OpenAt(t.Context(), "/in/a")
 			p.Must(err)
@@ -185,7 +187,8 @@ func TestFTPS(t *testing.T) {
 	if err = cmp.Or(err, os.WriteFile(pem, append(cert, key...), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	settings, trust := "ssl_enable=YES strict_ssl_read_eof=YES ssl_ciphers=HIGH rsa_cert_file="+pem, fmt.Sprintf(", tls_truststore_path = %q", pem)
+	settings := "ssl_enable=YES strict_ssl_read_eof=YES ssl_ciphers=HIGH rsa_cert_file=" + pem
+	trust := fmt.Sprintf(", tls_truststore_path = %q", pem)
 	t.Run(explicit, func(t *testing.T) {
 		p := newPartner(t, settings)
 		p.Fails("requires TLS", p.Writes(threeRows, p.block("")))

@@ -67,7 +67,8 @@ func configure(job plugin.Job, opts *option.Values) (hdfs.Config, error) {
 			opts.Ignore(key, "it applies only to "+principal)
 			continue
 		}
-		if given[key] = value; value == "" || key == defaultFS || key == user || key == principal {
+		given[key] = value
+		if value == "" || key == defaultFS || key == user || key == principal {
 			continue
 		}
 		files := []string{value}

@@ -54,7 +54,8 @@ func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err 
 			}
 		}
 	}
-	inline, identity := opts.Properties(confKey), string(conf.JSON(connectionBlock(opts)))
+	inline := opts.Properties(confKey)
+	identity := string(conf.JSON(connectionBlock(opts)))
 	if known[identity] != nil {
 		return known[identity], nil
 	}

@@ -84,7 +84,8 @@ func (c *committer) dropReplaced(ctx context.Context, t *table) (kept []string, 
 			return err
 		}
 		if exists || c.sharing > 1 {
-			if kept = append(kept, p.name); t.checkWritable(p) == nil {
+			kept = append(kept, p.name)
+			if t.checkWritable(p) == nil {
 				return nil
 			}
 		}
@@ -98,7 +99,8 @@ func (c *committer) register(ctx context.Context, t *table, names []string) erro
 	var stale, added []metastore.Partition
 	exists := map[string]bool{}
 	err := t.eachPartition(ctx, names, func(p partition) error {
-		if exists[p.name] = true; clearStatistics(p.Parameters) {
+		exists[p.name] = true
+		if clearStatistics(p.Parameters) {
 			stale = append(stale, p.Partition)
 		}
 		return t.checkWritable(p)

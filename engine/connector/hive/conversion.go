@@ -65,7 +65,8 @@ var errChange = errors.New("a Hive table cannot apply updates and deletes; to ap
 
 // apply converts a batch and rejects the rows that do not fit. The caller owns both batches.
 func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batch) (_ *record.Batch, err error) {
-	rejected, columns := map[int]error{}, make([]arrow.Array, len(c.columns))
+	rejected := map[int]error{}
+	columns := make([]arrow.Array, len(c.columns))
 	for row, kind := range b.Kinds {
 		if kind != record.Insert {
 			rejected[row] = errChange
@@ -84,7 +85,8 @@ func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batc
 	defer out.Release()
 	keep := make([]bool, b.Rows())
 	for row := range keep {
-		if keep[row] = rejected[row] == nil; keep[row] {
+		keep[row] = rejected[row] == nil
+		if keep[row] {
 			continue
 		}
 		err := retry.Permanent(fmt.Errorf("%s, row %d: %w", c.origin, b.Ordinal(row), rejected[row]))
@@ -128,7 +130,8 @@ func adapted(c, job fit.Column) fit.Column {
 	}
 	c.Children = slices.Clone(c.Children)
 	for i, child := range job.Children {
-		if c.Children[i] = adapted(c.Children[i], child); strings.EqualFold(c.Children[i].Name, child.Name) {
+		c.Children[i] = adapted(c.Children[i], child)
+		if strings.EqualFold(c.Children[i].Name, child.Name) {
 			c.Children[i].Name = child.Name
 		}
 	}

@@ -55,7 +55,10 @@ func (s *source) Enumerator(_ context.Context, task plugin.Task, state *plugin.S
 
 func (e *enumerator) Discover(ctx context.Context) (found plugin.Discovery, err error) {
 	for len(found.Splits) == 0 && len(e.scans) > 0 && err == nil {
-		err = retry.Outage(e.task.Log).Do(ctx, func() (err error) { found.Splits, err = e.step(ctx, e.scans[0]); return err })
+		err = retry.Outage(e.task.Log).Do(ctx, func() (err error) {
+			found.Splits, err = e.step(ctx, e.scans[0])
+			return err
+		})
 	}
 	found.Done = len(e.scans) == 0
 	return found, err
@@ -78,7 +81,10 @@ func (e *enumerator) step(ctx context.Context, t *scan) ([]plugin.Split, error) 
 		err := t.eachPartition(ctx, names, func(p partition) error {
 			if i := slices.Index(names, p.name); i >= 0 {
 				found++
-				listing.Go(func() (err error) { splits[i], err = e.splits(ctx, t, p); return err })
+				listing.Go(func() (err error) {
+					splits[i], err = e.splits(ctx, t, p)
+					return err
+				})
 			}
 			return nil
 		})
@@ -91,7 +97,8 @@ func (e *enumerator) step(ctx context.Context, t *scan) ([]plugin.Split, error) 
 		}
 		e.last[t.path.String()] = names[len(names)-1]
 	}
-	if e.pending = e.pending[len(names):]; len(e.pending) == 0 {
+	e.pending = e.pending[len(names):]
+	if len(e.pending) == 0 {
 		e.scans, e.pending = e.scans[1:], nil
 	}
 	return slices.Concat(splits...), nil

@@ -44,7 +44,8 @@ type decoder struct {
 }
 
 func (t *table) decoder(e encoding) *decoder {
-	names, format := namesOf(t.Storage.Columns), columnarFormats[e.Format]
+	names := namesOf(t.Storage.Columns)
+	format := columnarFormats[e.Format]
 	if format == nil {
 		return &decoder{reading: lazytext.Reading{Dialect: e.Text, Columns: names}, columns: names}
 	}
@@ -130,7 +131,8 @@ func (b exactBlock) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 // zone returns the time zone whose local times the open file stores in UTC. Like Hive, it falls back to that of the reader.
 func (d *decoder) zone(site map[string]string) (*time.Location, error) {
 	name, converted := parquet.WriterZone(d.file)
-	switch name = cmp.Or(name, site["hive.local.time.zone"], "LOCAL"); {
+	name = cmp.Or(name, site["hive.local.time.zone"], "LOCAL")
+	switch {
 	case !converted:
 		return time.UTC, nil
 	case name == "LOCAL":
@@ -153,7 +155,8 @@ func limitForORC(c *fit.Column) {
 	}
 	c.Declared += " of ORC, which lacks the last second of 1969"
 	c.Accepts = func(values arrow.Array, row int) bool {
-		v, unit := values.(*array.Timestamp).Value(row), values.DataType().(*arrow.TimestampType).Unit
+		v := values.(*array.Timestamp).Value(row)
+		unit := values.DataType().(*arrow.TimestampType).Unit
 		return v >= 0 || v < arrow.Timestamp(-999*time.Millisecond/unit.Multiplier())
 	}
 }

@@ -60,7 +60,10 @@ func TestHive(t *testing.T) {
 		}
 	})
 	checks.Wait()
-	c.Restart = func() { server.Kill(); server.Start() }
+	c.Restart = func() {
+		server.Kill()
+		server.Start()
+	}
 	contract.Run(t, c, "restart")
 }
 
@@ -78,7 +81,8 @@ func startClient(t *testing.T, port string) func(string) (string, error) {
 	return func(expression string) (answer string, err error) {
 		mu.Lock()
 		defer mu.Unlock()
-		if err = cmp.Or(json.NewEncoder(in).Encode(expression), answers.Decode(&answer)); strings.HasPrefix(answer, "Traceback") {
+		err = cmp.Or(json.NewEncoder(in).Encode(expression), answers.Decode(&answer))
+		if strings.HasPrefix(answer, "Traceback") {
 			return "", errors.New(answer)
 		}
 		return answer, err
@@ -93,7 +97,8 @@ func (s *site) python(expression string) string {
 }
 
 func (s *site) returns(expression, want string) {
-	if s.t.Helper(); s.python(expression) != want {
+	s.t.Helper()
+	if s.python(expression) != want {
 		s.Must(fmt.Errorf("%s is %s, want %s", expression, s.python(expression), want))
 	}
 }
@@ -112,7 +117,8 @@ func (s *site) run(source, sink string) error {
 }
 
 func commands(s *site) {
-	url, input := "hive://"+s.env["HIVE_ADDR"]+"/cli", s.File(".csv", "Zip,n,at\n01067,1,10:30:00\n")
+	url := "hive://" + s.env["HIVE_ADDR"] + "/cli"
+	input := s.File(".csv", "Zip,n,at\n01067,1,10:30:00\n")
 	s.Must(s.Run("copy", input, url+"/city"))
 	s.Must(cmp.Or(s.Run("copy", input, url+"/city", "--replace"), s.Run("look", url), s.Run("look", url+"/city"), s.Run("copy", url+"/city", "out/a.json")))
 	s.Holds(s.Dir+"/out", `{"zip":"01067","n":1,"at":"10:30:00"}`)

@@ -39,7 +39,8 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 		database, err = s.cluster.Database(ctx, "default")
 		database.Location += "/" + s.path.Database + ".db"
 	}
-	if t.location = hadoop.ParseLocation(database.Location).Join(s.path.Table); t.Storage.Location != "" {
+	t.location = hadoop.ParseLocation(database.Location).Join(s.path.Table)
+	if t.Storage.Location != "" {
 		t.location.Path = hadoop.ParseLocation(t.Storage.Location).Path
 	}
 	return t, err
@@ -133,7 +134,8 @@ func (s *sink) Replaces(ctx context.Context) (replaced []plugin.Dataset) {
 
 // Impact assumes that a table which cannot be examined has rows.
 func (s *sink) Impact(ctx context.Context) (impact plugin.TargetImpact) {
-	name, within := []string{"table " + s.path.String()}, partitionSpec{}
+	name := []string{"table " + s.path.String()}
+	within := partitionSpec{}
 	if s.planned != nil && !s.replaceAll {
 		within = s.planned.static
 	}

@@ -50,7 +50,8 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
 	found := plugin.Connection{System: "Hive metastore", Option: tableKey}
 	if opts.Given("tables_configs") {
-		opts, found.Option = connectionOf(cmp.Or(append(opts.Objects("tables_configs"), opts)...), opts), ""
+		opts = connectionOf(cmp.Or(append(opts.Objects("tables_configs"), opts)...), opts)
+		found.Option = ""
 	}
 	c, err := clusters{}.get(job, opts)
 	if err != nil {

@@ -66,7 +66,8 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 		return s, err
 	}
 	err = retry.Planning(job.Started, job.Log).Do(ctx, func() error { return s.plan(ctx) })
-	if s.cluster.offline = err != nil && job.ID == "" && !job.NeedsTargets && !retry.IsPermanent(err); s.cluster.offline {
+	s.cluster.offline = err != nil && job.ID == "" && !job.NeedsTargets && !retry.IsPermanent(err)
+	if s.cluster.offline {
 		return s, nil
 	}
 	return s, err
@@ -112,7 +113,10 @@ func (s *sink) plan(ctx context.Context) (err error) {
 // open returns the target as the table is now.
 func (s *sink) open(ctx context.Context, task plugin.Task) (*target, error) {
 	var t *table
-	if err := retry.Outage(task.Log).Do(ctx, func() (err error) { t, err = s.cluster.describe(ctx, s.path); return err }); err != nil {
+	if err := retry.Outage(task.Log).Do(ctx, func() (err error) {
+		t, err = s.cluster.describe(ctx, s.path)
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	if err := t.checkLocal(ctx); err != nil {
@@ -149,7 +153,8 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 
 func (s *sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 	c := plugin.ReadBackConfig{Plugin: pluginName, Name: "table " + s.path.String(), Block: connectionBlock(s.opts)}
-	if c.Block.Put(tableKey, s.path.String()); s.planned == nil {
+	c.Block.Put(tableKey, s.path.String())
+	if s.planned == nil {
 		return c, nil
 	}
 	if len(s.planned.static.keys) > 0 {
@@ -161,7 +166,8 @@ func (s *sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 		if o.constant != nil {
 			continue
 		}
-		if c.Columns[o.input] = o.Name; o.from.Kind == record.Time || o.from.Kind >= record.TimestampTZ || o.from.Nanos() {
+		c.Columns[o.input] = o.Name
+		if o.from.Kind == record.Time || o.from.Kind >= record.TimestampTZ || o.from.Nanos() {
 			typed = append(typed, record.Column{Name: o.Name, Type: o.from})
 		}
 	}

@@ -53,7 +53,8 @@ func (e entry) with(key string) *option.Values {
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
 	blocks := []*option.Values{opts}
 	if opts.Given("tables_configs") {
-		if blocks = opts.Objects("tables_configs"); len(blocks) == 0 {
+		blocks = opts.Objects("tables_configs")
+		if len(blocks) == 0 {
 			return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
 		}
 	}
@@ -65,7 +66,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 		var tables []*table
 		e := entry{own, opts}
-		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) { tables, err = e.tables(ctx, c); return err }); err != nil {
+		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
+			tables, err = e.tables(ctx, c)
+			return err
+		}); err != nil {
 			return nil, err
 		}
 		for _, t := range tables {
@@ -148,7 +152,8 @@ func (e entry) newScan(t *table) (*scan, error) {
 		if err != nil {
 			return nil, t.problem(fmt.Errorf("%w; leave it out with read_columns", err))
 		}
-		s.schema.Columns, s.stored = append(s.schema.Columns, record.Column{Name: c.Name, Type: c.Type, Comment: all[i].Comment}), append(s.stored, c.Type)
+		s.schema.Columns = append(s.schema.Columns, record.Column{Name: c.Name, Type: c.Type, Comment: all[i].Comment})
+		s.stored = append(s.stored, c.Type)
 		if i >= len(t.Storage.Columns) {
 			s.schema.PartitionKeys = append(s.schema.PartitionKeys, c.Name)
 		}
@@ -182,7 +187,8 @@ func (s *scan) overrideTypes(opts *option.Values) error {
 		if i < 0 {
 			return opts.Problem("schema", "", "the table has no column %q", c.Name)
 		}
-		s.schema.Columns[i].Type, s.stored[i] = c.Type, adapted(fit.Of("", s.stored[i]), fit.Of("", c.Type)).Type
+		s.schema.Columns[i].Type = c.Type
+		s.stored[i] = adapted(fit.Of("", s.stored[i]), fit.Of("", c.Type)).Type
 	}
 	return nil
 }

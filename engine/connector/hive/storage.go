@@ -15,7 +15,8 @@ import (
 func affinity(locations ...hadoop.Location) (a plugin.NodeAffinity) {
 	for _, l := range locations {
 		if l.IsLocal() {
-			a.Reason, a.Paths = "the Hive table is on the file system of one node", append(a.Paths, l.Path)
+			a.Reason = "the Hive table is on the file system of one node"
+			a.Paths = append(a.Paths, l.Path)
 		}
 	}
 	return a

@@ -49,7 +49,8 @@ func objectStores(s *site) {
 		s.roundTrip(scheme, "parquet", scheme+"://"+e["S3_BUCKET"]+"/"+scheme, fmt.Sprintf("hive.hadoop.conf {"+settings+"}", e["S3_ENDPOINT"], e["S3_ACCESS_KEY"], e["S3_SECRET_KEY"]))
 	}
 	listing, err := contract.Client("curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"], e["S3_ENDPOINT"]+"/"+e["S3_BUCKET"]+"?prefix=s3a")
-	if s.Must(err); strings.Count(listing, ".parquet<") != 1 || !strings.Contains(listing, "<Key>s3a/name=a%3Ab/T_") || strings.Contains(s.Output(), e["S3_SECRET_KEY"]) {
+	s.Must(err)
+	if strings.Count(listing, ".parquet<") != 1 || !strings.Contains(listing, "<Key>s3a/name=a%3Ab/T_") || strings.Contains(s.Output(), e["S3_SECRET_KEY"]) {
 		s.t.Error(listing, s.Output())
 	}
 	e = parts.Env(s.t, "oss", "OSS_BUCKET", "OSS_ENDPOINT", "OSS_ACCESS_KEY_ID", "OSS_ACCESS_KEY_SECRET")
@@ -63,7 +64,8 @@ func onHDFS(s *site) {
 	s.Must(err)
 	s.roundTrip("hdfs", "orc", e["HDFS_URL"]+"/orders", fmt.Sprintf("remote_user = ann, hdfs_site_path = %q", s.File(".xml", siteXML("dfs.blocksize", "2097152"))))
 	listing, err := contract.Client("curl", "-fsS", e["WEBHDFS_URL"]+"/orders/name=a%253Ab?op=LISTSTATUS&user.name=root")
-	if s.Must(err); !strings.Contains(listing, `"blockSize":2097152`) || !strings.Contains(listing, `"owner":"ann"`) {
+	s.Must(err)
+	if !strings.Contains(listing, `"blockSize":2097152`) || !strings.Contains(listing, `"owner":"ann"`) {
 		s.t.Error(listing)
 	}
 	if !seeds.ReleaseCheck() {

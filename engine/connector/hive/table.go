@@ -72,7 +72,8 @@ func (t *table) problem(err error) error { return retry.Permanent(fmt.Errorf("%s
 func (t *table) encodingOf(s metastore.Storage) (e encoding, err error) {
 	properties := maps.Clone(s.SerDeParameters)
 	maps.Copy(properties, t.Parameters)
-	switch e.Format, err = ddl.FormatOf(s); e.Format {
+	e.Format, err = ddl.FormatOf(s)
+	switch e.Format {
 	case ddl.Text:
 		e.Text, err = lazytext.ParseDialect(properties)
 	case ddl.Parquet:
@@ -110,10 +111,12 @@ type partitionSpec struct{ keys, values []string }
 func parseSpec(text string) (spec partitionSpec, _ error) {
 	for level := range strings.SplitSeq(strings.Trim(text, "/"), "/") {
 		key, value, _ := strings.Cut(level, "=")
-		if key = strings.ToLower(unescape(strings.TrimSpace(key))); key == "" || value == "" || slices.Contains(spec.keys, key) {
+		key = strings.ToLower(unescape(strings.TrimSpace(key)))
+		if key == "" || value == "" || slices.Contains(spec.keys, key) {
 			return spec, fmt.Errorf("%q is not a partition of the form key=value/key=value", text)
 		}
-		spec.keys, spec.values = append(spec.keys, key), append(spec.values, unescape(value))
+		spec.keys = append(spec.keys, key)
+		spec.values = append(spec.values, unescape(value))
 	}
 	return spec, nil
 }

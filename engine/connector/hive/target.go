@@ -52,7 +52,8 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 	config := file.TableConfig{Connector: pluginName, Dir: t.location.Path, Schema: all.WithColumns(all.Columns[:len(t.Storage.Columns)]).Freeze(),
 		RowsPerFile: s.rowsPerFile, ReplaceWritten: s.replaceWritten, ReplaceAll: s.replaceAll, Sharing: s.sharing}
 	if s.temp != "" {
-		if config.Temp = hadoop.ParseLocation(s.temp).Path; strings.HasPrefix(config.Temp+"/", config.Dir+"/") {
+		config.Temp = hadoop.ParseLocation(s.temp).Path
+		if strings.HasPrefix(config.Temp+"/", config.Dir+"/") {
 			config.Temp = "" // readers would see it
 		}
 	}
@@ -94,7 +95,8 @@ func (t *target) mapColumns(input *record.Schema, static partitionSpec) error {
 		switch i, fixed := indexOf(names, c.Name), indexOf(static.keys, c.Name); {
 		case fixed >= 0:
 			if o, err = constantOf(c, static.values[fixed]); err == nil {
-				t.static.keys, t.static.values = append(t.static.keys, c.Name), append(t.static.values, string(valuePrinter(c.Type)(nil, o.constant, 0)))
+				t.static.keys = append(t.static.keys, c.Name)
+				t.static.values = append(t.static.values, string(valuePrinter(c.Type)(nil, o.constant, 0)))
 			}
 		case i >= 0:
 			o = output{Column: adapted(c, fit.Of("", input.Columns[i].Type)), input: i, from: input.Columns[i].Type}
@@ -108,7 +110,8 @@ func (t *target) mapColumns(input *record.Schema, static partitionSpec) error {
 		if err != nil {
 			return err
 		}
-		t.conversion.columns, columns = append(t.conversion.columns, o), append(columns, record.Column{Name: o.Name, Type: o.Type})
+		t.conversion.columns = append(t.conversion.columns, o)
+		columns = append(columns, record.Column{Name: o.Name, Type: o.Type})
 	}
 	unknown := slices.DeleteFunc(slices.Clone(t.unwritten), func(name string) bool { return indexOf(static.keys, name) >= 0 })
 	if len(unset) > 0 && len(unknown) > 0 {
@@ -123,7 +126,8 @@ func limitKey(c *fit.Column) {
 	if c.Type.Kind != record.String {
 		return
 	}
-	accepts, room := c.Accepts, longestDirectory-len(metastore.Escape(c.Name)+"=")
+	accepts := c.Accepts
+	room := longestDirectory - len(metastore.Escape(c.Name)+"=")
 	c.Declared += fmt.Sprintf(" of a partition key, which has at most %d bytes", room)
 	c.Accepts = func(values arrow.Array, row int) bool {
 		text := values.(*array.String).Value(row)
@@ -141,7 +145,8 @@ func (t *target) partitioner() func(dst []byte, data arrow.RecordBatch, row int)
 	var prefixes []string
 	var printers []textvalue.Print
 	for _, c := range t.conversion.columns[first:] {
-		prefixes, printers = append(prefixes, "/"+metastore.Escape(c.Name)+"="), append(printers, valuePrinter(c.Type))
+		prefixes = append(prefixes, "/"+metastore.Escape(c.Name)+"=")
+		printers = append(printers, valuePrinter(c.Type))
 	}
 	prefixes[0] = prefixes[0][1:]
 	return func(dst []byte, data arrow.RecordBatch, row int) []byte {

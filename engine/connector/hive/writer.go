@@ -35,7 +35,8 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 		if len(t.unwritten) > 0 && task.Subtask == 0 && task.Replica == 0 {
 			task.Log.Warn("columns are not written, because the table lacks them or the option partition sets them", "table", t.path.String(), "columns", t.unwritten)
 		}
-		w.targets, outputs = append(w.targets, t), append(outputs, t.output)
+		w.targets = append(w.targets, t)
+		outputs = append(outputs, t.output)
 	}
 	if w.MultiTableWriter, err = file.JoinTables(outputs).Writer(ctx, task, states); err != nil {
 		return nil, err

@@ -54,7 +54,8 @@ func dingTalk(*option.Values) formatter {
 }
 
 func weChat(opts *option.Values) formatter {
-	users, phones := append([]string{}, opts.List("mentioned_list")...), append([]string{}, opts.List("mentioned_mobile_list")...)
+	users := append([]string{}, opts.List("mentioned_list")...)
+	phones := append([]string{}, opts.List("mentioned_mobile_list")...)
 	return func(b *record.Batch, _ int, values []string) (object, error) {
 		for i, c := range b.Schema.Columns {
 			values[i] = c.Name + ": " + values[i]
@@ -109,7 +110,8 @@ func (r robot) newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts
 		c.limiter.SetLimit(rate.Every(r.interval))
 	}
 	sink := c.sink(json.BulkEncoder)
-	if sink.Name = r.name; r.format != nil {
+	sink.Name = r.name
+	if r.format != nil {
 		sink.Encode = r.format(opts).encode
 	}
 	sink.Open = bulk.SendFunc(func(ctx context.Context, rows []bulk.Change) error {

@@ -59,11 +59,14 @@ func newClient(job plugin.Job, opts *option.Values, address string) (*client, er
 	c := &client{url: address, origin: origin, header: http.Header{}, params: url.Values{}, policy: retry.Outage(job.Log),
 		http: endpoint.NewClient(config, millis(opts, "connect_timeout_ms"), millis(opts, "socket_timeout_ms")), limiter: rate.NewLimiter(rate.Every(millis(opts, "request_interval_ms")), 1)}
 	if previous, ok := job.Previous.(*sink); ok {
-		c.http, c.limiter = previous.client.http, previous.client.limiter
+		c.http = previous.client.http
+		c.limiter = previous.client.limiter
 	}
-	c.policy.First, c.policy.Max = max(millis(opts, "retry_backoff_multiplier_ms"), time.Millisecond), max(millis(opts, "retry_backoff_max_ms"), time.Millisecond)
+	c.policy.First = max(millis(opts, "retry_backoff_multiplier_ms"), time.Millisecond)
+	c.policy.Max = max(millis(opts, "retry_backoff_max_ms"), time.Millisecond)
 	if opts.Given("retry") {
-		c.policy.Within, c.policy.Attempts = 0, max(int(opts.Int("retry")), 1)
+		c.policy.Within = 0
+		c.policy.Attempts = max(int(opts.Int("retry")), 1)
 	}
 	for _, p := range opts.Properties("headers") {
 		c.header.Set(p.Key, p.Value)
@@ -157,7 +160,8 @@ func (c *client) bearer(ctx context.Context, refused string) (_ string, err erro
 	if json.Unmarshal(response.Body, &grant) != nil || grant.OAuth+grant.MyHours == "" {
 		return "", retry.Permanent(errors.New("the response has no access token"))
 	}
-	c.token, c.expires = cmp.Or(grant.OAuth, grant.MyHours), time.Time{}
+	c.token = cmp.Or(grant.OAuth, grant.MyHours)
+	c.expires = time.Time{}
 	if seconds, err := grant.Seconds.Int64(); err == nil {
 		c.expires = time.Now().Add(time.Duration(seconds) * 900 * time.Millisecond)
 	}
@@ -183,7 +187,8 @@ func oauth(c *client, opts *option.Values) {
 	inForm := endpoint.Request{Method: http.MethodPost, URL: opts.String("oauth2_token_url"), Secrets: []string{opts.String("oauth2_client_secret")},
 		Header: http.Header{"Content-Type": {formType}, "Accept": {"application/json"}}, Body: []byte(form + "&client_id=" + id + "&client_secret=" + secret)}
 	inHeader := inForm
-	inHeader.Header, inHeader.Body = inForm.Header.Clone(), []byte(form)
+	inHeader.Header = inForm.Header.Clone()
+	inHeader.Body = []byte(form)
 	inHeader.Header.Set("Authorization", endpoint.BasicAuth(id, secret))
 	c.logins = []endpoint.Request{inHeader, inForm}
 }

@@ -72,7 +72,8 @@ func scripted(t *testing.T, script ...string) string {
 	})
 	return serve(t, func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		i, request := int(at.Add(2))-2, fmt.Sprintf("%s %s %s %v", r.Method, r.RequestURI, body, r.Header)
+		i := int(at.Add(2)) - 2
+		request := fmt.Sprintf("%s %s %s %v", r.Method, r.RequestURI, body, r.Header)
 		if i >= len(script) || !regexp.MustCompile(script[i]).MatchString(request) {
 			t.Errorf("unexpected request %d: %s", i/2+1, request)
 			w.WriteHeader(http.StatusTeapot)

@@ -14,8 +14,12 @@ import (
 
 // members calls visit for the members of a JSON object, and does nothing for any other text.
 func members(text []byte, visit func(name string, value []byte)) {
-	if text = bytes.TrimSpace(text); len(text) > 0 && text[0] == '{' {
-		_, _ = textvalue.JSONMembers(text, 0, func(name, value []byte) error { visit(string(name), value); return nil })
+	text = bytes.TrimSpace(text)
+	if len(text) > 0 && text[0] == '{' {
+		_, _ = textvalue.JSONMembers(text, 0, func(name, value []byte) error {
+			visit(string(name), value)
+			return nil
+		})
 	}
 }
 

@@ -35,7 +35,8 @@ func newPaging(opts *option.Values) (p paging, err error) {
 	if opts == nil {
 		return p, nil
 	}
-	switch p.kind = opts.String("page_type"); p.kind {
+	p.kind = opts.String("page_type")
+	switch p.kind {
 	case byCursor:
 		p.field = opts.String("cursor_field")
 		fallthrough
@@ -49,7 +50,9 @@ func newPaging(opts *option.Values) (p paging, err error) {
 	case byOffset:
 		p.field, p.first = "offset", "0"
 	}
-	if p.field, p.size = cmp.Or(opts.String("page_field"), p.field), int(opts.Int("batch_size")); opts.Given("start_page_number") {
+	p.field = cmp.Or(opts.String("page_field"), p.field)
+	p.size = int(opts.Int("batch_size"))
+	if opts.Given("start_page_number") {
 		p.first = fmt.Sprint(opts.Int("start_page_number"))
 	}
 	return p, nil

@@ -44,14 +44,17 @@ func init() {
 		} else if p.plain != "" {
 			own = append(own, option.Option{Key: p.plain, Group: option.Connection, Main: true, Doc: "Version of the API, a date."})
 		}
-		required, example := []string{"url"}, fmt.Sprintf("%s {\n  url = %q\n", p.name, p.url)
+		required := []string{"url"}
+		example := fmt.Sprintf("%s {\n  url = %q\n", p.name, p.url)
 		for _, o := range own {
-			if example += "  " + o.Key + " = \"…\"\n"; p.name != "Github" { // its public data needs no token
+			example += "  " + o.Key + " = \"…\"\n"
+			if p.name != "Github" { // its public data needs no token
 				required = append(required, o.Key)
 			}
 		}
 		authenticator(func(c *client, opts *option.Values) {
-			secret, plain := opts.String(p.secret), opts.String(cmp.Or(p.plain, p.secret))
+			secret := opts.String(p.secret)
+			plain := opts.String(cmp.Or(p.plain, p.secret))
 			if p.headers == nil {
 				c.logins = []endpoint.Request{{Method: http.MethodPost, URL: c.origin.Scheme + "://" + c.origin.Host + "/api/tokens/login", Secrets: []string{secret},
 					Body: marshal(object{"grantType": "password", "email": plain, "password": secret, "clientId": "api"})}}

@@ -82,7 +82,8 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 		if seen[digest] > 0 {
 			return retry.Permanent(fmt.Errorf("page %d repeats page %d; check the field names in pageing, or mark the last page with its batch_size or total_page_size", n, seen[digest]))
 		}
-		if seen[digest] = n; at.Page == "" {
+		seen[digest] = n
+		if at.Page == "" {
 			if err := s.checkComplete(ctx, out.Task, at.Tally, s.doubt(response, page, len(rows)), first); err != nil {
 				return err
 			}
@@ -192,7 +193,8 @@ func (s *source) doubt(response endpoint.Response, page string, rows int) string
 func (s *source) items(rows [][]byte, page int) []scan.Item {
 	items := make([]scan.Item, len(rows))
 	for i, row := range rows {
-		if items[i] = (scan.Item{Text: row, Where: fmt.Sprintf("page %d, row %d", page, i+1)}); s.extractor.json && !s.sampling {
+		items[i] = (scan.Item{Text: row, Where: fmt.Sprintf("page %d, row %d", page, i+1)})
+		if s.extractor.json && !s.sampling {
 			items[i].Err = scan.CheckFields(row, s.Readings[0].Schema())
 		}
 	}

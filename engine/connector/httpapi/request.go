@@ -33,11 +33,15 @@ func (t template) with(name, value string, isNumber bool) template {
 		placed = placed || strings.Contains(text, "${"+name+"}")
 		return strings.ReplaceAll(text, "${"+name+"}", value)
 	}
-	quoted, inURL := marshal(value), strings.ReplaceAll(url.QueryEscape(value), "+", "%20")
+	quoted := marshal(value)
+	inURL := strings.ReplaceAll(url.QueryEscape(value), "+", "%20")
 	if strings.HasPrefix(t.header.Get("Content-Type"), formType) {
 		t.body = fill(t.body, inURL)
 	}
-	t.url, t.body, t.header, t.params = fill(t.url, inURL), fill(t.body, string(quoted[1:len(quoted)-1])), maps.Clone(t.header), maps.Clone(t.params)
+	t.url = fill(t.url, inURL)
+	t.body = fill(t.body, string(quoted[1:len(quoted)-1]))
+	t.header = maps.Clone(t.header)
+	t.params = maps.Clone(t.params)
 	for _, values := range []map[string][]string{t.header, t.params} {
 		for key, v := range values {
 			values[key] = []string{fill(v[0], value)}

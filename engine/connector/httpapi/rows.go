@@ -56,10 +56,12 @@ func parsePath(opts *option.Values, key, text string) (*jsonpath.Path, error) {
 }
 
 func newExtractor(opts *option.Values, isJSON bool) (e extractor, err error) {
-	if e.json, e.lines = isJSON, opts.Bool("enable_multi_lines"); !isJSON {
+	e.json, e.lines = isJSON, opts.Bool("enable_multi_lines")
+	if !isJSON {
 		return e, nil
 	}
-	if e.content, err = parsePath(opts, "content_field", opts.String("content_field")); e.content != nil || err != nil {
+	e.content, err = parsePath(opts, "content_field", opts.String("content_field"))
+	if e.content != nil || err != nil {
 		return e, err
 	}
 	for _, p := range opts.Map("json_field") {
@@ -87,7 +89,8 @@ func (e extractor) documents(body []byte) [][]byte {
 func (e extractor) rows(body []byte) (rows [][]byte, err error) {
 	for _, document := range e.documents(body) {
 		found := [][]byte{document}
-		if document = bytes.TrimSpace(document); len(document) == 0 {
+		document = bytes.TrimSpace(document)
+		if len(document) == 0 {
 			continue
 		}
 		if e.json {

@@ -26,13 +26,15 @@ func newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts *option.V
 	}
 	t := template{method: opts.String("method"), url: c.url, header: c.header, params: c.params}
 	array, sink := opts.Bool("array_mode"), c.sink(json.BulkEncoder)
-	if _, sink.Name = c.NameOf(""); array {
+	_, sink.Name = c.NameOf("")
+	if array {
 		sink.MaxRows = int(opts.Int("batch_size"))
 	}
 	var send bulk.SendFunc
 	send = func(ctx context.Context, rows []bulk.Change) error {
 		r := t.request()
-		if r.Body = rows[0].Data; array {
+		r.Body = rows[0].Data
+		if array {
 			r.Body = []byte{'['}
 			for _, row := range rows {
 				r.Body = append(append(r.Body, row.Data...), ',')

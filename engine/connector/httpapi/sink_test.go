@@ -24,7 +24,8 @@ func TestHttpAndChatSinks(t *testing.T) {
 		{`WeChat { url = "URL", mentioned_list = [a], mentioned_mobile_list = ["1"] }`, `id: 1\\nname: ‹@all›","mentioned_list":\["a"\],"mentioned_mobile_list":\["1"`, `{"errcode":0}`, ""},
 		{contract.Example(t, "notifications.md", 0, "https://hooks.slack.com", "URL"), `"text":"1,\\u0026lt;@all`, "ok", ""},
 	} {
-		sh, block := contract.NewShell(t), strings.ReplaceAll(c.block, "URL", scripted(t, c.request, c.response))
+		sh := contract.NewShell(t)
+		block := strings.ReplaceAll(c.block, "URL", scripted(t, c.request, c.response))
 		if err := sh.Run("run", sh.Job("", contract.Changes(`+I 1 "<@all>"`), block)); c.failure == "" {
 			sh.Must(err)
 		} else {

@@ -71,7 +71,8 @@ func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bo
 	}
 	s.template = template{method: opts.String("method"), url: s.url, header: s.header, params: s.params, alwaysParam: opts.Bool("keep_page_param_as_http_param")}
 	if s.template.method == http.MethodPost {
-		s.template.body, s.template.form = opts.String("body"), opts.String("body") == "" && opts.Bool("keep_params_as_form")
+		s.template.body = opts.String("body")
+		s.template.form = opts.String("body") == "" && opts.Bool("keep_params_as_form")
 	}
 	if opts.Given("encoding") {
 		s.encoding = opts.String("encoding")
@@ -83,7 +84,8 @@ func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bo
 		return nil, err
 	}
 	if o := opts.Object("incremental"); o != nil {
-		s.parameter, s.initial = o.String("parameter"), o.String("initial")
+		s.parameter = o.String("parameter")
+		s.initial = o.String("initial")
 		s.growing, err = parsePath(o, "field", "$."+strings.TrimPrefix(o.String("field"), "$."))
 	}
 	s.Source = scan.Source{Readings: []plugin.MessageReading{scan.Text("content")}, Read: s.read, HistoryKey: s.identity(),
@@ -116,7 +118,8 @@ func (a authenticator) newSource(ctx context.Context, job plugin.Job, opts *opti
 	}
 	values, err := textvalue.FromSourceOptions(opts)
 	if err == nil && table == nil {
-		if table, err = a.infer(ctx, job, opts); !opts.Given(textvalue.StrictnessOption.Key) {
+		table, err = a.infer(ctx, job, opts)
+		if !opts.Given(textvalue.StrictnessOption.Key) {
 			values.Strictness = textvalue.Exact
 		}
 	}
@@ -142,7 +145,8 @@ func (a authenticator) inspect(ctx context.Context, job plugin.Job, spec *option
 	path := ""
 	if !slices.ContainsFunc([]string{"content_field", "json_field", "schema", "enable_multi_lines"}, opts.Given) {
 		first, _ := s.send(ctx, s.request(s.paging.first, s.initial)) // the sample retries, and reports errors
-		if path = rowsPath(first.Body); path != "" {
+		path = rowsPath(first.Body)
+		if path != "" {
 			block.Put("content_field", path)
 			opts, _ = spec.Parse(block)
 		}
@@ -160,7 +164,8 @@ func (a authenticator) sample(ctx context.Context, job plugin.Job, opts *option.
 	if err != nil {
 		return nil, err
 	}
-	if s.sampling = true; !job.Started {
+	s.sampling = true
+	if !job.Started {
 		s.policy.Retryable = func(err error) bool { return endpoint.Status(err) == http.StatusTooManyRequests }
 	}
 	found := &plugin.Inspection{Block: opts.Raw()}

@@ -109,7 +109,8 @@ func TestAnIncompleteReadReplacesNoTarget(t *testing.T) {
 
 func TestHttpIncrementalExample(t *testing.T) {
 	const first, second = `{"id":1,"updated_at":"2024-01-02T00:00:00Z"}`, `{"id":2,"updated_at":"2024-01-02T08:00:00+09:00"}`
-	sh, api := contract.NewShell(t), scripted(t, `/orders `, `200|Link: </a>; rel="prev", </b>; rel="next"|{"data":[`+first+`]}`, `/b `, `{"data":[`+second+`]}`,
+	sh := contract.NewShell(t)
+	api := scripted(t, `/orders `, `200|Link: </a>; rel="prev", </b>; rel="next"|{"data":[`+first+`]}`, `/b `, `{"data":[`+second+`]}`,
 		`since=2024-01-02T00`, `200|Link: </b>; rel="next"|{"data":[{"id":3,"updated_at":"2025-01-01T00:00:00Z"}]}`, `/b `, "404||", // a failed run does not advance
 		`since=2024-01-02T00`, `{"data":[]}`, `since=2024-01-02T00`, `{"data":[]}`)
 	source := contract.Example(t, "http.md", 0, "https://api.example.com", api)
@@ -119,7 +120,8 @@ func TestHttpIncrementalExample(t *testing.T) {
 }
 
 func TestHttpPolls(t *testing.T) {
-	sh, api := contract.NewShell(t), scripted(t, `after=0`, `[{"id":10},{"id":9}]`, `after=10`, "[]", `after=10`, "404||")
+	sh := contract.NewShell(t)
+	api := scripted(t, `after=0`, `[{"id":10},{"id":9}]`, `after=10`, "[]", `after=10`, "404||")
 	sh.Fails("404", sh.Reads("job.mode = STREAMING", fmt.Sprintf("Http { url = %q, %s poll_interval_millis = 1, incremental { field = id, parameter = after, initial = 0 } }", api, ids), ""))
 }
 
@@ -136,7 +138,8 @@ func TestHttpPresets(t *testing.T) {
 }
 
 func TestCopyFromAnHttpConnection(t *testing.T) {
-	sh, api := contract.NewShell(t), serve(t, func(w http.ResponseWriter, r *http.Request) {
+	sh := contract.NewShell(t)
+	api := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authentication") == "her-secret" {
 			fmt.Fprint(w, `{"data":`+one+`,"meta":{"has_more":true}}`)
 		}
@@ -144,7 +147,8 @@ func TestCopyFromAnHttpConnection(t *testing.T) {
 	sh.Must(cmp.Or(sh.Run("connection", "set", "api", "--type", "Http", "url="+api, "headers={Authentication=her-secret}"), sh.Run("connection", "list", "-o", "json"), sh.Run("copy", "@api/x", "out/a.json")))
 	got, err := contract.Files(sh.Dir + "/out")
 	sh.Must(cmp.Or(err, contract.Equal(got, `{"id":1}`)))
-	if sh.Says("more rows.*has_more"); strings.Contains(sh.Output(), "her-secret") {
+	sh.Says("more rows.*has_more")
+	if strings.Contains(sh.Output(), "her-secret") {
 		t.Error(sh.Output())
 	}
 }

@@ -76,7 +76,8 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		sources[at] = i
 	}
 	if len(b.Key) < cmp.Or(len(key), len(t.Schema().IdentifierFieldIDs)) {
-		if b.Key = nil; s.upsert {
+		b.Key = nil
+		if s.upsert {
 			return nil, fmt.Errorf("the input lacks a column of the key; check %s", keysKey)
 		}
 	}
@@ -88,13 +89,15 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 			continue
 		}
 		if !given {
-			if source = -1; !strings.Contains(f.Name, replacedInfix) {
+			source = -1
+			if !strings.Contains(f.Name, replacedInfix) {
 				b.omitted = append(b.omitted, f.Name)
 			}
 		} else if slices.Contains(b.Key, source) {
 			b.key = append(b.key, len(b.fields))
 		}
-		b.fields, b.sources = append(b.fields, f), append(b.sources, source)
+		b.fields = append(b.fields, f)
+		b.sources = append(b.sources, source)
 	}
 	if b.omitted != nil && b.Key != nil && !s.job.Captured && s.opts.String("data_save_mode") == upsertData {
 		return nil, fmt.Errorf("an upsert replaces whole rows, so it would erase the columns %s, which the input lacks; add them to the input", strings.Join(b.omitted, ", "))

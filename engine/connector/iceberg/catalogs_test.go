@@ -82,7 +82,8 @@ for row in StaticTable.from_metadata(T, keys).scan().to_arrow().to_pylist(): pri
 
 // ignoreCondition reports success for a conditional write.
 func ignoreCondition(w http.ResponseWriter, r *http.Request) (forward bool) {
-	if forward = r.Header.Get("If-None-Match") == ""; !forward {
+	forward = r.Header.Get("If-None-Match") == ""
+	if !forward {
 		w.Header().Set("ETag", `"1"`)
 	}
 	return forward
@@ -105,7 +106,8 @@ func TestRESTLogin(t *testing.T) {
 	s := newSite(t)
 	const secret = "Cl1ent-s3cret"
 	front := proxy(t, s.url, func(w http.ResponseWriter, r *http.Request) (forward bool) {
-		switch w.Header().Set("Content-Type", "application/json"); {
+		w.Header().Set("Content-Type", "application/json")
+		switch {
 		case r.URL.Path == "/v1/oauth/tokens" && r.FormValue("client_secret") == secret:
 			fmt.Fprintf(w, `{"access_token":"t-%s","expires_in":1}`, secret)
 		case r.Header.Get("Authorization") != "Bearer t-"+secret:
@@ -129,7 +131,8 @@ func TestRESTLogin(t *testing.T) {
 	login(`credential = "id:wrong-`+secret+`"`, "")
 	s.Fails("OAuth server answered 401", s.read("t", "", ""))
 	login("token = wrong-"+secret, "")
-	if s.Fails("401 Unauthorized", s.read("t", "", "")); strings.Contains(s.Output(), secret) {
+	s.Fails("401 Unauthorized", s.read("t", "", ""))
+	if strings.Contains(s.Output(), secret) {
 		t.Errorf("the output has the secret:\n%s", s.Output())
 	}
 }

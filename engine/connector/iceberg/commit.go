@@ -84,7 +84,10 @@ func markers(properties ice.Properties, commits []commit) ice.Properties {
 		done, at := parseMarker(out.Get(key, properties[key]))
 		out[key] = fmt.Sprint(max(done, c.Checkpoint), max(at, c.Time))
 	}
-	timeOf := func(key string) int64 { _, at := parseMarker(properties[key]); return at }
+	timeOf := func(key string) int64 {
+		_, at := parseMarker(properties[key])
+		return at
+	}
 	others := slices.DeleteFunc(slices.Collect(maps.Keys(properties)), func(key string) bool { return !strings.HasPrefix(key, markerProperty) || out[key] != "" })
 	if len(others) > maxMarkers {
 		oldest := slices.MinFunc(others, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })

@@ -44,7 +44,8 @@ func TestMaintenanceGetsItsShareOfTheTime(t *testing.T) {
 }
 
 func TestAStaleWriterCannotReuseADeletedVersion(t *testing.T) {
-	ctx, name := t.Context(), catalog.Name{Namespace: "n", Table: "t"}
+	ctx := t.Context()
+	name := catalog.Name{Namespace: "n", Table: "t"}
 	c, _ := catalog.New(catalog.Config{Properties: ice.Properties{"type": "hadoop", "warehouse": t.TempDir()}, Files: fileio.New(hadoop.Settings{})})
 	err := c.Create(ctx, name, catalog.Definition{Schema: ice.NewSchema(0), Properties: ice.Properties{catalog.DeleteOldMetadata: "true", "write.metadata.previous-versions-max": "1"}})
 	stale, _ := c.Load(ctx, name)

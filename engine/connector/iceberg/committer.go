@@ -66,10 +66,12 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 	var steps []step
 	for _, commit := range commits {
 		steps = append(steps, commit.Steps...)
-		e.Summary["seikan.job-id"], e.Summary["seikan.checkpoint"] = c.task.JobID, fmt.Sprint(commit.Checkpoint)
+		e.Summary["seikan.job-id"] = c.task.JobID
+		e.Summary["seikan.checkpoint"] = fmt.Sprint(commit.Checkpoint)
 	}
 	for _, s := range steps {
-		if e.KeyColumns = append(e.KeyColumns, s.Key...); err == nil {
+		e.KeyColumns = append(e.KeyColumns, s.Key...)
+		if err == nil {
 			err = adopt(ctx, e.Table, s)
 		}
 	}

@@ -85,7 +85,8 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, search st
 	if err != nil {
 		return found, opts.Problem(catalogKey, "", "%v", err)
 	}
-	found.System, found.Option = "Iceberg ("+c.kind+" catalog)", "table"
+	found.System = "Iceberg (" + c.kind + " catalog)"
+	found.Option = "table"
 	found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.MatchesSearch(name, search) }))
 	return found, nil
 }

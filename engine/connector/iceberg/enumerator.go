@@ -45,7 +45,8 @@ func (s *source) Enumerator(_ context.Context, task plugin.Task, state *plugin.S
 }
 
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
-	found, planned := plugin.Discovery{Done: !e.streaming, Again: e.interval}, maps.Clone(e.planned)
+	found := plugin.Discovery{Done: !e.streaming, Again: e.interval}
+	planned := maps.Clone(e.planned)
 	for _, t := range e.tables {
 		name := t.name.String()
 		if planned[name] != nil && !e.streaming {

@@ -56,12 +56,18 @@ func (s *sink) alter(e *table.Edit) *alteration {
 func (a *alteration) find(name string) int { return findField(a.opts, a.fields, name) }
 
 func (a *alteration) newField(c record.Column) ice.NestedField {
-	next := func() int { a.lastID++; return a.lastID }
+	next := func() int {
+		a.lastID++
+		return a.lastID
+	}
 	return ice.NestedField{ID: next(), Name: c.Name, Doc: c.Comment, Type: datafile.TypeFor(c.Type, a.edit.Table.Version, next)}
 }
 
 func (a *alteration) finish() {
-	if slices.ContainsFunc(a.key, func(id int) bool { i := datafile.Index(a.fields, id); return i < 0 || !a.fields[i].Required }) {
+	if slices.ContainsFunc(a.key, func(id int) bool {
+		i := datafile.Index(a.fields, id)
+		return i < 0 || !a.fields[i].Required
+	}) {
 		a.key = nil
 	}
 	if next := ice.NewSchemaWithIdentifiers(0, a.key, a.fields...); !next.Equals(a.edit.Table.Schema()) {
@@ -130,7 +136,8 @@ func (a *alteration) follow(jobID string, change *record.SchemaChange) error {
 	if schemadiff.Has(change.Changes, record.ChangeKey) && a.keys == nil && (a.upsert || !a.job.History) {
 		a.key = a.identifiers(a.fields, schemadiff.Key(change.After))
 	}
-	if a.finish(); a.edit.Schema != nil {
+	a.finish()
+	if a.edit.Schema != nil {
 		a.edit.Set[changeProperty] = id
 	}
 	return nil
@@ -141,7 +148,8 @@ func (a *alteration) apply(change *record.SchemaChange, c record.ColumnChange) e
 	switch {
 	case c.Kind == record.AddColumn && current < 0:
 		f := a.newField(c.Column)
-		if a.fields = append(a.fields, f); c.Column.Default != nil && c.Column.Type.Kind != record.Bytes && !a.Shared() { // else the source copies the rows again
+		a.fields = append(a.fields, f)
+		if c.Column.Default != nil && c.Column.Type.Kind != record.Bytes && !a.Shared() { // else the source copies the rows again
 			text := fmt.Sprint(c.Column.Default)
 			if truth, err := strconv.ParseBool(text); err == nil && c.Column.Type.Kind == record.Boolean { // MySQL's are 0 and 1
 				text = strconv.FormatBool(truth)
@@ -227,7 +235,8 @@ func (a *alteration) backfill(ctx context.Context, lastID int) error {
 		if err := json.Unmarshal([]byte(a.edit.Property(key)), &b); err != nil {
 			return retry.Permanent(fmt.Errorf("table property %s: %w", key, err))
 		}
-		to, from := datafile.Index(a.fields, id), datafile.Index(a.fields, b.From)
+		to := datafile.Index(a.fields, id)
+		from := datafile.Index(a.fields, b.From)
 		if to >= 0 && (from >= 0 || b.From == 0) {
 			err := a.edit.RewriteAll(ctx, a.fields, func(columns []arrow.Array) (err error) {
 				if rows := columns[0].Len(); from >= 0 {
@@ -241,7 +250,8 @@ func (a *alteration) backfill(ctx context.Context, lastID int) error {
 				return err
 			}
 		}
-		if a.edit.Set[key] = ""; from >= 0 {
+		a.edit.Set[key] = ""
+		if from >= 0 {
 			a.fields = slices.Delete(a.fields, from, from+1)
 			a.finish()
 		}

@@ -48,7 +48,8 @@ func (c *committer) maintain(ctx context.Context, t *catalog.Table) {
 	c.budget.spend(c.task.Now, func() {
 		loads := 0
 		once := func(ctx context.Context) (*catalog.Table, error) {
-			if loads++; loads == 1 {
+			loads++
+			if loads == 1 {
 				return t, nil
 			}
 			return c.load(ctx)

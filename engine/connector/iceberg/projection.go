@@ -28,7 +28,8 @@ func (t *sourceTable) project(opts, block *option.Values, schema *ice.Schema) er
 	if err != nil {
 		return block.Problem("query", "", "%v", err)
 	}
-	fields, all := schema.Fields(), &record.Schema{Catalog: pluginName, Path: record.TablePath{Database: t.name.Namespace, Table: t.name.Table}}
+	fields := schema.Fields()
+	all := &record.Schema{Catalog: pluginName, Path: record.TablePath{Database: t.name.Namespace, Table: t.name.Table}}
 	for _, f := range fields {
 		c, _ := datafile.Column(f) // an unsupported type is an error only if the column is read
 		if !block.Bool("keep_instants") {
@@ -48,7 +49,8 @@ func (t *sourceTable) project(opts, block *option.Values, schema *ice.Schema) er
 			}
 			all.Columns[i].Name, all.Columns[i].Type = c.Name, c.Type
 		}
-		if all.PrimaryKey = cmp.Or(declared.PrimaryKey, all.PrimaryKey); names == nil {
+		all.PrimaryKey = cmp.Or(declared.PrimaryKey, all.PrimaryKey)
+		if names == nil {
 			names = declared.Names()
 		}
 	}
@@ -93,7 +95,9 @@ func (t *sourceTable) choose(all *record.Schema, fields []ice.NestedField, chose
 	if t.stored, err = datafile.Schema(t.fields); err != nil {
 		return fmt.Errorf("%w; select the other columns with query", err)
 	}
-	if t.read, t.schema = all.WithColumns(columns), all.WithColumns(columns[:output]); where != nil {
+	t.read = all.WithColumns(columns)
+	t.schema = all.WithColumns(columns[:output])
+	if where != nil {
 		if t.condition, err = expr.CompileCondition(where, t.read, expr.ANSI); err == nil {
 			t.pruner = newPruner(where, t.read, t.fields)
 		}

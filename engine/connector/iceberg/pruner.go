@@ -78,7 +78,8 @@ func (b *predicateBuilder) compare(column syntax.Expr, op string, constant synta
 	if !ok {
 		return nil
 	}
-	p, read := &predicate{op: op, field: b.fields[i]}, b.schema.Columns[i].Type
+	p := &predicate{op: op, field: b.fields[i]}
+	read := b.schema.Columns[i].Type
 	if stored, _ := datafile.Column(p.field); !wallClock(stored.Type).Equal(read) {
 		return nil
 	}
@@ -130,8 +131,10 @@ func (p *predicate) within(f ice.PartitionField, lowerBound, upperBound []byte, 
 	if _, unknown := f.Transform.(ice.UnknownTransform); unknown || p.op != "=" && p.op != "IS NULL" && !f.Transform.PreservesOrder() {
 		return true
 	}
-	t, v := f.Transform.ResultType(p.field.Type), datafile.Transform(f, p.value)
-	lower, upper := datafile.Decode(t, lowerBound), datafile.Decode(t, upperBound)
+	t := f.Transform.ResultType(p.field.Type)
+	v := datafile.Transform(f, p.value)
+	lower := datafile.Decode(t, lowerBound)
+	upper := datafile.Decode(t, upperBound)
 	if day, ok := v.(ice.Int32Literal); ok && t.Equals(ice.DateType{}) {
 		v = ice.DateLiteral(day)
 	}

@@ -124,7 +124,8 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 	}
 	maps.Copy(d.Properties, s.createProperties)
 	maps.Copy(d.Properties, s.writeProperties)
-	version, last := d.Properties.GetInt("format-version", 0), len(s.input.Columns)
+	version := d.Properties.GetInt("format-version", 0)
+	last := len(s.input.Columns)
 	if version < 1 || version > 3 {
 		return d, s.opts.Problem(createPropsKey, "", "format-version must be 1, 2 or 3")
 	}
@@ -135,7 +136,10 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 	}
 	for i, c := range s.input.Columns {
 		fields = append(fields, ice.NestedField{ID: i + 1, Name: c.Name, Doc: c.Comment, Required: slices.Contains(key, c.Name),
-			Type: datafile.TypeFor(c.Type, version, func() int { last++; return last })})
+			Type: datafile.TypeFor(c.Type, version, func() int {
+				last++
+				return last
+			})})
 	}
 	d.Schema = ice.NewSchemaWithIdentifiers(0, s.identifiers(fields, key), fields...)
 	text := strings.ReplaceAll(s.opts.String(partitionsKey), "${partition_keys}", strings.Join(s.input.PartitionKeys, ","))
@@ -148,7 +152,8 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 		}) {
 			err = fmt.Errorf("the partition %s is redundant", item)
 		}
-		if partitions = append(partitions, f); err == nil {
+		partitions = append(partitions, f)
+		if err == nil {
 			err = datafile.CheckSpec(ice.NewPartitionSpec(partitions...), fields)
 		}
 		if err != nil {
@@ -185,7 +190,8 @@ func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.Part
 	f.Transform = ice.IdentityTransform{}
 	if m := regexp.MustCompile(`^(\w+)\s*\(\s*(?:(\d+)\s*,\s*)?(.*?)\s*(?:,\s*(\d+)\s*)?\)$`).FindStringSubmatch(text); m != nil && findField(s.opts, fields, text) < 0 {
 		name := strings.TrimSuffix(strings.ToLower(m[1]), "s")
-		if column, suffix = m[3], "_"+strings.TrimSuffix(name, "ate"); m[2]+m[4] != "" {
+		column, suffix = m[3], "_"+strings.TrimSuffix(name, "ate")
+		if m[2]+m[4] != "" {
 			name += "[" + m[2] + m[4] + "]"
 		}
 		if f.Transform, err = ice.ParseTransform(name); err != nil {

@@ -76,7 +76,8 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	s.upsert = opts.String("data_save_mode") == upsertData && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))
 	s.upsert = s.upsert || bulk.Upserts(job, input.Table(), opts, upsertKey, job.Captured)
 	if previous, ok := job.Previous.(*sink); ok {
-		if s.block = previous.block; previous.address != c.address {
+		s.block = previous.block
+		if previous.address != c.address {
 			return nil, opts.Problem(catalogKey, "", "all tables of this sink must be on the same server")
 		}
 	}
@@ -90,7 +91,8 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	if s.kind == "hive" {
 		s.name = catalog.Name{Namespace: strings.ToLower(s.name.Namespace), Table: strings.ToLower(s.name.Table)}
 	}
-	if s.Modes = savemode.New(opts, target{s, ""}); len(input.Columns) == 0 { // see plugin.Scheme.Typed
+	s.Modes = savemode.New(opts, target{s, ""})
+	if len(input.Columns) == 0 { // see plugin.Scheme.Typed
 		return s, nil
 	}
 	for _, name := range splitList(opts.String(keysKey)) {
@@ -117,7 +119,8 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 // splitList splits at the commas outside parentheses.
 func splitList(text string) (out []string) {
 	for _, item := range regexp.MustCompile(`(\([^)]*\)|[^,])+`).FindAllString(text, -1) {
-		if item = strings.TrimSpace(item); item != "" {
+		item = strings.TrimSpace(item)
+		if item != "" {
 			out = append(out, item)
 		}
 	}

@@ -24,7 +24,10 @@ func TestContract(t *testing.T) {
 	s.Must(err)
 	defer own.Close()
 	const block = `Iceberg { catalog_name = c, iceberg.catalog.config { type = rest, uri = "http://@ADDR@" }, table = "@TABLE@", `
-	c := contract.Case{Addr: strings.TrimPrefix(address, "http://"), SaveModes: true, Sink: block, Source: block + "@SCHEMA@", Restart: func() { server.Kill(); server.Start() },
+	c := contract.Case{Addr: strings.TrimPrefix(address, "http://"), SaveModes: true, Sink: block, Source: block + "@SCHEMA@", Restart: func() {
+		server.Kill()
+		server.Start()
+	},
 		Rows: func(table string) (string, error) {
 			return own.Run(`rest.table_exists(%q) and java("read", %[1]q)`, "default."+table)
 		}}
@@ -80,7 +83,8 @@ func TestCompactionKeepsRowIDs(t *testing.T) {
 		s.append("t", 2*i, 2*i+1, version3)
 	}
 	before := s.python("t", query)
-	if s.append("t", 6, 6, ""); s.python("t", query) != "1"+before[1:] {
+	s.append("t", 6, 6, "")
+	if s.python("t", query) != "1"+before[1:] {
 		t.Errorf("files and rows: %s became %s", before, s.python("t", query))
 	}
 }
@@ -141,7 +145,8 @@ func TestACommitIsAppliedOnceDespiteOtherWriters(t *testing.T) {
 			job := s.Job("", s.Input(contract.SimpleSchema, contract.Numbered(7, 7)), s.block(name, ""))
 			want := contract.Numbered(1, 7)
 			if point == "iceberg.commit" {
-				job, want = s.Job("", contract.Changes("-D 1 1", "+I 7 7"), s.block(name, keyed)), contract.Numbered(2, 7)
+				job = s.Job("", contract.Changes("-D 1 1", "+I 7 7"), s.block(name, keyed))
+				want = contract.Numbered(2, 7)
 			}
 			s.Must(s.KilledAt(point, 0, "run", job))
 			for id := 4; id <= 6; id++ {

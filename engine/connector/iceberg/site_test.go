@@ -44,7 +44,8 @@ func newSite(t *testing.T) *site {
 }
 
 func (s *site) useHadoop(warehouse string) *site {
-	s.warehouse, s.catalog = warehouse, fmt.Sprintf("iceberg.catalog.config { type = hadoop, warehouse = %q }", warehouse)
+	s.warehouse = warehouse
+	s.catalog = fmt.Sprintf("iceberg.catalog.config { type = hadoop, warehouse = %q }", warehouse)
 	return s
 }
 

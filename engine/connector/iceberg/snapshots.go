@@ -32,7 +32,8 @@ func parseRange(opts *option.Values, streaming bool) (snapshotRange, error) {
 	}
 	slices.Sort(given)
 	if strategy := opts.String(strategyKey); streaming {
-		if r.strategy = strategy; strings.Join(given, " ") != map[string]string{fromID: "start_snapshot_id", fromTime: "start_snapshot_timestamp"}[strategy] {
+		r.strategy = strategy
+		if strings.Join(given, " ") != map[string]string{fromID: "start_snapshot_id", fromTime: "start_snapshot_timestamp"}[strategy] {
 			return r, opts.Problem(strategyKey, "", "in a streaming job, FROM_SNAPSHOT_ID needs start_snapshot_id, FROM_SNAPSHOT_TIMESTAMP needs start_snapshot_timestamp, and no other snapshot option applies")
 		}
 	} else if r.startTime != nil || (r.useID != nil || r.useTime != nil) && (len(given) > 1 || r.ref != catalog.MainBranch) {
@@ -91,12 +92,14 @@ func (r snapshotRange) next(m *catalog.Metadata, last *catalog.Snapshot, after *
 	switch {
 	case after != nil && *after == 0 && r.strategy != "", after == nil && r.strategy == fromEarliest:
 	case after != nil:
-		if first = position(*after) + 1; first == 0 && (last == nil || appends[0].Parent == nil || *appends[0].Parent != *after) {
+		first = position(*after) + 1
+		if first == 0 && (last == nil || appends[0].Parent == nil || *appends[0].Parent != *after) {
 			return nil, nil, notAnAncestor(*after)
 		}
 		return nil, appends[first:], nil
 	case r.strategy == fromID:
-		if first = position(*r.startID); first < 0 {
+		first = position(*r.startID)
+		if first < 0 {
 			return nil, nil, notAnAncestor(*r.startID)
 		}
 		return nil, appends[first:], nil

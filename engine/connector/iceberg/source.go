@@ -54,7 +54,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	s := &source{connection: c, streaming: job.Streaming, readers: job.Parallelism, interval: time.Duration(opts.Int("increment.scan-interval")) * time.Millisecond}
-	blocks, _ := opts.Objects("table_list"), opts.Bool("case_sensitive")
+	blocks := opts.Objects("table_list")
+	_ = opts.Bool("case_sensitive")
 	if len(blocks) == 0 {
 		blocks = []*option.Values{opts}
 	}

@@ -75,7 +75,8 @@ func TestTimeTravelAndIncrementalReads(t *testing.T) {
 	for id := range 5 { // the fourth is followed by a compaction
 		s.append("t", id, id, "")
 	}
-	ids, times := strings.Fields(s.python("t", "for e in load(T).history(): print(e.snapshot_id)")), strings.Fields(s.python("t", "for e in load(T).history(): print(e.timestamp_ms)"))
+	ids := strings.Fields(s.python("t", "for e in load(T).history(): print(e.snapshot_id)"))
+	times := strings.Fields(s.python("t", "for e in load(T).history(): print(e.timestamp_ms)"))
 	s.Must(s.read("t", "use_snapshot_timestamp = "+times[1], contract.Numbered(0, 1)))
 	s.Must(s.read("t", "start_snapshot_id = "+ids[1], contract.Numbered(2, 4)))
 	s.Must(s.Reads("", fmt.Sprintf("Iceberg { %s, table_list = [{ namespace = %s, table = t, start_snapshot_id = %s, end_snapshot_id = %s }] }", s.catalog, s.namespace, ids[0], ids[2]), contract.Numbered(1, 2)))

@@ -80,7 +80,8 @@ func stage(ctx context.Context, task plugin.Task, t *catalog.Table, fields []ice
 }
 
 func (s *staging) add(c chunk) error {
-	s.chunks, s.buffered = append(s.chunks, c), s.buffered+c.batch.Bytes+int64(columnOverhead*len(c.columns))
+	s.chunks = append(s.chunks, c)
+	s.buffered = s.buffered + c.batch.Bytes + int64(columnOverhead*len(c.columns))
 	if s.spec.IsUnpartitioned() && s.buffered >= plugin.BatchBytes {
 		return s.spill()
 	}
@@ -90,7 +91,8 @@ func (s *staging) add(c chunk) error {
 func (s *staging) measure() int64 {
 	s.memory = s.buffered
 	for _, f := range s.files {
-		if s.memory += f.Buffered() + fileOverhead; f.File.Size > 0 {
+		s.memory += f.Buffered() + fileOverhead
+		if f.File.Size > 0 {
 			s.memory += uploadOverhead
 		}
 	}
@@ -123,7 +125,8 @@ func concatenate(chunks []chunk) (columns []arrow.Array, inserts []int32, err er
 	for _, c := range chunks {
 		inserts = slices.Grow(inserts, c.batch.Rows())
 		for row := range c.batch.Rows() {
-			if n++; c.batch.Kind(row) == record.Insert {
+			n++
+			if c.batch.Kind(row) == record.Insert {
 				inserts = append(inserts, n-1)
 			}
 		}

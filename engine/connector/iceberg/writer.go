@@ -53,7 +53,8 @@ var (
 )
 
 func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
-	w, byName := &writer{task: task, inputs: j}, map[catalog.Name]*output{}
+	w := &writer{task: task, inputs: j}
+	byName := map[catalog.Name]*output{}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	for i, s := range j {
 		byName[s.name] = cmp.Or(byName[s.name], &output{sink: s, index: i})
@@ -111,7 +112,8 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 		return err
 	}
 	var key []int
-	if o.changed = o.changed || rows.Kinds != nil; o.changed || s.upsert {
+	o.changed = o.changed || rows.Kinds != nil
+	if o.changed || s.upsert {
 		key = bound.key
 	}
 	if key != nil && bound.omitted != nil && !s.Shared() {
@@ -174,10 +176,12 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 		w.task.Log.Warn("the table was dropped and created again since the last checkpoint, so it may lack the job's earlier rows; resync it, or start a new job", "table", o.name.String())
 	}
 	o.restored = ""
-	if o.uuid = cmp.Or(o.uuid, t.UUID); o.uuid != t.UUID {
+	o.uuid = cmp.Or(o.uuid, t.UUID)
+	if o.uuid != t.UUID {
 		return retry.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
 	}
-	o.stored, o.bindings = t.ForWriting(o.writeProperties), map[int]*binding{}
+	o.stored = t.ForWriting(o.writeProperties)
+	o.bindings = map[int]*binding{}
 	return nil
 }
 

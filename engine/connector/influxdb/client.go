@@ -116,11 +116,13 @@ func readChunks(body io.Reader, each func(series) error) error {
 			return queryError(chunk.Error)
 		}
 		for _, result := range chunk.Results {
-			if complete = !result.Partial; result.Error != "" {
+			complete = !result.Partial
+			if result.Error != "" {
 				return queryError(result.Error)
 			}
 			for _, s := range result.Series {
-				if complete = complete && !s.Partial; s.Values == nil {
+				complete = complete && !s.Partial
+				if s.Values == nil {
 					continue
 				}
 				if err := each(s); err != nil {
@@ -173,6 +175,7 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, search st
 	}
 	found.List(names)
 	pong, err := endpoint.Request{Method: http.MethodGet, URL: c.base.JoinPath("ping").String(), Header: c.header}.Send(ctx, c.http)
-	found.System, found.Option = "InfluxDB "+pong.Header.Get("X-Influxdb-Version"), "measurement"
+	found.System = "InfluxDB " + pong.Header.Get("X-Influxdb-Version")
+	found.Option = "measurement"
 	return found, err
 }

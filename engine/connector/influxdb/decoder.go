@@ -53,9 +53,11 @@ func parser(t record.Type) textvalue.Append {
 }
 
 func (d *decoder) add(s series) error {
-	positions, tags := make([]int, len(d.parsers)), make([][]byte, len(d.parsers))
+	positions := make([]int, len(d.parsers))
+	tags := make([][]byte, len(d.parsers))
 	for i, c := range d.table.Columns {
-		if positions[i] = slices.Index(s.Columns, c.Name); s.Tags[c.Name] != "" {
+		positions[i] = slices.Index(s.Columns, c.Name)
+		if s.Tags[c.Name] != "" {
 			tags[i] = textvalue.AppendJSONString(nil, s.Tags[c.Name])
 		}
 	}
@@ -63,7 +65,10 @@ func (d *decoder) add(s series) error {
 	var cells [][]byte
 	return textvalue.JSONElements(s.Values, func(row []byte) error {
 		cells = cells[:0]
-		if err := textvalue.JSONElements(row, func(cell []byte) error { cells = append(cells, cell); return nil }); err != nil || len(cells) != len(s.Columns) {
+		if err := textvalue.JSONElements(row, func(cell []byte) error {
+			cells = append(cells, cell)
+			return nil
+		}); err != nil || len(cells) != len(s.Columns) {
 			return fmt.Errorf("the result has the invalid row %.200s", row)
 		}
 		for i, cell := range tags {

@@ -65,7 +65,10 @@ func TestInfluxDBKeepsTheContract(t *testing.T) {
 	s := start(t)
 	const block = `InfluxDB { url = "http://@ADDR@", database = parts, username = parts, password = "@PASSWORD@", `
 	c := contract.Case{Addr: s.own.Env["INFLUXDB_ADDR"], Password: s.own.Env["INFLUXDB_PASSWORD"], Without: []string{"c_decimal"},
-		Sink: block + `measurement = "@TABLE@"`, Source: block + `sql = "SELECT * FROM @TABLE@", @SCHEMA@`, Restart: func() { s.own.Kill(); s.own.Start() },
+		Sink: block + `measurement = "@TABLE@"`, Source: block + `sql = "SELECT * FROM @TABLE@", @SCHEMA@`, Restart: func() {
+			s.own.Kill()
+			s.own.Start()
+		},
 		Rows: func(table string) (string, error) { return s.query("SELECT * FROM "+table, "") }}
 	contract.Run(t, c)
 
@@ -175,7 +178,8 @@ func TestTextArrivesUnchangedOrIsRejected(t *testing.T) {
 	inexpressible := regexp.MustCompile(`^$|\n|\\($|[, ="])`)
 	seeds.Each(t, 1, 20, func(t *testing.T, seed uint64) {
 		s := server{contract.NewShell(t), s.own, s.url}
-		random, alphabet := rand.New(rand.NewPCG(seed, 0)), []rune("an\\\\\"', =\n\r\t#東\x00")
+		random := rand.New(rand.NewPCG(seed, 0))
+		alphabet := []rune("an\\\\\"', =\n\r\t#東\x00")
 		text := func() (out string) {
 			for range random.IntN(6) {
 				out += string(alphabet[random.IntN(len(alphabet))])
@@ -189,7 +193,8 @@ func TestTextArrivesUnchangedOrIsRejected(t *testing.T) {
 			value := text()
 			line, err := json.Marshal(map[string]any{"time": i, tag: value, field: text(), "z": text()})
 			s.Must(err)
-			if fmt.Fprintf(&all, "%s\n", line); inexpressible.MatchString(value) {
+			fmt.Fprintf(&all, "%s\n", line)
+			if inexpressible.MatchString(value) {
 				rejected++
 			} else {
 				kept.Write(line)

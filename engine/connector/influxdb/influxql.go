@@ -48,7 +48,8 @@ func findReferences(tokens []string) references {
 		switch {
 		case strings.EqualFold(tokens[i], "FROM"):
 			if n := slices.IndexFunc(rest, endsSources); n > 0 {
-				r.sources, i = append(r.sources, " FROM "+strings.TrimSuffix(strings.Join(rest[:n], ""), ",")), i+n
+				r.sources = append(r.sources, " FROM "+strings.TrimSuffix(strings.Join(rest[:n], ""), ","))
+				i = i + n
 			}
 		case rest[0] == "(":
 			r.computed[strings.ToLower(name)] = true
@@ -124,7 +125,8 @@ func (s statement) where(condition string) string {
 	if s.condition != "" && condition != "" {
 		condition = "(" + s.condition + ") AND " + condition
 	}
-	if condition = cmp.Or(condition, s.condition); condition == "" {
+	condition = cmp.Or(condition, s.condition)
+	if condition == "" {
 		return s.head + s.tail
 	}
 	return s.head + " WHERE " + condition + " " + s.tail

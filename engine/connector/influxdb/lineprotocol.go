@@ -34,7 +34,8 @@ func appendEscaped(dst, text []byte, special string) []byte {
 		if i < 0 {
 			return append(dst, text...)
 		}
-		dst, text = append(append(dst, text[:i]...), '\\', text[i]), text[i+1:]
+		dst = append(append(dst, text[:i]...), '\\', text[i])
+		text = text[i+1:]
 	}
 }
 
@@ -85,7 +86,8 @@ type member struct {
 }
 
 func (m *mapping) layout(table *record.Schema) (l layout, err error) {
-	if err = checkName(m.measurement); strings.HasPrefix(m.measurement, "#") {
+	err = checkName(m.measurement)
+	if strings.HasPrefix(m.measurement, "#") {
 		err = errors.New("# starts a comment")
 	}
 	if err != nil {
@@ -100,7 +102,8 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 		if c.Name == m.time {
 			continue
 		}
-		if err = checkName(c.Name); c.Name == timeColumn {
+		err = checkName(c.Name)
+		if c.Name == timeColumn {
 			err = errors.New("the name is reserved") // the server would drop the field silently
 		}
 		if err != nil {

@@ -72,7 +72,8 @@ func (s *source) checkOtherPolicies(ctx context.Context, log *slog.Logger) error
 	var others []string
 	err := s.client.query(ctx, "SHOW RETENTION POLICIES", func(part series) error {
 		var rows [][]any
-		err, i := json.Unmarshal(part.Values, &rows), slices.Index(part.Columns, "default")
+		err := json.Unmarshal(part.Values, &rows)
+		i := slices.Index(part.Columns, "default")
 		for _, row := range rows {
 			if i >= 0 && i < len(row) && row[i] == false {
 				others = append(others, fmt.Sprint(row[0]))

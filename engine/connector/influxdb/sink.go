@@ -42,7 +42,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	policy.First = time.Duration(max(opts.Int("retry_backoff_multiplier_ms"), 1)) * time.Millisecond
 	policy.Max = max(time.Duration(opts.Int("max_retry_backoff_ms"))*time.Millisecond, policy.First)
 	if opts.Given("max_retries") {
-		policy.Attempts, policy.Within = int(opts.Int("max_retries"))+1, 0
+		policy.Attempts = int(opts.Int("max_retries")) + 1
+		policy.Within = 0
 	}
 	return &bulk.Sink{Server: c.String(), SenderKey: c.policy, Name: m.measurement, AppendOnly: true, MaxRows: int(opts.Int("batch_size")), Retry: &policy,
 		Encode: m.encoder, Open: bulk.SendFunc(c.send).Open}, nil

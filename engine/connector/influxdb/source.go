@@ -51,12 +51,17 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		s.measurement = opts.String("measurement")
 		s.statement = statement{head: "SELECT *" + s.from(), divisible: true, wildcard: true, references: references{sources: []string{s.from()}}}
 		var stored *record.Schema
-		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) { stored, err = s.describe(ctx); return err }); err != nil {
+		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
+			stored, err = s.describe(ctx)
+			return err
+		}); err != nil {
 			return nil, fmt.Errorf("measurement %s of %s: %w", s.measurement, c, err)
 		}
 		s.table, s.described = cmp.Or(declared, stored), declared == nil
 	}
-	s.Readings, s.Rereads, s.Read = []plugin.MessageReading{scan.Typed(s.table)}, true, s.read
+	s.Readings = []plugin.MessageReading{scan.Typed(s.table)}
+	s.Rereads = true
+	s.Read = s.read
 	return s, s.divide(opts)
 }
 
@@ -85,7 +90,8 @@ func (s *source) describe(ctx context.Context) (*record.Schema, error) {
 	columns := []record.Column{{Name: timeColumn, Type: record.Type{Kind: record.TimestampTZ, Scale: 9}}}
 	s.tags = nil
 	for _, tag := range tags {
-		s.tags, columns = append(s.tags, tag[0]), append(columns, record.Column{Name: tag[0], Type: record.Of(record.String)})
+		s.tags = append(s.tags, tag[0])
+		columns = append(columns, record.Column{Name: tag[0], Type: record.Of(record.String)})
 	}
 	types := map[string]record.Type{"float": record.Of(record.Double), "integer": record.Of(record.BigInt), "unsigned": record.DecimalOf(20, 0),
 		"string": record.Of(record.String), "boolean": record.Of(record.Boolean)}

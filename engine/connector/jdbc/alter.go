@@ -88,7 +88,8 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 			continue
 		case record.DropColumn:
 			if i := slices.IndexFunc(sharers, func(o *tableWriter) bool { return o.s.Input.Index(c.OldName) >= 0 }); i >= 0 {
-				c.Kind, c.Column = record.ModifyColumn, sharers[i].s.Input.Columns[sharers[i].s.Input.Index(c.OldName)]
+				c.Kind = record.ModifyColumn
+				c.Column = sharers[i].s.Input.Columns[sharers[i].s.Input.Index(c.OldName)]
 				c.Column.NotNull = false // the last of these tables drops it
 			} else if rekeys && change.After.Index(c.OldName) < 0 && !slices.ContainsFunc(change.Changes, func(k record.ColumnChange) bool { return k.Column.Name == c.OldName }) {
 				last = append(last, c) // the target has a key at all times
@@ -131,7 +132,8 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	out.Computed = nil
 	all := make([]int, len(change.After.Columns))
 	for i, c := range change.After.Columns {
-		out.Columns, all[i] = append(out.Columns, s.columnName(c.Name)), i
+		out.Columns = append(out.Columns, s.columnName(c.Name))
+		all[i] = i
 	}
 	for _, k := range s.Computed {
 		if i := change.After.Index(s.Input.Columns[k].Name); i >= 0 {

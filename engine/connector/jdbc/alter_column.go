@@ -15,7 +15,8 @@ import (
 // change already: each writer applies it, and a restarted job does so again.
 func (s *sink) alterations(table *record.Schema, change record.ColumnChange, known dialect.Collations) ([]string, error) {
 	c := s.native(change.Column)
-	before, after := s.columnName(change.OldName), s.columnName(c.Name)
+	before := s.columnName(change.OldName)
+	after := s.columnName(c.Name)
 	find := func(name string) int {
 		return slices.IndexFunc(table.Columns, func(t record.Column) bool { return s.Dialect.SameName(t.Name, name) })
 	}
@@ -45,7 +46,8 @@ func (s *sink) alterations(table *record.Schema, change record.ColumnChange, kno
 	}
 	key := s.isKey(before) || s.isKey(after)
 	unique := slices.ContainsFunc(dialect.KeysOf(table), func(k []string) bool { return slices.Contains(k, table.Columns[is].Name) })
-	c.Name, c.Collation = after, known.Change(table.Columns[is].Collation, change.Column, key || unique)
+	c.Name = after
+	c.Collation = known.Change(table.Columns[is].Collation, change.Column, key || unique)
 	more, err := s.modification(table.Columns[is], c, key)
 	return append(out, more...), err
 }

@@ -64,7 +64,8 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 
 func TestChangesThatCannotBeFollowedAreErrors(t *testing.T) {
 	t.Parallel()
-	before, after := schemaOf("id int", "a string"), schemaOf("a string")
+	before := schemaOf("id int", "a string")
+	after := schemaOf("a string")
 	change := &record.SchemaChange{Before: before, After: after, Statement: "DROP id", Changes: []record.ColumnChange{{Kind: record.DropColumn, OldName: "id"}}}
 	for text, want := range map[string]string{
 		generated + "primary_keys = [id]":         "key column id",
@@ -85,7 +86,8 @@ func TestChangesThatCannotBeFollowedAreErrors(t *testing.T) {
 // TestRowsWithOtherColumnsAlone: a job that ignores schema changes leaves the target as it is.
 func TestRowsWithOtherColumnsAlone(t *testing.T) {
 	t.Parallel()
-	before, after := schemaOf("id int", "a string", "b int"), schemaOf("id int", "b int")
+	before := schemaOf("id int", "a string", "b int")
+	after := schemaOf("id int", "b int")
 	for _, more := range []string{"", "data_save_mode = DROP_DATA\n"} {
 		path := t.TempDir() + "/out.db"
 		exec(t, path, "CREATE TABLE t (id INTEGER PRIMARY KEY, a TEXT, b INT)")

@@ -64,7 +64,8 @@ func widest(c record.ColumnChange, sharers []*tableWriter) record.Column {
 	for _, o := range sharers {
 		if i := max(o.s.Input.Index(c.OldName), o.s.Input.Index(c.Column.Name)); i >= 0 && !holdsValues(c.Column, o.s.Input.Columns[i]) {
 			theirs := o.s.Input.Columns[i]
-			theirs.Name, theirs.NotNull = c.Column.Name, theirs.NotNull && c.Column.NotNull
+			theirs.Name = c.Column.Name
+			theirs.NotNull = theirs.NotNull && c.Column.NotNull
 			return theirs
 		}
 	}

@@ -38,7 +38,8 @@ func (b *database) session(ctx context.Context, patient bool) (conn *sql.Conn, f
 		return patient && b.d.Classify(err) == dialect.Transient && !b.absent(err)
 	}}
 	err := policy.Do(ctx, func() (err error) {
-		if conn, err = b.Conn(ctx); failed == nil || ctx.Err() == nil { // at the timeout, the previous error says more
+		conn, err = b.Conn(ctx)
+		if failed == nil || ctx.Err() == nil { // at the timeout, the previous error says more
 			failed = err
 		}
 		return err

@@ -40,7 +40,8 @@ func (s *sink) join(job plugin.Job) {
 			s.block.defining = source
 			s.block.whole = source.hasPattern()
 		} else if c, ok := cdc.CaptureOf(job.Source).(*Capture); ok {
-			s.block.defining, s.block.whole = c.source, job.Source.Traits().FindsTables
+			s.block.defining = c.source
+			s.block.whole = job.Source.Traits().FindsTables
 		}
 	}
 	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s

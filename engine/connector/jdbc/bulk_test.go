@@ -15,7 +15,8 @@ import (
 func many(n int, changed map[int]string) []string {
 	out := make([]string, n)
 	for i := range out {
-		if out[i] = changed[i]; out[i] == "" {
+		out[i] = changed[i]
+		if out[i] == "" {
 			out[i] = fmt.Sprintf("+I|%d|n%d", i, i)
 		}
 	}

@@ -192,7 +192,8 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	}
 	t.from, t.schema = t.from+" tmp", withNulls(d, t.schema)
 	t.logged = t.schema.Freeze()
-	if t.schema = o.visible(t.logged); t.schema != t.logged {
+	t.schema = o.visible(t.logged)
+	if t.schema != t.logged {
 		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
 			return nil, retry.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
 		}

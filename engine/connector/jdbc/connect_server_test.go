@@ -17,7 +17,8 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 	for _, part := range []string{"postgres", "postgres17", "mysql", "mariadb"} {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
-			system, elsewhere := map[string]string{"postgres": "PostgreSQL 15.", "postgres17": "PostgreSQL 17.", "mysql": "MySQL 8.4.", "mariadb": "MariaDB 10.11."}[part], ""
+			system := map[string]string{"postgres": "PostgreSQL 15.", "postgres17": "PostgreSQL 17.", "mysql": "MySQL 8.4.", "mariadb": "MariaDB 10.11."}[part]
+			elsewhere := ""
 			var db string
 			if strings.HasPrefix(part, "postgres") {
 				db = postgresOf(t, part, `CREATE TABLE "Orders" (id int PRIMARY KEY, "full name" text)`, `INSERT INTO "Orders" VALUES (1, 'Ann'), (2, 'Bo')`,

@@ -62,7 +62,8 @@ func connectionOf(job plugin.Job, opts *option.Values, write bool) (connection, 
 		}
 		c.Properties[p.Key] = p.Value
 	}
-	if c.bridged = UsesBridge(c.URL) || strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle"); c.bridged {
+	c.bridged = UsesBridge(c.URL) || strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle")
+	if c.bridged {
 		c.job = job.ID
 		d := generic.New(generic.Options{URL: c.URL, Job: job.ID, User: c.user, Password: c.password, Class: opts.String("driver"), Log: job.Log,
 			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing")})

@@ -125,7 +125,8 @@ func TestSecondJobOpensNoConnection(t *testing.T) {
 		{"kept", keeping(t), 1, 1},
 		{"not kept", job(t), 6, 4},
 	} {
-		from, to := rollback(t, makeT, "INSERT INTO t VALUES (1, 'a'), (2, 'b')"), rollback(t, makeT)
+		from := rollback(t, makeT, "INSERT INTO t VALUES (1, 'a'), (2, 'b')")
+		to := rollback(t, makeT)
 		for range 2 {
 			pipe(t, c.job, from, to, readT, writeT)
 		}
@@ -154,7 +155,8 @@ func TestOtherConnectionOptionsAreAnotherConnection(t *testing.T) {
 // A file that was replaced, deleted or moved between two jobs is opened again.
 func TestReplacedFileIsNotWrittenThroughAnOldConnection(t *testing.T) {
 	t.Parallel()
-	j, from := keeping(t), rollback(t, makeT, "INSERT INTO t VALUES (1, 'a')")
+	j := keeping(t)
+	from := rollback(t, makeT, "INSERT INTO t VALUES (1, 'a')")
 	for name, change := range map[string]func(t *testing.T, path string){
 		"replaced": func(t *testing.T, path string) {
 			if err := os.Rename(rollback(t, makeT, "INSERT INTO t VALUES (9, 'new')"), path); err != nil {

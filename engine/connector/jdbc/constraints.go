@@ -161,7 +161,8 @@ func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) 
 	done := false
 	if len(together) > 1 {
 		reason, err := g.refusal(ctx, conn, g.statement(addition{constraint: strings.Join(together, ", ADD ")}))
-		if done = reason == ""; err != nil {
+		done = reason == ""
+		if err != nil {
 			return fmt.Errorf("table %s: %w", g.s.Path, err)
 		}
 	}

@@ -18,7 +18,8 @@ func (c *connection) narrowIntegers(opts *option.Values) {
 		if c.Properties == nil {
 			c.Properties = map[string]string{}
 		}
-		c.Properties["tinyInt1isBit"], c.Target.TinyIsBit = "false", false
+		c.Properties["tinyInt1isBit"] = "false"
+		c.Target.TinyIsBit = false
 	}
 }
 

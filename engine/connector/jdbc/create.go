@@ -46,7 +46,8 @@ func (s *sink) createStatements(ctx context.Context, conn *sql.Conn, layout *dia
 		return out, nil
 	}
 	suffix, err := d.Suffix(ctx, conn, s.Path)
-	if out[0] += suffix; s.Input.Comment != "" {
+	out[0] += suffix
+	if s.Input.Comment != "" {
 		out[0] += d.Comment(s.Input.Comment, true)
 	}
 	return out, err
@@ -58,10 +59,13 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 	var more []string
 	types, clauses := map[int]string{}, map[int]string{}
 	for _, p := range parts {
-		all.key, all.keyIndex = cmp.Or(p.key, all.key), cmp.Or(p.keyIndex, all.keyIndex)
-		all.keyOption, all.options = cmp.Or(p.keyOption, all.keyOption), cmp.Or(p.options, all.options)
+		all.key = cmp.Or(p.key, all.key)
+		all.keyIndex = cmp.Or(p.keyIndex, all.keyIndex)
+		all.keyOption = cmp.Or(p.keyOption, all.keyOption)
+		all.options = cmp.Or(p.options, all.options)
 		types[p.column] = cmp.Or(p.typ, types[p.column])
-		if clauses[p.column] += spaced(p.clause); p.line != "" {
+		clauses[p.column] += spaced(p.clause)
+		if p.line != "" {
 			more = append(more, p.line)
 		}
 	}
@@ -199,7 +203,8 @@ func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []s
 		var columns []int
 		for _, c := range k.Columns {
 			i := s.Input.Index(c.Name)
-			columns, index.Parts = append(columns, i), append(index.Parts, dialect.IndexPart{Column: i, Desc: strings.EqualFold(c.Sort, "DESC")})
+			columns = append(columns, i)
+			index.Parts = append(index.Parts, dialect.IndexPart{Column: i, Desc: strings.EqualFold(c.Sort, "DESC")})
 		}
 		switch {
 		case len(columns) == 0 || slices.Contains(columns, -1) || slices.Equal(columns, s.Keys):
@@ -257,7 +262,8 @@ func (s *sink) columnType(i int) (string, error) {
 func (s *sink) indexColumns(index dialect.LayoutIndex) string {
 	columns := make([]string, len(index.Parts))
 	for n, p := range index.Parts {
-		if columns[n] = s.Dialect.Quote(s.Columns[p.Column]); p.Prefix > 0 {
+		columns[n] = s.Dialect.Quote(s.Columns[p.Column])
+		if p.Prefix > 0 {
 			columns[n] += fmt.Sprintf("(%d)", p.Prefix)
 		}
 		if p.Desc {

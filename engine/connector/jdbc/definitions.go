@@ -27,7 +27,8 @@ type definitions struct {
 // chooseConstraints rejects create_constraints where it cannot work.
 func (s *sink) chooseConstraints(opts *option.Values) error {
 	const key = "create_constraints"
-	if s.constraints = s.own == nil && opts.Bool(key); !s.constraints {
+	s.constraints = s.own == nil && opts.Bool(key)
+	if !s.constraints {
 		return nil
 	}
 	source := s.block.defining

@@ -56,7 +56,8 @@ const untranslated = ": it cannot be translated"
 // newDesign returns the design of a sink whose input has the types of its layout. warnings are those of the layout.
 func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings []string) *design {
 	g := &design{s: s, defined: defined, source: defined.of(s), layout: layout, native: defined.native(s), flavor: s.Dialect.(dialect.Definer).Flavor()}
-	if g.leftOut = slices.Clone(g.source.LeftOut); g.native {
+	g.leftOut = slices.Clone(g.source.LeftOut)
+	if g.native {
 		g.after = slices.Clone(g.source.After)
 		g.addTableOptions()
 	} else {
@@ -123,14 +124,16 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	case g.native:
 		p.clause = c.Native
 	case c.Kind == dialect.Default:
-		if p.clause, ok = sqltext.TranslateDefault(c.Expression, g.defined.flavor, g.flavor, column.Type.Kind, typ); p.clause != "" {
+		p.clause, ok = sqltext.TranslateDefault(c.Expression, g.defined.flavor, g.flavor, column.Type.Kind, typ)
+		if p.clause != "" {
 			p.clause = "DEFAULT " + p.clause
 		}
 		p.about = fmt.Sprintf("default %s of column %s", c.Expression, c.Column)
 	case c.Kind == dialect.AutoIncrement:
 		var made dialect.Generator
 		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
-		if ok = ok && column.NotNull && column.Type.Kind.Numeric(); ok { // it would replace nulls
+		ok = ok && column.NotNull && column.Type.Kind.Numeric()
+		if ok { // it would replace nulls
 			p.clause = made.Clause
 			p.typ = made.Type
 			g.before = append(g.before, made.Before...)
@@ -168,7 +171,8 @@ func (g *design) name(class, name, otherwise string) string {
 
 // addConstraint adds a check or a foreign key. SQLite takes them only in CREATE TABLE, and does not enforce foreign keys by default.
 func (g *design) addConstraint(about, name, text string) {
-	if text = "CONSTRAINT " + g.s.Dialect.Quote(name) + " " + text; g.flavor == sqltext.SQLite {
+	text = "CONSTRAINT " + g.s.Dialect.Quote(name) + " " + text
+	if g.flavor == sqltext.SQLite {
 		g.parts = append(g.parts, tablePart{about: about, line: text})
 	} else {
 		g.constraints = append(g.constraints, addition{about: about, name: name, constraint: text})
@@ -204,7 +208,8 @@ func (g *design) addIndexes() {
 		if g.native && slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == index.Name }) {
 			continue
 		}
-		a, kind := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1)), index: true}, "INDEX "
+		a := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1)), index: true}
+		kind := "INDEX "
 		if index.Unique {
 			kind = "UNIQUE INDEX "
 		}
@@ -250,7 +255,8 @@ func (g *design) addCheck(n int, c dialect.Check) {
 		condition, ok := sqltext.Translate(c.Condition, g.defined.flavor, g.flavor, func(name string) (string, bool) {
 			return g.operand(cmp.Or(c.Column, name), c.Column != "" && name != "VALUE")
 		})
-		if text = "CHECK (" + condition + ")"; !ok || condition == "" {
+		text = "CHECK (" + condition + ")"
+		if !ok || condition == "" {
 			g.leftOut = append(g.leftOut, about+untranslated)
 			return
 		}
@@ -267,7 +273,8 @@ func (g *design) operand(name string, foreign bool) (string, bool) {
 	if i < 0 || foreign {
 		return "", false
 	}
-	kind, quoted := g.s.Input.Columns[i].Type.Kind, g.s.Dialect.Quote(g.s.Columns[i])
+	kind := g.s.Input.Columns[i].Type.Kind
+	quoted := g.s.Dialect.Quote(g.s.Columns[i])
 	if kind == record.Decimal && g.flavor == sqltext.SQLite { // it may be stored as text
 		return "CAST(" + quoted + " AS NUMERIC)", true
 	}

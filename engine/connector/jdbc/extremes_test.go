@@ -41,7 +41,8 @@ func TestNegativeZeroKeepsItsSignInMySQL(t *testing.T) {
 
 func TestArrayIsAKeyInMySQL(t *testing.T) {
 	t.Parallel()
-	from, to := postgresDB(t, "CREATE TABLE t (k int[] PRIMARY KEY)", "INSERT INTO t VALUES ('{1,2}'), ('{12}')"), mysqlServer(t, "mysql")
+	from := postgresDB(t, "CREATE TABLE t (k int[] PRIMARY KEY)", "INSERT INTO t VALUES ('{1,2}'), ('{12}')")
+	to := mysqlServer(t, "mysql")
 	copyMySQLTable(t, from, "table_path = t", to, "generate_sink_sql = true")
 	wantRows(t, rows(t, to, "SELECT k FROM t ORDER BY k"), "[1,2]", "[12]")
 }
@@ -51,13 +52,15 @@ func TestPostgresResumesAfterKeysWhoseBytesAreNoText(t *testing.T) {
 	t.Parallel()
 	for typ, values := range map[string][]string{`"char"`: {"", "a", `\303`}, "jsonb": {"1", "2", "3"}} {
 		db := postgresDB(t, fmt.Sprintf("CREATE TABLE t (k %s PRIMARY KEY); INSERT INTO t VALUES ('%s')", typ, strings.Join(values, "'), ('")))
-		s, task := mustSource(t, db, "table_path = t"), plugintest.Task(t, 1)
+		s := mustSource(t, db, "table_path = t")
+		task := plugintest.Task(t, 1)
 		task.BatchRows = 1
 		split := splitsOf(t, s)[0]
 		var got []string
 		for range values {
 			b := pgBatches(t, s, task, split)[0]
-			got, split.At = append(got, b.Data.Column(0).ValueStr(0)), record.Position{Rows: b.To.Rows, Token: b.To.Token}
+			got = append(got, b.Data.Column(0).ValueStr(0))
+			split.At = record.Position{Rows: b.To.Rows, Token: b.To.Token}
 		}
 		wantRows(t, got, values...)
 	}

@@ -87,7 +87,8 @@ func (f *filler) moved() bool {
 		if f.rows > 0 && ((v == nil) != (last == nil) || !bytes.Equal(v, last)) {
 			moved = true
 		}
-		if f.kept[i] = v; v != nil {
+		f.kept[i] = v
+		if v != nil {
 			f.spare = last
 		}
 	}

@@ -39,7 +39,8 @@ func (w *tableWriter) folds() bool {
 // updates after them that leave out columns.
 func (w *tableWriter) lastStates() (deletes, upserts, partial []dialect.Piece) {
 	if w.fold.seen == nil {
-		w.fold.seen, w.fold.apart = map[string]struct{}{}, map[string]struct{}{}
+		w.fold.seen = map[string]struct{}{}
+		w.fold.apart = map[string]struct{}{}
 	}
 	clear(w.fold.seen)
 	var buf []byte

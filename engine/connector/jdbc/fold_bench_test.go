@@ -34,7 +34,8 @@ func BenchmarkChanges(b *testing.B) {
 				if part == "postgres" {
 					db = postgresDB(b)
 				} else {
-					db, sessions = mysqlServer(b, part), "SELECT tid FROM information_schema.processlist WHERE id = connection_id()"
+					db = mysqlServer(b, part)
+					sessions = "SELECT tid FROM information_schema.processlist WHERE id = connection_id()"
 				}
 				s := mustSink(b, db, five(), generated)
 				if err := s.(plugin.TablePreparer).PrepareTable(b.Context(), plugintest.Task(b, 1)); err != nil {

@@ -66,7 +66,8 @@ func (w *writer) hold(ctx context.Context, tables []*tableWriter) (again bool, e
 		if err := w.tie(ctx); err != nil {
 			return false, err
 		}
-		if t.decided, again = true, true; t.refers {
+		t.decided, again = true, true
+		if t.refers {
 			if err := t.startHolding(ctx); err != nil {
 				return false, err
 			}
@@ -164,7 +165,8 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		if s.Upserts() {
 			m.Key = s.Names(s.Keys)
 		}
-		moves.Tables, names = append(moves.Tables, m), append(names, m.From.String())
+		moves.Tables = append(moves.Tables, m)
+		names = append(names, m.From.String())
 	}
 	if moves.ForeignKeys, err = foreignKeys(ctx, conn, j.tables); err == nil {
 		err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {

@@ -114,7 +114,8 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	info, err := s.Dialect.Describe(ctx, conn, s.Path)
 	out.New = info == nil && err == nil
 	if info != nil {
-		out.Columns, out.HasRows = info.Schema.Columns, !s.empty(ctx, conn)
+		out.Columns = info.Schema.Columns
+		out.HasRows = !s.empty(ctx, conn)
 	}
 	for i, c := range out.Columns {
 		if c.Source == "" || s.Dialect.AltersText(c) {

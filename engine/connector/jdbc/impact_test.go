@@ -11,7 +11,8 @@ import (
 
 func TestForecast(t *testing.T) {
 	t.Parallel()
-	full, bare := plain(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)", "INSERT INTO t VALUES (1, 'a')"), plain(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)")
+	full := plain(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)", "INSERT INTO t VALUES (1, 'a')")
+	bare := plain(t, "CREATE TABLE t (id BIGINT PRIMARY KEY, name TEXT)")
 	missing := t.TempDir() + "/new.db"
 	for _, c := range []struct{ file, options, creates, deletes string }{
 		{missing, dropping + "is_exactly_once = true", missing + " t seikan_ledger", ""},

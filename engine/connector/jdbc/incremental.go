@@ -43,7 +43,8 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	if !splittable(c.Type) && c.Type.Kind != record.Timestamp && c.Type.Kind != record.TimestampTZ {
 		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
 	}
-	if t.overlap = block.Int("incremental_overlap"); t.overlap > 0 && c.Type.Kind == record.String {
+	t.overlap = block.Int("incremental_overlap")
+	if t.overlap > 0 && c.Type.Kind == record.String {
 		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
 	}
 	t.column = &orderColumn{name: name, typ: c.Type, index: i}

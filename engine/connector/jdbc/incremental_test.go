@@ -21,11 +21,15 @@ type earlier struct {
 }
 
 func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
-	return func(key string) (string, bool) { v, known := e.known[key]; return v, known }, nil
+	return func(key string) (string, bool) {
+		v, known := e.known[key]
+		return v, known
+	}, nil
 }
 
 func (e *earlier) Claim(_ context.Context, items map[string]string) (map[string]string, error) {
-	if e.mine = items; e.taken {
+	e.mine = items
+	if e.taken {
 		e.mine = nil
 	}
 	return e.mine, nil

@@ -29,7 +29,8 @@ func (s *source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slo
 	for i, t := range tables {
 		switch name := s.d.Table(t.path); {
 		case t.parent && complete[i]:
-			t.from, t.schema.OwnRows = strings.Replace(t.from, name, onlyKeyword+name, 1), true
+			t.from = strings.Replace(t.from, name, onlyKeyword+name, 1)
+			t.schema.OwnRows = true
 		case t.parent && log != nil:
 			log.Warn("the table is read with the rows of the tables that inherit from it, so rows and keys may repeat; list all of those tables too, or select FROM ONLY it in a query",
 				"table", t.schema.Table())

@@ -90,7 +90,8 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 	names, corrects := s.Columns, s.correctsInstants
 	if s.own != nil {
 		_, inserted, _, plain := s.own.inserts(s.Dialect, len(s.Input.Columns))
-		if corrects = corrects && plain; plain {
+		corrects = corrects && plain
+		if plain {
 			names = inserted
 		}
 	}

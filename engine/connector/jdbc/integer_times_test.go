@@ -56,7 +56,8 @@ func TestSQLiteIntegersAreReadInTheirUnit(t *testing.T) {
 
 func TestKeysFromMisreadSecondsAreNotDoubled(t *testing.T) {
 	t.Parallel()
-	from, to := plain(t, "CREATE TABLE t (at DATETIME PRIMARY KEY)", "INSERT INTO t VALUES (1717243200)"), plain(t)
+	from := plain(t, "CREATE TABLE t (at DATETIME PRIMARY KEY)", "INSERT INTO t VALUES (1717243200)")
+	to := plain(t)
 	upgrading := job(t)
 	upgrading.OldestRelease = "0.2.0"
 	old, err := newSource(t.Context(), upgrading, options(t, sourceSpec(), from, "table_path = t"))
@@ -66,7 +67,8 @@ func TestKeysFromMisreadSecondsAreNotDoubled(t *testing.T) {
 	copyInSteps(t, old, to, "")
 	copyInSteps(t, mustSource(t, from, "table_path = t, integer_time_unit = MILLISECONDS"), to, "")
 
-	s, task := mustSource(t, from, "table_path = t"), plugintest.Task(t, 1)
+	s := mustSource(t, from, "table_path = t")
+	task := plugintest.Task(t, 1)
 	err = write(t, mustSink(t, to, s.Tables()[0], generated), task, nextBatch(t, s, task, splitsOf(t, s)[0]))
 	wantError(t, err, "key column at", "DROP_DATA", "integer_time_unit")
 	wantRows(t, rows(t, to, "SELECT quote(at) FROM t"), "'1970-01-20 21:00:43.2'")

@@ -87,7 +87,8 @@ func rows(t testing.TB, path, query string) []string {
 		}
 		text := make([]string, len(cells))
 		for i, c := range cells {
-			if text[i] = fmt.Sprint(c); c == nil {
+			text[i] = fmt.Sprint(c)
+			if c == nil {
 				text[i] = "∅"
 			}
 		}
@@ -150,7 +151,8 @@ func splitsOf(t testing.TB, s plugin.Source) []plugin.Split {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out = append(out, d.Splits...); d.Done {
+		out = append(out, d.Splits...)
+		if d.Done {
 			return out
 		}
 	}

@@ -43,7 +43,8 @@ func prepareMany(t *testing.T, db string, n int, text string) manyTables {
 	for i := range n {
 		in := schemaOf("id bigint", "name string")
 		in.Path.Table = fmt.Sprint("t", i)
-		sinks, all = append(sinks, mustSink(t, db, in, "generate_sink_sql = true\nis_exactly_once = true\n"+text)), append(all, i)
+		sinks = append(sinks, mustSink(t, db, in, "generate_sink_sql = true\nis_exactly_once = true\n"+text))
+		all = append(all, i)
 	}
 	m := manyTables{t, sinks[0].(plugin.JoinableSink).Join(sinks).(*joined), db}
 	m.must(m.PrepareTables(t.Context(), plugintest.Task(t, 1), all, func() error { return nil }))
@@ -83,7 +84,8 @@ func (m manyTables) prepare(w resumer) []plugin.Prepared {
 func (m manyTables) resumesAt(w resumer, table int, split string, want int64) {
 	m.Helper()
 	at, _, err := w.Resume(m.Context(), table, split)
-	if m.must(err); at.Rows != want {
+	m.must(err)
+	if at.Rows != want {
 		m.Errorf("split %s resumes at %d, want %d", split, at.Rows, want)
 	}
 }
@@ -216,7 +218,8 @@ func TestOpenTablesAreLimited(t *testing.T) {
 	for round := range int64(2) {
 		for i := range m.tables {
 			from := 3 * (round*int64(len(m.tables)) + int64(i))
-			if m.put(w, i, "log", from, from+3); len(w.open) > maxOpenTables || len(w.waiting) > tablesPerTransaction {
+			m.put(w, i, "log", from, from+3)
+			if len(w.open) > maxOpenTables || len(w.waiting) > tablesPerTransaction {
 				t.Fatalf("%d tables are open, and %d in the transaction", len(w.open), len(w.waiting))
 			}
 		}
@@ -237,9 +240,11 @@ func TestAWriterReconnectsAfterTheServerClosedItsIdleSession(t *testing.T) {
 		m.prepare(w)
 		id, err := w.d.Session(t.Context(), w.conn)
 		m.must(err)
-		kill, left := "SELECT pg_terminate_backend("+id+")", "SELECT COUNT(*) FROM pg_stat_activity WHERE pid = "+id
+		kill := "SELECT pg_terminate_backend(" + id + ")"
+		left := "SELECT COUNT(*) FROM pg_stat_activity WHERE pid = " + id
 		if m.first.c.Target.Product.MySQLProtocol() {
-			kill, left = "KILL "+id, "SELECT COUNT(*) FROM information_schema.processlist WHERE id = "+id
+			kill = "KILL " + id
+			left = "SELECT COUNT(*) FROM information_schema.processlist WHERE id = " + id
 		}
 		exec(t, db, kill)
 		wait.For(t, "the session has ended", func() bool { return rows(t, db, left)[0] == "0" })

@@ -26,7 +26,8 @@ func formOf(v driver.Value, t record.Type) keyForm {
 	case string:
 		form := keyForm{class: "text"}
 		if date := len(time.DateOnly); t.Kind.Temporal() && t.Kind != record.Time && len(x) > date {
-			form.separator, form.zoned = x[date], strings.ContainsAny(x[date:], "Z+-")
+			form.separator = x[date]
+			form.zoned = strings.ContainsAny(x[date:], "Z+-")
 		}
 		return form
 	}

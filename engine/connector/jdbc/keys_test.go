@@ -79,7 +79,8 @@ func TestEveryRowComesOnceWhateverTheKey(t *testing.T) {
 	for _, part := range []string{"postgres", "mysql", "mariadb"} {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
-			cases, fill := mysqlKeys, "WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < %d) SELECT n, %s FROM s"
+			cases := mysqlKeys
+			fill := "WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < %d) SELECT n, %s FROM s"
 			var db string
 			if part == "postgres" {
 				cases = postgresKeys

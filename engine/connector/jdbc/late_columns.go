@@ -17,7 +17,8 @@ func (c *completion) updateColumns(ctx context.Context) error {
 	if !c.first.block.follows() || len(c.designs) == 0 {
 		return nil
 	}
-	d, paths := c.first.Dialect, make([]record.TablePath, len(c.designs))
+	d := c.first.Dialect
+	paths := make([]record.TablePath, len(c.designs))
 	for i, g := range c.designs {
 		paths[i] = g.s.Path
 	}

@@ -108,7 +108,8 @@ func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		return nil, nil, nil
 	}
 	if !s.required && s.Dialect.File(s.c.Endpoint) == "" {
-		if denied, err = s.deniesLedger(ctx, conn); denied != nil || err != nil {
+		denied, err = s.deniesLedger(ctx, conn)
+		if denied != nil || err != nil {
 			return nil, denied, err
 		}
 	}

@@ -55,7 +55,10 @@ func TestAJobIsExactlyOnceIfItMayKeepALedger(t *testing.T) {
 		want   plugin.Guarantee
 		reason string // in the warning
 	}{
-		"SQLite":                     {func(t *testing.T) target { path := plain(t, table); return target{path, path} }, plugin.Ledger, ""},
+		"SQLite": {func(t *testing.T) target {
+			path := plain(t, table)
+			return target{path, path}
+		}, plugin.Ledger, ""},
 		"PostgreSQL":                 {restricted("CREATE"), plugin.Ledger, ""},
 		"PostgreSQL without CREATE":  {restricted(""), plugin.AtLeastOnce, "GRANT USAGE, CREATE ON SCHEMA"},
 		"MySQL":                      {mysql("mysql", "SELECT, INSERT, UPDATE, CREATE"), plugin.Ledger, ""},

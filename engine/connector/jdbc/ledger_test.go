@@ -77,7 +77,8 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 			done = e.Batch.To.Done
 			e.Batch.Release()
 			if w.(plugin.BufferedWriter).Buffered() == 0 && !done {
-				if flushes--; flushes == 0 {
+				flushes--
+				if flushes == 0 {
 					return false
 				}
 			}
@@ -105,7 +106,8 @@ func TestEveryRowIsWrittenOnceWhereverTheJobIsKilled(t *testing.T) {
 	splits := splitsOf(t, source)
 	attempt := int64(1)
 	for !c.run(attempt, splits, 1) {
-		if attempt++; attempt > 50 {
+		attempt++
+		if attempt > 50 {
 			t.Fatal("the job makes no progress")
 		}
 	}
@@ -138,7 +140,8 @@ func TestRowsThatComeFromOneAreWrittenTogether(t *testing.T) {
 		if err := w.Write(t.Context(), first); err != nil {
 			return false, err
 		}
-		if batches++; batches%3 == 2 {
+		batches++
+		if batches%3 == 2 {
 			kills++
 			return true, nil
 		}
@@ -152,7 +155,8 @@ func TestRowsThatComeFromOneAreWrittenTogether(t *testing.T) {
 	splits := splitsOf(t, source)
 	attempt := int64(1)
 	for !c.run(attempt, splits, -1) {
-		if attempt++; attempt > 50 {
+		attempt++
+		if attempt > 50 {
 			t.Fatal("the job makes no progress")
 		}
 	}
@@ -249,7 +253,10 @@ func TestEveryWriterHasItsOwnLedgerRows(t *testing.T) {
 	s := mustSink(t, path, plugintest.Schema(), exactlyOnce)
 	base := plugintest.Task(t, 1)
 	tasks := []plugin.Task{base, base, base, base, base}
-	tasks[1].Replica, tasks[2].Action, tasks[3].Pipeline, tasks[4].RunID = 1, "Sink[1]", 2, "another run"
+	tasks[1].Replica = 1
+	tasks[2].Action = "Sink[1]"
+	tasks[3].Pipeline = 2
+	tasks[4].RunID = "another run"
 	exec(t, path, "CREATE TABLE t (id INT, name TEXT)")
 	s.(*sink).Keys = nil
 	for _, task := range tasks {

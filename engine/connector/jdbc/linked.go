@@ -108,7 +108,8 @@ func (s *sink) addReplacement(ctx context.Context, conn *sql.Conn, job string, i
 	if err != nil || m == nil {
 		return err
 	}
-	if moves.Tables = append(moves.Tables, *m); owner != "" { // another job must notice that its rows are gone
+	moves.Tables = append(moves.Tables, *m)
+	if owner != "" { // another job must notice that its rows are gone
 		return r.Unmark(ctx, conn)
 	}
 	return nil

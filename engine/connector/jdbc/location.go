@@ -33,7 +33,8 @@ func (c connection) qualified(d dialect.Dialect, table record.TablePath) record.
 }
 
 func (c connection) nameOf(d dialect.Dialect, table record.TablePath) (system, name string) {
-	if system = strings.TrimPrefix(c.Shown(), "jdbc:"); c.onServer() {
+	system = strings.TrimPrefix(c.Shown(), "jdbc:")
+	if c.onServer() {
 		within := d.Location(c.Endpoint)
 		system = within[len(within)-1]
 	}

@@ -57,7 +57,8 @@ func TestAlteredColumnsKeepOrFollowTheirCollation(t *testing.T) {
 	onMySQL(t, func(t *testing.T, db string) {
 		exec(t, db, "CREATE TABLE source (k varchar(20) COLLATE latin1_bin PRIMARY KEY)")
 		schema := mustSource(t, db, "table_path = source").Tables()[0]
-		s, task := mustSink(t, db, schema, "generate_sink_sql = true\n table = t"), plugintest.Task(t, 1)
+		s := mustSink(t, db, schema, "generate_sink_sql = true\n table = t")
+		task := plugintest.Task(t, 1)
 		if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 			t.Fatal(err)
 		}

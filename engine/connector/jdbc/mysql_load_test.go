@@ -46,7 +46,8 @@ func TestMariaDBLoadsRows(t *testing.T) {
 	lines := func(changed map[int]string) []string {
 		out := make([]string, 3000)
 		for i := range out {
-			if out[i] = changed[i]; out[i] == "" {
+			out[i] = changed[i]
+			if out[i] == "" {
 				out[i] = fmt.Sprintf("+I|%d|n%d|%d.25|2026-01-02 03:04:05.678|true", i, i, i)
 			}
 		}

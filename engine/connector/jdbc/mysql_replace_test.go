@@ -68,7 +68,8 @@ func TestAHiddenTriggerDeletesNoRowsOfOtherTables(t *testing.T) {
 	t.Parallel()
 	db := mysqlServer(t, "mysql", "CREATE TABLE t (id int PRIMARY KEY, name varchar(20))", "INSERT INTO t VALUES (1, 'old')", "CREATE TABLE other (id int)",
 		"INSERT INTO other VALUES (1)", "CREATE TRIGGER w AFTER DELETE ON t FOR EACH ROW DELETE FROM other WHERE id = old.id")
-	schema, user := schemaOf("id int", "name string"), mysqlAs(t, db, "SELECT, INSERT, CREATE, ALTER, DROP, DELETE, LOCK TABLES")
+	schema := schemaOf("id int", "name string")
+	user := mysqlAs(t, db, "SELECT, INSERT, CREATE, ALTER, DROP, DELETE, LOCK TABLES")
 	err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...))
 	if err == nil || !strings.Contains(err.Error(), "grant TRIGGER") {
 		t.Errorf("got %v, want a request for the privilege", err)

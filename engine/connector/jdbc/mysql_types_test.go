@@ -114,7 +114,8 @@ func TestMySQLKeysOfCreatedTables(t *testing.T) {
 	t.Parallel()
 	schema := schemaOf("code string", "kind bytes", "note string", "name string")
 	schema.PrimaryKey = &record.PrimaryKey{Columns: []string{"code", "kind"}}
-	schema.Comment, schema.Columns[0].Comment = "it's", `back\slash\`
+	schema.Comment = "it's"
+	schema.Columns[0].Comment = `back\slash\`
 	schema.Constraints = []record.ConstraintKey{{Name: "u", Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: "name"}}}, {Name: "i", Kind: record.IndexKey, Columns: []record.KeyColumn{{Name: "note"}}}}
 	onMySQL(t, func(t *testing.T, db string) {
 		if err := write(t, mustSink(t, db, schema, generated), plugintest.Task(t, 1), batch(t, schema, "+I|a|x|n|b", "+I|A|x|n|B", "+I|á|x|n|c")); err != nil {

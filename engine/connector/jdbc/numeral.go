@@ -16,7 +16,8 @@ func (s *source) readNumerals() {
 	for _, t := range s.tables {
 		columns := slices.Clone(t.schema.Columns)
 		for i, c := range columns {
-			if columns[i].Numeral = d.Numeral(c); columns[i].Numeral != nil {
+			columns[i].Numeral = d.Numeral(c)
+			if columns[i].Numeral != nil {
 				columns[i].Type = record.Of(record.String)
 			}
 		}

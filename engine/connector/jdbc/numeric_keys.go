@@ -55,7 +55,8 @@ func plainNumber(text []byte) bool {
 
 // readsAsNumber reports whether a database takes a text for a finite number. With prefixes, 0x1f and 1_000 count, as in PostgreSQL 16.
 func readsAsNumber(text []byte, prefixes bool) bool {
-	if text = bytes.TrimSpace(text); !bytes.ContainsAny(text, "0123456789") {
+	text = bytes.TrimSpace(text)
+	if !bytes.ContainsAny(text, "0123456789") {
 		return false
 	}
 	if prefixes {

@@ -40,7 +40,8 @@ func (w *writer) tie(ctx context.Context) error {
 	}
 	join := func(a, b *tableWriter) {
 		from, to := b.link, cmp.Or(a.link, b.link, &link{})
-		if a.link, b.link = to, to; from != nil && from != to {
+		a.link, b.link = to, to
+		if from != nil && from != to {
 			for _, t := range w.tables {
 				if t.link == from {
 					t.link = to
@@ -54,7 +55,8 @@ func (w *writer) tie(ctx context.Context) error {
 		if targets[name] == nil {
 			targets[name] = t
 		}
-		if t.tableRelations = (tableRelations{same: targets[name]}); t.same != t {
+		t.tableRelations = (tableRelations{same: targets[name]})
+		if t.same != t {
 			join(t.same, t)
 		}
 	}
@@ -63,7 +65,9 @@ func (w *writer) tie(ctx context.Context) error {
 		if k.From != dialect.Outside && k.To != dialect.Outside {
 			child, parent := w.tables[k.From], w.tables[k.To]
 			join(parent, child)
-			child.refers, parent.referenced, parents[child] = true, true, append(parents[child], parent)
+			child.refers = true
+			parent.referenced = true
+			parents[child] = append(parents[child], parent)
 		}
 	}
 	var descend func(t *tableWriter) int
@@ -77,7 +81,8 @@ func (w *writer) tie(ctx context.Context) error {
 	}
 	for _, t := range w.tables {
 		first := t.same
-		if t.depth, t.referenced = descend(first), first.referenced; t.referenced {
+		t.depth, t.referenced = descend(first), first.referenced
+		if t.referenced {
 			t.link.foreign = true
 		}
 	}
@@ -89,7 +94,8 @@ func (w *writer) tie(ctx context.Context) error {
 func (w *writer) targets() []*sink {
 	sinks := make([]*sink, len(w.tables))
 	for i, t := range w.tables {
-		if sinks[i] = t.target(); t.held {
+		sinks[i] = t.target()
+		if t.held {
 			sinks[i] = w.sinks[i]
 		}
 	}
@@ -128,7 +134,8 @@ func (w *writer) units() (out []*unit) {
 		if n := len(u.arrivals); n > 0 && u.arrivals[n-1].window == a.window { // as when a transform merges tables
 			u.ordered = u.ordered || w.changes
 		}
-		if u.arrivals = append(u.arrivals, a); a.batch == t.pending[0] && !slices.Contains(u.tables, t) {
+		u.arrivals = append(u.arrivals, a)
+		if a.batch == t.pending[0] && !slices.Contains(u.tables, t) {
 			u.tables = append(u.tables, t)
 		}
 	}
@@ -202,7 +209,8 @@ func (u *unit) steps() (out []*step) {
 		if at, there := places[r.arrival]; there {
 			current.spans[at].to = r.to
 		} else {
-			places[r.arrival], current.spans = len(current.spans), append(current.spans, r)
+			places[r.arrival] = len(current.spans)
+			current.spans = append(current.spans, r)
 		}
 	}
 	return out
@@ -228,14 +236,16 @@ func (w *writer) writeStep(ctx context.Context, u *unit, s *step) error {
 		defer b.Release()
 		batches[a.table] = append(batches[a.table], b)
 	}
-	if slices.SortStableFunc(tables, func(a, b *tableWriter) int { return a.depth - b.depth }); s.deletes {
+	slices.SortStableFunc(tables, func(a, b *tableWriter) int { return a.depth - b.depth })
+	if s.deletes {
 		slices.Reverse(tables)
 	}
 	for _, t := range tables {
 		all := t.pending
 		w.writing, t.pending = t, batches[t]
 		err := t.writePending(ctx)
-		if t.pending = all; err != nil {
+		t.pending = all
+		if err != nil {
 			return err
 		}
 	}

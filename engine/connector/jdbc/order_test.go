@@ -37,7 +37,8 @@ func newReplica(t *testing.T, db string, mirror bool, text string, tables ...str
 	for _, table := range tables {
 		names := strings.Split(table, "=")
 		in := schemaOf("id int", "ref int", "note string")
-		in.Path.Table, in.PrimaryKey = names[0], &record.PrimaryKey{Columns: []string{"id"}}
+		in.Path.Table = names[0]
+		in.PrimaryKey = &record.PrimaryKey{Columns: []string{"id"}}
 		in.Constraints = []record.ConstraintKey{{Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: "note"}}}}
 		s, err := newSink(t.Context(), j, in.Freeze(), options(t, sinkSpec(), db, "generate_sink_sql = true, table = "+names[len(names)-1]+"\n"+text))
 		r.must(err)
@@ -196,7 +197,8 @@ func TestATransactionOfTheSourceIsNotCut(t *testing.T) {
 	db := plain(t)
 	var tables, changes []string
 	for i := range tablesPerTransaction + 2 {
-		tables, changes = append(tables, fmt.Sprint("t", i)), append(changes, fmt.Sprint(i, " +I|1|0|a"))
+		tables = append(tables, fmt.Sprint("t", i))
+		changes = append(changes, fmt.Sprint(i, " +I|1|0|a"))
 		exec(t, db, tableFor(tables[i]))
 	}
 	r := newReplica(t, db, false, "batch_size = 1", tables...)

@@ -50,7 +50,8 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 		return nil, retry.Permanent(fmt.Errorf("the job has no table %s", name))
 	}
 	wanted := c.options.Tables[i]
-	if wanted.Whole = true; len(wanted.Key) > 0 && key != nil {
+	wanted.Whole = true
+	if len(wanted.Key) > 0 && key != nil {
 		wanted.Key = key.Columns
 	}
 	err = (&Connection{c.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
@@ -132,7 +133,8 @@ func (s *source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 			return nil, err
 		}
 		if b := e.Batch; b != nil {
-			if to, size = b.To, size+b.Bytes; b.Rows() > 0 {
+			to, size = b.To, size+b.Bytes
+			if b.Rows() > 0 {
 				p.Batches = append(p.Batches, inOrderOf(t, b))
 			}
 			b.Release()

@@ -52,7 +52,8 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 		found := false
 		for _, t := range all {
 			if slices.ContainsFunc(fullNames(d, c, t), pattern.MatchString) {
-				if found = true; !matched[t] {
+				found = true
+				if !matched[t] {
 					out, matched[t] = append(out, namedTable{block, t}), true
 				}
 			}

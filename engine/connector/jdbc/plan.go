@@ -228,7 +228,8 @@ const firstYear = 1901
 // even divides [low, high] into ranges of equal width. The first and last range are unbounded.
 func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	if p.t.column.typ.Kind == record.Decimal && p.d.Typed() {
-		if low, high = approximate(low), approximate(high); low == nil || high == nil {
+		low, high = approximate(low), approximate(high)
+		if low == nil || high == nil {
 			return []bounds{{}}, nil
 		}
 	}
@@ -322,7 +323,8 @@ func (p *planner) sampled(ctx context.Context, low, high driver.Value, parts int
 	statement := fmt.Sprintf("SELECT %s FROM %s WHERE %s >= %s AND %s <= %s ORDER BY %s", p.col, p.t.from,
 		p.col, p.d.Compared(1, c), p.col, p.d.Compared(2, c), p.d.Ascending(p.col, c, false))
 	err := dialect.EachRow(ctx, p.conn, p.d, statement, []any{low, high}, func(row []driver.Value) bool {
-		if n++; n%rate == 0 && (len(sample) == 0 || !equal(sample[len(sample)-1], row[0])) {
+		n++
+		if n%rate == 0 && (len(sample) == 0 || !equal(sample[len(sample)-1], row[0])) {
 			sample = append(sample, row[0])
 		}
 		return true

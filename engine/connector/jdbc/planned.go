@@ -75,7 +75,8 @@ func (s *source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
 	if len(kept) == 0 {
 		return retry.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
 	}
-	if s.tables = kept; late != nil && job.Log != nil {
+	s.tables = kept
+	if late != nil && job.Log != nil {
 		job.Log.Warn("tables that were created after the job began are not read; run the job again for them", "tables", strings.Join(late, ", "))
 	}
 	return nil

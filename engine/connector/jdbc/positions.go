@@ -119,7 +119,8 @@ func (p *positions) advance(s *splitPositions, row *ledgerRow, to record.Positio
 		p.changed = append(p.changed, s)
 		s.moved, s.anchor.moved = append(s.moved, s.anchor), true
 	}
-	if row.at = to; !row.moved {
+	row.at = to
+	if !row.moved {
 		s.moved, row.moved = append(s.moved, row), true
 	}
 	s.done = s.done || to.Done && row == s.anchor
@@ -136,7 +137,8 @@ func (p *positions) advanceAll(s *splitPositions, split string, to record.Positi
 	for _, row := range s.tables {
 		p.advance(s, row, to)
 	}
-	if s.done = true; len(s.moved) == 0 {
+	s.done = true
+	if len(s.moved) == 0 {
 		delete(p.splits, split)
 	}
 }
@@ -164,7 +166,8 @@ func (p *positions) committed() {
 		for _, row := range s.moved {
 			row.moved, row.stored = false, true
 		}
-		if s.moved = s.moved[:0]; s.done {
+		s.moved = s.moved[:0]
+		if s.done {
 			delete(p.splits, s.anchor.split)
 		}
 	}
@@ -209,7 +212,8 @@ func (w resumer) NewRows() int64 { return w.positions.taken }
 // resumed returns the positions of a split, from the ledger if the writer does not have them.
 func (w *writer) resumed(ctx context.Context, table int, split string) (s *splitPositions, err error) {
 	p := w.positions
-	if s = p.splits[split]; s != nil {
+	s = p.splits[split]
+	if s != nil {
 		return s, nil
 	}
 	if err = w.revive(ctx); err == nil {

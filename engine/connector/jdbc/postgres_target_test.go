@@ -94,7 +94,8 @@ func TestPostgresTypesTheParametersOfAQuery(t *testing.T) {
 func TestPostgresInheritingTables(t *testing.T) {
 	t.Parallel()
 	db := postgresDB(t, "CREATE TABLE log (id int); CREATE TABLE child () INHERITS (log); INSERT INTO log VALUES (1); INSERT INTO child VALUES (2)")
-	alone, both := mustSource(t, db, "table_path = log"), mustSource(t, db, "table_list = [{ table_path = log }, { table_path = child }]")
+	alone := mustSource(t, db, "table_path = log")
+	both := mustSource(t, db, "table_list = [{ table_path = log }, { table_path = child }]")
 	for _, s := range []plugin.Source{alone, both} {
 		got, err := readAll(t, s, plugintest.Task(t, 1), splitsOf(t, s)...)
 		if err != nil || len(got) != 2 {

@@ -149,7 +149,8 @@ func TestPostgresToPostgresKeepsEveryType(t *testing.T) {
 							continue
 						}
 						definition, value := pgSampleColumn(typ, array)
-						columns, values = append(columns, fmt.Sprintf("c%d %s", len(columns), definition)), append(values, value)
+						columns = append(columns, fmt.Sprintf("c%d %s", len(columns), definition))
+						values = append(values, value)
 					}
 				}
 				exec(t, db, "CREATE TABLE "+table+" ("+strings.Join(columns, ", ")+")",

@@ -35,7 +35,8 @@ func exactTest(t record.Type, p dialect.Precision) valueTest {
 			return test(dialect.ViewBytes(column.(*array.String).Value(row)))
 		}
 	case t.Kind.Numeric() && p.Kind == record.Decimal && !holdsNumbers(t, p):
-		test, print := textTest(p), textvalue.Printer(t, textvalue.Options{})
+		test := textTest(p)
+		print := textvalue.Printer(t, textvalue.Options{})
 		var buf []byte
 		return func(column arrow.Array, row int) bool {
 			buf = print(buf[:0], column, row)

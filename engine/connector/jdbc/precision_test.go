@@ -40,7 +40,8 @@ func TestValuesThatAColumnWouldRoundAreFound(t *testing.T) {
 		{"array<double>", "real[]", "[0.5]", "[0.5,0.123456789]"},
 		{"string", "numeric(4,1)[]", "{{1.5},{NULL}}", "{1.5,2.25}"},
 	} {
-		in, p := schemaOf("v "+c.input), dialect.PrecisionOf(c.declared, 0)
+		in := schemaOf("v " + c.input)
+		p := dialect.PrecisionOf(c.declared, 0)
 		p.Array = strings.HasSuffix(c.declared, "[]")
 		test := exactTest(in.Columns[0].Type, p)
 		if (test == nil) != (c.rounded == "") {
@@ -59,7 +60,8 @@ func TestValuesThatAColumnWouldRoundAreFound(t *testing.T) {
 
 func TestSQLiteDoesNotRoundLongDecimals(t *testing.T) {
 	t.Parallel()
-	in, path := schemaOf("id bigint", "amount decimal(20,2)"), plain(t, "CREATE TABLE t (id integer, amount decimal(20,2))")
+	in := schemaOf("id bigint", "amount decimal(20,2)")
+	path := plain(t, "CREATE TABLE t (id integer, amount decimal(20,2))")
 	wantError(t, write(t, mustSink(t, path, in, generated), plugintest.Task(t, 1), batch(t, in, "+I|1|123456789012345678.99")), "column amount", "rounding = ALLOW")
 	if err := write(t, mustSink(t, path, in, generated), plugintest.Task(t, 1), batch(t, in, "+I|9223372036854775807|12.34")); err != nil {
 		t.Fatal(err)

@@ -130,7 +130,8 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 	if err == nil && intact {
 		return conn, end
 	}
-	switch err = errors.Join(err, end(err == nil)); {
+	err = errors.Join(err, end(err == nil))
+	switch {
 	case ctx.Err() != nil:
 	case err != nil:
 		p.lose(log, err)
@@ -225,7 +226,8 @@ func (p *preferredSnapshot) addReader() {
 func (p *preferredSnapshot) removeReader() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.readers--; p.readers > 0 {
+	p.readers--
+	if p.readers > 0 {
 		return nil
 	}
 	return p.closeSessions()

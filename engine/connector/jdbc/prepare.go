@@ -47,7 +47,8 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 	}
 	if err == nil && (first.own == nil || first.dataMode == customProcessing) {
 		var denied error
-		if p.ledger, denied, err = first.keepLedger(ctx, conn, task); denied != nil && tables[0] == 0 { // once for all tables
+		p.ledger, denied, err = first.keepLedger(ctx, conn, task)
+		if denied != nil && tables[0] == 0 { // once for all tables
 			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
 		}
 		if err == nil {
@@ -95,7 +96,8 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			return err
 		}
 	}
-	prepared, schemas := map[string]bool{}, map[record.TablePath]bool{}
+	prepared := map[string]bool{}
+	schemas := map[record.TablePath]bool{}
 	for i, s := range sinks {
 		err := p.allowed()
 		if err == nil && prepared[s.key()] { // several input tables have this target
@@ -116,7 +118,8 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 		if err != nil {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
 		}
-		if prepared[s.key()] = true; s.schemaMode != recreateSchema {
+		prepared[s.key()] = true
+		if s.schemaMode != recreateSchema {
 			s.warnOfAlteredText(infos[i], p.task.Log)
 		}
 	}
@@ -142,11 +145,13 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 	var locks []string
 	var paths []record.TablePath
 	for _, s := range sinks {
-		if paths = append(paths, s.Path); p.d.Guard(s.key(), false) != "" {
+		paths = append(paths, s.Path)
+		if p.d.Guard(s.key(), false) != "" {
 			locks = append(locks, p.d.Guard(s.key(), false))
 		}
 	}
-	if slices.Sort(locks); len(locks) > 0 { // in one order, so that two jobs do not deadlock
+	slices.Sort(locks)
+	if len(locks) > 0 { // in one order, so that two jobs do not deadlock
 		if err := dialect.ExecAll(ctx, p.conn, p.d, strings.Join(locks, "; ")); err != nil {
 			return nil, err
 		}

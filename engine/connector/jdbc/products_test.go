@@ -90,11 +90,14 @@ func productURL(product jdbcurl.Product) string {
 // partsOf returns the SQL of a database, without connecting.
 func partsOf(t *testing.T, product jdbcurl.Product) []part {
 	t.Helper()
-	url, mode := productURL(product), fmt.Sprintf("compatible_mode = %q\n", product)
+	url := productURL(product)
+	mode := fmt.Sprintf("compatible_mode = %q\n", product)
 	in := schemaOf("line int", "id string", "name string", "price decimal(10,2)", "at timestamp(3)")
 	in.Comment, in.Columns[2].Comment = "All orders", "Who ordered"
 	length := int64(40)
-	in.Columns[1].Length, in.Columns[0].NotNull, in.Columns[1].NotNull = &length, true, true
+	in.Columns[1].Length = &length
+	in.Columns[0].NotNull = true
+	in.Columns[1].NotNull = true
 	in.Constraints = []record.ConstraintKey{{Name: "by_name", Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: "name"}}},
 		{Name: "by_time", Kind: record.IndexKey, Columns: []record.KeyColumn{{Name: "at", Sort: "DESC"}}}}
 	const keyed = generated + "table = orders\nprimary_keys = [id, line]\n"

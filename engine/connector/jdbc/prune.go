@@ -43,7 +43,8 @@ func (s *sink) keyTable(job string, pass int) *sink {
 	out := *s
 	hash := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", s.key(), pass))
 	suffix := fmt.Sprintf("%s%x", keyTableMark(job), hash[:4])
-	out.Path.Table, out.stagedFor = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix))+suffix, s.Path.String()
+	out.Path.Table = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix)) + suffix
+	out.stagedFor = s.Path.String()
 	out.Columns = s.Names(s.Keys)
 	out.Keys = nil
 	out.Computed = nil
@@ -52,7 +53,8 @@ func (s *sink) keyTable(job string, pass int) *sink {
 	out.index = false
 	var columns []record.Column
 	for i, k := range s.Keys {
-		columns, out.Keys = append(columns, s.Input.Columns[k]), append(out.Keys, i)
+		columns = append(columns, s.Input.Columns[k])
+		out.Keys = append(out.Keys, i)
 	}
 	out.Input = (&record.Schema{Catalog: s.Input.Catalog, Path: s.Input.Path, Columns: columns}).Freeze()
 	return &out
@@ -137,7 +139,8 @@ func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
 func (w *writer) withTables(ctx context.Context, actions []action) (out []action, err error) {
 	paths := make([]record.TablePath, len(actions))
 	for i, a := range actions {
-		if paths[i] = a.table.target().Path; a.Kind == record.EndPass || a.Kind == record.AbandonPass {
+		paths[i] = a.table.target().Path
+		if a.Kind == record.EndPass || a.Kind == record.AbandonPass {
 			paths[i] = a.table.target().keyTable(w.task.JobID, a.Pass).Path
 		}
 	}
@@ -191,7 +194,8 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 		}
 	}
 	declared := *keys
-	declared.Input, declared.runLog = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}, nil
+	declared.Input = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}
+	declared.runLog = nil
 	for _, name := range keys.Columns {
 		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
 		if i < 0 { // the table is about to be recreated, or the first row will fail
@@ -260,7 +264,8 @@ func (w *tableWriter) recordKeys(ctx context.Context) error {
 		if err = errors.Join(err, w.forgetKeys()); err != nil {
 			return err
 		}
-		if w.keys.pass, w.keys.of = pass, s.Input; info != nil {
+		w.keys.pass, w.keys.of = pass, s.Input
+		if info != nil {
 			w.keys.writer = &tableWriter{session: w.session, s: keys.withInfo(info), described: true, decided: true}
 		}
 	}

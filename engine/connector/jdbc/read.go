@@ -214,7 +214,8 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		return "", nil, skip, err
 	}
 	if after != "" {
-		conditions, args = append(conditions, after), append(args, more...)
+		conditions = append(conditions, after)
+		args = append(args, more...)
 	}
 	from, order := t.from, s.order
 	if s.sorted {
@@ -242,7 +243,10 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		terms = nil
 	} else if s.r.s.c.bridged { // SQL Server refuses a column twice
 		seen := map[string]int{}
-		terms = slices.DeleteFunc(terms, func(term string) bool { seen[term]++; return seen[term] > 1 })
+		terms = slices.DeleteFunc(terms, func(term string) bool {
+			seen[term]++
+			return seen[term] > 1
+		})
 	}
 	first := s.r.task.First
 	if len(terms) > 0 && (first == 0 || t.unique && !t.hasOwnQuery) { // else a preview would sort the whole result
@@ -319,7 +323,8 @@ const spareRows = 100
 func (s *splitReader) notBefore(key []driver.Value, first int) (text string, args []any) {
 	d := s.r.s.d
 	for i, v := range key {
-		column, c := "tmp."+d.Quote(s.order[i].name), s.t.columnOf(s.order[i])
+		column := "tmp." + d.Quote(s.order[i].name)
+		c := s.t.columnOf(s.order[i])
 		text += column + " >= " + d.Compared(first+len(args), c)
 		args = append(args, v)
 		if i < len(key)-1 {
@@ -379,7 +384,8 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 			return err
 		}
 		if f.checksum != nil {
-			if f.checksum.add(rows); skip.sum != nil && skip.rows == 1 && *skip.sum != f.checksum.sum {
+			f.checksum.add(rows)
+			if skip.sum != nil && skip.rows == 1 && *skip.sum != f.checksum.sum {
 				return errTableChanged
 			}
 		}

@@ -137,7 +137,8 @@ func TestOfOverlappingRunsTheLaterReplacesAllRows(t *testing.T) {
 		path := full(t)
 		s := mustSink(t, path, plugintest.Schema(), dropping+"batch_size = 1")
 		a, b := start(t, s, "1", 0, nil), start(t, s, "2", 0, nil)
-		x, y := a.prepare(record.CompletedPoint, 0, 5), b.prepare(record.CompletedPoint, 5, 8)
+		x := a.prepare(record.CompletedPoint, 0, 5)
+		y := b.prepare(record.CompletedPoint, 5, 8)
 		a.commit(x)
 		b.commit(y)
 		wantRows(t, idsOf(t, path), "6 7 8")
@@ -158,7 +159,8 @@ func TestSinksOfAJobReplaceATableOnce(t *testing.T) {
 	onEach(t, func(t *testing.T, full func(t *testing.T) string) {
 		for _, other := range []string{dropping, generated} {
 			path := full(t)
-			one, two := mustSink(t, path, plugintest.Schema(), dropping), mustSink(t, path, plugintest.Schema(), other)
+			one := mustSink(t, path, plugintest.Schema(), dropping)
+			two := mustSink(t, path, plugintest.Schema(), other)
 			for _, s := range []plugin.Sink{one, two} {
 				s.(plugin.SharedTargetSink).ShareTarget([]plugin.Sink{one, two})
 			}

@@ -148,9 +148,11 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 
 func (w *tableWriter) warnOfRounding(c *narrowColumn) {
 	c.warned = true
-	text, remedy := "values are rounded or truncated to fit this column", "widen it"
+	text := "values are rounded or truncated to fit this column"
+	remedy := "widen it"
 	if c.numericKey {
-		text, remedy = "strings are converted to numbers in this column, which changes their formatting", "make it a text column"
+		text = "strings are converted to numbers in this column, which changes their formatting"
+		remedy = "make it a text column"
 	}
 	if slices.Contains(w.s.Keys, c.index) {
 		text += ", so rows with different keys may replace each other"

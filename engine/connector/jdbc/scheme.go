@@ -30,7 +30,8 @@ const SQLitePrefix = "jdbc:sqlite:"
 // JDBC driver has no fixed form, so #TABLE follows it.
 func parseLocation(text string) (plugin.Location, error) {
 	scheme, rest, _ := strings.Cut(strings.TrimPrefix(text, "jdbc:"), ":")
-	if scheme, _, _ = strings.Cut(strings.ToLower(scheme), "+"); scheme == "postgres" { // SQLAlchemy names a driver after +
+	scheme, _, _ = strings.Cut(strings.ToLower(scheme), "+")
+	if scheme == "postgres" { // SQLAlchemy names a driver after +
 		scheme = "postgresql"
 	}
 	url := "jdbc:" + scheme + ":" + rest
@@ -45,7 +46,8 @@ func parseLocation(text string) (plugin.Location, error) {
 	case !slices.ContainsFunc(jdbcurl.Prefixes(), func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }):
 		address, parameters = text, ""
 		if at := strings.LastIndexByte(text, '#'); at > 0 && !strings.ContainsAny(text[at:], ";@&=") {
-			if address, table = text[:at], text[at+1:]; !strings.HasSuffix(secret.Mask(text), text[at:]) || strings.HasSuffix(secret.Mask(address), secret.Masked) {
+			address, table = text[:at], text[at+1:]
+			if !strings.HasSuffix(secret.Mask(text), text[at:]) || strings.HasSuffix(secret.Mask(address), secret.Masked) {
 				return plugin.Location{}, errors.New("# after the password is ambiguous: put another parameter last, or give the password separately")
 			}
 		}

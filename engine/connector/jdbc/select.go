@@ -48,7 +48,8 @@ func (t *table) divideByNumber() {
 	for _, names := range dialect.KeysOf(t.schema) {
 		for _, n := range names {
 			if i := t.schema.Index(n); i >= 0 && ordered(t.schema.Columns[i].Type) {
-				t.column, t.nullable = &orderColumn{name: n, typ: t.schema.Columns[i].Type, index: i}, !t.schema.Columns[i].NotNull
+				t.column = &orderColumn{name: n, typ: t.schema.Columns[i].Type, index: i}
+				t.nullable = !t.schema.Columns[i].NotNull
 				return
 			}
 		}

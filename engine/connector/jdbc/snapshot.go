@@ -95,7 +95,10 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 				return nil, nil, seat.err
 			}
 			seat.busy.Lock()
-			return seat.conn, func(bool) error { seat.busy.Unlock(); return nil }, nil
+			return seat.conn, func(bool) error {
+				seat.busy.Unlock()
+				return nil
+			}, nil
 		case <-ctx.Done():
 			return nil, nil, ctx.Err()
 		}

@@ -222,7 +222,8 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 			return out, nil
 		}
 		splits, err := e.divide(ctx, t)
-		if out.Splits = append(out.Splits, splits...); err != nil || e.rest != nil {
+		out.Splits = append(out.Splits, splits...)
+		if err != nil || e.rest != nil {
 			return out, err
 		}
 	}
@@ -260,7 +261,8 @@ func (e *enumerator) reconnect(ctx context.Context) error {
 // divide returns the next splits of a table. It sets e.rest if there are more.
 func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
 	defer func() { e.lastUsed = time.Now() }()
-	name, p := t.schema.Table(), planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.s.snapshot}
+	name := t.schema.Table()
+	p := planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.s.snapshot}
 	all, rows, first, err := e.next(ctx, &p)
 	if err != nil {
 		return nil, fmt.Errorf("splitting table %s: %w", name, err)

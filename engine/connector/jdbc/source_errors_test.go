@@ -35,7 +35,8 @@ func TestAnErrorOfASourceNamesTheOptionOrTheGrant(t *testing.T) {
 			t.Parallel()
 			var db, grants string
 			user := fmt.Sprintf("reader%d", schemas.Add(1))
-			create, drop := "CREATE USER "+user+" IDENTIFIED BY 'pw'", "DROP USER "+user
+			create := "CREATE USER " + user + " IDENTIFIED BY 'pw'"
+			drop := "DROP USER " + user
 			if part == "postgres" {
 				db = postgresDB(t, pgSeries("orders", "id int PRIMARY KEY, v int, gone text", 900, "i, i, 'x'")...)
 				create = "CREATE ROLE " + user + " LOGIN PASSWORD 'pw'"

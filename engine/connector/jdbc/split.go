@@ -58,7 +58,8 @@ func (s *stored) UnmarshalJSON(text []byte) error {
 	case "s", "b":
 		var raw []byte
 		raw, err = base64.StdEncoding.DecodeString(parts[1])
-		if s.v = raw; parts[0] == "s" {
+		s.v = raw
+		if parts[0] == "s" {
 			s.v = string(raw)
 		}
 	default:
@@ -158,7 +159,8 @@ func (t *table) splits(all []bounds, rows int64, first int, from *shared) ([]plu
 		h := fnv.New64a()
 		h.Write([]byte(t.identity()))
 		h.Write(data)
-		if b.Shared = from; from != nil {
+		b.Shared = from
+		if from != nil {
 			if data, err = json.Marshal(b); err != nil {
 				return nil, fmt.Errorf("splits of %s: %w", t.schema.Table(), err)
 			}

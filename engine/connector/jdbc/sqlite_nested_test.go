@@ -9,7 +9,8 @@ import (
 
 func TestNestedValuesAreJSONInSQLite(t *testing.T) {
 	t.Parallel()
-	in, path := transformtest.Schema(t, "a array<string>", "m map<string,int>"), plain(t)
+	in := transformtest.Schema(t, "a array<string>", "m map<string,int>")
+	path := plain(t)
 	b := transformtest.Batch(t, in, `[{"a": ["x \"y\"", null], "m": [{"key": "k", "value": 1}]}, {"a": []}]`)
 	if err := write(t, mustSink(t, path, in, generated), plugintest.Task(t, 1), b); err != nil {
 		t.Fatal(err)

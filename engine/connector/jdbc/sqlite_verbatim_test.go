@@ -54,7 +54,8 @@ func nextBatch(t *testing.T, s plugin.Source, task plugin.Task, split plugin.Spl
 func copyInSteps(t *testing.T, s plugin.Source, path, text string) string {
 	t.Helper()
 	task, log := plugintest.Task(t, 1), &strings.Builder{}
-	task.Log, task.BatchRows = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn})), 7
+	task.Log = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	task.BatchRows = 7
 	var batches []*record.Batch
 	for _, split := range splitsOf(t, s) {
 		for !split.At.Done {
@@ -84,10 +85,12 @@ func storedValues(t *testing.T, path string, columns ...string) []string {
 
 func TestSQLiteToSQLiteKeepsEveryValue(t *testing.T) {
 	t.Parallel()
-	names, columns := []string{"id"}, []string{"id INTEGER PRIMARY KEY"}
+	names := []string{"id"}
+	columns := []string{"id INTEGER PRIMARY KEY"}
 	for i, typ := range []string{"", "INTEGER", "int", "TINYINT", "BOOLEAN", "REAL", "NUMERIC", "DECIMAL(10, 2)", "VARCHAR(3)", "TEXT", "BLOB", "DATE", "DATETIME",
 		"timestamp with time zone", "STRING", `"NOT NULL, ""x"""`} {
-		names, columns = append(names, fmt.Sprint("c", i)), append(columns, fmt.Sprint("c", i, " ", typ))
+		names = append(names, fmt.Sprint("c", i))
+		columns = append(columns, fmt.Sprint("c", i, " ", typ))
 	}
 	statements := []string{"CREATE TABLE t (" + strings.Join(columns, ", ") + ")", "CREATE VIEW v AS SELECT * FROM t"}
 	for _, v := range sqliteSamples {
@@ -108,7 +111,8 @@ func TestSQLiteToSQLiteKeepsEveryValue(t *testing.T) {
 func TestSQLiteToSQLiteKeepsKeysOfAllClassesApart(t *testing.T) {
 	t.Parallel()
 	for _, definition := range []string{"(k NOT NULL PRIMARY KEY)", "(k INT NOT NULL PRIMARY KEY)", "(k DATETIME PRIMARY KEY) WITHOUT ROWID", "(k ANY PRIMARY KEY) STRICT"} {
-		from, to := plain(t, "CREATE TABLE t "+definition, "INSERT OR IGNORE INTO t VALUES ("+strings.Join(sqliteSamples, "), (")+")"), plain(t)
+		from := plain(t, "CREATE TABLE t "+definition, "INSERT OR IGNORE INTO t VALUES ("+strings.Join(sqliteSamples, "), (")+")")
+		to := plain(t)
 		for _, read := range []string{`where_condition = "where k <> '2020-01-01T10:00'"`, "split.size = 10"} {
 			wantRows(t, strings.Fields(copyInSteps(t, sqliteSource(t, from, "table_path = t\n"+read), to, "")))
 		}
@@ -118,8 +122,9 @@ func TestSQLiteToSQLiteKeepsKeysOfAllClassesApart(t *testing.T) {
 
 func TestSQLiteToSQLiteKeepsCollations(t *testing.T) {
 	t.Parallel()
-	from, to := plain(t, "CREATE TABLE t (a TEXT COLLATE NOCASE, b COLLATE rtrim, c TEXT, k TEXT COLLATE NOCASE, PRIMARY KEY (k COLLATE BINARY))",
-		"INSERT INTO t VALUES ('a', 'b', 'c', 'k'), ('a', 'b', 'c', 'K')"), plain(t)
+	from := plain(t, "CREATE TABLE t (a TEXT COLLATE NOCASE, b COLLATE rtrim, c TEXT, k TEXT COLLATE NOCASE, PRIMARY KEY (k COLLATE BINARY))",
+		"INSERT INTO t VALUES ('a', 'b', 'c', 'k'), ('a', 'b', 'c', 'K')")
+	to := plain(t)
 	copyInSteps(t, sqliteSource(t, from, "table_path = t"), to, "")
 	wantRows(t, rows(t, to, "SELECT a = 'A', b = 'b ', c = 'C', k FROM t ORDER BY k"), "1|1|0|K", "1|1|0|k")
 }
@@ -148,7 +153,8 @@ func TestSQLiteRowsWithNormalizedKeysAreNotDoubled(t *testing.T) {
 		{"BOOLEAN", "", "1", "1", ""},
 	} {
 		const create = "CREATE TABLE t (id INT, k %s, v INT, PRIMARY KEY (id, k))"
-		from, to := plain(t, fmt.Sprintf(create, c.declared), "INSERT INTO t VALUES (1, "+c.key+", 1)"), plain(t)
+		from := plain(t, fmt.Sprintf(create, c.declared), "INSERT INTO t VALUES (1, "+c.key+", 1)")
+		to := plain(t)
 		if c.existing != "" {
 			exec(t, to, fmt.Sprintf(create, c.existing))
 		}
@@ -173,7 +179,8 @@ func TestSQLiteRowsWithRoundedKeysAreNotDoubled(t *testing.T) {
 func TestSQLiteDoesNotRoundVerbatimValues(t *testing.T) {
 	t.Parallel()
 	for _, v := range []string{"9007199254740993", "'0.12345678901234567890'"} {
-		s, task := sqliteSource(t, plain(t, "CREATE TABLE t (v)", "INSERT INTO t VALUES ("+v+")"), "table_path = t"), plugintest.Task(t, 1)
+		s := sqliteSource(t, plain(t, "CREATE TABLE t (v)", "INSERT INTO t VALUES ("+v+")"), "table_path = t")
+		task := plugintest.Task(t, 1)
 		sink := mustSink(t, plain(t, "CREATE TABLE t (v REAL)"), s.Tables()[0], generated)
 		wantError(t, write(t, sink, task, nextBatch(t, s, task, splitsOf(t, s)[0])), "column v", "rounded")
 	}

@@ -46,7 +46,8 @@ func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, erro
 		if old.Done {
 			return nil, nil
 		}
-		out.direct, out.rows = out.direct || old.Direct, out.rows || old.Kept
+		out.direct = out.direct || old.Direct
+		out.rows = out.rows || old.Kept
 	}
 	return out, nil
 }

@@ -68,7 +68,10 @@ func (s *sink) statement(v verb, n int) string {
 		return s.own.text(s.Dialect)
 	}
 	next := 0
-	parameter := func() string { next++; return s.Dialect.Parameter(next) }
+	parameter := func() string {
+		next++
+		return s.Dialect.Parameter(next)
+	}
 	table := s.Dialect.Table(s.Path)
 	switch v {
 	case change:

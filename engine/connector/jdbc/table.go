@@ -111,7 +111,8 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		}
 		t.counted = opts.Bool("use_select_count") || t.hasOwnQuery
 		_, ordered := t.order()
-		t.matched, t.checksummed = block.Bool("use_regex"), opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
+		t.matched = block.Bool("use_regex")
+		t.checksummed = opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
 		if b, ok := d.(dialect.Bridged); ok && !t.unique {
 			t.unsortable = slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return !b.Sortable(c) })
 		}
@@ -226,8 +227,10 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 	if !d.Typed() {
 		t.forms = new(sync.Map)
 	}
-	if t.unique = len(t.key) > 0; !t.unique && info.RowID != "" {
-		t.key, t.unique = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}, true
+	t.unique = len(t.key) > 0
+	if !t.unique && info.RowID != "" {
+		t.key = []orderColumn{{name: info.RowID, typ: record.Of(record.BigInt), index: -1}}
+		t.unique = true
 	}
 	return nil
 }
@@ -299,7 +302,8 @@ func (t *table) inheritKey(of *record.Schema, columns []dialect.QueryColumn, onc
 		}
 	}
 	if len(key) > 0 && len(key) == len(wanted) {
-		t.key, t.unique = key, once && !slices.ContainsFunc(columns, func(c dialect.QueryColumn) bool { return c.Stored == "" })
+		t.key = key
+		t.unique = once && !slices.ContainsFunc(columns, func(c dialect.QueryColumn) bool { return c.Stored == "" })
 	}
 }
 
@@ -321,7 +325,8 @@ func (t *table) splitOn(block *option.Values) error {
 		if !splittable(c.Type) {
 			return block.Problem("partition_column", "a number, text or date", "column %q is a %s, which cannot be split into ranges", name, c.Type)
 		}
-		t.column, t.nullable = &orderColumn{name: name, typ: c.Type, index: i}, !c.NotNull
+		t.column = &orderColumn{name: name, typ: c.Type, index: i}
+		t.nullable = !c.NotNull
 		return t.checkBounds(block)
 	}
 	if t.lower != "" || t.upper != "" {

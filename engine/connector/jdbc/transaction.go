@@ -31,7 +31,8 @@ func (w *writer) commit(ctx context.Context, only *unit) error {
 			err = cmp.Or(w.keepOrder(ctx), err)
 		case isOrphan(w.d, err):
 			again, failed := w.hold(ctx, tables)
-			if err = cmp.Or(failed, err); again {
+			err = cmp.Or(failed, err)
+			if again {
 				err = errAnotherWay
 			}
 		}
@@ -112,7 +113,8 @@ func (w *writer) writeAll(ctx context.Context, units []*unit, tables []*tableWri
 
 // writeUnit writes the buffered rows of a unit.
 func (w *writer) writeUnit(ctx context.Context, u *unit) error {
-	if w.writing = u.tables[0]; !u.ordered {
+	w.writing = u.tables[0]
+	if !u.ordered {
 		return w.writing.writeRows(ctx)
 	}
 	for _, w.writing = range u.tables {

@@ -41,7 +41,8 @@ func (w *tableWriter) displace(ctx context.Context) (again []dialect.Piece, err 
 				break
 			}
 			n, err := w.deleteOther(ctx, c, names)
-			if deleted += n; err != nil {
+			deleted += n
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -49,7 +50,8 @@ func (w *tableWriter) displace(ctx context.Context) (again []dialect.Piece, err 
 			w.reject(c.batch, c.row, c.err)
 			continue
 		}
-		if again = append(again, dialect.Piece{Batch: c.batch, Rows: []int{c.row}}); !w.displaced {
+		again = append(again, dialect.Piece{Batch: c.batch, Rows: []int{c.row}})
+		if !w.displaced {
 			w.displaced = true
 			w.task.Log.Info("an outdated row is deleted, because another one has its value in a unique key of the source", "table", w.s.table())
 		}

@@ -25,7 +25,9 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 	separate := func(row int) {
 		if out == b {
 			changed := *b
-			changed.Kinds, changed.Notes, out = slices.Clone(b.Kinds), b.CopyNotes(), &changed
+			changed.Kinds = slices.Clone(b.Kinds)
+			changed.Notes = b.CopyNotes()
+			out = &changed
 		}
 		out.Kinds[row] = b.Kinds[row].Alone()
 	}
@@ -36,7 +38,8 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 		case u.End-u.Old == 2:
 			var whole bool
 			old, whole = key(old[:0], u.Old)
-			if next, _ = key(next[:0], u.New); whole && !bytes.Equal(old, next) {
+			next, _ = key(next[:0], u.New)
+			if whole && !bytes.Equal(old, next) {
 				separate(u.Old)
 				separate(u.New)
 				out.Notes[u.Old].Moved = true
@@ -48,7 +51,8 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 				sides[string(old)] |= int(b.Kinds[row])
 			}
 			for row := u.Old; row < u.End; row++ {
-				if old, _ = key(old[:0], row); sides[string(old)] == int(b.Kinds[row]) {
+				old, _ = key(old[:0], row)
+				if sides[string(old)] == int(b.Kinds[row]) {
 					separate(row)
 				}
 			}

@@ -73,7 +73,8 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 			query = query[:i] + query[i+1:]
 			i++
 		case c == '?':
-			if marks++; marks > len(input.Columns) {
+			marks++
+			if marks > len(input.Columns) {
 				return nil, fmt.Errorf("has more ? than the input has columns (%d: %s)", len(input.Columns), strings.Join(input.Names(), ", "))
 			}
 			out.pieces = append(out.pieces, query[start:i])

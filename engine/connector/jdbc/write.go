@@ -65,7 +65,8 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 	}
 	if g := w.stager; g != nil {
 		staged := w.s == g.staging
-		if g.table, g.staging = after, after.staging(w.task.JobID); staged {
+		g.table, g.staging = after, after.staging(w.task.JobID)
+		if staged {
 			after = g.staging
 		}
 	}
@@ -78,7 +79,8 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 		return err
 	}
 	err := w.setInfo(info)
-	if w.described, w.narrow = true, w.s.narrowColumns(info); w.holder != nil {
+	w.described, w.narrow = true, w.s.narrowColumns(info)
+	if w.holder != nil {
 		err = errors.Join(err, w.holder.closeStatements())
 		w.holder = w.newHolder()
 	}

@@ -153,7 +153,9 @@ func (w *writer) add(table int, b *record.Batch) {
 	}
 	b.Retain()
 	b = t.s.rekeyed(b)
-	t.pending, w.arrivals, w.changes = append(t.pending, b), append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window}), w.changes || isChanges(b)
+	t.pending = append(t.pending, b)
+	w.arrivals = append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window})
+	w.changes = w.changes || isChanges(b)
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes
@@ -291,7 +293,8 @@ func (w *writer) flush(ctx context.Context) error {
 			err = w.commit(ctx, only)
 		}
 		for _, t := range tables {
-			if grows = grows && t.mayGrow(); err == nil {
+			grows = grows && t.mayGrow()
+			if err == nil {
 				t.committed()
 			}
 		}
@@ -325,7 +328,8 @@ func (w *writer) openTables(ctx context.Context) error {
 	for _, t := range w.waiting {
 		w.open[t] = true
 		if !t.described && t.s.own == nil && (t.s.schemaMode != recreateSchema || w.c.bridged) {
-			unknown, paths = append(unknown, t), append(paths, t.target().Path)
+			unknown = append(unknown, t)
+			paths = append(paths, t.target().Path)
 		}
 	}
 	infos, err := dialect.DescribeAll(ctx, w.conn, w.d, paths)

@@ -39,7 +39,10 @@ func TestKafka4(t *testing.T) {
 	t.Run("a compacted topic needs keys", c.compacted)
 	t.Run("contract", func(t *testing.T) {
 		once := c.contractCase(c.connection(c.keytabLogin()), "semantics = EXACTLY_ONCE, partition_key_fields = [id]")
-		once.Restart = func() { c.Run("kill-second"); c.Run("start-second") }
+		once.Restart = func() {
+			c.Run("kill-second")
+			c.Run("start-second")
+		}
 		contract.Run(t, once, "types", "restart")
 	})
 	t.Run("without the group coordinator", func(t *testing.T) {

@@ -18,7 +18,8 @@ type config struct {
 func configOf(opts *option.Values) *config {
 	c := &config{opts: opts, given: map[string]option.Pair{}}
 	for _, p := range opts.Properties("kafka.config") {
-		p.Key, p.Value = strings.TrimSpace(p.Key), strings.TrimSpace(p.Value)
+		p.Key = strings.TrimSpace(p.Key)
+		p.Value = strings.TrimSpace(p.Value)
 		if !p.Null {
 			c.given[p.Key] = p
 		}
@@ -41,7 +42,8 @@ func (c *config) problem(name, label, format string, args ...any) error {
 // warn says once that a property changes nothing, or not what its user may think.
 func (c *config) warn(name, label, format string, args ...any) {
 	d := c.opts.Problem("kafka.config", label, "")
-	d.Pos, d.Message = c.given[name].KeyPos, fmt.Sprintf("property %q of kafka.config ", name)+fmt.Sprintf(format, args...)
+	d.Pos = c.given[name].KeyPos
+	d.Message = fmt.Sprintf("property %q of kafka.config ", name) + fmt.Sprintf(format, args...)
 	c.opts.Warn(d)
 }
 

@@ -182,7 +182,8 @@ func whole(value string, least, most int64) (int64, error) {
 }
 
 func oneOf(value string, choices ...string) (string, error) {
-	if value = strings.ToLower(value); slices.Contains(choices, value) {
+	value = strings.ToLower(value)
+	if slices.Contains(choices, value) {
 		return value, nil
 	}
 	return "", fmt.Errorf("it must be %s, not %q", strings.Join(choices, " or "), value)

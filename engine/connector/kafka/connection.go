@@ -49,7 +49,8 @@ func connectionOf(job plugin.Job, opts *option.Values) (*connection, error) {
 		if _, address, ok := strings.Cut(s, "://"); ok { // PLAINTEXT://broker:9092, as Java clients accept it
 			s = address
 		}
-		if s = strings.TrimSpace(s); s != "" {
+		s = strings.TrimSpace(s)
+		if s != "" {
 			c.servers = append(c.servers, s)
 		}
 	}

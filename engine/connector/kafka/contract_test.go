@@ -92,7 +92,8 @@ func TestKafkaKeepsTheContract(t *testing.T) {
 	})
 	t.Run("tombstones", func(t *testing.T) {
 		c := proxied("partition_key_fields = [id], tombstones = true")
-		c.Keyed, c.Rows = true, func(topic string) (string, error) { return b.values(topic, true) }
+		c.Keyed = true
+		c.Rows = func(topic string) (string, error) { return b.values(topic, true) }
 		contract.Run(t, c, "changes")
 	})
 }

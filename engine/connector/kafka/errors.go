@@ -66,10 +66,12 @@ func (c *connection) failed(a action, err error) error {
 
 // explain returns what an error means and what to do, or "", and whether it lasts.
 func (c *connection) explain(a action, err error) (text string, lasting bool) {
-	if text, lasting = c.explainLogin(err); text != "" {
+	text, lasting = c.explainLogin(err)
+	if text != "" {
 		return text, lasting
 	}
-	if text = c.explainTLS(err); text != "" {
+	text = c.explainTLS(err)
+	if text != "" {
 		return text, true
 	}
 	if errors.As(err, new(*kgo.ErrFirstReadEOF)) {

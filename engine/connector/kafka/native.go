@@ -90,7 +90,8 @@ func (native) Encode(_ context.Context, b *record.Batch, messages []plugin.Messa
 				m.Headers = append(m.Headers, plugin.Header{Name: headers.Keys().(*array.String).Value(j), Value: bytesAt(headers.Items(), j)})
 			}
 		}
-		m.Key, m.Value = bytesAt(b.Data.Column(1), i), bytesAt(b.Data.Column(4), i)
+		m.Key = bytesAt(b.Data.Column(1), i)
+		m.Value = bytesAt(b.Data.Column(4), i)
 		if partitions.IsValid(i) {
 			m.Partition = partitions.Value(i)
 		}

@@ -172,7 +172,8 @@ func (r *reader) Poll(ctx context.Context) (record.Event, error) {
 	a := p.progress
 	shared := p.shared
 	records := p.records[:min(len(p.records), r.task.MaxRows())]
-	if p.records = p.records[len(records):]; len(p.records) == 0 {
+	p.records = p.records[len(records):]
+	if len(p.records) == 0 {
 		r.fetched = r.fetched[1:]
 	}
 	b, err := r.decode(ctx, a, records)

@@ -37,7 +37,8 @@ func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record)
 	if rows.Data == nil {
 		return b, nil
 	}
-	b.Data, b.Kinds = a.table.columns.add(a.table.schema, rows, r.messages), rows.Kinds
+	b.Data = a.table.columns.add(a.table.schema, rows, r.messages)
+	b.Kinds = rows.Kinds
 	b.Bytes = record.SizeOf(b.Data)
 	b.Ordinals = r.ordinals(from, rows)
 	r.times(b, rows)

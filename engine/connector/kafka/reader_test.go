@@ -44,7 +44,10 @@ func begin(t *testing.T, s plugin.Source, task plugin.Task, state *plugin.State,
 	if r.reader, err = s.Reader(t.Context(), task); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { r.reader.Close(); r.enumerator.Close() })
+	t.Cleanup(func() {
+		r.reader.Close()
+		r.enumerator.Close()
+	})
 	r.add(splits)
 	return r
 }
@@ -116,7 +119,10 @@ func (r *run) until(n int) []string {
 func (r *run) fails(want ...string) {
 	r.t.Helper()
 	var err error
-	wait.Arrived(r.t, "an error", func() bool { err = r.step(); return err != nil })
+	wait.Arrived(r.t, "an error", func() bool {
+		err = r.step()
+		return err != nil
+	})
 	for _, text := range want {
 		if !strings.Contains(err.Error(), text) {
 			r.t.Errorf("the error does not say %q: %v", text, err)
@@ -313,7 +319,10 @@ func TestMessagesThatCannotBeConverted(t *testing.T) {
 	b.produce(&kgo.Record{Topic: topic, Key: []byte("gone")}) // a tombstone
 	task := plugintest.Task(t, 1)
 	var rejected []plugin.DirtyRow
-	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { rejected = append(rejected, row); return nil }
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		rejected = append(rejected, row)
+		return nil
+	}
 	r := begin(t, b.source(streaming, options(topic, "")), task, nil)
 	wantRows(t, r.until(2), 1, 2)
 	if len(rejected) != 1 || string(rejected[0].Raw) != "no JSON" || !strings.Contains(rejected[0].Err.Error(), "topic "+topic+", partition 0, offset 1") {

@@ -18,7 +18,8 @@ func (c *connection) secure(job plugin.Job) error {
 	if !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return c.config.problem(key, "", "it must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not %q", protocol)
 	}
-	c.login, c.encrypted = strings.HasPrefix(protocol, "SASL_"), strings.HasSuffix(protocol, "SSL")
+	c.login = strings.HasPrefix(protocol, "SASL_")
+	c.encrypted = strings.HasSuffix(protocol, "SSL")
 	for _, name := range slices.Sorted(maps.Keys(c.config.given)) {
 		switch {
 		case !c.login && strings.HasPrefix(name, "sasl."):

@@ -69,7 +69,8 @@ func jaasWords(text string) (words []string, err error) {
 			end()
 			return words, nil
 		case strings.IndexByte(jaasSpace, ch) >= 0:
-			before, after := strings.TrimRight(text[:i], jaasSpace), strings.TrimLeft(text[i:], jaasSpace)
+			before := strings.TrimRight(text[:i], jaasSpace)
+			after := strings.TrimLeft(text[i:], jaasSpace)
 			if strings.HasPrefix(after, "=") || strings.HasSuffix(before, "=") && strings.Count(word.String(), "=") == 1 {
 				continue // key = value
 			}

@@ -57,7 +57,8 @@ func (c *connection) kerberos(job plugin.Job, module loginModule) (sasl.Mechanis
 func (k *kerberosLogin) setCredentials(options map[string]string) error {
 	k.name, k.realm, _ = strings.Cut(options["principal"], "@")
 	if strings.EqualFold(options["usekeytab"], "true") {
-		if k.keytab = filePath(options["keytab"]); k.keytab == "" || k.name == "" {
+		k.keytab = filePath(options["keytab"])
+		if k.keytab == "" || k.name == "" {
 			return errors.New("useKeyTab=true needs keyTab and principal")
 		}
 	}
@@ -107,7 +108,8 @@ func (k *kerberosLogin) cachedClient() (*krb.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w; %w", err, errNoTicket)
 	}
-	name, realm := cache.GetClientPrincipalName().PrincipalNameString(), cache.GetClientRealm()
+	name := cache.GetClientPrincipalName().PrincipalNameString()
+	realm := cache.GetClientRealm()
 	if k.name != "" && (name != k.name || realm != k.realm) {
 		return nil, fmt.Errorf("%s belongs to %s@%s, not to %s@%s; %w", k.cache, name, realm, k.name, k.realm, errNoTicket)
 	}

@@ -24,7 +24,8 @@ func (c *connection) mechanism(job plugin.Job) (sasl.Mechanism, error) {
 	}
 	switch name {
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
-		user, password := module.options["username"], module.options["password"]
+		user := module.options["username"]
+		password := module.options["password"]
 		if user == "" || password == "" {
 			return nil, c.config.problem(jaas, "", `it needs username and password, as in org.apache.kafka.common.security.plain.PlainLoginModule required username="..." password="...";`)
 		}

@@ -50,7 +50,8 @@ func (c cluster) kerberos(t *testing.T) {
 	mit := func(input string, command ...string) {
 		wait.NoError(t, command[0]+" succeeds", func() error { // on a busy machine, a brief ticket may expire before it is issued
 			tool := exec.Command(command[0], command[1:]...)
-			tool.Env, tool.Stdin = append(os.Environ(), "KRB5_CONFIG="+c.Env["KAFKA4_KRB5"]), strings.NewReader(input)
+			tool.Env = append(os.Environ(), "KRB5_CONFIG="+c.Env["KAFKA4_KRB5"])
+			tool.Stdin = strings.NewReader(input)
 			return tool.Run()
 		})
 	}

@@ -87,7 +87,8 @@ func (c *tokenCache) get(ctx context.Context, credentials *clientcredentials.Con
 		return "", err
 	}
 	if !token.Expiry.IsZero() {
-		c.token, c.until = token.AccessToken, time.Now().Add(time.Until(token.Expiry)/2)
+		c.token = token.AccessToken
+		c.until = time.Now().Add(time.Until(token.Expiry) / 2)
 	}
 	return token.AccessToken, nil
 }

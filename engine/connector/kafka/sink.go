@@ -51,7 +51,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		// Positions of a source that does not read the same rows again mean nothing. The plan rejects such a job, or warns.
 		exactlyOnce: opts.String("semantics") == exactlyOnce && job.Replayable,
 		topics:      &topics{c: c, create: newTopic{partitions: int32(opts.Int("topic_partitions")), replicas: int16(opts.Int("topic_replicas"))}}}
-	if s.lasting = batchTransaction; job.Streaming {
+	s.lasting = batchTransaction
+	if job.Streaming {
 		s.lasting = streamTransaction
 	}
 	if s.columns, err = columnsOf(table, opts); err != nil {
@@ -94,7 +95,8 @@ var oneColumn = regexp.MustCompile(`^\$\{([^}]+)\}$`)
 func (c *columns) topicOf(table *record.Schema, opts *option.Values) (string, error) {
 	topic := opts.String("topic")
 	if m := oneColumn.FindStringSubmatch(topic); m != nil {
-		if c.topic = table.Index(m[1]); c.topic < 0 {
+		c.topic = table.Index(m[1])
+		if c.topic < 0 {
 			return "", opts.Problem("topic", "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), m[1])
 		}
 		return "", nil

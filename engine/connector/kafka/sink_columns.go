@@ -79,7 +79,8 @@ func (c *columns) setParts(table *record.Schema, parts *option.Values) (used []i
 		if name == "" {
 			continue
 		}
-		if *of = table.Index(name); *of < 0 {
+		*of = table.Index(name)
+		if *of < 0 {
 			return nil, parts.Problem(m.part, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
 		}
 		t := table.Columns[*of].Type

@@ -28,7 +28,8 @@ func (g *target) delete(topic string) {
 	req := kmsg.NewPtrDeleteTopicsRequest()
 	named := kmsg.NewDeleteTopicsRequestTopic()
 	named.Topic = &topic
-	req.Topics, req.TopicNames = append(req.Topics, named), []string{topic}
+	req.Topics = append(req.Topics, named)
+	req.TopicNames = []string{topic}
 	_, _ = req.RequestWith(context.Background(), g.client)
 }
 

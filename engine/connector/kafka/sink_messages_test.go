@@ -141,10 +141,14 @@ func TestTheTopicMayBeAColumn(t *testing.T) {
 	t.Parallel()
 	g := newTarget(t, 1)
 	for i, options := range []string{`topic = "${region}"`, "topic = unused\nmessage_columns { topic = region }"} {
-		north, south := fmt.Sprint(g.topic, "-north", i), fmt.Sprint(g.topic, "-south", i)
+		north := fmt.Sprint(g.topic, "-north", i)
+		south := fmt.Sprint(g.topic, "-south", i)
 		g.delete(north)
 		g.delete(south)
-		t.Cleanup(func() { g.delete(north); g.delete(south) })
+		t.Cleanup(func() {
+			g.delete(north)
+			g.delete(south)
+		})
 		rejected := g.written(t, options+"\ntopic_partitions = 2\ntopic_replicas = 1", batch(t, `{"id": 1, "region": "`+north+`"}`, `{"id": 2, "region": "`+south+`"}`, `{"id": 3}`, `{"id": 4, "region": "a b"}`, `{"id": 5, "region": "`+north+`"}`))
 		want(t, rejected, "row 3: column region holds the topic name but is null",
 			`row 4: invalid topic name "a b": expected up to 249 letters, digits, dots, underscores and hyphens`)

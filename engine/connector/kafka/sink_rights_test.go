@@ -56,7 +56,10 @@ func TestRightsOfTheSink(t *testing.T) {
 			for _, r := range rights {
 				change(r, false)
 				var err error
-				wait.For(t, "the loss of "+r.String(), func() bool { err = try(); return err != nil })
+				wait.For(t, "the loss of "+r.String(), func() bool {
+					err = try()
+					return err != nil
+				})
 				if !retry.IsPermanent(err) || !strings.Contains(strings.ToLower(err.Error()), "lacks the permission "+strings.ToLower(r.String())) {
 					t.Errorf("without %s: %v", r, err)
 				}

@@ -117,7 +117,8 @@ func (w *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) er
 	w.buffered[table].Add(int64(len(records)))
 	done := w.shared.resultsOf(records)
 	w.shared.pacer.produce(ctx, w.shared.client, records, func(r *kgo.Record, err error) {
-		if done(r, err); err == nil {
+		done(r, err)
+		if err == nil {
 			w.buffered[table].Add(-1)
 		}
 	})

@@ -87,7 +87,8 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 	limit := maxBytes(ctx, client, name)
 	assumed := cmp.Or(limit, defaultMaxBytes)
 	// The limit applies after compression, so max.request.size can admit messages that exceed it before.
-	if found.maxBytes = max(assumed, int(t.c.maxRequest)); found.maxBytes != limit {
+	found.maxBytes = max(assumed, int(t.c.maxRequest))
+	if found.maxBytes != limit {
 		t.narrow(int64(assumed))
 	}
 	t.known.Store(name, found)
@@ -108,7 +109,8 @@ func (t *topics) ask(ctx context.Context, client *kgo.Client, name string) (part
 	req := kmsg.NewPtrMetadataRequest()
 	named := kmsg.NewMetadataRequestTopic()
 	named.Topic = &name
-	req.Topics, req.AllowAutoTopicCreation = append(req.Topics, named), t.create.partitions == 0
+	req.Topics = append(req.Topics, named)
+	req.AllowAutoTopicCreation = t.create.partitions == 0
 	resp, err := req.RequestWith(ctx, client)
 	if err != nil {
 		return 0, err

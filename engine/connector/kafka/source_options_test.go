@@ -83,7 +83,8 @@ func TestWholeMessages(t *testing.T) {
 		got := make([]plugin.Message, batch.Rows())
 		_, err := native{}.Encode(t.Context(), batch, got)
 		for i := range got {
-			if got[i].Time = time.UnixMilli(got[i].Time.UnixMilli()); fmt.Sprintf("%#v", got[i]) != fmt.Sprintf("%#v", want[i]) {
+			got[i].Time = time.UnixMilli(got[i].Time.UnixMilli())
+			if fmt.Sprintf("%#v", got[i]) != fmt.Sprintf("%#v", want[i]) {
 				t.Errorf("message %d is\n%#v, want\n%#v", i, got[i], want[i])
 			}
 		}

@@ -40,7 +40,10 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 				job.Log.Warn("the job file no longer names a topic, but the restored job still reads it; to leave it out, start a new job", "topic", topic)
 			}
 		}
-		isNew := func(topic string) bool { _, ok := topics[topic]; return !ok }
+		isNew := func(topic string) bool {
+			_, ok := topics[topic]
+			return !ok
+		}
 		if !s.streaming && (topics == nil || slices.ContainsFunc(t.topics, isNew)) {
 			return blocks[i].Problem("topic", "the topics that the job started with", "a BATCH job cannot read other topics after a restore")
 		}

@@ -46,7 +46,8 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 		}
 	} else {
 		for name := range strings.SplitSeq(topic, ",") {
-			if name = strings.TrimSpace(name); name != "" && !slices.Contains(t.topics, name) {
+			name = strings.TrimSpace(name)
+			if name != "" && !slices.Contains(t.topics, name) {
 				t.topics = append(t.topics, name)
 			}
 		}
@@ -87,7 +88,8 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
 		return nil, err
 	}
-	if t.unnamed = t.schema.Table() == ""; t.unnamed {
+	t.unnamed = t.schema.Table() == ""
+	if t.unnamed {
 		t.schema = t.schema.Named(record.TablePath{Table: topic})
 	}
 	return t, nil

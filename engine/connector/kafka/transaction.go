@@ -53,7 +53,8 @@ func (t transactions) begin(ctx context.Context, id string) (transaction, error)
 	out := transaction{id: id}
 	err := repeated(ctx, func() error {
 		req := kmsg.NewPtrInitProducerIDRequest()
-		req.TransactionalID, req.TransactionTimeoutMillis = &id, int32(t.c.transactionsWithin().Milliseconds())
+		req.TransactionalID = &id
+		req.TransactionTimeoutMillis = int32(t.c.transactionsWithin().Milliseconds())
 		resp, err := req.RequestWith(ctx, t.client)
 		if err != nil {
 			return err
@@ -90,7 +91,8 @@ func (t transactions) store(ctx context.Context, in transaction, o offset) error
 			partition := kmsg.NewTxnOffsetCommitRequestTopicPartition()
 			partition.Offset, partition.Metadata = o.at, &o.metadata
 			topic := kmsg.NewTxnOffsetCommitRequestTopic()
-			topic.Topic, topic.Partitions = o.topic, append(topic.Partitions, partition)
+			topic.Topic = o.topic
+			topic.Partitions = append(topic.Partitions, partition)
 			req := kmsg.NewPtrTxnOffsetCommitRequest()
 			req.TransactionalID = in.id
 			req.ProducerID = in.producer

@@ -96,10 +96,12 @@ func (w *writer) send(ctx context.Context, records []kgo.Record) {
 func (w *writer) resultsOf(records []kgo.Record) func(*kgo.Record, error) {
 	left := len(records)
 	return func(r *kgo.Record, err error) { // it is called for one stored message at a time
-		if w.acknowledged(r, err); err != nil {
+		w.acknowledged(r, err)
+		if err != nil {
 			return
 		}
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			spareRecords.PutRecords(records)
 		}
 	}

@@ -127,7 +127,8 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 		r.Headers = append(r.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Value})
 	}
 	if e.s.tombstones && (b.Kind(i) == record.Delete || b.Kind(i) == record.UpdateBefore) {
-		if r.Value = nil; r.Key == nil {
+		r.Value = nil
+		if r.Key == nil {
 			return errors.New("the row has no key, so it cannot be deleted")
 		}
 	}
@@ -146,7 +147,8 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 	}
 	if c.partition >= 0 && b.Data.Column(c.partition).IsValid(i) {
 		n := integer(b.Data.Column(c.partition), i)
-		if r.Partition = int32(n); n < 0 || n != int64(r.Partition) {
+		r.Partition = int32(n)
+		if n < 0 || n != int64(r.Partition) {
 			return fmt.Errorf("there is no partition %d", n)
 		}
 	}
@@ -161,7 +163,8 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 		if names.IsNull(i) {
 			return fmt.Errorf("column %s holds the topic name but is null", b.Schema.Columns[c.topic].Name)
 		}
-		if r.Topic = names.ValueStr(i); r.Topic == e.to {
+		r.Topic = names.ValueStr(i)
+		if r.Topic == e.to {
 			r.Topic = e.to // the same text in memory
 		}
 	}

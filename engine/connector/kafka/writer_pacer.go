@@ -54,7 +54,8 @@ func (p *pacer) produce(ctx context.Context, client *kgo.Client, records []kgo.R
 		}
 		p.pending.Add(1)
 		p.mu.Lock()
-		if p.queue = append(p.queue, m); !p.running {
+		p.queue = append(p.queue, m)
+		if !p.running {
 			p.running = true
 			go p.run(ctx, client)
 		}
@@ -125,7 +126,8 @@ func (p *pacer) nextWindow(messages []pacedMessage) (window []pacedMessage, size
 		if i > 0 && size+m.size > limit {
 			return messages[:i], size
 		}
-		if size += m.size; !p.seen[m.record.Topic] { // the client would batch more of them later, when filling is unlocked
+		size += m.size
+		if !p.seen[m.record.Topic] { // the client would batch more of them later, when filling is unlocked
 			p.seen[m.record.Topic] = true
 			return messages[:i+1], size
 		}

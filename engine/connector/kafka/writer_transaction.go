@@ -142,7 +142,8 @@ func (w *transactionWriter) Write(ctx context.Context, b *record.Batch) error {
 		w.taken += int64(rest.Rows())
 		has.rows += int64(rest.Rows())
 	}
-	if w.partial = b.IsPart(); !w.partial {
+	w.partial = b.IsPart()
+	if !w.partial {
 		has.at = b.To
 		w.moved[b.Split] = true
 	}

@@ -88,7 +88,8 @@ func listCollections(ctx context.Context, db *mongo.Database, filter bson.M) (al
 	}
 	for _, spec := range specs {
 		one := Collection{Path: record.TablePath{Database: db.Name(), Table: spec.Name}, Derived: spec.Type != "collection", options: spec.Options}
-		if one.viewOn, _ = spec.Options.Lookup("viewOn").StringValueOK(); spec.UUID != nil {
+		one.viewOn, _ = spec.Options.Lookup("viewOn").StringValueOK()
+		if spec.UUID != nil {
 			one.uuid = hex.EncodeToString(spec.UUID.Data)
 		}
 		all = append(all, one)

@@ -39,7 +39,10 @@ func TestMongoDBKeepsTheContract(t *testing.T) {
 			_, err := py.Try(`db.create_collection("` + table + `", validator={"name": {"$ne": "bad"}})`)
 			return err
 		},
-		Restart: func() { server.Kill(); server.Start() }})
+		Restart: func() {
+			server.Kill()
+			server.Start()
+		}})
 }
 
 // site is a database of its own.
@@ -126,9 +129,13 @@ func (s site) aRestoreKeepsColumnsAndPosition() {
 		gate.HoldAt(1500)
 		job := s.Job("checkpoint.interval = 200, checkpoint.timeout = 120000, read_limit.rows_per_second = 1000", s.block("collection = "+name), "LocalFile { path = "+name+", tmp_path = tmp, file_format_type = json }")
 		running := s.Start("run", job)
-		wait.For(s.t, "a file is committed", func() bool { rows, _ := contract.Files(s.Dir + "/" + name); return rows != "" })
+		wait.For(s.t, "a file is committed", func() bool {
+			rows, _ := contract.Files(s.Dir + "/" + name)
+			return rows != ""
+		})
 		_, _ = running.Process.Kill(), running.Wait()
-		if gate.Release(); name == "b" {
+		gate.Release()
+		if name == "b" {
 			s.py.Run(`db.b.drop(); db.create_collection("b")`)
 			s.Fails("dropped, renamed or replaced", s.Run("run", job, "--restore", "last"))
 			continue
@@ -195,9 +202,11 @@ func (s site) namedConnections() {
 		s.Must(err)
 		return p
 	}
-	from, to := endpoint("server", s.root), endpoint("target", s.url("2"))
+	from := endpoint("server", s.root)
+	to := endpoint("target", s.url("2"))
 	found, err := from.Catalog(s.t.Context(), plugin.Job{}, true)
-	if s.Must(err); !found.Follows || !strings.Contains(fmt.Sprint(found.Tables), "named.fs.files") {
+	s.Must(err)
+	if !found.Follows || !strings.Contains(fmt.Sprint(found.Tables), "named.fs.files") {
 		s.t.Errorf("New job offers %+v", found)
 	}
 	for command, follow := range map[string]bool{"run": false, "check": true} {
@@ -271,7 +280,8 @@ func (s site) readsWithADeadline() {
 	opts, problems := factory.Spec.Parse(conf.ObjectOf("uri", s.url(""), "collection", "c"))
 	s.Must(problems.Err())
 	source, err := factory.New(ctx, plugin.Job{Log: slog.New(slog.DiscardHandler)}, opts)
-	if s.Must(err); source.Tables()[0].Index("_id") < 0 {
+	s.Must(err)
+	if source.Tables()[0].Index("_id") < 0 {
 		s.t.Errorf("columns: %v", source.Tables()[0].Names())
 	}
 }

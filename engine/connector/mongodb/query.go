@@ -73,9 +73,11 @@ func tokenize(text string) (tokens []string, _ error) {
 			return nil, fmt.Errorf("a closing %c is missing", quote)
 		}
 		body := text[1:end]
-		if text = text[end+1:]; quote == '/' {
+		text = text[end+1:]
+		if quote == '/' {
 			end = word()
-			tokens, text = append(tokens, fmt.Sprintf(`{"$regularExpression":{"pattern":%s,"options":%q}}`, textvalue.AppendJSONString(nil, body), text[:end])), text[end:]
+			tokens = append(tokens, fmt.Sprintf(`{"$regularExpression":{"pattern":%s,"options":%q}}`, textvalue.AppendJSONString(nil, body), text[:end]))
+			text = text[end:]
 		} else {
 			tokens = append(tokens, `"`+strings.NewReplacer(`\\`, `\\`, `\"`, `\"`, `\'`, `'`, `"`, `\"`).Replace(body)+`"`)
 		}

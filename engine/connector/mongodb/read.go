@@ -58,7 +58,8 @@ func (s *Source) find(ctx context.Context, c Client, t *table, query bson.D, eac
 	}
 	defer Release(cursor.Close)
 	for count, size := int64(0), int64(0); err == nil && cursor.Next(ctx); {
-		if count, size = count+1, size+int64(len(cursor.Current)); cursor.RemainingBatchLength() == 0 {
+		count, size = count+1, size+int64(len(cursor.Current))
+		if cursor.RemainingBatchLength() == 0 {
 			cursor.SetBatchSize(int32(min(s.reading.FetchSize, responseBytes*count/size+1)))
 			count, size = 0, 0
 		}
@@ -143,14 +144,17 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 	err = s.find(ctx, c, t, s.query(t, b), func(doc bson.Raw) error {
 		id := doc.Lookup(document.ID)
 		repeated := len(after) > 0 && id.Equal(after.Lookup(document.ID))
-		if after = nil; repeated {
+		after = nil
+		if repeated {
 			return nil
 		}
-		last.Type, last.Value = id.Type, append(last.Value[:0], id.Value...)
+		last.Type = id.Type
+		last.Value = append(last.Value[:0], id.Value...)
 		if err := decoder.Add(doc); err != nil {
 			rejected[rows] = fmt.Errorf("collection %s, %w", t.Path, err)
 		}
-		if rows, size = rows+1, size+len(doc); rows >= maxRows || size >= plugin.BatchBytes {
+		rows, size = rows+1, size+len(doc)
+		if rows >= maxRows || size >= plugin.BatchBytes {
 			return flush()
 		}
 		return nil
@@ -201,7 +205,8 @@ func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) 
 		p.Misfit = misfitAt(token)
 		keep := make([]bool, rows.Rows())
 		for i := range keep {
-			if keep[i] = rejected[i] == nil; !keep[i] {
+			keep[i] = rejected[i] == nil
+			if !keep[i] {
 				p.Rejected = append(p.Rejected, plugin.DirtyRow{Raw: rows.RowText(i), Err: retry.Permanent(rejected[i]), Table: schema.Table()})
 			}
 		}
@@ -212,7 +217,8 @@ func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) 
 			}
 			p.Batches = append(p.Batches, kept)
 		}
-		if batches++; batches < pageBatches {
+		batches++
+		if batches < pageBatches {
 			return nil
 		}
 		p.Next = token

@@ -33,9 +33,11 @@ func readMany(r plugin.ReadRequest) (source string, block *conf.Node, err error)
 	if a, _ := parseAddress(r.Connection.Get("uri").Value.Text); a.path == "" && !r.Listed { // the source reports an invalid URI
 		return "", nil, errors.New("the MongoDB URL names no database; expected mongodb://HOST/DATABASE")
 	}
-	source, block = pluginName, conf.ObjectOf("collection-pattern", strings.Join(r.Include, "|"))
+	source = pluginName
+	block = conf.ObjectOf("collection-pattern", strings.Join(r.Include, "|"))
 	if r.Follow {
-		source, block = pluginName+"-CDC", conf.ObjectOf("collection", r.Include)
+		source = pluginName + "-CDC"
+		block = conf.ObjectOf("collection", r.Include)
 	}
 	if r.Exclude != nil {
 		block.Put(ExcludeOption.Key, strings.Join(r.Exclude, "|"))

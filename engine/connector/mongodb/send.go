@@ -81,7 +81,8 @@ func (s *sender) send(ctx context.Context, changes []bulk.Change) error {
 				// A conflict ends when a concurrent upsert of the same key has finished, or a later change has freed the value.
 				for round, before := 0, 0; len(pending) > 0 && (round < 2 || len(pending) < before); round++ {
 					conflicts, err := s.write(ctx, collection, pending)
-					if before, pending = len(pending), conflicts; err != nil {
+					before, pending = len(pending), conflicts
+					if err != nil {
 						return err
 					}
 				}
@@ -106,7 +107,8 @@ func exchange(ctx context.Context, collection *mongo.Collection, conflicts []*bu
 		if c.Shard != replaceOne || filter.Lookup(document.ID).Type == 0 { // a delete would lose other fields, or _id
 			return nil
 		}
-		deletes, upserts = append(deletes, mongo.NewDeleteOneModel().SetFilter(filter)), append(upserts, modelOf(c))
+		deletes = append(deletes, mongo.NewDeleteOneModel().SetFilter(filter))
+		upserts = append(upserts, modelOf(c))
 	}
 	err := collection.Database().Client().UseSession(ctx, func(ctx context.Context) error {
 		_, err := mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) {
@@ -138,7 +140,8 @@ func (s *sender) write(ctx context.Context, collection *mongo.Collection, change
 	}
 	for _, e := range failed.WriteErrors {
 		c := changes[e.Index]
-		switch c.Err = retry.Permanent(e.WriteError); {
+		c.Err = retry.Permanent(e.WriteError)
+		switch {
 		case e.Code != duplicateKey:
 		case c.Shard != insertOne:
 			c.Err = fmt.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended", c.Err)
@@ -149,7 +152,8 @@ func (s *sender) write(ctx context.Context, collection *mongo.Collection, change
 			if err != nil && err != mongo.ErrNoDocuments && !HasCode(err, unauthorized) {
 				return nil, err
 			}
-			if c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err); bytes.Equal(stored, doc) {
+			c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err)
+			if bytes.Equal(stored, doc) {
 				c.Err = nil
 				namespace := collection.Database().Name() + "." + collection.Name()
 				s.warnings.Warn(s.log, namespace, "identical documents with the same _id are stored once; unless a write was repeated, the source has duplicates, so leave out _id to keep them", "collection", namespace)

@@ -69,7 +69,8 @@ func (a address) checkParameters(job plugin.Job) error {
 	}
 	for key, values := range all {
 		for _, value := range values {
-			switch key = strings.ToLower(key); {
+			key = strings.ToLower(key)
+			switch {
 			case strings.HasSuffix(key, "file"):
 				err = cmp.Or(err, job.Guard.Path("open", value))
 			case key == "authmechanism" && !slices.Contains([]string{"SCRAM-SHA-1", "SCRAM-SHA-256", "MONGODB-X509", "PLAIN"}, strings.ToUpper(value)):
@@ -98,7 +99,9 @@ func NewServer(job plugin.Job, opts *option.Values, key, uri string) (*Server, e
 	}
 	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 	user, password := a.credentials()
-	if user, password = cmp.Or(opts.String("username"), user), cmp.Or(opts.String("password"), password); user != "" {
+	user = cmp.Or(opts.String("username"), user)
+	password = cmp.Or(opts.String("password"), password)
+	if user != "" {
 		a.login = strings.TrimSuffix(escape(user)+":"+escape(password), ":")
 	}
 	return &Server{Hosts: a.hosts, Database: unescape(a.path), uri: a.String(), pool: job.Connections}, nil
@@ -123,7 +126,10 @@ func (s *Server) open(ctx context.Context) (Client, error) {
 	o.SetServerMonitor(&event.ServerMonitor{ServerHeartbeatFailed: func(e *event.ServerHeartbeatFailedEvent) { // the driver would wait for its timeout
 		host, _, _ := strings.Cut(e.ConnectionID, "[-")
 		down.Store(strings.TrimSuffix(host, defaultPort), true)
-		if !slices.ContainsFunc(o.Hosts, func(h string) bool { _, is := down.Load(strings.TrimSuffix(h, defaultPort)); return !is }) {
+		if !slices.ContainsFunc(o.Hosts, func(h string) bool {
+			_, is := down.Load(strings.TrimSuffix(h, defaultPort))
+			return !is
+		}) {
 			fail(e.Failure)
 		}
 	}})
@@ -211,7 +217,8 @@ func (s *Server) Probe(ctx context.Context, search string) (found plugin.Connect
 				names = append(names, name)
 			}
 		}
-		found.System, found.Option = "MongoDB "+build.Version, "collection"
+		found.System = "MongoDB " + build.Version
+		found.Option = "collection"
 		found.List(names)
 		return err
 	})

@@ -154,7 +154,8 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		s.changed.Store(true)
 	}
 	keyed := s.upserts || s.keys != nil && s.changed.Load()
-	whole, key := document.Encoder(b, nil, s.timestamps), document.Encoder(b, s.keys, s.timestamps)
+	whole := document.Encoder(b, nil, s.timestamps)
+	key := document.Encoder(b, s.keys, s.timestamps)
 	var doc bsoncore.Document
 	return func(dst []byte, row int, remove bool) (c bulk.Change, err error) {
 		if remove {
@@ -162,7 +163,8 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		} else {
 			doc, err = whole(doc[:0], row)
 		}
-		switch dst = append(append(dst, s.Name...), 0); {
+		dst = append(append(dst, s.Name...), 0)
+		switch {
 		case err != nil:
 			return c, err
 		case len(doc) > maxDocument:
@@ -175,7 +177,8 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		if dst, err = s.appendFilter(dst, doc); err != nil {
 			return c, err
 		}
-		switch c.Key = s.keyOf(doc); {
+		c.Key = s.keyOf(doc)
+		switch {
 		case remove:
 			c.Shard, c.Data = deleteOne, dst
 		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):

@@ -171,7 +171,8 @@ func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema,
 	var sample document.Sample
 	size := 0
 	err := s.find(ctx, c, t, append(s.query(t, bounds{}), bson.E{Key: "limit", Value: sampleDocuments}), func(doc bson.Raw) error {
-		if sample.Add(doc); size > sampleBytes {
+		sample.Add(doc)
+		if size > sampleBytes {
 			return errEnough
 		}
 		size += len(doc)

@@ -55,7 +55,8 @@ func (s *Source) Only(ctx context.Context, tables []string, task plugin.Task, st
 			for _, name := range tables {
 				if t := s.tables[name]; t != nil {
 					splits, err := s.splits(ctx, c, t, task.First > 0)
-					if all = append(all, splits...); err != nil {
+					all = append(all, splits...)
+					if err != nil {
 						return fmt.Errorf("split collection %s: %w", t.Path, err)
 					}
 				}
@@ -106,7 +107,8 @@ func measure(ctx context.Context, collection *mongo.Collection) (size, count int
 		return 0, 0, nil
 	}
 	for _, shard := range shards {
-		size, count = size+int64(shard.Stats.Size), count+int64(shard.Stats.Count)
+		size = size + int64(shard.Stats.Size)
+		count = count + int64(shard.Stats.Count)
 	}
 	return size, count, err
 }
@@ -159,7 +161,8 @@ func (s *Source) query(t *table, b bounds) (q bson.D) {
 	if b.To != nil { // unlike $lt, this puts arrays, missing keys and other types into exactly one range
 		conditions = append(conditions, bson.M{r.splitKey: bson.M{"$not": bson.M{"$gte": b.To.Lookup(document.ID)}}})
 	}
-	if add("projection", r.projection); r.noTimeout && !t.Derived {
+	add("projection", r.projection)
+	if r.noTimeout && !t.Derived {
 		q = append(q, bson.E{Key: "noCursorTimeout", Value: true})
 	}
 	return append(q, bson.E{Key: "filter", Value: bson.M{"$and": conditions}})

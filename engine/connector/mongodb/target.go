@@ -34,11 +34,13 @@ func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.server.d
 func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error) {
 	err = t.server.Do(ctx, func(c Client) error {
 		found, err := Lookup(ctx, c, t.path)
-		if exists = found != nil; !exists {
+		exists = found != nil
+		if !exists {
 			return err
 		}
 		err = t.in(c).FindOne(ctx, bson.M{}, options.FindOne().SetProjection(byID)).Err()
-		if hasRows = err != mongo.ErrNoDocuments; !hasRows || HasCode(err, unauthorized) { // a user may only write
+		hasRows = err != mongo.ErrNoDocuments
+		if !hasRows || HasCode(err, unauthorized) { // a user may only write
 			return nil
 		}
 		return err

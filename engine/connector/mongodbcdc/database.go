@@ -38,7 +38,8 @@ func (db *database) identify(ctx context.Context, c mongodb.Client) error {
 		Wire   int    `bson:"maxWireVersion"`
 	}
 	err := c.Database("admin").RunCommand(ctx, bson.M{"hello": 1}).Decode(&hello)
-	if db.expanded = hello.Wire >= version6; err == nil && hello.Set+hello.Router == "" {
+	db.expanded = hello.Wire >= version6
+	if err == nil && hello.Set+hello.Router == "" {
 		err = fmt.Errorf("%s is not a member of a replica set, so it has no change streams; start it with --replSet, and run rs.initiate()", db.server.Hosts)
 	}
 	return err
@@ -76,7 +77,8 @@ func (db *database) discover(ctx context.Context) (tables []cdc.CapturedTable, e
 func (db *database) now(ctx context.Context) (p position, err error) {
 	err = db.server.Do(ctx, func(c mongodb.Client) error {
 		at, err := mongodb.ClusterTime(ctx, c)
-		if p = after(at); err == nil && at.IsZero() {
+		p = after(at)
+		if err == nil && at.IsZero() {
 			return errors.New("the server has no cluster time yet")
 		}
 		return err

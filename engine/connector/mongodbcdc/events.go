@@ -42,12 +42,14 @@ func (t *translator) add(change bson.Raw) error {
 	if t.inside && at.time != t.at.time {
 		t.boundary()
 	}
-	if t.at = at; !t.inside {
+	t.at = at
+	if !t.inside {
 		ms, ok := change.Lookup("wallTime").DateTimeOK()
 		if !ok {
 			ms = int64(at.clusterTime().T) * 1000
 		}
-		t.events, t.inside = append(t.events, cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{At: at.offset(), Time: time.UnixMilli(ms)}}), true
+		t.events = append(t.events, cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{At: at.offset(), Time: time.UnixMilli(ms)}})
+		t.inside = true
 	}
 	if err = t.translate(change); err == nil && !inTransaction(change) {
 		t.boundary()
@@ -69,7 +71,8 @@ func (t *translator) translate(change bson.Raw) (err error) {
 		if doc, err = t.lookup(from, key.Lookup(document.ID)); err != nil {
 			return err
 		}
-		if hasDocument = doc != nil; hasDocument {
+		hasDocument = doc != nil
+		if hasDocument {
 			operation = "update"
 		}
 	}
@@ -125,7 +128,8 @@ func (t *translator) boundary() {
 	if t.inside {
 		kind = cdc.Commit
 	}
-	t.events, t.inside = append(t.events, cdc.Event{Kind: kind, Offset: t.at.offset()}), false
+	t.events = append(t.events, cdc.Event{Kind: kind, Offset: t.at.offset()})
+	t.inside = false
 }
 
 // idle takes the token of a response without events. It keeps the position of quiet collections within the oplog.

@@ -17,15 +17,18 @@ import (
 func TestPostgreSQLEqualsMongoDBAfterKills(t *testing.T) {
 	all := start(t)
 	seeds.Each(t, 1, 2, func(t *testing.T, seed uint64) {
-		s, random := all.site(t, fmt.Sprint("seed", seed)), rand.New(rand.NewPCG(seed, 0))
+		s := all.site(t, fmt.Sprint("seed", seed))
+		random := rand.New(rand.NewPCG(seed, 0))
 		s.py.Run(fmt.Sprintf("w = Workload(%d)", seed))
-		mirror, source := seed%2 == 1, s.source(`collection = [".*"], incremental.snapshot.chunk.size.mb = 1, batch.size = 100, poll.max.batch.size = 3`)
+		mirror := seed%2 == 1
+		source := s.source(`collection = [".*"], incremental.snapshot.chunk.size.mb = 1, batch.size = 100, poll.max.batch.size = 3`)
 		s.limit = "read_limit.rows_per_second = 300" // the first kills interrupt the snapshot
 		s.follow(mirror, source)
 		s.await(`assert sql("SELECT 1 FROM mixed LIMIT 1")`) // the columns are in a checkpoint
 		s.py.Run("w.start(); w.advance(60)")
 		for i := range seeds.Count(5, 50) {
-			if s.kill(); i == 2 {
+			s.kill()
+			if i == 2 {
 				s.limit = ""
 			}
 			s.follow(mirror, source)

@@ -71,7 +71,8 @@ func (s *site) resume() { s.running = s.Start("run", s.job, "--restore", "last")
 
 func (s *site) kill() {
 	s.t.Helper()
-	if _, _ = s.running.Process.Kill(), s.running.Wait(); s.running.ProcessState.Exited() {
+	_, _ = s.running.Process.Kill(), s.running.Wait()
+	if s.running.ProcessState.Exited() {
 		s.Must(fmt.Errorf("the job has ended by itself: %v", s.running.ProcessState))
 	}
 }
@@ -79,7 +80,10 @@ func (s *site) kill() {
 // await waits until a script raises no exception.
 func (s *site) await(script string) {
 	s.t.Helper()
-	s.Must(wait.Poll(func() error { _, err := s.py.Try(script); return err }))
+	s.Must(wait.Poll(func() error {
+		_, err := s.py.Try(script)
+		return err
+	}))
 }
 
 // state waits until the state of a collection matches a pattern.
@@ -109,7 +113,8 @@ func (s *site) checkpoints(n int) {
 	s.Must(wait.Poll(func() error {
 		out := s.ask("jobs", "show", regexp.MustCompile(`\d{15,}`).FindString(s.Output()))
 		newest, _ := strconv.Atoi(strings.TrimPrefix(regexp.MustCompile(`checkpoint \d+`).FindString(out), "checkpoint "))
-		if first = cmp.Or(first, newest); newest < first+n {
+		first = cmp.Or(first, newest)
+		if newest < first+n {
 			return errors.New(out)
 		}
 		return nil

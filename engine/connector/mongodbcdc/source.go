@@ -23,7 +23,9 @@ import (
 func serverOf(job plugin.Job, opts *option.Values) (*mongodb.Server, error) {
 	key, uri := "uri", opts.String("uri")
 	if uri == "" {
-		if key, uri = "hosts", strings.ReplaceAll(opts.String("hosts"), " ", ""); !strings.Contains(uri, "://") {
+		key = "hosts"
+		uri = strings.ReplaceAll(opts.String("hosts"), " ", "")
+		if !strings.Contains(uri, "://") {
 			uri = "mongodb://" + uri
 		}
 	}
@@ -151,7 +153,8 @@ func declared(opts *option.Values, selection mongodb.Selection) (func(record.Tab
 		if t == nil {
 			return nil
 		}
-		if t = t.Named(path); t.PrimaryKey == nil && t.Index(document.ID) >= 0 {
+		t = t.Named(path)
+		if t.PrimaryKey == nil && t.Index(document.ID) >= 0 {
 			t.PrimaryKey = &record.PrimaryKey{Columns: []string{document.ID}}
 		}
 		return t.Freeze()

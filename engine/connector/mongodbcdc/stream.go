@@ -42,10 +42,12 @@ func (db *database) watch(ctx context.Context, c mongodb.Client, o *options.Chan
 	for name, collections := range names {
 		wanted = append(wanted, bson.M{"ns.db": name, "ns.coll": bson.M{"$in": collections}}, bson.M{"to.db": name, "to.coll": bson.M{"$in": collections}})
 		if len(names) == 1 {
-			open, scope = c.Database(name).Watch, "read on the database "+name
+			open = c.Database(name).Watch
+			scope = "read on the database " + name
 		}
 	}
-	if o.SetFullDocument(options.UpdateLookup).SetBatchSize(db.batchSize).SetMaxAwaitTime(heartbeat); db.expanded {
+	o.SetFullDocument(options.UpdateLookup).SetBatchSize(db.batchSize).SetMaxAwaitTime(heartbeat)
+	if db.expanded {
 		o.SetShowExpandedEvents(true)
 	}
 	// With its description, the update of a large document would exceed the limit of an event.
@@ -133,7 +135,8 @@ func (l *log) follow(ctx context.Context, c mongodb.Client, t *translator) error
 			return err
 		}
 		err = l.read(ctx, stream, t)
-		if mongodb.Release(stream.Close); err != nil {
+		mongodb.Release(stream.Close)
+		if err != nil {
 			return err
 		}
 		o = options.ChangeStream().SetStartAfter(stream.ResumeToken())
@@ -145,7 +148,8 @@ func (l *log) read(ctx context.Context, stream *mongo.ChangeStream, t *translato
 	for size, first := 0, true; err == nil; first = false {
 		switch {
 		case stream.TryNext(ctx):
-			size, err = size+len(stream.Current), t.add(slices.Clone(stream.Current))
+			size = size + len(stream.Current)
+			err = t.add(slices.Clone(stream.Current))
 		case stream.Err() != nil || stream.ID() == 0:
 			return stream.Err()
 		case !first: // the first response may be empty although there are events

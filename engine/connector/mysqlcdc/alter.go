@@ -122,7 +122,8 @@ func (a *alteration) convert(c *record.Column, collation string) {
 		return
 	}
 	if i := slices.Index(texts, typ.name); i >= 0 {
-		from, to := a.db.charsets[charsetOf(c.Collation)], a.db.charsets[charsetOf(collation)]
+		from := a.db.charsets[charsetOf(c.Collation)]
+		to := a.db.charsets[charsetOf(collation)]
 		typ.name = texts[max(i, slices.Index(texts, sized(texts, blobSizes[i]/cmp.Or(from.width, 1)*to.width)))]
 	}
 	a.db.setType(c, typ, collation)

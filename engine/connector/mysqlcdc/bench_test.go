@@ -86,7 +86,8 @@ func readAll(b *testing.B, db *database, from cdc.Offset, t *record.Schema) (row
 			if err := d.Add(e.After); err != nil {
 				b.Fatal(err)
 			}
-			if rows++; rows%8192 == 0 {
+			rows++
+			if rows%8192 == 0 {
 				d.Build().Release()
 			}
 		case e.Kind == cdc.Commit:

@@ -40,7 +40,8 @@ func (db *database) addFactsIn(ctx context.Context, conn *sql.Conn, tables []*re
 	database := tables[0].Path.Database
 	entries, args := map[record.TablePath]*entry{}, []any{database}
 	for _, t := range tables {
-		entries[db.key(t.Path)], args = &entry{schema: t}, append(args, t.Path.Table)
+		entries[db.key(t.Path)] = &entry{schema: t}
+		args = append(args, t.Path.Table)
 	}
 	for _, q := range []struct {
 		columns, view, order string

@@ -143,7 +143,8 @@ func (t *codeTable) decode(dst, raw []byte) []byte {
 			}
 		}
 		if t.gb18030 && size == 1 && raw[0] >= utf8.RuneSelf && len(raw) >= 4 {
-			dst, raw = decoderOf(simplifiedchinese.GB18030)(dst, raw[:4]), raw[4:]
+			dst = decoderOf(simplifiedchinese.GB18030)(dst, raw[:4])
+			raw = raw[4:]
 			continue
 		}
 		dst, raw = utf8.AppendRune(dst, r), raw[size:]

@@ -83,7 +83,8 @@ func (a *alteration) declare(t *tokens, old string, conditional bool) {
 		c.typ.unsigned = true
 		a.serial(&c)
 	case written.is("JSON") && a.db.mariadb:
-		c.typ.name, c.charset = "longtext", charsetClause{charset: "utf8mb4", binary: true}
+		c.typ.name = "longtext"
+		c.charset = charsetClause{charset: "utf8mb4", binary: true}
 	}
 	for len(*t) > 0 && !t.peek().is(",", ";", "PARTITION", "REMOVE") {
 		if !c.attribute(t) && !a.columnConstraint(&c, t) {
@@ -120,7 +121,8 @@ func (c *declaration) attribute(t *tokens) bool {
 	case t.accept("BYTE"):
 		c.charset.charset = "binary"
 	case t.accept("COMPRESSED"):
-		if c.typ.compressed = true; t.peek().is("=") {
+		c.typ.compressed = true
+		if t.peek().is("=") {
 			t.value()
 		}
 	case t.phrase("NOT", "NULL"):
@@ -164,7 +166,8 @@ func (a *alteration) columnConstraint(c *declaration, t *tokens) bool {
 	case t.accept("CONSTRAINT"):
 		t.until("CHECK", "REFERENCES")
 	case t.accept("REFERENCES"):
-		if a.references(t); a.db.mariadb { // MySQL ignores it
+		a.references(t)
+		if a.db.mariadb { // MySQL ignores it
 			a.addKey(c, index{})
 			a.added[len(a.added)-1].implicit = true
 		}
@@ -229,7 +232,8 @@ func literal(t tokens, c record.Column) any {
 	case kind == record.Decimal:
 		exact = digits != nil && len(digits[1]) <= c.Type.Scale
 	case typ.is(floats...):
-		if exact = digits != nil && typ.args == nil && len(value) <= 6 && !strings.HasPrefix(value, "-0"); exact && err == nil {
+		exact = digits != nil && typ.args == nil && len(value) <= 6 && !strings.HasPrefix(value, "-0")
+		if exact && err == nil {
 			return n
 		}
 	case typ.characters():

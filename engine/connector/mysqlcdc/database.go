@@ -147,7 +147,8 @@ func query(ctx context.Context, conn *sql.Conn, statement string, args ...any) (
 		return nil, err
 	}
 	for rows.Next() {
-		values, into := make([]sql.NullString, len(names)), make([]any, len(names))
+		values := make([]sql.NullString, len(names))
+		into := make([]any, len(names))
 		for i := range values {
 			into[i] = &values[i]
 		}

@@ -142,7 +142,8 @@ func (db *database) normalize(t dataType, collation string) dataType {
 	case t.is("decimal"):
 		t.args = []int64{cmp.Or(size, 10), t.arg(1)}
 	case t.is("float") && len(t.args) == 1: // bits of precision
-		if t.args = nil; size > 24 {
+		t.args = nil
+		if size > 24 {
 			t.name = "double"
 		}
 	case t.is("bit"), t.is("char", "binary") && t.args == nil:
@@ -186,7 +187,8 @@ func (db *database) setType(c *record.Column, t dataType, collation string) {
 			length += n + int64(min(i, 1))
 		}
 	}
-	if c.Source = t.name; args != nil {
+	c.Source = t.name
+	if args != nil {
 		c.Source += "(" + strings.Join(args, ",") + ")"
 	}
 	if t.unsigned {
@@ -199,7 +201,8 @@ func (db *database) setType(c *record.Column, t dataType, collation string) {
 	if t.compressed {
 		c.Source += " /*M!100301 COMPRESSED*/"
 	}
-	if c.Collation = ""; t.characters() || t.enumerated() {
+	c.Collation = ""
+	if t.characters() || t.enumerated() {
 		c.Collation = collation
 	}
 	switch {

@@ -25,12 +25,14 @@ func (s *server) follows(tables []string, steps []ddlStep) {
 	var catalog []*record.Schema
 	for _, one := range steps {
 		if part, rest, ok := strings.Cut(one.statements, ": "); ok && !strings.Contains(part, " ") {
-			if one.statements = rest; part != s.part {
+			one.statements = rest
+			if part != s.part {
 				continue
 			}
 		}
 		r.step(one.statements)
-		ran, catalog = append(ran, one), append(catalog, r.describe(tables[0]))
+		ran = append(ran, one)
+		catalog = append(catalog, r.describe(tables[0]))
 	}
 	events, definitions, err := r.read()
 	for i, got := range events {
@@ -40,7 +42,8 @@ func (s *server) follows(tables []string, steps []ddlStep) {
 		if catalog[i] == nil {
 			continue
 		}
-		got, want := definitionLines(definitions[i][0]), definitionLines(catalog[i])
+		got := definitionLines(definitions[i][0])
+		want := definitionLines(catalog[i])
 		for n := range want {
 			if len(got) != len(want) || got[n] != want[n] {
 				s.t.Fatalf("%s\n got %s\nwant %s", ran[i].statements, got[min(n, len(got)-1)], want[n])

@@ -100,9 +100,11 @@ func definitionOf(s *record.Schema) *definition {
 
 // schema returns the definition as the catalog describes it, for the table that had the schema before.
 func (d *definition) schema(before *record.Schema) *record.Schema {
-	columns, f := make([]record.Column, len(d.columns)), facts{storage: d.storage}
+	columns := make([]record.Column, len(d.columns))
+	f := facts{storage: d.storage}
 	for i, c := range d.columns {
-		if columns[i] = c.Column; c.generated {
+		columns[i] = c.Column
+		if c.generated {
 			f.Generated = append(f.Generated, c.Name)
 		}
 		if c.autoIncrement {
@@ -150,7 +152,8 @@ func (d *definition) keepKey(s *record.Schema, names []string) {
 			s.PrimaryKey = nil
 			return
 		}
-		key.Columns, s.Columns[i].NotNull = append(key.Columns, d.columns[i].Name), true
+		key.Columns = append(key.Columns, d.columns[i].Name)
+		s.Columns[i].NotNull = true
 	}
 	s.PrimaryKey = key
 }

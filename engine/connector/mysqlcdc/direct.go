@@ -49,11 +49,17 @@ func (d *decoder) direct(column int) func(raw []byte) bool {
 		return integers(func(n int64) { b.Append(int8(n)) })
 	case *array.Float64Builder:
 		if f.kind == typeDouble && d.scales[column] < 0 {
-			return func(raw []byte) bool { b.Append(math.Float64frombits(binary.LittleEndian.Uint64(raw))); return true }
+			return func(raw []byte) bool {
+				b.Append(math.Float64frombits(binary.LittleEndian.Uint64(raw)))
+				return true
+			}
 		}
 	case *array.Decimal128Builder:
 		if f.kind == typeDecimal && f.a <= 18 && f.b == t.Scale {
-			return func(raw []byte) bool { b.Append(decimal128.FromI64(smallDecimal(raw, f.a, f.b))); return true }
+			return func(raw []byte) bool {
+				b.Append(decimal128.FromI64(smallDecimal(raw, f.a, f.b)))
+				return true
+			}
 		}
 	case *array.StringBuilder:
 		if (f.kind == typeVarchar || f.kind == typeString || f.kind == typeBlob) && d.table.texts[column] == nil && binaryTexts[d.schema.Columns[column].Source] == 0 {

@@ -65,7 +65,10 @@ func (db *database) dial(ctx context.Context) (*client.Conn, error) {
 		}
 		var options []client.Option
 		if encryption != nil {
-			options = append(options, func(c *client.Conn) error { c.SetTLSConfig(encryption); return nil })
+			options = append(options, func(c *client.Conn) error {
+				c.SetTLSConfig(encryption)
+				return nil
+			})
 		}
 		conn, err := client.ConnectWithContext(ctx, host.String(), t.User, t.Password, "", db.timeout, options...)
 		if err != nil && encryption != nil && t.TLS.Mode == "prefer" && strings.Contains(err.Error(), "does not support TLS") {
@@ -126,7 +129,8 @@ func (db *database) start(ctx context.Context, from offset, id uint32) (*dump, e
 // request returns the command for the log, behind four bytes for the header of the packet.
 func (db *database) request(from offset, set gtidSet, id uint32) []byte {
 	out := make([]byte, 4)
-	u32, u16 := binary.LittleEndian.AppendUint32, binary.LittleEndian.AppendUint16
+	u32 := binary.LittleEndian.AppendUint32
+	u16 := binary.LittleEndian.AppendUint16
 	switch {
 	case set != nil && !db.mariadb:
 		gtids := set.Encode()
@@ -154,7 +158,8 @@ func (d *dump) await(wait time.Duration) (bool, error) {
 		d.idle = 0
 		return err == nil, err
 	}
-	if d.idle += max(wait, 0); d.idle > readTimeout {
+	d.idle += max(wait, 0)
+	if d.idle > readTimeout {
 		return false, fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err)
 	}
 	return false, nil

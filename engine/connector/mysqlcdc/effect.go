@@ -12,7 +12,8 @@ import (
 // statement would have failed rather than replace a null.
 func (db *database) keepsValues(old, c column, strict bool) bool {
 	from, to := typeOf(old.Column), typeOf(c.Column)
-	source, target := charsetOf(old.Collation), charsetOf(c.Collation)
+	source := charsetOf(old.Collation)
+	target := charsetOf(c.Collation)
 	switch {
 	case c.autoIncrement && !old.autoIncrement: // zeros get numbers
 		return false
@@ -88,7 +89,8 @@ func (d *definition) changes(before, after *record.Schema) (out []record.ColumnC
 				effect |= cdc.Removes
 			}
 		}
-		if kept[change.OldName] = true; change.Kind != record.ModifyColumn || !sameColumn(before.Columns[origin], change.Column) {
+		kept[change.OldName] = true
+		if change.Kind != record.ModifyColumn || !sameColumn(before.Columns[origin], change.Column) {
 			rest = append(rest, change)
 		}
 	}

@@ -122,7 +122,8 @@ func (r *events) next(wait time.Duration) (*event, error) {
 		return r.next(wait)
 	}
 	if err == nil && e.kind == formatEvent && len(e.body) > 60 {
-		if r.checksum = 0; e.body[len(e.body)-formatChecksumAt] == checksumCRC32 {
+		r.checksum = 0
+		if e.body[len(e.body)-formatChecksumAt] == checksumCRC32 {
 			r.checksum = sizeOfChecksum
 		}
 	}

@@ -116,7 +116,8 @@ func TestEachChangeComesOnce(t *testing.T) {
 				if err := found.Scan(&id, &v); err != nil {
 					t.Fatal(err)
 				}
-				if count++; c[id] != v {
+				count++
+				if c[id] != v {
 					t.Errorf("row %s: %q, want %q", id, c[id], v)
 				}
 			}
@@ -183,7 +184,8 @@ func TestRowsWithoutAKeyComeOnce(t *testing.T) {
 			}
 		})
 		c := copied{}
-		if s.drain(r, c); len(c) != rows {
+		s.drain(r, c)
+		if len(c) != rows {
 			t.Fatalf("%d rows, want %d", len(c), rows)
 		}
 	}

@@ -20,7 +20,8 @@ func (i *inspection) gap(option, help, format string, args ...any) {
 
 // warnAlways is Warn, except that a running job warns in its log, because the table may be new.
 func (i *inspection) warnAlways(option, help, format string, args ...any) {
-	if i.Warn(option, help, format, args...); i.Quiet && i.db.log != nil {
+	i.Warn(option, help, format, args...)
+	if i.Quiet && i.db.log != nil {
 		i.db.log.Warn(fmt.Sprintf(format, args...), "help", help)
 	}
 }

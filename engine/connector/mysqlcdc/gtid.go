@@ -69,7 +69,8 @@ func (s taggedSet) Encode() []byte {
 	for _, tag := range slices.Sorted(maps.Keys(s)) {
 		for _, some := range s[tag].Sets {
 			b := some.Encode()
-			out, n = slices.Concat(out, b[:16], []byte{byte(len(tag) << 1)}, []byte(tag), b[16:]), n+1
+			out = slices.Concat(out, b[:16], []byte{byte(len(tag) << 1)}, []byte(tag), b[16:])
+			n = n + 1
 		}
 	}
 	binary.LittleEndian.PutUint64(out, n<<8|taggedFormat)

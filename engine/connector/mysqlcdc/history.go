@@ -27,7 +27,8 @@ func (db *database) scout(ctx context.Context, from, to offset, visit func(st *s
 		if err != nil {
 			return err
 		}
-		switch l.forward(e); e.kind {
+		l.forward(e)
+		switch e.kind {
 		case rotateEvent:
 			l.rotate(e)
 		case gtidEvent, anonymousGTIDEvent, taggedGTIDEvent, mariaGTIDEvent:
@@ -211,7 +212,8 @@ func (r *replay) definition(ctx context.Context, name record.TablePath, n int) (
 
 // created returns the table that a CREATE TABLE with columns defines, or nil if that is not understood.
 func (db *database) created(ctx context.Context, st *statement, at offset) (*definition, *alteration, error) {
-	d, a := &definition{storage: storage{Engine: "innodb"}}, db.alterationOf(st)
+	d := &definition{storage: storage{Engine: "innodb"}}
+	a := db.alterationOf(st)
 	if a.charset == (charsetClause{}) && a.err == nil {
 		var err error
 		if d.Collation, err = db.defaultCollation(ctx, st.tables[0].Database, at); err != nil {

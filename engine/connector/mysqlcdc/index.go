@@ -22,7 +22,8 @@ type newIndex struct {
 func (a *alteration) constraint(t *tokens) bool {
 	var x newIndex
 	if t.accept("CONSTRAINT") {
-		if x.conditional = t.condition(); !t.peek().is("PRIMARY", "UNIQUE", "FOREIGN", "CHECK") {
+		x.conditional = t.condition()
+		if !t.peek().is("PRIMARY", "UNIQUE", "FOREIGN", "CHECK") {
 			x.Name = t.next().text
 		}
 	}
@@ -61,7 +62,8 @@ func (a *alteration) constraint(t *tokens) bool {
 		if part.accept("DESC") {
 			c.Sort = "DESC"
 		}
-		x.Columns, x.lengths = append(x.Columns, c), append(x.lengths, length)
+		x.Columns = append(x.Columns, c)
+		x.lengths = append(x.lengths, length)
 	}
 	if t.accept("REFERENCES") {
 		a.references(t)
@@ -77,10 +79,12 @@ func (a *alteration) constraint(t *tokens) bool {
 
 // references takes what follows REFERENCES.
 func (a *alteration) references(t *tokens) {
-	if t.next(); t.accept(".") {
+	t.next()
+	if t.accept(".") {
 		t.next()
 	}
-	if t.list(); t.accept("MATCH") {
+	t.list()
+	if t.accept("MATCH") {
 		t.next()
 	}
 	for t.phrase("ON", "DELETE") || t.phrase("ON", "UPDATE") {
@@ -100,7 +104,8 @@ func (a *alteration) applyToIndexes(d *definition, renamed map[string]string) {
 		x.Name = cmp.Or(a.renamedIndexes[strings.ToLower(x.Name)], x.Name)
 		var columns []record.KeyColumn
 		for _, c := range x.Columns {
-			if c.Name = renamed[c.Name]; c.Name != "" {
+			c.Name = renamed[c.Name]
+			if c.Name != "" {
 				columns = append(columns, c)
 			}
 		}

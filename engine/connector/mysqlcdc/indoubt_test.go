@@ -45,7 +45,8 @@ func TestWhatASnapshotLacksIsWritten(t *testing.T) {
 			transaction := d.begin(fmt.Sprint(i), contained && random.IntN(5) == 0)
 			for _, s := range steps {
 				d.change(transaction, 0, []any{s.key}, rowWith(s.before), rowWith(s.after))
-				if ahead[s.key] = !contained; contained {
+				ahead[s.key] = !contained
+				if contained {
 					snapshot[s.key] = s.after
 				}
 			}

@@ -23,7 +23,8 @@ type inspection struct {
 // inspect returns what keeps a job from following the tables.
 func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*record.Schema) error {
 	i := &inspection{db: db, Findings: cdc.Findings{Options: opts}}
-	if i.settings(); len(i.Errors) == 0 {
+	i.settings()
+	if len(i.Errors) == 0 {
 		if err := i.rights(ctx); err != nil {
 			return err
 		}

@@ -93,7 +93,8 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 // tell reports the beginning of the transaction, unless that has been done.
 func (l *log) tell() {
 	if l.open && !l.told {
-		l.told, l.queue = true, append(l.queue, cdc.Event{Kind: cdc.Begin, Transaction: l.transaction})
+		l.told = true
+		l.queue = append(l.queue, cdc.Event{Kind: cdc.Begin, Transaction: l.transaction})
 	}
 }
 
@@ -157,7 +158,8 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 		}
 	case previousGTIDsEvent, mariaGTIDListEvent:
 		if l.gtids == nil { // a job that began at a position learns the GTIDs in the next file
-			if l.gtids = previousGTIDs(e); l.gtids != nil {
+			l.gtids = previousGTIDs(e)
+			if l.gtids != nil {
 				l.at.gtids = l.gtids.String()
 			}
 		}
@@ -179,7 +181,8 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 
 func (l *log) rotate(e *event) {
 	if len(e.body) > 8 {
-		l.at.file, l.at.pos = string(e.body[8:]), binary.LittleEndian.Uint64(e.body)
+		l.at.file = string(e.body[8:])
+		l.at.pos = binary.LittleEndian.Uint64(e.body)
 	}
 }
 

@@ -65,7 +65,8 @@ func inet6Text(b []byte) string {
 	run := 0
 	for i := range groups {
 		groups[i] = strconv.FormatUint(bigUint(b[2*i:2*i+2]), 16)
-		if run++; groups[i] != "0" {
+		run++
+		if groups[i] != "0" {
 			run = 0
 		}
 		if run > longest {

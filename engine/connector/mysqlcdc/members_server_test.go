@@ -51,7 +51,8 @@ func (s *server) followCopied(options string) *cdctest.Run {
 }
 
 func membersWhileRunning(t *testing.T, s *server, _ bool) {
-	freeze, evolve := s.followCopied("table-names = [t], schema-changes.policy = freeze"), s.follow("table-names = [t], schema-changes.enabled = true, startup.mode = latest", nil)
+	freeze := s.followCopied("table-names = [t], schema-changes.policy = freeze")
+	evolve := s.follow("table-names = [t], schema-changes.enabled = true, startup.mode = latest", nil)
 	s.exec("ALTER TABLE t MODIFY state enum('open','paid','sent')", "INSERT INTO t VALUES (2, 'sent', 'editor')")
 	same(t, "appended", freeze.Rows(1), "+I|2|sent|editor")
 	same(t, "appended", evolve.Rows(1), "+I|2|sent|editor")

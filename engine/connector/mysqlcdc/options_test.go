@@ -84,7 +84,10 @@ func TestOptions(t *testing.T) {
 		},
 		"startup.mode": func(t *testing.T) {
 			r := s.follow(one+", startup.mode = latest", nil)
-			wait.For(t, "the log is open", func() bool { _, err := r.Step(); return err != nil || len(r.Checkpoint().Splits) > 0 })
+			wait.For(t, "the log is open", func() bool {
+				_, err := r.Step()
+				return err != nil || len(r.Checkpoint().Splits) > 0
+			})
 			s.exec("INSERT INTO u VALUES (7)", "DELETE FROM u WHERE id = 7", "INSERT INTO t VALUES (11, 'new')", "DELETE FROM t WHERE id = 11")
 			same(t, "latest", r.Rows(2), "+I|11|new", "-D|11|new")
 			r.Stop()
@@ -101,7 +104,8 @@ func TestOptions(t *testing.T) {
 			r := s.follow("table-names = [t], debezium { include.schema.changes = true }", nil)
 			r.Rows(1)
 			s.exec("ALTER TABLE t ADD extra int", "INSERT INTO t (id, code) VALUES (50, 'x')")
-			if r.Rows(1); len(r.Changes) != 1 {
+			r.Rows(1)
+			if len(r.Changes) != 1 {
 				t.Errorf("%d changes of columns", len(r.Changes))
 			}
 			r.Stop()

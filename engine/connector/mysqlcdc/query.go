@@ -74,7 +74,8 @@ func (db *database) queryOf(ctx context.Context, e *event, compound bool) (q log
 			return q, err
 		}
 	}
-	if q.text = string(text); q.text == "BEGIN" || q.text == "COMMIT" {
+	q.text = string(text)
+	if q.text == "BEGIN" || q.text == "COMMIT" {
 		return q, nil
 	}
 	charset := db.readStatus(&q, status)

@@ -64,7 +64,8 @@ func (db *database) resolve(ctx context.Context, conn *sql.Conn, table string, f
 			err = fmt.Errorf("%w: %w", errUnresolved, err)
 		}
 	}()
-	contained, all := parseGTIDs(before, false), parseGTIDs(within, false)
+	contained := parseGTIDs(before, false)
+	all := parseGTIDs(within, false)
 	if contained == nil || all == nil {
 		return before, nil
 	}
@@ -123,7 +124,8 @@ func (db *database) collect(ctx context.Context, table string, from offset, cont
 		case e.Kind == cdc.Columns, e.Kind == cdc.Broken:
 			return nil, fmt.Errorf("%w: the columns of table %s change", errUnresolved, db.tables[e.Table].Table())
 		case now != nil && e.Kind != cdc.Cleared && e.Kind != cdc.Altered:
-			if rows++; rows > resolveRows {
+			rows++
+			if rows > resolveRows {
 				return nil, fmt.Errorf("%w: transaction %s is too large", errUnresolved, now.gtid)
 			}
 			d := decoders[e.Table]

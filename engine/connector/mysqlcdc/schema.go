@@ -23,7 +23,8 @@ func (l *log) describe(ctx context.Context, e *event) error {
 		return err
 	}
 	t := l.named[l.db.key(path)]
-	if l.maps[id] = t; t == nil || t.raw != nil && bytes.Equal(t.raw, rest.b) {
+	l.maps[id] = t
+	if t == nil || t.raw != nil && bytes.Equal(t.raw, rest.b) {
 		return nil
 	}
 	raw := bytes.Clone(rest.b)
@@ -128,7 +129,8 @@ func (l *log) adapt(ctx context.Context, t *table, m *tableMap) error {
 func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 	n := len(t.schema.Columns)
 	t.version++
-	t.wire, t.place = m.columns, slices.Repeat([]int{-1}, len(m.columns))
+	t.wire = m.columns
+	t.place = slices.Repeat([]int{-1}, len(m.columns))
 	t.formats = make([]format, n)
 	t.texts = make([]textDecoder, n)
 	t.unsigned = make([]bool, n)
@@ -141,7 +143,8 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 		t.place[i] = at
 		t.formats[at] = f
 		t.members[at] = typ.members
-		if t.unsigned[at] = f.unsigned; !m.signed {
+		t.unsigned[at] = f.unsigned
+		if !m.signed {
 			t.unsigned[at] = typ.unsigned
 		}
 		if c.Type.Kind != record.String || !slices.Contains(textTypes, f.kind) && f.members == nil {
@@ -201,7 +204,8 @@ func (f format) source() string {
 	case typeTime2, typeDateTime2, typeTimestamp2:
 		out = fmt.Sprintf("%s(%d)", map[byte]string{typeTime2: "time", typeDateTime2: "datetime", typeTimestamp2: "timestamp"}[f.kind], f.a)
 	case typeVarchar, typeString, typeBlob:
-		if out = "longtext"; f.collation == binaryCollation {
+		out = "longtext"
+		if f.collation == binaryCollation {
 			out = "longblob"
 		}
 	}

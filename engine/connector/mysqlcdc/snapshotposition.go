@@ -73,7 +73,8 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 	if len(rows) == 0 {
 		return o, retry.Permanent(errors.New("the server has no binary log"))
 	}
-	if o.file = rows[0][0]; o.gtids == "" || db.marked {
+	o.file = rows[0][0]
+	if o.gtids == "" || db.marked {
 		o.server = db.server()
 	}
 	_, err = fmt.Sscan(rows[0][1], &o.pos)
@@ -175,7 +176,8 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (st
 			return string(o.text()), err
 		}
 		if try >= attempts {
-			if ending = owner.ReplaceAllString(ending, ""); ending != "" {
+			ending = owner.ReplaceAllString(ending, "")
+			if ending != "" {
 				now += "," + ending
 			}
 			if o.gtids, err = db.resolve(ctx, conn, table, from, o.gtids, now); !errors.Is(err, errUnresolved) {
@@ -221,7 +223,8 @@ func (db *database) reached(at, end offset) bool {
 	if at.sameServer(end) {
 		return at.compareFiles(end) >= 0
 	}
-	have, want := parseGTIDs(at.gtids, db.mariadb), parseGTIDs(end.gtids, db.mariadb)
+	have := parseGTIDs(at.gtids, db.mariadb)
+	want := parseGTIDs(end.gtids, db.mariadb)
 	return have != nil && want != nil && have.Contain(want)
 }
 
@@ -266,7 +269,8 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		if err != nil {
 			return err
 		}
-		have, want := parseGTIDs(now, db.mariadb), resumePoint(at.gtids, db.mariadb)
+		have := parseGTIDs(now, db.mariadb)
+		want := resumePoint(at.gtids, db.mariadb)
 		if want != nil && (have == nil || !have.Contain(want)) {
 			return retry.Permanent(fmt.Errorf("the server does not have all transactions that the job has read (up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
 				"submit the job again to copy the tables again", at.gtids, now))

@@ -59,7 +59,8 @@ func (db *database) parse(q loggedQuery) *statement {
 		t = t[:len(t)-1]
 	}
 	p := &statementParser{statement: &statement{loggedQuery: q, verb: strings.ToUpper(t.peek().text)}, tokens: t, db: db}
-	if p.action = p.classify(); p.action == unknown {
+	p.action = p.classify()
+	if p.action == unknown {
 		p.tables = p.names(t)
 	}
 	return p.statement
@@ -76,7 +77,8 @@ func (p *statementParser) classify() action {
 	case len(p.tokens) == 0, p.unfinished, p.accept(harmlessVerbs...), p.phrase("SET", "PASSWORD"), p.phrase("SET", "DEFAULT", "ROLE"), p.phrase("RENAME", "USER"):
 		return harmless
 	case p.accept("ANALYZE"):
-		if p.skip("NO_WRITE_TO_BINLOG", "LOCAL"); p.accept("TABLE", "TABLES") {
+		p.skip("NO_WRITE_TO_BINLOG", "LOCAL")
+		if p.accept("TABLE", "TABLES") {
 			return harmless
 		}
 		return p.rowChange() // MariaDB runs the statement that it analyzes
@@ -114,7 +116,8 @@ func (p *statementParser) rowChange() action {
 		p.skip("LOW_PRIORITY", "DELAYED", "HIGH_PRIORITY", "IGNORE", "INTO")
 		p.takeTable()
 	case p.accept("LOAD"):
-		if p.until("INTO"); !p.phrase("INTO", "TABLE") {
+		p.until("INTO")
+		if !p.phrase("INTO", "TABLE") {
 			return unknown
 		}
 		p.takeTable()
@@ -143,7 +146,8 @@ func (p *statementParser) definition() action {
 		if name.is("DEFAULT", "CHARACTER", "CHAR", "CHARSET", "COLLATE") {
 			name.text = p.database
 		}
-		if p.tables = []record.TablePath{p.db.key(record.TablePath{Database: name.text})}; p.verb == "DROP" || replaces {
+		p.tables = []record.TablePath{p.db.key(record.TablePath{Database: name.text})}
+		if p.verb == "DROP" || replaces {
 			return dropsDatabase
 		}
 		return altersDatabase
@@ -160,7 +164,8 @@ func (p *statementParser) definition() action {
 	}
 	table := p.takeTable()
 	p.skipWait()
-	if p.body = p.tokens; p.verb == "CREATE" {
+	p.body = p.tokens
+	if p.verb == "CREATE" {
 		if p.accept("LIKE") || p.phrase("(", "LIKE") {
 			p.like = p.table(&p.tokens)
 		}

@@ -167,7 +167,8 @@ func formatOf(kind byte, meta *cursor) format {
 		f.a = bits + 8*int(meta.uint(1))
 	case typeString: // the first byte has the type, and the upper bits of the length
 		first, second := int(meta.uint(1)), int(meta.uint(1))
-		if f.kind = byte(first | 0x30); f.kind == typeEnum || f.kind == typeSet {
+		f.kind = byte(first | 0x30)
+		if f.kind == typeEnum || f.kind == typeSet {
 			f.a = second
 		} else {
 			f.kind, f.a = typeString, second|(first&0x30^0x30)<<4

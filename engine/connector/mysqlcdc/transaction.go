@@ -52,7 +52,8 @@ func (l *log) control(ctx context.Context, e *event, q loggedQuery) (bool, error
 		l.epoch++
 	case strings.HasPrefix(q.text, "ROLLBACK TO "):
 		n := min(u.savepoints[savepoint()], len(u.written))
-		u.undone, u.written = append(u.undone, u.written[n:]...), u.written[:n]
+		u.undone = append(u.undone, u.written[n:]...)
+		u.written = u.written[:n]
 		l.epoch++
 	case !strings.HasPrefix(q.text, "XA "):
 		return false, nil

@@ -60,7 +60,8 @@ func TestOnlyItsEndCommitsATransaction(t *testing.T) {
 					}
 				}
 			})
-			if _ = l.Close(); rows != 3 {
+			_ = l.Close()
+			if rows != 3 {
 				t.Errorf("%s: the position moves after %d of 3 rows", name, rows)
 			}
 		}

@@ -116,21 +116,25 @@ const (
 
 // entries reads tables from the catalog; those that do not exist are nil. It also returns the snapshot of the query.
 func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*entry, snapshot string, err error) {
-	members, version := members15, s.conn.ParameterStatus("server_version")
+	members := members15
+	version := s.conn.ParameterStatus("server_version")
 	var major int
-	if _, _ = fmt.Sscanf(version, "%d", &major); major < 14 {
+	_, _ = fmt.Sscanf(version, "%d", &major)
+	if major < 14 {
 		return nil, "", retry.Permanent(fmt.Errorf("the server is PostgreSQL %s; change data capture requires 14 or newer", version))
 	} else if major == 14 {
 		members = members14
 	}
-	schemas, names := make([]string, len(tables)), make([]string, len(tables))
+	schemas := make([]string, len(tables))
+	names := make([]string, len(tables))
 	for i, t := range tables {
 		schemas[i], names[i] = t.Path.Schema, t.Path.Table
 	}
 	types := map[typeID]*dataType{}
 	err = s.query(ctx, strings.Replace(entryQuery, "MEMBERS", members, 1), []string{textArray(schemas), textArray(names), s.db.publication.name}, func(row [][]byte) error {
 		var e *entry
-		if snapshot = string(row[0]); row[1] != nil {
+		snapshot = string(row[0])
+		if row[1] != nil {
 			if err := json.Unmarshal(row[1], &e); err != nil {
 				return err
 			}
@@ -150,7 +154,8 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	for _, e := range out {
 		for i := 0; e != nil && i < len(e.Attributes); i++ {
 			a := &e.Attributes[i]
-			if a.typ = types[typeID{a.Type, a.Modifier}]; a.typ == nil {
+			a.typ = types[typeID{a.Type, a.Modifier}]
+			if a.typ == nil {
 				return nil, "", errors.New("a type was dropped while the catalog was read")
 			}
 		}
@@ -228,7 +233,8 @@ FROM unnest($1::oid[], $2::int[]) c(type, modifier)` + postgres.BaseType("c.type
 func (s *session) types(ctx context.Context, into map[typeID]*dataType) error {
 	var oids, modifiers []string
 	for id := range into {
-		oids, modifiers = append(oids, fmt.Sprint(id.oid)), append(modifiers, fmt.Sprint(id.modifier))
+		oids = append(oids, fmt.Sprint(id.oid))
+		modifiers = append(modifiers, fmt.Sprint(id.modifier))
 	}
 	return s.query(ctx, typeQuery, []string{textArray(oids), textArray(modifiers)}, func(row [][]byte) error {
 		var id typeID
@@ -239,7 +245,8 @@ func (s *session) types(ctx context.Context, into map[typeID]*dataType) error {
 		err := json.Unmarshal(row[2], t)
 		for _, m := range t.Members {
 			_, label, _ := strings.Cut(m, " ")
-			t.Checksums, t.labels[label] = append(t.Checksums, crc32.ChecksumIEEE([]byte(m))), true
+			t.Checksums = append(t.Checksums, crc32.ChecksumIEEE([]byte(m)))
+			t.labels[label] = true
 		}
 		into[id] = t
 		return err

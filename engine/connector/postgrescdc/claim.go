@@ -41,7 +41,8 @@ func parseClaim(line string) (c claim) {
 func (db *database) identify(ctx context.Context, job plugin.Job) error {
 	if job.Saved != nil {
 		state, err := job.Saved(ctx, job.Pipeline)
-		if db.resumes = state != nil; err != nil {
+		db.resumes = state != nil
+		if err != nil {
 			return err
 		}
 	}
@@ -49,7 +50,8 @@ func (db *database) identify(ctx context.Context, job plugin.Job) error {
 		return nil
 	}
 	name, err := job.Identity(ctx)
-	if db.identity = anonymous; name != "" {
+	db.identity = anonymous
+	if name != "" {
 		db.identity = fmt.Sprintf("%.8x", sha256.Sum256([]byte(name))) // every user of the database can read it
 	}
 	return err

@@ -38,7 +38,8 @@ func (d definition) withColumns(columns []attribute, e *entry) *change {
 	out, after := make([]record.Column, len(columns)), ""
 	for i := range columns {
 		a, from := &columns[i], origins[i]
-		if c.Last = max(c.Last, a.Number); from < 0 {
+		c.Last = max(c.Last, a.Number)
+		if from < 0 {
 			out[i], c.Columns[i] = d.added(c, a, e), a.facts()
 			added = append(added, record.ColumnChange{Kind: record.AddColumn, Column: out[i], After: after})
 		} else {
@@ -47,7 +48,8 @@ func (d definition) withColumns(columns []attribute, e *entry) *change {
 		}
 		after = a.Name
 	}
-	c.schema, c.steps = d.schema.Renamed(names).WithColumns(out), append(c.steps, added...)
+	c.schema = d.schema.Renamed(names).WithColumns(out)
+	c.steps = append(c.steps, added...)
 	return c
 }
 
@@ -57,7 +59,8 @@ func (d definition) origins(columns []attribute) (out []int, byName bool) {
 	out = make([]int, len(columns))
 	for i, a := range columns {
 		named := d.schema.Index(a.Name)
-		if out[i] = slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == a.Number }); a.Number == 0 {
+		out[i] = slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == a.Number })
+		if a.Number == 0 {
 			out[i] = named
 		}
 		byName = byName || named >= 0 && named != out[i]
@@ -84,7 +87,8 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 	was := d.Columns[from]
 	is := a.facts()
 	out := old
-	if out.Name = a.Name; old.Name != a.Name {
+	out.Name = a.Name
+	if old.Name != a.Name {
 		c.steps = append(c.steps, record.ColumnChange{Kind: record.RenameColumn, OldName: old.Name, Column: out})
 	}
 	retyped := was.Type != a.Type || was.Modifier != a.Modifier
@@ -193,10 +197,12 @@ func (d definition) keys(e *entry) (*record.PrimaryKey, []record.ConstraintKey) 
 
 // setKeys gives the new definition its keys. One that the job file names stays.
 func (c *change) setKeys(key *record.PrimaryKey, others []record.ConstraintKey) {
-	if c.schema.Constraints = others; !c.namedKey() {
+	c.schema.Constraints = others
+	if !c.namedKey() {
 		c.schema.PrimaryKey = key
 	}
-	if key = c.schema.PrimaryKey; key != nil {
+	key = c.schema.PrimaryKey
+	if key != nil {
 		for _, name := range key.Columns {
 			c.schema.Columns[c.schema.Index(name)].NotNull = true
 		}

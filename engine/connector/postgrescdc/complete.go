@@ -100,7 +100,8 @@ WHERE c.oid = $1 AND a.attnum > 0 AND NOT a.attisdropped`
 			if strconv.Itoa(f.Number) != string(row[2]) && (f.Number != 0 || d.schema.Columns[i].Name != string(row[3])) {
 				continue
 			}
-			if columns[i] = "t." + quoted(string(row[3])); fmt.Sprint(f.Type) != string(row[4]) {
+			columns[i] = "t." + quoted(string(row[3]))
+			if fmt.Sprint(f.Type) != string(row[4]) {
 				columns[i] += "::text::" + d.schema.Columns[i].Source
 			}
 		}
@@ -119,7 +120,8 @@ func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []mi
 	var raw [][]byte
 	var oids []uint32
 	var formats []int16
-	places, selected := make([]string, len(updates)), slices.Repeat([]string{"NULL"}, len(columns))
+	places := make([]string, len(updates))
+	selected := slices.Repeat([]string{"NULL"}, len(columns))
 	for i, u := range updates {
 		key, lacking := u.rows(c)
 		place := strconv.Itoa(i)
@@ -138,7 +140,8 @@ func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []mi
 	}
 	var equal []string
 	for i, k := range l.key {
-		if equal = append(equal, fmt.Sprintf("%s = k.column%d", columns[k], i+2)); columns[k] == "NULL" && table != "" {
+		equal = append(equal, fmt.Sprintf("%s = k.column%d", columns[k], i+2))
+		if columns[k] == "NULL" && table != "" {
 			return retry.Permanent(fmt.Errorf("its key column %s has been dropped since", l.definition.schema.Columns[k].Name))
 		}
 	}

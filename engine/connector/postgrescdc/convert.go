@@ -53,7 +53,8 @@ func (s *stream) convert(values []foreign) (failed map[int]error, err error) {
 
 // convert has the server convert values from binary format to text, or the other way round.
 func (s *session) convert(ctx context.Context, values []foreign, toBinary bool) error {
-	raw, oids := make([][]byte, len(values)), make([]uint32, len(values))
+	raw := make([][]byte, len(values))
+	oids := make([]uint32, len(values))
 	statement := []byte("SELECT ")
 	for i, v := range values {
 		if i > 0 {
@@ -104,7 +105,8 @@ func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 func arrayText(binary []byte) ([]byte, error) {
 	in := input{rest: binary}
 	dimensions := in.uint32()
-	if in.take(8); dimensions > 6 { // flags and the type of the elements
+	in.take(8)
+	if dimensions > 6 { // flags and the type of the elements
 		return nil, errShort
 	}
 	var out, bounds []byte

@@ -17,14 +17,16 @@ const replaced = cdc.Rewrites | cdc.Adds | cdc.Removes
 func (d definition) atCatalog(e *entry, empty map[uint32]bool) *change {
 	if e == nil {
 		c := &change{definition: d}
-		if c.Gone = true; !d.Gone {
+		c.Gone = true
+		if !d.Gone {
 			c.note(cdc.Drops, "the table was dropped or renamed")
 		}
 		return c
 	}
 	var columns []attribute
 	for _, a := range e.Attributes {
-		if a.NotNull = a.NotNull || a.typ.Required; a.sent() {
+		a.NotNull = a.NotNull || a.typ.Required
+		if a.sent() {
 			columns = append(columns, a)
 		}
 	}
@@ -64,7 +66,8 @@ func (d definition) replacedBy(columns []attribute) *change {
 	for i, a := range columns {
 		c.Columns[i].Number, c.Last = a.Number, max(c.Last, a.Number)
 	}
-	c.effect, c.reasons = replaced, []string{"another table has taken its name"}
+	c.effect = replaced
+	c.reasons = []string{"another table has taken its name"}
 	return c
 }
 
@@ -105,7 +108,8 @@ func (d definition) compareParts(c *change, e *entry, empty map[uint32]bool) {
 // comparePublication notes that the publication may have left out changes for a while.
 func (d definition) comparePublication(c *change, e *entry) {
 	var now facts
-	switch now.join(e); {
+	now.join(e)
+	switch {
 	case d.Member == "" || now.Member == "":
 	case d.Member != now.Member:
 		c.note(cdc.Adds|cdc.Removes, "the table was temporarily missing from the publication")
@@ -138,7 +142,8 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	}
 	c := d.withColumns(columns, e)
 	if !same {
-		if c = d.replacedBy(columns); e != nil {
+		c = d.replacedBy(columns)
+		if e != nil {
 			c.adopt(e)
 		}
 	} else if c.effect != 0 && e != nil && e.Kind != "p" && !d.keyAltered(e) { // a copy that starts here covers each rewrite up to e
@@ -148,7 +153,8 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	if c.effect != 0 && e != nil && numbered.rewritten(e) && (!same || d.keyAltered(e)) {
 		c.Doubt = "the table was rewritten, perhaps with other keys"
 	}
-	if c.OID = oid; doubt && same {
+	c.OID = oid
+	if doubt && same {
 		c.Doubt = "columns were dropped and added, and the log does not tell them apart"
 	}
 	key, others := c.schema.PrimaryKey, c.schema.Constraints
@@ -194,8 +200,10 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 	a := attribute{Number: number, Name: s.name, Type: s.oid, Modifier: s.modifier, typ: typ}
 	now := e.attribute(number)
 	if now != nil {
-		a.NotNull, a.Comment = now.NotNull || now.typ.Required, now.Comment
-		if a.Stamp = "?"; now.Type == a.Type && now.Modifier == a.Modifier {
+		a.NotNull = now.NotNull || now.typ.Required
+		a.Comment = now.Comment
+		a.Stamp = "?"
+		if now.Type == a.Type && now.Modifier == a.Modifier {
 			a.Stamp, a.Collation = now.Stamp, now.Collation
 		}
 	}
@@ -205,7 +213,8 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 	}
 	if from >= 0 {
 		was, old := d.Columns[from], d.schema.Columns[from]
-		if a.NotNull = old.NotNull && (a.NotNull || e == nil); was.Type == a.Type && was.Modifier == a.Modifier {
+		a.NotNull = old.NotNull && (a.NotNull || e == nil)
+		if was.Type == a.Type && was.Modifier == a.Modifier {
 			a.Stamp = was.Stamp
 			a.Collation = was.Collation
 			a.typ = &dataType{Base: was.Base, Text: was.Text, Texts: was.Texts, Source: old.Source, Checksums: was.Members}

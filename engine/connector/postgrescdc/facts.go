@@ -158,7 +158,8 @@ func (d definition) stored() *record.Schema {
 	out := *d.schema
 	out.Options = map[string]string{}
 	maps.Copy(out.Options, d.schema.Options)
-	out.Options[factsKey], out.Options[numbersKey] = string(text), strings.Join(numbers, " ")
+	out.Options[factsKey] = string(text)
+	out.Options[numbersKey] = strings.Join(numbers, " ")
 	return out.Freeze()
 }
 
@@ -171,7 +172,8 @@ type change struct {
 }
 
 func (c *change) note(effect cdc.Effect, reason string) {
-	if c.effect |= effect; !slices.Contains(c.reasons, reason) {
+	c.effect |= effect
+	if !slices.Contains(c.reasons, reason) {
 		c.reasons = append(c.reasons, reason)
 	}
 }

@@ -47,7 +47,8 @@ func hazardOf(ids []identity) *identityProblem {
 	var help []string
 	for _, id := range ids {
 		if h := id.hazard(); h != nil {
-			if help = append(help, h.help); first == nil {
+			help = append(help, h.help)
+			if first == nil {
 				first = h
 			}
 		}
@@ -55,7 +56,8 @@ func hazardOf(ids []identity) *identityProblem {
 	if first == nil {
 		return nil
 	}
-	if first.help = strings.Join(help[:min(len(help), mostShown)], "; "); len(help) > mostShown {
+	first.help = strings.Join(help[:min(len(help), mostShown)], "; ")
+	if len(help) > mostShown {
 		first.help += fmt.Sprintf("; likewise for %d more partitions", len(help)-mostShown)
 	}
 	return first
@@ -66,7 +68,8 @@ func (db *database) identities(ctx context.Context, conn *sql.Conn, tables []*en
 	var places, oids []string
 	for i, e := range tables {
 		for _, p := range e.Parts {
-			places, oids = append(places, fmt.Sprint(i)), append(oids, fmt.Sprint(p.OID))
+			places = append(places, fmt.Sprint(i))
+			oids = append(oids, fmt.Sprint(p.OID))
 		}
 	}
 	// Only PostgreSQL 18 and newer have pg_publication.pubgencols.

@@ -65,7 +65,8 @@ func (i *inspection) tables(ctx context.Context, tables []*record.Schema, entrie
 		owned, safe := true, true
 		for n, t := range tables {
 			f := facts[n]
-			if i.table(t, entries[n], f); entries[n].Publication.Member == "" {
+			i.table(t, entries[n], f)
+			if entries[n].Publication.Member == "" {
 				lacking = append(lacking, t)
 				owned = owned && f.own
 				safe = safe && hazardOf(f.identities) == nil
@@ -148,7 +149,8 @@ FROM unnest($1::oid[]) WITH ORDINALITY w(oid, n) JOIN pg_class c USING (oid)`
 		if err := rows.Scan(&n, &f.root, &f.identity, &f.readable, &f.large, &f.own, &columns, &f.keyed); err != nil {
 			return nil, db.conn.Failed(err, ask)
 		}
-		f.identified, f.identities = strings.Split(columns, "\n"), identities[n]
+		f.identified = strings.Split(columns, "\n")
+		f.identities = identities[n]
 		out[n] = f
 	}
 	return out, db.conn.Failed(rows.Err(), ask)
@@ -216,7 +218,8 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 
 // incomplete warns that the copy of a table may differ from it. A running job says so in its log, because the table may be new.
 func (i *inspection) incomplete(g gap) {
-	if i.Warn(g.option, g.help, "%s", g.text); i.Quiet && i.db.log != nil {
+	i.Warn(g.option, g.help, "%s", g.text)
+	if i.Quiet && i.db.log != nil {
 		if _, before := i.db.warned.LoadOrStore(g.text, true); !before {
 			i.db.log.Warn(g.text, "help", g.help)
 		}

@@ -42,7 +42,8 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 		l.columns = append(l.columns, column{oid: f.Base, sent: f.Base})
 		l.straight = l.straight && at == i
 		format := pgbinary.Formats([]pgbinary.Column{{OID: f.Base, Type: c.Type, Verbatim: c.Verbatim}})[0]
-		switch l.formats = append(l.formats, format); {
+		l.formats = append(l.formats, format)
+		switch {
 		case f.Text && len(f.Members) > 0:
 			l.enums = append(l.enums, i)
 		case f.Text, asText == (format == 0):
@@ -55,7 +56,8 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 	if t.PrimaryKey != nil {
 		for _, name := range t.PrimaryKey.Columns {
 			i := t.Index(name)
-			if l.key = append(l.key, i); !rel.full && !rel.columns[l.from[i]].identity && l.unidentified == "" {
+			l.key = append(l.key, i)
+			if !rel.full && !rel.columns[l.from[i]].identity && l.unidentified == "" {
 				l.unidentified = name
 			}
 		}

@@ -16,7 +16,8 @@ type candidate struct {
 // number returns the numbers of columns of the log; 0 for one that is not known. doubt says that others are possible as well. e may be nil.
 func (d definition) number(sent []relationColumn, e *entry) (numbers []int, doubt bool) {
 	if e != nil {
-		if numbers, doubt = d.numberByOrder(sent, e); numbers != nil {
+		numbers, doubt = d.numberByOrder(sent, e)
+		if numbers != nil {
 			return numbers, doubt
 		}
 	}

@@ -37,7 +37,8 @@ func (r *receiver) data(message []byte) error {
 	switch kind := in.byte(); kind {
 	case 'k':
 		end := lsn(in.uint64())
-		if in.uint64(); in.byte() == 1 {
+		in.uint64()
+		if in.byte() == 1 {
 			r.s.ask()
 		}
 		if r.inside || in.short {
@@ -152,7 +153,8 @@ func (r *receiver) row(kind byte, in *input) error {
 		}
 	}
 	start := *in
-	switch err = k.err; {
+	err = k.err
+	switch {
 	case err != nil:
 	case kind != insertMessage && k.layout.unidentified != "":
 		err = fmt.Errorf("the log does not say which rows were changed, because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
@@ -223,7 +225,8 @@ func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 			}
 		}
 	}
-	if r.watchKey(k); lacks {
+	r.watchKey(k)
+	if lacks {
 		r.chunk.missing = append(r.chunk.missing, missing{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
 	}
 	return nil
@@ -239,7 +242,8 @@ func (r *receiver) values(k *knownRelation, in *input) (row [][]byte, lacks bool
 		sent := row
 		row = r.chunk.row(len(k.layout.from))
 		for i, from := range k.layout.from {
-			if row[i] = nil; from >= 0 {
+			row[i] = nil
+			if from >= 0 {
 				row[i] = sent[from]
 			}
 		}

@@ -107,7 +107,10 @@ func (s *server) exec(statements ...string) {
 	}
 }
 
-func (s *server) rows(query string) []string { s.t.Helper(); return run(s.t, s.conn, query) }
+func (s *server) rows(query string) []string {
+	s.t.Helper()
+	return run(s.t, s.conn, query)
+}
 
 // block returns the options of a source. Each database has its own slot.
 func (s *server) block(options string) string {

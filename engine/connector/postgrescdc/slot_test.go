@@ -55,7 +55,8 @@ func TestASlotThatIsInUse(t *testing.T) {
 		r.Stop()
 		s.occupy("Debezium")
 		err := s.follow(one, saved).Err()
-		if cdctest.WantError(t, err, "in use by Debezium", "user parts", "slot.name"); !retry.IsPermanent(err) {
+		cdctest.WantError(t, err, "in use by Debezium", "user parts", "slot.name")
+		if !retry.IsPermanent(err) {
 			t.Error("another attempt cannot help")
 		}
 	})

@@ -138,7 +138,8 @@ func (db *database) choose(ctx context.Context, opts *option.Values) ([]cdc.Capt
 			p.Database = db.conn.Target.Database
 		}
 		if p.Schema == "" {
-			if p.Schema = "public"; len(schemas) > 0 {
+			p.Schema = "public"
+			if len(schemas) > 0 {
 				p.Schema = schemas[0]
 			}
 		}

@@ -102,7 +102,8 @@ func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, erro
 	}
 	s.describe(s.next)
 	e := &s.current.events[s.next]
-	if s.next++; e.Kind == cdc.Altered {
+	s.next++
+	if e.Kind == cdc.Altered {
 		s.db.reported.Store(s.tables[e.Table].Table(), time.Now())
 	}
 	return e, nil

@@ -119,7 +119,8 @@ UPDATE t SET state = 'ready' WHERE id = %[1]d`
 		for _, row := range shortened(append(rows, r.Rows(3*writers*transactions)...)) {
 			kind, values, _ := strings.Cut(row, "|")
 			id, _, _ := strings.Cut(values, "|")
-			if target[id] = values; kind == "-D" {
+			target[id] = values
+			if kind == "-D" {
 				t.Errorf("row %s was deleted", id)
 			}
 		}
@@ -142,7 +143,8 @@ func TestTOASTUnderRowLevelSecurity(t *testing.T) {
 		saved := r.Checkpoint()
 		s.exec("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "UPDATE t SET state = 'ready' WHERE id = 1")
 		err := r.Err()
-		if cdctest.WantError(t, err, "row-level security", "BYPASSRLS"); !retry.IsPermanent(err) {
+		cdctest.WantError(t, err, "row-level security", "BYPASSRLS")
+		if !retry.IsPermanent(err) {
 			t.Error("another attempt cannot help")
 		}
 		r.Stop()

@@ -39,7 +39,8 @@ func (s *session) awaitVisible(ctx context.Context, updates []missing) error {
 				return fmt.Errorf("transaction %d is committed but not yet visible, and may be waiting for this job, which synchronous_standby_names = '%s' "+
 					"accepts as a standby; list only the real standbys there", updates[i].xid, standbys)
 			}
-			if slow = true; s.db.log != nil {
+			slow = true
+			if s.db.log != nil {
 				s.db.log.Warn("the job waits for a transaction that is committed but not yet visible; a synchronous standby may be lagging", "xid", updates[i].xid)
 			}
 		}

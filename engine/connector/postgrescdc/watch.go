@@ -56,13 +56,16 @@ func (r *receiver) track(tables []*record.Schema) error {
 	r.byName = map[[2]string]int{}
 	r.byOID = map[uint32]int{}
 	for i, t := range tables {
-		r.tables[i].schema, r.tables[i].dirty, r.byName[[2]string{t.Path.Schema, t.Path.Table}] = t, true, i
+		r.tables[i].schema = t
+		r.tables[i].dirty = true
+		r.byName[[2]string{t.Path.Schema, t.Path.Table}] = i
 	}
 	if err := r.query(0, len(tables)); err != nil {
 		return err
 	}
 	for i, t := range tables {
-		if r.tables[i].definition = definitionOf(t, r.tables[i].entry); !r.tables[i].Gone {
+		r.tables[i].definition = definitionOf(t, r.tables[i].entry)
+		if !r.tables[i].Gone {
 			r.byOID[r.tables[i].OID] = i
 		}
 	}
@@ -77,8 +80,10 @@ func (r *receiver) query(from, to int) error {
 		schemas[i] = tables[i].schema
 	}
 	entries, snapshot, err := r.s.catalog.entries(r.s.ctx, schemas)
-	if r.singles++; len(tables) == len(r.tables) {
-		r.poll, r.singles = time.Now().Add(max(pollEvery, pollShare*time.Since(began))), 0
+	r.singles++
+	if len(tables) == len(r.tables) {
+		r.poll = time.Now().Add(max(pollEvery, pollShare*time.Since(began)))
+		r.singles = 0
 	}
 	if err != nil || len(tables) == 0 {
 		return err
@@ -86,7 +91,8 @@ func (r *receiver) query(from, to int) error {
 	sees, err := r.s.db.Contains(snapshot)
 	for i, e := range entries {
 		t := &tables[i]
-		if t.sees = sees; !reflect.DeepEqual(t.entry, e) || t.due == 0 && r.s.db.reminderDue(t.schema) {
+		t.sees = sees
+		if !reflect.DeepEqual(t.entry, e) || t.due == 0 && r.s.db.reminderDue(t.schema) {
 			t.entry, t.dirty = e, true
 		}
 		r.pending = r.pending || t.dirty
@@ -96,7 +102,8 @@ func (r *receiver) query(from, to int) error {
 
 // refresh makes the entry of a table at least as new as the current transaction.
 func (r *receiver) refresh(table int) error {
-	t, current := &r.tables[table], &cdc.Transaction{Number: uint64(r.xid)}
+	t := &r.tables[table]
+	current := &cdc.Transaction{Number: uint64(r.xid)}
 	for began, pause := time.Now(), time.Duration(0); !t.sees(current); pause = 2*pause + time.Millisecond {
 		if time.Since(began) > visibleIn { // it waits for a synchronous standby
 			t.newest = current
@@ -154,7 +161,8 @@ func (r *receiver) schedule() error {
 		if !t.dirty {
 			continue
 		}
-		if t.due = 0; t.newest != nil && !t.sees(t.newest) { // the entry is older than the definition
+		t.due = 0
+		if t.newest != nil && !t.sees(t.newest) { // the entry is older than the definition
 			continue
 		}
 		t.dirty, t.newest = false, nil
@@ -170,7 +178,8 @@ func (r *receiver) schedule() error {
 				return err
 			}
 		}
-		if t.due = end; r.due == 0 {
+		t.due = end
+		if r.due == 0 {
 			r.due = end
 		}
 	}
@@ -261,13 +270,15 @@ func (r *receiver) report(table int, c *change) error {
 	if r.inside {
 		c.Since = r.position
 	}
-	if c.schema = c.stored(); len(c.steps) > 0 {
+	c.schema = c.stored()
+	if len(c.steps) > 0 {
 		c.schema.Version++
 	}
 	if r.byOID[t.OID] == table {
 		delete(r.byOID, t.OID)
 	}
-	if t.definition = c.definition; !t.Gone {
+	t.definition = c.definition
+	if !t.Gone {
 		r.byOID[t.OID] = table
 	}
 	t.dirty, r.pending = true, true
@@ -330,7 +341,8 @@ func (r *receiver) redefine(id uint32, k *knownRelation) error {
 		}
 	}
 	c, err := t.atRelation(id, k.relation, types, t.entry)
-	if k.err = err; err != nil {
+	k.err = err
+	if err != nil {
 		return nil
 	}
 	return r.report(k.table, c)

@@ -54,7 +54,8 @@ func (l *logReader) catchUp() {
 		end, err := l.db.End(ctx)
 		for deadline := time.Now().Add(wait.Timeout); err == nil && !l.db.Reached(l.at, end); {
 			var e *cdc.Event
-			if e, err = log.Next(ctx, time.Second); e != nil {
+			e, err = log.Next(ctx, time.Second)
+			if e != nil {
 				l.note(e)
 			} else if time.Now().After(deadline) {
 				l.t.Fatal("the log does not reach its end")
@@ -195,7 +196,8 @@ func TestWhatStatementsDo(t *testing.T) {
 		}
 		l := s.readLog()
 		planned := slices.Clone(l.tables)
-		if l.catchUp(); !slices.Equal(planned, l.tables) {
+		l.catchUp()
+		if !slices.Equal(planned, l.tables) {
 			t.Errorf("tables have changed without a statement: %q", l.seen)
 		}
 		for _, c := range statementCases {

@@ -100,7 +100,10 @@ func (s *session) cutIfHung(ctx context.Context) (done func()) {
 			s.cut()
 		}
 	})
-	return func() { stop(); close(returned) }
+	return func() {
+		stop()
+		close(returned)
+	}
 }
 
 // explain replaces the error of a call by the broker's reason for closing the channel, if it has.
@@ -176,7 +179,8 @@ const (
 // Versions before 3.10 may start a consumer instead, so they are not asked.
 func (s *session) typeOf(name string) queueType {
 	var major, minor int
-	if _, _ = fmt.Sscanf(fmt.Sprint(s.conn.Properties["version"]), "%d.%d", &major, &minor); s.conn.Properties["product"] != "RabbitMQ" || major*100+minor < 310 {
+	_, _ = fmt.Sscanf(fmt.Sprint(s.conn.Properties["version"]), "%d.%d", &major, &minor)
+	if s.conn.Properties["product"] != "RabbitMQ" || major*100+minor < 310 {
 		return otherQueue
 	}
 	err := s.aside(func(c *amqp.Channel) error {

@@ -91,12 +91,14 @@ func (c *consumer) next(ctx context.Context, timeout <-chan time.Time) (d amqp.D
 		case <-timeout:
 			return d, false, nil
 		case d, ok = <-c.current.deliveries:
-			if c.taken++; !ok {
+			c.taken++
+			if !ok {
 				return d, false, errors.New("the broker has canceled the consumer; the queue was deleted or is unavailable")
 			}
 		}
 	}
-	if c.last++; d.DeliveryTag != c.last { // an acknowledgment covers all earlier tags
+	c.last++
+	if d.DeliveryTag != c.last { // an acknowledgment covers all earlier tags
 		return d, false, fmt.Errorf("delivery %d is missing", c.last)
 	}
 	c.largest = max(c.largest, len(d.Body))

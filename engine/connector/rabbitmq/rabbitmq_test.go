@@ -101,7 +101,10 @@ func TestRabbitMQ(t *testing.T) {
 			"streams keep the order": order, "unroutable messages fail": routing, "invalid messages stay": invalidMessages, "options apply": options,
 			"queues that lose messages are reported": lossyQueues,
 		} {
-			t.Run(name, func(t *testing.T) { t.Parallel(); rule(newQueue(t)) })
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				rule(newQueue(t))
+			})
 		}
 	})
 	t.Run("contract", func(t *testing.T) {
@@ -125,7 +128,8 @@ func TestRabbitMQ(t *testing.T) {
 
 func lostQueues(q queue, broker *parts.Server) {
 	target := q
-	target.name, target.Shell = q.name+"-target", contract.NewShell(q.t)
+	target.name = q.name + "-target"
+	target.Shell = contract.NewShell(q.t)
 	gate := testbed.NewGate(q.t, target.Dir, "test")
 	gate.HoldAt(2500)
 	target.pika("c.queue_declare(q)") // not durable
@@ -149,7 +153,8 @@ func examples(q queue) {
 }
 
 func looking(q queue) {
-	url, rows := q.env["RABBITMQ_URL"]+q.name, contract.Numbered(1, 300)
+	url := q.env["RABBITMQ_URL"] + q.name
+	rows := contract.Numbered(1, 300)
 	q.Must(q.Run("look", q.env["RABBITMQ_URL"]))
 	q.Says("RabbitMQ .* cannot list")
 	q.Fails("no queue", q.Run("look", url))

@@ -70,7 +70,8 @@ func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	if err == nil {
 		return nil
 	}
-	if err = fmt.Errorf("queue %s: %w", r.source.queue, r.session.explain(err)); r.browsing {
+	err = fmt.Errorf("queue %s: %w", r.source.queue, r.session.explain(err))
+	if r.browsing {
 		return retry.Permanent(err) // another attempt would miss the messages that the broker still holds for this one
 	}
 	return err

@@ -60,7 +60,10 @@ func single(t *testing.T) (server, *parts.Server) {
 func TestRedisKeepsTheContract(t *testing.T) {
 	s, own := single(t)
 	c := s.contractCase()
-	c.Restart = func() { own.Kill(); own.Start() }
+	c.Restart = func() {
+		own.Kill()
+		own.Start()
+	}
 	contract.Run(t, c)
 }
 
@@ -95,7 +98,8 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 		c.SaveModes = true
 		c.Sink = fmt.Sprintf("Broken%s, batch_size = 100, fault = %q", strings.TrimPrefix(c.Sink, "Redis"), broken.fault)
 		if broken.fault == "claims exactly-once" {
-			c.Keyed, c.Sink = false, strings.Replace(c.Sink, "= hash", "= list", 1)
+			c.Keyed = false
+			c.Sink = strings.Replace(c.Sink, "= hash", "= list", 1)
 		}
 		if err := contract.Check(t, c, broken.check); err == nil || !strings.Contains(err.Error(), broken.violation) {
 			t.Errorf("%v: %v", broken, err)

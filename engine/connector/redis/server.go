@@ -190,7 +190,8 @@ func (s *server) eachMaster(ctx context.Context, visit func(conn) error) error {
 			return err
 		}
 		err = classify(addr, visit(c))
-		if _ = c.Close(); err != nil {
+		_ = c.Close()
+		if err != nil {
 			return err
 		}
 	}
@@ -222,13 +223,15 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, search st
 					patterns[key] = true
 				}
 			}
-			if scanned += len(keys); scanned > 100_000 {
+			scanned += len(keys)
+			if scanned > 100_000 {
 				return errEnough
 			}
 			return nil
 		})
 	})
-	if found.List(slices.Collect(maps.Keys(patterns))); errors.Is(err, errEnough) {
+	found.List(slices.Collect(maps.Keys(patterns)))
+	if errors.Is(err, errEnough) {
 		found.More, err = true, nil
 	}
 	return found, err

@@ -77,7 +77,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 func (l layout) identity(table *record.Schema) ([]int, error) {
 	member := l.field
 	if l.kind != "string" && l.kind != "hash" {
-		if member = l.value; member == nil {
+		member = l.value
+		if member == nil {
 			member = bulk.JoinColumns(table.Names(), "")
 		}
 	}
@@ -105,10 +106,12 @@ func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
 	keyOf, err1 := l.key.Bind(b, l.ambiguous)
 	fieldOf, err2 := l.field.Bind(b, nil)
 	valueOf, err := l.value.Bind(b, nil)
-	columnsAreFields, texts := l.kind == "hash" && l.field == nil, bulk.Texts(b, "")
+	columnsAreFields := l.kind == "hash" && l.field == nil
+	texts := bulk.Texts(b, "")
 	if l.value == nil && !columnsAreFields {
 		rows, rejected, failed := l.rows(b)
-		valueOf, err = func(row int) ([]byte, error) { return rows[row].Value, rejected[row] }, failed
+		valueOf = func(row int) ([]byte, error) { return rows[row].Value, rejected[row] }
+		err = failed
 	}
 	return func(dst []byte, row int, remove bool) (bulk.Change, error) {
 		key, err1 := keyOf(row)
@@ -171,7 +174,8 @@ func (l layout) changeMember(c *bulk.Change, key, field, value []byte, remove bo
 	default:
 		command(c, "ZADD", key, one, value)
 	}
-	if c.Key = ""; l.kind == "hash" {
+	c.Key = ""
+	if l.kind == "hash" {
 		member = field
 	}
 	if l.kind != "list" {
@@ -234,7 +238,8 @@ func (s *sender) Send(_ context.Context, changes []bulk.Change) error {
 				continue
 			}
 			reply := redis.Error(bytes.TrimSpace(line[1:]))
-			if c.Err = classify(m.addr, reply); !transient.MatchString(string(reply)) && !strings.HasPrefix(string(reply), "WRONGTYPE") {
+			c.Err = classify(m.addr, reply)
+			if !transient.MatchString(string(reply)) && !strings.HasPrefix(string(reply), "WRONGTYPE") {
 				return c.Err
 			}
 		}

@@ -170,7 +170,8 @@ func (s *source) hashItems(key string, pairs []string) (items []scan.Item) {
 
 // addField adds a string to a JSON object. For a nested column, the string is JSON itself.
 func (s *source) addField(object []byte, name, value string) []byte {
-	if object = bytes.TrimSpace(object[:len(object)-1]); len(object) > 1 {
+	object = bytes.TrimSpace(object[:len(object)-1])
+	if len(object) > 1 {
 		object = append(object, ',')
 	}
 	object = append(textvalue.AppendJSONString(object, name), ':')
@@ -203,7 +204,8 @@ func (s *source) item(key string, value []byte) scan.Item {
 
 // inspect finds the type of the keys and the fields of their values.
 func inspect(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*plugin.Inspection, error) {
-	spec, found := plugin.FindSpec("source", "Redis"), &plugin.Inspection{Block: block}
+	spec := plugin.FindSpec("source", "Redis")
+	found := &plugin.Inspection{Block: block}
 	if block.Get("data_type") == nil {
 		opts, problems := spec.ForConnection().Parse(block)
 		if err := problems.Err(); err != nil {

@@ -25,7 +25,10 @@ func unreliable(t *testing.T, server string) (address string, failures *atomic.I
 	var n atomic.Int64
 	failures = &atomic.Int64{}
 	forward := &httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target); r.Out.Host = r.In.Host }, // the host is signed
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(target)
+			r.Out.Host = r.In.Host
+		}, // the host is signed
 		ModifyResponse: func(r *http.Response) error {
 			switch i := n.Add(1); {
 			case i%17 == 3: // the response is lost

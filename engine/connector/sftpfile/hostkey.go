@@ -84,7 +84,8 @@ func (h *hostKeys) algorithms(address string) [][]string {
 	}
 	var out []string
 	for _, k := range keys {
-		if out = append(out, k.Type()); k.Type() == ssh.KeyAlgoRSA {
+		out = append(out, k.Type())
+		if k.Type() == ssh.KeyAlgoRSA {
 			out = append(out, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
 		}
 	}

@@ -68,7 +68,8 @@ var scheme = &plugin.Scheme{Names: []string{"sftp"}, Form: "sftp://USER@HOST/PAT
 				block.Put(key, filepath.Join(home, ".ssh", name))
 			}
 		}
-		if useIfExists(knownHosts, "known_hosts"); a.Password+os.Getenv("SFTP_PASSWORD") == "" {
+		useIfExists(knownHosts, "known_hosts")
+		if a.Password+os.Getenv("SFTP_PASSWORD") == "" {
 			useIfExists(keyFile, "id_rsa")
 			useIfExists(keyFile, "id_ed25519")
 		}

@@ -62,7 +62,8 @@ func (c cluster) open(t *testing.T) cluster {
 	c.Must(err)
 	c.db = sql.OpenDB(connector)
 	t.Cleanup(func() {
-		if _ = c.db.Close(); c.password != "" && strings.Contains(c.Output(), c.password) {
+		_ = c.db.Close()
+		if c.password != "" && strings.Contains(c.Output(), c.password) {
 			t.Error("the output has the password")
 		}
 	})
@@ -117,7 +118,10 @@ func (c cluster) rows(table string) (text string, _ error) {
 		}
 		err = rows.Scan(cells...)
 		for i, column := range types {
-			switch cell, name, kind := cells[i].(*sql.NullString), column.Name(), column.DatabaseTypeName(); {
+			cell := cells[i].(*sql.NullString)
+			name := column.Name()
+			kind := column.DatabaseTypeName()
+			switch {
 			case !cell.Valid:
 			case name == "c_boolean":
 				row[name] = cell.String == "1" || cell.String == "true"
@@ -144,7 +148,8 @@ func (c cluster) has(table, want string) {
 
 func (c cluster) contract(t *testing.T) {
 	const table, keyed = `table = "@TABLE@"`, ", primary_keys = [id]"
-	viaHTTP, viaSQL := c.opening("@ADDR@", c.MySQL, "@PASSWORD@")+table, c.opening(c.Frontend, "@ADDR@", "@PASSWORD@")+table
+	viaHTTP := c.opening("@ADDR@", c.MySQL, "@PASSWORD@") + table
+	viaSQL := c.opening(c.Frontend, "@ADDR@", "@PASSWORD@") + table
 	// The source reads these types as text or local times; TestValues has them.
 	k := contract.Case{Sink: viaSQL + keyed, Source: viaSQL, Addr: c.MySQL, Password: c.password, Rows: c.rows, Refuse: c.refusing, Keyed: true, SaveModes: true,
 		Without: []string{"c_instant", "c_array", "c_map", "c_row", "c_vector"}}

@@ -131,7 +131,8 @@ func (s *server) abortOrphans(ctx context.Context, path record.TablePath, own se
 		if err := decodeState(state, &r); err != nil {
 			return err
 		}
-		if earlier = append(earlier, r); r.Prefix == own.Prefix {
+		earlier = append(earlier, r)
+		if r.Prefix == own.Prefix {
 			checkpointed = max(checkpointed, r.Attempt)
 		}
 	}

@@ -43,7 +43,8 @@ func (p *product) newConnection(job plugin.Job, opts *option.Values) (c *connect
 	if c.frontends, err = p.nodes(opts, p.nodesKey); err != nil {
 		return nil, err
 	}
-	if c.loadNodes = c.frontends; p == doris && opts.Bool("direct_to_be") {
+	c.loadNodes = c.frontends
+	if p == doris && opts.Bool("direct_to_be") {
 		if c.loadNodes, err = p.nodes(opts, "benodes"); err != nil {
 			return nil, err
 		}
@@ -67,7 +68,8 @@ func (p *product) nodes(opts *option.Values, key string) (nodes []*url.URL, _ er
 		list = strings.Join(opts.List(key), ",")
 	}
 	for node := range strings.SplitSeq(list, ",") {
-		if node = strings.TrimSpace(node); !strings.Contains(node, "://") {
+		node = strings.TrimSpace(node)
+		if !strings.Contains(node, "://") {
 			node = "http://" + node
 		}
 		u, err := endpoint.ParseURL(strings.TrimSuffix(node, "/"))
@@ -80,7 +82,8 @@ func (p *product) nodes(opts *option.Values, key string) (nodes []*url.URL, _ er
 }
 
 func (c *connection) openSQL(job plugin.Job, opts *option.Values) error {
-	if c.jdbcURL = opts.String("base-url"); c.jdbcURL == "" {
+	c.jdbcURL = opts.String("base-url")
+	if c.jdbcURL == "" {
 		var hosts []string
 		for _, u := range c.frontends {
 			hosts = append(hosts, net.JoinHostPort(u.Hostname(), fmt.Sprint(opts.Int("query-port"))))

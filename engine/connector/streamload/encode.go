@@ -36,7 +36,8 @@ func (p *product) encode(w io.Writer, l warehouse.Load, marked bool) error {
 	opening := "{"
 	for _, name := range l.Rows[0].Schema.Names() {
 		columns = append(columns, l.Table.Find(name))
-		names, opening = append(names, append(textvalue.AppendJSONString([]byte(opening), name), ':')), ","
+		names = append(names, append(textvalue.AppendJSONString([]byte(opening), name), ':'))
+		opening = ","
 	}
 	endInsert, endDelete := "}", `,"`+p.deleteMarker+`":1}`
 	if marked {

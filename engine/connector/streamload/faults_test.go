@@ -109,7 +109,8 @@ func TestAForgottenLabelIsInDoubtUnlessItsCommitWasRecorded(t *testing.T) {
 		input := c.Input(contract.SimpleSchema, contract.Numbered(1, 3))
 		job := c.Job("checkpoint.interval = 600000", input, c.block("table = t"+twoPhase))
 		c.killedAt(t, point, "run", job)
-		if c.CapLabels(0); inDoubt {
+		c.CapLabels(0)
+		if inDoubt {
 			c.Fails("in doubt", c.Run("run", job, "--restore", "last"))
 			job = c.Job("checkpoint.interval = 600000", input, c.block("table = t, sink.enable-2pc = false"))
 		}

@@ -55,7 +55,8 @@ func TestValues(t *testing.T) {
 
 func TestSinkOptions(t *testing.T) {
 	both(t, func(t *testing.T, c cluster) {
-		config, one := c.either("doris.config", "starrocks.config"), contract.Numbered(1, 1)
+		config := c.either("doris.config", "starrocks.config")
+		one := contract.Numbered(1, 1)
 		c.Must(cmp.Or(c.create("t", "name STRING, kept INT", ""), c.exec("INSERT INTO db.t VALUES (1, 'old', 7), (2, '2', 8)")))
 		c.Must(c.Writes(one, c.block(`table = t, data_save_mode = CUSTOM_PROCESSING, custom_sql = "DELETE FROM db.t WHERE id = 2", `+
 			config+` { format = csv, column_separator = ",", columns = "id,name", group_commit = async_mode, `+c.either("partial_columns", "partial_update")+" = true }")))
@@ -79,7 +80,8 @@ func TestSinkOptions(t *testing.T) {
 		c.Frontend = broken.URL + "," + c.Frontend
 		c.Must(c.Writes(one, c.block("table = failover")))
 		c.has("failover", one)
-		if c.Frontend = broken.URL; c.product == "Doris" {
+		c.Frontend = broken.URL
+		if c.product == "Doris" {
 			c.Must(c.Writes(one, c.block(`table.identifier = "db.Direct", case_sensitive = false, direct_to_be = true, benodes = "`+c.Backend+`"`)))
 			c.has("direct", one)
 		}

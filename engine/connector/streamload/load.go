@@ -42,7 +42,8 @@ func (s *server) state(ctx context.Context, t transaction, passing ...string) (s
 	err = poll(ctx, s.stateTimeout, func() error {
 		a, err := s.call(ctx, request{nodes: s.frontends, method: http.MethodGet, path: apiPath(t.Database, "get_load_state") + "?label=" + t.Label})
 		data, _ := a.Data.(string)
-		if state = cmp.Or(a.State, data); state == "PRECOMMITTED" {
+		state = cmp.Or(a.State, data)
+		if state == "PRECOMMITTED" {
 			state = prepared
 		}
 		switch {
@@ -128,7 +129,8 @@ func (u *upload) send(ctx context.Context) (answer, error) {
 	load := request{nodes: u.loadNodes, method: http.MethodPut, path: apiPath(u.Database, u.Table, "_stream_load"), header: u.loadHeader(u.rows, u.marked),
 		body: func(w io.Writer) error { return u.encode(w, u.rows, u.marked) }}
 	if !u.explicit() {
-		if load.header.Set("label", u.Label); u.staged {
+		load.header.Set("label", u.Label)
+		if u.staged {
 			load.header.Set("two_phase_commit", "true")
 		}
 		return u.call(ctx, load)
@@ -151,7 +153,8 @@ func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	if a.NumberLoadedRows == nil {
 		return retry.Permanent(errors.New("the answer has no row count; check that the address is the HTTP port of a frontend"))
 	}
-	own, accounted := u.settings[u.rows.Table.Path], *a.NumberLoadedRows
+	own := u.settings[u.rows.Table.Path]
+	accounted := *a.NumberLoadedRows
 	if own["where"] != "" {
 		accounted += a.NumberUnselectedRows
 	}

@@ -59,7 +59,8 @@ func (p *product) newServer(job plugin.Job, opts *option.Values) (*server, error
 	if previous, ok := job.Previous.(*warehouse.Sink); ok && previous.Server.Address() == s.Address() {
 		return previous.Server.(*server), c.db.Close()
 	}
-	if p.warnUntested(job, opts); !s.deletes {
+	p.warnUntested(job, opts)
+	if !s.deletes {
 		opts.Warn(opts.Problem(p.deleteKey, "", "the target keeps rows that the source has deleted"))
 	}
 	return s, nil
@@ -111,7 +112,8 @@ func (s *server) plannedModel(ctx context.Context, job plugin.Job, path record.T
 		if stored != nil {
 			return *stored, nil
 		}
-		if s.unreachable = err != nil; s.unreachable && job.ID != "" {
+		s.unreachable = err != nil
+		if s.unreachable && job.ID != "" {
 			return model{}, err
 		}
 	}

@@ -21,7 +21,8 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 	}
 	defer c.db.Close()
 	p.warnUntested(job, opts)
-	tables, list := opts.Objects("table_list"), &conf.Node{Kind: conf.List}
+	tables := opts.Objects("table_list")
+	list := &conf.Node{Kind: conf.List}
 	if len(tables) == 0 {
 		tables = []*option.Values{opts}
 	}
@@ -46,7 +47,8 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 
 // jdbcTable returns an entry of table_list. The block supplies the database and the filter if the table has none.
 func (c *connection) jdbcTable(table, block *option.Values) (*conf.Node, error) {
-	path, at := tablePath(cmp.Or(table.String("database"), block.String("database")), table.String("table")), table.ValuePos("table")
+	path := tablePath(cmp.Or(table.String("database"), block.String("database")), table.String("table"))
+	at := table.ValuePos("table")
 	if path.Database == "" {
 		return nil, table.Problem("table", "", "set database, or write database.table")
 	}

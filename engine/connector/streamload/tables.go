@@ -151,7 +151,8 @@ func (s *server) Alter(ctx context.Context, t *warehouse.Table, a warehouse.Alte
 	case record.DropColumn:
 		clause = "DROP COLUMN " + clause
 	case record.RenameColumn:
-		if clause = "RENAME COLUMN " + clause; s.product == starRocks {
+		clause = "RENAME COLUMN " + clause
+		if s.product == starRocks {
 			clause += " TO"
 		}
 		clause += " " + s.Quote(a.NewName)
@@ -211,7 +212,8 @@ func (s *server) awaitAlteration(ctx context.Context, path record.TablePath) (jo
 		if err != nil || len(rows) == 0 {
 			return err
 		}
-		if job = (alterJob{rows[0][id], rows[0][state], rows[0][message]}); job.state == "FINISHED" || job.state == "CANCELLED" {
+		job = (alterJob{rows[0][id], rows[0][state], rows[0][message]})
+		if job.state == "FINISHED" || job.state == "CANCELLED" {
 			return nil
 		}
 		waited = true

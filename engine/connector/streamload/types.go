@@ -89,9 +89,11 @@ func (s *server) column(name, declared string) fit.Column {
 	case "decimal", "decimalv2", "decimalv3", "decimal32", "decimal64", "decimal128", "decimal256":
 		c.Type = record.DecimalOf(min(cmp.Or(size, 9), 38), min(scale, 38))
 	case "float":
-		c.Type, c.Accepts = record.Of(record.Float), func(v arrow.Array, row int) bool { return finite(float64(v.(*array.Float32).Value(row))) }
+		c.Type = record.Of(record.Float)
+		c.Accepts = func(v arrow.Array, row int) bool { return finite(float64(v.(*array.Float32).Value(row))) }
 	case "double":
-		c.Type, c.Accepts = record.Of(record.Double), func(v arrow.Array, row int) bool { return finite(v.(*array.Float64).Value(row)) }
+		c.Type = record.Of(record.Double)
+		c.Accepts = func(v arrow.Array, row int) bool { return finite(v.(*array.Float64).Value(row)) }
 	case "date", "datev2":
 		c.Type = record.Of(record.Date)
 		c.Min = firstDay
@@ -108,7 +110,8 @@ func (s *server) column(name, declared string) fit.Column {
 		c.Binary = true
 		c.Accepts = fitsText(cmp.Or(size, math.MaxInt))
 	case "json", "jsonb":
-		c.Type, c.Accepts = record.Of(record.String), func(v arrow.Array, row int) bool { return json.Valid([]byte(v.(*array.String).Value(row))) }
+		c.Type = record.Of(record.String)
+		c.Accepts = func(v arrow.Array, row int) bool { return json.Valid([]byte(v.(*array.String).Value(row))) }
 	case "array", "map", "struct":
 		if nested, ok := s.nested(base, m[4]); ok {
 			c.Type, c.Children = nested.Type, nested.Children
@@ -135,7 +138,8 @@ func (s *server) nested(base, members string) (fit.Column, bool) {
 			if m := fieldText.FindStringSubmatch(declared); m != nil && base == "struct" {
 				name, declared = m[1], m[2]
 			}
-			children, start = append(children, s.column(name, declared)), i+1
+			children = append(children, s.column(name, declared))
+			start = i + 1
 		}
 	}
 	if children == nil || base == "map" && len(children) != 2 || slices.ContainsFunc(children, func(c fit.Column) bool { return c.Type.Kind == record.Null }) {

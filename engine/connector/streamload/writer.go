@@ -126,7 +126,8 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		for _, t := range staging.prepared {
 			all[i].Commits = append(all[i].Commits, encodeState(t))
 		}
-		all[i].Writer, staging.prepared = encodeState(staging.labels), nil
+		all[i].Writer = encodeState(staging.labels)
+		staging.prepared = nil
 	}
 	return all, nil
 }

@@ -55,7 +55,8 @@ func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plu
 	opts, problems := factory.Spec.Parse(parse(c.block(options)).Fields[0].Value)
 	task := plugintest.Task(t, 1)
 	var minutes atomic.Int64
-	task.JobID, task.Now = "1", func() time.Time { return time.Unix(60*minutes.Add(1), 0) }
+	task.JobID = "1"
+	task.Now = func() time.Time { return time.Unix(60*minutes.Add(1), 0) }
 	sink := must(factory.New(t.Context(), plugin.Job{ID: "1", Log: task.Log, Captured: true}, schema, must(opts, problems.Err())))
 	if err := sink.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 		t.Fatal(err)
@@ -110,7 +111,8 @@ func TestStatementsOfCreationSchemaChangesAndResync(t *testing.T) {
 			t.Errorf("a canceled change: %v", err)
 		}
 
-		golden, got := "testdata/"+strings.ToLower(c.product)+".sql", strings.Join(c.Statements()[1:], ";\n\n")+";\n"
+		golden := "testdata/" + strings.ToLower(c.product) + ".sql"
+		got := strings.Join(c.Statements()[1:], ";\n\n") + ";\n"
 		if *update {
 			c.Put(golden, got)
 		}
@@ -121,7 +123,8 @@ func TestStatementsOfCreationSchemaChangesAndResync(t *testing.T) {
 }
 
 func TestAnUncommittedLoadFailsASchemaChangeInsteadOfBlockingIt(t *testing.T) {
-	c, before := standIn(t, "Doris"), schemaOf("fields { id = bigint, name = string }")
+	c := standIn(t, "Doris")
+	before := schemaOf("fields { id = bigint, name = string }")
 	w := c.writer(t, before, "table = t"+twoPhase)
 	c.Must(w.Write(t.Context(), 0, batchOf(before, contract.Numbered(1, 1))))
 	change := &record.SchemaChange{Before: before, After: schemaOf("fields { id = bigint }"), Changes: []record.ColumnChange{{Kind: record.DropColumn, OldName: "name"}}}

@@ -23,7 +23,8 @@ func foreign(t testing.TB) (schema string, messages, rows []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		messages, rows = append(messages, string(value)), append(rows, row)
+		messages = append(messages, string(value))
+		rows = append(rows, row)
 	}
 	return lines[0], messages, rows
 }

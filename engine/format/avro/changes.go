@@ -53,14 +53,16 @@ func (c *changes) Reader(fields []int, into []arrays.Builder) (typed.Reader, err
 			at := slices.Index([]string{"before", "after"}, f.name)
 			switch {
 			case at >= 0:
-				if has[at], err = f.node.present(&m); has[at] && err == nil {
+				has[at], err = f.node.present(&m)
+				if has[at] && err == nil {
 					rows++
 					err = row(&m)
 				}
 			case f.name == "op":
 				var text []byte
 				var some bool
-				if some, err = f.node.present(&m); some && err == nil {
+				some, err = f.node.present(&m)
+				if some && err == nil {
 					text, err = m.bytes()
 				}
 				op = string(text)

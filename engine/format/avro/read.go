@@ -21,13 +21,28 @@ func (n *node) reader(b arrays.Builder) read {
 	}
 	switch b := b.(type) {
 	case *arrays.NullBuilder:
-		return func(*message) error { b.AppendNull(); return nil }
+		return func(*message) error {
+			b.AppendNull()
+			return nil
+		}
 	case *arrays.BooleanBuilder:
-		return func(m *message) error { v, err := m.boolean(); b.Append(v); return err }
+		return func(m *message) error {
+			v, err := m.boolean()
+			b.Append(v)
+			return err
+		}
 	case *arrays.Float32Builder:
-		return func(m *message) error { v, err := m.float(); b.Append(v); return err }
+		return func(m *message) error {
+			v, err := m.float()
+			b.Append(v)
+			return err
+		}
 	case *arrays.Float64Builder:
-		return func(m *message) error { v, err := m.double(); b.Append(v); return err }
+		return func(m *message) error {
+			v, err := m.double()
+			b.Append(v)
+			return err
+		}
 	case *arrays.Int32Builder:
 		return small(b)
 	case *arrays.Date32Builder:
@@ -35,17 +50,33 @@ func (n *node) reader(b arrays.Builder) read {
 	case *arrays.Time32Builder:
 		return small(b)
 	case *arrays.Int64Builder:
-		return func(m *message) error { v, err := m.long(); b.Append(v); return err }
+		return func(m *message) error {
+			v, err := m.long()
+			b.Append(v)
+			return err
+		}
 	case *arrays.Time64Builder:
-		return func(m *message) error { v, err := m.long(); b.Append(arrow.Time64(v)); return err }
+		return func(m *message) error {
+			v, err := m.long()
+			b.Append(arrow.Time64(v))
+			return err
+		}
 	case *arrays.TimestampBuilder:
-		return func(m *message) error { v, err := m.long(); b.Append(arrow.Timestamp(v)); return err }
+		return func(m *message) error {
+			v, err := m.long()
+			b.Append(arrow.Timestamp(v))
+			return err
+		}
 	case *arrays.Decimal128Builder:
 		return n.decimal(b)
 	case *arrays.StringBuilder:
 		return n.text(b)
 	case *arrays.BinaryBuilder:
-		return func(m *message) error { v, err := n.content(m); b.Append(v); return err }
+		return func(m *message) error {
+			v, err := n.content(m)
+			b.Append(v)
+			return err
+		}
 	case *arrays.MapBuilder:
 		return n.mapping(b)
 	case *arrays.ListBuilder:
@@ -97,7 +128,8 @@ func (n *node) decimal(b *arrays.Decimal128Builder) read {
 			return err
 		}
 		d, ok := decimalOf(v)
-		if ok = ok && d.FitsInPrecision(int32(min(n.precision, maxDigits))); !ok {
+		ok = ok && d.FitsInPrecision(int32(min(n.precision, maxDigits)))
+		if !ok {
 			err = fmt.Errorf("a decimal of %d bytes has more than %d digits", len(v), min(n.precision, maxDigits))
 		}
 		b.Append(d)
@@ -127,7 +159,11 @@ func decimalOf(v []byte) (decimal128.Num, bool) {
 // text reads strings, and whatever else is held as text.
 func (n *node) text(b *arrays.StringBuilder) read {
 	if n.kind == bytesKind && n.logical != "duration" {
-		return func(m *message) error { v, err := m.bytes(); b.BinaryBuilder.Append(v); return err }
+		return func(m *message) error {
+			v, err := m.bytes()
+			b.BinaryBuilder.Append(v)
+			return err
+		}
 	}
 	var text []byte
 	return func(m *message) (err error) {
@@ -152,7 +188,8 @@ func (n *node) text(b *arrays.StringBuilder) read {
 }
 
 func (n *node) mapping(b *arrays.MapBuilder) read {
-	keys, value := b.KeyBuilder().(*arrays.StringBuilder), n.inner.reader(b.ItemBuilder())
+	keys := b.KeyBuilder().(*arrays.StringBuilder)
+	value := n.inner.reader(b.ItemBuilder())
 	return func(m *message) error {
 		b.Append(true)
 		return n.elements(m, func(int) error {

@@ -46,7 +46,8 @@ func appendDuration(dst, v []byte) []byte {
 	dst = strconv.AppendUint(append(dst, 'M'), uint64(binary.LittleEndian.Uint32(v[4:])), 10)
 	ms := binary.LittleEndian.Uint32(v[8:])
 	dst = strconv.AppendUint(append(dst, "DT"...), uint64(ms/1000), 10)
-	if ms %= 1000; ms > 0 {
+	ms %= 1000
+	if ms > 0 {
 		dst = append(dst, '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10))
 	}
 	return append(dst, 'S')
@@ -115,7 +116,8 @@ func (n *node) appendElements(dst []byte, m *message) ([]byte, error) {
 }
 
 func (n *node) appendObject(dst []byte, m *message) ([]byte, error) {
-	if m.depth++; m.depth > maxDepth {
+	m.depth++
+	if m.depth > maxDepth {
 		return dst, errDeep
 	}
 	defer func() { m.depth-- }()

@@ -174,7 +174,8 @@ func (n *node) skip(m *message) error {
 		}
 		return n.members[i].skip(m)
 	case recordKind:
-		if m.depth++; m.depth > maxDepth {
+		m.depth++
+		if m.depth > maxDepth {
 			return errDeep
 		}
 		defer func() { m.depth-- }()
@@ -204,7 +205,8 @@ func (n *node) elements(m *message, each func(i int) error) error {
 	if n.kind == mappingKind {
 		least++
 	}
-	if m.depth++; m.depth > maxDepth {
+	m.depth++
+	if m.depth > maxDepth {
 		return errDeep
 	}
 	defer func() { m.depth-- }()

@@ -76,7 +76,8 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, retry.Permanent(fmt.Errorf("%s: binary files have the columns %v, all of which are read; remove read_columns", opts.Owner(), schema.Names()))
 	}
 	if declared != nil {
-		if schema.Path = declared.Path; declared.Path.Table == "" {
+		schema.Path = declared.Path
+		if declared.Path.Table == "" {
 			opts.Ignore("schema", "binary files have the columns data, relativePath and partIndex")
 		}
 	}
@@ -107,7 +108,8 @@ func (g reading) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	if len(split.At.Token) == 8 {
 		r.offset = int64(binary.BigEndian.Uint64(split.At.Token))
 	}
-	if r.size = f.Size() - r.offset; r.part == 0 && r.size > maxFile {
+	r.size = f.Size() - r.offset
+	if r.part == 0 && r.size > maxFile {
 		return nil, r.tooLarge()
 	}
 	if known, ok := f.(interface{ Relative() string }); ok {
@@ -120,7 +122,8 @@ func (g reading) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	switch at, err := f.OpenAt(ctx); {
 	case err == nil:
 		const end = 1<<63 - 1
-		r.closer, r.in = at, io.NewSectionReader(at, r.offset, end-r.offset)
+		r.closer = at
+		r.in = io.NewSectionReader(at, r.offset, end-r.offset)
 		return r, nil
 	case !errors.Is(err, plugin.ErrNotSeekable):
 		return nil, err

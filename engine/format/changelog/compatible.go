@@ -94,7 +94,8 @@ func (w wholeWriting) Encoder() (plugin.MessageEncoder, error) { return w, nil }
 
 // Encode implements plugin.MessageEncoder.
 func (w wholeWriting) Encode(_ context.Context, b *record.Batch, messages []plugin.Message) (map[int]error, error) {
-	keys, values := b.Data.Column(w.key).(*array.String), b.Data.Column(w.value).(*array.String)
+	keys := b.Data.Column(w.key).(*array.String)
+	values := b.Data.Column(w.value).(*array.String)
 	for i := range messages {
 		messages[i].Key, messages[i].Value = textAt(keys, i), textAt(values, i)
 	}

@@ -161,7 +161,8 @@ const (
 // open returns the payload of a message and its schema. A message without a schema is its own payload, and schema is nil. The payload
 // may not be checked yet.
 func (c *connectMessages) open(message []byte) (payload []byte, schema *connectType, err error) {
-	if message = textOf(message); len(message) == 0 || message[0] != '{' {
+	message = textOf(message)
+	if len(message) == 0 || message[0] != '{' {
 		return message, nil, nil
 	}
 	if first := message[textvalue.SkipSpace(message, 1):]; !bytes.HasPrefix(first, []byte(`"schema"`)) && !bytes.HasPrefix(first, []byte(`"payload"`)) {

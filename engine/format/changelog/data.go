@@ -123,7 +123,8 @@ func members(message []byte, f func(name, value []byte) error) error {
 	if err != nil {
 		return fmt.Errorf("%w (character %d of the message)", err, end+1)
 	}
-	if end = textvalue.SkipSpace(message, end); end < len(message) {
+	end = textvalue.SkipSpace(message, end)
+	if end < len(message) {
 		return fmt.Errorf("JSON has %.20q after its end", message[end:])
 	}
 	return nil

@@ -65,7 +65,8 @@ func (e *debeziumEvent) read(payload []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w (character %d of the payload)", err, end+1)
 	}
-	if end = textvalue.SkipSpace(payload, end); end < len(payload) {
+	end = textvalue.SkipSpace(payload, end)
+	if end < len(payload) {
 		return fmt.Errorf("JSON has %.20q after its end", payload[end:])
 	}
 	heartbeat := time && members == 1

@@ -30,7 +30,9 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 		return err
 	}
 	if !p.known || schema != p.schema {
-		p.schema, p.form, p.known = schema, p.formFor(schema, out.values), true
+		p.schema = schema
+		p.form = p.formFor(schema, out.values)
+		p.known = true
 	}
 	e := &p.event
 	if err := e.read(payload); err != nil {

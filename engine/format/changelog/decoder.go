@@ -107,7 +107,8 @@ func (c *changes) next(kind record.RowKind) {
 		separator = ' ' // which end replaces if there are several rows
 	}
 	c.text = append(c.text, separator)
-	c.kinds, c.starts = append(c.kinds, kind), append(c.starts, len(c.text))
+	c.kinds = append(c.kinds, kind)
+	c.starts = append(c.starts, len(c.text))
 }
 
 // add adds a row of the current message. form says how its values are written, see values.
@@ -131,7 +132,8 @@ func (c *changes) addOld(kind record.RowKind, row, old []byte, form *rowForm) er
 	if c.text, err = c.values.append(c.text[:joint], old, form); err != nil {
 		return err
 	}
-	if c.text[joint] = ','; emptyObject(row) {
+	c.text[joint] = ','
+	if emptyObject(row) {
 		c.text[joint] = ' '
 	}
 	return nil

@@ -61,7 +61,8 @@ func (w *writing) Encode(_ context.Context, b *record.Batch, messages []plugin.M
 	row := json.Printer(b, w.values)
 	at := changeTimes(b)
 	e := &w.envelope
-	text, ends := make([]byte, 0, b.Bytes*2+int64(b.Rows()*100)), make([]int, b.Rows())
+	text := make([]byte, 0, b.Bytes*2+int64(b.Rows()*100))
+	ends := make([]int, b.Rows())
 	for i := range ends {
 		kind := b.Kind(i)
 		messages[i].Merged = w.merge && kind == record.UpdateBefore && w.merges(b, i)

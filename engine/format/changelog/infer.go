@@ -26,7 +26,8 @@ func schemaOf(row, key *connectType) (*record.Schema, error) {
 	}
 	names := make([]string, len(key.Fields))
 	for i := range key.Fields {
-		if names[i] = key.Fields[i].Field; out.Index(names[i]) < 0 {
+		names[i] = key.Fields[i].Field
+		if out.Index(names[i]) < 0 {
 			return out.Freeze(), nil
 		}
 	}

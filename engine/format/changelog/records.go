@@ -93,7 +93,8 @@ func (r *Records) Of(b *record.Batch, now time.Time) *record.Batch {
 		text = strconv.AppendBool(append(text, `,"snapshot":"`...), op == "r")
 		text = strconv.AppendInt(append(append(append(text, `"},"op":"`...), op...), `","ts_ms":`...), now.UnixMilli(), 10)
 		text = closed(append(text, `,"transaction":null}`...), t.valuePrefix)
-		if add(i, text); op == "d" && r.Tombstones && t.key != nil {
+		add(i, text)
+		if op == "d" && r.Tombstones && t.key != nil {
 			add(i, nil)
 		}
 	}
@@ -123,7 +124,8 @@ func (t *recordTable) appendRow(dst []byte, b *record.Batch, columns []int, row 
 	}
 	separator := byte('{')
 	for _, c := range columns {
-		dst, separator = append(append(dst, separator), t.names[c]...), ','
+		dst = append(append(dst, separator), t.names[c]...)
+		separator = ','
 		dst = t.values[c].appendOrNull(dst, b.Data.Column(c), row)
 	}
 	return append(dst, '}')
@@ -143,9 +145,11 @@ func (r *Records) table(s *record.Schema) *recordTable {
 	if t := r.tables[s.Table()]; t != nil && t.schema == s {
 		return t
 	}
-	namespace, source := s.Path.Database, `,"source":{"connector":`+quoted(r.Connector)+`,"name":`+quoted(r.Prefix)+`,"db":`+quoted(s.Path.Database)
+	namespace := s.Path.Database
+	source := `,"source":{"connector":` + quoted(r.Connector) + `,"name":` + quoted(r.Prefix) + `,"db":` + quoted(s.Path.Database)
 	if s.Path.Schema != "" {
-		namespace, source = s.Path.Schema, source+`,"schema":`+quoted(s.Path.Schema)
+		namespace = s.Path.Schema
+		source = source + `,"schema":` + quoted(s.Path.Schema)
 	}
 	t := &recordTable{schema: s, topic: notInTopic.ReplaceAllString(r.Prefix+"."+namespace+"."+s.Path.Table, "_"), source: source + `,"table":` + quoted(s.Path.Table) + `,"ts_ms":`}
 	var fields, keyFields []connectType
@@ -161,7 +165,8 @@ func (r *Records) table(s *record.Schema) *recordTable {
 		for _, name := range s.PrimaryKey.Columns {
 			field := fields[s.Index(name)]
 			field.Optional = false
-			t.key, keyFields = append(t.key, s.Index(name)), append(keyFields, field)
+			t.key = append(t.key, s.Index(name))
+			keyFields = append(keyFields, field)
 		}
 	}
 	if r.KeySchema {

@@ -25,7 +25,8 @@ func TestWrittenChangesAreReadBack(t *testing.T) {
 		pick := func(key string) string {
 			row := make([]string, len(values))
 			for i, v := range values {
-				if row[i] = v[r.IntN(2)]; r.IntN(4) == 0 {
+				row[i] = v[r.IntN(2)]
+				if r.IntN(4) == 0 {
 					row[i] = "∅"
 				}
 			}
@@ -37,11 +38,14 @@ func TestWrittenChangesAreReadBack(t *testing.T) {
 		for i := range 20 {
 			switch key := fmt.Sprint(i); r.IntN(3) {
 			case 0:
-				rows, kinds = append(rows, pick(key)), append(kinds, record.Insert)
+				rows = append(rows, pick(key))
+				kinds = append(kinds, record.Insert)
 			case 1:
-				rows, kinds = append(rows, pick(key)), append(kinds, record.Delete)
+				rows = append(rows, pick(key))
+				kinds = append(kinds, record.Delete)
 			default:
-				rows, kinds = append(rows, pick(key), pick(key)), append(kinds, record.UpdateBefore, record.UpdateAfter)
+				rows = append(rows, pick(key), pick(key))
+				kinds = append(kinds, record.UpdateBefore, record.UpdateAfter)
 			}
 		}
 		b := formattest.Batch(t, schema, rows...)

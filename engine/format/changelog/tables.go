@@ -27,7 +27,8 @@ func splitName(qualified []byte) (name tableName) {
 	rest := unquote(qualified)
 	for _, part := range []*[]byte{&name.table, &name.schema, &name.database} {
 		dot := strings.LastIndexByte(rest, '.')
-		if *part = []byte(`"` + rest[dot+1:] + `"`); dot < 0 {
+		*part = []byte(`"` + rest[dot+1:] + `"`)
+		if dot < 0 {
 			break
 		}
 		rest = rest[:dot]

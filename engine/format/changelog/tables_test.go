@@ -17,7 +17,8 @@ import (
 func loggedReading(t *testing.T, f plugin.MessageFormat, options string, schema *record.Schema) (plugin.MessageReading, *testlog.Log, error) {
 	t.Helper()
 	log := testlog.New()
-	job, opts := plugin.Job{Log: slog.New(slog.NewTextHandler(log, nil))}, formattest.Options(t, append(f.ReadOptions(), OnTombstone), options)
+	job := plugin.Job{Log: slog.New(slog.NewTextHandler(log, nil))}
+	opts := formattest.Options(t, append(f.ReadOptions(), OnTombstone), options)
 	r, err := f.Reading(t.Context(), job, opts, schema, "topic")
 	if err == nil {
 		r, err = WithTombstones(job, opts, f, r)

@@ -137,7 +137,8 @@ func (d *tombstoneDeleter) Decode(ctx context.Context, messages []plugin.Message
 			continue
 		}
 		if err := d.check(m); err != nil {
-			m.Value, rejected = nil, append(rejected, plugin.RejectedMessage{Index: i, Err: err})
+			m.Value = nil
+			rejected = append(rejected, plugin.RejectedMessage{Index: i, Err: err})
 		} else {
 			m.Value, deletes = m.Key, append(deletes, i)
 		}

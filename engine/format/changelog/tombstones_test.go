@@ -25,7 +25,8 @@ func keyedSchema(t *testing.T) *record.Schema {
 func TestTombstonesWarnUnlessTheyFollowTheirDelete(t *testing.T) {
 	t.Parallel()
 	schema := keyedSchema(t)
-	insert, remove := keyed("1", `{"id":1}`), keyed("1", `{"op":"d","before":{"id":1}}`)
+	insert := keyed("1", `{"id":1}`)
+	remove := keyed("1", `{"op":"d","before":{"id":1}}`)
 	for name, c := range map[string]struct {
 		options           string
 		before, tombstone plugin.Message

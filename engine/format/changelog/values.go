@@ -104,7 +104,8 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 				copied = end
 			}
 		}
-		if i = textvalue.SkipSpace(row, end); i < len(row) && row[i] == ',' {
+		i = textvalue.SkipSpace(row, end)
+		if i < len(row) && row[i] == ',' {
 			i = textvalue.SkipSpace(row, i+1)
 		}
 	}

@@ -51,7 +51,8 @@ func (b *batcher) batch(ctx context.Context, at, n int64, arrays []arrow.Array) 
 		converted = append(converted, to)
 	}
 	out := record.NewBatch(b.schema, array.NewRecordBatch(b.schema.Arrow(), converted, n))
-	out.From, out.To = record.Position{Rows: at}, record.Position{Rows: at + n}
+	out.From = record.Position{Rows: at}
+	out.To = record.Position{Rows: at + n}
 	if len(rejected) == 0 {
 		return out, nil
 	}

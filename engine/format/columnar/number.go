@@ -79,7 +79,10 @@ func toInteger(from arrow.DataType, t record.Type) (Converter, error) {
 }
 
 func narrow[T int8 | int16 | int32](get func(int) (int64, error)) func(int) (T, error) {
-	return func(i int) (T, error) { v, err := get(i); return T(v), err }
+	return func(i int) (T, error) {
+		v, err := get(i)
+		return T(v), err
+	}
 }
 
 // wholes returns a function that reads decimals as integers. fits is false if there is a fraction.
@@ -102,7 +105,10 @@ func decimals(arr arrow.Array) func(int) *big.Int {
 	case *array.Decimal128:
 		return func(i int) *big.Int { return a.Value(i).BigInt() }
 	case *array.Decimal256:
-		return func(i int) *big.Int { v := a.Value(i); return decimal256.Num(v).BigInt() }
+		return func(i int) *big.Int {
+			v := a.Value(i)
+			return decimal256.Num(v).BigInt()
+		}
 	}
 	return nil
 }
@@ -136,7 +142,10 @@ func toDecimal(from arrow.DataType, t record.Type) (Converter, error) {
 		if u, ok := arr.(*array.Uint64); ok {
 			get = func(i int) *big.Int { return new(big.Int).SetUint64(u.Value(i)) }
 		} else if whole, ok := integers(arr); ok {
-			get = func(i int) *big.Int { v, _ := whole(i); return big.NewInt(v) }
+			get = func(i int) *big.Int {
+				v, _ := whole(i)
+				return big.NewInt(v)
+			}
 		}
 		return mapped(arr, want, reject, func(i int) (decimal128.Num, error) {
 			v, exact := rescale(get(i), scale, t.Scale)
@@ -183,7 +192,10 @@ func floats(arr arrow.Array, from arrow.DataType) func(int) float64 {
 		return func(i int) float64 { return float64(a.Value(i)) }
 	}
 	if whole, ok := integers(arr); ok {
-		return func(i int) float64 { v, _ := whole(i); return float64(v) }
+		return func(i int) float64 {
+			v, _ := whole(i)
+			return float64(v)
+		}
 	}
 	get := decimals(arr)
 	unit := new(big.Rat).SetInt(pow10(int(from.(arrow.DecimalType).GetScale())))

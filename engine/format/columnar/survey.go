@@ -115,7 +115,8 @@ func (s *survey) add(f File, name string) error {
 			return err
 		}
 	}
-	before, related := s.fields, len(s.fields) == 0 || s.names() != nil
+	before := s.fields
+	related := len(s.fields) == 0 || s.names() != nil
 	for i, field := range f.Fields() {
 		at, err := Find(before, field.Name)
 		if err != nil {

@@ -60,7 +60,8 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 		return mapped(arr, want, reject, func(i int) (int64, error) {
 			v := get(i)
 			if ofDay {
-				if v %= nanosPerDay / unit; v < 0 {
+				v %= nanosPerDay / unit
+				if v < 0 {
 					v += nanosPerDay / unit
 				}
 			}

@@ -55,7 +55,8 @@ func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error
 		}
 		print := unquoted(c.Type, o, col)
 		for row := range col.Len() {
-			if buf = print(buf[:0], row); bad[row] != nil || !q.cut(buf) {
+			buf = print(buf[:0], row)
+			if bad[row] != nil || !q.cut(buf) {
 				continue
 			}
 			if bad == nil {

@@ -166,7 +166,10 @@ func FuzzCSV(f *testing.F) {
 			t.Fatal(err)
 		}
 		bad := 0
-		task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { bad++; return nil }}
+		task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error {
+			bad++
+			return nil
+		}}
 		read := func(r plugin.FileReading, in []byte, pieces ...plugin.Range) (out [][]any) {
 			for _, p := range pieces {
 				err := formattest.Read(context.Background(), task, r, formattest.File("f", in), p, record.Position{}, func(b *record.Batch) {

@@ -109,7 +109,8 @@ func separators(text string) string {
 		return ""
 	}
 	const comma, thousands = `decimal_separator = ","`, "thousands_separator = %q"
-	first, last := strings.IndexByte(text, ','), strings.LastIndexByte(text, ',')
+	first := strings.IndexByte(text, ',')
+	last := strings.LastIndexByte(text, ',')
 	point := strings.LastIndexByte(text, '.')
 	group := strings.Trim(text[:max(first, point, 0)], "0123456789.,") // other separators, before the fraction
 	if first < 0 && point < 0 {

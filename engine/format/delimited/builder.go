@@ -39,7 +39,8 @@ func (s *Source) builder(schema *record.Schema, l *Layout, f plugin.File) (*buil
 		if i < 0 {
 			return nil, fmt.Errorf("no column %q among those of the rows: %q", c.Name, s.Cells)
 		}
-		if i = l.Fields[i]; i >= 0 {
+		i = l.Fields[i]
+		if i >= 0 {
 			b.columns = append(b.columns, newColumn(c.Name, c.Type, l.Rules, s.Values.Field(c.Name)))
 			if c.Type.Kind != record.String || !s.keepsStrings {
 				b.nullable = append(b.nullable, i)

@@ -145,7 +145,8 @@ func (c *fixed[T]) add(b *block, col int) {
 	cells := b.Cells[col*b.Max:][:len(out)]
 	for i := 0; i < len(cells); i++ {
 		if c.usual != nil {
-			if i += c.usual(out[i:], cells[i:], b.data); i == len(cells) {
+			i += c.usual(out[i:], cells[i:], b.data)
+			if i == len(cells) {
 				break
 			}
 		}
@@ -164,7 +165,8 @@ func (c *fixed[T]) value(b *block, row int, cell Cell) (zero T, _ bool) {
 	}
 	form, usual := c.form(cell), s
 	parse := func(text []byte) (T, bool) {
-		if usual = text; c.canonical != nil && (form != textvalue.Typed || c.typ.Kind.Temporal()) {
+		usual = text
+		if c.canonical != nil && (form != textvalue.Typed || c.typ.Kind.Temporal()) {
 			usual = c.canonical(text)
 		}
 		return c.parse(usual)
@@ -259,7 +261,8 @@ func newColumn(name string, t record.Type, rules *Rules, opts textvalue.Options)
 		return &texts{base: b}
 	}
 	out := &built{base: b, builder: array.NewBuilder(memory.DefaultAllocator, t.Arrow())}
-	if out.json = rules.JSON; out.json {
+	out.json = rules.JSON
+	if out.json {
 		out.append = textvalue.JSONPart(t, opts)
 	} else {
 		out.append = textvalue.Appender(t, opts)

@@ -38,14 +38,16 @@ func (c *texts) add(b *block, col int) {
 	for i := 0; i < len(cells); i++ {
 		var n int
 		values, n = usualTexts(values, ends[i:], cells[i:], b.data, json)
-		if i += n; i == len(cells) {
+		i += n
+		if i == len(cells) {
 			break
 		}
 		cell := cells[i]
 		if s, ok := c.text(b, i, cell); !ok {
 			c.null(start + i)
 		} else if json && cell.N&Quoted == 0 {
-			if values, _ = textvalue.JSONScalar(values, s, c.typ); c.opts.Strictness == textvalue.Literal {
+			values, _ = textvalue.JSONScalar(values, s, c.typ)
+			if c.opts.Strictness == textvalue.Literal {
 				b.Fail(i, c.name, fmt.Errorf("%.60s is not a JSON string", s))
 			}
 		} else {
@@ -68,7 +70,8 @@ func (c *texts) build() arrow.Array {
 	if c.offsets == nil {
 		c.offsets = make([]int32, 1)
 	}
-	c.byteHint, c.rowHint = len(c.values)+len(c.values)/8, c.rows+c.rows/8
+	c.byteHint = len(c.values) + len(c.values)/8
+	c.rowHint = c.rows + c.rows/8
 	raw := arrow.Int32Traits.CastToBytes(c.offsets)
 	a := c.data(nil, memory.NewBufferBytes(raw), memory.NewBufferBytes(c.values))
 	c.offsets, c.values = nil, nil
@@ -98,7 +101,8 @@ func (c *built) addCell(b *block, i int, cell Cell) {
 			s = b.data[cell.From-1 : cell.From+cell.N&length+1]
 		}
 	} else if t, ok := c.text(b, i, cell); ok {
-		if s = t; c.typ.Kind == record.Boolean || c.typ.Kind.Temporal() {
+		s = t
+		if c.typ.Kind == record.Boolean || c.typ.Kind.Temporal() {
 			s = bytes.TrimSpace(t)
 		}
 		switch {

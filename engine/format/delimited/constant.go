@@ -21,7 +21,10 @@ type constant struct {
 
 func newConstant(c record.Column, f plugin.File) (*constant, error) {
 	out := &constant{builder: array.NewBuilder(memory.DefaultAllocator, c.Type.Arrow())}
-	out.append = func() error { out.builder.AppendNull(); return nil }
+	out.append = func() error {
+		out.builder.AppendNull()
+		return nil
+	}
 	if value, ok := f.Partition(c.Name); ok {
 		parse := textvalue.Appender(c.Type, textvalue.Options{})
 		out.append = func() error { return parse(out.builder, []byte(value)) }

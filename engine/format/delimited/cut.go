@@ -125,8 +125,10 @@ func (c *cutter) byLines(ctx context.Context) error {
 				return nil
 			}
 			i, _ := FindEnd(buf[:n], c.end)
-			if found = i >= 0; found {
-				if at += int64(i) + width; at >= c.size {
+			found = i >= 0
+			if found {
+				at += int64(i) + width
+				if at >= c.size {
 					return nil
 				}
 				c.cuts = append(c.cuts, at)
@@ -316,7 +318,8 @@ func (c *cutter) byQuotes(ctx context.Context) error {
 			continue
 		case inside && k >= 0 && (i+k+max(len(c.delim), 1) < len(data) || in.eof):
 			lines = lines || bytes.IndexByte(rest[:k], '\n') >= 0
-			if i += k + 1; i < len(data) && data[i] == c.quote {
+			i += k + 1
+			if i < len(data) && data[i] == c.quote {
 				i++
 				continue
 			}

@@ -105,7 +105,10 @@ func sparse(r *rand.Rand, size int) (text []byte) {
 }
 
 func read(r plugin.FileReading, f plugin.File, pieces ...plugin.Range) (rows []string, rejected int, err error) {
-	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { rejected++; return nil }}
+	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error {
+		rejected++
+		return nil
+	}}
 	for _, p := range pieces {
 		err = errors.Join(err, formattest.Read(context.Background(), task, r, f, p, record.Position{}, func(b *record.Batch) {
 			for i := range b.Rows() {

@@ -66,7 +66,8 @@ func Interleave(parts []Part, around []string) RowPrinter {
 	return func(dst []byte, row int) []byte {
 		for i := range steps {
 			s := &steps[i]
-			if dst = blocks.Append(dst, s.before[:], 0, s.length); s.print != nil {
+			dst = blocks.Append(dst, s.before[:], 0, s.length)
+			if s.print != nil {
 				dst = s.print(dst, row)
 			} else {
 				dst = blocks.Append(dst, s.texts, int(s.offsets[row]), int(s.offsets[row+1]))

@@ -61,7 +61,8 @@ func shortNumber(data []byte, at, n uint32) (v int64, places int) {
 		if others := (w + 0x76*ones | w) & highs; others != 0 {
 			shift := uint(bits.TrailingZeros64(others)) & 56
 			point = n - 8 + uint32(shift/8)
-			if w = w&(^uint64(0xff)<<shift) | w&(1<<shift-1)<<8; data[at+point] != '.' || !allDigits(w) {
+			w = w&(^uint64(0xff)<<shift) | w&(1<<shift-1)<<8
+			if data[at+point] != '.' || !allDigits(w) {
 				return 0, -1
 			}
 		}
@@ -128,7 +129,8 @@ func usualDecimals(r *Rules, t record.Type) usualCells[decimal128.Num] {
 var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16}
 
 func usualDoubles(r *Rules, s textvalue.Strictness) usualCells[float64] {
-	mask, unpadded := r.numberMask(), s == textvalue.Literal && !r.JSON
+	mask := r.numberMask()
+	unpadded := s == textvalue.Literal && !r.JSON
 	return func(out []float64, cells []Cell, data []byte) int {
 		for i, cell := range cells {
 			v, places := shortNumber(data, cell.From, cell.N&mask)
@@ -208,7 +210,8 @@ func usualTimestamps(t record.Type) usualCells[int64] {
 			out[i] = (int64(days)*86400 + int64(hour*3600+minute*60+second)) * 1e6
 			if n > 19 {
 				fraction := (binary.LittleEndian.Uint64(s[n-8:]) ^ zeros) >> ((28 - n) * 8) << 16
-				if out[i] += int64(eightDigits(fraction)); s[19] != '.' || !allDigits(fraction) {
+				out[i] += int64(eightDigits(fraction))
+				if s[19] != '.' || !allDigits(fraction) {
 					return i
 				}
 			}

@@ -57,7 +57,8 @@ func TestSeparators(t *testing.T) {
 		var text [markedBytes]byte
 		delim, want := byte(r.IntN(256)), uint64(0)
 		for i := range text {
-			if text[i] = []byte{delim, '\n'}[r.IntN(2)] ^ []byte{0, 1, 0x80, byte(r.IntN(256))}[r.IntN(4)]; text[i] == delim || text[i] == '\n' {
+			text[i] = []byte{delim, '\n'}[r.IntN(2)] ^ []byte{0, 1, 0x80, byte(r.IntN(256))}[r.IntN(4)]
+			if text[i] == delim || text[i] == '\n' {
 				want |= 1 << i
 			}
 		}

@@ -79,7 +79,8 @@ func (in *input) moveTo(ctx context.Context, f plugin.File, from, to int64) erro
 			}
 			err = in.close.Close()
 			in.src, in.close = io.NewSectionReader(ra, from, n), ra
-			in.buf, in.room = nil, int(min(max(to, f.Size())-from+16, bufferSize, int64(in.most)))
+			in.buf = nil
+			in.room = int(min(max(to, f.Size())-from+16, bufferSize, int64(in.most)))
 			in.lo = 0
 			in.hi = 0
 			in.offset = from

@@ -153,7 +153,8 @@ func (d *MessageDecoder) add(i int, message []byte) {
 			d.reject(i, -1, err)
 			break
 		}
-		if start = d.from + next; start < end { // the grid is full
+		start = d.from + next
+		if start < end { // the grid is full
 			d.convert(start)
 			d.from = start
 		}
@@ -195,7 +196,8 @@ func (d *MessageDecoder) reason(i int) error {
 // decoded returns the rows of the added messages.
 func (d *MessageDecoder) decoded(ctx context.Context, messages int) (out plugin.Decoded, err error) {
 	d.convert(len(d.text))
-	if d.text, d.from = d.text[:0], 0; cap(d.text) > 4*textSize {
+	d.text, d.from = d.text[:0], 0
+	if cap(d.text) > 4*textSize {
 		d.text = nil
 	}
 	of := d.of

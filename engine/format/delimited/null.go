@@ -21,8 +21,10 @@ const nullText = `values \N are read as null; set null_format = "\\N"`
 
 // FindNulls makes values null that are written as the job says, or as \N.
 func (s *Source) FindNulls(opts *option.Values) {
-	s.guessed, s.keepsStrings = !opts.Given(NullFormat.Key), !opts.Bool(NullInStrings.Key)
-	if s.Null = []byte(opts.String(NullFormat.Key)); s.guessed {
+	s.guessed = !opts.Given(NullFormat.Key)
+	s.keepsStrings = !opts.Bool(NullInStrings.Key)
+	s.Null = []byte(opts.String(NullFormat.Key))
+	if s.guessed {
 		s.Null = []byte(HiveNull)
 	}
 }

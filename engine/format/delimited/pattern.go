@@ -22,7 +22,8 @@ func Unescape(pattern string) (literal string, ok bool) {
 			b.WriteByte(c)
 			continue
 		}
-		if i++; i == len(pattern) {
+		i++
+		if i == len(pattern) {
 			return "", false
 		}
 		c = pattern[i]

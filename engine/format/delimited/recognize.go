@@ -129,7 +129,8 @@ func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ e
 			}
 		}
 	}
-	switch _, rows = split(cmp.Or(delim, "\x00")); {
+	_, rows = split(cmp.Or(delim, "\x00"))
+	switch {
 	case len(rows) == 0 && !h.Last:
 		return "", nil, fmt.Errorf("the first row is longer than %d MiB", MaxRow>>20)
 	case slices.ContainsFunc(rows, func(row []string) bool { return len(row) > infer.MaxColumns }):

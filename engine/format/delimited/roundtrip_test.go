@@ -142,7 +142,10 @@ func TestRejectedRowKeepsOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	bad := 0
-	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { bad++; return nil }}
+	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error {
+		bad++
+		return nil
+	}}
 	var got []string
 	err = formattest.Read(context.Background(), task, r, formattest.File("f", []byte(lines)), plugin.Range{To: -1}, record.Position{}, func(b *record.Batch) {
 		for i := range b.Rows() {

@@ -147,13 +147,15 @@ quoted:
 			return row
 		case data[i] == '\n':
 			l.padRow(data, row, i, cell, g)
-			if row = i + 1; g.Rows == g.Max {
+			row = i + 1
+			if g.Rows == g.Max {
 				return row
 			}
 			cell, end = g.Rows, g.Columns*g.Max+g.Rows
 		}
 		i++
-		if start = i; start < n && data[start] == l.Quote {
+		start = i
+		if start < n && data[start] == l.Quote {
 			goto quoted
 		}
 		goto scan

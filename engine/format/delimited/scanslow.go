@@ -14,7 +14,8 @@ func FindEnd(data, end []byte) (at, n int) {
 // TrimEnd corrects the end of a file whose rows end in a certain text. Editors may have added a line break after it, or
 // removed the one with which it ends.
 func TrimEnd(data, end []byte) []byte {
-	rest, core := bytes.TrimRight(data, "\r\n"), bytes.TrimRight(end, "\r\n")
+	rest := bytes.TrimRight(data, "\r\n")
+	core := bytes.TrimRight(end, "\r\n")
 	switch {
 	case len(core) == 0 || bytes.HasSuffix(data, end) || !bytes.HasSuffix(rest, core):
 		return data
@@ -117,7 +118,8 @@ type ending struct{ from, to int }
 // line is the end of the row that was found last.
 func (l *Lines) next(data []byte, i int, line *ending) (field int, delim bool, end int) {
 	if line.from < i {
-		if *line = (ending{len(data), -1}); i < len(data) {
+		*line = (ending{len(data), -1})
+		if i < len(data) {
 			if at, n := FindEnd(data[i:], l.End); at >= 0 {
 				*line = ending{i + at, i + at + n}
 			}

@@ -133,7 +133,8 @@ func (b *book) read(at io.ReaderAt, size int64) error {
 	if err != nil && err != io.EOF {
 		return err
 	}
-	switch start = start[:n]; {
+	start = start[:n]
+	switch {
 	case strings.HasPrefix(string(start), "PK"):
 		err = b.xlsx(at, size)
 	case biff.Start(start):

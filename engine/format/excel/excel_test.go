@@ -244,7 +244,8 @@ func replaced(t testing.TB, data []byte, part string, change func([]byte) []byte
 			t.Fatal(err)
 		}
 		if f.Name == part {
-			if content = change(content); content == nil {
+			content = change(content)
+			if content == nil {
 				continue
 			}
 		}

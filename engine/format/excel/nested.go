@@ -70,7 +70,8 @@ func rowPrinter(t record.Type, col *array.Struct, delimiter string) func(dst []b
 				dst = append(dst, delimiter...)
 			}
 			from := len(dst)
-			if dst = print(dst, col.Field(i), row); strings.Contains(string(dst[from:]), delimiter) {
+			dst = print(dst, col.Field(i), row)
+			if strings.Contains(string(dst[from:]), delimiter) {
 				return dst, fmt.Errorf("field %q has the field_delimiter %q in its value %q; choose another one", t.Fields[i].Name, delimiter, dst[from:])
 			}
 		}
@@ -98,7 +99,8 @@ func bytesOf(text []byte) []byte {
 		if end == len(inner) {
 			break
 		}
-		if inner = inner[end+1:]; len(inner) < 2 || inner[0] != ' ' {
+		inner = inner[end+1:]
+		if len(inner) < 2 || inner[0] != ' ' {
 			return text
 		}
 		inner = inner[1:]

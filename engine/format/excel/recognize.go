@@ -60,14 +60,16 @@ func recognize(b *book, p plugin.Probe) (*plugin.Recognized, error) {
 	}
 	pad(first.Rows, width(first.Rows))
 	head := infer.FindHeader(first.Rows, given)
-	out.Columns, out.Notes = head.Names, head.Notes("Sheet "+from.name, first.Rows, given)
+	out.Columns = head.Names
+	out.Notes = head.Notes("Sheet "+from.name, first.Rows, given)
 	data := numbers[0]
 	if head.First > 0 {
 		data = numbers[head.First-1] + 1
 		out.Options = append(out.Options, conf.Entry(delimited.SkipHeader.Key, int(data-1)))
 	}
 	if head.At >= 0 {
-		out.Header, out.Options = int(numbers[head.At]), append(out.Options, conf.Entry(delimited.UseHeader.Key, true))
+		out.Header = int(numbers[head.At])
+		out.Options = append(out.Options, conf.Entry(delimited.UseHeader.Key, true))
 	}
 	return out, b.observe(from, data, p, out)
 }
@@ -107,7 +109,8 @@ func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Reco
 		}
 		for i := len(s.row.cells) - 1; i >= 0 && s.row.number >= data; i-- {
 			c := &s.row.cells[i]
-			if size -= int64(len(c.text) + 8); len(c.text) == 0 {
+			size -= int64(len(c.text) + 8)
+			if len(c.text) == 0 {
 				continue
 			}
 			if i >= len(columns) {

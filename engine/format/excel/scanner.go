@@ -32,7 +32,8 @@ func newScanner(b *book, r *reading, l *layout, schema *record.Schema) (*scanner
 	for i, from := range r.from {
 		s.appends = append(s.appends, r.appender(schema.Columns[i].Type, r.values.Field(schema.Columns[i].Name)))
 		s.plain = append(s.plain, r.appender(schema.Columns[i].Type, textvalue.Options{}))
-		if s.fixed[i] = l.fixed[from]; l.fields[from] < 0 {
+		s.fixed[i] = l.fixed[from]
+		if l.fields[from] < 0 {
 			continue
 		}
 		for len(s.row.wanted) <= l.fields[from] {

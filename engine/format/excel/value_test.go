@@ -226,7 +226,8 @@ func TestRowsHaveTheirFieldsInOneCell(t *testing.T) {
 func BenchmarkReadStrings(b *testing.B) {
 	values, codes := make([]float64, 200), make([]string, 200)
 	for i := range values {
-		values[i], codes[i] = math.Sqrt(float64(i)), []string{"General", "#,##0.00", "yyyy-mm-dd", "00000"}[i%4]
+		values[i] = math.Sqrt(float64(i))
+		codes[i] = []string{"General", "#,##0.00", "yyyy-mm-dd", "00000"}[i%4]
 	}
 	f := formattest.File("in.xlsx", formatted(b, values, codes))
 	var columns []string

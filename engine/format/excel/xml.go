@@ -216,14 +216,16 @@ func (p *parser) start() error {
 	}
 	tag := p.buf[p.at+1 : p.at+end]
 	p.at += end + 1
-	if p.empty = len(tag) > 0 && tag[len(tag)-1] == '/'; p.empty {
+	p.empty = len(tag) > 0 && tag[len(tag)-1] == '/'
+	if p.empty {
 		tag = tag[:len(tag)-1]
 	}
 	i := 0
 	for i < len(tag) && tag[i] > ' ' {
 		i++
 	}
-	if p.name = local(tag[:i]); len(p.name) == 0 {
+	p.name = local(tag[:i])
+	if len(p.name) == 0 {
 		return damaged(fmt.Errorf("<%.20s> has no name", tag))
 	}
 	if len(p.ends) == maxNesting {

@@ -73,7 +73,8 @@ func (x *xml2003) open(n int) (rowReader, error) {
 			return nil, err
 		}
 		if kind == startTag && string(p.name) == "Worksheet" {
-			if n--; n < 0 {
+			n--
+			if n < 0 {
 				return &sheet2003{book: x, parser: p}, nil
 			}
 		}
@@ -202,7 +203,8 @@ func (s *sheet2003) row(r *row) error {
 			if column > maxColumns {
 				return damaged(fmt.Errorf("it has more than %d columns", maxColumns))
 			}
-			switch c = r.at(int(column - 1)); {
+			c = r.at(int(column - 1))
+			switch {
 			case known:
 				c.style = style
 			case styled:

@@ -17,7 +17,8 @@ type usualKey struct {
 func usualKeys(keys []string, space string) []usualKey {
 	out := make([]usualKey, len(keys))
 	for i, key := range keys {
-		if out[i].text = "," + space + key + space; i == 0 {
+		out[i].text = "," + space + key + space
+		if i == 0 {
 			out[i].text = "{" + key + space
 		}
 		for at := range min(len(out[i].text), 16) {
@@ -60,7 +61,8 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 		} else {
 			n := digits(data[i : i+8])
 			i += n
-			if usual = n > 0 && (first != '0' || n == 1); data[i] == '.' {
+			usual = n > 0 && (first != '0' || n == 1)
+			if data[i] == '.' {
 				n = digits(data[i+1 : i+9])
 				i, usual = i+1+n, usual && n > 0
 			}

@@ -24,7 +24,8 @@ func TestUsualRowsAgreeWithTheGeneralScanner(t *testing.T) {
 		}
 		data := append(line, "\n"+strings.Repeat(`"}`, r.IntN(40))...)
 		end := bytes.IndexByte(data, '\n')
-		got, want := &delimited.Grid{Max: 1, Columns: 3, Cells: make([]delimited.Cell, 3)}, &delimited.Grid{Max: 1, Columns: 3, Cells: make([]delimited.Cell, 3)}
+		got := &delimited.Grid{Max: 1, Columns: 3, Cells: make([]delimited.Cell, 3)}
+		want := &delimited.Grid{Max: 1, Columns: 3, Cells: make([]delimited.Cell, 3)}
 		if end == 0 || usualRow(s.usual[0], slices.Clip(data), 0, end, got) != end {
 			continue
 		}

@@ -41,7 +41,8 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 		}
 	}
 	o := &objects{rowScanner: s, array: skip > 0, field: field}
-	if l.Scanner = (&lines{s}); spread {
+	l.Scanner = (&lines{s})
+	if spread {
 		l.Scanner = o
 		l.Skip = skip
 		l.Whole = true

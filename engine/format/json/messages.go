@@ -65,7 +65,8 @@ func withoutSchemaID(message []byte) []byte {
 func (f Messages) reading(rows *record.Schema, values textvalue.Options) *delimited.Messages {
 	scanner := func() delimited.MessageScanner {
 		s := newRowScanner(rows)
-		s.names.Mixed, s.names.Exact = true, values.Strictness != textvalue.Lenient
+		s.names.Mixed = true
+		s.names.Exact = values.Strictness != textvalue.Lenient
 		s.nested = s.nested && !s.strict()
 		return &message{rowScanner: s, sparse: f.Sparse}
 	}
@@ -136,7 +137,8 @@ func (m *message) ScanMessage(data []byte, from int, g *delimited.Grid) (int, er
 		return i, nil
 	}
 	if !m.inside && len(m.keys) > 0 {
-		end, padded := len(data), data[:len(data)+delimited.MessagePadding]
+		end := len(data)
+		padded := data[:len(data)+delimited.MessagePadding]
 		if usualRow(m.usual[1], padded, i, end, g) == end || usualRow(m.usual[0], padded, i, end, g) == end {
 			count(g, i, end)
 			return end, nil
@@ -174,7 +176,8 @@ func (m *message) array(data []byte, i int, g *delimited.Grid) (int, error) {
 		count(g, i, behind)
 		i = textvalue.SkipSpace(data, behind)
 		if i < len(data) && data[i] == ',' {
-			if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
+			i = textvalue.SkipSpace(data, i+1)
+			if i < len(data) && data[i] == ']' {
 				return i, textvalue.Unexpected(data, i, "another object after the comma")
 			}
 		} else if i < len(data) && data[i] != ']' {
@@ -189,7 +192,8 @@ func (m *message) array(data []byte, i int, g *delimited.Grid) (int, error) {
 
 // ended checks that nothing follows a value, which ends before data[i].
 func ended(data []byte, i int) (int, error) {
-	if i = textvalue.SkipSpace(data, i); i < len(data) {
+	i = textvalue.SkipSpace(data, i)
+	if i < len(data) {
 		return i, fmt.Errorf("JSON has %.20q after its end", data[i:])
 	}
 	return i, nil

@@ -85,7 +85,8 @@ func (o *objects) after(data []byte, i int) (int, error) {
 		if i == len(data) || data[i] != '}' {
 			return i, textvalue.Unexpected(data, i, "a comma or }")
 		}
-		if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == '{' {
+		i = textvalue.SkipSpace(data, i+1)
+		if i < len(data) && data[i] == '{' {
 			return enter(data, i, o.field)
 		}
 	}

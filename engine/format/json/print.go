@@ -12,7 +12,8 @@ import (
 // Printer returns a function that prints the rows of b as objects with all columns, in order. o has the formats for dates
 // and times.
 func Printer(b *record.Batch, o textvalue.Options) delimited.RowPrinter {
-	parts, around := make([]delimited.Part, len(b.Schema.Columns)), []string{"{"}
+	parts := make([]delimited.Part, len(b.Schema.Columns))
+	around := []string{"{"}
 	for i, c := range b.Schema.Columns {
 		col, quote := b.Data.Column(i), ""
 		switch k := c.Type.Kind; {

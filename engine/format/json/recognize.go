@@ -31,7 +31,8 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 		field = findRowField(h, i)
 	}
 	if field != "" {
-		r.Options, r.Notes = []*conf.Field{conf.Entry(rowField.Key, field)}, outerNotes(h, i, field)
+		r.Options = []*conf.Field{conf.Entry(rowField.Key, field)}
+		r.Notes = outerNotes(h, i, field)
 		if i, err = enter(h.Text, i, field); err != nil {
 			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 		}
@@ -73,7 +74,8 @@ func firstRows(text []byte, i int) (names []string, rows int, err error) {
 		if i, err = textvalue.ScanJSON(text, i); err != nil {
 			break
 		}
-		if i = textvalue.SkipSpace(text, i); i < len(text) && text[i] == ',' {
+		i = textvalue.SkipSpace(text, i)
+		if i < len(text) && text[i] == ',' {
 			i = textvalue.SkipSpace(text, i+1)
 		}
 	}
@@ -117,7 +119,8 @@ func isID(name string) bool {
 // outerNotes names the fields beside the rows in the object at h.Text[i].
 func outerNotes(h delimited.Head, i int, field string) []string {
 	others, _, _ := firstRows(h.Text, i)
-	if others = slices.DeleteFunc(others, func(name string) bool { return name == field }); !h.Last {
+	others = slices.DeleteFunc(others, func(name string) bool { return name == field })
+	if !h.Last {
 		others = append(others, "any that follow the rows")
 	}
 	if len(others) == 0 {

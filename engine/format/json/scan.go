@@ -93,7 +93,8 @@ func (l *lines) line(data []byte, from, end int, g *delimited.Grid) error {
 	case err != nil:
 		return err
 	}
-	if behind = textvalue.SkipSpace(data[:end], behind); behind < end {
+	behind = textvalue.SkipSpace(data[:end], behind)
+	if behind < end {
 		return fmt.Errorf("JSON has %.20q after its end; %w", data[behind:end], errNotLines)
 	}
 	l.names.Rows++
@@ -173,7 +174,8 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 			}
 			next, s.matched = column+1, true
 		}
-		if behind = textvalue.SkipSpace(data, behind); behind == len(data) {
+		behind = textvalue.SkipSpace(data, behind)
+		if behind == len(data) {
 			return behind, textvalue.ErrJSONEnd
 		}
 		switch data[behind] {
@@ -216,7 +218,8 @@ func (s *rowScanner) key(data []byte, i, next int) (at, column int, err error) {
 }
 
 func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) {
-	if i = textvalue.SkipSpace(data, i+1); i < len(data) && data[i] == ']' {
+	i = textvalue.SkipSpace(data, i+1)
+	if i < len(data) && data[i] == ']' {
 		return i + 1, nil
 	}
 	for column := 0; ; column++ {
@@ -230,7 +233,8 @@ func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) 
 		if column < g.Columns {
 			g.Cells[column*g.Max+g.Rows] = cell
 		}
-		if behind = textvalue.SkipSpace(data, behind); behind == len(data) {
+		behind = textvalue.SkipSpace(data, behind)
+		if behind == len(data) {
 			return behind, textvalue.ErrJSONEnd
 		}
 		switch data[behind] {

@@ -81,7 +81,8 @@ func members(text []byte, i int, f func(name string, value int)) error {
 		if i, err = textvalue.ScanJSON(text, value); err != nil {
 			return err
 		}
-		if i = textvalue.SkipSpace(text, i); i == len(text) {
+		i = textvalue.SkipSpace(text, i)
+		if i == len(text) {
 			return textvalue.ErrJSONEnd
 		}
 		if text[i] != ',' {

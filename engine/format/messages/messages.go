@@ -48,7 +48,8 @@ func Find(formats []plugin.MessageFormat, name string) plugin.MessageFormat {
 func Options(of func(plugin.MessageFormat) []option.Option, formats ...plugin.MessageFormat) (options []option.Option) {
 	for _, f := range formats {
 		for _, o := range of(f) {
-			if o.Group, o.Main = cmp.Or(o.Group, option.Format), false; !slices.ContainsFunc(options, func(seen option.Option) bool { return seen.Key == o.Key }) {
+			o.Group, o.Main = cmp.Or(o.Group, option.Format), false
+			if !slices.ContainsFunc(options, func(seen option.Option) bool { return seen.Key == o.Key }) {
 				options = append(options, o)
 			}
 		}

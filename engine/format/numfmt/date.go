@@ -37,7 +37,8 @@ func (s *section) moment() {
 				i++
 				t.n++
 			}
-			if t.n = min(t.n, 6); t.n > 0 {
+			t.n = min(t.n, 6)
+			if t.n > 0 {
 				t.kind = 'f'
 				s.second = max(s.second, t.n)
 			}

@@ -44,7 +44,8 @@ func (s *section) ratio() bool {
 			break
 		}
 		denominator += t.text[:len(t.text)-len(rest)]
-		if t.text = rest; rest != "" {
+		t.text = rest
+		if rest != "" {
 			break
 		}
 	}
@@ -52,7 +53,8 @@ func (s *section) ratio() bool {
 		return false
 	}
 	r.limit, _ = strconv.Atoi(denominator) // only digits
-	if r.fixed = r.limit > 0; !r.fixed {
+	r.fixed = r.limit > 0
+	if !r.fixed {
 		r.limit = int(math.Pow10(len(denominator))) - 1
 	}
 	places(s.tokens[r.whole:r.wholeEnd])
@@ -76,16 +78,19 @@ func (s *section) fraction(dst []byte, v float64) []byte {
 	if r.whole < r.wholeEnd {
 		whole, v = math.Modf(v)
 	}
-	above, below := int64(math.Round(v*float64(r.limit))), int64(r.limit)
+	above := int64(math.Round(v * float64(r.limit)))
+	below := int64(r.limit)
 	if !r.fixed {
 		above, below = approximate(v, int64(r.limit))
 	}
-	if whole += float64(above / below); r.whole < r.wholeEnd {
+	whole += float64(above / below)
+	if r.whole < r.wholeEnd {
 		above %= below
 	}
 	start := len(dst)
 	if r.whole < r.wholeEnd {
-		if dst = integer(dst, s.tokens[r.whole:r.wholeEnd], whole); len(dst) == start && above == 0 {
+		dst = integer(dst, s.tokens[r.whole:r.wholeEnd], whole)
+		if len(dst) == start && above == 0 {
 			dst = append(dst, '0')
 		}
 	}

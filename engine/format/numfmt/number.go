@@ -115,7 +115,8 @@ func (s *section) scientific(dst []byte, d digits) []byte {
 	if d.n > 0 {
 		exponent = floorTo(d.point-1, width)
 		d.point -= exponent
-		if d.round(s.decimals); d.point > width {
+		d.round(s.decimals)
+		if d.point > width {
 			exponent += width
 			d.point -= width
 		}

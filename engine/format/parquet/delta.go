@@ -43,7 +43,10 @@ func deltaInts(src []byte, most int) (out []int64, rest []byte, err error) {
 		src = src[n:]
 		return v
 	}
-	varint := func() int64 { v := uvarint(); return int64(v>>1) ^ -int64(v&1) }
+	varint := func() int64 {
+		v := uvarint()
+		return int64(v>>1) ^ -int64(v&1)
+	}
 	block := uvarint()
 	groups := uvarint()
 	total := uvarint()

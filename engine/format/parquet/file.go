@@ -56,7 +56,8 @@ func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, er
 	}
 	for _, field := range schema.Fields() {
 		t := asWallClock(field.Type)
-		if f.types = append(f.types, t); instants {
+		f.types = append(f.types, t)
+		if instants {
 			t = field.Type
 		}
 		f.fields = append(f.fields, arrow.Field{Name: field.Name, Type: asMaps(t), Nullable: true})

@@ -100,7 +100,8 @@ func (c *flatColumn) nextPage() error {
 		c.levels = parquet.NewHybridReader(data[from:to], 1)
 		c.plain = data[to:]
 		c.indexes = parquet.HybridReader{}
-		if c.indexed = encoding == pq.Encodings.RLEDict || encoding == pq.Encodings.PlainDict; !c.indexed && encoding != pq.Encodings.Plain {
+		c.indexed = encoding == pq.Encodings.RLEDict || encoding == pq.Encodings.PlainDict
+		if !c.indexed && encoding != pq.Encodings.Plain {
 			return errEncoding
 		} else if c.indexed && len(c.plain) > 0 {
 			c.indexes = parquet.NewHybridReader(c.plain[1:], uint(c.plain[0]))

@@ -51,7 +51,8 @@ func (v *flatNumbers[T]) addPlain(plain []byte, n int) ([]byte, error) {
 }
 
 func (v *flatNumbers[T]) addIndexed(indexes []uint32) error {
-	out, dictionary := v.extend(len(indexes))[:len(indexes)], v.dictionary
+	out := v.extend(len(indexes))[:len(indexes)]
+	dictionary := v.dictionary
 	for i, index := range indexes {
 		if uint(index) >= uint(len(dictionary)) {
 			return errPage
@@ -64,7 +65,8 @@ func (v *flatNumbers[T]) addIndexed(indexes []uint32) error {
 func (v *flatNumbers[T]) end(rows int, valid []byte) []*memory.Buffer {
 	out := v.out[:rows]
 	for row, n := rows-1, len(v.out); row >= n; row-- {
-		if out[row] = 0; valid[row/8]>>(row%8)&1 != 0 {
+		out[row] = 0
+		if valid[row/8]>>(row%8)&1 != 0 {
 			n--
 			out[row] = out[n]
 		}
@@ -89,7 +91,8 @@ func (v *flatTexts) setDictionary(plain []byte, n int) error {
 }
 
 func (v *flatTexts) begin(n int) {
-	v.data, v.offsets = blocks.Unzeroed[byte](len(v.data)+len(v.data)/16), append(blocks.Unzeroed[int32](n+1), 0)
+	v.data = blocks.Unzeroed[byte](len(v.data) + len(v.data)/16)
+	v.offsets = append(blocks.Unzeroed[int32](n+1), 0)
 }
 
 func (v *flatTexts) addPlain(plain []byte, n int) ([]byte, error) {
@@ -102,7 +105,8 @@ func (v *flatTexts) addPlain(plain []byte, n int) ([]byte, error) {
 		data, plain = blocks.Append(data, plain, 4, end), plain[end:]
 		offsets = append(offsets, int32(len(data)))
 	}
-	if v.data, v.offsets = data, offsets; len(data) > math.MaxInt32 {
+	v.data, v.offsets = data, offsets
+	if len(data) > math.MaxInt32 {
 		return nil, errLongTexts
 	}
 	return plain, nil

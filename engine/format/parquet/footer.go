@@ -120,7 +120,8 @@ func repair(footer *metadata.FileMetaData) error {
 		}
 		known, err := check()
 		if !known {
-			if e.LogicalType = nil; group {
+			e.LogicalType = nil
+			if group {
 				e.ConvertedType = nil
 			}
 			_, err = check()

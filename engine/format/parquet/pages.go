@@ -106,7 +106,8 @@ func (r *rewriter) next() error {
 			if len(body)-at < 4 {
 				return errDelta
 			}
-			if at += 4 + int(binary.LittleEndian.Uint32(body[at:])); at > len(body) {
+			at += 4 + int(binary.LittleEndian.Uint32(body[at:]))
+			if at > len(body) {
 				return errDelta
 			}
 		}

@@ -117,7 +117,8 @@ func (s space) footer(old *metadata.FileMetaData, group int) *metadata.FileMetaD
 		if s.leaves[leaf].int96 {
 			column.Type = 2 // int64
 		}
-		column.DataPageOffset, column.TotalCompressedSize = chunkSpace*int64(leaf+1), chunkSpace
+		column.DataPageOffset = chunkSpace * int64(leaf+1)
+		column.TotalCompressedSize = chunkSpace
 		chunk.MetaData, chunk.OffsetIndexOffset = &column, nil
 		rows.Columns[leaf] = &chunk
 	}

@@ -215,7 +215,8 @@ func discard(c columnReader, n int64) error {
 			return err
 		}
 		got := int64(a.Len())
-		if a.Release(); got == 0 {
+		a.Release()
+		if got == 0 {
 			return fmt.Errorf("the column ends %d rows before the position to resume from", n)
 		}
 		n -= got

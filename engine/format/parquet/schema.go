@@ -43,7 +43,8 @@ func standard(n schema.Node, depth int) schema.Node {
 		if !single {
 			return plainGroup(g, children)
 		}
-		if kind, children[0] = standardMap(children[0]); kind == nil {
+		kind, children[0] = standardMap(children[0])
+		if kind == nil {
 			return plainGroup(g, children)
 		}
 	default:
@@ -66,7 +67,8 @@ func standardLeaf(n *schema.PrimitiveNode, nested bool) schema.Node {
 		if physical != parquet.Types.Int96 || !nested {
 			return n
 		}
-		kind, physical = schema.NewTimestampLogicalType(false, schema.TimeUnitMicros), parquet.Types.Int64
+		kind = schema.NewTimestampLogicalType(false, schema.TimeUnitMicros)
+		physical = parquet.Types.Int64
 	}
 	return schema.Must(schema.NewPrimitiveNodeLogical(n.Name(), n.RepetitionType(), kind, physical, n.TypeLength(), n.FieldID()))
 }

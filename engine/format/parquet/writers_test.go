@@ -262,7 +262,8 @@ func TestFooterOfOtherWriters(t *testing.T) {
 	}
 	footer.RowGroups[0].Columns[0].MetaData.TotalUncompressedSize = 1 << 40
 	props := pq.NewReaderProperties(nil)
-	if setPageLimits(props, footer, 500<<20); props.MaxCompressedPageSize != 500<<20 || props.MaxUncompressedPageSize != math.MaxInt32 {
+	setPageLimits(props, footer, 500<<20)
+	if props.MaxCompressedPageSize != 500<<20 || props.MaxUncompressedPageSize != math.MaxInt32 {
 		t.Errorf("pages of up to %d bytes, %d uncompressed", props.MaxCompressedPageSize, props.MaxUncompressedPageSize)
 	}
 	list := footer.FileMetaData.Schema

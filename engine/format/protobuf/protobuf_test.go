@@ -27,7 +27,8 @@ func foreign(t testing.TB) (options string, messages, rows []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		messages, rows = append(messages, string(value)), append(rows, row)
+		messages = append(messages, string(value))
+		rows = append(rows, row)
 	}
 	return `protobuf_message_name = types, protobuf_schema = """` + string(schema) + `"""`, messages, rows
 }

@@ -86,7 +86,8 @@ func listReader(f protoreflect.FieldDescriptor, b *array.ListBuilder, outer []pr
 }
 
 func mapReader(f protoreflect.FieldDescriptor, b *array.MapBuilder, outer []protoreflect.FullName) read {
-	key, item := valueReader(f.MapKey(), b.KeyBuilder(), outer), valueReader(f.MapValue(), b.ItemBuilder(), outer)
+	key := valueReader(f.MapKey(), b.KeyBuilder(), outer)
+	item := valueReader(f.MapValue(), b.ItemBuilder(), outer)
 	return func(m protoreflect.Message) error {
 		b.Append(true)
 		var failed error
@@ -134,25 +135,52 @@ func valueReader(f protoreflect.FieldDescriptor, b array.Builder, outer []protor
 func scalarReader(f protoreflect.FieldDescriptor, b array.Builder) value {
 	switch b := b.(type) {
 	case *array.BooleanBuilder:
-		return func(v protoreflect.Value) error { b.Append(v.Bool()); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(v.Bool())
+			return nil
+		}
 	case *array.Int32Builder:
-		return func(v protoreflect.Value) error { b.Append(int32(v.Int())); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(int32(v.Int()))
+			return nil
+		}
 	case *array.Int64Builder:
-		return func(v protoreflect.Value) error { b.Append(v.Int()); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(v.Int())
+			return nil
+		}
 	case *array.Uint32Builder:
-		return func(v protoreflect.Value) error { b.Append(uint32(v.Uint())); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(uint32(v.Uint()))
+			return nil
+		}
 	case *array.Uint64Builder:
-		return func(v protoreflect.Value) error { b.Append(v.Uint()); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(v.Uint())
+			return nil
+		}
 	case *array.Float32Builder:
-		return func(v protoreflect.Value) error { b.Append(float32(v.Float())); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(float32(v.Float()))
+			return nil
+		}
 	case *array.Float64Builder:
-		return func(v protoreflect.Value) error { b.Append(v.Float()); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(v.Float())
+			return nil
+		}
 	case *array.BinaryBuilder:
-		return func(v protoreflect.Value) error { b.Append(v.Bytes()); return nil }
+		return func(v protoreflect.Value) error {
+			b.Append(v.Bytes())
+			return nil
+		}
 	}
 	text := b.(*array.StringBuilder)
 	if f.Kind() != protoreflect.EnumKind {
-		return func(v protoreflect.Value) error { text.Append(v.String()); return nil }
+		return func(v protoreflect.Value) error {
+			text.Append(v.String())
+			return nil
+		}
 	}
 	return func(v protoreflect.Value) error {
 		if symbol := f.Enum().Values().ByNumber(v.Enum()); symbol != nil {
@@ -165,9 +193,11 @@ func scalarReader(f protoreflect.FieldDescriptor, b array.Builder) value {
 }
 
 func timestampReader(m protoreflect.MessageDescriptor, b *array.TimestampBuilder) value {
-	seconds, nanos := m.Fields().ByName("seconds"), m.Fields().ByName("nanos")
+	seconds := m.Fields().ByName("seconds")
+	nanos := m.Fields().ByName("nanos")
 	return func(v protoreflect.Value) error {
-		s, n := v.Message().Get(seconds).Int(), v.Message().Get(nanos).Int()
+		s := v.Message().Get(seconds).Int()
+		n := v.Message().Get(nanos).Int()
 		if s > math.MaxInt64/1_000_001 || s < math.MinInt64/1_000_001 {
 			b.AppendNull()
 			return fmt.Errorf("%d seconds since 1970 are out of range", s)

@@ -60,7 +60,8 @@ func (f *family) Layout(message []byte) (typed.Layout, []byte, error) {
 		if err != nil {
 			return nil, nil, fmt.Errorf("the message does not say which type of the schema it has: %w", err)
 		}
-		if m, message = at(f.file, path), rest; m == nil {
+		m, message = at(f.file, path), rest
+		if m == nil {
 			return nil, nil, fmt.Errorf("the schema has no message at %v", path)
 		}
 	}

@@ -58,7 +58,8 @@ func find(file protoreflect.FileDescriptor, name string) (protoreflect.MessageDe
 	names := make([]string, len(all))
 	for i, m := range all {
 		full := string(m.FullName())
-		if names[i] = full; full == name {
+		names[i] = full
+		if full == name {
 			return m, nil
 		}
 		if strings.EqualFold(full, name) || strings.HasSuffix(strings.ToLower("."+full), strings.ToLower("."+name)) {

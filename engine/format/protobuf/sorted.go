@@ -10,7 +10,10 @@ import (
 // sorted calls each for the entries of a map in the order of its keys, so that a message always gives the same row.
 func sorted(m protoreflect.Map, each func(protoreflect.MapKey, protoreflect.Value)) {
 	keys := make([]protoreflect.MapKey, 0, m.Len())
-	m.Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool { keys = append(keys, k); return true })
+	m.Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool {
+		keys = append(keys, k)
+		return true
+	})
 	slices.SortFunc(keys, func(a, b protoreflect.MapKey) int {
 		switch a := a.Interface().(type) {
 		case int32:

@@ -105,7 +105,8 @@ func listWriter(f protoreflect.FieldDescriptor, outer []protoreflect.FullName) w
 }
 
 func mapWriter(f protoreflect.FieldDescriptor, outer []protoreflect.FullName) write {
-	key, value := tagged(f.MapKey(), valueWriter(f.MapKey(), outer)), tagged(f.MapValue(), valueWriter(f.MapValue(), outer))
+	key := tagged(f.MapKey(), valueWriter(f.MapKey(), outer))
+	value := tagged(f.MapValue(), valueWriter(f.MapValue(), outer))
 	return func(dst []byte, a arrow.Array, i int) ([]byte, error) {
 		m := a.(*array.Map)
 		from, to := m.ValueOffsets(i)
@@ -218,7 +219,8 @@ func scalarWriter(f protoreflect.FieldDescriptor) write {
 			v = a.Value(i)
 		case *array.Decimal128:
 			n := a.Value(i)
-			if v = int64(n.LowBits()); n.HighBits() != 0 {
+			v = int64(n.LowBits())
+			if n.HighBits() != 0 {
 				return dst, fmt.Errorf("%s is not a value of %s", n.ToString(0), kind)
 			}
 		}
@@ -248,7 +250,8 @@ func symbol(e protoreflect.EnumDescriptor, text string) (int64, error) {
 	names := make([]string, e.Values().Len())
 	for i := range names {
 		v := e.Values().Get(i)
-		if names[i] = string(v.Name()); strings.EqualFold(names[i], text) {
+		names[i] = string(v.Name())
+		if strings.EqualFold(names[i], text) {
 			return int64(v.Number()), nil
 		}
 	}

@@ -70,7 +70,8 @@ func Open(job plugin.Job, opts *option.Values) (*Registry, error) {
 		}
 	}
 	r := &Registry{url: strings.Join(urls, ","), subject: opts.String(subject), patient: job.Started}
-	if r.Register = java["auto.register.schemas"] != "false"; opts.Given(register) { // which sources do not have
+	r.Register = java["auto.register.schemas"] != "false"
+	if opts.Given(register) { // which sources do not have
 		r.Register = opts.Bool(register)
 	}
 	client := &http.Client{Timeout: 10 * time.Second}

@@ -40,7 +40,10 @@ const maxReferences = 200
 // ByID returns the schema with a number.
 func (r *Registry) ByID(ctx context.Context, id int) (*Schema, error) {
 	var found sr.Schema
-	err := r.ask(ctx, func() (err error) { found, err = r.client.SchemaByID(ctx, id); return err })
+	err := r.ask(ctx, func() (err error) {
+		found, err = r.client.SchemaByID(ctx, id)
+		return err
+	})
 	if errors.Is(err, ErrUnknown) {
 		return nil, unknown(fmt.Sprintf("the schema registry at %s has no schema %d", r.url, id))
 	}
@@ -53,7 +56,10 @@ func (r *Registry) ByID(ctx context.Context, id int) (*Schema, error) {
 // Latest returns the newest schema of a subject. The error is ErrUnknown if there is none.
 func (r *Registry) Latest(ctx context.Context, subject string) (*Schema, error) {
 	var found sr.SubjectSchema
-	err := r.ask(ctx, func() (err error) { found, err = r.client.SchemaByVersion(ctx, subject, -1); return err })
+	err := r.ask(ctx, func() (err error) {
+		found, err = r.client.SchemaByVersion(ctx, subject, -1)
+		return err
+	})
 	if errors.Is(err, ErrUnknown) {
 		return nil, unknown(fmt.Sprintf("the schema registry at %s has no schema %q%s", r.url, subject, r.others(ctx, subject)))
 	}
@@ -118,11 +124,15 @@ func (r *Registry) complete(ctx context.Context, id int, s sr.Schema) (*Schema, 
 			if seen[ref.Name] {
 				continue
 			}
-			if seen[ref.Name] = true; len(seen) > maxReferences {
+			seen[ref.Name] = true
+			if len(seen) > maxReferences {
 				return fmt.Errorf("schema %d refers to more than %d others", id, maxReferences)
 			}
 			var found sr.SubjectSchema
-			err := r.ask(ctx, func() (err error) { found, err = r.client.SchemaByVersion(ctx, ref.Subject, ref.Version); return err })
+			err := r.ask(ctx, func() (err error) {
+				found, err = r.client.SchemaByVersion(ctx, ref.Subject, ref.Version)
+				return err
+			})
 			if err != nil {
 				return fmt.Errorf("schema %d refers to version %d of %q: %w", id, ref.Version, ref.Subject, err)
 			}
@@ -142,7 +152,8 @@ const maxWait = 20 * time.Second
 // ask sends a request, repeatedly if the registry does not answer.
 func (r *Registry) ask(ctx context.Context, request func() error) error {
 	policy := retry.Outage(nil)
-	policy.Within, policy.Retryable = maxWait, func(err error) bool { return r.patient && !errors.Is(err, ErrUnknown) && !retry.IsPermanent(err) }
+	policy.Within = maxWait
+	policy.Retryable = func(err error) bool { return r.patient && !errors.Is(err, ErrUnknown) && !retry.IsPermanent(err) }
 	return policy.Do(ctx, func() error { return r.explain(request()) })
 }
 

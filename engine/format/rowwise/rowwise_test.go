@@ -44,7 +44,10 @@ func (r *numbers) Append(columns []array.Builder) error {
 func (r *numbers) Bytes() int       { return 8 }
 func (r *numbers) Raw() []byte      { return fmt.Append(nil, r.n) }
 func (r *numbers) Location() string { return fmt.Sprintf("row %d", r.n) }
-func (r *numbers) Close() error     { r.closed = true; return nil }
+func (r *numbers) Close() error {
+	r.closed = true
+	return nil
+}
 
 func TestRejectedRowsKeepPositions(t *testing.T) {
 	t.Parallel()

@@ -13,7 +13,8 @@ func TestDelimitersAreReadAsSinksWriteThem(t *testing.T) {
 	t.Parallel()
 	const want = `{"a":"1","b":"a~b<c#d","c":"3"}`
 	for _, delimiter := range []string{"~|~", "#|#", "|#|", "||", " | ", "^|^", "*|*", "|+|", "<|>", "~*~", "#$#", "-+-", "++", "[|]", "[,;]"} {
-		options, line := fmt.Sprintf("field_delimiter = %q", delimiter), strings.Join([]string{"1", "a~b<c#d", "3"}, delimiter)
+		options := fmt.Sprintf("field_delimiter = %q", delimiter)
+		line := strings.Join([]string{"1", "a~b<c#d", "3"}, delimiter)
 		rows, errs := read(t, formattest.Reading(t, Format{}, options, abc), line+"\n", whole)
 		if strings.Join(rows, " ") != want || errs != nil {
 			t.Errorf("file with %s: %s %q", delimiter, rows, errs)

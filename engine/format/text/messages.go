@@ -94,6 +94,7 @@ func (Messages) Writing(_ context.Context, job plugin.Job, opts *option.Values, 
 	}
 	delim := opts.String(delimited.MessageDelimiter.Key)
 	w.Bind = func(b *record.Batch) delimited.RowPrinter { return Printer(b, delim, values) }
-	w.Warn, w.Log = func(b *record.Batch) string { return separators(b, delim) }, job.Log
+	w.Warn = func(b *record.Batch) string { return separators(b, delim) }
+	w.Log = job.Log
 	return w, nil
 }

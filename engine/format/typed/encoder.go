@@ -101,7 +101,8 @@ func (w *Writing) Encode(ctx context.Context, b *record.Batch, messages []plugin
 	if err != nil {
 		return nil, err
 	}
-	out, ends := make([]byte, 0, int(b.Bytes)+b.Rows()*(len(prefix)+len(values))), make([]int, b.Rows())
+	out := make([]byte, 0, int(b.Bytes)+b.Rows()*(len(prefix)+len(values)))
+	ends := make([]int, b.Rows())
 	for row := range ends {
 		start := len(out)
 		out = append(out, prefix...)

@@ -94,7 +94,8 @@ func newPart(l Layout, table *record.Schema, latest []Field) *part {
 	for i, c := range table.Columns {
 		names, preset := []string{c.Name}, []byte(nil)
 		if at := slices.IndexFunc(latest, func(f Field) bool { return f.Name == c.Name }); at >= 0 {
-			names, preset = append(names, latest[at].Aliases...), latest[at].Default
+			names = append(names, latest[at].Aliases...)
+			preset = latest[at].Default
 		}
 		at, err := find(fields, names)
 		if err != nil {

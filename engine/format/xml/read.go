@@ -217,7 +217,8 @@ func (s *scanner) start(t xml.StartElement) error {
 	s.path = append(s.path, full)
 	if n := len(s.open); n > 0 {
 		r := s.open[n-1]
-		if r.child(s, t.Name.Local, len(s.path)); len(s.path) == r.depth+1 {
+		r.child(s, t.Name.Local, len(s.path))
+		if len(s.path) == r.depth+1 {
 			s.fieldAttributes(r, t)
 		}
 	}
@@ -374,7 +375,8 @@ func (s *scanner) characters(text []byte) {
 	} else if column < 0 || len(s.path) != r.depth+1 {
 		return
 	}
-	if r.bytes += len(text); r.bytes > delimited.MaxRow {
+	r.bytes += len(text)
+	if r.bytes > delimited.MaxRow {
 		r.fail(fmt.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
 		return
 	}

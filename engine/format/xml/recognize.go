@@ -131,7 +131,8 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 				top.count = 1
 			}
 			e := parent.child(name(t.Name))
-			if e.count++; e.count == 1 {
+			e.count++
+			if e.count == 1 {
 				names++
 			}
 			if e.last != parent.count {
@@ -141,7 +142,8 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 			e.last = parent.count
 			for _, a := range t.Attr {
 				if isData(a) && names <= infer.MaxColumns && !slices.Contains(e.attributes, a.Name.Local) {
-					e.attributes, names = append(e.attributes, a.Name.Local), names+1
+					e.attributes = append(e.attributes, a.Name.Local)
+					names = names + 1
 				}
 			}
 			if names > infer.MaxColumns {
@@ -232,7 +234,8 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 	var left []string
 	add := func(name, origin string) {
 		if first, taken := origins[header.Fold(name)]; !taken {
-			origins[header.Fold(name)], out.Columns = origin, append(out.Columns, name)
+			origins[header.Fold(name)] = origin
+			out.Columns = append(out.Columns, name)
 		} else if first != origin {
 			left = append(left, "one of "+first+" and "+origin)
 		}
@@ -241,7 +244,8 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 	for _, row := range rows {
 		var attributes []string
 		for e, n := row, 0; n <= outer; e, n = e.parent, n+1 {
-			attributes, read[e] = slices.Concat(e.attributes, attributes), e == row || !e.text
+			attributes = slices.Concat(e.attributes, attributes)
+			read[e] = e == row || !e.text
 		}
 		for _, a := range attributes {
 			add(a, "@"+a)
@@ -253,7 +257,8 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 			if c.repeats || len(c.children) > 0 {
 				continue
 			}
-			if read[c] = true; c.text || len(c.attributes) == 0 {
+			read[c] = true
+			if c.text || len(c.attributes) == 0 {
 				add(local(c.name), c.name)
 				attributesOnly = false
 			}
@@ -272,7 +277,8 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 
 // unread names the content at or below e that is in no column. partly says that some other content is.
 func (e *element) unread(read map[*element]bool) (names []string, partly bool) {
-	if partly = read[e]; !partly {
+	partly = read[e]
+	if !partly {
 		for _, a := range e.attributes {
 			names = append(names, e.name+"/@"+a)
 		}

@@ -62,7 +62,8 @@ func (p Policy) Do(ctx context.Context, attempt func() error) error {
 		if err != nil && (ctx.Err() != nil || !p.retries(err) || n == p.Attempts || p.Within > 0 && time.Since(since) > p.Within) {
 			return err
 		}
-		if log.Note(ctx, err); err == nil {
+		log.Note(ctx, err)
+		if err == nil {
 			return nil
 		}
 		select { // not clock.Sleep, which would count an outage as idle time

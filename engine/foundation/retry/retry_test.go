@@ -24,7 +24,10 @@ func TestBackoff(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var attempts []time.Duration
 			began := time.Now()
-			err := c.policy.Do(t.Context(), func() error { attempts = append(attempts, time.Since(began)); return c.err })
+			err := c.policy.Do(t.Context(), func() error {
+				attempts = append(attempts, time.Since(began))
+				return c.err
+			})
 			if !errors.Is(err, down) || fmt.Sprint(attempts) != c.want {
 				t.Errorf("attempts at %v, want %s: %v", attempts, c.want, err)
 			}

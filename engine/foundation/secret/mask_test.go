@@ -36,7 +36,8 @@ var masks = []string{
 func TestMask(t *testing.T) {
 	t.Parallel()
 	for _, c := range masks {
-		text, want := strings.NewReplacer("«", "", "»", "").Replace(c), ""
+		text := strings.NewReplacer("«", "", "»", "").Replace(c)
+		want := ""
 		for i, part := range strings.FieldsFunc(c, func(r rune) bool { return r == '«' || r == '»' }) {
 			if i%2 == 1 {
 				part = Masked

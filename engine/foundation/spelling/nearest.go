@@ -34,7 +34,10 @@ func distance(a, b string) int {
 				row[j] = min(row[j], prev2[j-2]+1)
 			}
 		}
-		prev2, prev, row = prev, row, prev2
+		oldest := prev2
+		prev2 = prev
+		prev = row
+		row = oldest
 	}
 	return prev[len(b)]
 }

@@ -41,7 +41,8 @@ func (p *parser) include(b *body) bool {
 	name := p.quoted(false)
 	pos := p.since(nameAt)
 	for _, open := range []bool{where != "", required} {
-		if p.blanks(); open && !p.take(")") {
+		p.blanks()
+		if open && !p.take(")") {
 			p.fail(Diagnostic{Code: codeInclude, Pos: p.here(), Message: fmt.Sprintf("unexpected %s after the file name", p.token()), Label: "expected )"})
 			p.recover()
 			return true
@@ -95,7 +96,8 @@ func (p *parser) open(b *body, name string, pos Pos, required bool) {
 	case slices.Contains(p.run.files, shown):
 		problem.Message = "files include each other: " + strings.Join(append(p.run.files[slices.Index(p.run.files, shown):], shown), " → ")
 	case len(text) > p.run.budget:
-		problem.Code, problem.Message = codeLimit, fmt.Sprintf("the configuration and its includes have more than %d MiB of text", maxInput>>20)
+		problem.Code = codeLimit
+		problem.Message = fmt.Sprintf("the configuration and its includes have more than %d MiB of text", maxInput>>20)
 	}
 	if problem.Message != "" {
 		p.fail(problem)

@@ -55,7 +55,8 @@ func (p *parser) jsonSpace() {
 }
 
 func (p *parser) jsonEnd() {
-	if p.jsonSpace(); p.peek() != eof {
+	p.jsonSpace()
+	if p.peek() != eof {
 		p.jsonFail("expected the end of the file")
 	}
 }
@@ -116,7 +117,8 @@ func (p *parser) jsonObject() *rawNode {
 		start := p.mark()
 		key := p.quoted(false)
 		pos := p.since(start)
-		if p.jsonSpace(); !p.take(":") {
+		p.jsonSpace()
+		if !p.take(":") {
 			p.jsonFail("expected :")
 			return nil
 		}

@@ -76,7 +76,8 @@ func (v *Node) Lookup(key string) *Field {
 	}
 	var f *Field
 	for _, part := range parts {
-		if f = v.Get(part); f == nil {
+		f = v.Get(part)
+		if f == nil {
 			return nil
 		}
 		v = f.Value

@@ -58,7 +58,8 @@ func (r *run) parser(file string, text []byte) *parser {
 }
 
 func (r *run) warn(p Diagnostic) {
-	if p.Warning = true; r.opts.Warn != nil {
+	p.Warning = true
+	if r.opts.Warn != nil {
 		r.opts.Warn(p)
 	}
 }
@@ -112,7 +113,8 @@ func (p *parser) root(b *body) *rawNode {
 	default:
 		p.entries(b, n.pos, false)
 	}
-	if p.space(); p.peek() != eof {
+	p.space()
+	if p.peek() != eof {
 		p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s after the end of the configuration", p.token()),
 			Help: "check that every closing brace has its opening one"})
 	}
@@ -216,7 +218,8 @@ func (p *parser) recover() {
 
 // enter increases the nesting depth. Beyond the limit, it ends the parse.
 func (p *parser) enter(opened Pos) {
-	if p.depth++; p.depth > maxDepth+1 {
+	p.depth++
+	if p.depth > maxDepth+1 {
 		p.tooDeep(opened)
 	}
 }
@@ -250,7 +253,8 @@ func (p *parser) entry(b *body) bool {
 			problem.Help = `strings need double quotes: single quotes do not protect a comma or other special characters`
 		}
 		p.reset(afterKey)
-		if p.blanks(); p.peek() != '\n' && p.peek() != eof && !strings.ContainsRune(",}]", p.peek()) {
+		p.blanks()
+		if p.peek() != '\n' && p.peek() != eof && !strings.ContainsRune(",}]", p.peek()) {
 			problem = Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s after %q", p.token(), name), Label: "expected =, : or {"}
 		}
 		p.fail(problem)

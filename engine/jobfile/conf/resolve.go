@@ -306,7 +306,8 @@ func (r *resolver) child(stack []*rawNode, key string) []*rawNode {
 			r.trail = append(r.trail, n)
 			var found []*rawNode
 			for _, scope := range r.scopes(n) {
-				if found = r.find(scope, n.path); len(found) > 0 {
+				found = r.find(scope, n.path)
+				if len(found) > 0 {
 					break
 				}
 			}
@@ -400,7 +401,8 @@ func (r *resolver) join(parts []*Node, pos Pos) *Node {
 	var b strings.Builder
 	out := &Node{Kind: String, Pos: pos}
 	for _, p := range parts {
-		if r.text += len(p.Text); r.exhausted(pos) {
+		r.text += len(p.Text)
+		if r.exhausted(pos) {
 			return nil
 		}
 		b.WriteString(p.Text)

@@ -168,7 +168,8 @@ func (s *scanner) skipLine() {
 // space consumes white space, newlines and comments, and reports whether there was a newline.
 func (s *scanner) space() (newline bool) {
 	for {
-		switch s.blanks(); {
+		s.blanks()
+		switch {
 		case s.peek() == '\n':
 			s.next()
 			newline = true
@@ -227,7 +228,8 @@ func isNumber(text string) bool {
 		return false
 	}
 	if strings.HasPrefix(text, ".") {
-		if text = text[1:]; !digits() {
+		text = text[1:]
+		if !digits() {
 			return false
 		}
 	}
@@ -310,7 +312,8 @@ func (s *scanner) escape(b *strings.Builder) {
 			if s.take(`\u`) {
 				low, _ = s.hex4()
 			}
-			if r = utf16.DecodeRune(r, low); r == utf8.RuneError {
+			r = utf16.DecodeRune(r, low)
+			if r == utf8.RuneError {
 				s.reset(m)
 			}
 		}

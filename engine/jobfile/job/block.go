@@ -26,7 +26,8 @@ func (f *File) only(at Block, opts Options, problems *conf.Diagnostics) {
 		problems.Add(conf.Diagnostic{Code: codeSection, Pos: f.Root.Pos, Message: fmt.Sprintf("the job has no %s number %d", at.Section, at.N+1)})
 		return
 	}
-	if checkPlugin(at.Section, all[at.N], problems); len(*problems) > 0 {
+	checkPlugin(at.Section, all[at.N], problems)
+	if len(*problems) > 0 {
 		return
 	}
 	blocks := make([]*conf.Node, len(all))

@@ -39,7 +39,8 @@ func (p *valueContext) enter(key string) {
 	if len(p.key)+len(key) > maxKey {
 		return // data inside an option
 	}
-	if p.key += key; p.spec == nil {
+	p.key += key
+	if p.spec == nil {
 		return
 	}
 	o, known := p.options[p.key]
@@ -97,7 +98,8 @@ func (w *filler) plugin(section string, block *conf.Node) {
 func (w *filler) fields(v *conf.Node, outer valueContext) {
 	for _, e := range v.Fields {
 		at := outer
-		if at.enter(e.Key); at.section == "env" && at.key == "dirty.sink" && e.Value.Kind == conf.Object {
+		at.enter(e.Key)
+		if at.section == "env" && at.key == "dirty.sink" && e.Value.Kind == conf.Object {
 			w.plugin("sink", e.Value)
 			continue
 		}

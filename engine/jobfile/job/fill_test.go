@@ -26,7 +26,10 @@ func testSpecs(kind, name string) *option.Spec {
 
 func checked(variables map[string]string) Options {
 	env := map[string]string{"HOME": "/home/me", "now": "wrong"}
-	return Options{Variables: variables, Specs: testSpecs, Getenv: func(name string) (string, bool) { v, ok := env[name]; return v, ok }}
+	return Options{Variables: variables, Specs: testSpecs, Getenv: func(name string) (string, bool) {
+		v, ok := env[name]
+		return v, ok
+	}}
 }
 
 func TestVariables(t *testing.T) {

@@ -53,7 +53,8 @@ func index(text string) indexed {
 		if n%markEvery == 0 {
 			t.marks = append(t.marks, i)
 		}
-		if n++; r == '\n' {
+		n++
+		if r == '\n' {
 			t.lines = append(t.lines, n)
 		}
 	}

@@ -165,13 +165,16 @@ func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 			kind = "single"
 		}
 		p.Message = fmt.Sprintf("the value of %s is in %s quotes, which HOCON makes part of it", at.key, kind)
-		p.Label, p.Help = `write double quotes: "…"`, "to keep these quotes in the value, put double quotes around them"
+		p.Label = `write double quotes: "…"`
+		p.Help = "to keep these quotes in the value, put double quotes around them"
 	case comment:
 		p.Warning = o == nil || !o.Path
-		p.Message, p.Label = fmt.Sprintf("a comment follows the value of %s without a space", at.key), "the value ends here"
+		p.Message = fmt.Sprintf("a comment follows the value of %s without a space", at.key)
+		p.Label = "the value ends here"
 		p.Help = "if # or // belongs to the value, put the value in double quotes; otherwise put a space before it"
 	case strings.HasSuffix(v.Text, ";") && (o != nil && o.Path || v.Quoted && strings.HasPrefix(w.from(v.Pos.File, v.Pos.Line, v.Pos.EndCol-2), `";`)):
-		p.Message, p.Help = fmt.Sprintf("the semicolon becomes part of the value of %s", at.key), "remove it: entries end with their line, or with a comma"
+		p.Message = fmt.Sprintf("the semicolon becomes part of the value of %s", at.key)
+		p.Help = "remove it: entries end with their line, or with a comma"
 	default:
 		return true
 	}
@@ -188,7 +191,8 @@ func (w *filler) checkKey(e *conf.Field, at valueContext) {
 	first, _ := utf8.DecodeRuneInString(e.Key)
 	switch p := (conf.Diagnostic{Code: codeOdd, Pos: e.KeyPos}); {
 	case inQuotes(e.Key) && strings.HasPrefix(w.from(e.KeyPos.File, e.KeyPos.Line, e.KeyPos.Col), string(first)):
-		p.Message, p.Label = fmt.Sprintf("the name %s has quotes that HOCON makes part of it", e.Key), `write double quotes: "…"`
+		p.Message = fmt.Sprintf("the name %s has quotes that HOCON makes part of it", e.Key)
+		p.Label = `write double quotes: "…"`
 		w.report(p)
 	case strings.ContainsFunc(e.Key, conf.Invisible):
 		p.Warning = true
@@ -227,15 +231,20 @@ func (w *filler) checkText(v *conf.Node, at valueContext) {
 	p := conf.Diagnostic{Code: codeOdd, Pos: v.Pos}
 	switch {
 	case strings.TrimSpace(v.Text) != v.Text:
-		p.Message, p.Help = "begins or ends with a space", "remove the space; if the directory's name ends with one, put a / after it"
+		p.Message = "begins or ends with a space"
+		p.Help = "remove the space; if the directory's name ends with one, put a / after it"
 	case inQuotes(v.Text), len(v.Text) > 1 && v.Text[0] == '"' && v.Text[len(v.Text)-1] == '"':
-		p.Message, p.Help = "is in quotes twice", "remove the inner quotes"
+		p.Message = "is in quotes twice"
+		p.Help = "remove the inner quotes"
 	case v.Text == "~" || strings.HasPrefix(v.Text, "~/"):
-		p.Message, p.Help = "begins with ~, which stands for your home directory only in a shell", `write the whole path, or "${HOME}/…"`
+		p.Message = "begins with ~, which stands for your home directory only in a shell"
+		p.Help = `write the whole path, or "${HOME}/…"`
 	case strings.ContainsFunc(v.Text, unicode.IsControl):
-		p.Message, p.Help = "contains a tab or line break", `in double quotes, \t and \n have this meaning: write \\ or /`
+		p.Message = "contains a tab or line break"
+		p.Help = `in double quotes, \t and \n have this meaning: write \\ or /`
 	case runtime.GOOS != "windows" && windowsPath.MatchString(v.Text):
-		p.Message, p.Help = "is a Windows path, and this is not Windows", "write the path as it is on the machine that runs the job, such as /data/out"
+		p.Message = "is a Windows path, and this is not Windows"
+		p.Help = "write the path as it is on the machine that runs the job, such as /data/out"
 	case blankEnds.MatchString(v.Text):
 		p.Warning = true
 		p.Message = "has a directory whose name begins or ends with a space"

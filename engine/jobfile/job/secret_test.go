@@ -12,7 +12,10 @@ func TestSecretsFromTheEnvironmentAndFiles(t *testing.T) {
 	t.Parallel()
 	env := map[string]string{"DB_PASSWORD": `p"a ss$`, "EMPTY": ""}
 	local := checked(map[string]string{})
-	local.Getenv = func(name string) (string, bool) { v, ok := env[name]; return v, ok }
+	local.Getenv = func(name string) (string, bool) {
+		v, ok := env[name]
+		return v, ok
+	}
 	local.ReadFile = func(path string) ([]byte, error) {
 		switch path {
 		case "/run/db", "jobs/db":

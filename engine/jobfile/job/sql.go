@@ -24,7 +24,8 @@ func parseSQL(f *File, opts conf.Options) (*conf.Node, error) {
 		return nil, j.problems
 	}
 	j.scanner.scan()
-	if j.problems = j.scanner.problems; len(j.problems) > 0 {
+	j.problems = j.scanner.problems
+	if len(j.problems) > 0 {
 		return nil, j.problems // after an unclosed quote, the statements cannot be told apart
 	}
 	env := j.env()
@@ -181,7 +182,8 @@ func closing(s []sqlToken) int {
 		case '(':
 			depth++
 		case ')':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i + 1
 			}
 		}
@@ -203,7 +205,8 @@ func (j *sqlJob) connector(s []sqlToken, table *sqlTable, rest []sqlToken) {
 			j.fail(key.pos, "", "option '%s' is given twice", key.text)
 		}
 		block.Set(key.text, key.pos, j.value(value))
-		if rest = rest[3:]; rest[0].kind == ',' {
+		rest = rest[3:]
+		if rest[0].kind == ',' {
 			rest = rest[1:]
 		}
 	}

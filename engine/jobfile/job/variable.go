@@ -131,11 +131,13 @@ func parseReference(text string) (r reference, ok bool) {
 	for i := end + 1; i < len(text); i++ {
 		switch {
 		case strings.HasPrefix(text[i:], "${"):
-			if depth++; depth > maxNested {
+			depth++
+			if depth > maxNested {
 				return r, false
 			}
 		case text[i] == '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				r.value = text[end+1 : i]
 				r.hasDefault = true
 				r.length = i + 1

@@ -65,7 +65,10 @@ func (p *parser) refuseShared(block *conf.Node, options []Option) {
 // withoutShared returns the rules as far as they can be checked without the named connection.
 func withoutShared(rules []Rule, options []Option) (out []Rule) {
 	for _, r := range rules {
-		own := slices.DeleteFunc(slices.Clone(r.keys), func(key string) bool { o := find(options, key); return o != nil && isShared(*o) })
+		own := slices.DeleteFunc(slices.Clone(r.keys), func(key string) bool {
+			o := find(options, key)
+			return o != nil && isShared(*o)
+		})
 		if len(own) == len(r.keys) || len(own) > 0 && (r.kind == required || r.kind == together) {
 			r.keys = own
 			out = append(out, r)
@@ -77,7 +80,8 @@ func withoutShared(rules []Rule, options []Option) (out []Rule) {
 // Connect returns a copy of a block that has the values of its named connection instead of the reference. of describes the plugin of
 // the connection. The error is conf.Diagnostics if the block sets one of the connection's options itself.
 func (s *Spec) Connect(block *conf.Node, of *Spec, values *conf.Node) (*conf.Node, error) {
-	p, at := &parser{spec: s, connection: s.ConnectionName(block)}, block.Get(ConnectionKey).Value.Pos
+	p := &parser{spec: s, connection: s.ConnectionName(block)}
+	at := block.Get(ConnectionKey).Value.Pos
 	if want := cmp.Or(s.ConnectionOf, s.Name); of.Name != want {
 		p.add(at, ConnectionKey, CodeConnection, "", "", "connection %q is for %s, not for %s", p.connection, of.Name, want)
 		return nil, p.problems

@@ -351,7 +351,8 @@ func TestWrongGetterIsAMistakeOfThePlugin(t *testing.T) {
 func TestWithLeavesTheSharedSpecAlone(t *testing.T) {
 	t.Parallel()
 	base := Spec{Name: "Base", Options: make([]Option, 1, 8)}
-	one, two := base.With([]Option{{Key: "one"}}, Required("one")), base.With([]Option{{Key: "two"}})
+	one := base.With([]Option{{Key: "one"}}, Required("one"))
+	two := base.With([]Option{{Key: "two"}})
 	if one.Find("two") != nil || two.Find("one") != nil || !one.Required("one") || two.Required("two") || len(base.Options) != 1 {
 		t.Error("specs share their options")
 	}
@@ -383,7 +384,8 @@ func TestOptionsWithoutEffectAreNamed(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
-	if v, _ = parse(t, spec, "unread = usual, none = true"); v.Unused() != nil {
+	v, _ = parse(t, spec, "unread = usual, none = true")
+	if v.Unused() != nil {
 		t.Errorf("defaults: %v", v.Unused())
 	}
 }

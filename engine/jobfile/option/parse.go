@@ -83,7 +83,8 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 			case f != nil && o.AnyName && !o.KeyWins:
 				p.add(other.KeyPos, o.Key, "CFG-022", fmt.Sprintf("move it into %q", f.Key), "", "%s: %q and %q are two names of one option, allowed only one of them.", owner, f.Key, name)
 			case f == nil:
-				if f = other; !o.AnyName {
+				f = other
+				if !o.AnyName {
 					p.warn(f.KeyPos, o.Key, "CFG-010", "use "+strconv.Quote(o.Key), "option %q is the old name of %q", name, o.Key)
 				}
 			}
@@ -337,7 +338,8 @@ func (p *parser) list(g *given, o *Option, v *conf.Node, owner string) {
 }
 
 func (p *parser) mapping(g *given, o *Option, v *conf.Node, owner string) {
-	if v = Inline(v, conf.Object); v.Kind != conf.Object {
+	v = Inline(v, conf.Object)
+	if v.Kind != conf.Object {
 		p.wrong(o, v, owner, "a map such as { key = value }")
 		return
 	}
@@ -358,7 +360,8 @@ func (p *parser) objects(g *given, o *Option, v *conf.Node, owner string) {
 	}
 	g.tree = v
 	for i, item := range v.Items {
-		if item = Inline(item, conf.Object); item.Kind != conf.Object {
+		item = Inline(item, conf.Object)
+		if item.Kind != conf.Object {
 			p.wrong(o, item, owner, "a map such as { key = value }")
 			continue
 		}

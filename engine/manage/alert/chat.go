@@ -31,7 +31,8 @@ func sendDingTalk(ctx context.Context, s Settings, m Message, now time.Time) err
 func sendFeishu(ctx context.Context, s Settings, m Message, now time.Time) error {
 	body := object{"msg_type": "text", "content": object{"text": notify.PlainText.Replace(m.Text)}}
 	if at := strconv.FormatInt(now.Unix(), 10); s.Secret != "" {
-		body["timestamp"], body["sign"] = at, base64.StdEncoding.EncodeToString(notify.Sign(at+"\n"+s.Secret, ""))
+		body["timestamp"] = at
+		body["sign"] = base64.StdEncoding.EncodeToString(notify.Sign(at+"\n"+s.Secret, ""))
 	}
 	return postToRobot(ctx, s.URL, body)
 }

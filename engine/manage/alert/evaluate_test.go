@@ -54,9 +54,11 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 			f.Now = now
 			for _, change := range Evaluate([]state.AlertRule{{Name: "r", Kind: name, Threshold: kind.Default}}, firing, f, state.RandomID) {
 				if change.ResolvedMS == 0 {
-					got, firing = got+fmt.Sprint("fired at ", step), append(firing, change.Alert)
+					got = got + fmt.Sprint("fired at ", step)
+					firing = append(firing, change.Alert)
 				} else {
-					got, firing = got+fmt.Sprint(", resolved at ", step, change.Moot), nil
+					got = got + fmt.Sprint(", resolved at ", step, change.Moot)
+					firing = nil
 				}
 			}
 		}
@@ -78,7 +80,8 @@ func TestAnOutageEndsWithACheckpoint(t *testing.T) {
 	if whileRunning(rule, &attempt, open).clear {
 		t.Error("the next attempt has resolved the alert")
 	}
-	if attempt.Recovered = true; !whileRunning(rule, &attempt, open).clear {
+	attempt.Recovered = true
+	if !whileRunning(rule, &attempt, open).clear {
 		t.Error("a checkpoint has not resolved the alert")
 	}
 }

@@ -106,7 +106,8 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 		if json.Unmarshal([]byte(run.Metrics), &counters) == nil {
 			e.Rejected = task.Sum(counters, "DirtyCount")
 		}
-		if f.Ended = append(f.Ended, e); run.Status == state.Finished {
+		f.Ended = append(f.Ended, e)
+		if run.Status == state.Finished {
 			f.Successes[e.Name] = f.Now.UnixMilli()
 		}
 	}
@@ -116,7 +117,8 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 	if err := m.markRemoved(ctx, f.Jobs); err != nil {
 		return f, err
 	}
-	if f.Offline = m.offline(f.Now); len(f.Offline) == 0 {
+	f.Offline = m.offline(f.Now)
+	if len(f.Offline) == 0 {
 		return f, errors.New("the members of the cluster are unknown")
 	}
 	return f, nil
@@ -162,7 +164,8 @@ func (m *Monitor) markRemoved(ctx context.Context, jobs map[string]*JobFacts) er
 func (m *Monitor) offline(now time.Time) map[string]time.Duration {
 	out, since := map[string]time.Duration{}, map[string]time.Time{}
 	for node, lost := range m.Members() {
-		if out[node] = 0; lost {
+		out[node] = 0
+		if lost {
 			since[node] = cmp.Or(m.lostSince[node], now)
 			out[node] = max(now.Sub(since[node]), 1)
 		}

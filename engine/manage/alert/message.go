@@ -27,11 +27,14 @@ func (s *Service) messageOf(c Change) Message {
 	} else if c.JobID != "" {
 		page = "/jobs/" + c.JobID
 	}
-	status, title := "firing", fmt.Sprintf(kind.fired, clip(c.Subject, 200))
+	status := "firing"
+	title := fmt.Sprintf(kind.fired, clip(c.Subject, 200))
 	lines := []string{"Cause: " + clip(c.Cause, maxCause), "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST"), "Next step: " + kind.next}
 	if c.ResolvedMS != 0 {
-		status, lines[2] = "resolved", "Duration: "+(time.Duration(c.ResolvedMS-c.FiredMS)*time.Millisecond).Round(time.Second).String()
-		if title = "Closed, because " + c.Moot + ": " + title; c.Moot == "" {
+		status = "resolved"
+		lines[2] = "Duration: " + (time.Duration(c.ResolvedMS-c.FiredMS) * time.Millisecond).Round(time.Second).String()
+		title = "Closed, because " + c.Moot + ": " + title
+		if c.Moot == "" {
 			title = "Resolved: " + fmt.Sprintf(kind.resolved, clip(c.Subject, 200))
 		}
 	}

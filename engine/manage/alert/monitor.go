@@ -108,8 +108,10 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 			failpoint.Point("alert.send.before")
 			err = m.send(ctx, c, message)
 		}
-		problem, done := "", err == nil || m.Now().Sub(queued.Queued) > retryFor
-		if backoff = min(2*backoff+time.Second, maxBackoff); done {
+		problem := ""
+		done := err == nil || m.Now().Sub(queued.Queued) > retryFor
+		backoff = min(2*backoff+time.Second, maxBackoff)
+		if done {
 			backoff = 0
 		}
 		if err != nil {

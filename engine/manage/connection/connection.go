@@ -108,7 +108,8 @@ func typeOf(name string) (*option.Spec, error) {
 	}
 	var names []string
 	for _, spec := range Types() {
-		if names = append(names, spec.Name); spec.Name == name {
+		names = append(names, spec.Name)
+		if spec.Name == name {
 			return spec, nil
 		}
 	}

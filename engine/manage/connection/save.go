@@ -87,7 +87,8 @@ func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) 
 		return out, err
 	}
 	c.Problem = out.Problem()
-	if out.Saved = !r.DryRun && (c.Problem == "" || r.Force); out.Saved {
+	out.Saved = !r.DryRun && (c.Problem == "" || r.Force)
+	if out.Saved {
 		return out, s.Jobs.SaveConnection(ctx, c)
 	}
 	return out, s.Jobs.NoteConnectionTest(ctx, c)

@@ -99,7 +99,8 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 	for _, sheet := range s.Sheets {
 		if len(s.Sheets) > 1 && (c.To.Table == "" || strings.EqualFold(sheet, c.To.Name())) {
 			p := c.From
-			p.Table, p.Settings = strings.ReplaceAll(sheet, ".", "_"), append(slices.Clip(p.Settings), conf.Entry(excel.SheetName.Key, sheet))
+			p.Table = strings.ReplaceAll(sheet, ".", "_")
+			p.Settings = append(slices.Clip(p.Settings), conf.Entry(excel.SheetName.Key, sheet))
 			places = append(places, p)
 		} else {
 			s.Hidden = append(s.Hidden, sheet)
@@ -134,7 +135,8 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	}
-	target.Keys, target.NumberDigits = c.keys(), t.stored.NumberDigits
+	target.Keys = c.keys()
+	target.NumberDigits = t.stored.NumberDigits
 	described := c.lazyTarget(ctx, t.stored)
 	target.Decimal = c.decimalColumns(described)
 	if !printed {
@@ -142,7 +144,8 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		target.Strictness = textvalue.Literal
 	}
 	for {
-		switch t.Inspection, err = Inspect(ctx, from, size, target); {
+		t.Inspection, err = Inspect(ctx, from, size, target)
+		switch {
 		case err != nil:
 			return t, err
 		case t.Source == nil:
@@ -199,13 +202,15 @@ func (c Copy) write(j *Job, printed bool) error {
 		name = query.From
 	}
 	source, notes := first.SourceBlock(name, printed)
-	if c.Table = cmp.Or(c.To.Table, first.name); len(j.tables) > 1 {
+	c.Table = cmp.Or(c.To.Table, first.name)
+	if len(j.tables) > 1 {
 		list := &conf.Node{Kind: conf.List}
 		for _, t := range j.tables {
 			block, _ := t.SourceBlock(t.name, printed)
 			list.Items = append(list.Items, block)
 		}
-		source, c.Table = conf.ObjectOf("tables_configs", list), "${table_name}"
+		source = conf.ObjectOf("tables_configs", list)
+		c.Table = "${table_name}"
 	}
 	if c.Snapshot && first.Plugin == "Jdbc" {
 		preferSnapshot(source)
@@ -216,7 +221,8 @@ func (c Copy) write(j *Job, printed bool) error {
 			c.To.Settings = append(slices.Clip(c.To.Settings), f)
 		}
 	}
-	if j.Notes = append(j.Notes, notes...); printed {
+	j.Notes = append(j.Notes, notes...)
+	if printed {
 		j.Notes = append(j.Notes, c.To.HidePassword("TARGET_PASSWORD")...)
 	}
 	if key := first.Source.Tables()[0].PrimaryKey; c.Query == "" && key != nil {

@@ -141,7 +141,8 @@ func (d Database) Text() ([]byte, error) {
 			return nil, err
 		}
 		sink = section("sink", d.To.Scheme.Plugin, block)
-		if block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true)); !d.Replace { // a checkpoint would replace the old files early
+		block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true))
+		if !d.Replace { // a checkpoint would replace the old files early
 			if !d.To.sets("data_save_mode") {
 				block.Put("data_save_mode", "ERROR_WHEN_DATA_EXISTS")
 			}
@@ -190,7 +191,8 @@ func (d Database) tablesSource(follow bool) (name string, block *conf.Node, err 
 
 func (d Database) source() *conf.Node {
 	block := conf.ObjectOf()
-	tables, excluded := &conf.Node{Kind: conf.List}, &conf.Node{Kind: conf.List}
+	tables := &conf.Node{Kind: conf.List}
+	excluded := &conf.Node{Kind: conf.List}
 	for _, pattern := range d.Tables {
 		tables.Items = append(tables.Items, conf.ObjectOf("table_path", expression(pattern), "use_regex", true))
 	}

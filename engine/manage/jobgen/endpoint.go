@@ -140,7 +140,8 @@ var globWildcards = strings.NewReplacer(`\*\*/`, "(.*/)?", `\*`, "[^/]*", `\?`, 
 // globOptions returns the options that select the files of a path with wildcards: ? and * within a name, and ** for any directories.
 func globOptions(glob string) *conf.Node {
 	dir, _ := path.Split(glob[:strings.IndexAny(glob, "*?")])
-	root, pattern := path.Clean(dir), globWildcards.Replace(regexp.QuoteMeta(glob[len(dir):]))
+	root := path.Clean(dir)
+	pattern := globWildcards.Replace(regexp.QuoteMeta(glob[len(dir):]))
 	if !strings.Contains(glob[len(dir):], "/") {
 		return conf.ObjectOf("path", root, "file_filter_pattern", pattern, "recursive_file_scan", false)
 	}

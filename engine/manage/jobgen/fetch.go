@@ -100,7 +100,8 @@ func download(ctx context.Context, address string, to io.Writer) error {
 		if _, err := to.Write(data); err != nil {
 			return err
 		}
-		if _, _ = body.Discard(len(data)); err == io.EOF { // the bytes are buffered
+		_, _ = body.Discard(len(data))
+		if err == io.EOF { // the bytes are buffered
 			return nil
 		} else if err != nil {
 			return err

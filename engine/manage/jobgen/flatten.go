@@ -26,7 +26,8 @@ func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
 		for taken[strings.ToLower(name)] {
 			name += "_"
 		}
-		if taken[strings.ToLower(name)] = true; expression != quoted(name) {
+		taken[strings.ToLower(name)] = true
+		if expression != quoted(name) {
 			expression += " as " + quoted(name)
 		}
 		fields = append(fields, expression)

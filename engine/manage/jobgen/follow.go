@@ -60,7 +60,8 @@ func (d Database) followText() ([]byte, error) {
 	schema := ""
 	prefix := regexp.QuoteMeta(t.Database + ".")
 	if t.Product == jdbcurl.PostgreSQL {
-		if plugin, schema = "Postgres-CDC", "public"; len(t.Schemas) > 0 {
+		plugin, schema = "Postgres-CDC", "public"
+		if len(t.Schemas) > 0 {
 			schema = t.Schemas[0]
 		}
 		prefix += "(" + regexp.QuoteMeta(schema+".") + ")?"
@@ -91,7 +92,8 @@ func (d Database) followText() ([]byte, error) {
 			source.Put(to, f.Value)
 		}
 	}
-	if d.From.setPassword(source); d.Slot() != "" {
+	d.From.setPassword(source)
+	if d.Slot() != "" {
 		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
 	}
 	table := "${table_short_flat_name:" + schema + "}"

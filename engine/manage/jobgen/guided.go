@@ -133,7 +133,8 @@ type CatalogTable struct {
 
 // Catalog describes a NamedEndpoint. With list, it connects to find the tables.
 func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
-	out, d := Catalog{Kind: "topics", Tables: []CatalogTable{}}, Database{From: p, To: p}
+	out := Catalog{Kind: "topics", Tables: []CatalogTable{}}
+	d := Database{From: p, To: p}
 	if p.hasFiles() {
 		out.Kind, list = "files", false
 	} else if p.IsDatabase() {

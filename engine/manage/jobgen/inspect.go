@@ -97,7 +97,8 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 
 // open completes the block for a target, and sets Source.
 func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) {
-	if target.Strictness = max(target.Strictness, textvalue.Exact); !s.Sampled || s.place.sets(textvalue.StrictnessOption.Key) {
+	target.Strictness = max(target.Strictness, textvalue.Exact)
+	if !s.Sampled || s.place.sets(textvalue.StrictnessOption.Key) {
 		target.Strictness = textvalue.Exact
 	}
 	if (s.Values != nil || s.Format == "parquet" && target.Existing == nil) && !s.place.sets(textvalue.StrictnessOption.Key) {
@@ -122,7 +123,8 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 	}
 	s.Notes = append(s.Notes, s.declared.Notes...)
 	s.declared.AddFormats(s.Block)
-	if s.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.declared.Columns))); target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
+	s.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.declared.Columns)))
+	if target.Evolves && slices.ContainsFunc(s.declared.Columns, func(c record.Column) bool { return c.Length != nil }) {
 		s.Block.Put("schema", conf.ObjectOf("columns", schemaconf.ColumnsOf(s.declared.Columns)))
 	}
 	s.Source, err = s.newSource(ctx)
@@ -180,7 +182,8 @@ func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, 
 		return block, nil
 	}
 	notes = place.HidePassword("SOURCE_PASSWORD")
-	if place.setPassword(block); place.IsTemporary() {
+	place.setPassword(block)
+	if place.IsTemporary() {
 		block.Put("path", "${file}")
 		notes = append(notes, "the job file reads a local file in place of "+place.Origin()+"; run it with -i file=PATH")
 	}

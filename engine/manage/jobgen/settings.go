@@ -51,7 +51,8 @@ func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ err
 	}
 	for _, pair := range pairs {
 		key, text, found := strings.Cut(pair, "=")
-		if key = strings.TrimSpace(key); !found {
+		key = strings.TrimSpace(key)
+		if !found {
 			return nil, usage("--set expects KEY=VALUE, such as encoding=GBK")
 		}
 		if key == compress.OptionKey && to != nil && to.hasFiles() { // sources recognize the codec

@@ -48,7 +48,8 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		return nil, err
 	}
 	dir, name := path.Split(p.Path)
-	if dir = path.Clean(dir); kind.extension == "" {
+	dir = path.Clean(dir)
+	if kind.extension == "" {
 		dir = p.Path
 	}
 	block := conf.ObjectOf("path", dir, "file_format_type", kind.format)
@@ -140,7 +141,8 @@ func kindOf(path, format string) (kind, error) {
 	if i := slices.IndexFunc(kinds, func(k kind) bool { return strings.HasSuffix(name, k.extension) }); i >= 0 {
 		k = kinds[i]
 		k.extension = path[len(name)-len(k.extension):]
-		if k.codec = codec; codec != "" && !slices.Contains([]string{"csv", "json", "xml", "text"}, k.format) {
+		k.codec = codec
+		if codec != "" && !slices.Contains([]string{"csv", "json", "xml", "text"}, k.format) {
 			return k, fmt.Errorf("%s files are compressed internally: remove %s from the name %s", k.format, packed, path)
 		}
 	}

@@ -50,7 +50,8 @@ func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger)
 	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now,
 		Dirty: func(_ context.Context, row plugin.DirtyRow) error {
 			if t := byName[row.Table]; t != nil {
-				if t.Rejected++; t.Problem == nil {
+				t.Rejected++
+				if t.Problem == nil {
 					t.Problem = row.Err
 				}
 			}

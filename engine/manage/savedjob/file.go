@@ -23,7 +23,8 @@ import (
 func WithStart(given map[string]string, start time.Time) map[string]string {
 	out := map[string]string{job.RunDate: schedule.DateReference, job.RunTime: schedule.TimeReference}
 	if !start.IsZero() {
-		out[job.RunDate], out[job.RunTime] = start.Format(time.DateOnly), start.Format(time.TimeOnly)
+		out[job.RunDate] = start.Format(time.DateOnly)
+		out[job.RunTime] = start.Format(time.TimeOnly)
 	}
 	for name, value := range given {
 		out[name] = cmp.Or(value, out[name])

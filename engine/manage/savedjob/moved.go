@@ -51,7 +51,8 @@ var loginOrParameters = regexp.MustCompile(`[^/@]*@|\?.*`)
 
 // placeOf returns the address and the placeKeys of a block. It is empty if its connection no longer exists.
 func (v *Service) placeOf(ctx context.Context, kind string, block *conf.Node) (map[string]string, error) {
-	spec, out := submit.Specs(kind, pluginOf(block)), map[string]string{}
+	spec := submit.Specs(kind, pluginOf(block))
+	out := map[string]string{}
 	if spec == nil {
 		return out, nil
 	}
@@ -70,7 +71,8 @@ func (v *Service) placeOf(ctx context.Context, kind string, block *conf.Node) (m
 	}
 	block = submit.Redact(block)
 	for _, key := range placeKeys[kind] {
-		if out[key] = ""; block.Lookup(key) != nil {
+		out[key] = ""
+		if block.Lookup(key) != nil {
 			out[key] = block.Lookup(key).Value.Text
 		}
 	}

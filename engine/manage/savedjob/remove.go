@@ -125,7 +125,8 @@ func releaseSlot(ctx context.Context, slot plugin.ReplicationSlot, facts slotFac
 	if err != nil {
 		out.Reason = secret.Mask(err.Error())
 	}
-	if out.Dropped = out.Reason == ""; !out.Dropped {
+	out.Dropped = out.Reason == ""
+	if !out.Dropped {
 		out.Statement = slot.DropStatement
 	}
 	return out, found

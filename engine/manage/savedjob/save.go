@@ -144,7 +144,8 @@ func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, err
 		return state.Submit{}, err
 	}
 	if r.Hook == nil {
-		switch r.Name = secret.Mask(cmp.Or(r.Name, j.Identity().Name)); {
+		r.Name = secret.Mask(cmp.Or(r.Name, j.Identity().Name))
+		switch {
 		case submit.Unnamed(r.Name) || r.Name == "SeaTunnel":
 			return state.Submit{}, submit.Invalid("a saved job needs a name: env { job.name = … }")
 		case len(r.Name) > maxName || strings.ContainsFunc(r.Name, unicode.IsControl) || strings.Trim(r.Name, ". ") == "":
@@ -261,7 +262,8 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
 	}
 	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
-	if s.Verify = cmp.Or(c.Verify, s.Verify); s.Verify == "off" {
+	s.Verify = cmp.Or(c.Verify, s.Verify)
+	if s.Verify == "off" {
 		s.Verify = ""
 	} else if _, err := schedule.Parse(s.Verify, "UTC"); s.Verify != "" && err != nil {
 		return submit.Invalid("verify: %v", err)

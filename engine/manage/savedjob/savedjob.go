@@ -109,9 +109,11 @@ func each(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.Sa
 	if err != nil {
 		return err
 	}
-	byName, byID := map[string][]state.Job{}, map[string][]state.Job{}
+	byName := map[string][]state.Job{}
+	byID := map[string][]state.Job{}
 	for _, j := range heads {
-		byName[j.Name], byID[j.ID] = append(byName[j.Name], j), []state.Job{j}
+		byName[j.Name] = append(byName[j.Name], j)
+		byID[j.ID] = []state.Job{j}
 	}
 	for _, s := range all {
 		do(s, schedule.FactsOf(s, slices.Concat(byName[s.Name], byID[s.JobID]), now))

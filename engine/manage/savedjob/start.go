@@ -70,9 +70,11 @@ func act(s *state.SavedJob, action string, f schedule.Facts) error {
 	case action == Run && f.Running:
 		return submit.Conflict("job %s is already running", s.Name)
 	case action == Run || action == Resume:
-		s.Request, s.Paused = cmp.Or(s.Request, state.RequestRun), s.Paused && !s.Continuous
+		s.Request = cmp.Or(s.Request, state.RequestRun)
+		s.Paused = s.Paused && !s.Continuous
 	case action == StartOver:
-		s.Request, s.Paused = state.RequestStartOver, s.Paused && !s.Continuous
+		s.Request = state.RequestStartOver
+		s.Paused = s.Paused && !s.Continuous
 	default:
 		return submit.Invalid("action: expected pause, resume, run or start_over, not %.70q", action)
 	}

@@ -43,7 +43,10 @@ func (v *Service) verify(ctx context.Context, name string) error {
 		return err
 	}
 	if err = v.Compare(state.WithActor(ctx, state.Actor{Name: s.Owner, Client: Scheduled}), s.JobID); err == nil {
-		_, err = v.Jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error { s.Verified = v.Now(); return nil })
+		_, err = v.Jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
+			s.Verified = v.Now()
+			return nil
+		})
 	}
 	return err
 }

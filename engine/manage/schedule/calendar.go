@@ -11,7 +11,8 @@ import (
 // Calendar returns the starts after a time as systemd.timer(5) expects them in OnCalendar=. The timer elapses at each start, and
 // sometimes in between: Due says which is which.
 func (t Times) Calendar(from time.Time) []string {
-	hours, minutes := values(t.spec.Hour, 0, 23), values(t.spec.Minute, 0, 59)
+	hours := values(t.spec.Hour, 0, 23)
+	minutes := values(t.spec.Minute, 0, 59)
 	days := values(t.spec.Dom, 1, 31)
 	months := values(t.spec.Month, 1, 12)
 	weekdays := values(t.spec.Dow, 0, 6)

@@ -30,7 +30,8 @@ type Facts struct {
 func FactsOf(s state.SavedJob, runs []state.Job, now time.Time) Facts {
 	f := Facts{Now: now}
 	for _, r := range runs {
-		if f.Running = f.Running || !r.Status.Ended(); r.ID == s.JobID {
+		f.Running = f.Running || !r.Status.Ended()
+		if r.ID == s.JobID {
 			f.Last = r
 		}
 	}
@@ -101,7 +102,8 @@ func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action
 	request, last := s.Request, f.Last
 	s.Request = ""
 	resumable := last.Status == state.Failed || last.Status == state.SavepointDone
-	requested, streaming := request == state.RequestRun || request == state.RequestApply, last.Mode == "STREAMING"
+	requested := request == state.RequestRun || request == state.RequestApply
+	streaming := last.Mode == "STREAMING"
 	lost := s.Continuous && s.JobID != "" && last.ID == "" || streaming && last.Status == state.Canceled && (!last.Started.IsZero() || last.RestoredFrom != "")
 	crashesNodes := strings.HasPrefix(last.Error, state.CrashesNodes)
 	switch {

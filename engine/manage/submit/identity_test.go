@@ -19,7 +19,8 @@ func TestIdentity(t *testing.T) {
 		{Request{Path: "/jobs/a.conf"}, `job.name = SeaTunnel_Job`, Identity{File: "/jobs/a.conf"}},
 		{Request{}, ``, Identity{}},
 	} {
-		c.request.Text, c.request.Format = "env { "+c.env+" }\nsource { FakeSource { row.num = 1, schema { fields { id = int } } } }\nsink { Console {} }", "hocon"
+		c.request.Text = "env { " + c.env + " }\nsource { FakeSource { row.num = 1, schema { fields { id = int } } } }\nsink { Console {} }"
+		c.request.Format = "hocon"
 		j, err := Parse(c.request)
 		if err != nil {
 			t.Fatal(err)

@@ -74,7 +74,8 @@ func TestVariablesOfSubmittedJobs(t *testing.T) {
 		{"${day}", Request{Filled: true}, "${day}"},
 		{"${day}", Request{Restore: true}, "${day}"},
 	} {
-		c.request.Text, c.request.Format = strings.Replace(encrypted, "dGVzdDEyMzQ=", c.value, 1), "json"
+		c.request.Text = strings.Replace(encrypted, "dGVzdDEyMzQ=", c.value, 1)
+		c.request.Format = "json"
 		c.request.Text = strings.Replace(strings.Replace(c.request.Text, "base64", "default", 1), `"password"`, `"log.print.data"`, 1)
 		j, err := Parse(c.request)
 		switch {

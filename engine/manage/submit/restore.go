@@ -149,7 +149,8 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 		return c.Status == state.CheckpointCompleted && (from == 0 || c.ID == from)
 	}); i >= 0 {
 		start = &h.Checkpoints[i]
-		r.From, r.At = fmt.Sprintf("%s %d", start.Kind, start.ID), start.Triggered
+		r.From = fmt.Sprintf("%s %d", start.Kind, start.ID)
+		r.At = start.Triggered
 	}
 	before, err := ParseStored(h.Job, nil)
 	if err != nil && (file == nil || start != nil) {

@@ -38,7 +38,8 @@ func TestSavedStateFitsTheSamePluginsAtTheSamePlaces(t *testing.T) {
 				t.Fatal(err)
 			}
 			misfits, notes := compare(old, file)
-			got, said := strings.Join(misfits, "; "), strings.Join(notes, "; ")
+			got := strings.Join(misfits, "; ")
+			said := strings.Join(notes, "; ")
 			if !strings.Contains(got, c.misfit) || c.misfit == "" && got != "" {
 				t.Errorf("misfits: %q", got)
 			}

@@ -55,7 +55,8 @@ func (s *Store) Put(ctx context.Context, name string, content io.Reader) (string
 
 // Read is plugin.Job.ReadUpload.
 func (s *Store) Read(ctx context.Context, path string) (data []byte, err error) {
-	if err = storage.ErrNotExist; validPath.MatchString(path) {
+	err = storage.ErrNotExist
+	if validPath.MatchString(path) {
 		data, err = storage.ReadAll(ctx, s.Blobs, root+validPath.FindStringSubmatch(path)[1])
 	}
 	if errors.Is(err, storage.ErrNotExist) {

@@ -48,7 +48,8 @@ func copyOf(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, 
 	if !ok || !too || len(from) != 1 {
 		return nil
 	}
-	if c.from = from[0]; len(sink.Tables) == 1 {
+	c.from = from[0]
+	if len(sink.Tables) == 1 {
 		c.table = ""
 	}
 	if c.names == nil {
@@ -138,10 +139,12 @@ func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Row
 func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	p := t.parts
 	source, ok := p.source.Select(p.from, part)
-	theirs, inside := part, func(arrow.Array, int) bool { return true }
+	theirs := part
+	inside := func(arrow.Array, int) bool { return true }
 	column := -1
 	if ok && part.Column != "" {
-		if column = p.column(part.Column, t.table); column < 0 {
+		column = p.column(part.Column, t.table)
+		if column < 0 {
 			return errWhole
 		}
 		theirs.Column = p.names[column]
@@ -217,20 +220,27 @@ func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, boo
 		for _, v := range p.Values {
 			asked[folded(v)] = true
 		}
-		print, text := textvalue.Printer(t, textvalue.Options{}), []byte{}
+		print := textvalue.Printer(t, textvalue.Options{})
+		text := []byte{}
 		return func(col arrow.Array, i int) bool {
 			text = print(text[:0], col, i)
 			return asked[folded(string(text))]
 		}, true
 	}
 	var value func(arrow.Array, int) int64
-	parse := func(text string) (int64, bool) { n, err := strconv.ParseInt(text, 10, 64); return n, err == nil }
+	parse := func(text string) (int64, bool) {
+		n, err := strconv.ParseInt(text, 10, 64)
+		return n, err == nil
+	}
 	switch {
 	case t.Kind.Integer():
 		value = integer(t)
 	case t.Kind == record.Date:
 		value = func(col arrow.Array, i int) int64 { return int64(col.(*array.Date32).Value(i)) }
-		parse = func(text string) (int64, bool) { n, ok := textvalue.ParseDate([]byte(text)); return int64(n), ok }
+		parse = func(text string) (int64, bool) {
+			n, ok := textvalue.ParseDate([]byte(text))
+			return int64(n), ok
+		}
 	case t.Kind == record.Decimal && t.Scale == 0:
 		value = func(col arrow.Array, i int) int64 {
 			n := col.(*array.Decimal128).Value(i)

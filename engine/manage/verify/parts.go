@@ -15,7 +15,8 @@ func (t *Table) endPart() bool {
 	t.inPart = false
 	t.result.Source += int64(len(t.source.rows))
 	t.result.Target += int64(len(t.target.rows))
-	if t.locate(); len(t.found) == 0 {
+	t.locate()
+	if len(t.found) == 0 {
 		return false
 	}
 	t.fetch()

@@ -26,7 +26,8 @@ func (c *Comparison) compare(ctx context.Context) error {
 			if err != nil && !errors.Is(err, errWhole) {
 				return err
 			}
-			if t.active = err != nil; t.active {
+			t.active = err != nil
+			if t.active {
 				t.parts = nil
 				t.table.reset()
 			}
@@ -110,7 +111,10 @@ func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.So
 		t.table.reject(&t.table.result.TargetRejected, row)
 		return nil
 	}
-	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error { t.table.Target(b); return c.throttle(ctx, b) })
+	err := plugin.ReadAll(ctx, source, task, func(b *record.Batch) error {
+		t.table.Target(b)
+		return c.throttle(ctx, b)
+	})
 	if err != nil && !errors.Is(err, context.Canceled) {
 		err = fmt.Errorf("read %s: %w", t.place, err)
 	}

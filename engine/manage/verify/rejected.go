@@ -20,7 +20,8 @@ func (t *Table) reject(in *Rejected, row plugin.DirtyRow) {
 	if t.phase != summing && !t.inPart {
 		return
 	}
-	if in.Rows++; in.Rows == 1 {
+	in.Rows++
+	if in.Rows == 1 {
 		in.First = row.Err.Error()
 	}
 }

@@ -72,7 +72,8 @@ func (t *Table) settle() {
 			next.theirs += r.row
 		}
 		mine, theirs = unmatched(mine, theirs), unmatched(theirs, mine)
-		if next.source, next.target = len(mine), len(theirs); next.source+next.target == 0 {
+		next.source, next.target = len(mine), len(theirs)
+		if next.source+next.target == 0 {
 			delete(t.suspects, key)
 			delete(t.counted, key)
 			continue
@@ -149,7 +150,8 @@ func unmatched(a, b []cells) []cells {
 		if r.deleted {
 			continue
 		}
-		if have[r.row]--; have[r.row] < 0 {
+		have[r.row]--
+		if have[r.row] < 0 {
 			out = append(out, r)
 		}
 	}

@@ -23,7 +23,8 @@ var (
 // row by an older version: if source and target are tables with a key, it copies the source's present row as Repair does, and otherwise it
 // adds only rows that the source still has and the target lacks.
 func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected.Row) (map[string]error, error) {
-	c, problems := &Comparison{p: p, common: common}, map[string]error{}
+	c := &Comparison{p: p, common: common}
+	problems := map[string]error{}
 	if !slices.ContainsFunc(rows, func(r rejected.Row) bool { return r.Values != nil }) {
 		return nil, errNotFromSink
 	}
@@ -164,7 +165,8 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	t.table.fetch()
 	t.active = true
 	err = c.readAll(ctx)
-	if t.active = false; err != nil {
+	t.active = false
+	if err != nil {
 		return err
 	}
 	missing := map[uint64][]cells{}

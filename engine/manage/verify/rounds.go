@@ -49,7 +49,8 @@ func (t *Table) choose() {
 	t.wanted = make([]bool, buckets)
 	rows, n := int64(0), 0
 	for _, b := range t.differ {
-		if rows += t.source.sums[b].rows + t.target.sums[b].rows; rows > t.room && n > 0 {
+		rows += t.source.sums[b].rows + t.target.sums[b].rows
+		if rows > t.room && n > 0 {
 			break
 		}
 		t.wanted[b] = true
@@ -78,11 +79,13 @@ func (t *Table) locate() {
 		mine = t.valid(key, mine)
 		t.result.Repeated += int64(repeated)
 		t.result.Source -= int64(all - repeated - len(mine)) // changes of a row are not further rows
-		if theirs = rest(theirs); same(mine, theirs) {
+		theirs = rest(theirs)
+		if same(mine, theirs) {
 			continue
 		}
 		if len(t.found)+len(t.suspects) < t.most {
-			t.found[key], t.counted[key] = len(t.found), count{len(mine), len(theirs)}
+			t.found[key] = len(t.found)
+			t.counted[key] = count{len(mine), len(theirs)}
 		} else {
 			t.beyond++
 		}

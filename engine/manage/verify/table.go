@@ -154,7 +154,8 @@ func (s *side) add(index int, typ record.Type, hash hashing) {
 	s.index = append(s.index, index)
 	s.types = append(s.types, typ)
 	s.hash = append(s.hash, hash)
-	s.literals, s.special = append(s.literals, nil), append(s.special, nil)
+	s.literals = append(s.literals, nil)
+	s.special = append(s.special, nil)
 }
 
 // Source takes rows of the source.
@@ -193,7 +194,8 @@ func (t *Table) take(s *side, b *record.Batch) {
 // hashBatch sets the hashes of the keys and of the rows of b.
 func (s *side) hashBatch(t *Table, b *record.Batch) {
 	columns := t.columns
-	s.keys, s.hashes = zeros(s.keys, b.Rows()), zeros(s.hashes, b.Rows())
+	s.keys = zeros(s.keys, b.Rows())
+	s.hashes = zeros(s.hashes, b.Rows())
 	for i, c := range columns {
 		if c.key {
 			s.hash[i](b.Data.Column(s.index[i]), s.keys)

@@ -126,7 +126,8 @@ func TestEqualValuesOfOtherTypes(t *testing.T) {
 		{"{a = int, b = int}", `{"a":1,"b":2}`, "string", `"{\"b\": 2, \"a\": 1}"`, `"{\"a\": 1}"`},
 		{"bytes", `"YQ=="`, "string", `"a"`, `"b"`},
 	} {
-		source, target := transformtest.Schema(t, "v "+c.source), transformtest.Schema(t, "V "+c.target)
+		source := transformtest.Schema(t, "v "+c.source)
+		target := transformtest.Schema(t, "V "+c.target)
 		for _, value := range []string{c.same, c.other} {
 			table, err := New(source, target, nil, nil, false, 10)
 			if err != nil {

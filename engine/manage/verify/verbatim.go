@@ -32,7 +32,8 @@ func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
 		return
 	}
 	for i, at := range s.index {
-		s.literals[i], s.special[i] = v.Literals(table.Columns[at]), v.Printer(table.Columns[at])
+		s.literals[i] = v.Literals(table.Columns[at])
+		s.special[i] = v.Printer(table.Columns[at])
 	}
 }
 
@@ -54,7 +55,8 @@ func (t *Table) noteRounding(own, other record.Column) {
 // 12.50 in columns of different types, or an instant in different time zones. source and target have the usual types.
 func (t *Table) compareByMeaning(source, target *record.Schema) {
 	for i := range t.columns {
-		own, other := source.Columns[t.source.index[i]], target.Columns[t.target.index[i]]
+		own := source.Columns[t.source.index[i]]
+		other := target.Columns[t.target.index[i]]
 		if t.compareLiterals(i, own, other) {
 			continue
 		}
@@ -88,7 +90,8 @@ func (s *side) withInfinities(i int) hashing {
 			if col.IsNull(row) {
 				return 0, false
 			}
-			if text = print(text[:0], col, row); !bytes.HasSuffix(text, []byte("infinity")) {
+			text = print(text[:0], col, row)
+			if !bytes.HasSuffix(text, []byte("infinity")) {
 				return 0, false
 			}
 			return maphash.Bytes(seed, text), true

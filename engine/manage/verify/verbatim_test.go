@@ -20,9 +20,12 @@ func TestVerbatimValuesOfOtherTypes(t *testing.T) {
 		{"date", `"infinity"`, "timestamp", "string", `"infinity"`, `null`},
 		{"timestamp_tz", `"2024-12-31 08:00:00+08"`, "timestamp_tz", "string", `"2024-12-31 00:00:00+00"`, `"2024-12-31 08:00:00+00"`},
 	} {
-		source, target := transformtest.Schema(t, "v string"), transformtest.Schema(t, "v "+c.targetRead)
-		own, other := transformtest.Schema(t, "v "+c.logical), transformtest.Schema(t, "v "+c.targetLogical)
-		own.Columns[0].Source, other.Columns[0].Source = c.logical, c.targetLogical
+		source := transformtest.Schema(t, "v string")
+		target := transformtest.Schema(t, "v "+c.targetRead)
+		own := transformtest.Schema(t, "v "+c.logical)
+		other := transformtest.Schema(t, "v "+c.targetLogical)
+		own.Columns[0].Source = c.logical
+		other.Columns[0].Source = c.targetLogical
 		for _, value := range []string{c.same, c.other} {
 			table, err := New(source, target, nil, nil, false, 10)
 			if err != nil {

@@ -82,7 +82,8 @@ func Texts(b *record.Batch, null string) func(row int) []string {
 	return func(row int) []string {
 		texts := make([]string, len(printers))
 		for i, column := range b.Data.Columns() {
-			if texts[i] = null; column.IsValid(row) {
+			texts[i] = null
+			if column.IsValid(row) {
 				texts[i] = string(printers[i](nil, column, row))
 			}
 		}

@@ -38,7 +38,8 @@ func JoinColumns(names []string, separator string) (t Template) {
 // Columns returns the positions of the template's columns in a table.
 func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 	for i := 1; i < len(t); i += 2 {
-		if columns = append(columns, table.Index(t[i])); columns[i/2] < 0 {
+		columns = append(columns, table.Index(t[i]))
+		if columns[i/2] < 0 {
 			return nil, fmt.Errorf("there is no column %q; the columns are %s", t[i], strings.Join(table.Names(), ", "))
 		}
 	}
@@ -64,7 +65,8 @@ func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte
 				return nil, fmt.Errorf("column %q must not be null", part)
 			default:
 				start := len(text)
-				if text = printers[i/2](text, row); ambiguous != nil && i+2 < len(t) && bytes.Contains(text[start:], []byte(t[i+1])) {
+				text = printers[i/2](text, row)
+				if ambiguous != nil && i+2 < len(t) && bytes.Contains(text[start:], []byte(t[i+1])) {
 					ambiguous()
 				}
 			}

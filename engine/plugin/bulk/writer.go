@@ -242,7 +242,8 @@ func (w *writer) ChangeSchema(_ context.Context, table int, change *record.Schem
 }
 
 func (w *writer) Close() error {
-	if w.cancel(); w.sent != nil {
+	w.cancel()
+	if w.sent != nil {
 		<-w.sent
 	}
 	w.sent = nil

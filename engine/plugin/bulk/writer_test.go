@@ -19,7 +19,8 @@ import (
 // TestChangesSurviveFailures applies random changes to a target that fails single changes and whole requests.
 func TestChangesSurviveFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		changes, failures := rand.New(rand.NewPCG(1, 1)), rand.New(rand.NewPCG(2, 2))
+		changes := rand.New(rand.NewPCG(1, 1))
+		failures := rand.New(rand.NewPCG(2, 2))
 		got, want := map[string]string{}, map[string]string{}
 		keyOf := func(ordinal int64) string { return fmt.Sprint(ordinal * ordinal % 61) }
 		sink := &Sink{MaxRows: 16, Encode: func(b *record.Batch) (Encoder, error) {

@@ -60,7 +60,8 @@ func entry(kind, name string) Entry {
 	e.Supported = e.Spec != nil && e.Spec.Example != "" // one that is only there to be rejected has no example
 	switch {
 	case e.Spec != nil:
-		e.Name, e.Category = e.Spec.Name, cmp.Or(Category(e.Spec.Category), category)
+		e.Name = e.Spec.Name
+		e.Category = cmp.Or(Category(e.Spec.Category), category)
 	case known != "":
 		e.Name = known
 	}

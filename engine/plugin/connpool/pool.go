@@ -213,7 +213,8 @@ func (p *Pool) surplus() *entry {
 		if e.users > 0 {
 			continue
 		}
-		if idle++; oldest == nil || e.idleFrom.Before(oldest.idleFrom) {
+		idle++
+		if oldest == nil || e.idleFrom.Before(oldest.idleFrom) {
 			oldest = e
 		}
 	}

@@ -57,7 +57,12 @@ func (l *line) Rest(context.Context) error {
 	return nil
 }
 
-func (l *line) Close() error { l.book.mu.Lock(); l.book.closed++; l.book.mu.Unlock(); return nil }
+func (l *line) Close() error {
+	l.book.mu.Lock()
+	l.book.closed++
+	l.book.mu.Unlock()
+	return nil
+}
 
 func lease(t *testing.T, p *Pool, key Key, b *book) *Lease[*line] {
 	t.Helper()

@@ -152,7 +152,8 @@ func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response,
 	if err != nil {
 		return nil, err
 	}
-	status, pause := response.StatusCode, retryAfter(response.Header, time.Now())
+	status := response.StatusCode
+	pause := retryAfter(response.Header, time.Now())
 	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}
 	if status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status == http.StatusForbidden && pause > 0 {
 		return nil, retry.After(err, pause)

@@ -74,7 +74,8 @@ func Plain(t record.Type) record.Type {
 }
 
 func parts(t record.Type) []record.Field {
-	switch t = Plain(t); t.Kind {
+	t = Plain(t)
+	switch t.Kind {
 	case record.Array:
 		return []record.Field{{Type: *t.Elem}}
 	case record.Map:
@@ -157,7 +158,10 @@ func (c *Column) convertParts(values arrow.Array, from record.Type, emptied *boo
 			if members != parent {
 				i -= members.Offset()
 			}
-			row := sort.Search(list.Len(), func(row int) bool { _, end := list.ValueOffsets(row); return int64(i) < end })
+			row := sort.Search(list.Len(), func(row int) bool {
+				_, end := list.ValueOffsets(row)
+				return int64(i) < end
+			})
 			if row < list.Len() {
 				if start, _ := list.ValueOffsets(row); int64(i) < start {
 					return -1

@@ -20,7 +20,8 @@ func TestASliceRejectsOnlyItsOwnRows(t *testing.T) {
 		`{"k":%d}`:   func(t record.Type) record.Type { return record.MapOf(record.Of(record.String), t) },
 		`{"f":[%d]}`: func(t record.Type) record.Type { return record.RowOf(record.Field{Name: "f", Type: record.ArrayOf(t)}) },
 	} {
-		from, to := wrap(record.Of(record.Int)), Of("c", wrap(record.Of(record.TinyInt)))
+		from := wrap(record.Of(record.Int))
+		to := Of("c", wrap(record.Of(record.TinyInt)))
 		b := array.NewBuilder(memory.DefaultAllocator, from.Arrow())
 		for _, n := range []int{300, 1, 128, -128, 300} {
 			if err := textvalue.JSONAppender(from, textvalue.Options{})(b, fmt.Appendf(nil, format, n)); err != nil {

@@ -56,7 +56,8 @@ func build(values arrow.Array, to record.Type, reject func(row int), add func(b 
 }
 
 func throughText(values arrow.Array, from, to record.Type, reject func(row int)) arrow.Array {
-	format, parse := textvalue.Printer(from, textvalue.Options{DateTime: textvalue.DateTimeDashShort}), textvalue.Appender(to, textvalue.Options{Strictness: textvalue.Exact})
+	format := textvalue.Printer(from, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
+	parse := textvalue.Appender(to, textvalue.Options{Strictness: textvalue.Exact})
 	var text []byte
 	return build(values, to, reject, func(b array.Builder, row int) bool {
 		text = format(text[:0], values, row)

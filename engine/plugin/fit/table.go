@@ -23,7 +23,8 @@ type Table struct {
 // Convert returns the rows of in that fit the target, as inserts and deletes, and the errors of the others by row. It calls emptied for
 // columns in which a null becomes an empty value.
 func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.Batch, map[int]error, error) {
-	rejected, columns := map[int]error{}, make([]arrow.Array, len(t.Columns))
+	rejected := map[int]error{}
+	columns := make([]arrow.Array, len(t.Columns))
 	for i := range t.Columns {
 		var lossy bool
 		columns[i], lossy = t.Columns[i].Convert(in.Data.Column(i), in.Schema.Columns[i].Type, func(row int, err error) {
@@ -46,12 +47,15 @@ func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.
 	changes := false
 	for row := len(keep) - 1; row >= 0; row-- {
 		kind := in.Kind(row)
-		if changes = changes || kind != record.Insert; kind != record.Insert && t.Key == nil {
+		changes = changes || kind != record.Insert
+		if kind != record.Insert && t.Key == nil {
 			rejected[row] = errors.New("updates and deletes need a key; " + t.KeyHint)
 		}
 		// The old row of an update is a delete, which a new row with the same key supersedes. It stays if the new row does not arrive.
 		stays := kind == record.UpdateBefore && (in.Note(row).Unpaired || rejected[row+1] != nil)
-		if keep[row], out.Kinds[row] = rejected[row] == nil && !stays, kind.Alone(); stays {
+		keep[row] = rejected[row] == nil && !stays
+		out.Kinds[row] = kind.Alone()
+		if stays {
 			delete(rejected, row)
 		}
 	}

@@ -142,7 +142,10 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 	if err != nil {
 		return nil, err
 	}
-	maps.DeleteFunc(mine, func(key string, _ item) bool { _, is := fresh[key]; return is })
+	maps.DeleteFunc(mine, func(key string, _ item) bool {
+		_, is := fresh[key]
+		return is
+	})
 	out := make(map[string]string, len(mine))
 	for key, i := range mine {
 		out[key] = i.version

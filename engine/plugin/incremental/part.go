@@ -72,7 +72,8 @@ func list(ctx context.Context, blobs storage.Store, folder string) (names []stri
 		for _, o := range page.Objects {
 			names = append(names, o.Name)
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return names, nil
 		}
 	}

@@ -53,7 +53,8 @@ func RobotError(body []byte) error {
 		OK            bool
 	}
 	invalid := json.Unmarshal(body, &response)
-	code, err := *cmp.Or(response.Errcode, response.Code, new(-1)), fmt.Errorf("the message was not accepted: %.300s", body)
+	code := *cmp.Or(response.Errcode, response.Code, new(-1))
+	err := fmt.Errorf("the message was not accepted: %.300s", body)
 	switch {
 	case invalid == nil && (code == 0 || response.OK):
 		return nil

@@ -94,7 +94,8 @@ func (s Mailer) transmit(client *smtp.Client, m Mail, now time.Time) error {
 	}
 	var addresses, shown []string
 	for _, a := range to {
-		addresses, shown = append(addresses, a.Address), append(shown, a.String())
+		addresses = append(addresses, a.Address)
+		shown = append(shown, a.String())
 	}
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "From: %s\r\nTo: %s\r\nSubject: %s\r\nDate: %s\r\nMessage-ID: <%s%s>\r\n", from, strings.Join(shown, ",\r\n "),
@@ -116,7 +117,8 @@ func (m Mail) writeContent(text *bytes.Buffer) {
 	text.WriteString("Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n")
 	body := quotedprintable.NewWriter(text)
 	fmt.Fprintln(body, m.Text)
-	if _ = body.Close(); m.CSVName == "" { // a buffer cannot fail
+	_ = body.Close()
+	if m.CSVName == "" { // a buffer cannot fail
 		return
 	}
 	fmt.Fprintf(text, "\r\n--%s\r\nContent-Type: text/csv; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\nContent-Disposition: %s\r\n\r\n",

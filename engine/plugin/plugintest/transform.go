@@ -27,7 +27,9 @@ func Transform(t *testing.T, c TransformCase) {
 	})
 	t.Run("PositionsAndOrdinalsAreKept", func(t *testing.T) {
 		in, out := c.apply(t, func(b *record.Batch) {
-			b.Split, b.From, b.To = "s", record.Position{Rows: 100}, record.Position{Rows: 100 + int64(b.Rows())}
+			b.Split = "s"
+			b.From = record.Position{Rows: 100}
+			b.To = record.Position{Rows: 100 + int64(b.Rows())}
 		})
 		defer in.Release()
 		defer out.Release()

@@ -83,7 +83,8 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 		size += len(r.rest.items[n].Text)
 	}
 	items := r.rest.items[:n]
-	if r.rest.items = r.rest.items[n:]; len(r.rest.items) == 0 && r.rest.token != nil {
+	r.rest.items = r.rest.items[n:]
+	if len(r.rest.items) == 0 && r.rest.token != nil {
 		r.split.At.Token = r.rest.token
 	}
 	return r.decode(ctx, items)
@@ -96,7 +97,8 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 	defer b.Release()
 	if r.taken == p.rows.Rows() {
 		p.rows.Release()
-		if r.rest, r.taken = (page{}), 0; p.token != nil {
+		r.rest, r.taken = (page{}), 0
+		if p.token != nil {
 			r.split.At.Token = p.token
 		}
 	}
@@ -105,7 +107,8 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 	for i := range keep {
 		r.split.At.Rows++
 		reason := p.rejected[from+i]
-		if keep[i] = reason == nil; keep[i] {
+		keep[i] = reason == nil
+		if keep[i] {
 			continue
 		}
 		if err := r.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(reason), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}); err != nil {
@@ -133,13 +136,15 @@ func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
 }
 
 func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, error) {
-	messages, valid := make([]plugin.Message, 0, len(items)), make([]*Item, 0, len(items))
+	messages := make([]plugin.Message, 0, len(items))
+	valid := make([]*Item, 0, len(items))
 	_, whole := r.decoder.(text)
 	for i := range items {
 		if item := &items[i]; item.Err == nil && !whole && len(bytes.TrimSpace(item.Text)) == 0 {
 			item.Err = errors.New("the value is empty")
 		} else if item.Err == nil {
-			messages, valid = append(messages, plugin.Message{Value: item.Text}), append(valid, item)
+			messages = append(messages, plugin.Message{Value: item.Text})
+			valid = append(valid, item)
 		}
 	}
 	decoded, err := r.decoder.Decode(ctx, messages)

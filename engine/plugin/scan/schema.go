@@ -80,7 +80,10 @@ func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, op
 	}
 	values, objects := infer.NewTable(given), true
 	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now,
-		Dirty: func(context.Context, plugin.DirtyRow) error { found.Rejects = true; return nil }}
+		Dirty: func(context.Context, plugin.DirtyRow) error {
+			found.Rejects = true
+			return nil
+		}}
 	all, err := plugin.ReadSample(ctx, task, source, size, func(b *record.Batch) {
 		texts := b.Data.Column(0).(*array.String)
 		for row := 0; row < texts.Len() && objects; row++ {
@@ -110,7 +113,8 @@ func CheckFields(text []byte, table *record.Schema) error {
 	}
 	var names []string
 	_, stopped := textvalue.JSONMembers(text, 0, func(name, _ []byte) error {
-		if names = append(names, string(name)); slices.ContainsFunc(table.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, string(name)) }) {
+		names = append(names, string(name))
+		if slices.ContainsFunc(table.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, string(name)) }) {
 			return io.EOF
 		}
 		return nil

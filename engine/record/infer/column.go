@@ -88,7 +88,8 @@ func (c *Column) Add(text []byte, form textvalue.Form) {
 	if form == textvalue.Untyped && textvalue.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == textvalue.Untyped && c.isMarker(text) {
 		return
 	}
-	if c.values++; c.values == 1 {
+	c.values++
+	if c.values == 1 {
 		c.first = excerpt(text)
 	}
 	wanted := ^c.excluded
@@ -102,7 +103,8 @@ func (c *Column) Add(text []byte, form textvalue.Form) {
 	if c.excluded != anyKind && found&wanted == 0 {
 		_, parses := textvalue.ParseDouble(text)
 		_, plain := textvalue.ScanNumeral(text)
-		c.odd, c.coded = excerpt(text), parses && !plain && form == textvalue.Untyped && text[len(text)-1] <= '9'
+		c.odd = excerpt(text)
+		c.coded = parses && !plain && form == textvalue.Untyped && text[len(text)-1] <= '9'
 	}
 	c.excluded |= ^found
 }
@@ -187,7 +189,8 @@ func (c *Column) Type(hint Hint) Type {
 	case common != 0:
 		out = c.times.typeOf(common, c.first)
 	case c.coded:
-		out.Doubt, out.Likely = "a number would change values such as "+c.odd, record.BigInt
+		out.Doubt = "a number would change values such as " + c.odd
+		out.Likely = record.BigInt
 		if c.numbers[0].places > 0 || strings.ContainsAny(c.odd, ".eE") {
 			out.Likely = record.Double
 		}

@@ -144,7 +144,8 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 	guess, old := v.Type(d.hint), d.stored(flat)
 	for _, name := range []string{path, flat} {
 		if t, chosen := d.Types[name]; chosen {
-			d.used[name], d.Unproven = true, d.Unproven || t.Kind != record.String
+			d.used[name] = true
+			d.Unproven = d.Unproven || t.Kind != record.String
 			return d.read(path, guess, t, textvalue.Lenient)
 		}
 	}
@@ -167,7 +168,9 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		d.Respelled = true
 		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), textvalue.Exact)
 	case d.Holds != nil && !d.Holds(guess.Type):
-		guess.Type, guess.Likely, guess.Doubt = stringType, guess.Kind, "the target would change values of type "+guess.Text()
+		guess.Likely = guess.Kind
+		guess.Doubt = "the target would change values of type " + guess.Text()
+		guess.Type = stringType
 	case guess.Kind == record.TimestampTZ && v.times.offsets:
 		d.share(path, "Times with an offset are converted to UTC in %s. To keep the offsets, use --type COLUMN=string.")
 	case v.values == 0, guess.Remedy != "":
@@ -298,7 +301,8 @@ func (d *declarer) read(path string, guess Type, t record.Type, limit textvalue.
 }
 
 func (d *declarer) share(column, note string) {
-	if d.about[note] = append(d.about[note], column); len(d.about[note]) == 1 {
+	d.about[note] = append(d.about[note], column)
+	if len(d.about[note]) == 1 {
 		d.shared = append(d.shared, note)
 	}
 }

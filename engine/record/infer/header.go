@@ -42,7 +42,8 @@ func FindHeader(rows [][]string, given Given) Header {
 	case given.Mode == header.ByName, given.Skip < 0 && isHeader(rows[first], rows[first+1:]):
 		h.At = first
 	}
-	if h.First = max(h.At+1, given.Skip); h.At >= 0 && h.First < len(rows) && header.Underline(rows[h.First]) {
+	h.First = max(h.At+1, given.Skip)
+	if h.At >= 0 && h.First < len(rows) && header.Underline(rows[h.First]) {
 		h.First++
 	}
 	for given.Skip < 0 && h.At < 0 && h.First < first && len(rows[h.First]) != len(rows[first]) { // a title
@@ -103,7 +104,8 @@ func isHeader(row []string, below [][]string) bool {
 	repeated := 0
 	typed := false
 	for i, name := range row {
-		if name = strings.TrimSpace(name); name == "" {
+		name = strings.TrimSpace(name)
+		if name == "" {
 			continue
 		}
 		beneath := func(same func(string) bool) bool {

@@ -46,12 +46,14 @@ type numberStyle struct {
 }
 
 func (s *numberStyle) add(n textvalue.Numeral, usual, written []byte) {
-	s.digits, s.exponent = max(s.digits, n.Digits), s.exponent || n.Exponent
+	s.digits = max(s.digits, n.Digits)
+	s.exponent = s.exponent || n.Exponent
 	var shift int64
 	if n.Exponent {
 		shift, _ = strconv.ParseInt(string(usual[bytes.LastIndexAny(usual, "eE")+1:]), 10, 16) // the limit, if it is out of range
 	}
-	s.plainDigits, s.plainPlaces = max(s.plainDigits, n.Digits+int(shift)), max(s.plainPlaces, n.Places-int(shift))
+	s.plainDigits = max(s.plainDigits, n.Digits+int(shift))
+	s.plainPlaces = max(s.plainPlaces, n.Places-int(shift))
 	if n.Places == 0 {
 		s.wholes = true
 	} else {
@@ -84,7 +86,8 @@ func (s *numberStyle) exceeds(t record.Type) bool {
 func (c *Column) addNumber(text []byte, form textvalue.Form, wanted kinds) (found kinds) {
 	usual := text
 	if given := c.given != nil && c.given.options.SeparatorsGiven; given || form == textvalue.Typed {
-		if wanted = number; form != textvalue.Typed && c.given.number != nil {
+		wanted = number
+		if form != textvalue.Typed && c.given.number != nil {
 			usual = c.given.number(text)
 		}
 	}
@@ -148,7 +151,8 @@ func (c *Column) numberType(hint Hint) Type {
 // chance. typed says that the file marks them as numbers, so that only their value matters.
 func (s *numberStyle) typeOf(typed bool) Type {
 	size := s.digits + s.places
-	decimal, fits := Type{Type: record.DecimalOf(max(usualDigits, size), s.places), Irregular: s.varies}, size <= maxDigits && !s.exponent
+	decimal := Type{Type: record.DecimalOf(max(usualDigits, size), s.places), Irregular: s.varies}
+	fits := size <= maxDigits && !s.exponent
 	padded := s.padded != "" && !typed
 	switch {
 	case s.places == 0 && !s.exponent && !s.beyondBigInt:

@@ -73,7 +73,8 @@ func (s *timeStyle) add(text []byte, wanted kinds) (found kinds) {
 		return date
 	}
 	at, ok := textvalue.ParseDateTime(text)
-	if found = moment; !ok {
+	found = moment
+	if !ok {
 		at, ok = textvalue.ParseInstant(text)
 		found = instant
 		if rest := bytes.TrimRight(text, "0:"); ok && rest[len(rest)-1]-'0' <= 9 {
@@ -86,7 +87,8 @@ func (s *timeStyle) add(text []byte, wanted kinds) (found kinds) {
 	}
 	if ok {
 		_, near := at.UnixNanos()
-		s.nanos, s.remote = s.nanos || textvalue.HasNanos(text), s.remote || !near
+		s.nanos = s.nanos || textvalue.HasNanos(text)
+		s.remote = s.remote || !near
 		return found
 	}
 	found = 0

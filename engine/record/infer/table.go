@@ -137,7 +137,8 @@ func (t *Table) addObject(v *value, raw []byte, depth int) {
 	next := 0                                                           // most objects have their members in the same order
 	_, _ = textvalue.JSONMembers(raw, 0, func(name, raw []byte) error { // the reader reports an invalid name
 		if next >= len(v.members) || v.members[next].name != string(name) {
-			if next = t.member(v, name); depth > 0 && (next >= maxMembers || len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
+			next = t.member(v, name)
+			if depth > 0 && (next >= maxMembers || len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
 				t.keepAsText(v, "its field names are not valid column names")
 				return io.EOF
 			}

@@ -16,7 +16,8 @@ func Length(t record.Type) func(arrow.Array, int) int {
 		return func(col arrow.Array, row int) int {
 			n := 0
 			for _, r := range col.(*array.String).Value(row) {
-				if n++; r > 0xffff {
+				n++
+				if r > 0xffff {
 					n++
 				}
 			}

@@ -319,7 +319,8 @@ func (p *schemaParser) constraint(v *conf.Node, known bool) {
 			p.exists(column.Name, c.Lookup("columnName").Value.Pos, known)
 		}
 		if e := c.Lookup("sortType"); e != nil {
-			if column.Sort = strings.ToUpper(p.text(e)); column.Sort != "ASC" && column.Sort != "DESC" {
+			column.Sort = strings.ToUpper(p.text(e))
+			if column.Sort != "ASC" && column.Sort != "DESC" {
 				p.fail(e.Value.Pos, "expected ASC or DESC", "unknown sortType %q", e.Value.Text)
 			}
 		}

@@ -41,7 +41,8 @@ func ColumnsOf(columns []record.Column) *conf.Node {
 	out := &conf.Node{Kind: conf.List}
 	for _, c := range columns {
 		column := conf.ObjectOf("name", c.Name, "type", typeNode(c.Type))
-		if out.Items = append(out.Items, column); c.Length != nil {
+		out.Items = append(out.Items, column)
+		if c.Length != nil {
 			column.Put("columnLength", int(*c.Length))
 		}
 	}

@@ -85,7 +85,8 @@ func CheckColumnFormats(opts *option.Values, schema *record.Schema) error {
 	paths := map[string]bool{}
 	var add func(path string, t record.Type)
 	add = func(path string, t record.Type) {
-		if paths[path] = true; t.Elem != nil {
+		paths[path] = true
+		if t.Elem != nil {
 			add(path, *t.Elem)
 		}
 		for _, f := range t.Fields {

@@ -22,7 +22,8 @@ func JSONAppender(t record.Type, o Options) Append {
 		end, err := ScanJSON(text, start)
 		if err == nil {
 			if rest := SkipSpace(text, end); rest < len(text) {
-				end, err = rest, Unexpected(text, rest, "the end of the JSON value")
+				end = rest
+				err = Unexpected(text, rest, "the end of the JSON value")
 			}
 		}
 		if err != nil {
@@ -68,7 +69,8 @@ func jsonValueAppender(t record.Type, o Options) Append {
 	inText := Appender(t, o)
 	scalar := inText
 	if k := t.Kind; k.Numeric() || k.Temporal() || k == record.String || k == record.Boolean {
-		inText, scalar = formAppender(t, o, Text), formAppender(t, o, Typed)
+		inText = formAppender(t, o, Text)
+		scalar = formAppender(t, o, Typed)
 	}
 	return func(b array.Builder, raw []byte) (err error) {
 		if scratch, err = JSONScalar(scratch[:0], raw, t); err != nil {
@@ -163,7 +165,8 @@ func jsonRowAppender(t record.Type, o Options) Append {
 }
 
 func jsonMapAppender(t record.Type, o Options) Append {
-	key, elem := Appender(keyType(t), Options{Base64: true}), JSONPart(elemType(t), o)
+	key := Appender(keyType(t), Options{Base64: true})
+	elem := JSONPart(elemType(t), o)
 	type entry struct{ key, value []byte }
 	var entries []entry
 	return func(b array.Builder, raw []byte) error {
@@ -210,7 +213,8 @@ func JSONElements(raw []byte, f func(v []byte) error) error {
 		if err := f(raw[i:end]); err != nil {
 			return err
 		}
-		if i = SkipSpace(raw, end); i < len(raw) && raw[i] == ',' {
+		i = SkipSpace(raw, end)
+		if i < len(raw) && raw[i] == ',' {
 			i = SkipSpace(raw, i+1)
 		}
 	}
@@ -229,7 +233,8 @@ func JSONMembers(data []byte, i int, f func(name, value []byte) error) (int, err
 	if i >= len(data) || data[i] != '{' {
 		return i, Unexpected(data, i, "a JSON object")
 	}
-	if i = SkipSpace(data, i+1); i < len(data) && data[i] == '}' {
+	i = SkipSpace(data, i+1)
+	if i < len(data) && data[i] == '}' {
 		return i + 1, nil
 	}
 	var scratch []byte
@@ -256,7 +261,8 @@ func JSONMembers(data []byte, i int, f func(name, value []byte) error) (int, err
 		if err := f(name, data[at:end]); err != nil {
 			return at, err
 		}
-		if i = SkipSpace(data, end); i >= len(data) {
+		i = SkipSpace(data, end)
+		if i >= len(data) {
 			return i, ErrJSONEnd
 		}
 		switch data[i] {

@@ -90,7 +90,8 @@ func scanNested(data []byte, i, depth int) (int, error) {
 		if i, err = scanValue(data, i, depth); err != nil {
 			return i, err
 		}
-		if i = SkipSpace(data, i); i >= len(data) {
+		i = SkipSpace(data, i)
+		if i >= len(data) {
 			return i, ErrJSONEnd
 		}
 		switch data[i] {
@@ -113,7 +114,8 @@ func ScanKey(data []byte, i int) (int, error) {
 	if err != nil {
 		return i, err
 	}
-	if i = SkipSpace(data, i); i >= len(data) || data[i] != ':' {
+	i = SkipSpace(data, i)
+	if i >= len(data) || data[i] != ':' {
 		return i, Unexpected(data, i, "a colon")
 	}
 	return SkipSpace(data, i+1), nil
@@ -128,7 +130,8 @@ func ScanString(data []byte, i int) (int, error) {
 // ScanText is ScanString. It also reports whether the string has escapes, see UnescapeJSON.
 func ScanText(data []byte, i int) (end int, escaped bool, err error) {
 	for i++; ; i++ {
-		if i = quoteOrBackslash(data, i); i >= len(data) {
+		i = quoteOrBackslash(data, i)
+		if i >= len(data) {
 			return i, escaped, ErrJSONEnd
 		}
 		if data[i] == '"' {
@@ -186,7 +189,8 @@ func scanNumber(data []byte, i int) (int, error) {
 		i++
 	}
 	start := i
-	if i = skipDigits(data, start); i == start {
+	i = skipDigits(data, start)
+	if i == start {
 		return i, Unexpected(data, i, "a digit")
 	}
 	if data[start] == '0' && i > start+1 {
@@ -194,15 +198,18 @@ func scanNumber(data []byte, i int) (int, error) {
 	}
 	if i < len(data) && data[i] == '.' {
 		start = i + 1
-		if i = skipDigits(data, start); i == start {
+		i = skipDigits(data, start)
+		if i == start {
 			return i, Unexpected(data, i, "a digit")
 		}
 	}
 	if i < len(data) && data[i]|32 == 'e' {
-		if start = i + 1; start < len(data) && (data[start] == '+' || data[start] == '-') {
+		start = i + 1
+		if start < len(data) && (data[start] == '+' || data[start] == '-') {
 			start++
 		}
-		if i = skipDigits(data, start); i == start {
+		i = skipDigits(data, start)
+		if i == start {
 			return i, Unexpected(data, i, "a digit")
 		}
 	}

@@ -102,7 +102,8 @@ func levelsAppender(t record.Type, o Options, level int) Append {
 			return each(text, delim, func(s []byte) error { return part(elem, list.ValueBuilder(), s) })
 		}
 	case record.Map, record.SparseFloatVector:
-		key, elem := inner(keyType(t), level+2), inner(elemType(t), level+2)
+		key := inner(keyType(t), level+2)
+		elem := inner(elemType(t), level+2)
 		pair := delimiter(level + 1)
 		return func(b array.Builder, text []byte) error {
 			m := b.(*array.MapBuilder)
@@ -166,7 +167,8 @@ func levelsPrinter(t record.Type, o Options, level int) Print {
 			return dst
 		}
 	case record.Map, record.SparseFloatVector:
-		key, elem := inner(keyType(t), level+2), inner(elemType(t), level+2)
+		key := inner(keyType(t), level+2)
+		elem := inner(elemType(t), level+2)
 		return func(dst []byte, col arrow.Array, row int) []byte {
 			if col.IsNull(row) {
 				return dst

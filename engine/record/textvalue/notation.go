@@ -37,7 +37,8 @@ var (
 
 // readNotation reads the options for numbers. It returns nil if they are written as usual.
 func readNotation(opts *option.Values) (*notation, error) {
-	decimal, thousands := opts.String(DecimalSeparatorOption.Key), opts.String(ThousandsSeparatorOption.Key)
+	decimal := opts.String(DecimalSeparatorOption.Key)
+	thousands := opts.String(ThousandsSeparatorOption.Key)
 	if !opts.Given(DecimalSeparatorOption.Key) && thousands == "." {
 		decimal = ","
 	}
@@ -139,7 +140,8 @@ var usualTruths = booleanLiterals{yes: []string{"true", "t", "yes", "y", "1"}, n
 
 // readTruths reads the options for truth values. It returns nil if there are none.
 func readTruths(opts *option.Values) (*booleanLiterals, error) {
-	yes, no := lower(opts.List(TrueValuesOption.Key)), lower(opts.List(FalseValuesOption.Key))
+	yes := lower(opts.List(TrueValuesOption.Key))
+	no := lower(opts.List(FalseValuesOption.Key))
 	if len(yes)+len(no) == 0 {
 		return nil, nil
 	}
@@ -166,7 +168,8 @@ func (t *booleanLiterals) canonical() func(text []byte) []byte {
 	return func(text []byte) []byte {
 		meaning, ok := seen[string(text)]
 		if !ok {
-			if meaning = t.meaning(text); len(seen) < most {
+			meaning = t.meaning(text)
+			if len(seen) < most {
 				seen[string(text)] = meaning
 			}
 		}

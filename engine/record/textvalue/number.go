@@ -96,7 +96,8 @@ func ParseDecimal(s []byte, precision, scale int) (decimal128.Num, bool) {
 			}
 			n = n*10 + int64(d)
 		}
-		if fraction = j - start; j-i == 1 { // only a decimal point
+		fraction = j - start
+		if j-i == 1 { // only a decimal point
 			return decimal128.Num{}, false
 		}
 	}
@@ -104,7 +105,8 @@ func ParseDecimal(s []byte, precision, scale int) (decimal128.Num, bool) {
 	if up < 0 || up > 18 || n > (1<<63-1)/pow10[up] {
 		return parseLongDecimal(s[i:], neg, precision, scale)
 	}
-	if n *= pow10[up]; precision < 19 && n >= pow10[precision] {
+	n *= pow10[up]
+	if precision < 19 && n >= pow10[precision] {
 		return decimal128.Num{}, false
 	}
 	if neg {
@@ -135,7 +137,8 @@ func parseLongDecimal(s []byte, neg bool, precision, scale int) (decimal128.Num,
 				}
 				continue
 			}
-			if digits += zeros + 1; digits > 38 {
+			digits += zeros + 1
+			if digits > 38 {
 				return decimal128.Num{}, false
 			}
 			for ; zeros > 0; zeros-- {

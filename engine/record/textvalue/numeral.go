@@ -19,12 +19,14 @@ func ScanNumeral(text []byte) (n Numeral, ok bool) {
 		start = 1
 	}
 	i := skipDigits(text, start)
-	if n.Digits = i - start; n.Digits == 0 || text[start] == '0' && (n.Digits > 1 || len(text) == 2) {
+	n.Digits = i - start
+	if n.Digits == 0 || text[start] == '0' && (n.Digits > 1 || len(text) == 2) {
 		return n, false
 	}
 	if i < len(text) && text[i] == '.' {
 		end := skipDigits(text, i+1)
-		if n.Places, i = end-i-1, end; n.Places == 0 {
+		n.Places, i = end-i-1, end
+		if n.Places == 0 {
 			return n, false
 		}
 		n.Padded = n.Places > 1 && text[i-1] == '0'

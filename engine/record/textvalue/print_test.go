@@ -23,7 +23,9 @@ func TestPrintersAgreeWithTheStandardLibrary(t *testing.T) {
 	}
 	var got, want []byte
 	for at := time.Date(0, 1, 1, 0, 0, 0, 0, time.UTC); at.Year() <= 10000; at = at.Add(24 * time.Hour) {
-		if got, want = AppendDate(got[:0], int32(at.Unix()/secondsADay), DateDash), at.AppendFormat(want[:0], time.DateOnly); !bytes.Equal(got, want) {
+		got = AppendDate(got[:0], int32(at.Unix()/secondsADay), DateDash)
+		want = at.AppendFormat(want[:0], time.DateOnly)
+		if !bytes.Equal(got, want) {
 			t.Fatalf("%s is printed as %s", want, got)
 		}
 	}

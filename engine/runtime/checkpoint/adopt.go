@@ -73,7 +73,8 @@ func completed(rows []state.Checkpoint) (newest int64, aborted map[int64]bool) {
 func Highest(ctx context.Context, blobs storage.Store) (attempt, checkpoint int64, err error) {
 	err = eachPage(ctx, blobs, Root, func(l listing) error {
 		for _, s := range slices.Concat(l.manifests, l.stateBlobs) {
-			attempt, checkpoint = max(attempt, s.Attempt), max(checkpoint, s.Checkpoint)
+			attempt = max(attempt, s.Attempt)
+			checkpoint = max(checkpoint, s.Checkpoint)
 		}
 		return nil
 	})
@@ -120,7 +121,8 @@ func FinishRecovery(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 				return fmt.Errorf("adopt checkpoints of job %s: %w", job.ID, err)
 			}
 		}
-		if after = next; after == "" {
+		after = next
+		if after == "" {
 			return jobs.Settle(ctx, i.ID)
 		}
 	}

@@ -150,7 +150,10 @@ func TestCommitsAreSequential(t *testing.T) {
 		p.c.Tasks = p
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
-		go func() { _, err := p.c.Run(ctx); ended <- err }()
+		go func() {
+			_, err := p.c.Run(ctx)
+			ended <- err
+		}()
 		<-p.settled
 		cancel()
 		if err := <-ended; !errors.Is(err, context.Canceled) {
@@ -196,7 +199,10 @@ func TestRecoveredStorageOnlyDelaysCheckpoints(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := make(chan error, 1)
-	go func() { _, err := p.c.Run(ctx); ended <- err }()
+	go func() {
+		_, err := p.c.Run(ctx)
+		ended <- err
+	}()
 	for { // until two have failed
 		p.mu.Lock()
 		n := len(p.reasons)

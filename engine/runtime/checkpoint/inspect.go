@@ -49,7 +49,10 @@ func ParseName(name string) (Object, bool) {
 	if m == nil {
 		return Object{}, false
 	}
-	number := func(s string) int64 { n, _ := strconv.ParseInt(s, 10, 64); return n } // digits, by the pattern
+	number := func(s string) int64 {
+		n, _ := strconv.ParseInt(s, 10, 64)
+		return n
+	} // digits, by the pattern
 	s := Object{Name: name, JobID: m[1], Pipeline: int(number(m[2])), Checkpoint: number(m[3]), Attempt: number(m[4])}
 	return s, ManifestName(&Manifest{JobID: s.JobID, Pipeline: s.Pipeline, Checkpoint: s.Checkpoint, Attempt: s.Attempt}) == name
 }
@@ -62,7 +65,10 @@ func ParseStateBlob(name string) (Object, bool) {
 	if m == nil {
 		return Object{}, false
 	}
-	number := func(s string) int64 { n, _ := strconv.ParseInt(s, 10, 64); return n } // digits, by the pattern
+	number := func(s string) int64 {
+		n, _ := strconv.ParseInt(s, 10, 64)
+		return n
+	} // digits, by the pattern
 	o := Object{Name: name, JobID: m[1], Pipeline: int(number(m[2])), Checkpoint: number(m[3]), Attempt: number(m[4]), part: part(m[5])}
 	return o, stateBlobName(o, o.part, m[6]) == name
 }
@@ -95,7 +101,8 @@ func eachPage(ctx context.Context, blobs storage.Store, prefix string, do func(l
 		if err := do(l); err != nil {
 			return err
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return nil
 		}
 	}
@@ -159,7 +166,8 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 		i.StateBytes += int64(len(c.State.Data))
 	}
 	for _, p := range m.StateBlobs() {
-		i.StateBlobs, i.StateBlobBytes = i.StateBlobs+1, i.StateBlobBytes+p.Size
+		i.StateBlobs = i.StateBlobs + 1
+		i.StateBlobBytes = i.StateBlobBytes + p.Size
 		if p.Items == 0 {
 			i.StateBytes += p.Size
 		}

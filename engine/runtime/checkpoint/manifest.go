@@ -142,7 +142,8 @@ func Decode(data []byte) (*Manifest, error) {
 	if len(data) < head+sha256.Size || !bytes.Equal(data[:len(magic)], magic) {
 		return nil, fmt.Errorf("%w: it is truncated or not a manifest", ErrDamaged)
 	}
-	signed, sum := data[:len(data)-sha256.Size], data[len(data)-sha256.Size:]
+	signed := data[:len(data)-sha256.Size]
+	sum := data[len(data)-sha256.Size:]
 	if got := sha256.Sum256(signed); !bytes.Equal(got[:], sum) {
 		return nil, fmt.Errorf("%w: its checksum is wrong", ErrDamaged)
 	}

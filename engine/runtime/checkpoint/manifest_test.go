@@ -131,7 +131,9 @@ func FuzzManifest(f *testing.F) {
 	f.Add(data)
 	m := sample()
 	m.Enumeration.SplitLists = []StateBlob{{Name: "seikan/1/1/000000000007-2.splits.state", Size: 5, SHA256: "00", Items: 2}}
-	m.Writers[0].Blob, m.Writers[0].Streamed, m.Commits[0].Blob = &m.Enumeration.SplitLists[0], true, &StateBlob{Size: -1}
+	m.Writers[0].Blob = &m.Enumeration.SplitLists[0]
+	m.Writers[0].Streamed = true
+	m.Commits[0].Blob = &StateBlob{Size: -1}
 	if data, err = m.Encode(); err != nil {
 		f.Fatal(err)
 	}
@@ -158,7 +160,9 @@ func FuzzDamage(f *testing.F) {
 	f.Add([]byte{0, 255}, uint32(100), byte(128), true)
 	f.Fuzz(func(t *testing.T, content []byte, at uint32, change byte, cut bool) {
 		m := sample()
-		m.Enumeration.State.Data, m.Commits[0].State.Data, m.RunID = content, content, strings.ToValidUTF8(string(content), "?")
+		m.Enumeration.State.Data = content
+		m.Commits[0].State.Data = content
+		m.RunID = strings.ToValidUTF8(string(content), "?")
 		data, err := m.Encode()
 		if err != nil {
 			t.Fatal(err)

@@ -58,7 +58,8 @@ func TestMoveEndsTheAttemptAfterACheckpoint(t *testing.T) {
 			p.Step(0, e)
 		}
 		var got []string
-		if got = through(p, 0, MoveAsked{}); len(c.before) > 0 {
+		got = through(p, 0, MoveAsked{})
+		if len(c.before) > 0 {
 			got = through(p, 0, Allocated{7, 1})
 		}
 		if fmt.Sprint(got) != c.want {

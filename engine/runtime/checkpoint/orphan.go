@@ -41,7 +41,8 @@ func newStateBlobSweep(jobs *state.Jobs, blobs storage.Store, log *slog.Logger, 
 func (s *stateBlobSweep) run(ctx context.Context, prefix, jobID string, dropped []Object, tell bool) error {
 	var all listing
 	err := eachPage(ctx, s.blobs, prefix, func(l listing) error {
-		all.manifests, all.stateBlobs = append(all.manifests, l.manifests...), append(all.stateBlobs, l.stateBlobs...)
+		all.manifests = append(all.manifests, l.manifests...)
+		all.stateBlobs = append(all.stateBlobs, l.stateBlobs...)
 		return nil
 	})
 	if err != nil || len(all.stateBlobs) == 0 {
@@ -161,7 +162,8 @@ func (s *stateBlobSweep) delete(ctx context.Context, pipeline int, pieces []Obje
 		if err := s.blobs.Delete(ctx, names...); err != nil {
 			return 0, fmt.Errorf("delete %d state blobs: %w", len(names), err)
 		}
-		s.out.Deleted, s.out.Bytes = append(s.out.Deleted, names...), s.out.Bytes+size
+		s.out.Deleted = append(s.out.Deleted, names...)
+		s.out.Bytes = s.out.Bytes + size
 		s.log.Debug("deleted unreferenced state", "objects", len(names), "bytes", size, "first", names[0])
 	}
 	return all - len(pieces), nil

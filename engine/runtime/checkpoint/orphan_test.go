@@ -92,7 +92,8 @@ func TestSavepointKeepsItsStateBlobs(t *testing.T) {
 	p.record(owed)
 	id := must[int64](t)(NewRows(p.jobs, "1", 1, 1).Begin(ctx, record.Savepoint, 0))
 	m := pieced(t, p.blobs, "1", id)
-	m.Kind, m.Commits = record.Savepoint, append(owed.Commits[:1:1], m.Commits...)
+	m.Kind = record.Savepoint
+	m.Commits = append(owed.Commits[:1:1], m.Commits...)
 	p.record(m)
 	p.acknowledge(2)
 	p.end("1", state.Canceled)

@@ -73,7 +73,8 @@ func (b *simBlobs) put(m *Manifest, attempt int64) error {
 		return err
 	}
 	name := ManifestName(m)
-	b.names[m.Checkpoint], b.sums[m.Checkpoint] = name, sha256.Sum256(data)
+	b.names[m.Checkpoint] = name
+	b.sums[m.Checkpoint] = sha256.Sum256(data)
 	_, err = once{b.store, b.written}.Put(ctx, name, bytes.NewReader(data))
 	return err
 }
@@ -108,7 +109,8 @@ func again[T any](do func() (T, error)) T {
 		if err == nil {
 			return v
 		}
-		if last = err; !errors.Is(err, ErrDamaged) && !errors.Is(err, faulty.ErrInjected) {
+		last = err
+		if !errors.Is(err, ErrDamaged) && !errors.Is(err, faulty.ErrInjected) {
 			break
 		}
 	}
@@ -303,7 +305,8 @@ func (s *sim) save(i int, ack *Ack) {
 
 // restore reads what a checkpoint has, and holds it against what was saved.
 func (w *world) restore(m *Manifest) (splits []plugin.Split, commits []string) {
-	ctx, pieces := context.Background(), StateBlobs{Blobs: w.blobs.store}
+	ctx := context.Background()
+	pieces := StateBlobs{Blobs: w.blobs.store}
 	e := again(func() (Enumeration, error) { return pieces.LoadEnumeration(ctx, m.Enumeration) })
 	if want := simState(int(m.Checkpoint)); !bytes.Equal(e.State.Data, want) {
 		panic(fmt.Sprintf("the enumerator's state is %q, want %q", e.State.Data, want))
@@ -313,7 +316,10 @@ func (w *world) restore(m *Manifest) (splits []plugin.Split, commits []string) {
 		at[s.ID] = s.At.Rows
 	}
 	for _, ws := range m.Writers {
-		sw := again(func() (*simWriter, error) { w := &simWriter{}; return w, pieces.RestoreWriter(ctx, ws, w) })
+		sw := again(func() (*simWriter, error) {
+			w := &simWriter{}
+			return w, pieces.RestoreWriter(ctx, ws, w)
+		})
 		if want, reads := at[fmt.Sprint(ws.Subtask)]; reads && int64(sw.at) != want {
 			panic(fmt.Sprintf("the writer of subtask %d continues at %d, its reader at %d", ws.Subtask, sw.at, want))
 		}

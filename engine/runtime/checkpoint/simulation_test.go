@@ -257,7 +257,8 @@ func (s *sim) obey(d Decision) {
 			panic("commit before the row")
 		}
 		idle := s.owed == nil
-		if s.owed = &d; idle {
+		s.owed = &d
+		if idle {
 			s.tryCommit()
 		}
 	case Complete:
@@ -273,7 +274,8 @@ func (s *sim) obey(d Decision) {
 			panic(fmt.Sprintf("the attempt ends behind checkpoint %d, whose commits are not acknowledged", newest))
 		}
 		if d.Kind == record.Checkpoint { // the pipeline moves
-			if s.next = s.world.start(); !slices.Equal(s.next.at, s.at) {
+			s.next = s.world.start()
+			if !slices.Equal(s.next.at, s.at) {
 				panic(fmt.Sprintf("moved at %v, continues at %v", s.at, s.next.at))
 			}
 		}

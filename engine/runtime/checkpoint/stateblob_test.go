@@ -36,7 +36,8 @@ func (l *long) SnapshotTo(_ context.Context, w io.Writer) (int, error) {
 
 func (l *long) RestoreFrom(_ context.Context, version int, r io.Reader) error {
 	n, err := io.Copy(io.Discard, r)
-	if l.got = int(n); version != 3 {
+	l.got = int(n)
+	if version != 3 {
 		return fmt.Errorf("version %d", version)
 	}
 	return err
@@ -47,7 +48,8 @@ func data(c string, n int) []byte { return bytes.Repeat([]byte(c), n) }
 // pieced is a manifest with a state blob of every kind, and the state blobs on blobs.
 func pieced(t *testing.T, blobs storage.Store, job string, checkpoint int64) *Manifest {
 	t.Helper()
-	ctx, p := t.Context(), StateBlobs{Blobs: blobs, JobID: job, Pipeline: 1, Attempt: 1, Limit: 100}
+	ctx := t.Context()
+	p := StateBlobs{Blobs: blobs, JobID: job, Pipeline: 1, Attempt: 1, Limit: 100}
 	m := &Manifest{JobID: job, RunID: "r", Pipeline: 1, Checkpoint: checkpoint, Kind: record.Checkpoint, Attempt: 1, Parallelism: 1,
 		Enumeration: Enumeration{State: &plugin.State{Version: 1, Data: data("e", 101)}},
 		Writers:     []WriterState{{Table: "t", State: plugin.State{Version: 1, Data: data("w", 101)}}, {Table: "u"}, {Table: "v", State: plugin.State{Version: 1, Data: data("v", 100)}}},
@@ -162,7 +164,8 @@ func (full) Put(_ context.Context, _ string, r io.Reader) (storage.Info, error) 
 
 func TestStorageFailureDiffersFromWriterFailure(t *testing.T) {
 	t.Parallel()
-	p, broken := StateBlobs{Blobs: full{}, JobID: "1", Pipeline: 1, Limit: 100}, errors.New("broken")
+	p := StateBlobs{Blobs: full{}, JobID: "1", Pipeline: 1, Limit: 100}
+	broken := errors.New("broken")
 	w := WriterState{}
 	if err := p.WriterOf(t.Context(), 7, &w, 0, &long{size: 1 << 20}); !errors.Is(err, ErrNotStored) || !errors.Is(err, errFull) {
 		t.Errorf("a full disk: %v", err)

@@ -238,7 +238,8 @@ func (s Sweeper) job(ctx context.Context, manifests []Object, own incarnations, 
 				return fmt.Errorf("delete %s: %w", m.Name, err)
 			}
 			removed = append(removed, m)
-			out.Deleted, out.Bytes = append(out.Deleted, m.Name), out.Bytes+m.Size
+			out.Deleted = append(out.Deleted, m.Name)
+			out.Bytes = out.Bytes + m.Size
 			s.Log.Info("deleted old manifest", "manifest", m.Name, "reason", why)
 		case report:
 			out.leave(storage.Info{Name: m.Name, Size: m.Size}, why)

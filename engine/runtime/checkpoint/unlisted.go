@@ -29,7 +29,8 @@ func unlisted(ctx context.Context, blobs storage.Store, jobID string, rows map[i
 			p = &seen{}
 			pipelines[pipeline] = p
 		}
-		p.highest, p.attempt = max(p.highest, id), max(p.attempt, attempt)
+		p.highest = max(p.highest, id)
+		p.attempt = max(p.attempt, attempt)
 		if complete {
 			p.complete = max(p.complete, id)
 		}
@@ -69,7 +70,8 @@ func probe(ctx context.Context, blobs storage.Store, jobID string, pipeline int,
 	for id := from; id <= to; id++ {
 		for a := attempt; a <= attempt+1; a++ {
 			o := Object{JobID: jobID, Pipeline: pipeline, Checkpoint: id, Attempt: a}
-			if o.Name = ManifestName(&Manifest{JobID: jobID, Pipeline: pipeline, Checkpoint: id, Attempt: a}); listed[o.Name] {
+			o.Name = ManifestName(&Manifest{JobID: jobID, Pipeline: pipeline, Checkpoint: id, Attempt: a})
+			if listed[o.Name] {
 				continue
 			}
 			g.Go(func() error {

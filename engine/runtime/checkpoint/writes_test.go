@@ -62,7 +62,10 @@ func TestCheckpointNeedsFewWrites(t *testing.T) {
 	before := store.writes.Load()
 	running, stop := context.WithCancel(ctx)
 	done := make(chan error, 1)
-	go func() { _, err := c.c.Run(running); done <- err }()
+	go func() {
+		_, err := c.c.Run(running)
+		done <- err
+	}()
 	const checkpoints, retained = 30, 3
 	var newest int64
 	for newest < checkpoints {

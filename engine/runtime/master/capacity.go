@@ -152,7 +152,8 @@ func (d *decider) giveBack(job string) {
 // occupied counts the slots and the memory taken on each node: by running attempts, by ended ones whose tasks
 // may still run, by placements whose write is in doubt, and by tasks of earlier attempts that do not stop.
 func (d *decider) occupied() {
-	d.capacities, d.index = make([]nodeCapacity, 0, len(d.Nodes)), make(map[string]int, len(d.Nodes))
+	d.capacities = make([]nodeCapacity, 0, len(d.Nodes))
+	d.index = make(map[string]int, len(d.Nodes))
 	for _, id := range slices.Sorted(maps.Keys(d.Nodes)) {
 		n := d.Nodes[id]
 		d.index[id] = len(d.capacities)

@@ -161,7 +161,10 @@ func (c *jobCounters) countFinals(ctx context.Context) error {
 		c.uncounted = nil
 		c.mu.Unlock()
 		for _, f := range all {
-			group.Go(func() error { c.countFinal(inner, f); return nil })
+			group.Go(func() error {
+				c.countFinal(inner, f)
+				return nil
+			})
 		}
 		select {
 		case <-ctx.Done():

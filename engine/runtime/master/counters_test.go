@@ -181,7 +181,10 @@ func TestFinishedPipelinesAreCountedInBatches(t *testing.T) {
 	over := make(chan error, 1)
 	go func() { over <- c.Run(ctx) }()
 	for range pipelines / 2 {
-		wait.For(t, "as many are read as may be at once", func() bool { now, _ := slow.reading(); return now >= countAtOnce })
+		wait.For(t, "as many are read as may be at once", func() bool {
+			now, _ := slow.reading()
+			return now >= countAtOnce
+		})
 		slow.gate <- struct{}{}
 	}
 	stop()

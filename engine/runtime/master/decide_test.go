@@ -104,7 +104,10 @@ func TestOnlyTheJobsOwnFailuresUseUpRetries(t *testing.T) {
 	two(nil, []func(*NodeSnapshot){silent(lease * 3 / 4)}).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away OFFLINE")
 	two([]func(*NodeSnapshot){drained(time.Second)}, nil).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away MOVED")
 	// A subtask that lost its coordinator may only have lost the coordinator's node.
-	late := func(r *rpc.TaskReport) { link(r); r.SinceGeneration = 101 }
+	late := func(r *rpc.TaskReport) {
+		link(r)
+		r.SinceGeneration = 101
+	}
 	two(nil, nil).says("1", "chain-1", rpc.Failed, late).want(t, "") // the coordinator's node reported before that
 	two([]func(*NodeSnapshot){silent(lease + 1)}, nil).says("1", "chain-1", rpc.Failed, late).want(t, "1/1 is FAILED: node a:5801 was lost while it ran subtask 0 OFFLINE")
 	two(nil, nil).says("1", "chain-1", rpc.Failed, link).want(t, "1/1 is FAILED: the link broke FAILURE")
@@ -167,7 +170,8 @@ func TestAContinuousJobIsRetriedWithoutLimit(t *testing.T) {
 	failed(0, func(_ *JobSnapshot, p *PipelineSnapshot) { p.Row.Permanent = true }).want(t, holds+"\n"+fails)
 	failed(0, func(_ *JobSnapshot, p *PipelineSnapshot) { p.Failures.Panics = 4 }).want(t, holds+"\n"+fails)
 	failed(0, func(j *JobSnapshot, _ *PipelineSnapshot) {
-		j.Job.Status, j.Job.Desired = state.DoingSavepoint, state.WantSavepoint
+		j.Job.Status = state.DoingSavepoint
+		j.Job.Desired = state.WantSavepoint
 	}).want(t, fails)
 }
 
@@ -200,7 +204,8 @@ func TestStateBlobsAreWrittenOnceAllNodesReadThem(t *testing.T) {
 	t.Parallel()
 	reads := func(f *NodeSnapshot) { f.Info.StateBlobs, f.Info.Completes = true, true }
 	unheard := func(f *NodeSnapshot) {
-		f.Dead, f.Info = true, rpc.NodeInfo{ID: f.Info.ID, Incarnation: f.Info.Incarnation}
+		f.Dead = true
+		f.Info = rpc.NodeInfo{ID: f.Info.ID, Incarnation: f.Info.Incarnation}
 	} // see Cluster.MarkDead
 	both := func() *table { return facts().node("a", reads).node("b", reads) }
 	for _, c := range []struct {
@@ -311,7 +316,10 @@ func TestPlacementInDoubtKeepsItsSlots(t *testing.T) {
 // Such a job must not crash the master.
 func TestJobWithUnreadableRowsFails(t *testing.T) {
 	t.Parallel()
-	broken := func(j *JobSnapshot) { j.Summary, j.PlanErr = nil, errors.New("the stored plan summary: broken") }
+	broken := func(j *JobSnapshot) {
+		j.Summary = nil
+		j.PlanErr = errors.New("the stored plan summary: broken")
+	}
 	cancel := func(j *JobSnapshot) { j.Job.Desired = state.WantCancel }
 	fails := "1 is FAILING within 1m30s the stored plan summary: broken"
 	for _, s := range []state.Status{state.Initializing, state.Created, state.Pending, state.Scheduled, state.Running, state.DoingSavepoint} {
@@ -409,7 +417,10 @@ func TestPlannedJobStartsInOneWrite(t *testing.T) {
 func TestJobWithoutSaveModesSkipsPreparation(t *testing.T) {
 	t.Parallel()
 	fresh := func(none bool) func(*JobSnapshot) {
-		return func(j *JobSnapshot) { j.Summary.NoPrepare, j.Pipelines = none, map[int]PipelineSnapshot{} }
+		return func(j *JobSnapshot) {
+			j.Summary.NoPrepare = none
+			j.Pipelines = map[int]PipelineSnapshot{}
+		}
 	}
 	facts().node("a").job("1", state.Running, fresh(true)).want(t, "1/1 begins on a:5801")
 	facts().node("a").job("1", state.Running, fresh(false)).want(t, "1/0 begins on a:5801")

@@ -72,7 +72,8 @@ func (r *rowRate) perSecond(first, now rpc.Load) float64 {
 	rows, us := now.RowsOut-first.RowsOut, now.Elapsed-first.Elapsed
 	worked := now.Busy - first.Busy + now.Backpressured - first.Backpressured
 	if r.before.Elapsed <= first.Elapsed && 2*worked > us {
-		rows, us = r.last.RowsOut-r.before.RowsOut, max(r.last.Elapsed-r.before.Elapsed, now.Elapsed-r.last.Elapsed)
+		rows = r.last.RowsOut - r.before.RowsOut
+		us = max(r.last.Elapsed-r.before.Elapsed, now.Elapsed-r.last.Elapsed)
 	}
 	return float64(rows) / float64(max(us, 1)) * 1e6
 }
@@ -147,7 +148,8 @@ func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
 	if t.rows == nil {
 		t.rows = make([]rowRate, len(now))
 		for i := range now {
-			if t.rows[i].last = now[i]; before != nil {
+			t.rows[i].last = now[i]
+			if before != nil {
 				t.rows[i].last = before[i]
 			}
 			t.rows[i].before = t.rows[i].last
@@ -286,7 +288,8 @@ func (t *taskLoad) live(at time.Time) []LiveVertex {
 		v := LiveVertex{Vertex: n.Vertex, RowsIn: n.RowsIn, RowsOut: n.RowsOut, RowsPerS: t.rows[i].perSecond(b, n),
 			BusyRatio: share(n.Busy - b.Busy), BackpressuredRatio: share(n.Backpressured - b.Backpressured), QueueFillRatio: -1, LagMS: -1}
 		if isSink(n) {
-			v.QueueFillRatio, v.LagMS = min(1, float64(n.Queue)/float64(n.QueueLimit)), n.Lag
+			v.QueueFillRatio = min(1, float64(n.Queue)/float64(n.QueueLimit))
+			v.LagMS = n.Lag
 		}
 		out = append(out, v)
 	}

@@ -239,7 +239,8 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 		again := restartPolicy{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
 		failures, uncounted := r.local.Jobs.FailureHistory(ctx, r.job.ID, int64(p.ID), time.Now().Add(-again.window()))
 		wait, giveUp := again.after(failures)
-		if recorded = errors.Join(recorded, uncounted); retry.IsPermanent(err) || giveUp || recorded != nil {
+		recorded = errors.Join(recorded, uncounted)
+		if retry.IsPermanent(err) || giveUp || recorded != nil {
 			return end{"", fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(err, recorded))}
 		}
 		log.Warn("pipeline failed; retrying", "error", err, "retry", failures.Failures, "of", again.times, "delay", wait)
@@ -261,14 +262,17 @@ func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, 
 		return "", nil, err
 	}
 	kind, err = r.try(ctx, p, &row, restore, log)
-	status, falls := state.PipelineFinished, []state.FailureReason(nil)
+	status := state.PipelineFinished
+	falls := []state.FailureReason(nil)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		status = state.PipelineCanceled
 	case errors.As(err, new(*task.TableStoppedError)):
-		status, falls = state.PipelineCanceled, []state.FailureReason{state.ReasonMoved}
+		status = state.PipelineCanceled
+		falls = []state.FailureReason{state.ReasonMoved}
 	case err != nil:
-		status, falls = state.PipelineFailed, []state.FailureReason{state.ReasonFailure}
+		status = state.PipelineFailed
+		falls = []state.FailureReason{state.ReasonFailure}
 	case kind == record.Checkpoint && !r.isSuspending():
 		status = state.PipelineCanceled
 		falls = []state.FailureReason{state.ReasonMoved}

@@ -142,7 +142,8 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 		case t.Kind == record.Checkpoint:
 			return failed(state.PipelineCanceled, state.ReasonMoved, "moved to other nodes: a node is draining")
 		default: // its coordinator, or a pipeline's only task
-			row.Status, row.FinalKind = state.PipelineFinished, state.Kind(t.Kind)
+			row.Status = state.PipelineFinished
+			row.FinalKind = state.Kind(t.Kind)
 			return Save{Pipeline: row}
 		}
 	}

@@ -120,7 +120,8 @@ func (d *decider) choose(j JobSnapshot, slots, free int, home TaskLocation, path
 	best := -1
 	for i := range d.capacities {
 		r := &d.capacities[i]
-		if _, r.volumesPending = r.node.unreportedVolume(paths); !r.sees(home, paths) || best >= 0 && !r.before(&d.capacities[best]) {
+		_, r.volumesPending = r.node.unreportedVolume(paths)
+		if !r.sees(home, paths) || best >= 0 && !r.before(&d.capacities[best]) {
 			continue
 		}
 		if r.rejects(j, free) == "" {
@@ -161,9 +162,11 @@ func (d *decider) refusal(j JobSnapshot, free int, home TaskLocation, paths []st
 		}
 	}
 	delete(count, unavailable)
-	who, none := "no worker has enough capacity", "waiting for a worker: none is online"
+	who := "no worker has enough capacity"
+	none := "waiting for a worker: none is online"
 	if home.Node != "" {
-		who, none = fmt.Sprintf("node %s, which has the job's files, has no capacity", home.name()), WaitingFor(home.name())+"the job reads or writes files on it, and it is offline"
+		who = fmt.Sprintf("node %s, which has the job's files, has no capacity", home.name())
+		none = WaitingFor(home.name()) + "the job reads or writes files on it, and it is offline"
 	}
 	if len(count) == 0 {
 		return none

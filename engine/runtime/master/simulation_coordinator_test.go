@@ -51,7 +51,8 @@ func (h *simCoordinator) begin(restore bool, ready func()) {
 				}
 			}
 		}
-		if h.manifest = w.blobs[c.blob]; h.manifest == nil {
+		h.manifest = w.blobs[c.blob]
+		if h.manifest == nil {
 			w.fail("the manifest of checkpoint %d of %s/%d is gone", c.id, t.spec.JobID, t.spec.Pipeline)
 		}
 	}, t.then(func(err error) { h.settle(ready) }))

@@ -305,7 +305,8 @@ func (r *simLeadership) act(actions []Action) {
 	}
 	finish := func(err error) {
 		failed = failed || err != nil
-		if left--; left > 0 || r.ended() {
+		left--
+		if left > 0 || r.ended() {
 			return
 		}
 		r.busy = false

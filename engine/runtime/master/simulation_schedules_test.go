@@ -61,7 +61,8 @@ func (r *simLeadership) keepSchedule() {
 			if w.mutant != mutantStartForgotten || w.random.IntN(20) > 0 {
 				s.row.Done = start
 			}
-			if s.starts[start.Unix()]++; s.starts[start.Unix()] > 1 {
+			s.starts[start.Unix()]++
+			if s.starts[start.Unix()] > 1 {
 				w.fail("the start of %s happens twice", start.Format(time.TimeOnly))
 			}
 			return nil

@@ -259,7 +259,10 @@ func (w *world) move(id string, m state.Move) error {
 	}
 	if m.To == state.SavepointDone && w.random.IntN(2) == 0 {
 		w.waiting++
-		w.after(w.between(0, time.Second), func() { w.waiting--; w.restart(j) })
+		w.after(w.between(0, time.Second), func() {
+			w.waiting--
+			w.restart(j)
+		})
 	}
 	return nil
 }

@@ -134,7 +134,8 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	order := *o
 	sent := s.sent[o.Seq]
 	if order.Epoch < sw.rules.Epoch() && w.mutant == mutantStaleEpoch {
-		order.Epoch, order.Generation = sw.rules.Epoch(), sw.rules.ObservedGeneration()
+		order.Epoch = sw.rules.Epoch()
+		order.Generation = sw.rules.ObservedGeneration()
 	}
 	if order.Generation < sw.rules.ObservedGeneration() && order.Epoch == sw.rules.Epoch() && w.mutant == mutantLateOrder {
 		order.Generation = sw.rules.ObservedGeneration()
@@ -345,7 +346,8 @@ func (sw *simWorker) start(spec rpc.TaskSpec) {
 		w.fail("%s starts a task of %s without its checkpoint folder", sw.n.id, spec.JobID)
 	}
 	sw.tasks[spec.TaskKey] = t
-	if t.hangs = spec.Role != rpc.Prepare && w.chance(1000); t.hangs {
+	t.hangs = spec.Role != rpc.Prepare && w.chance(1000)
+	if t.hangs {
 		w.note("it will hang")
 		w.hung[spec.JobID] = true
 		t.head, t.chain = &simCoordinator{t: t}, nil
@@ -395,7 +397,10 @@ func (t *simTask) prepare() {
 					t.fail("the target is away")
 					return
 				}
-				w.write(t.w.n, 0, func() error { j.saved = true; return nil }, t.then(func(error) { t.end(rpc.Finished, "") }))
+				w.write(t.w.n, 0, func() error {
+					j.saved = true
+					return nil
+				}, t.then(func(error) { t.end(rpc.Finished, "") }))
 			}))
 		})
 	}))

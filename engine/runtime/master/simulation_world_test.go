@@ -254,7 +254,8 @@ func (w *world) raftWork() {
 	case r.leader >= 0 && w.canLead(w.nodes[r.leader]):
 		r.silent = 0
 	case r.leader >= 0:
-		if r.silent += raftTick; r.silent >= 3*raftTick {
+		r.silent += raftTick
+		if r.silent >= 3*raftTick {
 			w.depose(raftTick, 700*time.Millisecond)
 		}
 	default:

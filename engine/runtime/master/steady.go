@@ -32,18 +32,22 @@ func splitSteady(all Snapshot, actions []Action, known map[string]*knownJob) (s 
 	for _, a := range actions {
 		acted[jobOf(a)] = true
 	}
-	s, others = &steadyJobs{rows: make(map[string]*state.LiveJob, len(all.Jobs))}, all
+	s = &steadyJobs{rows: make(map[string]*state.LiveJob, len(all.Jobs))}
+	others = all
 	steady := all
-	steady.Jobs, others.Jobs = make([]JobSnapshot, 0, len(all.Jobs)), nil
+	steady.Jobs = make([]JobSnapshot, 0, len(all.Jobs))
+	others.Jobs = nil
 	for _, j := range all.Jobs {
 		if id := j.Job.ID; isSteady(j) && !acted[id] {
 			steady.Jobs, s.rows[id] = append(steady.Jobs, j), known[id].row
 		} else {
-			others.Jobs, s.others = append(others.Jobs, j), append(s.others, id)
+			others.Jobs = append(others.Jobs, j)
+			s.others = append(s.others, id)
 		}
 	}
 	steady.omitted = func(jobID string) bool { return !s.has(jobID) }
-	s.desired, s.reserved = DesiredTasks(steady), newDecider(steady).capacities
+	s.desired = DesiredTasks(steady)
+	s.reserved = newDecider(steady).capacities
 	return s, others
 }
 

@@ -39,7 +39,10 @@ func (d *decider) stopping(j JobSnapshot, end state.Status) {
 	}
 }
 
-func settles(f PipelineSnapshot) bool { _, ok := f.Placement[string(rpc.Settle)]; return ok }
+func settles(f PipelineSnapshot) bool {
+	_, ok := f.Placement[string(rpc.Settle)]
+	return ok
+}
 
 // settled runs a settle task for a pipeline that had started; true when the task has ended. A canceled job
 // retries until the cancel is forced. A failed job tries once: its own error matters more, and a restore

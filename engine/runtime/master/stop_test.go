@@ -24,7 +24,8 @@ func TestCancelAlwaysEnds(t *testing.T) {
 		{state.Failing, failWithin + time.Second, "1 ends FAILED, forced true"},
 	} {
 		facts().node("a").job("1", c.status, func(j *JobSnapshot) {
-			j.Summary.Pipelines[0].NodeBound, j.Since = "LocalFile", time.Hour-c.ago
+			j.Summary.Pipelines[0].NodeBound = "LocalFile"
+			j.Since = time.Hour - c.ago
 		}, placed(state.PipelineCanceled, c.ago, func(p *PipelineSnapshot) {
 			p.Placement = Placement{"head": {Node: "b", Incarnation: "b.1"}, "chain-0": {Node: "b", Incarnation: "b.1"}}
 		})).want(t, c.want)

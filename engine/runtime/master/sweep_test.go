@@ -117,7 +117,8 @@ func TestNextMasterDeletesCheckpointsOfEndedJobs(t *testing.T) {
 			for _, o := range page.Objects {
 				out = append(out, o.Name)
 			}
-			if after = page.Next; after == "" {
+			after = page.Next
+			if after == "" {
 				return out
 			}
 		}

@@ -36,7 +36,8 @@ func (j *jobLoad) progress(now time.Time) *JobProgress {
 	if !known || len(j.pending) == 0 {
 		return nil
 	}
-	out, sources := &JobProgress{Stalled: rate.StalledMS > 0}, map[int]bool{}
+	out := &JobProgress{Stalled: rate.StalledMS > 0}
+	sources := map[int]bool{}
 	for key, t := range j.tasks {
 		if _, known := j.pending[key.Pipeline]; !known || t.progress == nil {
 			return nil
@@ -95,11 +96,13 @@ func (p *JobProgress) StatusOf(job state.Job, table string, read int64, stored s
 	switch t := p.Tables[table]; {
 	case stored == state.TableFailed, stored == state.TableWaiting && !t.Pending, stored == state.TableCopying && !t.Pending:
 	case t.Pending:
-		if out = (TableStatus{State: state.TableWaiting, Copied: t.Copied, Estimate: t.Estimate}); t.Copying > 0 {
+		out = (TableStatus{State: state.TableWaiting, Copied: t.Copied, Estimate: t.Estimate})
+		if t.Copying > 0 {
 			out.State = state.TableCopying
 		}
 		if stored == "" && read > t.Copied { // an earlier attempt has finished some splits
-			if out.Copied = read; t.Estimate > 0 {
+			out.Copied = read
+			if t.Estimate > 0 {
 				out.Estimate += read - t.Copied
 			}
 		}
@@ -107,7 +110,8 @@ func (p *JobProgress) StatusOf(job state.Job, table string, read int64, stored s
 			out.Left = t.Left()
 		}
 	case job.Mode == "STREAMING":
-		out.State, out.LagMS = cmp.Or(stored, state.TableFollowing), new(max(t.Lag, p.Unread))
+		out.State = cmp.Or(stored, state.TableFollowing)
+		out.LagMS = new(max(t.Lag, p.Unread))
 	case t.Lag > 0:
 		out = TableStatus{State: state.TableCopying, Copied: read, Estimate: read}
 	default:

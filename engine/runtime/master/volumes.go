@@ -50,7 +50,8 @@ func Paths(f Snapshot) []string {
 func (n *NodeSnapshot) volumes(paths []string) string {
 	names := make([]string, len(paths))
 	for i, path := range paths {
-		if names[i] = n.Volumes[path]; names[i] == "" {
+		names[i] = n.Volumes[path]
+		if names[i] == "" {
 			return ""
 		}
 	}
@@ -59,7 +60,10 @@ func (n *NodeSnapshot) volumes(paths []string) string {
 
 // unreportedVolume returns the first path whose volume the node has not named yet.
 func (n *NodeSnapshot) unreportedVolume(paths []string) (path string, any bool) {
-	i := slices.IndexFunc(paths, func(p string) bool { _, told := n.Volumes[p]; return !told })
+	i := slices.IndexFunc(paths, func(p string) bool {
+		_, told := n.Volumes[p]
+		return !told
+	})
 	if i < 0 || !n.Info.Volumes {
 		return "", false
 	}

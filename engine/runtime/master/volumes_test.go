@@ -55,7 +55,10 @@ func TestDataOnAShareIsFoundByNodesThatMountIt(t *testing.T) {
 func TestNodeWithoutTheShareGetsNoTask(t *testing.T) {
 	t.Parallel()
 	is := func(name string) func(*NodeSnapshot) {
-		return func(n *NodeSnapshot) { on(name)(n); n.Info.Incarnation = "b.2" }
+		return func(n *NodeSnapshot) {
+			on(name)(n)
+			n.Info.Incarnation = "b.2"
+		}
 	}
 	asks := "1 holds: waiting for node b:5801 to report the file system of /data; if this takes long, check that the mount responds"
 	lost := "1 holds: /data on node b:5801 is not on the file system that the job started with: mount it again (all tasks of this pipeline run on one node: LocalFile)"

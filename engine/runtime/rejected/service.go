@@ -67,7 +67,8 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		defer s.changing.Unlock()
 	}
 	objects, err := read(ctx, s.Blobs, r.JobID)
-	if out.Rows = r.selected(objects); err != nil || len(out.Rows) == 0 {
+	out.Rows = r.selected(objects)
+	if err != nil || len(out.Rows) == 0 {
 		return out, err
 	}
 	by, _ := state.ActorOf(ctx)
@@ -83,14 +84,16 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 	done := map[string]bool{}
 	for i := range out.Rows {
 		row := &out.Rows[i]
-		if row.Values = nil; problems[row.ID] != nil {
+		row.Values = nil
+		if problems[row.ID] != nil {
 			row.Reason = secret.Mask(problems[row.ID].Error())
 		} else if r.Action != "list" {
 			done[row.ID] = true
 		}
 	}
 	out.Rows = slices.DeleteFunc(out.Rows, func(row Row) bool { return done[row.ID] })
-	if out.Total, out.Removed = len(out.Rows), len(done); r.Limit > 0 {
+	out.Total, out.Removed = len(out.Rows), len(done)
+	if r.Limit > 0 {
 		out.Rows = out.Rows[:min(out.Total, r.Limit)]
 	}
 	if len(done) > 0 {

@@ -72,7 +72,8 @@ func read(ctx context.Context, blobs storage.Store, jobID string) ([]object, err
 	for i, o := range all {
 		reads.Go(func() error {
 			data, err := storage.ReadAll(ctx, blobs, o.Name)
-			if out[i].name = o.Name; err == nil {
+			out[i].name = o.Name
+			if err == nil {
 				err = json.Unmarshal(data, &out[i].rows)
 			}
 			if err != nil && !errors.Is(err, storage.ErrNotExist) {
@@ -92,7 +93,8 @@ func remove(ctx context.Context, blobs storage.Store, jobID string, objects []ob
 		if len(rest) == len(o.rows) {
 			continue
 		}
-		if outdated = append(outdated, o.name); len(rest) > 0 {
+		outdated = append(outdated, o.name)
+		if len(rest) > 0 {
 			if err := put(ctx, blobs, jobID, rest); err != nil {
 				return err
 			}

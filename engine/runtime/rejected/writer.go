@@ -47,7 +47,8 @@ var columnName = regexp.MustCompile(`(?i)\b(?:column|field) (?:["']([^"']+)["']|
 func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	now, size := task.Now(), int64(len(dirty.Raw)+len(dirty.Values)*4/3)
+	now := task.Now()
+	size := int64(len(dirty.Raw) + len(dirty.Values)*4/3)
 	if len(w.pending) == 0 && now.Sub(w.counted) > recountEvery {
 		w.recount(ctx)
 		w.counted = task.Now()

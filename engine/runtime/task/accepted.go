@@ -25,7 +25,8 @@ func (r *sinkRunner) countAccepted(barrier bool) {
 		}
 		r.queue.backlog.tableWritten(t.name, all)
 		progress, r.unwritten = true, r.unwritten[1:]
-		if t.listed = !all; t.listed {
+		t.listed = !all
+		if t.listed {
 			r.unwritten = append(r.unwritten, t)
 		}
 	}
@@ -36,7 +37,8 @@ func (r *sinkRunner) countAccepted(barrier bool) {
 
 // countAccepted returns how many rows have left the writer's buffer, and whether none remain.
 func (t *sinkTable) countAccepted(barrier bool) (left int64, all bool) {
-	if left = t.unwritten; !barrier {
+	left = t.unwritten
+	if !barrier {
 		left = max(0, left-t.group.bufferedRows(t))
 	}
 	rejected := min(left, t.rejected.Load())

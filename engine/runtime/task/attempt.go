@@ -65,7 +65,8 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 		}
 		return err
 	})
-	if err = group.Wait(); finished {
+	err = group.Wait()
+	if finished {
 		return kind, nil // errors of parts that were stopped do not matter
 	}
 	a.bad.Forget(Sum(a.Counters.Map(), "DirtyCount"))

@@ -65,7 +65,8 @@ func (l *backlog) take() {
 func (l *backlog) written(all bool, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.progress, l.taken = now, l.newest; all {
+	l.progress, l.taken = now, l.newest
+	if all {
 		l.taken = time.Time{}
 		clear(l.tables)
 	}
@@ -75,7 +76,8 @@ func (l *backlog) written(all bool, now time.Time) {
 func (l *backlog) tableWritten(table string, all bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if delete(l.tables, table); !all && l.tables != nil {
+	delete(l.tables, table)
+	if !all && l.tables != nil {
 		l.tables[table] = l.newest
 	}
 }

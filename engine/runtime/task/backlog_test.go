@@ -45,7 +45,8 @@ func TestLagIsTheAgeOfTheOldestUnwrittenRow(t *testing.T) {
 
 func TestHangingSinkIsStalled(t *testing.T) {
 	t.Parallel()
-	source, sink := &fakeSource{schema: table("t"), rounds: splits(1, 10)}, newSink(plugin.AtLeastOnce)
+	source := &fakeSource{schema: table("t"), rounds: splits(1, 10)}
+	sink := newSink(plugin.AtLeastOnce)
 	a := newPipeline(t, source, 1, sink).next()
 	var seconds atomic.Int64
 	a.cfg.Task.Now = func() time.Time { return time.Unix(1000+seconds.Load(), 0) }

@@ -28,7 +28,8 @@ type crash struct {
 func (c *crash) step() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.left--; c.left == 0 {
+	c.left--
+	if c.left == 0 {
 		return errTest
 	}
 	return nil
@@ -183,7 +184,8 @@ func TestSavepointRestoresWithOtherParallelism(t *testing.T) {
 		source.poll = func(context.Context, string, int64) (record.Event, error) {
 			mu.Lock()
 			defer mu.Unlock()
-			if batches++; batches < 20 {
+			batches++
+			if batches < 20 {
 				return record.Event{}, nil
 			}
 			if batches == 20 {

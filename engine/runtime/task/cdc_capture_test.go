@@ -196,7 +196,10 @@ func (r *captureReader) Next(context.Context) (*record.Batch, error) {
 	return out, err
 }
 
-func (r *captureReader) Close() error { r.c.d.release(r.table); return nil }
+func (r *captureReader) Close() error {
+	r.c.d.release(r.table)
+	return nil
+}
 
 // number returns a random number below n.
 func (d *simulatedDatabase) number(n int) int {

@@ -123,7 +123,8 @@ func (d *simulatedDatabase) change() {
 		d.visible[t.number] = true
 		d.tell()
 		for k, row := range own {
-			if delete(d.rows[k.table], k.id); row != nil {
+			delete(d.rows[k.table], k.id)
+			if row != nil {
 				d.rows[k.table][k.id] = row
 			}
 		}
@@ -166,7 +167,8 @@ func (d *simulatedDatabase) changeRow(t *transactionLog, own map[rowKey]values) 
 		c.after["id"] = to.id
 		own[to] = c.after
 	}
-	if own[k] = c.after; c.after != nil && c.after["id"] != k.id {
+	own[k] = c.after
+	if c.after != nil && c.after["id"] != k.id {
 		own[k] = nil
 	}
 	t.changes = append(t.changes, c)
@@ -243,7 +245,8 @@ func (d *simulatedDatabase) Prepare(ctx context.Context, _ []*record.Schema) (cd
 	end, err := d.End(ctx)
 	for err == nil {
 		d.mu.Lock()
-		hidden, moved := slices.ContainsFunc(d.log[:number(end)], func(t transactionLog) bool { return !d.visible[t.number] }), d.moved
+		hidden := slices.ContainsFunc(d.log[:number(end)], func(t transactionLog) bool { return !d.visible[t.number] })
+		moved := d.moved
 		d.mu.Unlock()
 		if !hidden {
 			break
@@ -311,7 +314,8 @@ func (l *simulatedLog) Next(ctx context.Context, wait time.Duration) (*cdc.Event
 		if len(l.events) > 0 {
 			e := l.events[0]
 			l.events = l.events[1:]
-			if clear(l.moved); l.d.mutant == movedAsOne && e.Before != nil && e.After != nil {
+			clear(l.moved)
+			if l.d.mutant == movedAsOne && e.Before != nil && e.After != nil {
 				l.moved[string(e.After[0])] = string(e.Before[0])
 			}
 			return e, nil
@@ -362,9 +366,11 @@ func (l *simulatedLog) read() bool {
 		l.events = append(l.events, l.event(n, c))
 	}
 	if len(l.events) > 0 {
-		l.events, l.told = append(l.events, &cdc.Event{Kind: cdc.Commit, Offset: end}), l.at
+		l.events = append(l.events, &cdc.Event{Kind: cdc.Commit, Offset: end})
+		l.told = l.at
 	} else if l.at%3 == 0 {
-		l.events, l.told = append(l.events, &cdc.Event{Kind: cdc.Idle, Offset: end}), l.at
+		l.events = append(l.events, &cdc.Event{Kind: cdc.Idle, Offset: end})
+		l.told = l.at
 	}
 	return true
 }

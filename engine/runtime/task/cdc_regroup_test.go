@@ -50,7 +50,11 @@ func TestTableReturnsBeforeLogEnds(t *testing.T) {
 			c.d.change()
 		}
 		events := 0
-		c.tables, c.d.broken = []string{"b"}, func() bool { events++; return events > 50 }
+		c.tables = []string{"b"}
+		c.d.broken = func() bool {
+			events++
+			return events > 50
+		}
 		c.attempt(time.Second)
 		c.savepoint()
 		delete(c.target.tables, "a")
@@ -64,7 +68,8 @@ func TestTableReturnsBeforeItIsCopied(t *testing.T) {
 	eachGuarantee(t, func(c *copying) {
 		c.interval = time.Hour // no checkpoint has rows of the first attempt
 		c.attempt(time.Microsecond)
-		c.tables, c.d.broken = []string{"b"}, func() bool { return true }
+		c.tables = []string{"b"}
+		c.d.broken = func() bool { return true }
 		c.attempt(time.Second)
 		c.savepoint()
 		delete(c.target.tables, "a")

@@ -38,7 +38,8 @@ func newCopying(t *testing.T, seed uint64, g plugin.Guarantee) *copying {
 	random := rand.New(rand.NewPCG(seed, 0))
 	c := &copying{pipeline: newPipeline(t, &fakeSource{schema: table("unused")}, 1+random.IntN(3)), random: random, target: newTarget(g), tables: []string{"a", "b"}, policy: cdc.Evolve}
 	c.d = newDatabase(rand.New(rand.NewPCG(seed, 1)), "a", "b", "other")
-	c.interval, c.timeout = time.Duration(max(1, random.IntN(400)))*time.Millisecond, time.Minute
+	c.interval = time.Duration(max(1, random.IntN(400))) * time.Millisecond
+	c.timeout = time.Minute
 	c.d.oldValues = g != plugin.Idempotent
 	c.d.broken = func() bool { return c.d.number(500) == 0 }
 	c.rows.recorded = func(int64) error { // the answer is lost
@@ -177,7 +178,8 @@ func (c *copying) run() []string {
 	for range 3 {
 		go func() {
 			for working.Err() == nil {
-				if c.d.change(); c.d.number(200) == 0 {
+				c.d.change()
+				if c.d.number(200) == 0 {
 					c.d.alter()
 				}
 			}
@@ -189,7 +191,8 @@ func (c *copying) run() []string {
 			c.attempt(time.Duration(c.random.IntN(1500)) * time.Millisecond)
 		}
 	}
-	if crash(); c.policy == cdc.Evolve {
+	crash()
+	if c.policy == cdc.Evolve {
 		c.regroup(crash)
 	}
 	go func() {

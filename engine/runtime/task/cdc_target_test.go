@@ -114,7 +114,8 @@ func (w *simulatedWriter) Write(_ context.Context, b *record.Batch) error {
 	if !b.Schema.SameRow(w.schema) {
 		return retry.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
 	}
-	if w.collect(b); w.target.guarantee < plugin.TwoPhaseCommit && len(w.rows) > 50 {
+	w.collect(b)
+	if w.target.guarantee < plugin.TwoPhaseCommit && len(w.rows) > 50 {
 		w.flush()
 	}
 	return nil
@@ -214,7 +215,8 @@ func (w *simulatedLedger) Write(ctx context.Context, b *record.Batch) error {
 	if b.IsPart() {
 		return nil
 	}
-	if w.at[b.Split] = b.To; len(w.rows) > 20 {
+	w.at[b.Split] = b.To
+	if len(w.rows) > 20 {
 		w.flush()
 	}
 	return nil

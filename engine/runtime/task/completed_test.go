@@ -28,7 +28,10 @@ func TestSlowDeletionDelaysNoCheckpoint(t *testing.T) {
 	}
 	p.interval = millisecond
 	told := 0
-	p.completed = func(ctx context.Context, _ int64) { told++; <-ctx.Done() }
+	p.completed = func(ctx context.Context, _ int64) {
+		told++
+		<-ctx.Done()
+	}
 	if kind, err := p.run(); err != nil || kind != record.CompletedPoint {
 		t.Fatalf("%s, %v", kind, err)
 	}

@@ -272,7 +272,10 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 	group.Go(func() error { return CatchPanic(pc.cfg.Log, func() error { return pc.enumeration.Run(inner) }) })
 	group.Go(func() error { return pc.watchDrained(inner) })
 	group.Go(func() error { return pc.reportCompleted(inner) })
-	group.Go(func() error { pc.storeTables(inner); return nil })
+	group.Go(func() error {
+		pc.storeTables(inner)
+		return nil
+	})
 	group.Go(func() error {
 		k, err := pc.coordinator.Run(inner)
 		if err == nil {
@@ -281,7 +284,8 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 		}
 		return err
 	})
-	if err = group.Wait(); finished {
+	err = group.Wait()
+	if finished {
 		return kind, nil // errors of parts that were stopped do not matter
 	}
 	return kind, err

@@ -79,7 +79,8 @@ func (c *Counters) Table(table string) *Counter {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if t = c.tables[table]; t == nil {
+	t = c.tables[table]
+	if t == nil {
 		t = &Counter{}
 		c.tables[table] = t
 	}

@@ -80,7 +80,8 @@ func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, 
 	case b.Budget.KeepAll:
 		return err
 	default:
-		if b.warned.Warn(b.Log, "full", "further rejected rows are only counted", "reason", err); t.Completes { // see countKinds
+		b.warned.Warn(b.Log, "full", "further rejected rows are only counted", "reason", err)
+		if t.Completes { // see countKinds
 			counter.notKept.Add(1)
 		}
 	}
@@ -99,7 +100,8 @@ func (b *BadRows) flush(ctx context.Context) {
 
 // judge checks the totals of all subtasks against the job's limits for rejected rows.
 func judge(budget plan.Dirty, counters map[string]int64) error {
-	bad, read := Sum(counters, "DirtyCount"), Sum(counters, "SourceReceivedCount")
+	bad := Sum(counters, "DirtyCount")
+	read := Sum(counters, "SourceReceivedCount")
 	if bad == 0 {
 		return nil
 	}

@@ -135,7 +135,8 @@ func TestDeadLettersAndTheirBudgetSurviveCrashes(t *testing.T) {
 		var c crash
 		source := &fakeSource{schema: table("t"), rounds: splits(2, 300), bad: bad, traits: plugin.SourceTraits{Stored: true, Replayable: true}}
 		source.poll = func(context.Context, string, int64) (record.Event, error) { return record.Event{}, c.step() }
-		slow, quick := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit)
+		slow := newSink(plugin.TwoPhaseCommit)
+		quick := newSink(plugin.TwoPhaseCommit)
 		hook := func(context.Context, *fakeWriter) error { return c.step() }
 		slow.write = hook
 		slow.prepare = hook

@@ -47,7 +47,11 @@ func TestDiscoveryPausesOnlyWithoutSplits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &folder{files: 10_000}
 		e := NewEnumeration(f, 2, checkpoint.Enumeration{})
-		f.waiting = func() int { e.mu.Lock(); defer e.mu.Unlock(); return len(e.waiting) }
+		f.waiting = func() int {
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			return len(e.waiting)
+		}
 		began := time.Now()
 		done := make(chan error, 1)
 		go func() { done <- e.Run(t.Context()) }()
@@ -168,7 +172,8 @@ func TestSourceLearnsWhereSplitsEnded(t *testing.T) {
 			step, barrier := 0, int64(0)
 			// restore continues the enumeration of a checkpoint, at one of the steps, before or after the source has heard the news.
 			restore := func() {
-				if step++; step != restored {
+				step++
+				if step != restored {
 					return
 				}
 				barrier++
@@ -188,7 +193,8 @@ func TestSourceLearnsWhereSplitsEnded(t *testing.T) {
 				if !ok {
 					t.Fatalf("no split after %v (restored at step %d)", f.Ends, restored)
 				}
-				if log = s.ID == "log"; log {
+				log = s.ID == "log"
+				if log {
 					if s.At.Rows != 50 {
 						t.Errorf("the log is read from %d", s.At.Rows)
 					}

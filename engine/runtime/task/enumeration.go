@@ -139,7 +139,8 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 	if err := e.found(d); err != nil {
 		return false, 0, err
 	}
-	if again = d.Again; again <= 0 {
+	again = d.Again
+	if again <= 0 {
 		again = time.Second
 	}
 	return !d.Done && d.Again <= 0 && len(d.Splits) > 0, again, nil
@@ -149,7 +150,8 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 func (e *Enumeration) awaitRoom(ctx context.Context) error {
 	for {
 		e.mu.Lock()
-		full, changed := len(e.waiting)+len(e.handover.found) >= maxWaitingSplits && !e.held, e.changed
+		full := len(e.waiting)+len(e.handover.found) >= maxWaitingSplits && !e.held
+		changed := e.changed
 		e.mu.Unlock()
 		if !full {
 			return ctx.Err()

@@ -43,9 +43,11 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 		}
 		options = p.Source.Options
 	case sink < 0:
-		spec, options = p.Transforms[vertex-1].Factory.Spec, p.Transforms[vertex-1].Options
+		spec = p.Transforms[vertex-1].Factory.Spec
+		options = p.Transforms[vertex-1].Options
 	case sink < len(p.Sinks):
-		spec, options = p.Sinks[sink].Factory.Spec, p.Sinks[sink].Tables[0].Options
+		spec = p.Sinks[sink].Factory.Spec
+		options = p.Sinks[sink].Tables[0].Options
 	default: // the sink of rejected rows, which is not in the graph
 		return err
 	}

@@ -58,7 +58,8 @@ func TestFailureNamesItsVertex(t *testing.T) {
 			s.write = func(context.Context, *fakeWriter) error { return errTest }
 		},
 	} {
-		source, sink := &fakeSource{schema: table("t"), rounds: splits(1, 100)}, newSink(plugin.AtLeastOnce)
+		source := &fakeSource{schema: table("t"), rounds: splits(1, 100)}
+		sink := newSink(plugin.AtLeastOnce)
 		p := newPipeline(t, source, 1)
 		p.transform(keepOdd{schema: source.schema}, 0)
 		p.sink(sink, 0, 1)

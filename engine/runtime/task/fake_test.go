@@ -101,7 +101,10 @@ func (e *fakeEnumerator) Snapshot() (plugin.State, error) {
 	data, err := json.Marshal(e)
 	return plugin.State{Version: 1, Data: data}, err
 }
-func (e *fakeEnumerator) Close() error { e.source.count(-1); return nil }
+func (e *fakeEnumerator) Close() error {
+	e.source.count(-1)
+	return nil
+}
 
 type fakeReader struct {
 	source *fakeSource
@@ -169,7 +172,10 @@ func (r *fakeReader) Poll(ctx context.Context) (record.Event, error) {
 	return record.Event{Batch: out}, nil
 }
 
-func (r *fakeReader) Close() error { r.source.count(-1); return nil }
+func (r *fakeReader) Close() error {
+	r.source.count(-1)
+	return nil
+}
 
 // keepOdd is a transform that drops even rows.
 type keepOdd struct {

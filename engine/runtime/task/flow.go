@@ -103,7 +103,8 @@ func (f *flow) send(end bool) error {
 		if s := f.held[i].batch.Schema; s != nil {
 			to.table = s.Table()
 		}
-		if last[i] = !slices.Contains(seen, to); last[i] {
+		last[i] = !slices.Contains(seen, to)
+		if last[i] {
 			seen = append(seen, to)
 		}
 	}

@@ -81,7 +81,8 @@ func TestQueuesStayWithinTheByteBudget(t *testing.T) {
 		}
 		return record.Event{}, nil
 	}
-	fast, slow := newSink(plugin.TwoPhaseCommit), newSink(plugin.TwoPhaseCommit)
+	fast := newSink(plugin.TwoPhaseCommit)
+	slow := newSink(plugin.TwoPhaseCommit)
 	slow.write = func(ctx context.Context, _ *fakeWriter) error {
 		// Until no more batch fits.
 		for p.budget.sem.TryAcquire(cost) {
@@ -251,7 +252,8 @@ func TestErrorSaysWhoFailed(t *testing.T) {
 		"commit": {func(_ *pipeline, s *fakeSink) {
 			calls := 0
 			s.commit = func(context.Context) error { // Recover comes first
-				if calls++; calls == 1 {
+				calls++
+				if calls == 1 {
 					return nil
 				}
 				return retry.Permanent(errTest)
@@ -264,7 +266,8 @@ func TestErrorSaysWhoFailed(t *testing.T) {
 		"a bug in the committer": {func(_ *pipeline, s *fakeSink) {
 			calls := 0
 			s.commit = func(context.Context) error { // Recover comes first
-				if calls++; calls == 1 {
+				calls++
+				if calls == 1 {
 					return nil
 				}
 				panic("nil pointer")
@@ -308,7 +311,11 @@ func TestCancelEndsEveryPhase(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			hang := func(ctx context.Context) error { cancel(); <-ctx.Done(); return ctx.Err() }
+			hang := func(ctx context.Context) error {
+				cancel()
+				<-ctx.Done()
+				return ctx.Err()
+			}
 			source := &fakeSource{schema: table("t"), rounds: splits(3, 500)}
 			sink := newSink(plugin.TwoPhaseCommit)
 			p := newPipeline(t, source, 2, sink)
@@ -323,7 +330,8 @@ func TestCancelEndsEveryPhase(t *testing.T) {
 			case "commit":
 				calls := 0
 				sink.commit = func(ctx context.Context) error {
-					if calls++; calls == 1 {
+					calls++
+					if calls == 1 {
 						return nil
 					}
 					return hang(ctx)

@@ -28,7 +28,8 @@ func (s *flushTimer) heard(e record.Event) {
 	case !s.wanted:
 	case e.Batch != nil:
 		now := time.Now()
-		if s.within = e.Batch.IsPart() || e.Batch.Continues; s.since.IsZero() && e.Batch.Rows() > 0 {
+		s.within = e.Batch.IsPart() || e.Batch.Continues
+		if s.since.IsZero() && e.Batch.Rows() > 0 {
 			s.since = now
 		}
 		if !s.since.IsZero() {

@@ -39,11 +39,13 @@ func TestRowsAreWrittenAfterAMoment(t *testing.T) {
 		part := *rows.Batch
 		part.To = part.From
 		s.heard(record.Event{Batch: &part})
-		if waited(); s.over() {
+		waited()
+		if s.over() {
 			t.Error("written in the middle of a batch")
 		}
 		s.heard(record.Event{Barrier: &record.Barrier{}})
-		if s.within = false; s.over() {
+		s.within = false
+		if s.over() {
 			t.Error("a checkpoint has written everything")
 		}
 	})

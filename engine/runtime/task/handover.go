@@ -115,7 +115,8 @@ func (e *Enumeration) awaitsCheckpoint() (after int64, ok bool) {
 	}
 	for _, f := range h.found {
 		ok = true
-		if after = max(after, f.barrier-1); f.barrier == 0 {
+		after = max(after, f.barrier-1)
+		if f.barrier == 0 {
 			after = max(after, e.saved)
 		}
 	}

@@ -33,7 +33,8 @@ func newMeter(now func() time.Time, stages int) *meter {
 
 // enter begins a stage and returns the one that it ends.
 func (m *meter) enter(stage int) (before int) {
-	if before = m.stage; before != stage {
+	before = m.stage
+	if before != stage {
 		now := m.now()
 		m.mu.Lock()
 		m.move(stage, now)

@@ -78,7 +78,8 @@ func TestQueueIsFullWithManySmallBatches(t *testing.T) {
 // While a sink hangs it is busy, and the source before it is backpressured.
 func TestSlowSinkIsTheBottleneck(t *testing.T) {
 	t.Parallel()
-	source, sink := &fakeSource{schema: table("t"), rounds: splits(1, 100*queueLength)}, newSink(plugin.AtLeastOnce)
+	source := &fakeSource{schema: table("t"), rounds: splits(1, 100*queueLength)}
+	sink := newSink(plugin.AtLeastOnce)
 	p := newPipeline(t, source, 1, sink)
 	a := p.next()
 	var seconds atomic.Int64

@@ -59,7 +59,8 @@ func TestPartsOfALargeBatchAreWrittenOnce(t *testing.T) {
 		source := &fakeSource{schema: table("t"), traits: plugin.SourceTraits{Replayable: true}, rounds: splits(1, 45)}
 		sink, writes := newSink(guarantee), 0
 		sink.write = func(context.Context, *fakeWriter) error {
-			if writes++; writes == 3 || writes == 12 {
+			writes++
+			if writes == 3 || writes == 12 {
 				return errTest
 			}
 			return nil

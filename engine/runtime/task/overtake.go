@@ -119,7 +119,10 @@ func (c *Subtask) apply(ctx context.Context, t *transform, in *record.Batch, yie
 	go func() {
 		defer close(over)
 		err = CatchPanic(c.cfg.Task.Log, func() error {
-			return t.apply(applying, in, func(b *record.Batch) error { out = append(out, b); return nil })
+			return t.apply(applying, in, func(b *record.Batch) error {
+				out = append(out, b)
+				return nil
+			})
 		})
 	}()
 	failed := c.answerUntil(ctx, over)

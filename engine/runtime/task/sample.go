@@ -61,7 +61,10 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, show f
 			if b.Rows() > 0 {
 				part := b.Slice(0, min(n, b.Rows()))
 				n -= part.Rows()
-				err = c.transformed(ctx, part, func(i int, out *record.Batch) error { show(c.cfg.Pipeline.Sinks[i], out); return nil })
+				err = c.transformed(ctx, part, func(i int, out *record.Batch) error {
+					show(c.cfg.Pipeline.Sinks[i], out)
+					return nil
+				})
 			}
 			if errors.Is(err, context.DeadlineExceeded) {
 				err = errors.New("the transforms need more time than a sample may take: run the job with a few rows")

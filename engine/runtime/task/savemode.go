@@ -59,7 +59,10 @@ func HasSaveModes(p *plan.Plan) bool {
 }
 
 func hasSaveModes(s *plan.SinkNode) bool {
-	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool { _, prepares := t.Sink.(plugin.TablePreparer); return prepares })
+	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
+		_, prepares := t.Sink.(plugin.TablePreparer)
+		return prepares
+	})
 }
 
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.

@@ -83,7 +83,8 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 		case steps == nil: // the job was restored with options that only fit the new columns
 			change.Changes = changesByName(in, after[i])
 		default:
-			change.Before, change.Changes = steps[0][i], changesOver(steps[0][i], steps[1][i], steps[2][i], after[i])
+			change.Before = steps[0][i]
+			change.Changes = changesOver(steps[0][i], steps[1][i], steps[2][i], after[i])
 		}
 		out[i] = &change
 	}

@@ -85,7 +85,8 @@ func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID strin
 	for i, s := range pc.sinks() {
 		for _, t := range s.Tables {
 			before := pc.task(s.Action)
-			before.RunID, before.Committed = runID, pc.cfg.Manifest.Acknowledged
+			before.RunID = runID
+			before.Committed = pc.cfg.Manifest.Acknowledged
 			states, err := pc.StateBlobs().LoadCommits(ctx, uncommitted[target{i, t.Table}])
 			var c plugin.Committer
 			if err == nil {

@@ -156,7 +156,8 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 		}
 		held := r.held(g, b.Checkpoint)
 		for i, t := range g.tables {
-			p, of := prepared[i], checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
+			p := prepared[i]
+			of := checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
 			if s := of; g.streams != nil || p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
 				s.State = p.Writer
 				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position, g.streams); {
@@ -167,7 +168,8 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 				}
 				states = append(states, s)
 			}
-			if of.Held = held[i]; of.Held != nil {
+			of.Held = held[i]
+			if of.Held != nil {
 				states = append(states, of)
 			}
 			for _, s := range p.Commits {
@@ -178,7 +180,8 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 	r.unstored = nil
 	saved := commits[:0:0]
 	for i := range commits {
-		c, of := &commits[i], fmt.Sprintf("%d-%d-%d-%d", r.index, r.subtask.cfg.Task.Subtask, r.replica, i)
+		c := &commits[i]
+		of := fmt.Sprintf("%d-%d-%d-%d", r.index, r.subtask.cfg.Task.Subtask, r.replica, i)
 		if err := stateBlobs.CommitOf(ctx, b.Checkpoint, c, of); err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", r.node.Action, err))
 			r.unstored = append(r.unstored, *c) // reported again with the next checkpoint (Invariant 3)

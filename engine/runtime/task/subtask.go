@@ -380,7 +380,8 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 	case err != nil:
 		a.ack.Splits, a.ack.Failed = nil, err.Error()
 	case list != nil:
-		a.ack.Splits, a.ack.SplitLists = nil, []checkpoint.StateBlob{*list}
+		a.ack.Splits = nil
+		a.ack.SplitLists = []checkpoint.StateBlob{*list}
 	}
 	for _, rs := range c.runners {
 		a.missing += len(rs)

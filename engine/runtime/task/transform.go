@@ -72,7 +72,10 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 		return eachOf(out, yield)
 	case plugin.RowMultiplier:
 		var later error // of what follows the transform
-		err := x.Multiply(ctx, t.task, in, func(out *record.Batch) error { later = yield(out); return later })
+		err := x.Multiply(ctx, t.task, in, func(out *record.Batch) error {
+			later = yield(out)
+			return later
+		})
 		if later != nil {
 			return later
 		}

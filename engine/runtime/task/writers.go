@@ -49,7 +49,8 @@ func (g *groupWriter) taken() int64 {
 // open opens the writers with the states that those of the same sink, table and replica had in earlier attempts.
 func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 	cfg := &r.subtask.cfg
-	states, streamed := map[string][]plugin.State{}, map[string][]checkpoint.WriterState{}
+	states := map[string][]plugin.State{}
+	streamed := map[string][]checkpoint.WriterState{}
 	r.tables = make(map[string]*sinkTable, len(r.node.Tables))
 	for i, t := range r.node.Tables {
 		r.tables[t.Table] = &sinkTable{name: t.Table, position: i, counter: r.counters.Table(t.Table)}
@@ -88,7 +89,8 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	for index, i := range group.Tables {
 		t := r.tables[r.node.Tables[i].Table]
 		t.group, t.index = g, index
-		g.tables, saved = append(g.tables, t), append(saved, states[t.name])
+		g.tables = append(g.tables, t)
+		saved = append(saved, states[t.name])
 	}
 	if group.Joined != nil {
 		w, err := group.Joined.Writer(ctx, task, saved)

@@ -62,7 +62,10 @@ func TestUnreachableCoordinatorIsReported(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		done := make(chan error, 1)
-		go func() { _, _, err := r.connect(ctx); done <- err }()
+		go func() {
+			_, _, err := r.connect(ctx)
+			done <- err
+		}()
 		synctest.Wait()
 		if got := r.report().Activity; !strings.Contains(got, "connect to the pipeline's coordinator at h1:5801: this node is of an older version") {
 			t.Errorf("it is %q", got)

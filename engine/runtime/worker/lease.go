@@ -33,7 +33,8 @@ func (w *Worker) watchLease(ctx context.Context) {
 		if lapsed && !lost {
 			w.cfg.Log.Warn("lease expired without contact with a master; stopping all tasks on this node")
 		}
-		if lost = lapsed; lost {
+		lost = lapsed
+		if lost {
 			w.stopTasks("the lease ran out")
 		}
 		next := checkIdle

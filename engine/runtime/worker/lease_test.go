@@ -35,7 +35,8 @@ func TestTasksStopBeforeTheLeaseExpires(t *testing.T) {
 				t.Errorf("with a lease of %v the task is stopped early", lease)
 			}
 			time.Sleep(2 * time.Millisecond)
-			if synctest.Wait(); !r.isTold() {
+			synctest.Wait()
+			if !r.isTold() {
 				t.Errorf("with a lease of %v the task runs on near its end", lease)
 			}
 		})
@@ -59,7 +60,8 @@ func TestLeaseExpiresWhileTheSystemSleeps(t *testing.T) {
 		}
 		slept.Store(int64(time.Hour))
 		time.Sleep(250 * time.Millisecond)
-		if synctest.Wait(); !r.isTold() {
+		synctest.Wait()
+		if !r.isTold() {
 			t.Error("the task runs on when the system is awake again")
 		}
 	})
@@ -91,7 +93,8 @@ func TestFirstTaskOfAnIdleWorkerIsWatched(t *testing.T) {
 				slept.Store(int64(time.Hour))
 			}
 			time.Sleep(checkBusy)
-			if synctest.Wait(); !r.isTold() {
+			synctest.Wait()
+			if !r.isTold() {
 				t.Errorf("with a lease of %v the task runs on", lease)
 			}
 		})
@@ -104,12 +107,16 @@ func TestIdleWorkerChecksItsLeaseEverySecond(t *testing.T) {
 		w, _ := draining(t)
 		clear(w.tasks)
 		looks := 0
-		w.now = func() time.Time { looks++; return time.Now() }
+		w.now = func() time.Time {
+			looks++
+			return time.Now()
+		}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		go w.watchLease(ctx)
 		time.Sleep(10*time.Second + time.Millisecond)
-		if synctest.Wait(); looks > 3*11 {
+		synctest.Wait()
+		if looks > 3*11 {
 			t.Errorf("the clock was read %d times in ten seconds", looks)
 		}
 		if w.SinceLastStep() > time.Second {

@@ -90,8 +90,10 @@ func (w *Worker) makePlan(ctx context.Context, p *planned, jobID string) error {
 	if err != nil {
 		return err
 	}
-	if p.plan = built; p.budget == nil {
-		p.budget, p.bad = task.NewBudget(built.Env.MemoryBytes), task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
+	p.plan = built
+	if p.budget == nil {
+		p.budget = task.NewBudget(built.Env.MemoryBytes)
+		p.bad = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
 	}
 	return nil
 }
@@ -107,7 +109,8 @@ func (w *Worker) planFor(ctx context.Context, p *planned, spec rpc.TaskSpec) err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if p.waiting--; p.waiting == 0 && errors.Is(err, errNotPlanned) {
+	p.waiting--
+	if p.waiting == 0 && errors.Is(err, errNotPlanned) {
 		p.left = true
 		p.cancel()
 	}

@@ -15,7 +15,8 @@ func TestWaitReportedNeedsALaterReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Log: slog.New(slog.DiscardHandler)})
 		w.now = time.Now
-		broken, session := &sendTimes{at: map[uint64]time.Time{}}, &sendTimes{at: map[uint64]time.Time{}}
+		broken := &sendTimes{at: map[uint64]time.Time{}}
+		session := &sendTimes{at: map[uint64]time.Time{}}
 		before := w.nextReport(broken)
 		done := make(chan error, 1)
 		go func() { done <- w.WaitReported(t.Context()) }()

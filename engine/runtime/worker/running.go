@@ -59,7 +59,10 @@ func (w *Worker) start(spec rpc.TaskSpec) *running {
 	go func() {
 		var kind record.BarrierKind
 		leave := w.cfg.Crashes.Enter(spec.JobID)
-		err := task.CatchPanic(log, func() (err error) { kind, err = r.run(ctx, shared); return err })
+		err := task.CatchPanic(log, func() (err error) {
+			kind, err = r.run(ctx, shared)
+			return err
+		})
 		leave()
 		r.mu.Lock()
 		worked := r.state == rpc.Running
@@ -184,7 +187,8 @@ func (r *running) report() rpc.TaskReport {
 		out.Permanent = retry.IsPermanent(r.err)
 		out.Link = errors.Is(r.err, errLink)
 		out.TableStopped = errors.As(r.err, new(*task.TableStoppedError))
-		out.Failure, out.Replan = r.failure, out.TableStopped || errors.Is(r.err, errOtherTables)
+		out.Failure = r.failure
+		out.Replan = out.TableStopped || errors.Is(r.err, errOtherTables)
 	}
 	if r.kind == record.Checkpoint && r.coordinator != nil {
 		out.Replan = r.coordinator.Splits().Outdated()

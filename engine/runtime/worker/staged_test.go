@@ -168,7 +168,8 @@ func TestManifestIsDeletedBeforeItsStagedWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
-	jobs, blobs := state.New(store, time.Now, state.RandomID), storagetest.NewMemory()
+	jobs := state.New(store, time.Now, state.RandomID)
+	blobs := storagetest.NewMemory()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -179,7 +180,8 @@ func TestManifestIsDeletedBeforeItsStagedWork(t *testing.T) {
 	must(err)
 	p, err := jobs.StartAttempt(ctx, "1", 1)
 	must(err)
-	rows, names := checkpoint.NewRows(jobs, "1", 1, p.Attempt), []string{}
+	rows := checkpoint.NewRows(jobs, "1", 1, p.Attempt)
+	names := []string{}
 	for range 2 { // the second is never recorded: its node dies
 		n, err := rows.Begin(ctx, record.Checkpoint, 0)
 		must(err)

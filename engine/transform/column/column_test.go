@@ -59,7 +59,10 @@ func TestDroppedAndBadRowsGoAndTheOthersKeepTheirNumbers(t *testing.T) {
 	t.Parallel()
 	in := batch(t)
 	var bad []plugin.DirtyRow
-	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error { bad = append(bad, row); return nil }}
+	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+		bad = append(bad, row)
+		return nil
+	}}
 	rows := NewRows(in)
 	rows.Drop(0)
 	raw := []byte("raw")

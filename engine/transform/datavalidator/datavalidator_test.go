@@ -49,7 +49,10 @@ func TestRules(t *testing.T) {
 			tr := transformtest.MustOpen(t, "DataValidator", input, "field_rules = [ { field_name = v, "+rule+" } ]")
 			task := plugintest.Task(t, 1)
 			var rejected []plugin.DirtyRow
-			task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { rejected = append(rejected, row); return nil }
+			task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+				rejected = append(rejected, row)
+				return nil
+			}
 			got := transformtest.Apply(t, tr, task, transformtest.Batch(t, input, rows))
 			if !strings.HasPrefix(got, want) || strings.Contains(got, "\n") || len(rejected) != strings.Count(rows, "id")-len(want)/5 {
 				t.Errorf("%s: %q stay of %s, %d are rejected", rule, got, rows, len(rejected))

@@ -29,7 +29,8 @@ func errorTable(input *record.Schema, opts *option.Values) (*record.Schema, erro
 		return nil, opts.Problem(tableKey, "the name of a table", "%q names no table", opts.String(tableKey))
 	}
 	if path.Database == "" {
-		path.Database, path.Schema = input.Path.Database, input.Path.Schema
+		path.Database = input.Path.Database
+		path.Schema = input.Path.Schema
 	}
 	if path == input.Path {
 		return nil, opts.Problem(tableKey, "the name of another table", "%s is the table with the valid rows", path)

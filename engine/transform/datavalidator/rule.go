@@ -92,13 +92,17 @@ func (r *rule) parse(v *option.Values, t record.Type) error {
 			return v.Problem("pattern", "a Java regular expression", "%v", err)
 		}
 		r.text = "must match " + v.String("pattern")
-		r.check = texts(t, func(s string) bool { ok, err := re.Match(s); return ok && err == nil })
+		r.check = texts(t, func(s string) bool {
+			ok, err := re.Match(s)
+			return ok && err == nil
+		})
 		return nil
 	}
 	if !strings.EqualFold(v.String("function_name"), email) {
 		return v.Problem("function_name", email, "there is no function %q; Java classes cannot be called, but REGEX or the filter of a Script transform may do the same", v.String("function_name"))
 	}
-	r.text, r.check = "must be an email address", texts(t, address.MatchString)
+	r.text = "must be an email address"
+	r.check = texts(t, address.MatchString)
 	return nil
 }
 
@@ -117,7 +121,8 @@ func (r *rule) parseRange(v *option.Values, t record.Type) error {
 		if err != nil {
 			return v.Problem(b.key, "column "+r.column+" is "+t.String(), "%v", err)
 		}
-		if checks = append(checks, check); bound.Open {
+		checks = append(checks, check)
+		if bound.Open {
 			b.least = b.beyond
 		}
 		says = append(says, b.least+" "+bound.Text)
@@ -125,7 +130,8 @@ func (r *rule) parseRange(v *option.Values, t record.Type) error {
 	if len(checks) == 0 {
 		return v.Problem("min_value", "min_value, max_value or both", "RANGE has no limits")
 	}
-	r.text, r.check = "must be "+strings.Join(says, " and "), first(checks)
+	r.text = "must be " + strings.Join(says, " and ")
+	r.check = first(checks)
 	return nil
 }
 

@@ -61,7 +61,8 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 		if err != nil {
 			return nil, err
 		}
-		t.places, t.texts = append(t.places, i), append(t.texts, column.Text(input.Columns[i].Type))
+		t.places = append(t.places, i)
+		t.texts = append(t.texts, column.Text(input.Columns[i].Type))
 		added = append(added, record.Column{Name: p.Key, Type: record.Of(record.FloatVector)})
 	}
 	if len(added) == 0 {
@@ -136,7 +137,8 @@ func list(vectors [][]float32) arrow.Array {
 	defer b.Release()
 	values := b.ValueBuilder().(*array.Float32Builder)
 	for _, v := range vectors {
-		if b.Append(v != nil); v != nil {
+		b.Append(v != nil)
+		if v != nil {
 			values.AppendValues(v, nil)
 		}
 	}

@@ -81,7 +81,10 @@ func TestARefusedTextIsABadRow(t *testing.T) {
 	}
 	var bad []string
 	task := plugintest.Task(t, 1)
-	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { bad = append(bad, string(row.Raw)); return nil }
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		bad = append(bad, string(row.Raw))
+		return nil
+	}
 	got := transformtest.Apply(t, tr, task, in)
 	if got != "+I|1|x|y|[1,120]|[1,121]\n+I|3|z|∅|[1,122]|∅" || len(bad) != 1 || bad[0] != "refused" {
 		t.Errorf("%q, rejected %q", got, bad)

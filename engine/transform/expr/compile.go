@@ -23,7 +23,10 @@ type compiler struct {
 	unfolded bool  // for tests: compute constants row by row
 }
 
-func (c *compiler) slot() int { c.slots++; return c.slots - 1 }
+func (c *compiler) slot() int {
+	c.slots++
+	return c.slots - 1
+}
 
 // node returns a node whose value fill computes into a vec of type t. If all arguments are constant, it is computed
 // right away.
@@ -39,7 +42,8 @@ func (c *compiler) node(e syntax.Expr, t record.Type, args []*node, fill func(f 
 			return n
 		}
 	}
-	if c.fold(n); n.value != nil && c.slots == before+1 {
+	c.fold(n)
+	if n.value != nil && c.slots == before+1 {
 		c.slots = before // it never runs again
 	}
 	return n

@@ -51,16 +51,25 @@ type row struct {
 	null bool // set to make the result null
 }
 
-func (r *row) isNull(k int) bool   { return r.a[k].isNull(r.i) }
-func (r *row) text(k int) []byte   { return r.a[k].text(r.i) }
-func (r *row) str(k int) string    { return r.a[k].str(r.i) }
-func (r *row) int(k int) int64     { a := r.a[k]; return a.i[r.i&a.mask] }
-func (r *row) float(k int) float64 { a := r.a[k]; return a.f[r.i&a.mask] }
-func (r *row) dec(k int) num       { a := r.a[k]; return a.d[r.i&a.mask] }
-func (r *row) setInt(v int64)      { r.out.i[r.i] = v }
-func (r *row) setFloat(v float64)  { r.out.f[r.i] = v }
-func (r *row) setBool(v bool)      { r.out.b[r.i] = v }
-func (r *row) append(b ...byte)    { r.out.data = append(r.out.data, b...) }
+func (r *row) isNull(k int) bool { return r.a[k].isNull(r.i) }
+func (r *row) text(k int) []byte { return r.a[k].text(r.i) }
+func (r *row) str(k int) string  { return r.a[k].str(r.i) }
+func (r *row) int(k int) int64 {
+	a := r.a[k]
+	return a.i[r.i&a.mask]
+}
+func (r *row) float(k int) float64 {
+	a := r.a[k]
+	return a.f[r.i&a.mask]
+}
+func (r *row) dec(k int) num {
+	a := r.a[k]
+	return a.d[r.i&a.mask]
+}
+func (r *row) setInt(v int64)     { r.out.i[r.i] = v }
+func (r *row) setFloat(v float64) { r.out.f[r.i] = v }
+func (r *row) setBool(v bool)     { r.out.b[r.i] = v }
+func (r *row) append(b ...byte)   { r.out.data = append(r.out.data, b...) }
 
 func runRows(f *frame, out *vec, args []*node, strict bool, set func(r *row) error) {
 	var few [6]*vec

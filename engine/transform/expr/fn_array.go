@@ -105,7 +105,8 @@ func split(k *call) (*node, error) {
 				rest, by := s.text(i), sep.text(i)
 				for at := 0; at >= 0; {
 					part := rest
-					if at = -1; len(by) > 0 {
+					at = -1
+					if len(by) > 0 {
 						at = bytes.Index(rest, by)
 					}
 					if at >= 0 {

@@ -35,7 +35,10 @@ var encodingFunctions = []builtin{
 		return hex.AppendEncode(dst, sum[:])
 	})},
 	{name: "MURMUR64", params: "s:bytes", doc: "64-bit hash of a string or of bytes: the first half of MurmurHash3 x64 128 with seed 0, as Guava gives it.", make: func(k *call) (*node, error) {
-		return k.rows(record.BigInt, func(r *row) error { r.setInt(int64(murmur64(r.text(0)))); return nil })
+		return k.rows(record.BigInt, func(r *row) error {
+			r.setInt(int64(murmur64(r.text(0))))
+			return nil
+		})
 	}},
 	{name: "TO_BASE64", params: "s:bytes charset:text?", doc: "A text in UTF-8 or another character set, or bytes, in Base64.", make: func(k *call) (*node, error) {
 		charset, err := k.charset(1)
@@ -90,7 +93,8 @@ func (k *call) charset(i int) (encoding.Encoding, error) {
 	if !ok {
 		return nil, k.fail(i, "the character set must be a text literal, such as 'GBK'")
 	}
-	if name = strings.ToLower(name); name == "utf-8" || name == "utf8" {
+	name = strings.ToLower(name)
+	if name == "utf-8" || name == "utf8" {
 		return nil, nil
 	}
 	if e, err := ianaindex.IANA.Encoding(name); err == nil && e != nil {

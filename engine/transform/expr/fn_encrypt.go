@@ -28,7 +28,8 @@ var encryptionFunctions = []builtin{
 			var out []byte
 			iv := make([]byte, aes.BlockSize)
 			if len(r.a) == 3 {
-				if iv = r.text(2); len(iv) != aes.BlockSize {
+				iv = r.text(2)
+				if len(iv) != aes.BlockSize {
 					return errVector
 				}
 			} else {
@@ -52,7 +53,8 @@ var encryptionFunctions = []builtin{
 			}
 			var iv []byte
 			if len(r.a) == 3 {
-				if iv = r.text(2); len(iv) != aes.BlockSize {
+				iv = r.text(2)
+				if len(iv) != aes.BlockSize {
 					return errVector
 				}
 			} else if len(sealed) > aes.BlockSize {
@@ -80,7 +82,8 @@ var encryptionFunctions = []builtin{
 		key, mode := k.block(0, desKey), "CBC"
 		if len(k.args) == 3 {
 			mode, _ = k.literal(2)
-			if mode = strings.ToUpper(mode); mode != "CBC" && mode != "ECB" {
+			mode = strings.ToUpper(mode)
+			if mode != "CBC" && mode != "ECB" {
 				return nil, k.fail(2, "the mode is 'CBC' or 'ECB'")
 			}
 		}
@@ -141,7 +144,8 @@ func (k *call) block(i int, by func(key []byte) (cipher.Block, error)) func(r *r
 
 // encryptBlocks appends the encrypted text to dst, padded as in PKCS #7.
 func encryptBlocks(mode cipher.BlockMode, dst, text []byte) []byte {
-	from, pad := len(dst), mode.BlockSize()-len(text)%mode.BlockSize()
+	from := len(dst)
+	pad := mode.BlockSize() - len(text)%mode.BlockSize()
 	dst = append(append(dst, text...), bytes.Repeat([]byte{byte(pad)}, pad)...)
 	mode.CryptBlocks(dst[from:], dst[from:])
 	return dst

@@ -35,10 +35,16 @@ var parts = []struct {
 	{"CENTURY", func(t time.Time) int { return (t.Year() + 99) / 100 }},
 	{"DECADE", func(t time.Time) int { return t.Year() / 10 }},
 	{"YEAR", time.Time.Year},
-	{"ISOYEAR", func(t time.Time) int { y, _ := t.ISOWeek(); return y }},
+	{"ISOYEAR", func(t time.Time) int {
+		y, _ := t.ISOWeek()
+		return y
+	}},
 	{"QUARTER", func(t time.Time) int { return (int(t.Month()) + 2) / 3 }},
 	{"MONTH", func(t time.Time) int { return int(t.Month()) }},
-	{"WEEK", func(t time.Time) int { _, w := t.ISOWeek(); return w }},
+	{"WEEK", func(t time.Time) int {
+		_, w := t.ISOWeek()
+		return w
+	}},
 	{"DAY", time.Time.Day},
 	{"DAYOFYEAR", time.Time.YearDay},
 	{"DOY", time.Time.YearDay},
@@ -69,7 +75,10 @@ func dateName(name func(t time.Time) string) func(k *call) (*node, error) {
 		if k.args[0].typ.Kind == record.Time {
 			return nil, k.fail(0, "a TIME has no date")
 		}
-		return k.rows(record.String, func(r *row) error { r.append([]byte(name(r.a[0].time(r.i)))...); return nil })
+		return k.rows(record.String, func(r *row) error {
+			r.append([]byte(name(r.a[0].time(r.i)))...)
+			return nil
+		})
 	}
 }
 
@@ -85,7 +94,10 @@ func (k *call) part(unit string, arg int) (*node, error) {
 		return nil, k.fail(arg, "a TIME has no %s", unit)
 	}
 	of := parts[i].of
-	return k.rows(record.Int, func(r *row) error { r.setInt(int64(of(r.a[0].time(r.i)))); return nil })
+	return k.rows(record.Int, func(r *row) error {
+		r.setInt(int64(of(r.a[0].time(r.i))))
+		return nil
+	})
 }
 
 func extract(k *call) (*node, error) {
@@ -103,5 +115,8 @@ func extract(k *call) (*node, error) {
 	if instant.typ.Kind == record.TimestampTZ {
 		k.args[1] = instant
 	}
-	return k.rows(record.BigInt, func(r *row) error { r.setInt(r.a[0].time(r.i).Unix()); return nil })
+	return k.rows(record.BigInt, func(r *row) error {
+		r.setInt(r.a[0].time(r.i).Unix())
+		return nil
+	})
 }

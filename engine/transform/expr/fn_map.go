@@ -31,7 +31,8 @@ func mapOf(k *call) (*node, error) {
 	each := len(k.args) / 2
 	key, value := sides[0][0].typ, sides[1][0].typ
 	return k.c.node(k.e, record.MapOf(key, value), append(sides[0], sides[1]...), func(f *frame, out *vec) {
-		keys, values := f.interleave(keySlot, key, sides[0]), f.interleave(valueSlot, value, sides[1])
+		keys := f.interleave(keySlot, key, sides[0])
+		values := f.interleave(valueSlot, value, sides[1])
 		offsets := make([]int32, f.n+1)
 		for i := range f.n {
 			offsets[i+1] = int32((i + 1) * each)

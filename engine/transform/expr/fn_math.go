@@ -101,7 +101,10 @@ var mathFunctions = []builtin{
 		})
 	}},
 	{name: "PI", doc: "The number π.", make: func(k *call) (*node, error) {
-		return k.rows(record.Double, func(r *row) error { r.setFloat(math.Pi); return nil })
+		return k.rows(record.Double, func(r *row) error {
+			r.setFloat(math.Pi)
+			return nil
+		})
 	}},
 	{name: "RAND RANDOM", params: "seed:int?", volatile: true, doc: "A random number from 0 (inclusive) to 1 (exclusive); deterministic with a seed.", make: func(k *call) (*node, error) {
 		return k.rows(record.Double, func(r *row) error {

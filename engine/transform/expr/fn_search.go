@@ -66,7 +66,10 @@ func toChar(k *call) (*node, error) {
 			k.c.warnings = append(k.c.warnings, fmt.Sprintf("%s ignores the format of a number", k.e))
 		}
 		if err == nil && len(k.args) == 2 { // the format is ignored, but the result is null if it is null
-			return k.c.rows(k.e, n.typ, []*node{n, k.args[1]}, func(r *row) error { r.append(r.text(0)...); return nil }), nil
+			return k.c.rows(k.e, n.typ, []*node{n, k.args[1]}, func(r *row) error {
+				r.append(r.text(0)...)
+				return nil
+			}), nil
 		}
 		return n, err
 	}

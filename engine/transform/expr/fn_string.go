@@ -138,7 +138,10 @@ var stringFunctions = []builtin{
 		return k.rows(record.String, replaceText)
 	}},
 	{name: "SOUNDEX", params: "s:text", doc: "The Soundex code: a letter and three digits.", make: func(k *call) (*node, error) {
-		return k.rows(record.String, func(r *row) error { r.append(soundex(r.text(0))...); return nil })
+		return k.rows(record.String, func(r *row) error {
+			r.append(soundex(r.text(0))...)
+			return nil
+		})
 	}},
 	{name: "SUBSTRING SUBSTR", params: "s:text start:int len:int?", doc: "Characters from start, counted from 1 or, when negative, from the end.", make: substring},
 	{name: "TRANSLATE", params: "s:text from:text to:text", doc: "Replaces each character of from with the corresponding character of to, or removes it if there is none.", make: translating},
@@ -146,7 +149,10 @@ var stringFunctions = []builtin{
 
 func lengthBy(length func([]byte) int) func(k *call) (*node, error) {
 	return func(k *call) (*node, error) {
-		return k.rows(record.BigInt, func(r *row) error { r.setInt(int64(length(r.text(0)))); return nil })
+		return k.rows(record.BigInt, func(r *row) error {
+			r.setInt(int64(length(r.text(0))))
+			return nil
+		})
 	}
 }
 
@@ -196,7 +202,8 @@ func (c *compiler) concat(e syntax.Expr, args []*node, strict bool) *node {
 
 // concatAll concatenates texts that are not null. size is their total length.
 func concatAll(n int, out *vec, vecs []*vec, size int) {
-	data, off := slices.Grow(out.data, size), slices.Grow(out.off, n)
+	data := slices.Grow(out.data, size)
+	off := slices.Grow(out.off, n)
 	for i := range n {
 		for _, v := range vecs {
 			k := i & v.mask

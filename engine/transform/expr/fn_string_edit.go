@@ -146,7 +146,8 @@ func soundex(s []byte) []byte {
 		case code != '0' && code != last:
 			out = append(out, code)
 		}
-		if last = code; len(out) == 4 {
+		last = code
+		if len(out) == 4 {
 			return out
 		}
 	}

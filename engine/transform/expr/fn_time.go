@@ -62,7 +62,10 @@ func dateAdd(k *call) (*node, error) {
 			return nil, err
 		}
 	case !isClock && kind == record.Time: // a clock has no days
-		return k.typed(k.args[0].typ, func(r *row) error { r.setInt(r.int(0)); return nil })
+		return k.typed(k.args[0].typ, func(r *row) error {
+			r.setInt(r.int(0))
+			return nil
+		})
 	}
 	t := k.args[0].typ
 	return k.typed(t, func(r *row) error {
@@ -129,7 +132,8 @@ func between(a, b time.Time, unit string) int64 {
 	case "DAY":
 		return floorDiv(b.Unix(), 86400) - floorDiv(a.Unix(), 86400)
 	}
-	seconds, nanos := b.Unix()-a.Unix(), int64(b.Nanosecond()-a.Nanosecond())
+	seconds := b.Unix() - a.Unix()
+	nanos := int64(b.Nanosecond() - a.Nanosecond())
 	if seconds > 0 && nanos < 0 {
 		seconds, nanos = seconds-1, nanos+1e9
 	} else if seconds < 0 && nanos > 0 {

@@ -17,7 +17,10 @@ import (
 
 var vectorFunctions = []builtin{
 	{name: "VECTOR_DIMS", params: "v:vector", doc: "Number of dimensions of a vector.", make: func(k *call) (*node, error) {
-		return k.vectors(record.Int, func(r *row, v [][]float64) error { r.setInt(int64(len(v[0]))); return nil })
+		return k.vectors(record.Int, func(r *row, v [][]float64) error {
+			r.setInt(int64(len(v[0])))
+			return nil
+		})
 	}},
 	{name: "VECTOR_NORM", params: "v:vector", doc: "Length of a vector (Euclidean norm).", make: measure(func(x, _ []float64) float64 { return math.Sqrt(dot(x, x)) })},
 	{name: "INNER_PRODUCT", params: "a:vector b:vector", doc: "Inner product of two vectors.", make: measure(dot)},
@@ -227,7 +230,8 @@ func vectorReduce(k *call) (*node, error) {
 // Achlioptas: two thirds are zero.
 func newProjection(from, to int, sparse bool) *projection {
 	p := &projection{from: from, matrix: make([]float32, from*to)}
-	r, scale := rand.New(rand.NewPCG(uint64(from), uint64(to))), 1/math.Sqrt(float64(to))
+	r := rand.New(rand.NewPCG(uint64(from), uint64(to)))
+	scale := 1 / math.Sqrt(float64(to))
 	for i := range p.matrix {
 		if !sparse {
 			p.matrix[i] = float32(r.NormFloat64() * scale)

@@ -39,7 +39,8 @@ func atTimeZone(k *call) (*node, error) {
 		}
 	}
 	k.args[0] = t
-	to, show := record.Type{Kind: record.TimestampTZ, Scale: t.typ.Scale}, instant
+	to := record.Type{Kind: record.TimestampTZ, Scale: t.typ.Scale}
+	show := instant
 	switch t.typ.Kind {
 	case record.Null, record.Timestamp:
 	case record.Date:

@@ -147,7 +147,8 @@ func (f *frame) fail(i int, err error) {
 		clear(f.bad)
 	}
 	if errors.Is(err, regex.ErrTimeout) {
-		if f.slow++; f.slow == maxSlow {
+		f.slow++
+		if f.slow == maxSlow {
 			f.fatal = fmt.Errorf("%d rows of one batch: %w", maxSlow, err)
 		}
 	}

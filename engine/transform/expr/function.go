@@ -317,7 +317,8 @@ func (c *compiler) argument(k *call, p param, i int, n *node) (*node, error) {
 // count returns a number as BIGINT for arguments such as lengths. What is beyond its range becomes its limit, which is
 // as good there.
 func (c *compiler) count(e syntax.Expr, n *node) *node {
-	if n = n.full(); familyOf(n.typ.Kind) == famInt {
+	n = n.full()
+	if familyOf(n.typ.Kind) == famInt {
 		return c.toNumber(e, n, record.Of(record.BigInt))
 	}
 	return c.rows(e, record.Of(record.BigInt), []*node{c.toDouble(e, n)}, func(r *row) error {

@@ -156,9 +156,12 @@ func sample(t testing.TB) *record.Batch {
 func testEnv() Env {
 	n := uint64(0)
 	return Env{
-		Now:    func() time.Time { return time.Date(2024, 5, 5, 23, 8, 9, 10e6, time.UTC) },
-		Zone:   time.FixedZone("UTC+8", 8*3600),
-		Random: func() uint64 { n += 0x9e3779b97f4a7c15; return n },
+		Now:  func() time.Time { return time.Date(2024, 5, 5, 23, 8, 9, 10e6, time.UTC) },
+		Zone: time.FixedZone("UTC+8", 8*3600),
+		Random: func() uint64 {
+			n += 0x9e3779b97f4a7c15
+			return n
+		},
 	}
 }
 

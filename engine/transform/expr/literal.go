@@ -22,7 +22,10 @@ func (c *compiler) boolean(e syntax.Expr, b bool) *node {
 }
 
 func (c *compiler) textOf(e syntax.Expr, text string) *node {
-	return written(c.constant(e, record.Of(record.String), func(v *vec) { v.data = append(v.data, text...); v.endText() }))
+	return written(c.constant(e, record.Of(record.String), func(v *vec) {
+		v.data = append(v.data, text...)
+		v.endText()
+	}))
 }
 
 // number returns the constant of a numeric literal: INT or BIGINT if it fits, otherwise DECIMAL. With a decimal point
@@ -99,7 +102,8 @@ func (c *compiler) read(e syntax.Expr, n *node, t record.Type) (*node, error) {
 	case from == record.Int && t.Kind == record.Boolean && n.value.i[0]&^1 == 0:
 		return c.boolean(e, n.value.i[0] == 1), nil
 	case from == record.String && t.Kind.Numeric():
-		if n = c.numberIn(e, n.value.str(0)); n == nil {
+		n = c.numberIn(e, n.value.str(0))
+		if n == nil {
 			break
 		}
 		fallthrough

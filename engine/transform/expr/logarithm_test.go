@@ -32,7 +32,8 @@ func TestLogarithmsHaveTwiceTheDigits(t *testing.T) {
 		t.Errorf("ln 10 is wrong by %g", d)
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := float64(rapid.IntRange(1, 1<<26).Draw(t, "a")), float64(rapid.IntRange(1, 1<<26).Draw(t, "b"))
+		a := float64(rapid.IntRange(1, 1<<26).Draw(t, "a"))
+		b := float64(rapid.IntRange(1, 1<<26).Draw(t, "b"))
 		x, y := ln(a*b), ln(a).plus(ln(b))
 		if d := x.plus(pair{-y.hi, -y.lo}).hi; math.Abs(d) > 1e-24 {
 			t.Fatalf("ln(%v × %v) is wrong by %g", a, b, d)
@@ -43,7 +44,8 @@ func TestLogarithmsHaveTwiceTheDigits(t *testing.T) {
 func TestPowersAreThoseOfTheMathLibrary(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := rapid.Float64Range(0.01, 1000).Draw(t, "a"), rapid.Float64Range(-50, 50).Draw(t, "b")
+		a := rapid.Float64Range(0.01, 1000).Draw(t, "a")
+		b := rapid.Float64Range(-50, 50).Draw(t, "b")
 		if rapid.Bool().Draw(t, "whole") {
 			b = math.Trunc(b)
 		}

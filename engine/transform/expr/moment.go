@@ -143,7 +143,8 @@ func (c *compiler) momentIn(e syntax.Expr, text string) *node {
 func addMonths(t time.Time, months int64) time.Time {
 	y, m, d := t.Date()
 	total := int64(y)*12 + int64(m) - 1 + months
-	ny, nm := int(floorDiv(total, 12)), time.Month(floorMod(total, 12)+1)
+	ny := int(floorDiv(total, 12))
+	nm := time.Month(floorMod(total, 12) + 1)
 	last := time.Date(ny, nm+1, 0, 0, 0, 0, 0, time.UTC).Day()
 	h, mi, s := t.Clock()
 	return time.Date(ny, nm, min(d, last), h, mi, s, t.Nanosecond(), time.UTC)

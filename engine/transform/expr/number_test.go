@@ -112,7 +112,8 @@ func TestDecimalArithmeticIsExact(t *testing.T) {
 func TestDecimalTexts(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		v, scale := wideInt(t, "v"), rapid.IntRange(0, 38).Draw(t, "scale")
+		v := wideInt(t, "v")
+		scale := rapid.IntRange(0, 38).Draw(t, "scale")
 		n := decimal128.FromBigInt(v)
 		text := string(appendDecimal(nil, n, scale))
 		back, s, err := decimalOfText(text)

@@ -235,7 +235,8 @@ func TestLawsOfThreeValuedLogic(t *testing.T) {
 			{"(%[1]s) OR ((%[1]s) AND (%[2]s))", "(%[1]s) OR (%[1]s)"},
 			{"(%[1]s) <> (%[2]s)", "NOT ((%[1]s) = (%[2]s))"},
 		} {
-			l, r := fmt.Sprintf(law[0]+"%[4]s", x, y, z, ""), fmt.Sprintf(law[1]+"%[4]s", x, y, z, "")
+			l := fmt.Sprintf(law[0]+"%[4]s", x, y, z, "")
+			r := fmt.Sprintf(law[1]+"%[4]s", x, y, z, "")
 			if a, c := values(t, l, b, ANSI), values(t, r, b, ANSI); a != c {
 				t.Fatalf("%s is %s\n%s is %s", l, a, r, c)
 			}
@@ -293,7 +294,10 @@ func TestTheClockIsReadOnceABatch(t *testing.T) {
 	b := sample(t)
 	reads := 0
 	env := testEnv()
-	env.Now = func() time.Time { reads++; return time.Unix(int64(reads), 0) }
+	env.Now = func() time.Time {
+		reads++
+		return time.Unix(int64(reads), 0)
+	}
 	e, _ := syntax.ParseExpr("CAST(CURRENT_TIMESTAMP AS STRING) || NOW()")
 	p, err := Compile(e, b.Schema, ZETA)
 	if err != nil {
@@ -430,7 +434,10 @@ func TestValuesThatAreNeededTwiceAreComputedOnce(t *testing.T) {
 	} {
 		calls := 0
 		env := testEnv()
-		env.Random = func() uint64 { calls++; return uint64(calls) << 40 }
+		env.Random = func() uint64 {
+			calls++
+			return uint64(calls) << 40
+		}
 		e, _ := syntax.ParseExpr(text)
 		p, err := Compile(e, b.Schema, ZETA)
 		if err != nil {

@@ -43,7 +43,8 @@ func TestShortWaysSayWhatTheLongOnesSay(t *testing.T) {
 	}
 	numbers := []int64{0, 1, -1, 2, 5, -5, 10, 20, 21, -20, -21, 100, -100, math.MaxInt64, math.MinInt64 + 1}
 	for round := range 300 {
-		from, length := numbers[r.IntN(len(numbers))], numbers[r.IntN(len(numbers))]
+		from := numbers[r.IntN(len(numbers))]
+		length := numbers[r.IntN(len(numbers))]
 		text := fmt.Sprintf("SUBSTRING(s, %d, %d)", from, length)
 		switch round % 4 {
 		case 1:

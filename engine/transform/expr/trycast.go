@@ -29,7 +29,8 @@ func (n *node) trying(on bool) *node {
 	}
 	switch {
 	case n.quotient != nil: // which would also fail where the type of CAST is too small
-		out.inner, out.quotient = n.quotient(decimalOf(n.typ.Precision-n.typ.Scale, 18)).trying(on), nil
+		out.inner = n.quotient(decimalOf(n.typ.Precision-n.typ.Scale, 18)).trying(on)
+		out.quotient = nil
 	case n.inner != nil:
 		out.inner = n.inner.trying(on)
 	}

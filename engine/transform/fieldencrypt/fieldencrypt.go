@@ -82,7 +82,8 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 		case c.Type.Kind > record.TimestampTZ || c.Type.Kind == record.Bytes || c.Type.Kind == record.Null:
 			return nil, opts.Problem("fields", "columns with text, numbers, dates or times", "column %q of type %s cannot be encrypted", name, c.Type)
 		}
-		t.fields, t.texts = append(t.fields, i), append(t.texts, column.Text(c.Type))
+		t.fields = append(t.fields, i)
+		t.texts = append(t.texts, column.Text(c.Type))
 		changed = append(changed, record.Column{Name: name, Type: record.Of(record.String), NotNull: c.NotNull, Comment: c.Comment})
 	}
 	if len(changed) == 0 {

@@ -95,7 +95,10 @@ func TestTextsOfAnotherKeyAreRejected(t *testing.T) {
 		tr := transformtest.MustOpen(t, "FieldEncrypt", input, "fields = [v], mode = DECRYPT, algorithm = "+c.algorithm+", key = \""+key+"\"")
 		task := plugintest.Task(t, 1)
 		var why error
-		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { why = row.Err; return nil }
+		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+			why = row.Err
+			return nil
+		}
 		if got := transformtest.Apply(t, tr, task, transformtest.Batch(t, input, `[{"v": "`+c.text+`"}]`)); got != "" || why == nil || !strings.Contains(why.Error(), `column "v": the text was not encrypted with this key`) {
 			t.Errorf("%s of %q: %q, %v", c.algorithm, c.text, got, why)
 		}
@@ -106,7 +109,9 @@ func TestKeysWithAnEncryptedColumnAreDropped(t *testing.T) {
 	t.Parallel()
 	length := int64(9)
 	input := transformtest.Schema(t, "id int", "v string")
-	input.Columns[1].Length, input.Columns[1].Default, input.Columns[1].Comment = &length, "secret", "c"
+	input.Columns[1].Length = &length
+	input.Columns[1].Default = "secret"
+	input.Columns[1].Comment = "c"
 	input.PrimaryKey = &record.PrimaryKey{Columns: []string{"id"}}
 	input.Constraints = []record.ConstraintKey{{Name: "u", Columns: []record.KeyColumn{{Name: "id"}, {Name: "v"}}}}
 	for fields, kept := range map[string]bool{"[v]": true, "[id]": false} {

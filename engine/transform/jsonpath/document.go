@@ -23,7 +23,8 @@ type document struct {
 
 func (d *document) load(data arrow.RecordBatch, row int) {
 	col := data.Column(d.field)
-	if d.text = nil; col.IsNull(row) {
+	d.text = nil
+	if col.IsNull(row) {
 		return
 	}
 	d.buf = d.buf[:0]
@@ -42,7 +43,8 @@ func (d *document) load(data arrow.RecordBatch, row int) {
 	default:
 		d.buf = textvalue.AppendJSON(d.buf, d.typ, col, row)
 	}
-	if d.text = d.buf; d.text == nil {
+	d.text = d.buf
+	if d.text == nil {
 		d.text = []byte{}
 	}
 	d.value, d.err = jsonpath.Check(d.text)

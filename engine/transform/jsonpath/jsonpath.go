@@ -115,7 +115,8 @@ func newTarget(input *record.Schema, c *option.Values, rowWay string, docs map[i
 	}
 	p.append = textvalue.JSONAppender(p.dest, textvalue.Options{})
 	if p.missing == "" {
-		if p.missing = fail; rowWay == skip {
+		p.missing = fail
+		if rowWay == skip {
 			p.missing = skipRow
 		}
 	}

@@ -75,7 +75,8 @@ func TestErrorHandling(t *testing.T) {
 		if c.column != "" {
 			options += ", column_error_handle_way = " + c.column
 		}
-		if options += " } ]"; c.row != "" {
+		options += " } ]"
+		if c.row != "" {
 			options += "\nrow_error_handle_way = " + c.row
 		}
 		input := transformtest.Schema(t, "id int", "data string")
@@ -163,7 +164,10 @@ func TestRowWithoutAValueMayBeADeadLetter(t *testing.T) {
 	}
 	var bad []plugin.DirtyRow
 	task := plugintest.Task(t, 1)
-	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { bad = append(bad, row); return nil }
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		bad = append(bad, row)
+		return nil
+	}
 	if got := transformtest.Apply(t, tr, task, in); got != `+I|2|{"a": 2}|2` {
 		t.Errorf("%q", got)
 	}

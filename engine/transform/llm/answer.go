@@ -30,7 +30,8 @@ func elements(text string, n int) ([][]byte, error) {
 			continue
 		}
 		if list, end := parseArray(answer, i); end > 0 {
-			if arrays++; arrays == 1 || len(list) == n {
+			arrays++
+			if arrays == 1 || len(list) == n {
 				found = list
 			}
 			i = end - 1
@@ -98,7 +99,8 @@ func parseQuoted(text []byte, i int) (value []byte, next int) {
 		case c == '"':
 			value = append(value, '\\', '"')
 		case c == '\\' && i+1 < len(text):
-			if i++; text[i] != '\'' {
+			i++
+			if text[i] != '\'' {
 				value = append(value, '\\')
 			}
 			value = append(value, text[i])
@@ -125,7 +127,8 @@ func spelled(value []byte, t record.Type) []byte {
 	if t.Kind == record.String || len(value) == 0 {
 		return value
 	}
-	if value = single(value); value[0] == '[' || value[0] == '{' {
+	value = single(value)
+	if value[0] == '[' || value[0] == '{' {
 		return value
 	}
 	text := string(value)

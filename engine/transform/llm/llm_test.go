@@ -140,7 +140,10 @@ func TestUselessAnswerIsABadRow(t *testing.T) {
 		}
 		bad := 0
 		task := plugintest.Task(t, 1)
-		task.Dirty = func(context.Context, plugin.DirtyRow) error { bad++; return nil }
+		task.Dirty = func(context.Context, plugin.DirtyRow) error {
+			bad++
+			return nil
+		}
 		transformtest.Apply(t, tr, task, in)
 		if bad != want {
 			t.Errorf("%s: %d bad rows", typ, bad)

@@ -58,7 +58,8 @@ func Options(task Task) []option.Option {
 	out := slices.Clone(shared)
 	if task == Embeddings {
 		o := &out[slices.IndexFunc(out, func(o option.Option) bool { return o.Key == "process_batch_size" })]
-		o.Doc, o.NoEffect = "", "a request carries `single_vectorized_input_number` texts."
+		o.Doc = ""
+		o.NoEffect = "a request carries `single_vectorized_input_number` texts."
 	}
 	return out
 }
@@ -104,7 +105,8 @@ func Open(task Task, opts *option.Values, log *slog.Logger) (*Client, error) {
 		t.MaxIdleConnsPerHost = c.concurrency
 		c.http.Transport = t
 	}
-	if c.url = opts.String("api_path"); c.url == "" {
+	c.url = opts.String("api_path")
+	if c.url == "" {
 		c.url = paths[task][c.provider]
 	}
 	c.url = strings.ReplaceAll(c.url, "${model}", strings.ReplaceAll(url.PathEscape(c.model), "%2F", "/"))
@@ -116,7 +118,8 @@ func Open(task Task, opts *option.Values, log *slog.Logger) (*Client, error) {
 	}
 	addresses := map[string]string{"api_path": c.url}
 	if c.provider == qianfan {
-		c.secretKey, c.oauth = opts.String("secret_key"), opts.String("oauth_path")
+		c.secretKey = opts.String("secret_key")
+		c.oauth = opts.String("oauth_path")
 		addresses["oauth_path"] = c.oauth
 	}
 	for key, address := range addresses {

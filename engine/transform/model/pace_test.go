@@ -128,7 +128,8 @@ func TestRequestsPauseTogether(t *testing.T) {
 					if now := time.Now(); now.Sub(minute) >= time.Minute {
 						minute, taken = now, 0
 					}
-					if taken++; taken > 3 {
+					taken++
+					if taken > 3 {
 						refusals++
 						return http.StatusTooManyRequests, []string{header}, "slow down"
 					}
@@ -254,17 +255,26 @@ func TestOneRefusedItemIsRejectedAlone(t *testing.T) {
 			}
 		}
 		return err
-	}, func(i int, err error) error { rejected = append(rejected, i); return nil })
+	}, func(i int, err error) error {
+		rejected = append(rejected, i)
+		return nil
+	})
 	if err != nil || fmt.Sprint(rejected) != "[5]" || len(answered) != 8 {
 		t.Errorf("rejected %v, answered %v: %v", rejected, answered, err)
 	}
 	limit := errors.New("no more")
 	refuse := func(context.Context, int, int) error { return Refuse(errors.New("no")) }
 	calls := 0
-	if err := m.Each(t.Context(), 1000, 100, refuse, func(int, error) error { calls++; return limit }); !errors.Is(err, limit) || calls > 4 {
+	if err := m.Each(t.Context(), 1000, 100, refuse, func(int, error) error {
+		calls++
+		return limit
+	}); !errors.Is(err, limit) || calls > 4 {
 		t.Errorf("%d rows were rejected beyond the limit: %v", calls, err)
 	}
-	if err := m.Each(t.Context(), 8, 8, func(context.Context, int, int) error { calls++; return retry.Permanent(limit) }, nil); !retry.IsPermanent(err) {
+	if err := m.Each(t.Context(), 8, 8, func(context.Context, int, int) error {
+		calls++
+		return retry.Permanent(limit)
+	}, nil); !retry.IsPermanent(err) {
 		t.Error(err)
 	}
 }

@@ -76,7 +76,8 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 	if opts.Bool("is_regex") {
 		return t, t.regex(opts)
 	}
-	pattern, with := opts.String("pattern"), opts.String("replacement")
+	pattern := opts.String("pattern")
+	with := opts.String("replacement")
 	t.literal = []byte(pattern)
 	t.replace = func(dst []byte, text string) ([]byte, error) { return appendReplaced(dst, text, pattern, with) }
 	return t, nil
@@ -122,7 +123,8 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 		}
 		text := t.text(col, i)
 		out, err := t.replace(buf[:0], text)
-		if buf = out; err == nil {
+		buf = out
+		if err == nil {
 			err = t.append(b, out)
 		} else {
 			b.AppendEmptyValue()
@@ -133,7 +135,8 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 				return nil, err
 			}
 		}
-		if size += len(out); size > maxBatch {
+		size += len(out)
+		if size > maxBatch {
 			return nil, fmt.Errorf("replacing in column %q of table %s: the texts of one batch grow beyond %d bytes", t.schema.Columns[t.field].Name, t.schema.Table(), maxBatch)
 		}
 	}

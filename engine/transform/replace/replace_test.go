@@ -62,7 +62,10 @@ func TestUnparsableTextIsARejectedRow(t *testing.T) {
 	}
 	var bad []plugin.DirtyRow
 	task := plugintest.Task(t, 1)
-	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { bad = append(bad, row); return nil }
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		bad = append(bad, row)
+		return nil
+	}
 	if got := transformtest.Apply(t, tr, task, in); got != "+I|1\n+I|3" {
 		t.Errorf("%q", got)
 	}

@@ -71,7 +71,8 @@ func (v *variables) compile(text string) (*expression, error) {
 		if !seen.all && !slices.Contains(seen.names, c.Name) {
 			continue
 		}
-		if e.columns = append(e.columns, i); !slices.Contains(v.used, i) {
+		e.columns = append(e.columns, i)
+		if !slices.Contains(v.used, i) {
 			v.used = append(v.used, i)
 		}
 	}

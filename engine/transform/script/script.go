@@ -127,7 +127,8 @@ func (t *transform) compute(row int, rows *column.Rows, builders []array.Builder
 	var failed error
 	if t.filter != nil {
 		keep, err := t.filter.run(&t.machine, t.row.env)
-		if failed = err; err == nil {
+		failed = err
+		if err == nil {
 			switch keep := keep.(type) {
 			case nil:
 				rows.Drop(row)

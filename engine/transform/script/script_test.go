@@ -109,7 +109,10 @@ func TestFailingExpressionIsABadRow(t *testing.T) {
 		}
 		var bad []plugin.DirtyRow
 		task := plugintest.Task(t, 1)
-		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { bad = append(bad, row); return nil }
+		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+			bad = append(bad, row)
+			return nil
+		}
 		transformtest.Apply(t, tr, task, in)
 		if len(bad) == 0 || !strings.HasPrefix(string(bad[0].Raw), `{"id":1,"name":`) {
 			t.Errorf("%s: %+v", options, bad)

@@ -193,7 +193,10 @@ func TestConstantsFillEveryRow(t *testing.T) {
 func TestRejectedRowsGoToDirtySinkAndOthersContinue(t *testing.T) {
 	t.Parallel()
 	var dirty []plugin.DirtyRow
-	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error { dirty = append(dirty, row); return nil }}
+	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+		dirty = append(dirty, row)
+		return nil
+	}}
 	out, err := apply(t, batch(5), task, "query",
 		"SELECT id, 10 / (id - 3) AS q, CAST(SUBSTRING(name, 2) AS INT) AS k, 1 / (id - 3) AS again FROM users WHERE 100 / (id - 1) >= 0 AND id <> 2")
 	if err != nil {

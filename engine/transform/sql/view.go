@@ -46,7 +46,8 @@ func compileViews(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 // compileSteps compiles the views and the rest of the statement. read says which columns are needed after each view; nil means all.
 func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, column compileColumn, read [][]bool) (*multiplied, error) {
 	m := &multiplied{}
-	number, next := make([]int, len(input.Columns)), len(input.Columns) // columns keep their numbers through all views
+	number := make([]int, len(input.Columns))
+	next := len(input.Columns) // columns keep their numbers through all views
 	for i := range number {
 		number[i] = i
 	}
@@ -140,7 +141,10 @@ func (m *multiplied) reads() [][]bool {
 
 // Apply returns all rows in one batch.
 func (m *multiplied) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (out *record.Batch, err error) {
-	err = m.multiply(ctx, task, in, math.MaxInt, func(b *record.Batch) error { out = b; return nil })
+	err = m.multiply(ctx, task, in, math.MaxInt, func(b *record.Batch) error {
+		out = b
+		return nil
+	})
 	return out, err
 }
 
@@ -231,8 +235,10 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 			part.nulls = true
 		}
 		for k := from; k < to; k++ {
-			part.rows, part.items = append(part.rows, int32(i)), append(part.items, int32(k))
-			if bytes += sizes[i]; updates[i] {
+			part.rows = append(part.rows, int32(i))
+			part.items = append(part.items, int32(k))
+			bytes += sizes[i]
+			if updates[i] {
 				continue
 			}
 			if err := nextIfFull(); err != nil {

@@ -101,7 +101,10 @@ func TestARowWhoseArrayFailsIsRejected(t *testing.T) {
 	t.Parallel()
 	schema := postsTable(t)
 	var dirty []plugin.DirtyRow
-	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error { dirty = append(dirty, row); return nil }}
+	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error {
+		dirty = append(dirty, row)
+		return nil
+	}}
 	tr := transformtest.MustOpen(t, "Sql", schema, `query = "SELECT id, x, 5 / (x - 3) AS y FROM t LATERAL VIEW EXPLODE(ARRAY(id, 6 / (id - 2))) AS x"`)
 	out, err := tr.Apply(t.Context(), task, transformtest.Batch(t, schema, posts))
 	if err != nil {
@@ -137,7 +140,10 @@ func TestLargeExpansionsComeInParts(t *testing.T) {
 	if err != nil || rows != 30001 || parts < 20 {
 		t.Errorf("%d rows in %d parts: %v", rows, parts, err)
 	}
-	err = tr.Multiply(t.Context(), plugintest.Task(t, 1), in, func(b *record.Batch) error { b.Release(); return errStop })
+	err = tr.Multiply(t.Context(), plugintest.Task(t, 1), in, func(b *record.Batch) error {
+		b.Release()
+		return errStop
+	})
 	if !errors.Is(err, errStop) {
 		t.Errorf("an error of the receiver became %v", err)
 	}

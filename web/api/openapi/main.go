@@ -200,17 +200,21 @@ func (d *document) operation(r *web.APIRoute) (object, error) {
 	status := "204"
 	switch {
 	case r.Do == &api.GetStream:
-		status, answer = "200", object{"description": "Events.", "content": object{"text/event-stream": object{"schema": object{"type": "string"}}}}
+		status = "200"
+		answer = object{"description": "Events.", "content": object{"text/event-stream": object{"schema": object{"type": "string"}}}}
 	case r.Do == &api.GetOpenAPI:
-		status, answer = "200", object{"description": "This document.", "content": object{"application/json": object{"schema": object{"type": "object"}}}}
+		status = "200"
+		answer = object{"description": "This document.", "content": object{"application/json": object{"schema": object{"type": "object"}}}}
 	case r.Do.Answer != nil:
 		s, err := d.schema(r.Do.Answer)
 		if err != nil {
 			return nil, err
 		}
-		status, answer = "200", object{"description": "The answer.", "content": object{"application/json": object{"schema": s}}}
+		status = "200"
+		answer = object{"description": "The answer.", "content": object{"application/json": object{"schema": s}}}
 	case len(r.Do.Types) > 0:
-		status, answer = "200", object{"description": "The answer.", "content": object{}}
+		status = "200"
+		answer = object{"description": "The answer.", "content": object{}}
 	}
 	for _, t := range r.Do.Types {
 		answer["content"].(object)[t] = object{"schema": object{"type": "string"}}

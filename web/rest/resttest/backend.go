@@ -89,7 +89,12 @@ func New(t testing.TB) *Backend {
 		Checkpoints: []rest.CheckpointFacts{{JobID: "733584788375666693", Pipeline: 1, Age: 3 * time.Second, Took: 250 * time.Millisecond, Bytes: 512, Failed: 1}},
 		Tables:      map[string]state.TableCounts{"733584788375666693": {state.TableFollowing: 11, state.TableOutOfSync: 1}}}
 	n := 0
-	b.Store = state.New(&store{s, &b.Alone}, b.Now, func() string { b.mu.Lock(); defer b.mu.Unlock(); n++; return fmt.Sprint("op-", n) })
+	b.Store = state.New(&store{s, &b.Alone}, b.Now, func() string {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		n++
+		return fmt.Sprint("op-", n)
+	})
 	return b
 }
 

@@ -12,7 +12,8 @@ import (
 
 func main() {
 	product := flag.String("product", "Doris", "Doris or StarRocks")
-	httpPort, queryPort := flag.Int("http", 8030, "HTTP port of the frontend"), flag.Int("mysql", 9030, "MySQL port")
+	httpPort := flag.Int("http", 8030, "HTTP port of the frontend")
+	queryPort := flag.Int("mysql", 9030, "MySQL port")
 	flag.Parse()
 	s, err := streamloadstub.Start(*product, *httpPort, *queryPort)
 	if err != nil {

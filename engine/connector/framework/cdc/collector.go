@@ -151,7 +151,8 @@ func (c *collector) change(e *Event) {
 		if one.row == nil {
 			continue
 		}
-		if c.f.seen++; c.f.seen <= c.f.skip {
+		c.f.seen++
+		if c.f.seen <= c.f.skip {
 			continue
 		}
 		c.f.rows++
@@ -160,7 +161,8 @@ func (c *collector) change(e *Event) {
 			continue
 		}
 		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {
-			if c.add(r, one.kind, one.row); one.kind == record.Delete && e.Survivor != nil && c.f.r.task.Overwrites { // the delete takes it along
+			c.add(r, one.kind, one.row)
+			if one.kind == record.Delete && e.Survivor != nil && c.f.r.task.Overwrites { // the delete takes it along
 				c.add(r, record.Insert, e.Survivor)
 			}
 		}

@@ -158,7 +158,8 @@ func recordsOf(opts *option.Values, tables []*record.Schema) *changelog.Records 
 		r.Prefix = cmp.Or(d.String("database.server.name"), r.Prefix)
 		r.Decimals = d.String("decimal.handling.mode")
 		r.Tombstones = d.Bool("tombstones.on.delete")
-		r.KeySchema, r.ValueSchema = d.Bool("key.converter.schemas.enable"), d.Bool("value.converter.schemas.enable")
+		r.KeySchema = d.Bool("key.converter.schemas.enable")
+		r.ValueSchema = d.Bool("value.converter.schemas.enable")
 	}
 	return r
 }

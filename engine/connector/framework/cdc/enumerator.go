@@ -164,7 +164,8 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		e.Planned = true
 		e.Plan = nil
 		err = e.snapshot.Close()
-		if e.snapshot = nil; err != nil || len(e.Unread) > 0 {
+		e.snapshot = nil
+		if err != nil || len(e.Unread) > 0 {
 			return d, err
 		}
 		return d, e.follow(ctx)

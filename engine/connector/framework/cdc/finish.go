@@ -29,13 +29,15 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 	}
 	if c, ok := f.r.s.capture.(Cascader); ok && !f.r.cascadesCopied {
 		tables, err := c.Cascading(ctx)
-		if f.r.cascadesCopied = true; err != nil {
+		f.r.cascadesCopied = true
+		if err != nil {
 			return err
 		}
 		for _, name := range tables {
 			f.note(tableEvent{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
 		}
-		if f.due = len(tables) > 0; f.due {
+		f.due = len(tables) > 0
+		if f.due {
 			return nil
 		}
 	}

@@ -74,7 +74,8 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	if err != nil {
 		return nil, err
 	}
-	f.events, f.due = events, f.due || len(f.at.Incidents) > 0 && len(split.At.Token) == 0
+	f.events = events
+	f.due = f.due || len(f.at.Incidents) > 0 && len(split.At.Token) == 0
 	f.copier = newCopier(f)
 	if sec.Brief && len(split.At.Token) == 0 {
 		return f, f.endAtOnce()
@@ -248,7 +249,8 @@ func (f *follower) session(ctx context.Context) (err error) {
 	moved := time.Now()
 	asked := time.Now()
 	opening := f.finish != ""
-	inside, clearing := f.at.Skip > 0, slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
+	inside := f.at.Skip > 0
+	clearing := slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
 	resuming := inside // the transaction that was read in part has not begun again
 	for {
 		wait := maxWait
@@ -293,7 +295,8 @@ func (f *follower) session(ctx context.Context) (err error) {
 			inside, f.due = false, f.due || len(f.at.Incidents) > 0
 			end = f.endAt(e.Offset)
 		case e.Kind == Columns:
-			if end = f.changed(e); e.Offset != "" {
+			end = f.changed(e)
+			if e.Offset != "" {
 				f.moveTo(e.Offset)
 				f.due = f.due || len(f.at.Incidents) > 0
 			}
@@ -306,7 +309,8 @@ func (f *follower) session(ctx context.Context) (err error) {
 				return errors.Join(err, c.flush(ctx, nil))
 			}
 		default:
-			if f.add(c, e); f.seen > f.skip {
+			f.add(c, e)
+			if f.seen > f.skip {
 				f.at.Cleared = nil
 			}
 		}

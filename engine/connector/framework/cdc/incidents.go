@@ -103,7 +103,8 @@ func (f *follower) cleared(e *Event) bool {
 		return false
 	}
 	in := tableEvent{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
-	if in.Cleared = f.r.rules(name).clears(); in.Cleared {
+	in.Cleared = f.r.rules(name).clears()
+	if in.Cleared {
 		f.at.Cleared = append(slices.Clip(f.at.Cleared), name)
 	} else {
 		in.Effect = Removes
@@ -199,7 +200,8 @@ func bothIntegers(before *record.Schema, c record.ColumnChange) bool {
 func renamedKey(key *record.PrimaryKey, e *Event) *record.PrimaryKey {
 	out := &record.PrimaryKey{Name: key.Name}
 	for _, name := range key.Columns {
-		if name = schemadiff.NameAfter(name, e.Changes); e.Schema.Index(name) < 0 {
+		name = schemadiff.NameAfter(name, e.Changes)
+		if e.Schema.Index(name) < 0 {
 			return nil
 		}
 		out.Columns = append(out.Columns, name)

@@ -35,7 +35,8 @@ func (e *enumerator) noteMisfit(split plugin.Split) {
 	if !ok || state.Differs != "" {
 		return
 	}
-	if state.Differs = c.Misfit(split); state.Differs != "" {
+	state.Differs = c.Misfit(split)
+	if state.Differs != "" {
 		e.States.set(split.Table, state)
 		e.warnOutOfSync(split.Table, state.Differs, misfitAdvice)
 	}

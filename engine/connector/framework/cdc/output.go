@@ -33,13 +33,15 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	kept := sec.Kept[name]
 	change := record.SchemaChange{Before: known, Disposable: r.s.mirror && sec.States[name].Prune}
 	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && r.fixed()) {
-		if change.Changes, change.Statement = c.Changes, c.Statement; c.Before != nil {
+		change.Changes, change.Statement = c.Changes, c.Statement
+		if c.Before != nil {
 			change.Before = c.Before
 		}
 	}
 	evolves := r.s.changes == Evolve
 	if kept != nil && evolves && !r.fixed() {
-		change.Before, change.Changes = kept, schemadiff.Between(kept, t)
+		change.Before = kept
+		change.Changes = schemadiff.Between(kept, t)
 	}
 	change.Before, change.Changes = r.s.visibleChanges(change.Before, t, change.Changes)
 	switch {
@@ -74,7 +76,8 @@ func (s *source) visibleChanges(before, after *record.Schema, changes []record.C
 	}
 	var out []record.ColumnChange
 	for _, c := range changes {
-		wasHidden, isHidden := before.Index(c.OldName) >= 0 && from.Index(c.OldName) < 0, after.Index(c.Column.Name) >= 0 && to.Index(c.Column.Name) < 0
+		wasHidden := before.Index(c.OldName) >= 0 && from.Index(c.OldName) < 0
+		isHidden := after.Index(c.Column.Name) >= 0 && to.Index(c.Column.Name) < 0
 		switch {
 		case c.Kind == record.RenameColumn && wasHidden && !isHidden:
 			out = append(out, record.ColumnChange{Kind: record.AddColumn, Column: c.Column})
@@ -94,7 +97,8 @@ func sameShape(a, b *record.Schema) bool {
 func (f *follower) open() (events []record.Event, err error) {
 	r, sec := f.r, f.sec
 	var changes []record.Event
-	f.outputs, f.judges = make([]output, len(sec.Tables)), make([]*snapshotFilter, len(sec.Tables))
+	f.outputs = make([]output, len(sec.Tables))
+	f.judges = make([]*snapshotFilter, len(sec.Tables))
 	for i, t := range sec.Tables {
 		name := t.Table()
 		if err := r.s.pattern.checkNotLeftOut(name); err != nil && !f.muted[i] {

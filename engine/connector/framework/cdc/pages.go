@@ -65,7 +65,8 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	if !db.Reached(f.at.Offset, c.end) {
 		return nil, nil
 	}
-	if c.end = ""; c.done && (len(c.tables) == 0 || time.Since(c.began) > reportAfter) {
+	c.end = ""
+	if c.done && (len(c.tables) == 0 || time.Since(c.began) > reportAfter) {
 		return &endReason{}, nil
 	}
 	table := c.tables[0]
@@ -93,7 +94,8 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	if f.at.Pages == nil {
 		f.at.Pages = map[string]page{}
 	}
-	if f.at.Pages[t.Table()] = (page{After: p.Next, Done: p.Next == nil}); p.Next == nil {
+	f.at.Pages[t.Table()] = (page{After: p.Next, Done: p.Next == nil})
+	if p.Next == nil {
 		c.tables, c.done = c.tables[1:], true
 	}
 	f.noteMisfit(t.Table(), p.Misfit)

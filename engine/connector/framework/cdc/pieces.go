@@ -118,7 +118,8 @@ func newJudge(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error)
 		if i < 0 {
 			return nil, fmt.Errorf("table %s no longer has column %s, by which the snapshot was split", t.Table(), name)
 		}
-		j.columns, j.types = append(j.columns, i), append(j.types, t.Columns[i].Type)
+		j.columns = append(j.columns, i)
+		j.types = append(j.types, t.Columns[i].Type)
 	}
 	for _, s := range p.Snapshots {
 		f := func(*Transaction) bool { return false }

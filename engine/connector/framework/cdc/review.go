@@ -163,7 +163,8 @@ func (e *enumerator) revive(ctx context.Context, next *section, table string) (r
 		return false, fmt.Errorf("resync table %s: %w", table, err)
 	}
 	next.Tables = append(slices.Clip(next.Tables), now)
-	if delete(next.Kept, table); state.Target != nil && len(schemadiff.Between(state.Target, now)) > 0 {
+	delete(next.Kept, table)
+	if state.Target != nil && len(schemadiff.Between(state.Target, now)) > 0 {
 		next.keep(state.Target)
 	}
 	return true, nil

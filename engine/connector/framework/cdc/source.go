@@ -68,7 +68,8 @@ func NewSource(c Config) plugin.Source {
 	}
 	if o := c.Options; o != nil {
 		s.ignoresTruncate = slices.Contains(skippedOperations(o), "t") && !c.Mirror
-		if s.records = recordsOf(o, s.visible); s.records != nil && !o.Given("schema-changes.policy") { // each record has its own columns
+		s.records = recordsOf(o, s.visible)
+		if s.records != nil && !o.Given("schema-changes.policy") { // each record has its own columns
 			s.changes = Evolve
 		}
 		s.chosePolicy = o.Given("schema-changes.policy")

@@ -7,8 +7,10 @@ import (
 )
 
 func TestStateAfterAnIncident(t *testing.T) {
-	plain, evolving := rules{overwrites: true, prunable: true}, rules{overwrites: true, prunable: true, evolves: true}
-	mirror, shared := rules{mirror: true, overwrites: true, prunable: true}, rules{mirror: true, overwrites: true}
+	plain := rules{overwrites: true, prunable: true}
+	evolving := rules{overwrites: true, prunable: true, evolves: true}
+	mirror := rules{mirror: true, overwrites: true, prunable: true}
+	shared := rules{mirror: true, overwrites: true}
 	archive := rules{overwrites: true, prunable: true, evolves: true, ignoresBulk: true}
 	swap := tableEvent{Effect: Rewrites | Adds | Removes, What: "swap"}
 	const kept = "swap; the target keeps the rows that the source no longer has"

@@ -71,7 +71,8 @@ func TestAllEntriesResume(t *testing.T) {
 	// A position that was saved without the option, also by release 0.2.0, counts only a.csv.
 	s, task := open(t), plugintest.Task(t, 1)
 	split := splitsOf(t, s, task)[0]
-	split.At.Rows, split.At.Token = 10, []byte(`{"entry":1,"base":10}`)
+	split.At.Rows = 10
+	split.At.Token = []byte(`{"entry":1,"base":10}`)
 	if rows, err := readSplit(t, s, task, split); err != nil || len(rows) > 0 {
 		t.Errorf("%d rows are read after the position: %v", len(rows), err)
 	}

@@ -45,10 +45,12 @@ func binaryName(data arrow.RecordBatch, column, row int) (string, error) {
 // binaryFile returns the file for the rows of the source file called name or, after a checkpoint, for the rest of it,
 // starting with row from of rows. first is the part number of that row.
 func (w *writer) binaryFile(name string, rows *record.Batch, from int) (file written, first int64, err error) {
-	if file = (written{Partition: path.Dir(name), Name: path.Base(name)}); file.Partition == "." {
+	file = (written{Partition: path.Dir(name), Name: path.Base(name)})
+	if file.Partition == "." {
 		file.Partition = ""
 	}
-	if w.next[name]++; w.next[name] > 1 {
+	w.next[name]++
+	if w.next[name] > 1 {
 		return file, 0, retry.Permanent(fmt.Errorf("rows of the binary file %s came after those of %d others; they must be contiguous", name, maxOpen))
 	}
 	index := rows.Data.Column(w.sink.schema.Index(binary.PartIndex)).(*array.Int64)

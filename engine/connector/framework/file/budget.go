@@ -71,7 +71,8 @@ func (b *budget) trim(current *writer) error {
 			if p.writer == current || !p.writer.rolls() {
 				continue
 			}
-			if idle += p.memory(); oldest == nil || p.used < oldest.used {
+			idle += p.memory()
+			if oldest == nil || p.used < oldest.used {
 				oldest = p
 			}
 		}

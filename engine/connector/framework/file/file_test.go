@@ -127,7 +127,8 @@ func splitsOf(t testing.TB, s plugin.Source, task plugin.Task) []plugin.Split {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out = append(out, d.Splits...); d.Done {
+		out = append(out, d.Splits...)
+		if d.Done {
 			return out
 		}
 	}

@@ -84,7 +84,8 @@ func (s *sink) nameFiles(table *record.Schema) error {
 		steps = append([]dirStep{{text: "/", column: -1}}, steps...)
 	}
 	s.layout.partitions = len(s.layout.steps) > 0
-	s.layout.steps, s.layout.named = append(s.layout.steps, steps...), true
+	s.layout.steps = append(s.layout.steps, steps...)
+	s.layout.named = true
 	return nil
 }
 

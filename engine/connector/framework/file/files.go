@@ -39,7 +39,8 @@ func (f *files) add(i Info) {
 		if n := len(f.blocks); n > 0 { // the full block gives up its spare room
 			f.blocks[n-1], next = slices.Clone(f.blocks[n-1]), f.blocks[n-1][:0]
 		}
-		f.blocks, f.last = append(f.blocks, next), entry{path: f.last.path[:0]}
+		f.blocks = append(f.blocks, next)
+		f.last = entry{path: f.last.path[:0]}
 	}
 	block := &f.blocks[len(f.blocks)-1]
 	*block = f.last.write(*block, i)
@@ -117,7 +118,8 @@ func (f *files) all() iter.Seq[Info] {
 	return func(yield func(Info) bool) {
 		for _, block := range f.blocks {
 			for e := (entry{}); len(block) > 0; {
-				if block = e.read(block); !yield(e.info()) {
+				block = e.read(block)
+				if !yield(e.info()) {
 					return
 				}
 			}
@@ -129,7 +131,8 @@ func (f *files) all() iter.Seq[Info] {
 func (f *files) sort() {
 	sorted, last := true, ""
 	for i := range f.all() {
-		if sorted = last <= i.Path; !sorted {
+		sorted = last <= i.Path
+		if !sorted {
 			break
 		}
 		last = i.Path

@@ -74,7 +74,8 @@ func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool
 		if !t.onlyNew {
 			continue
 		}
-		if out[i].files = (files{}); len(mine) > 0 {
+		out[i].files = (files{})
+		if len(mine) > 0 {
 			key := t.key()
 			for f := range t.found.files.all() {
 				if _, is := mine[key(f)]; is {

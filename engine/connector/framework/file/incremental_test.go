@@ -17,7 +17,10 @@ import (
 type earlier struct{ known, mine map[string]string }
 
 func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
-	return func(key string) (string, bool) { version, known := e.known[key]; return version, known }, nil
+	return func(key string) (string, bool) {
+		version, known := e.known[key]
+		return version, known
+	}, nil
 }
 func (e *earlier) Claim(_ context.Context, items map[string]string) (map[string]string, error) {
 	e.mine = items

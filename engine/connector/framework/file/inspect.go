@@ -117,7 +117,8 @@ func (l *inspector) chooseEncoding(ctx context.Context) (notes []string, _ error
 			return nil, fmt.Errorf("the files differ in their encoding: %s looks like %s, and %s like %s; copy them separately, or set encoding if they have the same", example, name, f.Path, guess)
 		}
 	}
-	if name = cmp.Or(name, "UTF-8"); name != "UTF-8" {
+	name = cmp.Or(name, "UTF-8")
+	if name != "UTF-8" {
 		notes = []string{fmt.Sprintf("%s is not in UTF-8. The encoding looks like %s. If characters are garbled, set encoding.", example, name)}
 	}
 	block := l.opts.Raw().Clone()
@@ -261,7 +262,8 @@ func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 	s.Values.Hint = map[string]infer.Hint{",": infer.DecimalPoint, ";": infer.DecimalComma}[strings.TrimSpace(s.Delimiter)]
 	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, BatchRows: 512, Log: slog.New(slog.DiscardHandler), Now: time.Now,
 		Dirty: func(_ context.Context, row plugin.DirtyRow) error {
-			if s.Rejects = true; !utf8.Valid(row.Raw) && !l.opts.Given(delimited.Encoding.Key) {
+			s.Rejects = true
+			if !utf8.Valid(row.Raw) && !l.opts.Given(delimited.Encoding.Key) {
 				return delimited.ErrNotUTF8
 			}
 			return s.Values.Err()

@@ -81,7 +81,8 @@ func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
 		notes = append(notes, fmt.Sprintf("%s also has %s.", f.Path, infer.List(added)))
 	}
 	if len(f.Sheets) > 0 {
-		s.Sheets, s.Hidden = slices.Concat(s.Sheets, missing(append([]string{f.Sheet}, s.Sheets...), f.Sheets)), slices.Concat(s.Hidden, missing(s.Hidden, f.Hidden))
+		s.Sheets = slices.Concat(s.Sheets, missing(append([]string{f.Sheet}, s.Sheets...), f.Sheets))
+		s.Hidden = slices.Concat(s.Hidden, missing(s.Hidden, f.Hidden))
 	}
 	s.Partial = s.Partial || f.Partial
 	return notes

@@ -77,7 +77,8 @@ func newBlock(t *testing.T, tables int, options string) *block {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b.schemas, b.sinks = append(b.schemas, schema), append(b.sinks, s)
+		b.schemas = append(b.schemas, schema)
+		b.sinks = append(b.sinks, s)
 	}
 	return b
 }
@@ -240,7 +241,8 @@ func TestASecondFileInSingleFileModeCausesOneWarning(t *testing.T) {
 			b.write(table, row)
 		}
 	}
-	if b.finish(); strings.Count(log.String(), "some get several files") != 1 {
+	b.finish()
+	if strings.Count(log.String(), "some get several files") != 1 {
 		t.Error(log.String())
 	}
 }

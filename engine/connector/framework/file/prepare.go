@@ -36,7 +36,10 @@ func (w *writer) prepare(ctx context.Context, barrier record.Barrier) (plugin.Pr
 	if len(w.next) > 0 {
 		now.Next = maps.Clone(w.next)
 	}
-	maps.DeleteFunc(w.renamed, func(name, _ string) bool { _, open := w.unfinished[name]; return !open })
+	maps.DeleteFunc(w.renamed, func(name, _ string) bool {
+		_, open := w.unfinished[name]
+		return !open
+	})
 	now.Renamed = maps.Clone(w.renamed)
 	var err error
 	if out.Writer, err = state(now); err != nil {
@@ -50,7 +53,8 @@ func (w *writer) prepare(ctx context.Context, barrier record.Barrier) (plugin.Pr
 // to in any earlier transaction. If the job ends without rows, the first writer has the old files replaced by nothing.
 func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 	t := &w.transaction
-	if t.Replaces = w.replaces; t.Replaces == replacesNothing {
+	t.Replaces = w.replaces
+	if t.Replaces == replacesNothing {
 		return nil
 	}
 	add := func(dir string) {
@@ -68,7 +72,8 @@ func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 	if err := w.findHome(ctx); err != nil {
 		return err
 	}
-	if t.Last = true; t.Replaces == replacesAll {
+	t.Last = true
+	if t.Replaces == replacesAll {
 		add(wholePath)
 	} else if w.sink.static != "" {
 		add(w.sink.static)
@@ -139,7 +144,8 @@ func state(v any) (plugin.State, error) {
 
 // discard deletes the files of an unprepared transaction, which are closed.
 func (w *writer) discard(ctx context.Context) error {
-	if w.releaseNames(); len(w.transaction.Files) == 0 {
+	w.releaseNames()
+	if len(w.transaction.Files) == 0 {
 		return nil
 	}
 	files := w.transaction

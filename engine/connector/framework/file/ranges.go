@@ -56,7 +56,8 @@ func (r *streams) take(offset int64) (*streamAt, error) {
 	r.idle = slices.Delete(r.idle, i, i+1)
 	r.mu.Unlock()
 	n, err := io.CopyN(io.Discard, s, offset-s.next)
-	if s.next += n; err != nil {
+	s.next += n
+	if err != nil {
 		s.Close()
 		return r.take(offset)
 	}
@@ -82,7 +83,8 @@ func (r *streams) ReadAt(p []byte, offset int64) (int, error) {
 		if n > 0 {
 			failed = 0
 		}
-		if failed++; failed == attempts {
+		failed++
+		if failed == attempts {
 			return done, fmt.Errorf("%s ends %d bytes early: %w", r.name, r.size-offset-int64(done), err)
 		}
 	}
@@ -100,7 +102,8 @@ func (r *streams) give(s *streamAt) {
 		return
 	}
 	var old *streamAt
-	if r.idle = append(r.idle, s); len(r.idle) > idleStreams {
+	r.idle = append(r.idle, s)
+	if len(r.idle) > idleStreams {
 		old, r.idle = r.idle[0], r.idle[1:]
 	}
 	r.mu.Unlock()

@@ -29,7 +29,8 @@ func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.
 	keep := make([]bool, b.Rows())
 	for row := range keep {
 		err, rejected := bad[row]
-		if keep[row] = !rejected; !rejected {
+		keep[row] = !rejected
+		if !rejected {
 			continue
 		}
 		err = retry.Permanent(fmt.Errorf("table %s, row %d: %w", b.Schema.Table(), b.Ordinal(row), err))

@@ -71,7 +71,8 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 			dirs[name] = &directory{}
 		}
 		d := dirs[name]
-		d.sinks, d.replaces = append(d.sinks, other), max(d.replaces, other.replacedByOptions())
+		d.sinks = append(d.sinks, other)
+		d.replaces = max(d.replaces, other.replacedByOptions())
 	}
 	for name, d := range dirs {
 		replaces := d.replaces
@@ -84,7 +85,8 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 			}
 		}
 		for _, other := range d.sinks {
-			if other.sharing = len(d.sinks); !other.direct {
+			other.sharing = len(d.sinks)
+			if !other.direct {
 				other.replaces = replaces
 			} else {
 				other.replacedByOthers = replaces != replacesNothing

@@ -221,7 +221,8 @@ func TestOfOverlappingRunsTheLaterReplacesAll(t *testing.T) {
 		dir := old(t)
 		s := mustSink(t, cities(), dir, dropped+name)
 		a, b := open(t, s, "1", 0), open(t, s, "2", 0)
-		x, y := a.prepare(record.CompletedPoint, "a", "a"), b.prepare(record.CompletedPoint, "b", "b")
+		x := a.prepare(record.CompletedPoint, "a", "a")
+		y := b.prepare(record.CompletedPoint, "b", "b")
 		a.commit(x)
 		holds(t, dir, "a a")
 		b.commit(y)
@@ -263,7 +264,8 @@ func TestSinksOfAJobReplaceADirectoryOnce(t *testing.T) {
 	} {
 		dir := old(t)
 		put(t, dir, map[string]string{"out/below/old": "1,old,0"})
-		one, two := mustSink(t, cities(), dir, c.one), mustSink(t, cities(), dir, c.two)
+		one := mustSink(t, cities(), dir, c.one)
+		two := mustSink(t, cities(), dir, c.two)
 		for _, s := range []plugin.Sink{one, two} {
 			s.(plugin.SharedTargetSink).ShareTarget([]plugin.Sink{one, two})
 		}
@@ -314,7 +316,10 @@ func (m mortal) step(do func() error, half func()) error {
 }
 
 func (m mortal) Create(ctx context.Context, p string) (h file.Handle, err error) {
-	err = m.step(func() error { h, err = m.System.Create(ctx, p); return err }, func() { os.WriteFile(p, []byte("{"), 0o600) })
+	err = m.step(func() error {
+		h, err = m.System.Create(ctx, p)
+		return err
+	}, func() { os.WriteFile(p, []byte("{"), 0o600) })
 	return h, err
 }
 

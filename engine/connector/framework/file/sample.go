@@ -73,7 +73,8 @@ func chosen(files *files, all bool) []choice {
 		for ; next < samplePieces && (total-1)*int64(next)/(samplePieces-1) < before; next++ {
 			times++
 		}
-		if i++; times > 0 || i == files.len() {
+		i++
+		if times > 0 || i == files.len() {
 			out = append(out, choice{f, max(times, 1)})
 		}
 	}

@@ -48,7 +48,8 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 	s := &sink{warned: new(plugin.WarnOnce), listable: new(sync.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
-	_, _ = opts.String("schema_save_mode"), opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
+	_ = opts.String("schema_save_mode")
+	_ = opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
 	if err := s.chooseDirectories(); err != nil {
 		return nil, err
 	}
@@ -81,7 +82,8 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 
 // chooseDirectories reads path and tmp_path.
 func (s *sink) chooseDirectories() (err error) {
-	c, replaces := s.connector, s.replacedByOptions() != replacesNothing
+	c := s.connector
+	replaces := s.replacedByOptions() != replacesNothing
 	if s.dir, err = c.pathOf(s.opts, "path"); err != nil {
 		return err
 	}

@@ -25,7 +25,8 @@ func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job
 	return func(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
 		blocks := []*option.Values{opts}
 		if opts.Given("tables_configs") {
-			if blocks = opts.Objects("tables_configs"); len(blocks) == 0 {
+			blocks = opts.Objects("tables_configs")
+			if len(blocks) == 0 {
 				return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
 			}
 		}

@@ -331,7 +331,10 @@ func TestChangedFileIsReported(t *testing.T) {
 		words  []string
 	}{
 		{"gone", os.Remove, false, 0, []string{"was deleted", "a.csv"}},
-		{"a directory now", func(p string) error { os.Remove(p); return os.Mkdir(p, 0o755) }, false, 0, []string{"a.csv"}},
+		{"a directory now", func(p string) error {
+			os.Remove(p)
+			return os.Mkdir(p, 0o755)
+		}, false, 0, []string{"a.csv"}},
 		{"shorter, begun", func(p string) error { return os.WriteFile(p, []byte("1,a\n"), 0o644) }, true, 0, []string{"shrank", "a.csv"}},
 		{"shorter, not begun", func(p string) error { return os.WriteFile(p, []byte("1,a\n"), 0o644) }, false, 1, nil},
 		{"rewritten, begun", func(p string) error { return os.Chtimes(p, time.Time{}, time.Unix(1, 0)) }, true, 0, []string{"rewritten", "a.csv"}},
@@ -394,7 +397,8 @@ func TestDiscoveryOfManyFilesAsksForNoPause(t *testing.T) {
 	for _, path := range []string{"", "none", "none", ""} { // "none" has no files, which must not delay the other tables
 		tables = append(tables, fmt.Sprintf(`{ path = "$DIR/%s", file_filter_pattern = "0.*|1.*", file_format_type = csv, schema { table = t%d, fields { id = int, name = string } } }`, path, len(tables)))
 	}
-	s, task := mustSource(t, dir, "tables_configs = ["+strings.Join(tables, ", ")+"]"), plugintest.Task(t, 1)
+	s := mustSource(t, dir, "tables_configs = ["+strings.Join(tables, ", ")+"]")
+	task := plugintest.Task(t, 1)
 	seen := map[string]int{}
 	var state *plugin.State
 	for done := false; !done; {

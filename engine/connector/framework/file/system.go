@@ -126,7 +126,8 @@ func (c Connector) bound(roots ...string) plugin.NodeAffinity {
 func Register(c Connector) {
 	plugin.RegisterSource(SourceFactory(c))
 	plugin.RegisterSink(SinkFactory(c))
-	if connectors[c.Name] = c; c.Scheme != nil {
+	connectors[c.Name] = c
+	if c.Scheme != nil {
 		c.Scheme.Plugin = c.Name
 		plugin.RegisterScheme(c.Scheme)
 	}

@@ -60,7 +60,8 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 		return nil, err
 	}
 	if kind := opts.String(compress.ArchiveOptionKey); kind != "none" {
-		if t.archive = kind; archiveSuffixes[t.format.Name()] == nil {
+		t.archive = kind
+		if archiveSuffixes[t.format.Name()] == nil {
 			return nil, opts.Problem(compress.ArchiveOptionKey, "remove it", "%s files are not read from archives", t.format.Name())
 		}
 	}

@@ -37,7 +37,8 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 	var last error
 	for i, dir := range s.temporaries() {
 		ok, err := RetryCreate(func() (bool, error) { return volumes.CanRename(ctx, dir, s.dir) })
-		if last = cmp.Or(err, last); errors.Is(err, errNoRename) {
+		last = cmp.Or(err, last)
+		if errors.Is(err, errNoRename) {
 			break
 		}
 		if !ok || err != nil {

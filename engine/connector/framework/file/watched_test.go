@@ -25,7 +25,8 @@ func TestFilesThatAreStillWrittenAreNoticed(t *testing.T) {
 		s := mustSource(t, dir, csvSchema+`path = "$DIR"`)
 		task := plugintest.Task(t, 1)
 		var log bytes.Buffer
-		task.Log, task.BatchRows = slog.New(slog.NewTextHandler(&log, nil)), 1
+		task.Log = slog.New(slog.NewTextHandler(&log, nil))
+		task.BatchRows = 1
 		r, err := s.Reader(t.Context(), task)
 		if err == nil {
 			err = r.Add(t.Context(), splitsOf(t, s, task)[0])
@@ -38,7 +39,8 @@ func TestFilesThatAreStillWrittenAreNoticed(t *testing.T) {
 			if err = polled; err != nil {
 				break
 			}
-			if rows += e.Batch.Rows(); rows == 1 && c.added != "" {
+			rows += e.Batch.Rows()
+			if rows == 1 && c.added != "" {
 				appendTo(t, filepath.Join(dir, "a.csv"), c.added)
 			}
 			done = e.Batch.To.Done

@@ -70,7 +70,8 @@ func (s *sink) newWriter(task plugin.Task, b *budget, states []plugin.State) (*w
 		if err := json.Unmarshal(state.Data, &old); err != nil {
 			return nil, fmt.Errorf("read the saved state of %s: %w", s.connector.Name, err)
 		}
-		w.checkpoint, w.wrote = max(w.checkpoint, old.Checkpoint), w.wrote || old.Wrote
+		w.checkpoint = max(w.checkpoint, old.Checkpoint)
+		w.wrote = w.wrote || old.Wrote
 		for dir, n := range old.Next {
 			w.next[dir] = max(w.next[dir], n)
 		}
@@ -207,7 +208,8 @@ func (w *writer) writeGroup(ctx context.Context, g group, body *record.Batch) er
 		}
 		p.measure()
 		from += n
-		if p.rows += int64(n); w.rolls() && p.rows >= w.sink.batchSize {
+		p.rows += int64(n)
+		if w.rolls() && p.rows >= w.sink.batchSize {
 			if err := w.budget.finish(p); err != nil {
 				return err
 			}
@@ -229,7 +231,8 @@ func (w *writer) part(ctx context.Context, dir string, rows *record.Batch, from 
 	if err := w.findHome(ctx); err != nil {
 		return nil, err
 	}
-	named, most := w.sink.layout != nil && w.sink.layout.named, maxOpen
+	named := w.sink.layout != nil && w.sink.layout.named
+	most := maxOpen
 	if named {
 		most = maxNamed
 	}

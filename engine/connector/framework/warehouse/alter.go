@@ -22,7 +22,8 @@ func (w *Writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	in.sink = in.sink.with(change.After)
 	e := evolution{Sink: in.sink, change: change}
 	for _, other := range in.queue.sharers {
-		if other.bound = nil; other != in {
+		other.bound = nil
+		if other != in {
 			e.shards = append(e.shards, other.sink.Input)
 		}
 	}

@@ -37,7 +37,8 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
 		}
 		c.NotNull = c.NotNull || slices.Contains(b.Key, i)
-		b.Columns, b.Schema.Columns = append(b.Columns, c), append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type})
+		b.Columns = append(b.Columns, c)
+		b.Schema.Columns = append(b.Schema.Columns, record.Column{Name: c.Name, Type: c.Type})
 	}
 	b.Schema.Freeze()
 	return b, nil

@@ -69,7 +69,8 @@ func NewSink(job plugin.Job, table *record.Schema, opts *option.Values, server S
 	if c.Path.Database == "" || c.Path.Table == "" {
 		return nil, opts.Problem("table", "", "the target needs a database and a table name")
 	}
-	s.Modes, s.Upsert = savemode.New(opts, target{s}), c.Upsert && len(c.KeyNames) > 0
+	s.Modes = savemode.New(opts, target{s})
+	s.Upsert = c.Upsert && len(c.KeyNames) > 0
 	s.followsKey = SameSet(c.KeyNames, schemadiff.Key(table))
 	_, _ = opts.String("custom_sql"), opts.String(TemplateKey) // PrepareTable reads them; see option.Values.Unused
 	s.block.tables, s.block.inputs[c.Path] = append(s.block.tables, s), append(s.block.inputs[c.Path], s)
@@ -177,7 +178,8 @@ func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 // with returns s for another definition of its input.
 func (s *Sink) with(input *record.Schema) *Sink {
 	next := *s
-	if next.Input = input.Named(s.Input.Path); input.PrimaryKey != nil && s.KeyNames != nil && s.followsKey {
+	next.Input = input.Named(s.Input.Path)
+	if input.PrimaryKey != nil && s.KeyNames != nil && s.followsKey {
 		next.KeyNames = input.PrimaryKey.Columns
 	}
 	return &next

@@ -28,11 +28,14 @@ func SplitCall(text string) (before string, items []string, after string) {
 		case c == '\'' || c == '"' || c == '`':
 			quote = c
 		case c == '(':
-			if depth++; depth == 1 {
+			depth++
+			if depth == 1 {
 				before, start = text[:i], i+1
 			}
 		case depth == 1 && (c == ',' || c == ')'):
-			if items, start = append(items, strings.TrimSpace(text[start:i])), i+1; c == ')' {
+			items = append(items, strings.TrimSpace(text[start:i]))
+			start = i + 1
+			if c == ')' {
 				return before, items, text[start:]
 			}
 		case c == ')':
@@ -87,7 +90,8 @@ func (s *Sink) CreateStatement() (string, error) {
 		case m[0] == item && s.Input.Index(m[1]+m[2]) >= 0:
 			definitions = append(definitions, define(m[1]+m[2])...)
 		default:
-			definitions, defined[m[1]+m[2]] = append(definitions, s.fill(item, keys)), true
+			definitions = append(definitions, s.fill(item, keys))
+			defined[m[1]+m[2]] = true
 		}
 	}
 	if others >= 0 {

@@ -77,12 +77,15 @@ type pending struct {
 
 // NewWriter returns the writer of some tables.
 func NewWriter(ctx context.Context, task plugin.Task, tables []*Sink, limits Limits, load LoadFunc) *Writer {
-	w, queues := &Writer{task: task, limits: limits, load: load, allowsRejected: tables[0].Job.AllowsRejected}, map[record.TablePath]*queue{}
+	w := &Writer{task: task, limits: limits, load: load, allowsRejected: tables[0].Job.AllowsRejected}
+	queues := map[record.TablePath]*queue{}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	for _, s := range tables {
 		q := cmp.Or(queues[s.Path], &queue{})
 		in := &input{sink: s, queue: q}
-		w.inputs, q.sharers, queues[s.Path] = append(w.inputs, in), append(q.sharers, in), q
+		w.inputs = append(w.inputs, in)
+		q.sharers = append(q.sharers, in)
+		queues[s.Path] = q
 	}
 	return w
 }
@@ -107,11 +110,13 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	for _, part := range w.parts {
 		part.To = b.To
 	}
-	if w.parts = nil; !w.full && w.bytes < w.limits.Bytes {
+	w.parts = nil
+	if !w.full && w.bytes < w.limits.Bytes {
 		return nil
 	}
 	large := int64(math.MaxInt64)
-	if w.full = false; w.bytes >= w.limits.Bytes {
+	w.full = false
+	if w.bytes >= w.limits.Bytes {
 		large = w.bytes / int64(2*len(w.waiting))
 	}
 	return w.send(ctx, func(q *queue) bool { return q.rows >= w.limits.Rows || q.bytes >= large })
@@ -166,7 +171,8 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	q.Rows = append(q.Rows, rows)
 	q.rows = q.rows + rows.Rows()
 	q.bytes = q.bytes + size
-	w.bytes, w.full = w.bytes+size, w.full || q.rows >= w.limits.Rows
+	w.bytes = w.bytes + size
+	w.full = w.full || q.rows >= w.limits.Rows
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {

@@ -37,15 +37,18 @@ func Define(r Request) (*metastore.Table, error) {
 	t := &metastore.Table{Database: r.Database, Name: r.Name, Type: "MANAGED_TABLE", Parameters: map[string]string{},
 		Storage: metastore.Storage{SerDeParameters: map[string]string{"serialization.format": "1"}}}
 	s := &statement{newParser(cmp.Or(r.Template, "CREATE TABLE t ("+otherFields+") COMMENT '${comment}'")), r, t}
-	if s.expect("CREATE"); s.accept("EXTERNAL") {
+	s.expect("CREATE")
+	if s.accept("EXTERNAL") {
 		t.Type, t.Parameters["EXTERNAL"] = "EXTERNAL_TABLE", "TRUE"
 	}
 	s.expect("TABLE")
 	s.accept("IF NOT EXISTS")
-	if s.name(); s.accept(".") {
+	s.name()
+	if s.accept(".") {
 		s.name()
 	}
-	t.Storage.Columns, t.PartitionKeys = s.columns(), s.inputColumns(r.PartitionBy)
+	t.Storage.Columns = s.columns()
+	t.PartitionKeys = s.inputColumns(r.PartitionBy)
 	for len(s.tokens) > 0 {
 		s.clause()
 	}
@@ -55,7 +58,8 @@ func Define(r Request) (*metastore.Table, error) {
 	sd.OutputFormat = cmp.Or(sd.OutputFormat, c.output)
 	sd.SerDe = cmp.Or(sd.SerDe, c.serde)
 	if r.Template == "" && s.Format == Text { // so that the table holds any string
-		sd.SerDeParameters["escape.delim"], sd.SerDeParameters["serialization.escape.crlf"] = `\`, "true"
+		sd.SerDeParameters["escape.delim"] = `\`
+		sd.SerDeParameters["serialization.escape.crlf"] = "true"
 	}
 	return t, s.err
 }
@@ -103,7 +107,8 @@ func (s *statement) clause() {
 		s.properties(s.table.Parameters)
 	case s.accept("LOCATION '${table_location}'"), s.accept(`LOCATION "${table_location}"`): // the metastore chooses it
 	case s.accept("LOCATION"):
-		if sd.Location = s.text(); strings.Contains(sd.Location, "${") {
+		sd.Location = s.text()
+		if strings.Contains(sd.Location, "${") {
 			s.fail("the location %s has a placeholder that cannot be replaced", sd.Location)
 		}
 	case s.accept("CLUSTERED BY"):

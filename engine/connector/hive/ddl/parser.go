@@ -30,7 +30,8 @@ func newParser(text string) *parser {
 }
 
 func (p *parser) fail(format string, args ...any) {
-	if p.tokens = nil; p.err == nil {
+	p.tokens = nil
+	if p.err == nil {
 		p.err = fmt.Errorf(format, args...)
 	}
 }

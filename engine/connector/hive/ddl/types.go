@@ -31,7 +31,8 @@ const (
 func ParseColumn(column metastore.Column) (fit.Column, error) {
 	p := newParser(column.Type)
 	c := p.dataType(0)
-	if c.Name = column.Name; p.err != nil || len(p.tokens) > 0 {
+	c.Name = column.Name
+	if p.err != nil || len(p.tokens) > 0 {
 		return c, fmt.Errorf("column %s has the type %s, which is not supported", column.Name, column.Type)
 	}
 	return c, nil
@@ -46,8 +47,10 @@ func (p *parser) dataType(depth int) fit.Column {
 	case "array", "map", "struct":
 		return p.nestedType(name, depth)
 	case "decimal":
-		if c.Type = record.DecimalOf(10, 0); p.accept("(") {
-			if c.Type.Precision = p.number(1, 38); p.accept(",") {
+		c.Type = record.DecimalOf(10, 0)
+		if p.accept("(") {
+			c.Type.Precision = p.number(1, 38)
+			if p.accept(",") {
 				c.Type.Scale = p.number(0, c.Type.Precision)
 			}
 			p.expect(")")
@@ -57,7 +60,8 @@ func (p *parser) dataType(depth int) fit.Column {
 		p.expect("(")
 		length := p.number(1, 65535)
 		p.expect(")")
-		c.Type, c.Declared = record.Of(record.String), fmt.Sprintf("%s(%d)", name, length)
+		c.Type = record.Of(record.String)
+		c.Declared = fmt.Sprintf("%s(%d)", name, length)
 		c.Accepts = func(values arrow.Array, row int) bool {
 			text := values.(*array.String).Value(row)
 			return len(text) <= length || utf8.RuneCountInString(text) <= length
@@ -88,7 +92,8 @@ func (p *parser) nestedType(name string, depth int) fit.Column {
 		}
 		child := p.dataType(depth + 1)
 		child.Name = field
-		children, declared = append(children, child), append(declared, label+child.Declared)
+		children = append(children, child)
+		declared = append(declared, label+child.Declared)
 	})
 	if name == "array" && len(children) != 1 || name == "map" && (len(children) != 2 || children[0].Children != nil) {
 		p.fail("%s<%s> is not a valid type", name, strings.Join(declared, ","))
@@ -106,7 +111,8 @@ func typeName(t record.Type) (name string, err error) {
 		err = cmp.Or(err, invalid)
 		return name
 	}
-	switch t = fit.Plain(t); t.Kind {
+	t = fit.Plain(t)
+	switch t.Kind {
 	case record.Null, record.Time:
 		name = "string"
 	case record.Bytes:

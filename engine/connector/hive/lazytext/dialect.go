@@ -35,7 +35,8 @@ func ParseDialect(p map[string]string) (Dialect, error) {
 		d.Null = null
 	}
 	if escape, given := p["escape.delim"]; given {
-		d.Escape, d.EscapesBreaks = byteOf(escape, `\`), strings.EqualFold(p["serialization.escape.crlf"], "true")
+		d.Escape = byteOf(escape, `\`)
+		d.EscapesBreaks = strings.EqualFold(p["serialization.escape.crlf"], "true")
 	}
 	header, err := strconv.ParseUint(cmp.Or(p["skip.header.line.count"], "0"), 10, 16)
 	d.HeaderLines = int(header)

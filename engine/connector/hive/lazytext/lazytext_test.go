@@ -59,7 +59,10 @@ func read(d Dialect, schema *record.Schema, text string, pieceBytes int64) (valu
 	ctx := context.Background()
 	r := Reading{d, schema.Names()}
 	f := memoryFile{Reader: strings.NewReader(text)}
-	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { rejected++; return nil }}
+	task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error {
+		rejected++
+		return nil
+	}}
 	var out []byte
 	for _, piece := range must(r.Cut(ctx, f, pieceBytes)) {
 		rows := must(r.Open(ctx, task, plugin.Split{}, f, piece, schema))

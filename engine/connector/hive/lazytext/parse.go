@@ -41,7 +41,8 @@ func (d *Dialect) unescape(text []byte) []byte {
 		c := text[i]
 		if c == d.Escape && i+1 < len(text) {
 			i++
-			switch c = text[i]; c {
+			c = text[i]
+			switch c {
 			case 'n':
 				c = '\n'
 			case 'r':
@@ -82,9 +83,11 @@ func (d *Dialect) isNull(k record.Kind, text []byte) bool {
 func (d *Dialect) scalarParser(t record.Type) textvalue.Append {
 	parse := textvalue.Appender(t, textvalue.Options{})
 	return func(b array.Builder, text []byte) error {
-		switch text = d.unescape(text); t.Kind {
+		text = d.unescape(text)
+		switch t.Kind {
 		case record.String:
-			if b.(*array.StringBuilder).BinaryBuilder.Append(text); !utf8.Valid(text) {
+			b.(*array.StringBuilder).BinaryBuilder.Append(text)
+			if !utf8.Valid(text) {
 				return errors.New("the text is not UTF-8")
 			}
 			return nil
@@ -124,13 +127,15 @@ func (d *Dialect) arrayParser(t record.Type, level int) textvalue.Append {
 }
 
 func (d *Dialect) mapParser(t record.Type, level int) textvalue.Append {
-	parseKey, parseValue := d.parser(*t.Key, level+2), d.parser(*t.Elem, level+2)
+	parseKey := d.parser(*t.Key, level+2)
+	parseValue := d.parser(*t.Elem, level+2)
 	trial := array.NewBuilder(memory.DefaultAllocator, t.Key.Arrow()) // an invalid key would be null, which Arrow does not allow
 	seen := map[string]bool{}
 	return func(b array.Builder, text []byte) error {
 		entries := b.(*array.MapBuilder)
 		entries.Append(true)
-		if clear(seen); trial.Len() > 1000 {
+		clear(seen)
+		if trial.Len() > 1000 {
 			trial.NewArray().Release()
 		}
 		return d.elements(text, level, func(entry []byte) error {

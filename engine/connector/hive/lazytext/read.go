@@ -75,7 +75,8 @@ func (r Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 			return nil, err
 		}
 		l.next, l.skip = piece.From-1, 1 // the rest of a row of the previous range
-		l.Closer, l.scanner = in, bufio.NewScanner(io.NewSectionReader(in, l.next, f.Size()-l.next))
+		l.Closer = in
+		l.scanner = bufio.NewScanner(io.NewSectionReader(in, l.next, f.Size()-l.next))
 	}
 	l.scanner.Buffer(make([]byte, min(f.Size()+1, 256<<10)), delimited.MaxRow)
 	l.scanner.Split(l.split)
@@ -112,7 +113,8 @@ func (l *lines) split(data []byte, atEOF bool) (advance int, line []byte, _ erro
 	if len(data) == 0 || !ended && !atEOF {
 		return 0, nil, nil
 	}
-	if l.start, l.next = l.next, l.next+int64(advance); l.start == 0 {
+	l.start, l.next = l.next, l.next+int64(advance)
+	if l.start == 0 {
 		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
 	return advance, line, nil

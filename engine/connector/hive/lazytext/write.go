@@ -38,7 +38,8 @@ func (*writing) Extension() string { return ".txt" }
 
 func (w *writing) Create(out io.Writer) (plugin.FileEncoder, error) {
 	return delimited.NewEncoder(out, nil, "\n", w.header, func(b *record.Batch) delimited.RowPrinter {
-		p, parts := &printer{Dialect: w.Dialect}, make([]delimited.Part, len(b.Schema.Columns))
+		p := &printer{Dialect: w.Dialect}
+		parts := make([]delimited.Part, len(b.Schema.Columns))
 		for i, c := range b.Schema.Columns {
 			parts[i] = p.column(c.Type, b.Data.Column(i))
 		}
@@ -57,8 +58,10 @@ func (w *writing) Check(b *record.Batch) (rejected map[int]error, warnings []str
 		p := &printer{Dialect: w.Dialect}
 		format := p.value(c.Type, values, 1, w.reserved())
 		for row := range b.Rows() {
-			if text = format(text[:0], row); p.problem != nil {
-				rejected[row], p.problem = fmt.Errorf("column %s: %.60q %w", c.Name, text, p.problem), nil
+			text = format(text[:0], row)
+			if p.problem != nil {
+				rejected[row] = fmt.Errorf("column %s: %.60q %w", c.Name, text, p.problem)
+				p.problem = nil
 			}
 		}
 		if p.emptied {
@@ -140,8 +143,10 @@ func (p *printer) value(t record.Type, values arrow.Array, level int, reserved [
 	}
 	return p.nullable(values, func(dst []byte, row int) []byte {
 		from := len(dst)
-		if dst = format(dst, row); string(dst[from:]) == p.Null {
-			if p.emptied = p.Null == ""; !p.emptied {
+		dst = format(dst, row)
+		if string(dst[from:]) == p.Null {
+			p.emptied = p.Null == ""
+			if !p.emptied {
 				p.problem = errAmbiguous
 			}
 		}

@@ -108,7 +108,8 @@ func (s *securityContext) unwrap(token []byte) ([]byte, error) {
 		return nil, errToken
 	}
 	header, body := token[:gssapi.HdrLen], token[gssapi.HdrLen:]
-	extra, rotation := int(binary.BigEndian.Uint16(header[4:])), int(binary.BigEndian.Uint16(header[6:]))%len(body)
+	extra := int(binary.BigEndian.Uint16(header[4:]))
+	rotation := int(binary.BigEndian.Uint16(header[6:])) % len(body)
 	sequence := binary.BigEndian.Uint64(header[8:])
 	if s.expected != 0 && sequence != s.expected {
 		return nil, errToken

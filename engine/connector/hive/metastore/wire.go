@@ -182,7 +182,8 @@ func readFields(ctx context.Context, p *thrift.TBinaryProtocol, depth int) (fiel
 func readCollection(ctx context.Context, p *thrift.TBinaryProtocol, kind thrift.TType, depth int) (c collection, err error) {
 	var size int
 	var types []thrift.TType
-	if c.kind = kind; kind == thrift.MAP {
+	c.kind = kind
+	if kind == thrift.MAP {
 		c.key, c.element, size, err = p.ReadMapBegin(ctx)
 		types = []thrift.TType{c.key, c.element}
 	} else {

@@ -147,7 +147,8 @@ func read(ctx context.Context, c Catalog, files *fileio.Files, name Name, locati
 func commitFile(ctx context.Context, base *Table, u *Update, location string, publish func(*Metadata, []byte) error) (*Table, error) {
 	next := *base
 	data, old, err := u.apply(base.Metadata, base.metadataLocation)
-	if next.metadataLocation = location; err == nil {
+	next.metadataLocation = location
+	if err == nil {
 		next.Metadata, err = Parse(data)
 	}
 	if err == nil {

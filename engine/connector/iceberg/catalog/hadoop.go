@@ -98,7 +98,8 @@ func (h *hadoop) Load(ctx context.Context, n Name) (*Table, error) {
 
 func (h *hadoop) search(ctx context.Context, n Name) (string, error) {
 	names, _, err := h.files.List(ctx, h.dir(n)+"/metadata")
-	if names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasSuffix(name, ".metadata.json") }); len(names) == 0 {
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasSuffix(name, ".metadata.json") })
+	if len(names) == 0 {
 		return "", cmp.Or(err, ErrNotFound)
 	}
 	last := slices.MaxFunc(names, func(a, b string) int { return versionOf(a, "v") - versionOf(b, "v") })

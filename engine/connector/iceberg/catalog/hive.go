@@ -62,7 +62,8 @@ func (h *hive) database(ctx context.Context, name string) (metastore.Database, e
 	if !errors.Is(err, metastore.ErrNotFound) {
 		return d, err
 	}
-	if d = (metastore.Database{Name: name}); h.warehouse != "" {
+	d = (metastore.Database{Name: name})
+	if h.warehouse != "" {
 		d.Location = h.warehouse + "/" + name + ".db"
 	}
 	if err := h.client.CreateDatabase(ctx, d); err != nil && !errors.Is(err, metastore.ErrExists) {
@@ -138,7 +139,8 @@ func (h *hive) swap(ctx context.Context, base *Table, next *Metadata, location s
 	maps.DeleteFunc(t.Parameters, func(key, _ string) bool { // other engines copy these from the metadata
 		return strings.HasPrefix(key, "current-s") || slices.Contains([]string{"numRows", "numFiles", "totalSize", "snapshot-count", "COLUMN_STATS_ACCURATE"}, key)
 	})
-	t.Parameters[locationKey], t.Parameters["previous_"+locationKey] = location, base.metadataLocation
+	t.Parameters[locationKey] = location
+	t.Parameters["previous_"+locationKey] = base.metadataLocation
 	// Hive 4 compares the location atomically, which also stops a writer that has lost its lock.
 	environment := map[string]string{"DO_NOT_UPDATE_STATS": "true", "expected_parameter_key": locationKey, "expected_parameter_value": base.metadataLocation}
 	if next.SchemaID != base.SchemaID {
@@ -152,7 +154,8 @@ func (h *hive) swap(ctx context.Context, base *Table, next *Metadata, location s
 }
 
 func (h *hive) locked(ctx context.Context, n Name, do func(context.Context) error) error {
-	database, table := strings.ToLower(n.Namespace), strings.ToLower(n.Table)
+	database := strings.ToLower(n.Namespace)
+	table := strings.ToLower(n.Table)
 	lock, err := h.client.Lock(ctx, database, table, lockAgent)
 	if err != nil {
 		return err

@@ -83,10 +83,12 @@ func Parse(data []byte) (*Metadata, error) {
 		return nil, fmt.Errorf("invalid table metadata: %w", err)
 	}
 	if m.raw["schemas"] == nil && m.raw["schema"] != nil {
-		m.raw["schemas"], m.raw["current-schema-id"] = fmt.Appendf(nil, "[%s]", m.raw["schema"]), []byte("0")
+		m.raw["schemas"] = fmt.Appendf(nil, "[%s]", m.raw["schema"])
+		m.raw["current-schema-id"] = []byte("0")
 	}
 	if m.raw["partition-specs"] == nil && m.raw["partition-spec"] != nil {
-		m.raw["partition-specs"], m.raw["default-spec-id"] = fmt.Appendf(nil, `[{"spec-id":0,"fields":%s}]`, m.raw["partition-spec"]), []byte("0")
+		m.raw["partition-specs"] = fmt.Appendf(nil, `[{"spec-id":0,"fields":%s}]`, m.raw["partition-spec"])
+		m.raw["default-spec-id"] = []byte("0")
 	}
 	current := int64(-1)
 	for key, into := range map[string]any{"format-version": &m.Version, "table-uuid": &m.UUID, "location": &m.Location, "last-sequence-number": &m.LastSequence,
@@ -96,7 +98,8 @@ func Parse(data []byte) (*Metadata, error) {
 			return nil, fmt.Errorf("invalid table metadata: %s: %w", key, err)
 		}
 	}
-	if m.Location = strings.TrimRight(m.Location, "/"); m.Refs == nil {
+	m.Location = strings.TrimRight(m.Location, "/")
+	if m.Refs == nil {
 		m.Refs = map[string]Ref{}
 	}
 	if _, found := m.Refs[MainBranch]; !found && current != -1 {
@@ -232,7 +235,8 @@ func (m *Metadata) Base(branch string) *Snapshot { return cmp.Or(m.Head(branch),
 // Ancestors returns a snapshot and its ancestors, newest first, up to the first one that has expired.
 func (m *Metadata) Ancestors(id int64) (out []*Snapshot) {
 	for s := m.byID[id]; s != nil && len(out) < len(m.byID); s = m.byID[*s.Parent] {
-		if out = append(out, s); s.Parent == nil {
+		out = append(out, s)
+		if s.Parent == nil {
 			break
 		}
 	}

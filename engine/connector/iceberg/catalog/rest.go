@@ -92,7 +92,8 @@ func (r *rest) refresh(ctx context.Context) (err error) {
 	}
 	p := r.Properties
 	c := clientcredentials.Config{TokenURL: p.Get("oauth2-server-uri", r.root+"/oauth/tokens"), Scopes: []string{p.Get("scope", "catalog")}, AuthStyle: oauth2.AuthStyleInParams, EndpointParams: url.Values{}}
-	if c.ClientID, c.ClientSecret, _ = strings.Cut(p["credential"], ":"); c.ClientSecret == "" {
+	c.ClientID, c.ClientSecret, _ = strings.Cut(p["credential"], ":")
+	if c.ClientSecret == "" {
 		c.ClientID, c.ClientSecret = "", c.ClientID
 	}
 	for _, key := range []string{"audience", "resource"} {
@@ -102,7 +103,8 @@ func (r *rest) refresh(ctx context.Context) (err error) {
 	}
 	r.token, err = c.Token(context.WithValue(ctx, oauth2.HTTPClient, r.HTTP))
 	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok { // its text may repeat the secret
-		if err = fmt.Errorf("the OAuth server answered %s; check credential and scope", refused.Response.Status); refused.Response.StatusCode < http.StatusTooManyRequests {
+		err = fmt.Errorf("the OAuth server answered %s; check credential and scope", refused.Response.Status)
+		if refused.Response.StatusCode < http.StatusTooManyRequests {
 			return retry.Permanent(err)
 		}
 	}
@@ -127,13 +129,15 @@ func (r *rest) call(ctx context.Context, method, path string, body, result any) 
 	if err != nil {
 		return nil, err
 	}
-	switch err = r.send(ctx, request, result); endpoint.Status(err) {
+	err = r.send(ctx, request, result)
+	switch endpoint.Status(err) {
 	case http.StatusNotFound:
 		err = ErrNotFound
 	case http.StatusConflict:
 		err = ErrConflict
 	case http.StatusUnauthorized, 419: // the token has expired early
-		if r.mu.Lock(); r.token != nil {
+		r.mu.Lock()
+		if r.token != nil {
 			r.token, err = nil, retry.Transient(err)
 		}
 		r.mu.Unlock()
@@ -161,7 +165,8 @@ func (r *rest) Tables(ctx context.Context, namespace string) (names []string, _ 
 		for _, id := range page.Identifiers {
 			names = append(names, id.Name)
 		}
-		if query = "?pageToken=" + url.QueryEscape(page.Next); page.Next == "" {
+		query = "?pageToken=" + url.QueryEscape(page.Next)
+		if page.Next == "" {
 			return names, nil
 		}
 	}

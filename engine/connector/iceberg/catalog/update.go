@@ -62,7 +62,8 @@ func (u *Update) apply(m *Metadata, location string) (data []byte, old []string,
 	properties := ice.Properties{}
 	maps.Copy(properties, m.Properties)
 	for key, value := range u.Set {
-		if properties[key] = value; value == "" {
+		properties[key] = value
+		if value == "" {
 			delete(properties, key)
 		}
 	}
@@ -78,8 +79,12 @@ func (u *Update) apply(m *Metadata, location string) (data []byte, old []string,
 	}
 	if s := u.Snapshot; s != nil {
 		refs := maps.Clone(m.Refs)
-		if refs[u.Branch], out["refs"], out["snapshots"] = u.ref(m), refs, with("snapshots", s); u.Branch == MainBranch {
-			out["current-snapshot-id"], out["snapshot-log"] = s.ID, append(slices.Clip(m.Log), LogEntry{s.ID, s.Time})
+		refs[u.Branch] = u.ref(m)
+		out["refs"] = refs
+		out["snapshots"] = with("snapshots", s)
+		if u.Branch == MainBranch {
+			out["current-snapshot-id"] = s.ID
+			out["snapshot-log"] = append(slices.Clip(m.Log), LogEntry{s.ID, s.Time})
 		}
 		if m.Version > 1 {
 			out["last-sequence-number"] = s.Sequence
@@ -154,7 +159,8 @@ func (u *Update) request(m *Metadata) object {
 
 // metadata returns the first metadata file of a table.
 func (d Definition) metadata(location string, now time.Time) ([]byte, error) {
-	version, properties := d.Properties.GetInt("format-version", 2), maps.Clone(d.Properties)
+	version := d.Properties.GetInt("format-version", 2)
+	properties := maps.Clone(d.Properties)
 	delete(properties, "format-version")
 	out := object{"format-version": version, "table-uuid": uuid.NewString(), "location": location, "last-sequence-number": 0, "last-updated-ms": now.UnixMilli(),
 		"last-column-id": d.Schema.HighestFieldID(), "schemas": []any{d.Schema}, "current-schema-id": 0, "partition-specs": []any{d.Spec}, "default-spec-id": 0,

@@ -107,7 +107,8 @@ func (d *Deletes) addPositions(ctx context.Context, f, data *File, to *Positions
 }
 
 func (d *Deletes) loadKeys(ctx context.Context, f *File, group string, fields []ice.NestedField) error {
-	if d.held += f.Rows; d.held > maxEqualityDeletes {
+	d.held += f.Rows
+	if d.held > maxEqualityDeletes {
 		return retry.Permanent(fmt.Errorf("more than %d equality deletes apply to one partition; compact the table first", maxEqualityDeletes))
 	}
 	if d.keys[group] == nil {

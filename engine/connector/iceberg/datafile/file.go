@@ -63,7 +63,8 @@ func FromEntry(e ice.ManifestEntry, columns []int) (*File, error) {
 		f.Target = string(lower)
 	}
 	if d.ContentOffset() != nil && d.ContentSizeInBytes() != nil {
-		f.VectorOffset, f.VectorSize = *d.ContentOffset(), *d.ContentSizeInBytes()
+		f.VectorOffset = *d.ContentOffset()
+		f.VectorSize = *d.ContentSizeInBytes()
 	}
 	return f, nil
 }

@@ -19,7 +19,8 @@ func Keys(columns []arrow.Array) iter.Seq2[int, Key] {
 		var values []func(int) []byte
 		var hasNulls []bool
 		for _, c := range columns {
-			values, hasNulls = append(values, rawValues(c)), append(hasNulls, c.NullN() > 0)
+			values = append(values, rawValues(c))
+			hasNulls = append(hasNulls, c.NullN() > 0)
 		}
 		var text []byte
 		for row := range columns[0].Len() {

@@ -77,8 +77,10 @@ func WritePositions(ctx context.Context, t *catalog.Table, location string, data
 	}
 	var batch []int64
 	for position := range rows.Positions() {
-		if batch, left = append(batch, int64(position)), left-1; err == nil && (left == 0 || len(batch) == plugin.BatchRows) {
-			err, batch = w.Write(array.NewSlice(paths, 0, int64(len(batch))), Longs(batch)), nil
+		batch, left = append(batch, int64(position)), left-1
+		if err == nil && (left == 0 || len(batch) == plugin.BatchRows) {
+			err = w.Write(array.NewSlice(paths, 0, int64(len(batch))), Longs(batch))
+			batch = nil
 		}
 	}
 	if err == nil {

@@ -90,7 +90,8 @@ func (r *Reader) open(t *catalog.Table, f *File, fields []ice.NestedField) (err 
 		} else {
 			c.Convert, err = converter(r.file.ReadType(at, c.Type), stored[at].Type, fields[i].Type, nested, c.Type)
 		}
-		if r.columns = append(r.columns, c); err != nil {
+		r.columns = append(r.columns, c)
+		if err != nil {
 			err = fmt.Errorf("column %s: %w", fields[i].Name, err)
 		}
 	}
@@ -102,7 +103,8 @@ func (r *Reader) Part(i, n int) {
 	blocks := r.file.Blocks()
 	r.Position, r.End = 0, 0
 	for k, b := range blocks[:(i+1)*len(blocks)/n] {
-		if r.End += b.Rows; k < i*len(blocks)/n {
+		r.End += b.Rows
+		if k < i*len(blocks)/n {
 			r.Position = r.End
 		}
 	}
@@ -113,7 +115,10 @@ func (r *Reader) Next(ctx context.Context) (out []arrow.Array, err error) {
 	if r.Position >= r.End || ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	if err := columnar.Guard(func() error { out, err = r.next(ctx); return err }); err != nil {
+	if err := columnar.Guard(func() error {
+		out, err = r.next(ctx)
+		return err
+	}); err != nil {
 		return nil, r.source.Fail(err)
 	}
 	return out, nil
@@ -153,7 +158,8 @@ func (r *Reader) openBlock(ctx context.Context) (err error) {
 	if r.block != nil {
 		r.block.Close()
 	}
-	r.left, r.step = blocks[i].Rows-skip, max(1, min(r.BatchRows, blocks[i].Rows*plugin.BatchBytes/max(blocks[i].Bytes, 1)))
+	r.left = blocks[i].Rows - skip
+	r.step = max(1, min(r.BatchRows, blocks[i].Rows*plugin.BatchBytes/max(blocks[i].Bytes, 1)))
 	r.block, err = r.file.OpenBlock(ctx, i, slices.DeleteFunc(slices.Clone(r.columns), func(c columnar.Column) bool { return c.Index < 0 }))
 	if err == nil && skip > 0 {
 		err = r.block.Skip(ctx, skip)

@@ -30,7 +30,8 @@ var primitives = []struct {
 
 // TypeFor returns the type that stores t in a table of a format version. nextID numbers nested fields. Nanoseconds need version 3.
 func TypeFor(t record.Type, version int, nextID func() int) ice.Type {
-	switch t = fit.Plain(t); t.Kind {
+	t = fit.Plain(t)
+	switch t.Kind {
 	case record.TinyInt, record.SmallInt:
 		return ice.Int32Type{}
 	case record.Decimal:
@@ -85,11 +86,14 @@ func Column(f ice.NestedField) (c fit.Column, _ error) {
 	case ice.DecimalType:
 		c.Type = record.DecimalOf(t.Precision(), t.Scale())
 	case ice.TimeType:
-		c.Type, c.Max = record.Of(record.Time), (24*time.Hour).Microseconds()-1
+		c.Type = record.Of(record.Time)
+		c.Max = (24 * time.Hour).Microseconds() - 1
 	case ice.FixedType:
-		c.Type, c.Accepts = record.Of(record.Bytes), func(a arrow.Array, row int) bool { return a.(*array.Binary).ValueLen(row) == t.Len() }
+		c.Type = record.Of(record.Bytes)
+		c.Accepts = func(a arrow.Array, row int) bool { return a.(*array.Binary).ValueLen(row) == t.Len() }
 	case ice.UUIDType:
-		c.Type, c.Spell = record.Of(record.String), func(text string) (string, bool) {
+		c.Type = record.Of(record.String)
+		c.Spell = func(text string) (string, bool) {
 			id, err := uuid.Parse(text)
 			return id.String(), err == nil
 		}

@@ -140,7 +140,8 @@ func Default(f ice.NestedField, value any) (arrow.Array, error) {
 		return nil, retry.Permanent(fmt.Errorf("the default of column %s is not supported", f.Name))
 	case c.Type.Kind == record.Bytes:
 		data, err := hex.DecodeString(text)
-		if text = string(data); err != nil {
+		text = string(data)
+		if err != nil {
 			return nil, retry.Permanent(fmt.Errorf("the default of column %s: %w", f.Name, err))
 		}
 	}

@@ -55,7 +55,8 @@ func (w *Writer) Write(columns ...arrow.Array) error {
 	rows := array.NewRecordBatch(w.schema.Arrow(), columns, -1)
 	defer rows.Release()
 	err := w.Writer.Write(rows)
-	w.File.Rows, w.File.Size = w.File.Rows+rows.NumRows(), w.out.Size
+	w.File.Rows = w.File.Rows + rows.NumRows()
+	w.File.Size = w.out.Size
 	return err
 }
 

@@ -45,7 +45,8 @@ func (f *Files) Read(ctx context.Context, location string) (data []byte, err err
 			return err
 		}
 		defer r.Close()
-		if data, err = io.ReadAll(io.LimitReader(r, MaxRead)); len(data) == MaxRead {
+		data, err = io.ReadAll(io.LimitReader(r, MaxRead))
+		if len(data) == MaxRead {
 			return retry.Permanent(fmt.Errorf("%s exceeds %d MiB; expire snapshots or rewrite the manifests", location, MaxRead>>20))
 		}
 		return err

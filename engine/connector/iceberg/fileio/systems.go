@@ -84,7 +84,8 @@ func (f *Files) Qualify(dir string) string {
 
 // Contains reports whether a location is a directory or lies below it, whichever name their scheme has.
 func Contains(dir, location string) bool {
-	outer, inner := hadoop.ParseLocation(dir), hadoop.ParseLocation(location)
+	outer := hadoop.ParseLocation(dir)
+	inner := hadoop.ParseLocation(location)
 	return outer.Authority == inner.Authority && strings.HasPrefix(inner.Path+"/", outer.Path+"/")
 }
 
@@ -102,7 +103,8 @@ func (f *Files) resolve(ctx context.Context, location string) (_ system, path st
 	}
 	settings := f.settings
 	settings.Site = maps.Clone(settings.Site)
-	if maps.Copy(settings.Site, f.overrides); l.Scheme == "swift" {
+	maps.Copy(settings.Site, f.overrides)
+	if l.Scheme == "swift" {
 		sys, err = openSwift(ctx, l.Authority, settings.Site)
 	} else {
 		sys, err = settings.Open(ctx, l)

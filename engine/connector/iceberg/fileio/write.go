@@ -40,7 +40,8 @@ func (o *Output) Write(p []byte) (int, error) {
 			o.handle, err = sys.Create(o.ctx, path)
 			return err
 		})
-		if o.buffer = bufio.NewWriterSize(o.handle, 32<<10); err != nil {
+		o.buffer = bufio.NewWriterSize(o.handle, 32<<10)
+		if err != nil {
 			return 0, err
 		}
 	}
@@ -51,7 +52,8 @@ func (o *Output) Write(p []byte) (int, error) {
 // Close makes the file and its name durable. It must follow a Write.
 func (o *Output) Close() error {
 	err := cmp.Or(o.buffer.Flush(), o.handle.Sync(), o.handle.Close())
-	if o.handle = nil; err != nil {
+	o.handle = nil
+	if err != nil {
 		return err
 	}
 	return o.files.do(o.ctx, o.location, func(sys system, name string) error { return sys.Sync(o.ctx, path.Dir(name)) })

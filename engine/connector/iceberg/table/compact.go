@@ -91,7 +91,8 @@ func planCompaction(files []*datafile.File, deleted func(*datafile.File) int64, 
 	}
 	n := 0
 	for i, group := range groups {
-		if n, target = n+len(group), target-count(group)["files-size"]; target <= 0 || n >= maxRewrittenFiles {
+		n, target = n+len(group), target-count(group)["files-size"]
+		if target <= 0 || n >= maxRewrittenFiles {
 			return groups[:i+1]
 		}
 	}
@@ -154,7 +155,8 @@ func (e *Edit) rewrite(ctx context.Context, index *datafile.Deletes, files []*da
 			return err
 		}
 	}
-	if e.remove(files...); w.File.Rows == 0 {
+	e.remove(files...)
+	if w.File.Rows == 0 {
 		return nil
 	}
 	e.Add(w.File)

@@ -145,7 +145,8 @@ func (e *Edit) dropUnused(ctx context.Context) error {
 		return nil
 	}
 	data, deletes, err := e.live(ctx)
-	index, used := datafile.NewDeletes(e.Table, deletes), map[*datafile.File]bool{}
+	index := datafile.NewDeletes(e.Table, deletes)
+	used := map[*datafile.File]bool{}
 	for _, f := range data {
 		for _, d := range index.For(f) {
 			used[d] = true

@@ -66,7 +66,8 @@ func Expire(ctx context.Context, t *catalog.Table, branch string, now time.Time)
 	u := &catalog.Update{Branch: branch, Time: max(now.UnixMilli(), t.LastUpdated)}
 	var garbage []string
 	for _, s := range expired {
-		u.Expire, garbage = append(u.Expire, s.ID), append(garbage, s.ManifestList)
+		u.Expire = append(u.Expire, s.ID)
+		garbage = append(garbage, s.ManifestList)
 	}
 	dropped, err := manifestsOf(ctx, t, expired)
 	if err != nil {
@@ -97,7 +98,8 @@ func Expire(ctx context.Context, t *catalog.Table, branch string, now time.Time)
 // neighbors returns snapshots that together have every file which the table still shares with expired ones. A file lives in consecutive
 // snapshots, so the inner ones of a branch can be left out, unless they were cherry-picked or an expired one forked from them.
 func neighbors(m *catalog.Metadata, branch string, expired []*catalog.Snapshot) []*catalog.Snapshot {
-	line, inner := m.Ancestors(m.Refs[branch].Snapshot), map[int64]bool{}
+	line := m.Ancestors(m.Refs[branch].Snapshot)
+	inner := map[int64]bool{}
 	newest := slices.MaxFunc(expired, func(a, b *catalog.Snapshot) int { return cmp.Compare(a.Time, b.Time) }).Time
 	for i := 1; i < len(line)-1; i++ {
 		inner[line[i].ID] = line[i].Time > newest && !bytes.Contains(line[i].Summary, []byte("source-snapshot-id"))

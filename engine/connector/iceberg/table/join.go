@@ -48,7 +48,8 @@ const (
 )
 
 func (j *join) open(changes, limit int64) (err error) {
-	if j.latest = make(map[datafile.Key]address, min(changes, limit)); changes <= limit {
+	j.latest = make(map[datafile.Key]address, min(changes, limit))
+	if changes <= limit {
 		return nil
 	}
 	j.buckets = make([]bucket, changes/limit+1)
@@ -63,11 +64,13 @@ func (j *join) add(key datafile.Key, row address, isChange bool) {
 		j.match(key, row, isChange)
 		return
 	}
-	b, le := &j.buckets[key[0]%uint64(len(j.buckets))], binary.LittleEndian
+	b := &j.buckets[key[0]%uint64(len(j.buckets))]
+	le := binary.LittleEndian
 	if isChange {
 		b.changes++
 	}
-	if b.tail = le.AppendUint64(le.AppendUint64(le.AppendUint64(b.tail, key[0]), key[1]), uint64(row)); len(b.tail) == chunkSize {
+	b.tail = le.AppendUint64(le.AppendUint64(le.AppendUint64(b.tail, key[0]), key[1]), uint64(row))
+	if len(b.tail) == chunkSize {
 		_, err := j.spill.Write(b.tail)
 		b.chunks = append(b.chunks, j.size)
 		b.tail = b.tail[:0]

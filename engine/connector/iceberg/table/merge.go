@@ -67,7 +67,9 @@ func (e *Edit) Merge(ctx context.Context, changes []Changes, equality bool) erro
 	})
 	committed := func(f *datafile.File) bool { return e.origin[f] != "" }
 	if equality && e.Table.Spec(e.Table.SpecID).IsUnpartitioned() && logged(changes) <= maxEqualityRows && slices.ContainsFunc(old, committed) {
-		if old, err = slices.DeleteFunc(old, committed), e.deleteEqual(ctx, changes, key); err != nil {
+		old = slices.DeleteFunc(old, committed)
+		err = e.deleteEqual(ctx, changes, key)
+		if err != nil {
 			return err
 		}
 	}
@@ -205,8 +207,10 @@ func (e *Edit) deleteFrom(ctx context.Context, index *datafile.Deletes, data *da
 		if err != nil {
 			return err
 		}
-		if all.Or(deleted); vector || f.Target != "" && f.Rows <= max(smallDeletes, 4*size) {
-			if content.Or(deleted); f.Target != "" {
+		all.Or(deleted)
+		if vector || f.Target != "" && f.Rows <= max(smallDeletes, 4*size) {
+			content.Or(deleted)
+			if f.Target != "" {
 				absorbed, size = append(absorbed, f), size+f.Rows
 			}
 		}
@@ -217,7 +221,8 @@ func (e *Edit) deleteFrom(ctx context.Context, index *datafile.Deletes, data *da
 			content.Set(position)
 		}
 	}
-	switch all.Or(rows); all.Cardinality() {
+	all.Or(rows)
+	switch all.Cardinality() {
 	case before:
 		return nil
 	case data.Rows:

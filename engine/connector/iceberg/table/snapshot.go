@@ -48,7 +48,8 @@ func (e *Edit) writeSnapshot(ctx context.Context) error {
 	if parent != nil {
 		s.Parent = &parent.ID
 	}
-	if e.Snapshot = s; t.Version > 1 {
+	e.Snapshot = s
+	if t.Version > 1 {
 		s.Sequence = e.sequence()
 	}
 	list, err := e.writeManifests(ctx, parent)
@@ -80,7 +81,8 @@ func (e *Edit) writeManifests(ctx context.Context, parent *catalog.Snapshot) (li
 	if err != nil {
 		return nil, err
 	}
-	writers, changed := map[manifestKind]*manifestWriter{}, map[string]bool{}
+	writers := map[manifestKind]*manifestWriter{}
+	changed := map[string]bool{}
 	writerOf := func(f *datafile.File) *manifestWriter {
 		kind := kindOf(f)
 		if writers[kind] == nil {
@@ -164,7 +166,8 @@ func (w *manifestWriter) write(ctx context.Context, status func(*ice.ManifestWri
 	if err == nil {
 		err = status(w.open, entry)
 	}
-	if w.entries++; err != nil || w.entries%fullManifest != 0 {
+	w.entries++
+	if err != nil || w.entries%fullManifest != 0 {
 		return retry.Permanent(err)
 	}
 	return w.flush(ctx)
@@ -202,8 +205,10 @@ func withEmptyBounds(m ice.ManifestFile) ice.ManifestFile {
 
 // summarize returns the operation and the counters of the new snapshot.
 func (e *Edit) summarize(parent *catalog.Snapshot) ice.Properties {
-	added, removed := count(e.added), count(slices.Collect(maps.Values(e.removed)))
-	out, before := ice.Properties{"operation": "overwrite", "engine-name": "seikan"}, parent.Properties()
+	added := count(e.added)
+	removed := count(slices.Collect(maps.Values(e.removed)))
+	out := ice.Properties{"operation": "overwrite", "engine-name": "seikan"}
+	before := parent.Properties()
 	if added["data-files"] == 0 {
 		out["operation"] = "delete"
 	} else if len(removed) == 0 && added["delete-files"] == 0 {

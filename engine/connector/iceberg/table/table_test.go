@@ -35,7 +35,8 @@ func TestASpilledJoinKeepsTheLastChangeOfEachKey(t *testing.T) {
 		}
 		for key := range uint64(keys) {
 			row, changed := last[key]
-			if want[address(key)] = changed; changed {
+			want[address(key)] = changed
+			if changed {
 				delete(want, row)
 			}
 			j.add(datafile.Key{key}, address(key), false)

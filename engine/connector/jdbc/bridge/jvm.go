@@ -100,7 +100,8 @@ func start(classPath string) (*jvm, error) {
 		return nil, errors.Join(err, responses.Close())
 	}
 	_, unwritten := file.Write(jar)
-	cmd, output := exec.Command(java, slices.Concat(javaOptions, strings.Fields(os.Getenv("SEIKAN_JAVA_OPTS")), []string{"-cp", file.Name() + ":" + classPath, "Bridge"})...), &tail{}
+	cmd := exec.Command(java, slices.Concat(javaOptions, strings.Fields(os.Getenv("SEIKAN_JAVA_OPTS")), []string{"-cp", file.Name() + ":" + classPath, "Bridge"})...)
+	output := &tail{}
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool { return !inherited.MatchString(entry) })
 	cmd.Stdout = output
 	cmd.Stderr = output
@@ -179,7 +180,8 @@ func (j *jvm) leave(session uint32, abandoned bool) {
 	defer running.Unlock()
 	delete(j.sessions, session)
 	j.idleTimer.Reset(idleTime)
-	if j.suspect = j.suspect || abandoned; j.suspect && len(j.sessions) == 0 {
+	j.suspect = j.suspect || abandoned
+	if j.suspect && len(j.sessions) == 0 {
 		j.retire()
 	}
 }

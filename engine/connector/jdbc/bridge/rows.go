@@ -91,7 +91,8 @@ func (c *Conn) Select(ctx context.Context, text string, args ...any) (_ *Rows, e
 	rows := &Rows{ctx: ctx, conn: c}
 	for len(r) > 0 {
 		column := Column{Name: r.text(), TypeName: r.text(), Type: r.number(), Precision: r.number(), Scale: r.number()}
-		rows.Described, rows.Tags = append(rows.Described, column), append(rows.Tags, c.config.Tag(column))
+		rows.Described = append(rows.Described, column)
+		rows.Tags = append(rows.Tags, c.config.Tag(column))
 	}
 	rows.Row = make([]Value, len(rows.Tags))
 	return rows, nil
@@ -120,7 +121,8 @@ func (r *Rows) Next(into []driver.Value) error {
 		return err
 	}
 	for i, v := range r.Row {
-		if into[i] = v.Plain(); v.Tag == Invalid {
+		into[i] = v.Plain()
+		if v.Tag == Invalid {
 			return fmt.Errorf("%w: %s", dialect.ErrUnreadable, v.Data)
 		}
 	}

@@ -125,7 +125,8 @@ func appendValue(dst []byte, x any) ([]byte, error) {
 	case string:
 		v = Value{Tag: String, Data: dialect.ViewBytes(x)}
 	case bool:
-		if v.Tag = Boolean; x {
+		v.Tag = Boolean
+		if x {
 			v.Number = 1
 		}
 	case []byte:
@@ -135,7 +136,8 @@ func appendValue(dst []byte, x any) ([]byte, error) {
 	default:
 		return nil, fmt.Errorf("a %T cannot be passed to a JDBC driver", x)
 	}
-	switch dst = append(dst, byte(v.Tag)); {
+	dst = append(dst, byte(v.Tag))
+	switch {
 	case v.Tag >= Date:
 		dst = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(dst, uint64(v.Number)), uint32(v.Nanos))
 	case v.Tag >= Boolean:

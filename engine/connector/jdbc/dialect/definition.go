@@ -132,7 +132,8 @@ func DefinitionOf(statement string, t sqltext.Table, n int, parent func(name []s
 			out.Checks = append(out.Checks, Check{Name: c.Name, Condition: condition.In(statement), Native: c.Tokens.In(statement)})
 		case c.Is("FOREIGN", "REFERENCES"):
 			k := ForeignKey{Reference: sqltext.ParseReference(statement, c.Tokens), Name: c.Name, From: n}
-			if k.To, k.ParentPath = parent(k.Parent); k.Columns == nil {
+			k.To, k.ParentPath = parent(k.Parent)
+			if k.Columns == nil {
 				k.Columns = []string{column}
 			}
 			out.ForeignKeys = append(out.ForeignKeys, k)

@@ -188,7 +188,8 @@ func (m Moves) Cascade(ctx context.Context, conn *sql.Conn) error {
 			if child == "" || k.To == Outside || k.OnDelete != "CASCADE" && k.OnDelete != "SET NULL" {
 				continue
 			}
-			columns, statement := QuoteAll(d, k.Columns), "DELETE FROM "+child
+			columns := QuoteAll(d, k.Columns)
+			statement := "DELETE FROM " + child
 			if k.OnDelete == "SET NULL" {
 				statement = "UPDATE " + child + " SET " + strings.Join(columns, " = NULL, ") + " = NULL"
 			}
@@ -229,7 +230,8 @@ func (m Moves) Statements() []string {
 	d := m.Dialect
 	var first, then []string
 	for _, t := range m.Tables {
-		if then = append(then, t.Upsert(d)); m.Replace {
+		then = append(then, t.Upsert(d))
+		if m.Replace {
 			first = append(first, "DELETE FROM "+d.Table(t.To)+t.Missing(d))
 		} else if t.Key == nil {
 			then = append(then, "DELETE FROM "+d.Table(t.From))

@@ -92,7 +92,8 @@ func Texts(ctx context.Context, conn *sql.Conn, d Dialect, query string, args []
 	}
 	defer rows.Close()
 	names, err := rows.Columns()
-	values, into := make([]sql.NullString, len(names)), make([]any, len(names))
+	values := make([]sql.NullString, len(names))
+	into := make([]any, len(names))
 	for i := range values {
 		into[i] = &values[i]
 	}

@@ -40,7 +40,8 @@ func (d *database) listTables(ctx context.Context, conn *bridge.Conn) (tables []
 	}
 	rows, err := conn.Metadata(ctx, "tables", scope)
 	for _, row := range rows {
-		kind, path := row[tableType], record.TablePath{Schema: row[fieldSchema], Table: row[fieldTable]}
+		kind := row[tableType]
+		path := record.TablePath{Schema: row[fieldSchema], Table: row[fieldTable]}
 		if path.Schema == conn.Server.Schema {
 			path.Schema = ""
 		}
@@ -57,7 +58,8 @@ func (d *database) listTables(ctx context.Context, conn *bridge.Conn) (tables []
 func (d *database) about(ctx context.Context, conn *bridge.Conn, kind string, path record.TablePath) ([][]string, error) {
 	asked := path
 	if kind == "tables" || kind == "columns" { // they take patterns
-		asked.Schema, asked.Table = wildcard.ReplaceAllString(path.Schema, "_"), wildcard.ReplaceAllString(path.Table, "_")
+		asked.Schema = wildcard.ReplaceAllString(path.Schema, "_")
+		asked.Table = wildcard.ReplaceAllString(path.Table, "_")
 	}
 	if d.product == mysql && strings.TrimSpace(asked.Table) != asked.Table { // the driver trims a name without quotes
 		asked.Table = d.Quote(asked.Table)
@@ -113,10 +115,13 @@ func (d *database) describe(ctx context.Context, conn *bridge.Conn, path record.
 			continue
 		}
 		c := &columns[i]
-		c.NotNull, c.Comment = row[columnNullable] == "NO", row[columnComment]
-		switch info.Defaults = info.Defaults || row[columnDefault] != ""; {
+		c.NotNull = row[columnNullable] == "NO"
+		c.Comment = row[columnComment]
+		info.Defaults = info.Defaults || row[columnDefault] != ""
+		switch {
 		case row[columnIdentity] == "YES":
-			info.Identity, info.Defaults = append(info.Identity, c.Name), true
+			info.Identity = append(info.Identity, c.Name)
+			info.Defaults = true
 		case row[columnGenerated] == "YES" && d.product != mysql, d.product == sqlServer && baseName(c.Source) == "timestamp": // MySQL's driver includes defaults
 			info.Generated = append(info.Generated, c.Name)
 		}

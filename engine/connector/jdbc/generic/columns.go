@@ -96,7 +96,8 @@ func (d *database) column(c bridge.Column) record.Column {
 		if name == "uuid" {
 			length = 36
 		} else if slices.Contains([]int{typeChar, typeVarchar, typeNChar, typeNVarchar, typeBinary, typeVarbinary}, c.Type) && 0 < c.Precision && c.Precision < 1<<16 {
-			length, out.Source = int64(c.Precision), fmt.Sprintf("%s(%d)", name, c.Precision)
+			length = int64(c.Precision)
+			out.Source = fmt.Sprintf("%s(%d)", name, c.Precision)
 		}
 		out.Length = &length
 	}
@@ -119,7 +120,8 @@ func (d *database) narrowed(t record.Type) record.Type {
 func (d *database) System() string { return d.name }
 
 func (d *database) Verbatim(c record.Column) record.Column {
-	if c.Numeral = d.Numeral(c); c.Numeral != nil {
+	c.Numeral = d.Numeral(c)
+	if c.Numeral != nil {
 		c.Type = record.Of(record.String)
 	}
 	return c
@@ -132,7 +134,8 @@ func (*database) Numeral(c record.Column) *record.Numeral {
 	n := &record.Numeral{Places: c.Type.Scale}
 	if m := decimalSize.FindStringSubmatch(c.Source); m != nil {
 		n.Scale = max(atoi(m[2]), 0)
-		if n.Precision = max(atoi(m[1])-min(atoi(m[2]), 0), n.Scale); n.Precision <= 38 && n.Scale <= 30 { // the limits of DECIMAL and of MySQL
+		n.Precision = max(atoi(m[1])-min(atoi(m[2]), 0), n.Scale)
+		if n.Precision <= 38 && n.Scale <= 30 { // the limits of DECIMAL and of MySQL
 			return nil
 		}
 	}

@@ -112,7 +112,8 @@ func TestDrivers(t *testing.T) {
 	}
 	h2 := open(java, "JDBC_", "H2_ADDR", "jdbc:h2:tcp://@ADDR@/test;DB_CLOSE_DELAY=-1;WRITE_DELAY=0;LOCK_TIMEOUT=60000")
 	derby := open(java, "JDBC_", "DERBY_ADDR", "jdbc:derby://@ADDR@/test;create=true")
-	postgres, mysql := open(pg, "POSTGRES_", "ADDR", "jdbc:postgresql://@ADDR@/"), open(my, "MYSQL_", "ADDR", "jdbc:mysql://@ADDR@/")
+	postgres := open(pg, "POSTGRES_", "ADDR", "jdbc:postgresql://@ADDR@/")
+	mysql := open(my, "MYSQL_", "ADDR", "jdbc:mysql://@ADDR@/")
 	mysql.url += "?useServerPrepStmts=true&sslMode=DISABLED&allowPublicKeyRetrieval=true"
 	if err := cmp.Or(h2.exec("VALUES 1"), derby.exec("CREATE SCHEMA OTHER")); err != nil {
 		t.Fatal(err)
@@ -130,7 +131,11 @@ func TestDrivers(t *testing.T) {
 		{"MySQL", my, mysql.contract("c_boolean", "c_instant"), nil},
 	} {
 		checks := append(d.faults, "types", "changes", "rejected row")
-		if d.Restart = func() { d.part.Kill(); d.part.Start() }; seeds.ReleaseCheck() {
+		d.Restart = func() {
+			d.part.Kill()
+			d.part.Start()
+		}
+		if seeds.ReleaseCheck() {
 			checks = nil
 		}
 		t.Run(d.name, func(t *testing.T) { contract.Run(t, d.Case, checks...) })

@@ -36,7 +36,8 @@ func typesFrom(rows [][]string) typeNames {
 				if atoi(row[code]) != wanted {
 					continue
 				}
-				if *into = row[name]; withSize && (row[parameters] != "" || atoi(row[maxScale]) == 0 && wanted != typeTimestamp && wanted != typeInstant) {
+				*into = row[name]
+				if withSize && (row[parameters] != "" || atoi(row[maxScale]) == 0 && wanted != typeTimestamp && wanted != typeInstant) {
 					*into = withSizeMark(row[name])
 				}
 				return atoi(row[precision]), atoi(row[maxScale])

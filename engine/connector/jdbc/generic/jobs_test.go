@@ -53,7 +53,10 @@ func (s server) kills(t *testing.T) {
 		gate.HoldAt((i + 1) * rowsPerKill)
 		wait.For(t, "more rows arrive", func() bool { return count() > i*rowsPerKill })
 		var pids []int
-		wait.For(t, "the job has one JVM", func() bool { pids = jvms(mark); return len(pids) == 1 })
+		wait.For(t, "the job has one JVM", func() bool {
+			pids = jvms(mark)
+			return len(pids) == 1
+		})
 		if i%2 == 0 {
 			sh.Must(syscall.Kill(pids[0], syscall.SIGKILL))
 			continue

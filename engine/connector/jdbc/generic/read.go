@@ -40,7 +40,8 @@ func (d *database) ReadRows(ctx context.Context, conn *sql.Conn, statement strin
 		if d.kindOf(r.Described[i]) == record.Null {
 			return nil, errors.Join(retry.Permanent(fmt.Errorf("column %s: the type %s is not supported; convert it to text in a query", c.Name, r.Described[i].TypeName)), r.Close())
 		}
-		r.Tags[i], r.cells = tagOf(c), append(r.cells, appender(c, into.Field(i)))
+		r.Tags[i] = tagOf(c)
+		r.cells = append(r.cells, appender(c, into.Field(i)))
 	}
 	return r, nil
 }
@@ -59,10 +60,12 @@ func (r *reader) Text(column int) string {
 func (r *reader) Add() (bytes int, wrong error) {
 	for i, add := range r.cells {
 		v := &r.Row[i]
-		if bytes += 8 + len(v.Data); v.Tag != bridge.Null && v.Tag != bridge.Invalid && add(v) {
+		bytes += 8 + len(v.Data)
+		if v.Tag != bridge.Null && v.Tag != bridge.Invalid && add(v) {
 			continue
 		}
-		if r.into.Field(i).AppendNull(); v.Tag != bridge.Null && wrong == nil {
+		r.into.Field(i).AppendNull()
+		if v.Tag != bridge.Null && wrong == nil {
 			wrong = misfit(r.schema.Columns[i], v)
 		}
 	}

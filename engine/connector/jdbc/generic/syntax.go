@@ -173,7 +173,8 @@ func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
 	if sets := slices.ContainsFunc(stored, isIdentity); sets && d.identity == byClause {
 		overriding = " OVERRIDING SYSTEM VALUE"
 	} else if sets && d.identity == bySetting {
-		plan.Before, plan.After = "SET IDENTITY_INSERT "+table+" ON", "SET IDENTITY_INSERT "+table+" OFF"
+		plan.Before = "SET IDENTITY_INSERT " + table + " ON"
+		plan.After = "SET IDENTITY_INSERT " + table + " OFF"
 	}
 	names := func(columns []int, separator string) string {
 		return strings.Join(dialect.QuoteAll(d, s.Names(columns)), separator)
@@ -202,7 +203,8 @@ func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
 	if len(updated) > 0 {
 		text += " WHEN MATCHED THEN UPDATE SET " + names(updated, " = ?, ") + " = ?"
 	}
-	if text += " WHEN NOT MATCHED THEN INSERT " + values; d.product == sqlServer {
+	text += " WHEN NOT MATCHED THEN INSERT " + values
+	if d.product == sqlServer {
 		text += ";"
 	}
 	plan.First = step(text, s.Keys, updated, stored)

@@ -204,7 +204,8 @@ func hostOf(text string, port int) (Host, error) {
 	}
 	name, digits := text, ""
 	if closed := strings.IndexByte(text, ']'); text[0] == '[' && closed > 0 { // IPv6
-		name, digits = text[1:closed], strings.TrimPrefix(text[closed+1:], ":")
+		name = text[1:closed]
+		digits = strings.TrimPrefix(text[closed+1:], ":")
 	} else if strings.Count(text, ":") == 1 {
 		name, digits, _ = strings.Cut(text, ":")
 	}

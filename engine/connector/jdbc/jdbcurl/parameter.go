@@ -184,7 +184,8 @@ func (t *Target) postgres(key, name, value string) (known bool, err error) {
 	switch key {
 	case "currentschema":
 		for _, s := range strings.Split(value, ",") {
-			if s = strings.Trim(strings.TrimSpace(s), `"`); s != "" {
+			s = strings.Trim(strings.TrimSpace(s), `"`)
+			if s != "" {
 				t.Schemas = append(t.Schemas, s)
 			}
 		}

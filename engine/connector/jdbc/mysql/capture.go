@@ -40,7 +40,8 @@ func Row(ctx context.Context, conn *sql.Conn, target *jdbcurl.Target, t *record.
 	for i, c := range t.Columns {
 		columns[i] = d.Selected(d.Quote(c.Name), c)
 	}
-	conditions, args := make([]string, len(key)), make([]driver.NamedValue, len(key))
+	conditions := make([]string, len(key))
+	args := make([]driver.NamedValue, len(key))
 	for i, name := range t.PrimaryKey.Columns {
 		column := t.Columns[t.Index(name)]
 		column.Name = "" // every index serves a test for equality

@@ -127,7 +127,8 @@ func (d family) Estimate(ctx context.Context, conn *sql.Conn, path record.TableP
 	var n sql.NullInt64
 	into := make([]any, len(names))
 	for i, name := range names {
-		if into[i] = new(any); strings.EqualFold(name, "rows") {
+		into[i] = new(any)
+		if strings.EqualFold(name, "rows") {
 			into[i] = &n
 		}
 	}

@@ -31,7 +31,8 @@ func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 		if err == nil {
 			err = dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) { out.Tables[n] = d.definitionOf(row[1], n, parent) })
 			if isMissingTable(err) { // a migration has renamed or dropped it since it was listed
-				out.Tables[n].LeftOut, err = []string{"its definition, because the table no longer exists"}, nil
+				out.Tables[n].LeftOut = []string{"its definition, because the table no longer exists"}
+				err = nil
 			}
 		}
 	}

@@ -39,7 +39,8 @@ func (t *mysqlTable) Left(ctx context.Context, rows []dialect.Piece) (any bool, 
 
 // byKey calls do with the condition for the keys of some rows at a time.
 func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, row int, err error), do func(condition string) error) error {
-	names, literals := dialect.QuoteAll(t.d, t.s.Names(t.s.Keys)), make([]Literal, len(t.s.Keys))
+	names := dialect.QuoteAll(t.d, t.s.Names(t.s.Keys))
+	literals := make([]Literal, len(t.s.Keys))
 	for i, k := range t.s.Keys {
 		literals[i] = t.literals[slices.Index(t.columns, k)]
 	}
@@ -70,7 +71,8 @@ func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, ro
 				continue
 			}
 			buf = append(buf, "),"...)
-			if count++; count == insertRows || len(buf) >= t.limit {
+			count++
+			if count == insertRows || len(buf) >= t.limit {
 				if err := send(); err != nil {
 					return err
 				}

@@ -148,7 +148,8 @@ WHERE %s AND index_type = 'BTREE' ORDER BY index_name <> 'PRIMARY', index_name, 
 		if found[table] == nil {
 			found[table] = &dialect.Indexes{}
 		}
-		if found[table].Add(name, !repeats, column, desc); part {
+		found[table].Add(name, !repeats, column, desc)
+		if part {
 			found[table].Prefixed(name)
 		}
 		return nil

@@ -47,7 +47,8 @@ func mysqlConfig(c dialect.Endpoint, host jdbcurl.Host) (*mysql.Config, error) {
 	config.Addr = host.String()
 	config.DBName = t.Database
 	config.User, config.Passwd = t.User, t.Password
-	config.Timeout, config.ReadTimeout = cmp.Or(t.Connect, c.Timeout), t.Socket
+	config.Timeout = cmp.Or(t.Connect, c.Timeout)
+	config.ReadTimeout = t.Socket
 	config.Logger = &mysql.NopLogger{}
 	config.MaxAllowedPacket = 0     // that of the server
 	config.ClientFoundRows = true   // an UPDATE to equal values has found its row
@@ -135,7 +136,8 @@ func (c *mysqlConnector) Connect(ctx context.Context) (driver.Conn, error) {
 		if err == nil {
 			return c.prepare(ctx, conn)
 		}
-		if failed = err; errors.As(err, new(*mysql.MySQLError)) {
+		failed = err
+		if errors.As(err, new(*mysql.MySQLError)) {
 			break
 		}
 	}
@@ -249,7 +251,8 @@ func (r *mysqlRows) Next(dest []driver.Value) error {
 	for i, v := range dest {
 		switch x := v.(type) {
 		case []byte:
-			if dest[i] = string(x); r.binary[i] {
+			dest[i] = string(x)
+			if r.binary[i] {
 				dest[i] = slices.Clone(x)
 			}
 		case float32:

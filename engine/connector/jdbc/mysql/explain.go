@@ -87,7 +87,8 @@ func readMySQLQuery(text string) mysqlQuery {
 				}
 			}
 			out.columns = append(out.columns, origin)
-			if from = i + 1; t.text == "from" {
+			from = i + 1
+			if t.text == "from" {
 				return out
 			}
 		}
@@ -102,7 +103,8 @@ func mysqlTokens(text string) []mysqlToken {
 		end := 1
 		switch c := text[0]; {
 		case strings.HasPrefix(text, "/*"):
-			if end = strings.Index(text, "*/") + 2; end < 2 {
+			end = strings.Index(text, "*/") + 2
+			if end < 2 {
 				return out
 			}
 		case c == '`':

@@ -102,7 +102,8 @@ func fit(t *dialect.Layout) (warnings []string) {
 	for i, width := range keyWidths(t, t.Key) {
 		c := &t.Columns[t.Key[i]]
 		if s := storageOf(*c); width > 0 && !c.Fixed {
-			if c.Type = fmt.Sprintf("VARCHAR(%d)", width); s.binary {
+			c.Type = fmt.Sprintf("VARCHAR(%d)", width)
+			if s.binary {
 				c.Type = fmt.Sprintf("VARBINARY(%d)", width)
 			}
 		}
@@ -148,7 +149,8 @@ func keyWidths(t *dialect.Layout, columns []int) []int {
 	sizes, free := make([]storage, len(columns)), maxKeyBytes
 	var variable []int
 	for i, c := range columns {
-		if sizes[i] = storageOf(t.Columns[c]); sizes[i].unit == 0 {
+		sizes[i] = storageOf(t.Columns[c])
+		if sizes[i].unit == 0 {
 			free -= sizes[i].bytes
 		} else {
 			variable = append(variable, i)
@@ -170,7 +172,8 @@ func keyWidths(t *dialect.Layout, columns []int) []int {
 
 // shrinkRow turns the largest strings into large objects until the columns and their null flags have at most limit bytes.
 func shrinkRow(t *dialect.Layout, whole []int, limit int, size func(storage) int) {
-	sizes, total := make([]storage, len(t.Columns)), (len(t.Columns)+7)/8
+	sizes := make([]storage, len(t.Columns))
+	total := (len(t.Columns) + 7) / 8
 	var movable []int
 	for i, c := range t.Columns {
 		sizes[i] = storageOf(c)

@@ -20,7 +20,8 @@ func (d family) finder(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 	var folds bool
 	err := conn.QueryRowContext(ctx, ask).Scan(&folds)
 	name := func(database, table string) [2]string {
-		if database = cmp.Or(database, d.target.Database); folds {
+		database = cmp.Or(database, d.target.Database)
+		if folds {
 			return [2]string{strings.ToLower(database), strings.ToLower(table)}
 		}
 		return [2]string{database, table}
@@ -50,7 +51,8 @@ FROM information_schema.referential_constraints WHERE @@foreign_key_checks`
 	err = dialect.Texts(ctx, conn, d, list, nil, func(row []string) {
 		k := dialect.ForeignKey{Name: row[2], From: find(row[0], row[1]), To: find(row[3], row[4]),
 			ChildPath: record.TablePath{Database: row[0], Table: row[1]}, ParentPath: record.TablePath{Database: row[3], Table: row[4]}}
-		if k.OnDelete, k.OnUpdate = row[5], row[6]; k.From != dialect.Outside || k.To != dialect.Outside {
+		k.OnDelete, k.OnUpdate = row[5], row[6]
+		if k.From != dialect.Outside || k.To != dialect.Outside {
 			at[[3]string(row)] = len(out)
 			out, databases = append(out, k), append(databases, row[0])
 		}

@@ -103,7 +103,8 @@ func startsNumber(text []byte) bool { return text[0] == '-' || text[0] >= '0' &&
 func parsesExactly(document []byte, verbatim bool) bool {
 	for len(document) > 0 {
 		var token []byte
-		if token, document = jsonToken(document); !startsNumber(token) || isInteger(token) {
+		token, document = jsonToken(document)
+		if !startsNumber(token) || isInteger(token) {
 			continue
 		}
 		if len(token) > 15 || bytes.ContainsAny(token, "eE") || verbatim && hasTrailingZero(token) {
@@ -145,7 +146,8 @@ func appendJSONExpression(dst, document []byte, verbatim, backslashes bool) (_ [
 		case first == '"':
 			dst = quoted(dst, token[1:len(token)-1], backslashes)
 		case first == '[' || first == '{':
-			if depth++; depth > maxJSONDepth {
+			depth++
+			if depth > maxJSONDepth {
 				return dst, fmt.Errorf("the document has more than %d levels; declare the column as longtext", maxJSONDepth)
 			}
 		case first == ']' || first == '}':

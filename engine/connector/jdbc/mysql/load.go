@@ -198,7 +198,8 @@ func (r *mysqlData) print() (err error) {
 		}
 	}
 	r.buf = append(r.buf, '\n')
-	if r.row++; r.row == len(part.Rows) {
+	r.row++
+	if r.row == len(part.Rows) {
 		r.rows, r.row = r.rows[1:], 0
 	}
 	return nil

@@ -150,7 +150,8 @@ func (family) Constant(value, typ string) string {
 		return value
 	}
 	value = "'" + strings.NewReplacer("'", "''", `\`, `\\`).Replace(value) + "'"
-	if typ = strings.ToUpper(typ); strings.HasSuffix(typ, "TEXT") || typ == "JSON" {
+	typ = strings.ToUpper(typ)
+	if strings.HasSuffix(typ, "TEXT") || typ == "JSON" {
 		return "(" + value + ")"
 	}
 	return value

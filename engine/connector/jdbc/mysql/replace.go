@@ -171,7 +171,8 @@ func (d family) rowsOf(ctx context.Context, conn *sql.Conn, from, to record.Tabl
 	if err != nil || info == nil {
 		return nil, cmp.Or(err, fmt.Errorf("table %s no longer exists", to))
 	}
-	m, remove := dialect.ReplacingMove(from, to, info), "DELETE FROM "+d.Table(to)
+	m := dialect.ReplacingMove(from, to, info)
+	remove := "DELETE FROM " + d.Table(to)
 	if m.Key != nil {
 		remove = d.deleteMissing(from, to, m.Key)
 	}

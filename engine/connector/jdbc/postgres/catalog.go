@@ -88,21 +88,25 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull, &value, &comment, &about, &generated, &identity, &counts, &parent); err != nil {
 			return nil, dialect.Failed(d, err, list)
 		}
-		if found = true; infos[n] == nil {
+		found = true
+		if infos[n] == nil {
 			infos[n] = &dialect.TableInfo{Schema: &record.Schema{Catalog: d.Name(), Path: paths[n]}}
 		}
 		info, schema := infos[n], infos[n].Schema
-		if c.Type, c.Length = Type(oid, modifier); domain {
+		c.Type, c.Length = Type(oid, modifier)
+		if domain {
 			domains[oid] = append(domains[oid], [2]int{n, len(schema.Columns)})
 		}
 		c.Comment = comment.String
 		schema.Comment = about.String
 		info.Defaults = info.Defaults || value.Valid || counts
-		if c.Default = pgDefault(value.String); generated {
+		c.Default = pgDefault(value.String)
+		if generated {
 			c.Default = nil
 			info.Generated = append(info.Generated, c.Name)
 		}
-		if info.Parent = parent; identity {
+		info.Parent = parent
+		if identity {
 			info.Identity = append(info.Identity, c.Name)
 		}
 		schema.Columns = append(schema.Columns, c)
@@ -152,7 +156,8 @@ ORDER BY r.n, i.indexrelid, k.n`
 		return dialect.Failed(d, err, list)
 	}
 	defer rows.Close()
-	found, primary := make([]dialect.Indexes, len(paths)), make([]string, len(paths))
+	found := make([]dialect.Indexes, len(paths))
+	primary := make([]string, len(paths))
 	for rows.Next() {
 		var n int
 		var name string
@@ -161,7 +166,8 @@ ORDER BY r.n, i.indexrelid, k.n`
 		if err := rows.Scan(&n, &name, &first, &unique, &column, &desc, &deferrable); err != nil {
 			return dialect.Failed(d, err, list)
 		}
-		if found[n].Add(name, unique, column, desc); first {
+		found[n].Add(name, unique, column, desc)
+		if first {
 			primary[n] = name
 		}
 		if info := infos[n]; deferrable && info != nil {
@@ -202,8 +208,10 @@ func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string)
 		return nil, err
 	}
 	for _, f := range fields {
-		types, modifiers = append(types, fmt.Sprint(f.DataTypeOID)), append(modifiers, fmt.Sprint(f.TypeModifier))
-		tables, attributes = append(tables, fmt.Sprint(f.TableOID)), append(attributes, fmt.Sprint(f.TableAttributeNumber))
+		types = append(types, fmt.Sprint(f.DataTypeOID))
+		modifiers = append(modifiers, fmt.Sprint(f.TypeModifier))
+		tables = append(tables, fmt.Sprint(f.TableOID))
+		attributes = append(attributes, fmt.Sprint(f.TableAttributeNumber))
 	}
 	const look = `SELECT format_type(f.type, f.modifier), coalesce(n.nspname, ''), coalesce(c.relname, ''), coalesce(a.attname, ''), ` + ColumnCollation + `
 FROM unnest($1::oid[], $2::int[], $3::oid[], $4::int[]) WITH ORDINALITY f(type, modifier, rel, att, n)

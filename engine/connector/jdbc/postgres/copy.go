@@ -125,7 +125,8 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 		if !ok {
 			return nil // the statement will say what is missing
 		}
-		from, to = append(from, s.Input.Columns[i].Type), append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
+		from = append(from, s.Input.Columns[i].Type)
+		to = append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
 	}
 	var err error
 	if c.encoder, err = pgbinary.NewEncoder(from, to); err == nil && !converted && !d.needsZone(from, to) {
@@ -164,7 +165,8 @@ func (t *pgTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *
 	order := " ORDER BY " + t.sorted()
 	if t.repeated { // ctid is the order in which the rows came, since the table is always filled from its start
 		quoted := strings.Join(dialect.QuoteAll(t.d, keys), ", ")
-		chosen, order = "DISTINCT ON ("+quoted+") "+t.names, " ORDER BY "+quoted+", ctid DESC"
+		chosen = "DISTINCT ON (" + quoted + ") " + t.names
+		order = " ORDER BY " + quoted + ", ctid DESC"
 	}
 	merge := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %s FROM %s%s%s", t.d.Table(t.s.Path), t.names, t.d.Overriding(), chosen, "pg_temp."+t.staging, order,
 		t.s.UpsertClause())
@@ -190,7 +192,8 @@ func (t *pgTable) stage(ctx context.Context, name, columns string) error {
 		if c.kept == nil {
 			c.kept = map[string]bool{}
 		}
-		if used = slices.Contains(c.used, name); !used {
+		used = slices.Contains(c.used, name)
+		if !used {
 			c.used = append(c.used, name)
 		}
 		if c.kept[name] || len(c.kept) < keptTemporaries {
@@ -237,7 +240,8 @@ func (c *pgCopy) copy(ctx context.Context, table string, rows []dialect.Piece, r
 	stream := &pgStream{c: c, rows: rows, refuse: refuse}
 	defer stream.stop()
 	if _, binary := c.encoder.(*pgbinary.Encoder); binary {
-		stream.buf, stream.trailer = append(stream.buf, pgbinary.Header...), pgbinary.Trailer
+		stream.buf = append(stream.buf, pgbinary.Header...)
+		stream.trailer = pgbinary.Trailer
 	}
 	err := c.conn.Raw(func(session any) error {
 		conn := session.(*pgConn)
@@ -324,7 +328,8 @@ func (s *pgStream) fill() {
 			s.left = append(s.left, s.count)
 		}
 		s.count++
-		if s.row++; s.row == len(part.Rows) {
+		s.row++
+		if s.row == len(part.Rows) {
 			s.piece, s.row = s.piece+1, 0
 		}
 	}

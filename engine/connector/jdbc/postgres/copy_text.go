@@ -61,7 +61,8 @@ func (t *pgText) Row(dst []byte, row int) (_ []byte, err error) {
 		plain := 0
 		for at, c := range t.value {
 			if letter := pgEscapes[c]; letter != 0 {
-				dst, plain = append(append(dst, t.value[plain:at]...), '\\', letter), at+1
+				dst = append(append(dst, t.value[plain:at]...), '\\', letter)
+				plain = at + 1
 			}
 		}
 		dst = append(dst, t.value[plain:]...)

@@ -55,9 +55,11 @@ func addClauses(t *dialect.TableDefinition, row []string) {
 	c := dialect.ColumnClause{Column: column, Kind: dialect.Default, Expression: cmp.Or(expression, ofDomain)}
 	switch {
 	case generated != "":
-		c.Kind, c.Native = dialect.Generated, "GENERATED ALWAYS AS ("+expression+") "+map[string]string{"s": "STORED", "v": "VIRTUAL"}[generated]
+		c.Kind = dialect.Generated
+		c.Native = "GENERATED ALWAYS AS (" + expression + ") " + map[string]string{"s": "STORED", "v": "VIRTUAL"}[generated]
 	case identity != "":
-		c.Kind, c.Native = dialect.AutoIncrement, "GENERATED "+map[string]string{"a": "ALWAYS", "d": "BY DEFAULT"}[identity]+" AS IDENTITY"
+		c.Kind = dialect.AutoIncrement
+		c.Native = "GENERATED " + map[string]string{"a": "ALWAYS", "d": "BY DEFAULT"}[identity] + " AS IDENTITY"
 	case serial.MatchString(expression):
 		c.Kind, c.Native = dialect.AutoIncrement, "DEFAULT "+expression
 	case expression != "":
@@ -80,7 +82,10 @@ const listConstraints = `SELECT r.n, k.conname, k.contype::text, pg_get_constrai
 FROM ` + namedTables + ` JOIN pg_constraint k ON k.conrelid = r.oid AND k.contype IN ('c', 'p', 'u', 'x') ORDER BY r.n, k.oid`
 
 func addConstraint(t *dialect.TableDefinition, row []string) {
-	if name, kind, definition := row[0], row[1], row[2]; kind == "c" {
+	name := row[0]
+	kind := row[1]
+	definition := row[2]
+	if kind == "c" {
 		t.Checks = append(t.Checks, dialect.Check{Name: name, Condition: row[3], Native: definition})
 	} else {
 		t.Indexes = append(t.Indexes, dialect.Index{Name: name, Primary: kind == "p", Constraint: "CONSTRAINT " + dialect.ANSI{}.Quote(name) + " " + definition})

@@ -63,7 +63,8 @@ func (e pgConnectError) Error() string {
 	}
 	var lines []string
 	for line := range strings.Lines(e.error.Error()) {
-		if line = strings.TrimSpace(line); !slices.Contains(lines, line) {
+		line = strings.TrimSpace(line)
+		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
@@ -192,7 +193,8 @@ func (s pgStatement) QueryContext(ctx context.Context, args []driver.NamedValue)
 
 // pgArguments returns the arguments as texts, and bytes as they are, in the binary format.
 func pgArguments(args []driver.NamedValue) (values [][]byte, formats []int16, err error) {
-	values, formats = make([][]byte, len(args)), make([]int16, len(args))
+	values = make([][]byte, len(args))
+	formats = make([]int16, len(args))
 	for i, a := range args {
 		switch x := a.Value.(type) {
 		case nil:

@@ -19,7 +19,8 @@ func (server) Numeral(c record.Column) *record.Numeral {
 	if _, err := fmt.Sscanf(c.Source, "numeric(%d,%d)", &n.Precision, &n.Scale); err != nil { // it has no limit
 		return &n
 	}
-	n.Precision, n.Scale = max(n.Precision-min(n.Scale, 0), n.Scale), max(n.Scale, 0)
+	n.Precision = max(n.Precision-min(n.Scale, 0), n.Scale)
+	n.Scale = max(n.Scale, 0)
 	if n.Precision == c.Type.Precision && n.Scale <= maxPortableScale {
 		return nil
 	}

@@ -25,7 +25,9 @@ func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []reco
 		if t.Kind == record.String || t.Kind == record.Null {
 			some = plain
 		}
-		forms[0], forms[1], forms[2] = append(forms[0], plain), append(forms[1], some), append(forms[2], typed)
+		forms[0] = append(forms[0], plain)
+		forms[1] = append(forms[1], some)
+		forms[2] = append(forms[2], typed)
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_parse"); err != nil {
 		return "", err

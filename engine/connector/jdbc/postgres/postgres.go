@@ -97,7 +97,8 @@ func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
 	t := c.Target
 	var hosts, ports []string
 	for _, h := range t.Hosts {
-		hosts, ports = append(hosts, h.Name), append(ports, strconv.Itoa(h.Port))
+		hosts = append(hosts, h.Name)
+		ports = append(ports, strconv.Itoa(h.Port))
 	}
 	var dsn strings.Builder
 	for _, p := range [][2]string{{"host", strings.Join(hosts, ",")}, {"port", strings.Join(ports, ",")}, {"dbname", cmp.Or(t.Database, t.User)}, {"user", t.User},
@@ -110,7 +111,8 @@ func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
 	if err != nil { // its own text repeats the connection string
 		return nil, cmp.Or(errors.Unwrap(err), errors.New("the connection options are not valid"))
 	}
-	config.Password, config.ConnectTimeout = t.Password, cmp.Or(t.Connect, c.Timeout)
+	config.Password = t.Password
+	config.ConnectTimeout = cmp.Or(t.Connect, c.Timeout)
 	config.RuntimeParams = map[string]string{"application_name": cmp.Or(t.Application, "Seikan"), "DateStyle": "ISO, YMD", "TimeZone": "UTC", "client_encoding": "UTF8"}
 	if zone := t.SessionZone(c.Write); zone != nil {
 		config.RuntimeParams["TimeZone"] = zone.String()

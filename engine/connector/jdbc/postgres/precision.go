@@ -9,6 +9,7 @@ import (
 // Precision implements dialect.Rounder.
 func (d server) Precision(declared string) dialect.Precision {
 	p := dialect.PrecisionOf(declared, 6)
-	p.Array, p.Zone = strings.HasSuffix(declared, "[]"), d.target.Zone
+	p.Array = strings.HasSuffix(declared, "[]")
+	p.Zone = d.target.Zone
 	return p
 }

@@ -81,7 +81,8 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 		for i, f := range described.Fields {
 			c := pgbinary.Column{Name: f.Name, OID: f.DataTypeOID}
 			if i < len(schema.Columns) {
-				c.Type, c.Verbatim = schema.Columns[i].Type, schema.Columns[i].Verbatim
+				c.Type = schema.Columns[i].Type
+				c.Verbatim = schema.Columns[i].Verbatim
 			}
 			r.columns = append(r.columns, c)
 		}

@@ -43,7 +43,8 @@ func (redshiftDialect) Ascending(expr string, _ record.Column, _ bool) string {
 
 // Describe finds names as the server stores them.
 func (d redshiftDialect) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {
-	path.Schema, path.Table = strings.ToLower(path.Schema), strings.ToLower(path.Table)
+	path.Schema = strings.ToLower(path.Schema)
+	path.Table = strings.ToLower(path.Table)
 	return d.variant.Describe(ctx, conn, path)
 }
 

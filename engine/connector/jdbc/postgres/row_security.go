@@ -29,7 +29,8 @@ func (d server) RowsHidden(ctx context.Context, conn *sql.Conn, path record.Tabl
 	for _, statement := range []string{"BEGIN READ ONLY", "SET LOCAL row_security = off", "SELECT FROM " + from + " LIMIT 0"} {
 		_, err := conn.ExecContext(ctx, statement)
 		var denied *pgconn.PgError
-		if hidden = errors.As(err, &denied) && denied.Routine == "check_enable_rls"; err != nil && !hidden {
+		hidden = errors.As(err, &denied) && denied.Routine == "check_enable_rls"
+		if err != nil && !hidden {
 			return false, errors.Join(dialect.Failed(d, err, statement), dialect.ExecAll(ctx, conn, d, "ROLLBACK"))
 		}
 	}

@@ -104,7 +104,8 @@ LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid LEFT JOIN pg_attribute a ON 
 	}
 	var hidden []string
 	for _, s := range all {
-		if s.addTo(d, out, used[s.name]); !s.readable {
+		s.addTo(d, out, used[s.name])
+		if !s.readable {
 			hidden = append(hidden, s.name)
 		}
 	}
@@ -151,7 +152,8 @@ func (s *sequence) addTo(d server, out *dialect.Definitions, users []*dialect.Co
 		return
 	}
 	create := dialect.Object{About: "sequence " + s.name, Exists: "SELECT to_regclass(" + literal(s.name) + ") IS NOT NULL", SQL: "CREATE SEQUENCE " + s.name + " AS " + s.typ + " " + s.options}
-	if create.Implied = counts; s.dependency != "e" {
+	create.Implied = counts
+	if s.dependency != "e" {
 		out.Before = append(out.Before, append(createSchema(s.schema), create)...)
 	}
 	if s.table != dialect.Outside {

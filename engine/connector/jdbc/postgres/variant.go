@@ -123,7 +123,8 @@ func pgKey(definition string) []string {
 				}
 				end++
 			}
-			name, text = strings.ReplaceAll(text[1:min(end, len(text))], `""`, `"`), text[min(end+1, len(text)):]
+			name = strings.ReplaceAll(text[1:min(end, len(text))], `""`, `"`)
+			text = text[min(end+1, len(text)):]
 		} else {
 			end := strings.IndexAny(text+")", ", )")
 			name, text = text[:end], text[end:]

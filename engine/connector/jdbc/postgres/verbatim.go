@@ -61,7 +61,8 @@ const ColumnCollation = `CASE WHEN o.collname <> 'default' THEN ` + collationNam
 func (d server) DeclareNative(ctx context.Context, conn *sql.Conn, columns []record.Column, lacks func(column, missing, instead string)) ([]string, error) {
 	var types, collations []string
 	for _, c := range columns {
-		types, collations = append(types, c.Source, c.Native.Domain), append(collations, c.Native.Collation)
+		types = append(types, c.Source, c.Native.Domain)
+		collations = append(collations, c.Native.Collation)
 	}
 	// to_regtype fails for a schema that the user may not use. Pseudo-types and some internal ones take no values.
 	const list = `SELECT 'type ' || name FROM (SELECT DISTINCT unnest($1::text[]) AS name) u WHERE CASE WHEN name <> '' AND NOT EXISTS (

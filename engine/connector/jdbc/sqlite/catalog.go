@@ -82,7 +82,8 @@ func (d files) columns(ctx context.Context, conn *sql.Conn, table string, info *
 			return nil, dialect.Failed(d, err, list)
 		}
 		c.Type, c.Length = sqliteType(c.Source)
-		c.Default, info.Defaults = sqliteDefault(text), info.Defaults || text.Valid
+		c.Default = sqliteDefault(text)
+		info.Defaults = info.Defaults || text.Valid
 		info.Schema.Columns = append(info.Schema.Columns, c)
 		if generated {
 			info.Generated = append(info.Generated, c.Name)
@@ -148,7 +149,8 @@ func (d files) DescribeQuery(ctx context.Context, conn *sql.Conn, query string) 
 		c.Source = info.DeclType
 		c.Table.Table = info.TableName
 		c.Stored = info.OriginName
-		if c.Type, c.Length = sqliteType(info.DeclType); info.DeclType == "" {
+		c.Type, c.Length = sqliteType(info.DeclType)
+		if info.DeclType == "" {
 			unknown = append(unknown, i)
 		}
 	}

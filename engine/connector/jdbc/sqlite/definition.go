@@ -39,7 +39,8 @@ func (d files) Define(ctx context.Context, conn *sql.Conn, tables []record.Table
 		name := row[1]
 		n := find(row[2])
 		statement := row[3]
-		switch counts = counts || name == "sqlite_sequence"; {
+		counts = counts || name == "sqlite_sequence"
+		switch {
 		case n == dialect.Outside:
 			if whole && kind == "view" {
 				out.LeftOut = append(out.LeftOut, "view "+name)
@@ -128,7 +129,8 @@ WHERE s.type = 'table' AND s.sql LIKE '%AUTOINCREMENT%' AND c.pk = 1 AND EXISTS 
 			return
 		}
 		if last, wanted := reached(find(row[0]), row[1]); wanted && last != nil {
-			name, value := sqltext.String(row[0], sqltext.SQLite), strconv.FormatInt(*last, 10)
+			name := sqltext.String(row[0], sqltext.SQLite)
+			value := strconv.FormatInt(*last, 10)
 			out = append(out, dialect.Object{About: "last key of table " + row[0], SQL: "UPDATE sqlite_sequence SET seq = max(seq, " + value + ") WHERE name = " + name +
 				"; INSERT INTO sqlite_sequence SELECT " + name + ", " + value + " WHERE changes() = 0"})
 		}

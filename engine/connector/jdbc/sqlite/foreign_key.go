@@ -24,14 +24,16 @@ WHERE s.type = 'table' AND (SELECT foreign_keys FROM pragma_foreign_keys) ORDER 
 	find := finder(tables)
 	err = dialect.Texts(ctx, conn, d, list, nil, func(row []string) {
 		k := dialect.ForeignKey{From: find(row[0]), To: find(row[1]), ChildPath: record.TablePath{Table: row[0]}, ParentPath: record.TablePath{Table: row[1]}}
-		if k.OnDelete, k.OnUpdate = row[5], row[6]; k.From == dialect.Outside && k.To == dialect.Outside {
+		k.OnDelete, k.OnUpdate = row[5], row[6]
+		if k.From == dialect.Outside && k.To == dialect.Outside {
 			return
 		}
 		if row[2] == "0" {
 			out = append(out, k)
 		}
 		last := &out[len(out)-1]
-		last.Columns, last.ParentColumns = append(last.Columns, row[3]), append(last.ParentColumns, row[4])
+		last.Columns = append(last.Columns, row[3])
+		last.ParentColumns = append(last.ParentColumns, row[4])
 	})
 	return out, err
 }

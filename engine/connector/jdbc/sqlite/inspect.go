@@ -45,7 +45,8 @@ func (d files) Inspector(ctx context.Context, conn *sql.Conn, s *dialect.Target,
 		t, _ := sqliteType(from.Source)
 		x.oldKeys = x.oldKeys || key && !t.Kind.Integer() && t.Kind != record.Double
 	}
-	if x.oldKeys = x.oldKeys && !replaced && len(dialect.KeysOf(s.Info.Schema)) > 0; x.oldKeys {
+	x.oldKeys = x.oldKeys && !replaced && len(dialect.KeysOf(s.Info.Schema)) > 0
+	if x.oldKeys {
 		ask := "SELECT EXISTS (SELECT 1 FROM " + d.Table(s.Path) + ") AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND instr(sql, ?))"
 		if err := conn.QueryRowContext(ctx, ask, s.Path.Table, verbatimMark).Scan(&x.oldKeys); err != nil {
 			return nil, dialect.Failed(d, err, ask)
@@ -74,7 +75,8 @@ func (x *inspector) inspect(ctx context.Context, conn *sql.Conn, b *record.Batch
 
 // changes reports whether a value of input column i is stored in another form.
 func (x *inspector) changes(b *record.Batch, i int) bool {
-	values, a := b.Data.Column(i), affinityOf(x.s.Existing(i).Source)
+	values := b.Data.Column(i)
+	a := affinityOf(x.s.Existing(i).Source)
 	stored, written := bindLiterals(values), x.BindColumn(&x.s, i)(values)
 	for row := range b.Rows() {
 		if values.IsNull(row) {
@@ -166,7 +168,8 @@ func (x *inspector) restoreKeys(ctx context.Context, conn *sql.Conn, b *record.B
 			return nil
 		}
 		if hasLiterals(c) {
-			cells[k], cells[n+k] = x.BindColumn(&x.s, i)(values), x.bindOldKey(c)(values)
+			cells[k] = x.BindColumn(&x.s, i)(values)
+			cells[n+k] = x.bindOldKey(c)(values)
 		} else {
 			bind, err := x.Binder(c.Type)
 			if err != nil {
@@ -174,7 +177,8 @@ func (x *inspector) restoreKeys(ctx context.Context, conn *sql.Conn, b *record.B
 			}
 			cells[k], cells[n+k] = bind(values), bind(values)
 		}
-		terms[k], affinities[k] = x.Quote(x.s.Columns[i])+" = ?", affinityOf(to.Source)
+		terms[k] = x.Quote(x.s.Columns[i]) + " = ?"
+		affinities[k] = affinityOf(to.Source)
 	}
 	statement := "UPDATE OR IGNORE " + x.Table(x.s.Path) + " SET " + strings.Join(terms, ", ") + " WHERE " + strings.Join(terms, " AND ")
 	update, err := conn.PrepareContext(ctx, statement)

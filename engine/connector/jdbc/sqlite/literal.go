@@ -29,7 +29,8 @@ func appendLiteral(dst []byte, v driver.Value) []byte {
 			return append(dst, "Inf"...)
 		}
 		start := len(dst)
-		if dst = strconv.AppendFloat(dst, x, 'g', -1, 64); !bytes.ContainsAny(dst[start:], ".eI") {
+		dst = strconv.AppendFloat(dst, x, 'g', -1, 64)
+		if !bytes.ContainsAny(dst[start:], ".eI") {
 			dst = append(dst, ".0"...)
 		}
 		return dst
@@ -66,7 +67,8 @@ func parseLiteral(text string) (driver.Value, error) {
 
 // isNumber reports whether a text has the form that appendLiteral gives to numbers.
 func isNumber(text string) bool {
-	if text = strings.TrimPrefix(text, "-"); text == "Inf" {
+	text = strings.TrimPrefix(text, "-")
+	if text == "Inf" {
 		return true
 	}
 	rest, ok := skipDigits(text)

@@ -140,7 +140,8 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 			return nil, err
 		}
 		uri = "file:" + strings.NewReplacer("%", "%25", "?", "%3f", "#", "%23").Replace(abs)
-		if mode = "rw"; c.Write {
+		mode = "rw"
+		if c.Write {
 			mode = "rwc"
 		}
 	}

@@ -20,7 +20,8 @@ func (d files) System() string { return d.Name() }
 
 // Verbatim implements dialect.VerbatimReader. Any column can hold any value, so it becomes a STRING of literals.
 func (files) Verbatim(c record.Column) record.Column {
-	if c.Verbatim = true; hasLiterals(c) {
+	c.Verbatim = true
+	if hasLiterals(c) {
 		c.Type = record.Of(record.String)
 	}
 	return c

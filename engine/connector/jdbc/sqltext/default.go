@@ -24,7 +24,8 @@ var (
 // values, and typ its type in the target. The result is "" for null.
 func TranslateDefault(expression string, from, to Flavor, kind record.Kind, typ string) (string, bool) {
 	ts, ok := plain(Scan(expression, from), from)
-	if ts = unwrapped(ts); !ok {
+	ts = unwrapped(ts)
+	if !ok {
 		return "", false
 	}
 	var text string
@@ -35,8 +36,10 @@ func TranslateDefault(expression string, from, to Flavor, kind record.Kind, typ 
 	if from == SQLite && strings.HasPrefix(text, `"`) { // a default cannot name a column
 		value, isLiteral = ts[0].Name(), true
 	}
-	if isLiteral = isLiteral && len(ts) == 1; !isLiteral {
-		value, isLiteral = strings.TrimPrefix(text, "+"), numeric.MatchString(strings.TrimPrefix(text, "+"))
+	isLiteral = isLiteral && len(ts) == 1
+	if !isLiteral {
+		value = strings.TrimPrefix(text, "+")
+		isLiteral = numeric.MatchString(strings.TrimPrefix(text, "+"))
 	}
 	switch now := nowCall.MatchString(text); {
 	case text == "null":

@@ -69,7 +69,8 @@ func clauses(ts Tokens, begins func(i int) bool) (out []Clause) {
 			name = ""
 			start = i
 		}
-		if i = ts.Next(i); start >= 0 {
+		i = ts.Next(i)
+		if start >= 0 {
 			out[len(out)-1].Tokens = ts[start:i]
 		}
 	}
@@ -116,7 +117,8 @@ func ParseReference(statement string, ts Tokens) (r Reference) {
 	for i, t := range ts {
 		end := i + 2
 		if ts.At(i+1).Is("SET", "NO") {
-			if end++; ts.At(end).Is("(") {
+			end++
+			if ts.At(end).Is("(") {
 				end = ts.Next(end)
 			}
 		}
@@ -128,7 +130,8 @@ func ParseReference(statement string, ts Tokens) (r Reference) {
 		case t.Is("UPDATE"):
 			r.OnUpdate = action
 		case t.Is("DEFERRABLE") && !ts.At(i-1).Is("NOT"):
-			if r.Deferral = "DEFERRABLE"; ts.At(i + 2).Is("DEFERRED") {
+			r.Deferral = "DEFERRABLE"
+			if ts.At(i + 2).Is("DEFERRED") {
 				r.Deferral += " INITIALLY DEFERRED"
 			}
 		}

@@ -6,7 +6,8 @@ import "seikan/engine/record"
 func Tables(query string, flavor Flavor) (paths []record.TablePath) {
 	tokens, inFrom := Scan(query, flavor), false
 	for i, t := range tokens[:max(len(tokens)-1, 0)] {
-		if inFrom = inFrom || t.Is("FROM"); !inFrom || !t.Is("FROM", "JOIN", ",") {
+		inFrom = inFrom || t.Is("FROM")
+		if !inFrom || !t.Is("FROM", "JOIN", ",") {
 			continue
 		}
 		path := record.TablePath{Table: tokens[i+1].Name()}

@@ -54,7 +54,8 @@ func Scan(statement string, f Flavor) (out Tokens) {
 				t.End += n + len(t.Text)
 			}
 		}
-		if at = t.End; !strings.HasPrefix(t.Text, "--") && !strings.HasPrefix(t.Text, "/*") && (f != MySQL || t.Text[0] != '#') {
+		at = t.End
+		if !strings.HasPrefix(t.Text, "--") && !strings.HasPrefix(t.Text, "/*") && (f != MySQL || t.Text[0] != '#') {
 			out = append(out, t)
 		}
 	}
@@ -103,7 +104,8 @@ func (ts Tokens) Next(i int) int {
 		} else if ts[i].Is(")", "]") {
 			depth--
 		}
-		if i++; depth <= 0 {
+		i++
+		if depth <= 0 {
 			break
 		}
 	}

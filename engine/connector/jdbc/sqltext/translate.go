@@ -40,7 +40,8 @@ func Translate(condition string, from, to Flavor, column func(name string) (stri
 		case isCall && t.Is("length") && from == MySQL:
 			text = "OCTET_LENGTH"
 		case isCall && t.Is("length", "char_length", "character_length"):
-			if text = "CHAR_LENGTH"; to == SQLite {
+			text = "CHAR_LENGTH"
+			if to == SQLite {
 				text = "LENGTH"
 			}
 		default:
@@ -79,13 +80,15 @@ func plain(ts Tokens, f Flavor) (out Tokens, ok bool) {
 		case t.Is("=") && ts.At(i+1).Is("ANY"), t.Is("<>") && ts.At(i+1).Is("ALL"):
 			end := ts.Next(i + 2)
 			array, ok := plain(ts[i+2:end], f)
-			if array = unwrapped(array); !ok || !array.At(0).Is("ARRAY") || array.Next(1) != len(array) || len(array) < 4 {
+			array = unwrapped(array)
+			if !ok || !array.At(0).Is("ARRAY") || array.Next(1) != len(array) || len(array) < 4 {
 				return nil, false
 			}
 			if t.Is("<>") {
 				out = append(out, Token{Text: "NOT"})
 			}
-			out, i = slices.Concat(out, Tokens{{Text: "IN"}, {Text: "("}}, array[2:len(array)-1], Tokens{{Text: ")"}}), end-1
+			out = slices.Concat(out, Tokens{{Text: "IN"}, {Text: "("}}, array[2:len(array)-1], Tokens{{Text: ")"}})
+			i = end - 1
 		default:
 			out = append(out, t)
 		}

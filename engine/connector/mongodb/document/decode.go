@@ -44,7 +44,8 @@ func NewDecoder(table *record.Schema, displaced func(column string)) *Decoder {
 		} else if c.Name == ID && c.NotNull && c.Type.Kind < record.Array {
 			add = d.values(d.rows.Field(i), c.Type, c.Source)
 		}
-		if d.columns = append(d.columns, add); i != d.extra && i != d.all {
+		d.columns = append(d.columns, add)
+		if i != d.extra && i != d.all {
 			d.index[c.Name] = i
 		}
 	}
@@ -61,7 +62,8 @@ func (d *Decoder) Add(doc []byte) (err error) {
 		case known && !d.filled[i] && d.columns[i](v, true):
 			d.filled[i] = true
 		case d.extra >= 0 && !(known && string(name) == ID):
-			if d.rest = bsoncore.AppendValueElement(d.rest, string(name), v); known {
+			d.rest = bsoncore.AppendValueElement(d.rest, string(name), v)
+			if known {
 				d.displace(d.table.Columns[i])
 			}
 		case known && err == nil:
@@ -227,7 +229,8 @@ func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string) 
 	members := make([]appender, len(t.Fields))
 	filled := make([]bool, len(t.Fields))
 	for i, f := range t.Fields {
-		index[f.Name], members[i] = i, d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name))
+		index[f.Name] = i
+		members[i] = d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name))
 	}
 	add := containers(bsoncore.TypeEmbeddedDocument, b.Append, func(name []byte, v bsoncore.Value, write bool) bool {
 		i, known := index[string(name)]

@@ -43,7 +43,8 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 			return append(dst, doc...), nil
 		}
 	}
-	extra, sources := slices.IndexFunc(columns, isExtra), Sources(b.Schema)
+	extra := slices.IndexFunc(columns, isExtra)
+	sources := Sources(b.Schema)
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}
 		if extra >= 0 && data[extra].IsValid(row) {

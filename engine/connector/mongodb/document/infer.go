@@ -89,7 +89,8 @@ func (s *shape) addMembers(doc []byte, depth int) {
 				continue
 			}
 			m = &shape{}
-			s.members[string(name)], s.names = m, append(s.names, string(name))
+			s.members[string(name)] = m
+			s.names = append(s.names, string(name))
 		}
 		m.add(v, depth)
 	}
@@ -137,7 +138,8 @@ func (s *shape) observe(v bsoncore.Value, depth int) (kind record.Kind, source s
 		return record.Double, ""
 	case bsoncore.TypeDecimal128:
 		if n, exponent, ok := significand(v); ok {
-			s.whole, s.scale = max(s.whole, len(n.Abs().BigInt().String())+exponent), max(s.scale, -exponent)
+			s.whole = max(s.whole, len(n.Abs().BigInt().String())+exponent)
+			s.scale = max(s.scale, -exponent)
 			return record.Decimal, ""
 		}
 	case bsoncore.TypeDateTime:
@@ -151,7 +153,8 @@ func (s *shape) observe(v bsoncore.Value, depth int) (kind record.Kind, source s
 			return record.String, fromUUID
 		}
 	case bsoncore.TypeEmbeddedDocument:
-		if s.addMembers(v.Data, depth+1); !s.omits {
+		s.addMembers(v.Data, depth+1)
+		if !s.omits {
 			return record.Row, fromNested
 		}
 	case bsoncore.TypeArray:

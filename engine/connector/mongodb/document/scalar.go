@@ -73,14 +73,16 @@ func significand(v bsoncore.Value) (n decimal128.Num, exponent int, ok bool) {
 		high, low = v.Decimal128()
 	case bsoncore.TypeDouble:
 		d, err := bson.ParseDecimal128(strconv.FormatFloat(v.Double(), 'g', -1, 64))
-		if high, low = d.GetBytes(); err != nil {
+		high, low = d.GetBytes()
+		if err != nil {
 			return n, 0, false
 		}
 	default:
 		return n, 0, false
 	}
 	// IEEE 754 has a sign, 14 bits of exponent and 113 of significand. If the exponent begins with 11, the value is not a finite number.
-	if n = decimal128.New(int64(high&(1<<49-1)), low); high>>63 == 1 {
+	n = decimal128.New(int64(high&(1<<49-1)), low)
+	if high>>63 == 1 {
 		n = n.Negate()
 	}
 	return n, int(high>>49&(1<<14-1)) + bson.MinDecimal128Exp, high>>61&3 != 3
@@ -213,7 +215,8 @@ func Canonical(v bsoncore.Value) bsoncore.Value {
 // wrapsValue reports whether asText may have made a text, which it does only of arrays, booleans and values with a type, as in {"$date":…}.
 func wrapsValue(text string) bool {
 	value, found := strings.CutPrefix(text, `{"`+wrapper+`"`)
-	if value = strings.TrimLeft(value, ": "); !found || value == "" {
+	value = strings.TrimLeft(value, ": ")
+	if !found || value == "" {
 		return false
 	}
 	return strings.ContainsAny(value[:1], "[tf") || value[0] == '{' && strings.HasPrefix(strings.TrimSpace(value[1:]), `"$`)

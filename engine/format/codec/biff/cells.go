@@ -109,17 +109,20 @@ func (b *Book) cells(dst []Cell, r *records) ([]Cell, error) {
 	case typeNumber:
 		c.value = u64(d[6:])
 	case typeLabelSST:
-		if c.Kind, c.value = Text, uint64(u32(d[6:])); c.value >= uint64(len(b.texts)) {
+		c.Kind, c.value = Text, uint64(u32(d[6:]))
+		if c.value >= uint64(len(b.texts)) {
 			return dst, fmt.Errorf("the workbook is damaged: there is no shared string %d", c.value)
 		}
 	case typeLabel, typeRString:
 		return b.label(dst, c, b.textOf(r, 6, true))
 	case typeBoolErr:
-		if c.Kind, c.value = Bool, uint64(d[6]); d[7] != 0 {
+		c.Kind, c.value = Bool, uint64(d[6])
+		if d[7] != 0 {
 			c.Kind = Error
 		}
 	case typeFormula:
-		if c.value = u64(d[6:]); c.value>>48 != 0xFFFF {
+		c.value = u64(d[6:])
+		if c.value>>48 != 0xFFFF {
 			break
 		}
 		switch value := uint64(d[8]); d[6] {

@@ -166,7 +166,8 @@ func (b *Book) shared(r *records) error {
 		if err != nil {
 			return err
 		}
-		if size += len(s); size > maxTexts {
+		size += len(s)
+		if size > maxTexts {
 			return fmt.Errorf("the workbook's strings exceed %d MiB; split the workbook", maxTexts>>20)
 		}
 		b.texts = append(b.texts, s)

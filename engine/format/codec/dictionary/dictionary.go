@@ -30,7 +30,8 @@ func (d *Ints) Number(dst []uint32, values []int64) []uint32 {
 	dst = slices.Grow(dst, len(values))[:len(dst)+len(values)]
 	for out := dst[len(dst)-len(values):]; ; {
 		n, free := d.known(out, values)
-		if out, values = out[n:], values[n:]; len(values) == 0 {
+		out, values = out[n:], values[n:]
+		if len(values) == 0 {
 			return dst
 		}
 		d.insert(values[0], free)

@@ -40,7 +40,8 @@ func (d *Bytes) NumberAll(dst []uint32, data []byte, offsets []int32) []uint32 {
 	dst = slices.Grow(dst, n)[:len(dst)+n]
 	out := dst[len(dst)-n:]
 	for i := d.numberTiny(out, data, offsets); i < n; i++ {
-		if i += d.known(out[i:], data, offsets[i:]); i < n {
+		i += d.known(out[i:], data, offsets[i:])
+		if i < n {
 			out[i] = d.Number(data[offsets[i]:offsets[i+1]])
 		}
 	}
@@ -95,7 +96,8 @@ func (d *Bytes) numberTiny(out []uint32, data []byte, offsets []int32) int {
 		key := binary.LittleEndian.Uint64(data[from:from+8])&(end-1) | end
 		e := &cache[key*0x9e3779b97f4a7c15>>57]
 		if e.key != key {
-			if misses++; misses > 32+i/8 {
+			misses++
+			if misses > 32+i/8 {
 				return i
 			}
 			e.key, e.number = key, d.Number(data[from:from+int(n)])

@@ -20,11 +20,13 @@ func TestNumberAllNumbersLikeAMap(t *testing.T) {
 		if _, known := numbers[string(text)]; !known {
 			numbers[string(text)] = uint32(len(numbers))
 		}
-		data, want = append(data, text...), append(want, numbers[string(text)])
+		data = append(data, text...)
+		want = append(want, numbers[string(text)])
 		offsets = append(offsets, int32(len(data)))
 	}
 	var d Bytes
-	if d.Reset(); !slices.Equal(d.NumberAll(nil, data, offsets), want) {
+	d.Reset()
+	if !slices.Equal(d.NumberAll(nil, data, offsets), want) {
 		t.Error("the numbers differ")
 	}
 }

@@ -14,7 +14,8 @@ func (r *byteReader) next() (byte, error) {
 		if err != nil {
 			return 0, err
 		}
-		if r.repeat = control < 0x80; r.repeat {
+		r.repeat = control < 0x80
+		if r.repeat {
 			r.run = int(control) + 3
 			if r.value, err = r.s.byte(); err != nil {
 				return 0, err

@@ -276,7 +276,8 @@ func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
 			if x < firstGregorian && d.calendar == UnknownCalendar {
 				return nil, ErrCalendar
 			}
-			if v[i] = gregorian(x); v[i] != x {
+			v[i] = gregorian(x)
+			if v[i] != x {
 				d.reader.shifted = true
 			}
 		}

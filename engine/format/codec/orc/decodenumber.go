@@ -65,7 +65,8 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 	nano := fraction >> 3
 	if zeros := fraction & 7; zeros != 0 {
 		for range zeros + 1 {
-			if nano *= 10; nano > 999_999_999 || nano < -999_999_999 {
+			nano *= 10
+			if nano > 999_999_999 || nano < -999_999_999 {
 				break
 			}
 		}

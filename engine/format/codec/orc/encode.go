@@ -312,7 +312,8 @@ func writeTimestamps[T ~int64](c *column, v []T, unit arrow.TimeUnit, at []int32
 		nano *= 1_000_000_000 / perSecond
 		if sec < 0 && nano > 999_999 {
 			// Readers subtract the second again, but cannot detect it for the last second before 1970.
-			if sec++; sec == 0 {
+			sec++
+			if sec == 0 {
 				return fmt.Errorf("column %q: orc cannot hold a timestamp between 1969-12-31 23:59:59.001 and 1970-01-01 00:00:00", c.node.name)
 			}
 		}
@@ -345,7 +346,8 @@ func (c *column) writeDecimals(v []decimal128.Num, at []int32) error {
 		c.stats.decimal(n)
 		c.fractions.write(int64(c.node.scale))
 		sign := uint64(n.HighBits() >> 63)
-		lo, hi := n.LowBits()<<1^sign, (uint64(n.HighBits())<<1|n.LowBits()>>63)^sign
+		lo := n.LowBits()<<1 ^ sign
+		hi := (uint64(n.HighBits())<<1 | n.LowBits()>>63) ^ sign
 		for hi > 0 || lo >= 0x80 {
 			c.data.buf = append(c.data.buf, byte(lo)|0x80)
 			lo, hi = lo>>7|hi<<57, hi>>7

@@ -118,7 +118,8 @@ func (w *bitWriter) write(v bool) {
 	if v {
 		w.bits |= 1
 	}
-	if w.n++; w.n == 8 {
+	w.n++
+	if w.n == 8 {
 		w.bytes.write(w.bits)
 		w.bits, w.n = 0, 0
 	}
@@ -141,7 +142,8 @@ type intWriter struct {
 }
 
 func (w *intWriter) write(v int64) {
-	if w.run = append(w.run, v); len(w.run) == maxRun {
+	w.run = append(w.run, v)
+	if len(w.run) == maxRun {
 		w.flush()
 	}
 }

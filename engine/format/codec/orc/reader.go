@@ -80,7 +80,8 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 			return nil, fmt.Errorf("the file is damaged: stripe %d lies outside it", i)
 		}
 	}
-	if r.stripes = foot.stripes; foot.julian() {
+	r.stripes = foot.stripes
+	if foot.julian() {
 		r.calendar, r.assumed = Julian, foot.calendar == calendarUnknown
 	}
 	r.root, err = newTree(foot.types)
@@ -95,7 +96,8 @@ func (r *Reader) section(from, to int64) ([]byte, error) {
 		if err := s.fill(); err != nil {
 			return nil, err
 		}
-		if out = append(out, s.buf...); len(out) > maxTail {
+		out = append(out, s.buf...)
+		if len(out) > maxTail {
 			return nil, errors.New("it is too large")
 		}
 	}
@@ -170,7 +172,8 @@ func (r *Reader) Open(stripe int, columns []Column) (*Rows, error) {
 		if err != nil {
 			return nil, fmt.Errorf("column %q, stripe %d: %w", r.root.children[c.Index].name, stripe, err)
 		}
-		out.columns, out.names = append(out.columns, d), append(out.names, r.root.children[c.Index].name)
+		out.columns = append(out.columns, d)
+		out.names = append(out.names, r.root.children[c.Index].name)
 	}
 	return out, nil
 }

@@ -100,7 +100,8 @@ func TestByteRunsComeBack(t *testing.T) {
 			o := &out{w: &Writer{codec: &compressor{}}}
 			enc := byteWriter{out: o}
 			for i := range want {
-				if want[i] = byte(rng.IntN(spread)); i > 0 && rng.IntN(3) > 0 {
+				want[i] = byte(rng.IntN(spread))
+				if i > 0 && rng.IntN(3) > 0 {
 					want[i] = want[i-1]
 				}
 				enc.write(want[i])

@@ -53,7 +53,8 @@ func (s *statistics) float(v float64) {
 		s.maxFloat = v
 		s.known = true
 	}
-	s.minFloat, s.maxFloat = math.Min(s.minFloat, v), math.Max(s.maxFloat, v)
+	s.minFloat = math.Min(s.minFloat, v)
+	s.maxFloat = math.Max(s.maxFloat, v)
 }
 
 // text adds a text, or a byte string, of which only the length counts.
@@ -111,8 +112,10 @@ func (s *statistics) merge(o *statistics) {
 		s.sum = sum
 	} else if o.known {
 		s.min, s.max = min(s.min, o.min), max(s.max, o.max)
-		s.minFloat, s.maxFloat = math.Min(s.minFloat, o.minFloat), math.Max(s.maxFloat, o.maxFloat)
-		s.minText, s.maxText = min(s.minText, o.minText), max(s.maxText, o.maxText)
+		s.minFloat = math.Min(s.minFloat, o.minFloat)
+		s.maxFloat = math.Max(s.maxFloat, o.maxFloat)
+		s.minText = min(s.minText, o.minText)
+		s.maxText = max(s.maxText, o.maxText)
 		if o.minDecimal.Less(s.minDecimal) {
 			s.minDecimal = o.minDecimal
 		}

@@ -50,7 +50,8 @@ func (s *stream) fill() error {
 		n := int64(head[0]) | int64(head[1])<<8 | int64(head[2])<<16
 		original := n&1 == 1
 		n >>= 1
-		if s.at += 3; n > s.end-s.at {
+		s.at += 3
+		if n > s.end-s.at {
 			return errShort
 		}
 		s.raw = grow(s.raw, int(n))

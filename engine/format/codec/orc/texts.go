@@ -81,9 +81,11 @@ func (t *texts) end() (list []named, enc encodingKind, entries uint64) {
 	if t.state == undecided {
 		t.decide()
 	}
-	list, enc = []named{{data, t.data}, {length, t.lengths.out}}, directV2
+	list = []named{{data, t.data}, {length, t.lengths.out}}
+	enc = directV2
 	if t.state == asNumbers {
-		list, enc = []named{{data, t.numbers.out}, {dictionaryData, t.entries}, {length, t.sizes.out}}, dictionaryV2
+		list = []named{{data, t.numbers.out}, {dictionaryData, t.entries}, {length, t.sizes.out}}
+		enc = dictionaryV2
 		for i := range t.dictionary.Len() {
 			v := t.dictionary.Entry(uint32(i))
 			t.entries.append(v)
@@ -95,7 +97,8 @@ func (t *texts) end() (list []named, enc encodingKind, entries uint64) {
 	t.numbers.flush()
 	t.sizes.flush()
 	t.dictionary.Reset()
-	if t.state = undecided; t.full {
+	t.state = undecided
+	if t.full {
 		t.state = asTexts
 	}
 	return list, enc, entries

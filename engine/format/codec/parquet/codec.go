@@ -60,7 +60,8 @@ func newCompressor(codec Codec, fastest bool) (*compressor, error) {
 	case Brotli:
 		c.stream = brotli.NewWriterLevel(nil, 5)
 	case Zstd:
-		if c.zstd = defaultZstd; fastest {
+		c.zstd = defaultZstd
+		if fastest {
 			c.zstd = fastestZstd
 		}
 	default:

@@ -19,7 +19,8 @@ type limits struct {
 // share divides 32 MiB for pages and another 32 MiB for dictionaries among the columns of a file.
 func share(columns int) limits {
 	l := limits{pageBytes: min(32<<20/columns, 512<<10), dictSize: min(32<<20/columns, 1<<20)}
-	l.pageBytes, l.dictSize = max(l.pageBytes, 16<<10), max(l.dictSize, 16<<10)
+	l.pageBytes = max(l.pageBytes, 16<<10)
+	l.dictSize = max(l.dictSize, 16<<10)
 	l.pageValues, l.entries = l.pageBytes/8, l.dictSize/16
 	return l
 }
@@ -201,7 +202,8 @@ func (c *column) byteStrings(data []byte, offsets, at []int32) {
 	if at != nil {
 		n = len(at)
 	}
-	if c.seen += max(n, 0); c.numbered && at == nil && n > 0 {
+	c.seen += max(n, 0)
+	if c.numbered && at == nil && n > 0 {
 		c.numbers = c.strings.NumberAll(c.numbers, data, offsets)
 		c.plainSize += int(offsets[n]-offsets[0]) + 4*n
 		return

@@ -19,7 +19,8 @@ type Field struct {
 }
 
 func (n *node) annotate(f Field) {
-	if n.id = f.ID; f.Required {
+	n.id = f.ID
+	if f.Required {
 		n.repetition = required
 	}
 	children := n.children

@@ -18,7 +18,8 @@ func appendHybrid[T uint8 | uint32](dst []byte, values []T, width int) []byte {
 		for end < len(values) {
 			// Looking at six values at once rules out most places with one branch that the processor can predict.
 			if v := values[end:]; len(v) >= minRun && v[0]^v[3]|(v[0]^v[6])|(v[0]^v[9])|(v[0]^v[12])|(v[0]^v[15]) == 0 {
-				if run = runLength(v); run >= minRun {
+				run = runLength(v)
+				if run >= minRun {
 					break
 				}
 			}

@@ -68,7 +68,8 @@ func (h *HybridReader) Read(out []uint32) error {
 			return err
 		}
 		some := out[:min(len(out), h.left)]
-		if out, h.left = out[len(some):], h.left-len(some); h.packed != nil {
+		out, h.left = out[len(some):], h.left-len(some)
+		if h.packed != nil {
 			h.bit = unpack(some, h.packed, h.bit, h.width)
 			continue
 		}
@@ -94,7 +95,8 @@ func unpack(out []uint32, data []byte, bit, width uint) uint {
 		if len(word) < 8 {
 			word = append(word[:len(word):len(word)], 0, 0, 0, 0, 0, 0, 0)
 		}
-		out[i], bit = uint32(binary.LittleEndian.Uint64(word)>>(bit%8))&mask, bit+width
+		out[i] = uint32(binary.LittleEndian.Uint64(word)>>(bit%8)) & mask
+		bit = bit + width
 	}
 	return bit
 }

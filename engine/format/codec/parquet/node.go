@@ -63,7 +63,10 @@ func group(name string, repetition, converted int32, logical func(*thrift), chil
 }
 
 func empty(id int16) func(*thrift) {
-	return func(t *thrift) { t.open(id); t.close() }
+	return func(t *thrift) {
+		t.open(id)
+		t.close()
+	}
 }
 
 // temporal writes a TIME (7) or TIMESTAMP (8) logical type.

@@ -35,10 +35,19 @@ func (t *thrift) field(id int16, kind byte) {
 
 func (t *thrift) varint(v int64) { t.buf = binary.AppendVarint(t.buf, v) }
 
-func (t *thrift) i32(id int16, v int32) { t.field(id, typeI32); t.varint(int64(v)) }
-func (t *thrift) i64(id int16, v int64) { t.field(id, typeI64); t.varint(v) }
+func (t *thrift) i32(id int16, v int32) {
+	t.field(id, typeI32)
+	t.varint(int64(v))
+}
+func (t *thrift) i64(id int16, v int64) {
+	t.field(id, typeI64)
+	t.varint(v)
+}
 
-func (t *thrift) i16(id int16, v int16) { t.field(id, typeI16); t.varint(int64(v)) }
+func (t *thrift) i16(id int16, v int16) {
+	t.field(id, typeI16)
+	t.varint(int64(v))
+}
 
 func (t *thrift) i8(id int16, v int8) {
 	t.field(id, typeByte)
@@ -53,7 +62,10 @@ func (t *thrift) boolean(id int16, v bool) {
 	}
 }
 
-func (t *thrift) bytes(id int16, v []byte) { t.field(id, typeBinary); t.blob(v) }
+func (t *thrift) bytes(id int16, v []byte) {
+	t.field(id, typeBinary)
+	t.blob(v)
+}
 
 func (t *thrift) text(id int16, v string) { t.bytes(id, []byte(v)) }
 
@@ -75,7 +87,10 @@ func (t *thrift) list(id int16, kind byte, n int) {
 }
 
 // open starts a struct that is a field.
-func (t *thrift) open(id int16) { t.field(id, typeStruct); t.element() }
+func (t *thrift) open(id int16) {
+	t.field(id, typeStruct)
+	t.element()
+}
 
 // element starts a struct that is a list element.
 func (t *thrift) element() {

@@ -205,7 +205,8 @@ func (s Suite) declaredSchema(t *testing.T) {
 	var rejected []int64
 	var first error
 	got, err := Read(narrow, f, Whole, 0, func(r plugin.DirtyRow) {
-		if rejected = append(rejected, r.At.Rows); first == nil {
+		rejected = append(rejected, r.At.Rows)
+		if first == nil {
 			first = r.Err
 		}
 	})

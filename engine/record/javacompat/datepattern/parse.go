@@ -257,7 +257,8 @@ func (it *item) offset(s string, at int, f *fields) (int, error) {
 		if !strings.HasPrefix(s[at:], "GMT") {
 			return at, fmt.Errorf("expected GMT at position %d", at+1)
 		}
-		if at += 3; at == len(s) || s[at] != '+' && s[at] != '-' {
+		at += 3
+		if at == len(s) || s[at] != '+' && s[at] != '-' {
 			f.offset = 0
 			return at, nil
 		}

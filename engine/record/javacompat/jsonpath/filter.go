@@ -34,7 +34,8 @@ func (p *pathParser) filter() (step, error) {
 		case ')':
 			depth--
 		case ']':
-			if depth--; depth >= 0 {
+			depth--
+			if depth >= 0 {
 				continue
 			}
 			text := p.text[start:p.at]
@@ -66,11 +67,17 @@ func decode(raw []byte) any {
 	switch raw[0] {
 	case '{':
 		out := map[string]any{}
-		members(raw, func(key, v []byte) bool { out[text(key)] = decode(v); return true })
+		members(raw, func(key, v []byte) bool {
+			out[text(key)] = decode(v)
+			return true
+		})
 		return out
 	case '[':
 		out := []any{}
-		elements(raw, func(v []byte) bool { out = append(out, decode(v)); return true })
+		elements(raw, func(v []byte) bool {
+			out = append(out, decode(v))
+			return true
+		})
 		return out
 	case '"':
 		return text(raw)

@@ -36,7 +36,10 @@ func length(v []byte) ([]byte, error) {
 		return []byte("null"), nil
 	}
 	n := 0
-	children(v, func([]byte) bool { n++; return true })
+	children(v, func([]byte) bool {
+		n++
+		return true
+	})
 	return strconv.AppendInt(nil, int64(n), 10), nil
 }
 

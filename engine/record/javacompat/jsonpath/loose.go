@@ -19,7 +19,8 @@ func loose(doc []byte) ([]byte, error) {
 	if err := l.value(0, 0); err != nil {
 		return nil, err
 	}
-	if l.at = textvalue.SkipSpace(doc, l.at); l.at < len(doc) {
+	l.at = textvalue.SkipSpace(doc, l.at)
+	if l.at < len(doc) {
 		return nil, textvalue.Unexpected(doc, l.at, "the end of the text")
 	}
 	return l.out, nil
@@ -93,7 +94,8 @@ func (l *looseReader) nested(end byte, depth int) error {
 		if err := l.value(end, depth+1); err != nil {
 			return err
 		}
-		if l.at = textvalue.SkipSpace(l.in, l.at); l.peek() != ',' && l.peek() != end {
+		l.at = textvalue.SkipSpace(l.in, l.at)
+		if l.peek() != ',' && l.peek() != end {
 			return textvalue.Unexpected(l.in, l.at, "a comma or "+string(end))
 		}
 	}
@@ -118,7 +120,8 @@ func (l *looseReader) key() error {
 		}
 		l.out = textvalue.AppendJSONString(l.out, name)
 	}
-	if l.at = textvalue.SkipSpace(l.in, l.at); l.peek() != ':' {
+	l.at = textvalue.SkipSpace(l.in, l.at)
+	if l.peek() != ':' {
 		return textvalue.Unexpected(l.in, l.at, "a colon")
 	}
 	l.out = append(l.out, ':')
@@ -157,7 +160,8 @@ func (l *looseReader) text() error {
 		case l.at >= len(l.in):
 			return textvalue.ErrJSONEnd
 		case c == '\\' && l.at+1 < len(l.in):
-			if l.at++; l.in[l.at] != '\'' {
+			l.at++
+			if l.in[l.at] != '\'' {
 				l.out = append(l.out, '\\')
 			}
 			l.out = append(l.out, l.in[l.at])

@@ -138,7 +138,8 @@ func (p *pathParser) step(out *Path) error {
 		return p.fail("a name")
 	}
 	if p.take("(") {
-		if p.blanks(); !p.take(")") {
+		p.blanks()
+		if !p.take(")") {
 			return p.fail(") : functions with arguments are not supported")
 		}
 		if functions[name] == nil {
@@ -168,7 +169,8 @@ func (p *pathParser) bracket() (step, error) {
 }
 
 func (p *pathParser) close() error {
-	if p.blanks(); !p.take("]") {
+	p.blanks()
+	if !p.take("]") {
 		return p.fail("]")
 	}
 	return nil
@@ -193,7 +195,8 @@ func (p *pathParser) names() (step, error) {
 			return s, p.fail("the closing quote")
 		}
 		s.names = append(s.names, string(name))
-		if p.blanks(); !p.take(",") {
+		p.blanks()
+		if !p.take(",") {
 			return s, p.close()
 		}
 	}
@@ -204,7 +207,8 @@ func (p *pathParser) numbers() (step, error) {
 	if err != nil {
 		return step{}, err
 	}
-	if p.blanks(); p.take(":") {
+	p.blanks()
+	if p.take(":") {
 		to, err := p.number()
 		if err != nil {
 			return step{}, err
@@ -217,7 +221,8 @@ func (p *pathParser) numbers() (step, error) {
 			return s, p.fail("a number")
 		}
 		s.indexes = append(s.indexes, *from)
-		if p.blanks(); !p.take(",") {
+		p.blanks()
+		if !p.take(",") {
 			return s, p.close()
 		}
 		if from, err = p.number(); err != nil {

@@ -55,7 +55,10 @@ func member(v []byte, name string) (found []byte) {
 }
 
 func items(v []byte) (out [][]byte) {
-	elements(v, func(e []byte) bool { out = append(out, e); return true })
+	elements(v, func(e []byte) bool {
+		out = append(out, e)
+		return true
+	})
 	return out
 }
 

@@ -31,7 +31,8 @@ func (p *Path) FindIn(v []byte) ([]byte, error) {
 	var out []byte
 	if p.one {
 		for _, s := range p.steps {
-			if v = part(v, s); v == nil {
+			v = part(v, s)
+			if v == nil {
 				return nil, ErrMissing
 			}
 		}
@@ -41,7 +42,8 @@ func (p *Path) FindIn(v []byte) ([]byte, error) {
 		if err := w.walk(v, p.steps, true); err != nil {
 			return nil, err
 		}
-		if out = list(w.found); definite(p.steps) {
+		out = list(w.found)
+		if definite(p.steps) {
 			out = w.found[0]
 		}
 	}
@@ -59,7 +61,8 @@ type walker struct {
 
 // walk applies the steps to v. If strict is set, a missing value is an error.
 func (w *walker) walk(v []byte, steps []step, strict bool) error {
-	if w.visits++; w.visits > maxVisits {
+	w.visits++
+	if w.visits > maxVisits {
 		return errVisits
 	}
 	if len(steps) == 0 {

@@ -34,7 +34,8 @@ func (r *Regexp) Replacement(text string) (*Replacement, error) {
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '\\':
-			if i++; i == len(text) {
+			i++
+			if i == len(text) {
 				return nil, fmt.Errorf("replacement %q: a backslash at the end escapes nothing; write two for one", text)
 			}
 			lit.WriteByte(text[i])

@@ -209,7 +209,8 @@ func (t *translator) quantifier(exact int, repeatable bool) error {
 func (t *translator) group() (bool, error) {
 	start := t.at
 	t.at++
-	if t.depth++; t.depth > maxGroupDepth {
+	t.depth++
+	if t.depth > maxGroupDepth {
 		return false, t.fail(start, "groups nest deeper than %d", maxGroupDepth)
 	}
 	defer func() { t.depth-- }()

@@ -215,7 +215,8 @@ func (l *lexer) number() (token, error) {
 			l.at++
 		}
 		from := l.at
-		if digits(); l.at == from {
+		digits()
+		if l.at == from {
 			l.at = mark
 		}
 	}

@@ -164,7 +164,8 @@ var foreign = map[string]string{
 
 // expr reads an expression whose operators bind more tightly than min.
 func (p *parser) expr(min int) (Expr, error) {
-	if p.depth++; p.depth > MaxDepth {
+	p.depth++
+	if p.depth > MaxDepth {
 		return nil, p.fail(p.peek(), "the expression nests deeper than %d", MaxDepth)
 	}
 	defer func() { p.depth-- }()
@@ -186,7 +187,8 @@ func (p *parser) expr(min int) (Expr, error) {
 			return nil, err
 		}
 		if _, chain := left.(*Binary); !chain {
-			if tests++; tests > MaxDepth {
+			tests++
+			if tests > MaxDepth {
 				return nil, p.fail(t, "the expression nests deeper than %d", MaxDepth)
 			}
 		}

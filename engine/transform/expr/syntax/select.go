@@ -173,7 +173,8 @@ func (p *parser) view() (v View, err error) {
 	if t.kind != tokenQuoted && (t.kind != tokenWord || isReserved(t.upper)) {
 		return v, p.fail(t, "expected a column name after AS, found %s", describe(t))
 	}
-	if v.Name = t.text; p.isSymbol(",") {
+	v.Name = t.text
+	if p.isSymbol(",") {
 		return v, p.refuse(p.peek(), "EXPLODE gives one column")
 	}
 	return v, nil

@@ -23,7 +23,8 @@ func NewTables(t *testing.T, name, block string, exec func(statements ...string)
 		var got []string
 		for end := time.Now().Add(wait.Timeout); !r.Outdated; {
 			rows, err := r.Step()
-			if got = append(got, rows...); err != nil || time.Now().After(end) {
+			got = append(got, rows...)
+			if err != nil || time.Now().After(end) {
 				t.Fatalf("the source does not want a new plan: %v", err)
 			}
 		}
@@ -31,7 +32,8 @@ func NewTables(t *testing.T, name, block string, exec func(statements ...string)
 		r.Stop()
 		r = StartJob(t, running, name, block, saved)
 		got = append(got, r.Rows(len(want)-len(got))...)
-		if slices.Sort(got); !slices.Equal(got, want) || len(r.Source.Tables()) != tables {
+		slices.Sort(got)
+		if !slices.Equal(got, want) || len(r.Source.Tables()) != tables {
 			t.Fatalf("%q of %d tables, want %q of %d", got, len(r.Source.Tables()), want, tables)
 		}
 	}

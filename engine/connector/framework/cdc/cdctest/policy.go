@@ -45,7 +45,8 @@ func (r *Run) paused() *Saved {
 		if rows, err := r.Step(); err != nil || len(rows) > 0 {
 			r.t.Fatalf("the job does not wait: %q, %v", rows, err)
 		}
-		if idle++; len(r.splits) > 0 {
+		idle++
+		if len(r.splits) > 0 {
 			idle = 0
 		}
 	}

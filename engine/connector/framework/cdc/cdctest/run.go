@@ -156,7 +156,8 @@ func (r *Run) Step() ([]string, error) {
 	if e.Batch.Rows() > 0 {
 		rows = plugintest.Rows(e.Batch)
 	}
-	if r.splits[0].At = e.Batch.To; e.Batch.To.Done {
+	r.splits[0].At = e.Batch.To
+	if e.Batch.To.Done {
 		done := r.splits[0]
 		r.splits = r.splits[1:]
 		r.reading = false

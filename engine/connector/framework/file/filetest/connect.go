@@ -49,9 +49,11 @@ func Connect(t *testing.T, c file.Connector, kind, block string) (plugin.Connect
 
 func (c Case) connect(t *testing.T, kind, block, search string) (plugin.Connection, error) {
 	t.Helper()
-	spec, test := file.SourceFactory(c.Connector).Spec, file.SourceFactory(c.Connector).Connect
+	spec := file.SourceFactory(c.Connector).Spec
+	test := file.SourceFactory(c.Connector).Connect
 	if kind == "sink" {
-		spec, test = file.SinkFactory(c.Connector).Spec, file.SinkFactory(c.Connector).Connect
+		spec = file.SinkFactory(c.Connector).Spec
+		test = file.SinkFactory(c.Connector).Connect
 	}
 	return test(t.Context(), plugin.Job{}, c.parse(t, spec.ForConnection(), "", block), search)
 }

@@ -289,12 +289,14 @@ func Formats(t *testing.T, c Case, formats ...string) {
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
 			dir := c.dir(t)
-			block, reading := "file_format_type = "+format+"\n", "file_format_type = "+format+"\n"
+			block := "file_format_type = " + format + "\n"
+			reading := "file_format_type = " + format + "\n"
 			if format != "parquet" && format != "orc" {
 				reading += "schema { fields { id = bigint, name = string } }\n"
 			}
 			if format == "xml" {
-				block, reading = block+"xml_use_attr_format = false\n", reading+"xml_row_tag = RECORD\nxml_use_attr_format = false\n"
+				block = block + "xml_use_attr_format = false\n"
+				reading = reading + "xml_row_tag = RECORD\nxml_use_attr_format = false\n"
 			}
 			write(t, c.Sink(t, plugintest.Schema(), dir, block+"path = \"$DIR/out\""), 500)
 			got := c.read(t, dir, reading)

@@ -38,7 +38,8 @@ func Crashes(t *testing.T, c Case, seeds uint64) {
 	for _, options := range []string{"", "batch_size = 3", "custom_filename = true\nis_enable_transaction = false\nfile_name_expression = f\nsingle_file_mode = true",
 		"have_partition = true\npartition_by = [name]\nis_partition_field_write_in_file = true"} {
 		for seed := range seeds {
-			if number++; !c.turn(number) {
+			number++
+			if !c.turn(number) {
 				continue
 			}
 			t.Run(fmt.Sprint(strings.ReplaceAll(options, "\n", ","), seed), func(t *testing.T) {

@@ -35,8 +35,12 @@ func manyFiles(p testDir) {
 	p.expectList("many", want...)
 	if l, ok := p.sys.(file.Lister); ok {
 		var got []string
-		p.must(l.Files(p.Context(), p.dir, func(i file.Info) error { got = append(got, i.Path[len(p.dir+"/many/"):]); return nil }))
-		if slices.Sort(got); !slices.Equal(got, want) {
+		p.must(l.Files(p.Context(), p.dir, func(i file.Info) error {
+			got = append(got, i.Path[len(p.dir+"/many/"):])
+			return nil
+		}))
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
 			p.Errorf("%d of %d files are listed", len(got), len(want))
 		}
 	}

@@ -42,7 +42,8 @@ func stage(p testDir) {
 	}
 	ctx := p.Context()
 	for _, content := range []string{"", "some", strings.Repeat("large", 3<<20)} {
-		staged, final := p.dir+"/staged/1/a b+%.csv", p.dir+"/out/a b+%.csv"
+		staged := p.dir + "/staged/1/a b+%.csv"
+		final := p.dir + "/out/a b+%.csv"
 		h, err := s.Stage(ctx, staged, final)
 		p.fill(h, err, []byte(content))
 		p.gone("out/a b+%.csv")

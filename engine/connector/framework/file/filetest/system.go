@@ -253,7 +253,8 @@ func randomAccess(p testDir) {
 	p.must(err)
 	var group errgroup.Group
 	for i := range 60 {
-		from, length := r.IntN(len(content)), []int{1, 100, 70_000, 3 << 20}[i%4]
+		from := r.IntN(len(content))
+		length := []int{1, 100, 70_000, 3 << 20}[i%4]
 		group.Go(func() error {
 			got := make([]byte, length)
 			n, err := f.ReadAt(got, int64(from))

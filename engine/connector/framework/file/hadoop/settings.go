@@ -30,7 +30,8 @@ type Settings struct {
 
 // ReadSites adds the settings of a file, or of the *-site.xml files of a directory, to Site. It does nothing for "".
 func (s Settings) ReadSites(path string) error {
-	if path = strings.TrimPrefix(path, "file://"); path == "" {
+	path = strings.TrimPrefix(path, "file://")
+	if path == "" {
 		return nil
 	}
 	files, err := hdfs.SiteFiles(path)
@@ -53,7 +54,8 @@ func (s Settings) Open(ctx context.Context, l Location) (file.System, error) {
 		return localfile.System{Private: s.Guard}, nil
 	case "hdfs":
 		maps.DeleteFunc(site, func(key, _ string) bool { return !strings.Contains(key, ".") }) // the storage's own keys name files that Guard has not seen
-		if site["remote_user"] = s.User; l.Authority != "" {
+		site["remote_user"] = s.User
+		if l.Authority != "" {
 			site["fs.defaultFS"] = "hdfs://" + l.Authority
 		}
 		if !strings.EqualFold(site["hadoop.security.authentication"], "simple") {

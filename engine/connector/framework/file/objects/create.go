@@ -15,9 +15,11 @@ import (
 // object, and returns storage.ErrNotSupported for them.
 func (s *System) CreateIfAbsent(ctx context.Context, p string, content []byte) error {
 	if !s.conditional.Load() {
-		client, probe := s.bucket.Client(), transfer.Target{Key: key(path.Dir(p) + "/.seikan-probe-" + rand.Text()), Writer: rand.Text()}
+		client := s.bucket.Client()
+		probe := transfer.Target{Key: key(path.Dir(p) + "/.seikan-probe-" + rand.Text()), Writer: rand.Text()}
 		err := client.PutObject(ctx, probe, nil)
-		if probe.Create = true; err != nil {
+		probe.Create = true
+		if err != nil {
 			return s.wrap(s.bucket.Fail(ctx, "put", probe.Key, err))
 		}
 		err = client.PutObject(ctx, probe, nil)

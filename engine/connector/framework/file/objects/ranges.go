@@ -163,7 +163,8 @@ func (r *ranges) find(off int64) (*line, int) {
 func (r *ranges) forget() {
 	var sum int64
 	for n, l := range slices.Backward(r.lines) {
-		if sum += l.last().to - l.parts[0].from; sum > 2*held && n < len(r.lines)-1 {
+		sum += l.last().to - l.parts[0].from
+		if sum > 2*held && n < len(r.lines)-1 {
 			r.free(n + 1)
 			return
 		}

@@ -127,7 +127,8 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 
 // Files implements file.Lister.
 func (s *System) Files(ctx context.Context, dir string, do func(file.Info) error) error {
-	prefix, base := transfer.RootOf(key(dir)), strings.TrimSuffix(dir, "/")+"/"
+	prefix := transfer.RootOf(key(dir))
+	base := strings.TrimSuffix(dir, "/") + "/"
 	err := s.bucket.Scan(ctx, transfer.Scan{Prefix: prefix}, func(page []transfer.Entry) (bool, error) {
 		for _, e := range page {
 			below := e.Name[len(prefix):]

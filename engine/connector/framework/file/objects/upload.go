@@ -41,7 +41,10 @@ type upload struct {
 }
 
 // free has buffers of firstPart bytes.
-var free = sync.Pool{New: func() any { b := make([]byte, 0, firstPart); return &b }}
+var free = sync.Pool{New: func() any {
+	b := make([]byte, 0, firstPart)
+	return &b
+}}
 
 func (s *System) upload(ctx context.Context, key string) *upload {
 	u := &upload{sys: s, ctx: ctx, target: transfer.Target{Key: key, Writer: rand.Text()}}
@@ -65,7 +68,8 @@ func (u *upload) Write(p []byte) (int, error) {
 		take := min(len(p), u.partSize()-len(u.body))
 		u.grow(take)
 		u.body = append(u.body, p[:take]...)
-		if p = p[take:]; len(u.body) == u.partSize() {
+		p = p[take:]
+		if len(u.body) == u.partSize() {
 			if err := u.send(); err != nil {
 				return 0, err
 			}
@@ -102,7 +106,8 @@ func (u *upload) send() error {
 	u.body = nil
 	u.sends.Go(func() error {
 		defer func() {
-			if <-u.sys.sending; cap(body) == firstPart {
+			<-u.sys.sending
+			if cap(body) == firstPart {
 				body = body[:0]
 				free.Put(&body)
 			}

@@ -102,7 +102,8 @@ func (p *Pool[C]) free() *Conn[C] {
 	if c.users > 0 && (p.shared == 0 || len(p.conns) < p.shared) {
 		return nil
 	}
-	if c.users++; c.idle != nil {
+	c.users++
+	if c.idle != nil {
 		c.idle.Stop()
 		c.idle = nil
 	}

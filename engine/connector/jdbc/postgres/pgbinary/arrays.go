@@ -32,7 +32,8 @@ func (a *Arrays) Add(row []byte) {
 	row = row[2:]
 	for i := range a.columns {
 		size := 4 + max(0, int32(binary.BigEndian.Uint32(row)))
-		a.columns[i], row = append(a.columns[i], row[:size]...), row[size:]
+		a.columns[i] = append(a.columns[i], row[:size]...)
+		row = row[size:]
 	}
 	a.rows++
 }

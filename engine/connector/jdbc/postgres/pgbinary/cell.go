@@ -63,7 +63,8 @@ func newCell(c Column, builder array.Builder) (out cell, err error) {
 	case timestampOID, timestamptzOID:
 		out.layout = micros
 	case numericOID:
-		out.layout, out.limit = numerics, decimal128.GetMaxValue(int32(c.Type.Precision))
+		out.layout = numerics
+		out.limit = decimal128.GetMaxValue(int32(c.Type.Precision))
 	case textOID, varcharOID, bpcharOID, nameOID, xmlOID, jsonOID, byteaOID:
 		out.layout = texts
 	}

@@ -145,20 +145,41 @@ func decoder(oid uint32, t record.Type, into array.Builder) (func(v []byte) erro
 func scalarDecoder(oid uint32, t record.Type, into array.Builder) (func(v []byte) error, error) {
 	switch b := into.(type) {
 	case *array.BooleanBuilder:
-		return func(v []byte) error { b.Append(v[0] != 0); return nil }, nil
+		return func(v []byte) error {
+			b.Append(v[0] != 0)
+			return nil
+		}, nil
 	case *array.Int16Builder:
-		return func(v []byte) error { b.Append(int16(binary.BigEndian.Uint16(v))); return nil }, nil
+		return func(v []byte) error {
+			b.Append(int16(binary.BigEndian.Uint16(v)))
+			return nil
+		}, nil
 	case *array.Int32Builder:
-		return func(v []byte) error { b.Append(int32(binary.BigEndian.Uint32(v))); return nil }, nil
+		return func(v []byte) error {
+			b.Append(int32(binary.BigEndian.Uint32(v)))
+			return nil
+		}, nil
 	case *array.Int64Builder:
 		if oid == oidOID {
-			return func(v []byte) error { b.Append(int64(binary.BigEndian.Uint32(v))); return nil }, nil
+			return func(v []byte) error {
+				b.Append(int64(binary.BigEndian.Uint32(v)))
+				return nil
+			}, nil
 		}
-		return func(v []byte) error { b.Append(int64(binary.BigEndian.Uint64(v))); return nil }, nil
+		return func(v []byte) error {
+			b.Append(int64(binary.BigEndian.Uint64(v)))
+			return nil
+		}, nil
 	case *array.Float32Builder:
-		return func(v []byte) error { b.Append(math.Float32frombits(binary.BigEndian.Uint32(v))); return nil }, nil
+		return func(v []byte) error {
+			b.Append(math.Float32frombits(binary.BigEndian.Uint32(v)))
+			return nil
+		}, nil
 	case *array.Float64Builder:
-		return func(v []byte) error { b.Append(math.Float64frombits(binary.BigEndian.Uint64(v))); return nil }, nil
+		return func(v []byte) error {
+			b.Append(math.Float64frombits(binary.BigEndian.Uint64(v)))
+			return nil
+		}, nil
 	case *array.Decimal128Builder:
 		return decimalDecoder(oid, t, b), nil
 	case *array.Date32Builder:
@@ -192,7 +213,10 @@ func scalarDecoder(oid uint32, t record.Type, into array.Builder) (func(v []byte
 			return nil
 		}, nil
 	case *array.BinaryBuilder:
-		return func(v []byte) error { b.Append(v); return nil }, nil
+		return func(v []byte) error {
+			b.Append(v)
+			return nil
+		}, nil
 	case *array.StringBuilder:
 		return textDecoder(oid, b), nil
 	}
@@ -231,7 +255,10 @@ func textDecoder(oid uint32, b *array.StringBuilder) func(v []byte) error {
 			return nil
 		}
 	}
-	return func(v []byte) error { b.BinaryBuilder.Append(v); return nil }
+	return func(v []byte) error {
+		b.BinaryBuilder.Append(v)
+		return nil
+	}
 }
 
 func appendUUID(dst, v []byte) []byte {

@@ -42,7 +42,8 @@ type Encoder struct {
 func NewEncoder(from []record.Type, to []Target) (*Encoder, error) {
 	e := &Encoder{to: to, makers: make([]func(arrow.Array) put, len(to)), slots: make([]slot, len(to))}
 	for i, t := range from {
-		if e.makers[i] = encoder(t, to[i].OID); e.makers[i] == nil {
+		e.makers[i] = encoder(t, to[i].OID)
+		if e.makers[i] == nil {
 			return nil, fmt.Errorf("column %s: no binary format of type %d for a %s", to[i].Name, to[i].OID, t)
 		}
 		e.slots[i].oid, e.slots[i].scale = to[i].OID, t.Scale
@@ -53,7 +54,8 @@ func NewEncoder(from []record.Type, to []Target) (*Encoder, error) {
 // Bind sets the columns that Row reads.
 func (e *Encoder) Bind(columns []arrow.Array) {
 	for i, c := range columns {
-		if e.slots[i].bind(c); e.slots[i].layout == other {
+		e.slots[i].bind(c)
+		if e.slots[i].layout == other {
 			e.slots[i].put = e.makers[i](c)
 		}
 	}

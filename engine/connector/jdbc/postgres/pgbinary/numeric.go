@@ -58,7 +58,10 @@ func (n uint128) by(by uint64) (uint128, uint64) {
 
 func decimalDecoder(oid uint32, t record.Type, b *array.Decimal128Builder) func(v []byte) error {
 	if oid == moneyOID {
-		return func(v []byte) error { b.Append(decimal128.FromI64(int64(binary.BigEndian.Uint64(v)))); return nil }
+		return func(v []byte) error {
+			b.Append(decimal128.FromI64(int64(binary.BigEndian.Uint64(v))))
+			return nil
+		}
 	}
 	limit := decimal128.GetMaxValue(int32(t.Precision))
 	return func(v []byte) error {
@@ -99,7 +102,8 @@ func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
 	head := binary.BigEndian.Uint64(v)
 	digits := int(head >> 48)
 	exponent := (int(int16(head>>32))-digits+1)*4 + scale
-	if minus = uint16(head>>16) == negative; !minus && uint16(head>>16) != 0 || len(v) != numericHeader+2*digits || exponent < -3 {
+	minus = uint16(head>>16) == negative
+	if !minus && uint16(head>>16) != 0 || len(v) != numericHeader+2*digits || exponent < -3 {
 		return 0, false, false
 	}
 	if digits == 0 {

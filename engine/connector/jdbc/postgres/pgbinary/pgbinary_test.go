@@ -382,9 +382,11 @@ func BenchmarkDecode(b *testing.B) {
 		size := binary.BigEndian.Uint32(rest)
 		values[i], rest = rest[4:4+size], rest[4+size:]
 	}
-	into, from := make([]array.Builder, len(to)), make([]Column, len(to))
+	into := make([]array.Builder, len(to))
+	from := make([]Column, len(to))
 	for i, c := range to {
-		into[i], from[i] = builder(types[i]), Column{Name: c.Name, OID: c.OID, Type: types[i]}
+		into[i] = builder(types[i])
+		from[i] = Column{Name: c.Name, OID: c.OID, Type: types[i]}
 	}
 	d, err := NewDecoder(from, into)
 	if err != nil {
