@@ -22,8 +22,8 @@ func Answer[T any](c *Cluster, request func() (T, error)) (out T) {
 	return out
 }
 
-// first returns the response of the first running node that has one. No nodes mean all.
-func first[T any](c *Cluster, nodes []*Node, request func(*Node) (T, error)) (out T, err error) {
+// FromAnyNode returns the response of the first running node that has one. No nodes mean all.
+func FromAnyNode[T any](c *Cluster, nodes []*Node, request func(*Node) (T, error)) (out T, err error) {
 	if len(nodes) == 0 {
 		nodes = c.Nodes
 	}
@@ -41,12 +41,12 @@ func first[T any](c *Cluster, nodes []*Node, request func(*Node) (T, error)) (ou
 
 // Status returns the cluster as the first of the nodes that responds sees it. No nodes mean all.
 func (c *Cluster) Status(asked ...*Node) (api.ClusterStatus, error) {
-	return first(c, asked, (*Node).Status)
+	return FromAnyNode(c, asked, (*Node).Status)
 }
 
 // Job returns a job from the first of the nodes that responds. No nodes mean all.
 func (c *Cluster) Job(id string, asked ...*Node) (Job, error) {
-	return first(c, asked, func(n *Node) (Job, error) { return n.Job(id) })
+	return FromAnyNode(c, asked, func(n *Node) (Job, error) { return n.Job(id) })
 }
 
 // Submit submits a job through a node and returns its ID. It fails the test if the job is rejected.

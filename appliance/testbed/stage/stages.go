@@ -35,7 +35,7 @@ var stages = map[string]stage{
 	"cdc":       {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors},
 	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
-		alone: []string{"seikan/appliance/testbed"}},
+		alone: []string{"seikan/appliance/testbed/endtoend"}},
 	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders", "hdfs", "s3", "oss", "swift"},
 		own: []string{"hive", "hiveserde", "influxdb", "mongodb", "rabbitmq"}, flags: []string{"-parallel=4"}},
 	"models": {servers: []string{"models"}},

@@ -1,0 +1,71 @@
+//go:build processes
+
+package endtoend
+
+import (
+	"database/sql"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
+	"seikan/engine/foundation/failpoint"
+)
+
+// TestAKillAtEveryDurableStepLosesAndDoublesNothing kills the process when it reaches each failpoint for the
+// first and for the third time, restores the job with --restore, and counts the rows. (P1, P2)
+func TestAKillAtEveryDurableStepLosesAndDoublesNothing(t *testing.T) {
+	t.Parallel()
+	bin := testbed.Failpoints(t)
+	for name, to := range map[string]target{"file": fileTarget(), "sqlite": sqliteTarget(), "file replaced": replaced(fileTarget()), "sqlite replaced": replaced(sqliteTarget())} {
+		for _, point := range failpoint.Points {
+			passes := []int{0}
+			// Replacing differs from appending in the commit, so it gets the third pass only there.
+			if repeats(point) && (to.old == nil || strings.HasPrefix(point, "commit.")) || seeds.ReleaseCheck() {
+				passes = append(passes, 2)
+			}
+			for _, nth := range passes {
+				t.Run(fmt.Sprintf("%s/%s:%d", name, point, nth), func(t *testing.T) {
+					t.Parallel()
+					failAt(t, bin, to, fmt.Sprintf("%s:%d", point, nth))
+				})
+			}
+		}
+	}
+}
+
+// repeats reports whether one run of a job may reach a failpoint three times.
+func repeats(point string) bool {
+	step := point[:strings.LastIndexByte(point, '.')]
+	return !slices.Contains([]string{"abort", "recover", "savemode", "job.finish", "checkpoints.giveup"}, step)
+}
+
+// replaced returns a target whose old rows the job replaces. Each of them would count as doubled.
+func replaced(to target) target {
+	plain := to.sink
+	to.sink = func(dir string) string {
+		text := plain(dir)
+		return strings.TrimSuffix(text, "}") + ", data_save_mode = DROP_DATA }"
+	}
+	to.old = func(t *testing.T, dir string) {
+		if err := os.Mkdir(filepath.Join(dir, "out"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "out", "old.csv"), fmt.Appendf(nil, "1,old,%d", check(1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		db, err := sql.Open("sqlite", "file:"+filepath.Join(dir, "out.db"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer db.Close()
+		if _, err := db.Exec("CREATE TABLE ledger (id INTEGER PRIMARY KEY, note TEXT, check_value INT); INSERT INTO ledger VALUES (-1, 'old', 0)"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return to
+}

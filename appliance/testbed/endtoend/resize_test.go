@@ -1,0 +1,19 @@
+//go:build processes
+
+package endtoend
+
+import (
+	"testing"
+
+	"seikan/storage/open"
+)
+
+// TestABackupIsRestoredIntoAClusterOfAnotherSize loses three nodes with their disks, continues with one, loses
+// that, too, and continues with three new ones. These start at the same time, and the backup is on one that
+// would not form a cluster by itself. The jobs continue, and no row is missing or duplicated. A node with a
+// prepared backup does not form a second cluster. Backups of another cluster or of a newer version are
+// rejected. (P1, P2)
+func TestABackupIsRestoredIntoAClusterOfAnotherSize(t *testing.T) {
+	t.Parallel()
+	resize(t, open.Local)
+}
