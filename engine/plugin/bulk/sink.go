@@ -125,7 +125,7 @@ func (s *Sink) embedded() *Sink { return s }
 type joined struct{ tables []*Sink }
 
 func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
-	w := &writer{tables: j.tables, task: task, byKey: map[string]int{}, buffered: make([]int64, len(j.tables))}
+	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables))}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil
 }

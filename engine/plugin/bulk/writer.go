@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 )
 
 // maxBytes is the size at which a request is sent, whatever its number of rows.
@@ -38,7 +39,7 @@ type writer struct {
 	warnings plugin.WarnOnce
 
 	filling  request
-	byKey    map[string]int // index in filling.changes
+	byKey    fold.Latest[string, int] // index in filling.changes
 	scratch  []byte
 	buffered []int64 // changes of each table that the target has not acknowledged
 
@@ -97,8 +98,8 @@ func keepsOldRow(old Change, encode Encoder) bool {
 // add replaces a pending change of the same key, or appends c.
 func (w *writer) add(ctx context.Context, c Change) error {
 	r := &w.filling
-	earlier, replaces := w.byKey[c.Key]
-	if replaces && r.changes[earlier].table != c.table { // tables may fill different fields of one row
+	at, replaces := w.byKey.Get(c.Key)
+	if replaces && r.changes[at].table != c.table { // tables may fill different fields of one row
 		if err := w.send(ctx); err != nil {
 			return err
 		}
@@ -111,13 +112,14 @@ func (w *writer) add(ctx context.Context, c Change) error {
 	r.data = append(r.data, c.Data...)
 	c.Data = slices.Clip(r.data[len(r.data)-len(c.Data):])
 	if replaces {
-		r.changes[earlier] = c
+		r.changes[at] = c
 	} else {
-		if c.Key != "" {
-			w.byKey[c.Key] = len(r.changes)
-		}
+		at = len(r.changes)
 		r.changes = append(r.changes, c)
 		w.buffered[c.table]++
+	}
+	if c.Key != "" {
+		w.byKey.Put(c.Key, at)
 	}
 	if len(r.changes) >= cmp.Or(w.tables[0].MaxRows, plugin.BatchRows) || len(r.data) >= maxBytes || len(r.batches) >= plugin.BatchRows {
 		return w.send(ctx)
@@ -131,7 +133,7 @@ func (w *writer) send(ctx context.Context) error {
 		return err
 	}
 	w.filling, w.sending = w.sending, w.filling
-	clear(w.byKey)
+	w.byKey.Reset()
 	sent := make(chan error, 1)
 	w.sent = sent
 	go func() { sent <- w.deliver(w.sending.changes) }()

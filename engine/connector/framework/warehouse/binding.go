@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 	"seikan/engine/record/textvalue"
 )
 
@@ -44,27 +45,17 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 	return b, nil
 }
 
-// lastPerKey replaces batches by those with only the last row of each key.
+// lastPerKey replaces the batches of a load by batches with only the last row of each key.
 func lastPerKey(l Load) error {
-	seen := make(map[string]struct{}, l.Len())
-	var key []byte
-	for i, b := range slices.Backward(l.Rows) {
-		var printers []func([]byte, int) []byte
-		for _, c := range l.Key {
-			printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
-		}
-		keep := make([]bool, b.Rows())
-		for row := len(keep) - 1; row >= 0; row-- {
-			key = key[:0]
-			for _, format := range printers {
-				key = format(key, row)
-				key = binary.LittleEndian.AppendUint32(key, uint32(len(key)))
-			}
-			before := len(seen)
-			seen[string(key)] = struct{}{}
-			keep[row] = len(seen) > before
-		}
-		kept, err := record.Filter(b, keep)
+	keep := make([][]bool, len(l.Rows))
+	for i, b := range l.Rows {
+		keep[i] = make([]bool, b.Rows())
+	}
+	for last := range fold.NewBatches(l.Len()).Survivors(l.Rows, l.keyOf) {
+		keep[last.Batch][last.Row] = true
+	}
+	for i, b := range l.Rows {
+		kept, err := record.Filter(b, keep[i])
 		if err != nil {
 			return err
 		}
@@ -72,6 +63,21 @@ func lastPerKey(l Load) error {
 		l.Rows[i] = kept
 	}
 	return nil
+}
+
+// keyOf returns the keys of a batch of the load as texts. They are always whole, because a binding rejects null keys.
+func (l Load) keyOf(b *record.Batch) fold.KeyFunc {
+	var printers []func([]byte, int) []byte
+	for _, c := range l.Key {
+		printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
+	}
+	return func(key []byte, row int) ([]byte, bool) {
+		for _, appendValue := range printers {
+			key = appendValue(key, row)
+			key = binary.LittleEndian.AppendUint32(key, uint32(len(key))) // separates the values
+		}
+		return key, true
+	}
 }
 
 // Select returns the load with some rows, by their number or kind, and some columns, or all if that is nil. The caller releases the result.

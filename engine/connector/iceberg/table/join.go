@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/record/fold"
 )
 
 // keysInMemory is the size above which a join spills to a temporary file.
@@ -28,7 +29,7 @@ type join struct {
 	superseded func(address) // gets changes that a later one with the same key replaces
 	stored     func(row address, changed bool)
 
-	latest  map[datafile.Key]address
+	latest  fold.Latest[datafile.Key, address]
 	buckets []bucket // nil if all keys fit into memory
 	spill   *os.File
 	size    int64
@@ -48,7 +49,7 @@ const (
 )
 
 func (j *join) open(changes, limit int64) (err error) {
-	j.latest = make(map[datafile.Key]address, min(changes, limit))
+	j.latest = fold.NewLatest[datafile.Key, address](int(min(changes, limit)))
 	if changes <= limit {
 		return nil
 	}
@@ -80,10 +81,12 @@ func (j *join) add(key datafile.Key, row address, isChange bool) {
 }
 
 func (j *join) match(key datafile.Key, row address, isChange bool) {
-	earlier, found := j.latest[key]
 	if !isChange {
-		j.stored(row, found)
-	} else if j.latest[key] = row; found && earlier != NoRow {
+		_, changed := j.latest.Get(key)
+		j.stored(row, changed)
+		return
+	}
+	if earlier, replaced := j.latest.Put(key, row); replaced && earlier != NoRow {
 		j.superseded(earlier)
 	}
 }
@@ -92,7 +95,7 @@ func (j *join) match(key datafile.Key, row address, isChange bool) {
 func (j *join) finish(ctx context.Context) error {
 	chunk, le := make([]byte, chunkSize), binary.LittleEndian
 	for _, b := range j.buckets {
-		clear(j.latest)
+		j.latest.Reset()
 		replay := func(entries []byte) {
 			for e := range slices.Chunk(entries, entrySize) {
 				j.match(datafile.Key{le.Uint64(e), le.Uint64(e[8:])}, address(le.Uint64(e[16:])), b.changes > 0)
