@@ -1,4 +1,5 @@
-// Package clock waits. It imports nothing of this module, so that every package may use it.
+// Package clock provides a Sleep that ends with its context and counts as idle time for the context's Observer.
+// A source must not use it to wait for a failed server, which is not idleness; package retry does that.
 package clock
 
 import (

@@ -1,5 +1,6 @@
 // Package failpoint names the places where a test may kill the process: before and after every durable step.
 // A test may also hold a job at a row, with a Gate. Without the build tag failpoints, both cost nothing.
+// Start with Point in on.go. A release must never be built with that tag.
 package failpoint
 
 // Released is the row of a Gate that lets all rows pass at once.

@@ -27,15 +27,23 @@ func arm(text string) (string, int64) {
 
 // Point kills the process, as kill -9 does, when it is the armed one.
 func Point(name string) {
-	if strings.HasPrefix(armed, "/") {
-		if text, err := os.ReadFile(armed); err != nil || string(text) != name || os.Remove(armed) != nil {
-			return
-		}
-	} else if name != armed || passed.Add(1) <= skip {
+	if !fires(name) {
 		return
 	}
 	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	select {} // the signal is on its way
+}
+
+// fires counts a pass of a point, and reports whether the process must be killed there.
+func fires(name string) bool {
+	if !strings.HasPrefix(armed, "/") {
+		return name == armed && passed.Add(1) > skip
+	}
+	text, err := os.ReadFile(armed)
+	if err != nil || string(text) != name {
+		return false
+	}
+	return os.Remove(armed) == nil
 }
 
 // gates is SEIKAN_GATES: a directory with a file for each job that has a gate, named after the job.
@@ -47,8 +55,9 @@ func Gate(job string) (row int64, ok bool) {
 		return 0, false
 	}
 	text, err := os.ReadFile(filepath.Join(gates, job))
-	if err == nil {
-		row, err = strconv.ParseInt(string(text), 10, 64)
+	if err != nil {
+		return 0, false
 	}
+	row, err = strconv.ParseInt(string(text), 10, 64)
 	return row, err == nil
 }

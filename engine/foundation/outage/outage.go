@@ -1,5 +1,4 @@
-// Package outage logs a repeated failure once, and its end. It imports nothing of this module, so that
-// every package may use it.
+// Package outage logs a repeated failure once, and its end. Start with Log. The package never waits or retries.
 package outage
 
 import (
@@ -11,8 +10,8 @@ import (
 // end. It is for one goroutine at a time.
 type Log struct {
 	To   *slog.Logger
-	What string // fails, and what happens meanwhile
-	// Tolerate is how many failures in a row are no outage yet.
+	What string // the message: what fails, and what happens meanwhile
+	// Tolerate is the number of consecutive failures that do not count as an outage.
 	Tolerate int
 
 	failures int

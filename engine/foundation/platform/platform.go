@@ -1,4 +1,5 @@
-// Package platform wraps the system calls that differ between Linux and macOS.
+// Package platform wraps the system calls that differ between Linux and macOS. Start with platform_linux.go;
+// platform_darwin.go must declare the same names, even where a function does nothing.
 package platform
 
 import (

@@ -39,30 +39,14 @@ func LowerThreadPriority() error {
 
 // LowerProcessPriority gives this process the lowest CPU priority, and makes it the first victim of the OOM killer.
 func LowerProcessPriority() error {
-	done := map[string]bool{}
-	for { // Linux has priorities of threads; new ones have that of the thread that starts them
-		threads, err := os.ReadDir("/proc/self/task")
-		if err != nil {
+	// Linux has a priority for each thread. A new thread inherits that of its creator, which may not be lowered yet.
+	seen := map[string]bool{}
+	for {
+		before := len(seen)
+		if err := lowerNewThreads(seen); err != nil {
 			return fmt.Errorf("lower the priority: %w", err)
 		}
-		before := len(done)
-		for _, t := range threads {
-			if done[t.Name()] {
-				continue
-			}
-			done[t.Name()] = true
-			id, err := strconv.Atoi(t.Name())
-			if err == nil {
-				err = unix.Setpriority(unix.PRIO_PROCESS, id, lowestPriority)
-			}
-			if errors.Is(err, unix.EPERM) {
-				break // a sandbox forbids it; running at normal priority is better than failing
-			}
-			if err != nil && !errors.Is(err, unix.ESRCH) {
-				return fmt.Errorf("lower the priority: %w", err)
-			}
-		}
-		if len(done) == before {
+		if len(seen) == before {
 			break
 		}
 	}
@@ -70,12 +54,39 @@ func LowerProcessPriority() error {
 	return nil
 }
 
-// LimitData limits the data segment of this process, unless a lower limit is in effect.
-func LimitData(bytes uint64) error {
-	if err := unix.Setrlimit(unix.RLIMIT_DATA, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY}); !errors.Is(err, unix.EPERM) {
+// lowerNewThreads lowers the priority of the threads that are not in seen, and adds them to it.
+func lowerNewThreads(seen map[string]bool) error {
+	threads, err := os.ReadDir("/proc/self/task")
+	if err != nil {
 		return err
 	}
+	for _, thread := range threads {
+		if seen[thread.Name()] {
+			continue
+		}
+		seen[thread.Name()] = true
+		id, err := strconv.Atoi(thread.Name())
+		if err != nil {
+			return err
+		}
+		err = unix.Setpriority(unix.PRIO_PROCESS, id, lowestPriority)
+		if errors.Is(err, unix.EPERM) {
+			return nil // a sandbox forbids it; running at normal priority is better than failing
+		}
+		if err != nil && !errors.Is(err, unix.ESRCH) {
+			return err
+		}
+	}
 	return nil
+}
+
+// LimitData limits the data segment of this process, unless a lower limit is in effect.
+func LimitData(bytes uint64) error {
+	err := unix.Setrlimit(unix.RLIMIT_DATA, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY})
+	if errors.Is(err, unix.EPERM) {
+		return nil
+	}
+	return err
 }
 
 // ReleasePages removes the pages of a read-only file mapping from resident memory.
@@ -94,6 +105,11 @@ func ReadUsage() Usage {
 		return Usage{}
 	}
 	unit := uint64(info.Unit)
-	return Usage{MemoryTotal: info.Totalram * unit, MemoryFree: info.Freeram * unit, SwapTotal: info.Totalswap * unit, SwapFree: info.Freeswap * unit,
-		LoadAverage: float64(info.Loads[0]) / (1 << 16)}
+	return Usage{
+		MemoryTotal: info.Totalram * unit,
+		MemoryFree:  info.Freeram * unit,
+		SwapTotal:   info.Totalswap * unit,
+		SwapFree:    info.Freeswap * unit,
+		LoadAverage: float64(info.Loads[0]) / (1 << 16),
+	}
 }

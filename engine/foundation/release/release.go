@@ -1,4 +1,5 @@
 // Package release compares releases of Seikan, so that a cluster uses what a release adds only when all of its nodes run it.
+// Start with Current and Before. Releases must never be compared as strings.
 package release
 
 import (

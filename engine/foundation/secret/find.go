@@ -21,29 +21,36 @@ type Span struct{ Start, End int }
 func Find(text string) []Span {
 	var spans []Span
 	for i := 0; i < len(text); i++ {
-		var s Span
-		switch {
-		case text[i] == '=', text[i] == ':' && i > 0 && text[i-1] == '"':
-			s = assigned(text, i)
-		case text[i] != ':':
+		if text[i] != '=' && text[i] != ':' {
 			continue
-		case strings.HasPrefix(text[i:], "://"):
-			s = inAuthority(text, i+len("://"))
-		default:
-			if m := oracleUser.FindStringSubmatchIndex(text[i:]); m != nil {
-				s = Span{i + m[2], i + m[3]}
-			} else if m := goMySQLUser.FindStringSubmatchIndex(text[i:]); m != nil {
-				s = Span{i + m[2], i + m[3]}
-			}
 		}
-		if s.End > s.Start {
-			if !harmless(text[s.Start:s.End]) {
-				spans = append(spans, s)
-			}
-			i = s.End - 1
+		s := passwordAt(text, i)
+		if s.End <= s.Start {
+			continue
 		}
+		if !harmless(text[s.Start:s.End]) {
+			spans = append(spans, s)
+		}
+		i = s.End - 1
 	}
 	return spans
+}
+
+// passwordAt returns the password that the = or : at sign introduces, or an empty Span.
+func passwordAt(text string, sign int) Span {
+	afterJSONKey := sign > 0 && text[sign-1] == '"'
+	if text[sign] == '=' || afterJSONKey {
+		return assigned(text, sign)
+	}
+	if strings.HasPrefix(text[sign:], "://") {
+		return inAuthority(text, sign+len("://"))
+	}
+	for _, login := range [...]*regexp.Regexp{oracleUser, goMySQLUser} {
+		if m := login.FindStringSubmatchIndex(text[sign:]); m != nil {
+			return Span{sign + m[2], sign + m[3]}
+		}
+	}
+	return Span{}
 }
 
 // names are how the names of secrets end, in lower case and without separators. max_tokens and token_url are no secrets.
@@ -57,7 +64,10 @@ var separators = strings.NewReplacer("_", "", "-", "", ".", "")
 
 func isName(name string) bool {
 	name = strings.TrimRight(separators.Replace(strings.ToLower(name)), "0123456789") // MySQL has password1 to password3
-	return name == "pass" || name == "sig" || slices.ContainsFunc(names, func(end string) bool { return strings.HasSuffix(name, end) })
+	if name == "pass" || name == "sig" {
+		return true
+	}
+	return slices.ContainsFunc(names, func(end string) bool { return strings.HasSuffix(name, end) })
 }
 
 var (
@@ -82,7 +92,8 @@ var (
 // harmless reports whether a value hides nothing: it is empty, masked, a placeholder of SQL or a variable.
 func harmless(value string) bool {
 	rest := strings.TrimLeft(value, "*")
-	return rest == "" || rest == "?" || strings.HasPrefix(value, Masked) && strings.Trim(rest, ".,:;)]}") == "" || variable.MatchString(value)
+	maskedBeforePunctuation := strings.HasPrefix(value, Masked) && strings.Trim(rest, ".,:;)]}") == ""
+	return rest == "" || rest == "?" || maskedBeforePunctuation || variable.MatchString(value)
 }
 
 // wordEnd returns where the word that begins at from ends: at white space or at a closing quotation mark.
@@ -131,16 +142,22 @@ func inAuthority(text string, from int) Span {
 	return Span{start, start + first + strings.LastIndexByte(host, '@')}
 }
 
+func isNameCharacter(r rune) bool {
+	isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+	isDigit := r >= '0' && r <= '9'
+	return isLetter || isDigit || r == '_' || r == '-' || r == '.'
+}
+
 // assigned returns the value after the = or : at sign, if the name before it is that of a secret.
 func assigned(text string, sign int) Span {
 	before := strings.TrimRight(text[:sign], " \t")
 	tight := len(before) == sign && text[sign] == '='
 	before = strings.TrimRight(before, `"\`)
-	nameAt := strings.LastIndexFunc(before, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '_' || r == '-' || r == '.')
-	}) + 1
-	influx := before[nameAt:] == "p" && influxUser.MatchString(text[max(0, sign-maxLogin):min(len(text), sign+maxLogin)])
-	if !isName(before[nameAt:]) && !influx {
+	nameAt := strings.LastIndexFunc(before, func(r rune) bool { return !isNameCharacter(r) }) + 1
+	name := before[nameAt:]
+	nearby := text[max(0, sign-maxLogin):min(len(text), sign+maxLogin)]
+	isInfluxPassword := name == "p" && influxUser.MatchString(nearby)
+	if !isName(name) && !isInfluxPassword {
 		return Span{}
 	}
 	start := sign + 1
@@ -151,7 +168,7 @@ func assigned(text string, sign int) Span {
 		return Span{} // the value is empty, and a quotation mark closes the URL
 	}
 	if m := quotedValue.FindStringSubmatchIndex(rest); m != nil {
-		for i := 2; ; i += 2 {
+		for i := 2; ; i += 2 { // one group for each kind of quotes
 			if m[i] >= 0 {
 				return Span{start + m[i], start + m[i+1]}
 			}
@@ -162,7 +179,8 @@ func assigned(text string, sign int) Span {
 	}
 	if braced := bracedValue.FindString(rest); braced != "" && inURL {
 		end = max(end, len(braced))
-		rest, start = rest[len(braced):], start+len(braced)
+		rest = rest[len(braced):]
+		start += len(braced)
 		end -= len(braced)
 	}
 	if at := nextParameter.FindStringIndex(rest[:end]); at != nil {

@@ -1,5 +1,6 @@
-// Package secret masks passwords in text that is shown to people or recorded for them. It imports no other package of
-// this program, so all of them can use it.
+// Package secret masks passwords in text that is shown to people or recorded for them.
+//
+// Start with Mask; Find lists the forms that it recognizes. Masked text must never be used to connect.
 package secret
 
 import (
@@ -16,7 +17,7 @@ const Masked = "******"
 // Mask returns text with Masked in place of each password that Find finds. A JSON object or array stays valid and keeps its
 // layout. Masking a text again changes nothing.
 func Mask(text string) string {
-	if start := strings.TrimLeft(text, " \t\r\n"); start != "" && (start[0] == '{' || start[0] == '[') && json.Valid([]byte(text)) {
+	if isJSON(text) {
 		return maskJSON(text)
 	}
 	spans := Find(text)
@@ -30,6 +31,12 @@ func Mask(text string) string {
 		done = s.End
 	}
 	return b.String() + text[done:]
+}
+
+// isJSON reports whether text is a JSON object or array.
+func isJSON(text string) bool {
+	start := strings.TrimLeft(text, " \t\r\n")
+	return start != "" && (start[0] == '{' || start[0] == '[') && json.Valid([]byte(text))
 }
 
 // Contains reports whether Mask changes text.

@@ -1,4 +1,5 @@
-// Package spelling finds what a misspelled name stands for.
+// Package spelling finds what a misspelled name stands for; see Nearest. The result is a suggestion for a message,
+// and must never be used in place of the name.
 package spelling
 
 import "strings"
@@ -15,6 +16,7 @@ func Nearest(word string, candidates []string) string {
 	return best
 }
 
+// distance returns the Damerau-Levenshtein distance of two texts in bytes. It keeps three rows of the matrix.
 func distance(a, b string) int {
 	prev2 := make([]int, len(b)+1)
 	prev := make([]int, len(b)+1)

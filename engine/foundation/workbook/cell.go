@@ -39,14 +39,14 @@ const epoch1900 = 25569
 // Dates that a cell can represent: from March 1900, because Excel wrongly treats 1900 as a leap year, to the end of
 // 9999.
 var (
-	firstDate = time.Date(1900, 3, 1, 0, 0, 0, 0, time.UTC).Unix()
-	behind    = time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).Unix()
+	firstDate  = time.Date(1900, 3, 1, 0, 0, 0, 0, time.UTC).Unix()
+	endOfDates = time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).Unix()
 )
 
 // AppendMoment appends a date, or a date and time, as a formatted number. It returns false if the number would not be
 // exact, because Excel only has milliseconds.
 func AppendMoment(dst []byte, seconds, nanos int64, style Style) ([]byte, bool) {
-	if nanos%1e6 != 0 || seconds < firstDate || seconds >= behind {
+	if nanos%1e6 != 0 || seconds < firstDate || seconds >= endOfDates {
 		return dst, false
 	}
 	if nanos != 0 && style == InUTC {
@@ -60,8 +60,10 @@ func AppendMoment(dst []byte, seconds, nanos int64, style Style) ([]byte, bool) 
 // AppendSerial appends a number of days.
 func AppendSerial(dst []byte, serial float64, style Style) []byte {
 	dst = append(dst, `<c s="`...)
-	dst = append(strconv.AppendInt(dst, int64(style), 10), `"><v>`...)
-	return append(strconv.AppendFloat(dst, serial, 'f', -1, 64), EndNumber...)
+	dst = strconv.AppendInt(dst, int64(style), 10)
+	dst = append(dst, `"><v>`...)
+	dst = strconv.AppendFloat(dst, serial, 'f', -1, 64)
+	return append(dst, EndNumber...)
 }
 
 // AppendBool appends a truth value.

@@ -1,6 +1,7 @@
 // Package workbook writes Excel workbooks with one sheet, row by row (ECMA-376 part 1, 18).
 //
 // It exists beside excelize, which rounds numbers to 15 digits, replaces control characters and adds 5 MB to the program.
+// Start with New and Writer.Row; cell.go encodes the cells. It must never alter a text or a time to make it fit.
 package workbook
 
 import (
@@ -63,11 +64,8 @@ func New(out io.Writer, o Options) (*Writer, error) {
 			return nil, fmt.Errorf("beginning a workbook: %w", err)
 		}
 		w.sheet = bufio.NewWriterSize(to, 64<<10)
-		_, err = w.sheet.WriteString(part.text)
-		if ferr := w.sheet.Flush(); err == nil {
-			err = ferr
-		}
-		if err != nil {
+		_, _ = w.sheet.WriteString(part.text) // Flush returns the error
+		if err := w.sheet.Flush(); err != nil {
 			return nil, fmt.Errorf("beginning a workbook: %w", err)
 		}
 	}
@@ -96,14 +94,12 @@ func (w *Writer) Row(cells []byte) error {
 		return fmt.Errorf("a sheet has at most %d rows", MaxRows)
 	}
 	w.row++
-	_, err := w.sheet.Write(append(strconv.AppendInt(append(w.sheet.AvailableBuffer(), `<row r="`...), int64(w.row), 10), `">`...))
-	if err == nil {
-		_, err = w.sheet.Write(w.place(cells))
-	}
-	if err == nil {
-		_, err = w.sheet.WriteString("</row>")
-	}
-	if err != nil {
+	start := append(w.sheet.AvailableBuffer(), `<row r="`...)
+	start = strconv.AppendInt(start, int64(w.row), 10)
+	start = append(start, `">`...)
+	_, _ = w.sheet.Write(start) // after an error, a bufio.Writer returns it from every call
+	_, _ = w.sheet.Write(w.place(cells))
+	if _, err := w.sheet.WriteString("</row>"); err != nil {
 		return fmt.Errorf("writing row %d of the sheet: %w", w.row, err)
 	}
 	return nil
@@ -117,13 +113,16 @@ func (w *Writer) place(cells []byte) []byte {
 		if column == len(w.columns) {
 			w.columns = append(w.columns, begin+` r="`+columnName(column))
 		}
-		w.placed = append(strconv.AppendInt(append(w.placed, w.columns[column]...), int64(w.row), 10), '"')
+		w.placed = append(w.placed, w.columns[column]...)
+		w.placed = strconv.AppendInt(w.placed, int64(w.row), 10)
+		w.placed = append(w.placed, '"')
 		rest := cells[len(begin):]
 		end := bytes.Index(rest, []byte(begin)) // texts have &lt;
 		if end < 0 {
 			end = len(rest)
 		}
-		w.placed, cells = append(w.placed, rest[:end]...), rest[end:]
+		w.placed = append(w.placed, rest[:end]...)
+		cells = rest[end:]
 	}
 	return w.placed
 }
@@ -141,14 +140,11 @@ func (w *Writer) Rows() int { return w.row }
 
 // Close ends the workbook.
 func (w *Writer) Close() error {
-	_, err := w.sheet.WriteString("</sheetData></worksheet>")
-	if err == nil {
-		err = w.sheet.Flush()
+	_, _ = w.sheet.WriteString("</sheetData></worksheet>") // Flush returns the error
+	if err := w.sheet.Flush(); err != nil {
+		return fmt.Errorf("ending the workbook: %w", err)
 	}
-	if err == nil {
-		err = w.zip.Close()
-	}
-	if err != nil {
+	if err := w.zip.Close(); err != nil {
 		return fmt.Errorf("ending the workbook: %w", err)
 	}
 	return nil
