@@ -73,7 +73,6 @@ type (
 		Interrupter
 		Resumer
 		SchemaChanger
-		StateWriter
 	}
 
 	_ interface {

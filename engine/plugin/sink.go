@@ -2,7 +2,6 @@ package plugin
 
 import (
 	"context"
-	"io"
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -146,19 +145,6 @@ type PacedFlusher interface {
 	Flusher
 	// Postponed reports whether the last Flush has left rows. Flush is then called again soon.
 	Postponed() bool
-}
-
-// StateWriter is a Writer whose state may be larger than memory: it is streamed, in place of
-// Prepared.Writer, which stays empty. Its methods are called from the goroutine of the others.
-type StateWriter interface {
-	// SnapshotTo writes the state as of the last Prepare, for the writer that replaces this one after a
-	// restart, and returns its version. If the storage fails, w returns an error and the checkpoint is
-	// aborted; SnapshotTo is called again after the next Prepare.
-	SnapshotTo(ctx context.Context, w io.Writer) (version int, err error)
-	// RestoreFrom reads what one SnapshotTo wrote. Before the first Write it is called once for each
-	// predecessor of this writer, oldest first. r returns io.EOF only if the state is complete and
-	// undamaged; any other error of r must be returned.
-	RestoreFrom(ctx context.Context, version int, r io.Reader) error
 }
 
 // SchemaChanger is a Writer that can follow its table's schema.

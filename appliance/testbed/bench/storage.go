@@ -57,9 +57,6 @@ func (b *bench) storage() error {
 		return err
 	}
 	line("local", ours, fmt.Sprintf("%.0f %% of cp and sync (must ≥ 60), memory must ≤ 64", 100*durable.wall/ours.wall))
-	if err := b.writerState(self, "local", line, durable, "cp and sync"); err != nil {
-		return err
-	}
 	if err := clean(); err != nil {
 		return err
 	}
@@ -76,7 +73,7 @@ func (b *bench) storage() error {
 		return err
 	}
 	line("s3", ours, fmt.Sprintf("%.0f %% of that (must ≥ 60), memory must ≤ 64", 100*sdk.wall/ours.wall))
-	return b.writerState(self, "s3", line, sdk, "the SDK's")
+	return nil
 }
 
 // writeGigabyte writes a file that does not compress well.
@@ -120,13 +117,6 @@ func s3Runs() bool {
 
 // move is the workload of the processes that storage measures.
 func move(kind, dir string) error {
-	what, of, _ := strings.Cut(kind, "-")
-	switch what {
-	case "checkpoint":
-		return takeCheckpoint(context.Background(), of, dir)
-	case "restore":
-		return restoreCheckpoint(context.Background(), of, dir)
-	}
 	f, err := os.Open(filepath.Join(dir, "gigabyte"))
 	if err != nil {
 		return err

@@ -25,7 +25,6 @@ func Sink(t *testing.T, c func(t *testing.T) SinkCase) {
 	t.Run("ABarrierWithoutRowsIsFine", func(t *testing.T) { empty(t, c(t)) })
 	t.Run("CommitMayBeRepeated", func(t *testing.T) { repeat(t, c(t)) })
 	t.Run("SeveralCheckpointsAddUp", func(t *testing.T) { several(t, c(t)) })
-	t.Run("State", func(t *testing.T) { streams(t, c) })
 	if g := c(t).Guarantee; g == plugin.TwoPhaseCommit {
 		t.Run("NothingShowsBeforeCommit", func(t *testing.T) { hidden(t, c(t)) })
 		t.Run("PreparedWorkSurvivesACrash", func(t *testing.T) { recovered(t, c(t)) })

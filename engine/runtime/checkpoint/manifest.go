@@ -71,7 +71,8 @@ type WriterState struct {
 	Replica int          `json:"replica"`
 	State   plugin.State `json:"state"`
 	Blob    *StateBlob   `json:"piece,omitempty"` // holds the data of State, if not nil
-	// Streamed indicates that a plugin.StateWriter wrote the state and must restore it.
+	// Streamed marks state that a writer produced as a stream. The format allows it, but no released sink writes it,
+	// and a restore refuses it.
 	Streamed bool `json:"streamed,omitempty"`
 	// Held is not state: it is how many rows of each open split the writer's target held.
 	Held map[string]int64 `json:"held,omitempty"`

@@ -48,7 +48,7 @@ func (c tenant) begin(id string, attempt int64) *Manifest {
 	m := &Manifest{JobID: id, RunID: c.owner.Cluster, Pipeline: 1, Checkpoint: n, Kind: record.Checkpoint, Attempt: attempt, Parallelism: 1, Owner: &c.owner,
 		Writers: []WriterState{{State: plugin.State{Version: 1, Data: data("w", 101)}}}}
 	pieces := StateBlobs{Blobs: c.blobs, JobID: id, Pipeline: 1, Attempt: attempt, Limit: 100}
-	if err := pieces.WriterOf(ctx, n, &m.Writers[0], 0, nil); err != nil {
+	if err := pieces.WriterOf(ctx, n, &m.Writers[0], 0); err != nil {
 		c.t.Fatal(err)
 	}
 	return m

@@ -120,27 +120,12 @@ func again[T any](do func() (T, error)) T {
 // state of a subtask's writer that stands at a row: long enough to be a state blob.
 func simState(at int) []byte { return bytes.Repeat(fmt.Appendf(nil, "%02d", at), 3) }
 
-// simWriter streams that state.
-type simWriter struct{ at int }
-
-func (w *simWriter) SnapshotTo(_ context.Context, out io.Writer) (int, error) {
-	for _, b := range simState(w.at) {
-		if _, err := out.Write([]byte{b}); err != nil {
-			return 0, err
-		}
-	}
-	return 1, nil
-}
-
-func (w *simWriter) RestoreFrom(_ context.Context, _ int, r io.Reader) error {
-	data, err := io.ReadAll(r)
-	if err != nil {
-		return err
-	}
-	if _, err := fmt.Sscanf(string(data[:2]), "%d", &w.at); err != nil || !bytes.Equal(data, simState(w.at)) {
+// simRow is the inverse of simState.
+func simRow(data []byte) (at int) {
+	if _, err := fmt.Sscanf(string(data[:2]), "%d", &at); err != nil || !bytes.Equal(data, simState(at)) {
 		panic(fmt.Sprintf("the state of a writer is read as %q", data))
 	}
-	return nil
+	return at
 }
 
 // whole panics when something that a restore may continue from lacks a state blob.
@@ -280,8 +265,8 @@ func (w *world) orphans() string {
 // the storage does not take something, whose work comes again with the next.
 func (s *sim) save(i int, ack *Ack) {
 	ctx, pieces := context.Background(), s.blobs.pieces(s.attempt)
-	w := WriterState{Subtask: i}
-	if err := pieces.WriterOf(ctx, ack.Checkpoint, &w, 0, &simWriter{s.at[i]}); err != nil {
+	w := WriterState{Subtask: i, State: plugin.State{Version: 1, Data: simState(s.at[i])}}
+	if err := pieces.WriterOf(ctx, ack.Checkpoint, &w, 0); err != nil {
 		ack.Failed = err.Error()
 	}
 	ack.Writers = []WriterState{w}
@@ -316,12 +301,10 @@ func (w *world) restore(m *Manifest) (splits []plugin.Split, commits []string) {
 		at[s.ID] = s.At.Rows
 	}
 	for _, ws := range m.Writers {
-		sw := again(func() (*simWriter, error) {
-			w := &simWriter{}
-			return w, pieces.RestoreWriter(ctx, ws, w)
-		})
-		if want, reads := at[fmt.Sprint(ws.Subtask)]; reads && int64(sw.at) != want {
-			panic(fmt.Sprintf("the writer of subtask %d continues at %d, its reader at %d", ws.Subtask, sw.at, want))
+		saved := again(func() (plugin.State, error) { return pieces.LoadWriter(ctx, ws) })
+		row := simRow(saved.Data)
+		if want, reads := at[fmt.Sprint(ws.Subtask)]; reads && int64(row) != want {
+			panic(fmt.Sprintf("the writer of subtask %d continues at %d, its reader at %d", ws.Subtask, row, want))
 		}
 	}
 	return e.Splits, w.contents(m.Commits)

@@ -33,10 +33,6 @@ var ErrNotStored = errors.New("state could not be stored")
 // StateBlobLimit is the size in bytes above which state is stored as a state blob.
 const StateBlobLimit = 256 << 10
 
-// longestState limits what a StateWriter may stream, in bytes, while state blobs are not allowed: the state
-// then travels in messages and in the manifest.
-const longestState = 32 << 20
-
 // StateBlobs writes the state blobs of one attempt of a pipeline, and reads those of all.
 type StateBlobs struct {
 	Blobs    storage.Store
@@ -61,14 +57,10 @@ func stateBlobName(o Object, what part, of string) string {
 	return fmt.Sprintf("%s%s/%d/%012d-%d.%s%s.state", Root, o.JobID, o.Pipeline, o.Checkpoint, o.Attempt, what, of)
 }
 
-// WriterOf saves a writer's state in w. If from is not nil, the state is streamed from it.
-func (p StateBlobs) WriterOf(ctx context.Context, checkpoint int64, w *WriterState, table int, from plugin.StateWriter) error {
+// WriterOf moves the state of a writer to a state blob if it is large. table is the position of its table in the sink.
+func (p StateBlobs) WriterOf(ctx context.Context, checkpoint int64, w *WriterState, table int) error {
 	of := fmt.Sprintf("-%d-%d-%d-%d", w.Sink, w.Subtask, w.Replica, table)
-	if from == nil {
-		return p.move(ctx, checkpoint, partWriter, of, &w.State, &w.Blob)
-	}
-	w.Streamed = true
-	return p.stream(ctx, checkpoint, of, w, from)
+	return p.move(ctx, checkpoint, partWriter, of, &w.State, &w.Blob)
 }
 
 // CommitOf saves the state of prepared work; of tells it apart from other work of the same checkpoint.
@@ -133,49 +125,6 @@ func (p StateBlobs) splits(ctx context.Context, checkpoint int64, of string, spl
 		piece.Items = len(splits)
 	}
 	return piece, err
-}
-
-// stream saves what a writer streams: in w while it is short, else as a state blob.
-func (p StateBlobs) stream(ctx context.Context, checkpoint int64, of string, w *WriterState, from plugin.StateWriter) (err error) {
-	s := &spill{limit: p.Limit, begin: func() (*blobUpload, error) { return p.begin(ctx, checkpoint, partWriter, of), nil }}
-	if p.Limit <= 0 {
-		s.limit = longestState
-		s.begin = func() (*blobUpload, error) {
-			return nil, fmt.Errorf("the state is larger than %d bytes, and some nodes run a version that cannot restore such state: upgrade them first", longestState)
-		}
-	}
-	w.State.Version, err = from.SnapshotTo(ctx, s)
-	if s.out != nil {
-		w.Blob, err = s.out.end(err)
-		return err
-	}
-	w.State.Data = s.short
-	return err
-}
-
-// spill keeps up to limit bytes in memory and writes longer state to a state blob.
-type spill struct {
-	limit int
-	short []byte
-	begin func() (*blobUpload, error)
-	out   *blobUpload
-}
-
-func (s *spill) Write(b []byte) (n int, err error) {
-	if s.out == nil && len(s.short)+len(b) <= s.limit {
-		s.short = append(s.short, b...)
-		return len(b), nil
-	}
-	if s.out == nil {
-		if s.out, err = s.begin(); err != nil {
-			return 0, err
-		}
-		if _, err := s.out.Write(s.short); err != nil {
-			return 0, err
-		}
-		s.short = nil
-	}
-	return s.out.Write(b)
 }
 
 // outletBuffer is the size in bytes of the buffer before the storage.
@@ -349,21 +298,6 @@ func (p StateBlobs) LoadWriter(ctx context.Context, w WriterState) (plugin.State
 		return s, fmt.Errorf("read the state of a writer: %w", err)
 	}
 	return s, nil
-}
-
-// RestoreWriter streams saved state back to a writer.
-func (p StateBlobs) RestoreWriter(ctx context.Context, w WriterState, to plugin.StateWriter) error {
-	if w.Blob == nil {
-		return to.RestoreFrom(ctx, w.State.Version, bytes.NewReader(w.State.Data))
-	}
-	r, err := openStateBlob(ctx, p.Blobs, w.Blob)
-	if err != nil {
-		return fmt.Errorf("read the state of a writer: %w", err)
-	}
-	if err = to.RestoreFrom(ctx, w.State.Version, r); err != nil {
-		return errors.Join(err, r.Close())
-	}
-	return r.finish()
 }
 
 // LoadEnumeration reads the parts of an enumeration that are in state blobs.

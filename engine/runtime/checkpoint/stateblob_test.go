@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -17,32 +16,6 @@ import (
 	"seikan/storage/storagetest"
 )
 
-// long streams so many bytes and takes them back.
-type long struct {
-	size int
-	fail error // when they are written
-	got  int
-}
-
-func (l *long) SnapshotTo(_ context.Context, w io.Writer) (int, error) {
-	block := bytes.Repeat([]byte("state "), 1000)
-	for left := l.size; left > 0; left -= len(block) {
-		if _, err := w.Write(block[:min(left, len(block))]); err != nil {
-			return 0, fmt.Errorf("write state: %w", err)
-		}
-	}
-	return 3, l.fail
-}
-
-func (l *long) RestoreFrom(_ context.Context, version int, r io.Reader) error {
-	n, err := io.Copy(io.Discard, r)
-	l.got = int(n)
-	if version != 3 {
-		return fmt.Errorf("version %d", version)
-	}
-	return err
-}
-
 func data(c string, n int) []byte { return bytes.Repeat([]byte(c), n) }
 
 // pieced is a manifest with a state blob of every kind, and the state blobs on blobs.
@@ -52,13 +25,13 @@ func pieced(t *testing.T, blobs storage.Store, job string, checkpoint int64) *Ma
 	p := StateBlobs{Blobs: blobs, JobID: job, Pipeline: 1, Attempt: 1, Limit: 100}
 	m := &Manifest{JobID: job, RunID: "r", Pipeline: 1, Checkpoint: checkpoint, Kind: record.Checkpoint, Attempt: 1, Parallelism: 1,
 		Enumeration: Enumeration{State: &plugin.State{Version: 1, Data: data("e", 101)}},
-		Writers:     []WriterState{{Table: "t", State: plugin.State{Version: 1, Data: data("w", 101)}}, {Table: "u"}, {Table: "v", State: plugin.State{Version: 1, Data: data("v", 100)}}},
+		Writers:     []WriterState{{Table: "t", State: plugin.State{Version: 1, Data: data("w", 101)}}, {Table: "u", State: plugin.State{Version: 3, Data: data("u", 12345)}}, {Table: "v", State: plugin.State{Version: 1, Data: data("v", 100)}}},
 		Commits:     []Commit{{Checkpoint: checkpoint, Table: "t", State: plugin.State{Version: 1, Data: data("c", 101)}}, {Checkpoint: checkpoint, State: plugin.State{Version: 1}}}}
 	for i := range 20 {
 		m.Enumeration.Splits = append(m.Enumeration.Splits, plugin.Split{ID: fmt.Sprint(i), Data: []byte{1}, At: record.Position{Rows: int64(i)}})
 	}
-	err := errors.Join(p.enumeration(ctx, checkpoint, &m.Enumeration), p.WriterOf(ctx, checkpoint, &m.Writers[0], 0, nil),
-		p.WriterOf(ctx, checkpoint, &m.Writers[1], 1, &long{size: 12345}), p.WriterOf(ctx, checkpoint, &m.Writers[2], 2, nil),
+	err := errors.Join(p.enumeration(ctx, checkpoint, &m.Enumeration), p.WriterOf(ctx, checkpoint, &m.Writers[0], 0),
+		p.WriterOf(ctx, checkpoint, &m.Writers[1], 1), p.WriterOf(ctx, checkpoint, &m.Writers[2], 2),
 		p.CommitOf(ctx, checkpoint, &m.Commits[0], "0-0-0-0"), p.CommitOf(ctx, checkpoint, &m.Commits[1], "0-0-0-1"))
 	if err != nil {
 		t.Fatal(err)
@@ -87,14 +60,10 @@ func TestLargeStateIsRestoredFromStateBlobs(t *testing.T) {
 	if !bytes.Equal(e.State.Data, data("e", 101)) || len(e.Splits) != 20 || e.Splits[19].At.Rows != 19 || m.Enumeration.State.Data != nil {
 		t.Errorf("the enumeration comes back as %+v", e)
 	}
-	for i, want := range [][]byte{data("w", 101), nil, data("v", 100)} {
-		if s := must[plugin.State](t)(p.LoadWriter(ctx, m.Writers[i])); i != 1 && !bytes.Equal(s.Data, want) {
+	for i, want := range [][]byte{data("w", 101), data("u", 12345), data("v", 100)} {
+		if s := must[plugin.State](t)(p.LoadWriter(ctx, m.Writers[i])); !bytes.Equal(s.Data, want) {
 			t.Errorf("writer %d comes back as %q", i, s.Data)
 		}
-	}
-	w := &long{}
-	if err := p.RestoreWriter(ctx, m.Writers[1], w); err != nil || w.got != 12345 || !m.Writers[1].Streamed {
-		t.Errorf("%d bytes are streamed back: %v", w.got, err)
 	}
 	if c := must[[]plugin.State](t)(p.LoadCommits(ctx, m.Commits)); !bytes.Equal(c[0].Data, data("c", 101)) || c[1].Data != nil {
 		t.Errorf("commits come back as %v", c)
@@ -116,39 +85,15 @@ func TestSmallStateMakesManifestVersion1(t *testing.T) {
 			t.Errorf("%s: version %d", name, got.Version)
 		}
 	}
-	w := WriterState{}
-	if err := (StateBlobs{Blobs: blobs}).WriterOf(t.Context(), 7, &w, 0, &long{size: 1000}); err != nil || len(w.State.Data) != 1000 || w.Blob != nil {
-		t.Errorf("a short stream: %v, %d bytes", err, len(w.State.Data))
+	w := WriterState{State: plugin.State{Version: 3, Data: data("w", 1000)}}
+	if err := (StateBlobs{Blobs: blobs}).WriterOf(t.Context(), 7, &w, 0); err != nil || len(w.State.Data) != 1000 || w.Blob != nil {
+		t.Errorf("a short state: %v, %d bytes", err, len(w.State.Data))
 	}
 	if m := (&Manifest{Writers: []WriterState{w}}); m.version() != 1 {
-		t.Errorf("a short stream makes a manifest of version %d", m.version())
-	}
-	if err := (StateBlobs{Blobs: blobs}).WriterOf(t.Context(), 7, &w, 0, &long{size: longestState + 1}); err == nil || !strings.Contains(err.Error(), "upgrade them first") {
-		t.Errorf("a long stream without pieces: %v", err)
+		t.Errorf("a short state makes a manifest of version %d", m.version())
 	}
 	if page := must[storage.Page](t)(blobs.List(t.Context(), "", "", 10)); len(page.Objects) != 0 {
 		t.Errorf("objects are written: %v", page.Objects)
-	}
-}
-
-// discard is a storage that reads and forgets.
-type discard struct{ storage.Store }
-
-func (discard) Put(_ context.Context, _ string, r io.Reader) (storage.Info, error) {
-	_, err := io.CopyBuffer(io.Discard, struct{ io.Reader }{r}, make([]byte, 32<<10))
-	return storage.Info{}, err
-}
-
-func TestStreamedStateIsNotHeldInMemory(t *testing.T) { // not parallel: it measures what is allocated
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	w := WriterState{}
-	if err := (StateBlobs{Blobs: discard{}, JobID: "1", Pipeline: 1, Limit: StateBlobLimit}).WriterOf(t.Context(), 7, &w, 0, &long{size: 200 << 20}); err != nil {
-		t.Fatal(err)
-	}
-	runtime.ReadMemStats(&after)
-	if n := after.TotalAlloc - before.TotalAlloc; n > 8<<20 || w.Blob.Size != 200<<20 {
-		t.Errorf("%d bytes were allocated for a state of %d", n, w.Blob.Size)
 	}
 }
 
@@ -162,17 +107,23 @@ func (full) Put(_ context.Context, _ string, r io.Reader) (storage.Info, error) 
 	return storage.Info{}, &storage.Error{Op: "put", Path: "x", Err: errFull}
 }
 
-func TestStorageFailureDiffersFromWriterFailure(t *testing.T) {
+func TestStorageFailureIsErrNotStored(t *testing.T) {
 	t.Parallel()
 	p := StateBlobs{Blobs: full{}, JobID: "1", Pipeline: 1, Limit: 100}
-	broken := errors.New("broken")
-	w := WriterState{}
-	if err := p.WriterOf(t.Context(), 7, &w, 0, &long{size: 1 << 20}); !errors.Is(err, ErrNotStored) || !errors.Is(err, errFull) {
+	w := WriterState{State: plugin.State{Version: 3, Data: data("w", 1<<20)}}
+	if err := p.WriterOf(t.Context(), 7, &w, 0); !errors.Is(err, ErrNotStored) || !errors.Is(err, errFull) {
 		t.Errorf("a full disk: %v", err)
 	}
-	p.Blobs = storagetest.NewMemory()
-	if err := p.WriterOf(t.Context(), 7, &w, 0, &long{size: 1 << 20, fail: broken}); !errors.Is(err, broken) || errors.Is(err, ErrNotStored) {
-		t.Errorf("a writer that fails: %v", err)
+}
+
+func TestIncompleteStateBlobIsNotStored(t *testing.T) {
+	t.Parallel()
+	p := StateBlobs{Blobs: storagetest.NewMemory(), JobID: "1", Pipeline: 1, Limit: 100}
+	broken := errors.New("broken")
+	upload := p.begin(t.Context(), 7, partSplits, "")
+	must[int](t)(upload.Write(data("s", 1<<20)))
+	if _, err := upload.end(broken); !errors.Is(err, broken) || errors.Is(err, ErrNotStored) {
+		t.Errorf("a producer that fails: %v", err)
 	}
 	if page := must[storage.Page](t)(p.Blobs.List(t.Context(), "", "", 10)); len(page.Objects) != 0 {
 		t.Errorf("the half of a state is stored: %v", page.Objects)
@@ -270,7 +221,7 @@ func TestDamagedStateBlobIsAlwaysAnError(t *testing.T) {
 	_, enumeration := p.LoadEnumeration(ctx, m.Enumeration)
 	_, writer := p.LoadWriter(ctx, m.Writers[0])
 	_, commits := p.LoadCommits(ctx, m.Commits)
-	for name, err := range map[string]error{"enumeration": enumeration, "writer": writer, "commits": commits, "stream": p.RestoreWriter(ctx, m.Writers[1], &long{})} {
+	for name, err := range map[string]error{"enumeration": enumeration, "writer": writer, "commits": commits} {
 		if !errors.Is(err, ErrDamaged) {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -158,9 +158,9 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 		for i, t := range g.tables {
 			p := prepared[i]
 			of := checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
-			if s := of; g.streams != nil || p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
+			if s := of; p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
 				s.State = p.Writer
-				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position, g.streams); {
+				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position); {
 				case errors.Is(err, checkpoint.ErrNotStored):
 					failed = errors.Join(failed, r.wrap(g, err))
 				case err != nil:

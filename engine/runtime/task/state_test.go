@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,15 +18,12 @@ import (
 	"seikan/storage"
 )
 
-// memorySink is a sink whose target is the state of its writers: every row they took, streamed.
+// memorySink is a sink whose target is the state of its writers: every row they took.
 type memorySink struct{ *fakeSink }
 
 func (s memorySink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	if len(states) > 0 {
-		return nil, errors.New("a streamed state was handed over")
-	}
 	w, err := s.fakeSink.Writer(ctx, task, nil)
-	return &memoryWriter{Writer: w}, err
+	return &memoryWriter{Writer: w, ids: savedIDs(states...)}, err
 }
 
 type memoryWriter struct {
@@ -40,38 +38,37 @@ func (w *memoryWriter) Write(ctx context.Context, b *record.Batch) error {
 	return w.Writer.Write(ctx, b)
 }
 
-func (w *memoryWriter) SnapshotTo(_ context.Context, out io.Writer) (int, error) {
-	return 1, binary.Write(out, binary.BigEndian, w.ids)
+func (w *memoryWriter) Prepare(context.Context, record.Barrier) (plugin.Prepared, error) {
+	data, err := binary.Append(nil, binary.BigEndian, w.ids)
+	return plugin.Prepared{Writer: plugin.State{Version: 1, Data: data}}, err
 }
 
-func (w *memoryWriter) RestoreFrom(_ context.Context, _ int, r io.Reader) error {
-	for {
-		var id int64
-		switch err := binary.Read(r, binary.BigEndian, &id); {
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-			return err
+// savedIDs decodes the states of memoryWriters.
+func savedIDs(states ...plugin.State) (ids []int64) {
+	for _, s := range states {
+		for id := range slices.Chunk(s.Data, 8) {
+			ids = append(ids, int64(binary.BigEndian.Uint64(id)))
 		}
-		w.ids = append(w.ids, id)
 	}
+	return ids
 }
 
-// streamed are the rows in the states of a manifest's writers.
-func (p *pipeline) streamed(m *checkpoint.Manifest) []int64 {
+// savedRows returns the rows in the states of a manifest's writers.
+func (p *pipeline) savedRows(m *checkpoint.Manifest) (ids []int64) {
 	p.t.Helper()
-	var all memoryWriter
-	for _, s := range m.Writers {
-		if err := (checkpoint.StateBlobs{Blobs: p.blobs}).RestoreWriter(p.t.Context(), s, &all); err != nil {
+	for _, w := range m.Writers {
+		s, err := checkpoint.StateBlobs{Blobs: p.blobs}.LoadWriter(p.t.Context(), w)
+		if err != nil {
 			p.t.Fatal(err)
 		}
+		ids = append(ids, savedIDs(s)...)
 	}
-	return all.ids
+	return ids
 }
 
-// TestStreamedStateIsThatOfTheCheckpoint: after crashes and with other parallelisms, small and
+// TestWriterStateIsThatOfTheCheckpoint: after crashes and with other parallelisms, small and
 // large, writers continue with the rows that came before the barrier, each once.
-func TestStreamedStateIsThatOfTheCheckpoint(t *testing.T) {
+func TestWriterStateIsThatOfTheCheckpoint(t *testing.T) {
 	t.Parallel()
 	for name, limit := range map[string]int{"in the manifest": 1 << 20, "beside it": 50, "without pieces": 0} {
 		t.Run(name, func(t *testing.T) {
@@ -106,7 +103,7 @@ func TestStreamedStateIsThatOfTheCheckpoint(t *testing.T) {
 			if _, err := p.run(); err != nil {
 				t.Fatal(err)
 			}
-			wantOnce(t, p.streamed(p.rows.newest(t)), 5, 100, nil)
+			wantOnce(t, p.savedRows(p.rows.newest(t)), 5, 100, nil)
 		})
 	}
 }

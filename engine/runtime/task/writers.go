@@ -4,14 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/checkpoint"
 )
+
+var errStreamedState = errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")
 
 // groupWriter is the writer of tables that share one, see plan.SinkGroup.
 type groupWriter struct {
@@ -20,7 +22,6 @@ type groupWriter struct {
 	plugin any // the plugin's own writer, for the optional interfaces that both kinds of writers share
 
 	// The same writer, or nil.
-	streams  plugin.StateWriter
 	ledger   plugin.MultiTableResumer
 	buffered plugin.MultiTableBuffered
 	changer  plugin.MultiTableSchemaChanger
@@ -50,7 +51,7 @@ func (g *groupWriter) taken() int64 {
 func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 	cfg := &r.subtask.cfg
 	states := map[string][]plugin.State{}
-	streamed := map[string][]checkpoint.WriterState{}
+	streamed := map[string]bool{}
 	r.tables = make(map[string]*sinkTable, len(r.node.Tables))
 	for i, t := range r.node.Tables {
 		r.tables[t.Table] = &sinkTable{name: t.Table, position: i, counter: r.counters.Table(t.Table)}
@@ -59,7 +60,7 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 		switch {
 		case w.Sink != r.index || w.Replica != r.replica || w.Held != nil || r.tables[w.Table] == nil:
 		case w.Streamed:
-			streamed[w.Table] = append(streamed[w.Table], w)
+			streamed[w.Table] = true
 		default:
 			s, err := cfg.StateBlobs.LoadWriter(ctx, w)
 			if err != nil {
@@ -74,10 +75,8 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 			return fmt.Errorf("%s: %w", r.node.Action, err)
 		}
 		r.groups = append(r.groups, g)
-		for _, t := range g.tables {
-			if err := r.restore(ctx, g, streamed[t.name]); err != nil {
-				return err
-			}
+		if slices.ContainsFunc(g.tables, func(t *sinkTable) bool { return streamed[t.name] }) {
+			return retry.Permanent(r.wrap(g, errStreamedState))
 		}
 	}
 	return nil
@@ -104,7 +103,6 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	w, err := table.Sink.Writer(ctx, task, saved[0])
 	one := &singleTable{writer: w, schema: table.Schema}
 	g.writer, g.plugin = one, w
-	g.streams, _ = w.(plugin.StateWriter)
 	if _, ok := w.(plugin.Resumer); ok {
 		g.ledger = one
 	}
@@ -123,19 +121,6 @@ func (g *groupWriter) bufferedRows(t *sinkTable) int64 {
 		return 0
 	}
 	return g.buffered.Buffered(t.index)
-}
-
-// restore streams saved state back to a writer.
-func (r *sinkRunner) restore(ctx context.Context, g *groupWriter, saved []checkpoint.WriterState) error {
-	for _, s := range saved {
-		if g.streams == nil {
-			return retry.Permanent(r.wrap(g, errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")))
-		}
-		if err := r.subtask.cfg.StateBlobs.RestoreWriter(ctx, s, g.streams); err != nil {
-			return r.wrap(g, fmt.Errorf("restore its state: %w", err))
-		}
-	}
-	return nil
 }
 
 // singleTable adapts the writer of one table to the multi-table interfaces. A method may only be called if the writer has its counterpart.
