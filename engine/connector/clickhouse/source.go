@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/scan"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -44,6 +45,8 @@ type sourceTable struct {
 	stored  *storage     // nil for the option sql
 }
 
+var tableList = tables.Syntax{Key: "table_list", Duplicate: tables.DuplicateAt("table_path", "")}
+
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
 	c, err := newClient(job, opts)
 	if err != nil {
@@ -53,24 +56,24 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		c.database = opts.String("database")
 	}
 	s := &source{client: c, readers: job.Parallelism}
-	blocks := opts.Objects("table_list")
 	s.Rereads = true
 	s.Splits = s.splits
 	s.Read = s.read
-	if len(blocks) == 0 {
-		blocks = []*option.Values{opts}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	for _, block := range blocks {
+	for _, entry := range list.Entries {
 		var t *sourceTable
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			t, err = c.plan(ctx, block)
+			t, err = c.plan(ctx, entry.Own)
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
-		if s.find(t.schema.Table()) != nil {
-			return nil, block.Problem("table_path", "", "two tables are called %q", t.schema.Table())
+		if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
+			return nil, err
 		}
 		if t.stored != nil && !t.stored.distributed && len(c.hosts) > 1 {
 			job.Log.Warn("the table is read from one host; if the hosts are shards, read a Distributed table", "table", t.schema.Table())

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
@@ -40,6 +41,12 @@ type table struct {
 	key         string                 // idField, if it is read and unique
 }
 
+var tableList = tables.Syntax{Key: "index_list", Duplicate: invalidIndex}
+
+func invalidIndex(at *option.Values, _ string) error {
+	return at.Problem("index", "", "the name is empty or listed twice")
+}
+
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
 	c, err := newClient(job, opts)
 	if err != nil {
@@ -47,12 +54,19 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	s := &source{client: c, tables: map[string]*table{}, slices: max(job.Parallelism, 1)}
 	s.Source = scan.Source{SourceTraits: plugin.SourceTraits{Rereads: true}, Splits: s.splits, Read: s.read}
-	blocks := opts.Objects("index_list")
-	if len(blocks) == 0 {
-		blocks = []*option.Values{opts}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	for _, block := range blocks {
-		if err := s.addTable(ctx, job, block); err != nil {
+	for _, entry := range list.Entries {
+		index := entry.Own.String("index")
+		if index == "" {
+			return nil, invalidIndex(entry.Own, index)
+		}
+		if err := list.Claim(entry.Own, index); err != nil {
+			return nil, err
+		}
+		if err := s.addTable(ctx, job, entry.Own); err != nil {
 			return nil, err
 		}
 	}
@@ -61,9 +75,6 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 
 func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Values) error {
 	t := &table{index: opts.String("index"), keep: opts.String("scroll_time"), search: object{"size": opts.Int("scroll_size")}, types: map[string]record.Type{}}
-	if t.index == "" || s.tables[t.index] != nil {
-		return opts.Problem("index", "", "the name is empty or listed twice")
-	}
 	if query := opts.Tree("query"); query != nil {
 		t.search["query"] = json.RawMessage(conf.JSON(query))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -18,22 +19,27 @@ type source struct {
 	tables []*table
 }
 
+var tableList = tables.Syntax{
+	Key:        "tables_configs",
+	EmptyLabel: "at least one table",
+	Duplicate: func(at *option.Values, name string) error {
+		return at.Problem("schema", "another table name", "table %q appears twice", name)
+	},
+}
+
 func open(_ context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
-	s := &source{job: job}
-	blocks := opts.Objects("tables_configs")
-	if len(blocks) == 0 {
-		if opts.Given("tables_configs") {
-			return nil, opts.Problem("tables_configs", "at least one table", "the list is empty")
-		}
-		blocks = []*option.Values{opts}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	for _, b := range blocks {
-		t, err := newTable(b, outputName(opts))
+	s := &source{job: job}
+	for _, entry := range list.Entries {
+		t, err := newTable(entry.Own, outputName(opts))
 		if err != nil {
 			return nil, err
 		}
-		if s.find(t.schema.Table()) != nil {
-			return nil, b.Problem("schema", "another table name", "table %q appears twice", t.schema.Table())
+		if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
+			return nil, err
 		}
 		s.tables = append(s.tables, t)
 	}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -36,11 +37,11 @@ func connectionBlock(opts *option.Values) *conf.Node {
 }
 
 // connectionOf returns the block with the connection options for an entry of tables_configs.
-func connectionOf(entry, block *option.Values) *option.Values {
-	if entry.Given(uriKey) || len(connectionBlock(block).Fields) == 0 {
-		return entry
+func connectionOf(entry tables.Entry) *option.Values {
+	if entry.Own.Given(uriKey) || len(connectionBlock(entry.Block).Fields) == 0 {
+		return entry.Own
 	}
-	return block
+	return entry.Block
 }
 
 func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err error) {

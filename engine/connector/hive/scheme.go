@@ -1,7 +1,6 @@
 package hive
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -49,8 +48,10 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
 	found := plugin.Connection{System: "Hive metastore", Option: tableKey}
-	if opts.Given("tables_configs") {
-		opts = connectionOf(cmp.Or(append(opts.Objects("tables_configs"), opts)...), opts)
+	if opts.Given(tableList.Key) {
+		if entries := tableList.Listed(opts); len(entries) > 0 {
+			opts = connectionOf(entries[0])
+		}
 		found.Option = ""
 	}
 	c, err := clusters{}.get(job, opts)

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
 )
@@ -39,65 +40,62 @@ type scan struct {
 	stored []record.Type // of the columns of schema, in the table
 }
 
-// entry is an element of tables_configs and the block that has its defaults.
-type entry struct{ own, block *option.Values }
-
-// with returns the block that determines an option.
-func (e entry) with(key string) *option.Values {
-	if e.own.Given(key) {
-		return e.own
-	}
-	return e.block
+var tableList = tables.Syntax{
+	Key:        "tables_configs",
+	EmptyLabel: "at least one block",
+	Duplicate:  tables.DuplicateAt(tableKey, ""),
 }
 
+// entry is an element of tables_configs. It inherits the options for reading from the block.
+type entry struct{ tables.Entry }
+
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
-	blocks := []*option.Values{opts}
-	if opts.Given("tables_configs") {
-		blocks = opts.Objects("tables_configs")
-		if len(blocks) == 0 {
-			return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
-		}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	s, known := &source{byName: map[string]*scan{}}, clusters{}
-	for _, own := range blocks {
-		c, err := known.get(job, connectionOf(own, opts))
+	s := &source{byName: map[string]*scan{}}
+	known := clusters{}
+	for _, listed := range list.Entries {
+		c, err := known.get(job, connectionOf(listed))
 		if err != nil {
 			return nil, err
 		}
-		var tables []*table
-		e := entry{own, opts}
+		var matched []*table
+		e := entry{listed}
 		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			tables, err = e.tables(ctx, c)
+			matched, err = e.tables(ctx, c)
 			return err
 		}); err != nil {
 			return nil, err
 		}
-		for _, t := range tables {
-			if s.byName[t.path.String()] != nil {
-				return nil, own.Problem(tableKey, "", "two tables are called %q", t.path)
+		for _, t := range matched {
+			if err := list.Claim(e.Own, t.path.String()); err != nil {
+				return nil, err
 			}
 			scan, err := e.newScan(t)
 			if err != nil {
 				return nil, err
 			}
-			s.scans, s.byName[t.path.String()] = append(s.scans, scan), scan
+			s.scans = append(s.scans, scan)
+			s.byName[t.path.String()] = scan
 		}
 	}
 	return s, nil
 }
 
 func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error) {
-	if !e.with("use_regex").Bool("use_regex") {
-		path, err := c.tablePath(e.own)
+	if !e.From("use_regex").Bool("use_regex") {
+		path, err := c.tablePath(e.Own)
 		if err != nil {
 			return nil, err
 		}
 		t, err := c.describe(ctx, path)
 		return []*table{t}, err
 	}
-	database, name, err := parsePatterns(e.own.String(tableKey))
+	database, name, err := parsePatterns(e.Own.String(tableKey))
 	if err != nil {
-		return nil, e.own.Problem(tableKey, "a regular expression", "%v", err)
+		return nil, e.Own.Problem(tableKey, "a regular expression", "%v", err)
 	}
 	paths, err := c.tables(ctx, database.MatchString)
 	for _, path := range paths {
@@ -106,7 +104,7 @@ func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error
 		}
 		switch t, err := c.describe(ctx, path); {
 		case errors.Is(err, errView):
-			e.own.Warn(e.own.Problem(tableKey, "", "the view %s is not read", path))
+			e.Own.Warn(e.Own.Problem(tableKey, "", "the view %s is not read", path))
 		case err != nil:
 			return nil, err
 		default:
@@ -114,7 +112,7 @@ func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error
 		}
 	}
 	if err == nil && len(tables) == 0 {
-		err = e.own.Problem(tableKey, "", "no Hive table matches the pattern")
+		err = e.Own.Problem(tableKey, "", "no Hive table matches the pattern")
 	}
 	return tables, err
 }
@@ -129,13 +127,13 @@ func parsePatterns(text string) (database, table *regexp.Regexp, _ error) {
 
 func (e entry) newScan(t *table) (*scan, error) {
 	s := &scan{table: t, schema: &record.Schema{Path: t.path, Comment: t.Parameters["comment"]}}
-	if opts := e.with("null_format"); opts.Given("null_format") {
+	if opts := e.From("null_format"); opts.Given("null_format") {
 		t.Parameters[lazytext.NullKey] = opts.String("null_format")
 	}
-	for _, text := range e.with("read_partitions").List("read_partitions") {
+	for _, text := range e.From("read_partitions").List("read_partitions") {
 		spec, err := parseSpec(text)
 		if err = cmp.Or(err, spec.check(t)); err != nil {
-			return nil, e.with("read_partitions").Problem("read_partitions", "", "%v", err)
+			return nil, e.From("read_partitions").Problem("read_partitions", "", "%v", err)
 		}
 		s.specs = append(s.specs, spec)
 	}
@@ -144,9 +142,9 @@ func (e entry) newScan(t *table) (*scan, error) {
 	for _, name := range e.columnNames(t) {
 		i := indexOf(names, name)
 		if i < 0 {
-			return nil, e.with("read_columns").Problem("read_columns", "", "the table has no column %q", name)
+			return nil, e.From("read_columns").Problem("read_columns", "", "the table has no column %q", name)
 		} else if s.schema.Index(names[i]) >= 0 {
-			return nil, e.with("read_columns").Problem("read_columns", "name it once", "column %q appears twice", name)
+			return nil, e.From("read_columns").Problem("read_columns", "name it once", "column %q appears twice", name)
 		}
 		c, err := ddl.ParseColumn(all[i])
 		if err != nil {
@@ -158,17 +156,17 @@ func (e entry) newScan(t *table) (*scan, error) {
 			s.schema.PartitionKeys = append(s.schema.PartitionKeys, c.Name)
 		}
 	}
-	err := s.overrideTypes(e.with("schema"))
+	err := s.overrideTypes(e.From("schema"))
 	s.schema.Freeze()
 	return s, err
 }
 
 func (e entry) columnNames(t *table) []string {
-	names := slices.Clone(e.with("read_columns").List("read_columns"))
+	names := slices.Clone(e.From("read_columns").List("read_columns"))
 	if len(names) == 0 {
 		names = namesOf(t.Storage.Columns)
 	}
-	if e.with("parse_partition_from_path").Bool("parse_partition_from_path") {
+	if e.From("parse_partition_from_path").Bool("parse_partition_from_path") {
 		names = append(names, slices.DeleteFunc(namesOf(t.PartitionKeys), func(key string) bool { return indexOf(names, key) >= 0 })...)
 	}
 	return names

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/tables"
 	"seikan/storage"
 )
 
@@ -35,9 +36,10 @@ func properties(opts *option.Values, key string) ice.Properties {
 }
 
 // nameOf returns the table of a block or of one of its entries. Without the option namespace, the name may begin with one.
-func nameOf(block, entry *option.Values) catalog.Name {
-	n := catalog.Name{Namespace: cmp.Or(entry.String("namespace"), block.String("namespace")), Table: entry.String("table")}
-	if i := strings.LastIndexByte(n.Table, '.'); i >= 0 && !block.Given("namespace") && !entry.Given("namespace") {
+func nameOf(entry tables.Entry) catalog.Name {
+	n := catalog.Name{Namespace: entry.Inherited("namespace"), Table: entry.Own.String("table")}
+	hasNamespace := entry.From("namespace").Given("namespace")
+	if i := strings.LastIndexByte(n.Table, '.'); i >= 0 && !hasNamespace {
 		n.Namespace, n.Table = n.Table[:i], n.Table[i+1:]
 	}
 	return n

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -70,7 +71,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		return nil, err
 	}
 	s := &sink{block: &block{connection: c, inputs: map[catalog.Name]int{}}, job: job, opts: opts, input: input,
-		name:     nameOf(opts, opts),
+		name:     nameOf(tables.Single(opts)),
 		equality: opts.String("delete_mode") == "equality",
 		branch:   cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
 	s.upsert = opts.String("data_save_mode") == upsertData && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr"
 )
@@ -48,24 +49,27 @@ type sourceTable struct {
 	pruner    pruner
 }
 
+var tableList = tables.Syntax{Key: "table_list", Duplicate: tables.DuplicateAt("table", "")}
+
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
 	c, err := newConnection(job, opts, false)
 	if err != nil {
 		return nil, err
 	}
 	s := &source{connection: c, streaming: job.Streaming, readers: job.Parallelism, interval: time.Duration(opts.Int("increment.scan-interval")) * time.Millisecond}
-	blocks := opts.Objects("table_list")
 	_ = opts.Bool("case_sensitive")
-	if len(blocks) == 0 {
-		blocks = []*option.Values{opts}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	for _, block := range blocks {
-		t := &sourceTable{name: nameOf(opts, block)}
+	for _, entry := range list.Entries {
+		block := entry.Own
+		t := &sourceTable{name: nameOf(entry)}
 		if err := t.name.Check(); err != nil {
 			return nil, block.Problem("table", "", "%v", err)
 		}
-		if s.find(t.name.String()) != nil {
-			return nil, block.Problem("table", "", "two tables are called %q", t.name)
+		if err := list.Claim(block, t.name.String()); err != nil {
+			return nil, err
 		}
 		if t.snapshotRange, err = parseRange(block, job.Streaming); err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -19,6 +20,12 @@ type source struct {
 	skipExpired    bool          // on_expired_messages
 	ignoreNoLeader bool          // ignore_no_leader_partition
 	discovery      time.Duration // how often to look for new partitions; 0: never
+}
+
+var tableList = tables.Syntax{
+	Key:        "table_list",
+	EmptyLabel: "at least one block",
+	Duplicate:  tables.DuplicateAt("topic", `give each block its own schema { table = "…" }`),
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
@@ -34,29 +41,26 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if !s.streaming {
 		opts.Ignore("partition-discovery.interval-millis", "a BATCH job reads the partitions that exist when it starts")
 	}
-	blocks := opts.Objects("table_list")
-	if !opts.Given("table_list") {
-		blocks = []*option.Values{opts}
-	}
-	if len(blocks) == 0 {
-		return nil, opts.Problem("table_list", "at least one block", "the list is empty")
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
 	client, err := c.open(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer client.Close()
-	for _, block := range blocks {
-		t, err := newTable(ctx, job, c, client, block)
+	for _, entry := range list.Entries {
+		t, err := newTable(ctx, job, c, client, entry.Own)
 		if err != nil {
 			return nil, err
 		}
-		if name := t.schema.Table(); s.find(name) != nil {
-			return nil, block.Problem("topic", `give each block its own schema { table = "…" }`, "two tables are called %q", name)
+		if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
+			return nil, err
 		}
 		s.tables = append(s.tables, t)
 	}
-	if err := s.matchSaved(ctx, job, blocks); err != nil {
+	if err := s.matchSaved(ctx, job, list.Entries); err != nil {
 		return nil, err
 	}
 	return s, nil

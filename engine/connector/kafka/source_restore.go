@@ -5,14 +5,14 @@ import (
 	"maps"
 	"slices"
 
-	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
 // matchSaved matches the tables to those of the checkpoint from which the job continues; blocks are their options. A table that is
 // named after its topics keeps its name when they change, because splits, ledgers and uncommitted work of sinks are saved under it.
-func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*option.Values) error {
+func (s *source) matchSaved(ctx context.Context, job plugin.Job, entries []tables.Entry) error {
 	if job.Saved == nil {
 		return nil
 	}
@@ -31,7 +31,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 			case 1:
 				t.schema = t.schema.Named(record.TablePath{Table: names[0]})
 			default:
-				return blocks[i].Problem("topic", "a separate block for each topic", "the checkpoint has these topics in several tables: %q", names)
+				return entries[i].Own.Problem("topic", "a separate block for each topic", "the checkpoint has these topics in several tables: %q", names)
 			}
 		}
 		topics := saved[t.schema.Table()]
@@ -45,7 +45,7 @@ func (s *source) matchSaved(ctx context.Context, job plugin.Job, blocks []*optio
 			return !ok
 		}
 		if !s.streaming && (topics == nil || slices.ContainsFunc(t.topics, isNew)) {
-			return blocks[i].Problem("topic", "the topics that the job started with", "a BATCH job cannot read other topics after a restore")
+			return entries[i].Own.Problem("topic", "the topics that the job started with", "a BATCH job cannot read other topics after a restore")
 		}
 	}
 	return nil

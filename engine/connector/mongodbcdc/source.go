@@ -17,6 +17,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -134,10 +135,14 @@ func checkMatches(opts *option.Values, one mongodb.Selection, all []mongodb.Coll
 	return nil
 }
 
+// tableList declares schemas. It does not select collections, and the last entry for a collection applies.
+var tableList = tables.Syntax{Key: "tables_configs"}
+
 // declared returns the mongodb.Reading.Declared of the options. _id is the key unless a schema names another.
 func declared(opts *option.Values, selection mongodb.Selection) (func(record.TablePath) *record.Schema, error) {
 	own := map[string]*record.Schema{}
-	for _, block := range opts.Objects("tables_configs") {
+	for _, entry := range tableList.Listed(opts) {
+		block := entry.Own
 		t, err := scan.Declared(block)
 		if err != nil {
 			return nil, err

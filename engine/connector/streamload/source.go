@@ -10,8 +10,12 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record/schemaconf"
 )
+
+// tableList leaves duplicates to the Jdbc source.
+var tableList = tables.Syntax{Key: "table_list"}
 
 // newSource translates the options to those of the Jdbc source.
 func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
@@ -21,19 +25,20 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 	}
 	defer c.db.Close()
 	p.warnUntested(job, opts)
-	tables := opts.Objects("table_list")
-	list := &conf.Node{Kind: conf.List}
-	if len(tables) == 0 {
-		tables = []*option.Values{opts}
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
 	}
-	for _, table := range tables {
-		entry, err := c.jdbcTable(table, opts)
+	jdbcList := &conf.Node{Kind: conf.List}
+	for _, entry := range list.Entries {
+		item, err := c.jdbcTable(entry)
 		if err != nil {
 			return nil, err
 		}
-		list.Items = append(list.Items, entry)
+		jdbcList.Items = append(jdbcList.Items, item)
 	}
-	block := conf.ObjectOf("url", conf.TextAt(opts.ValuePos(p.nodesKey), c.jdbcURL), "user", c.user, "password", c.password, "compatible_mode", string(p.name), "table_list", list)
+	block := conf.ObjectOf("url", conf.TextAt(opts.ValuePos(p.nodesKey), c.jdbcURL), "user", c.user, "password", c.password,
+		"compatible_mode", string(p.name), "table_list", jdbcList)
 	block.Pos = opts.Pos()
 	jdbc, _ := plugin.FindSource("Jdbc")
 	spec := *jdbc.Spec
@@ -46,8 +51,9 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 }
 
 // jdbcTable returns an entry of table_list. The block supplies the database and the filter if the table has none.
-func (c *connection) jdbcTable(table, block *option.Values) (*conf.Node, error) {
-	path := tablePath(cmp.Or(table.String("database"), block.String("database")), table.String("table"))
+func (c *connection) jdbcTable(from tables.Entry) (*conf.Node, error) {
+	table := from.Own
+	path := tablePath(from.Inherited("database"), table.String("table"))
 	at := table.ValuePos("table")
 	if path.Database == "" {
 		return nil, table.Problem("table", "", "set database, or write database.table")
@@ -69,7 +75,7 @@ func (c *connection) jdbcTable(table, block *option.Values) (*conf.Node, error) 
 	}
 	entry := conf.ObjectOf("table_path", conf.TextAt(at, path.Quoted()))
 	query := "SELECT " + cmp.Or(strings.Join(names, ", "), "*") + " FROM " + c.Quote(path.Database) + "." + c.Quote(path.Table)
-	filter := strings.TrimSpace(cmp.Or(table.String(c.filterKey), block.String(c.filterKey)))
+	filter := strings.TrimSpace(from.Inherited(c.filterKey))
 	if filter != "" {
 		query += " WHERE " + filter
 	}

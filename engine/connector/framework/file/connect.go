@@ -12,6 +12,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 )
 
 // Permissions is a System that can tell whether files may be created, without creating one.
@@ -23,13 +24,14 @@ type Permissions interface {
 // connectSource checks that the files to read are there and may be read. It lists what is in their directories.
 func (c Connector) connectSource(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
 	found := plugin.Connection{Option: "path"}
-	blocks := []*option.Values{opts}
-	if opts.Given("tables_configs") && !opts.Given("path") {
-		blocks, found.Option = opts.Objects("tables_configs"), ""
+	entries := []tables.Entry{tables.Single(opts)}
+	if opts.Given(tableList.Key) && !opts.Given("path") {
+		entries = tableList.Listed(opts)
+		found.Option = ""
 	}
 	var names []string
-	for _, block := range blocks {
-		inside, err := c.readable(ctx, job, block)
+	for _, entry := range entries {
+		inside, err := c.readable(ctx, job, entry.Own)
 		if err != nil {
 			return plugin.Connection{}, err
 		}

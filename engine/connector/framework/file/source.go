@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -21,32 +22,32 @@ type source struct {
 	warned    plugin.WarnOnce
 }
 
+var tableList = tables.Syntax{
+	Key:        "tables_configs",
+	EmptyLabel: "at least one block",
+	Duplicate:  tables.DuplicateAt("schema", `give each block its own schema { table = "…" }`),
+}
+
 func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job, *option.Values) (plugin.Source, error) {
 	return func(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
-		blocks := []*option.Values{opts}
-		if opts.Given("tables_configs") {
-			blocks = opts.Objects("tables_configs")
-			if len(blocks) == 0 {
-				return nil, opts.Problem("tables_configs", "at least one block", "the list is empty")
-			}
+		list, err := tableList.Parse(opts)
+		if err != nil {
+			return nil, err
 		}
 		s := &source{connector: c}
-		seen := map[string]bool{}
-		for _, several := range blocks {
-			tables, err := c.perSheet(ctx, job, spec, several)
+		for _, entry := range list.Entries {
+			blocks, err := c.perSheet(ctx, job, spec, entry.Own)
 			if err != nil {
 				return nil, err
 			}
-			for _, block := range tables {
+			for _, block := range blocks {
 				t, err := c.newTable(ctx, job, block)
 				if err != nil {
 					return nil, err
 				}
-				name := t.schema.Table()
-				if seen[name] {
-					return nil, block.Problem("schema", `give each block its own schema { table = "…" }`, "two tables are called %q", name)
+				if err := list.Claim(block, t.schema.Table()); err != nil {
+					return nil, err
 				}
-				seen[name] = true
 				s.tables = append(s.tables, t)
 			}
 		}
