@@ -38,7 +38,7 @@ var indexOptions = []option.Option{
 	{Key: "search_api_type", Group: option.Reading, NoEffect: "a scroll also reads one point in time."},
 }
 
-var writeOptions = append([]option.Option{
+var writeOptions = []option.Option{
 	{Key: "index", Group: option.Table, Main: true, Placeholders: []string{option.AnyColumn}, Doc: "Index to write to, in lower case. `${name}` is the value of a column."},
 	{Key: "index_type", Group: option.Table, NoEffect: "version 7 removed mapping types."},
 	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List, Doc: "Columns that make up the document's ID. Default: the column `_id`, or else a generated ID."},
@@ -49,7 +49,9 @@ var writeOptions = append([]option.Option{
 	{Key: "vectorization_fields", Group: option.Data, Type: option.List, NoEffect: "FLOAT_VECTOR columns are always written as vectors."},
 	{Key: "vector_dimensions", Group: option.Data, Type: option.Int, NoEffect: "FLOAT_VECTOR columns are always written as vectors."},
 	bulk.ReplicaOption,
-}, savemode.Options()...)
+	savemode.SchemaOption(),
+	savemode.DataOption(),
+}
 
 func init() {
 	spec := option.Spec{Name: "Elasticsearch", Category: "search", Options: connectionOptions, Example: `Elasticsearch { hosts = ["localhost:9200"], index = "orders" }`,

@@ -26,7 +26,7 @@ import (
 
 type sink struct {
 	bulk.Sink
-	savemode.Modes
+	savemode.Preparer
 	target    *target
 	index, id bulk.Template
 	keys      []string
@@ -58,7 +58,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		s.keys = []string{idField}
 	}
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
-	s.Modes = savemode.New(opts, s.target)
+	s.Preparer = savemode.New(opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
@@ -76,7 +76,7 @@ func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) 
 		return opts.Problem("index", "", "%v", err)
 	case s.Name == "" || strings.ContainsAny(indexColumn.ReplaceAllString(s.Name, ""), ` "*,?/\|#:`) || strings.HasPrefix(s.Name, "_"):
 		return opts.Problem("index", "", "%q is not a valid name of one index", s.Name)
-	case s.target.perRow && (s.Deletes() || opts.String("data_save_mode") == savemode.ErrorIfData):
+	case s.target.perRow && s.NeedsRowCheck():
 		return opts.Problem("index", "", "this save mode needs an index whose name does not depend on the rows")
 	case s.id == nil && job.Captured:
 		opts.Warn(opts.Problem("index", "", "without primary_keys, the first update or delete is rejected"))

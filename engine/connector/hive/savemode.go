@@ -16,10 +16,6 @@ import (
 	"seikan/engine/record"
 )
 
-func (s *sink) creates() bool {
-	return s.schemaMode == savemode.CreateIfMissing || s.schemaMode == savemode.Recreate
-}
-
 // define returns the table that the sink would create, with the location that the metastore is expected to choose.
 func (s *sink) define(ctx context.Context) (*table, error) {
 	definition, err := ddl.Define(s.request)
@@ -46,19 +42,25 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 	return t, err
 }
 
-// PrepareTable creates and checks the table. DROP_DATA is left to the first commit, so that a failed job deletes nothing.
+// PrepareTable creates and checks the table. The step DeleteRows is left to the first commit, so that a failed job
+// deletes nothing.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if s.conflicts {
 		return retry.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
 	}
-	if err := retry.Outage(task.Log).Do(ctx, func() error { return s.create(ctx) }); err != nil {
+	var plan savemode.Plan
+	err := retry.Outage(task.Log).Do(ctx, func() (err error) {
+		plan, err = s.applySchemaStep(ctx)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	t, err := s.open(ctx, task)
 	if err != nil {
 		return err
 	}
-	if s.dataMode == savemode.ErrorIfData && s.schemaMode != savemode.Recreate {
+	if plan.Data == savemode.RequireEmpty {
 		if err := t.checkEmpty(ctx, t.static); err != nil {
 			return err
 		}
@@ -76,12 +78,24 @@ func (s *sink) checkPartitions(ctx context.Context, t *target, names []string) e
 	return t.checkReplaceable(ctx, names)
 }
 
-func (s *sink) create(ctx context.Context) error {
-	c := s.cluster
-	old, err := c.describe(ctx, s.path)
-	if needed := errors.Is(err, metastore.ErrNotFound) && s.creates() || err == nil && s.schemaMode == savemode.Recreate; !needed {
-		return err
+// applySchemaStep decides on a plan, creates the table if the plan says so, and returns the plan. A table that stays
+// missing is an error.
+func (s *sink) applySchemaStep(ctx context.Context) (savemode.Plan, error) {
+	old, err := s.cluster.describe(ctx, s.path)
+	if err != nil && !errors.Is(err, metastore.ErrNotFound) {
+		return savemode.Plan{}, err
 	}
+	// The location of a new table may have files. With RECREATE_SCHEMA, the first commit replaces them.
+	plan := savemode.Decide(s.modes, savemode.Facts{Exists: err == nil, NewMayHaveRows: !s.modes.Recreates()})
+	if !plan.Creates() {
+		return plan, err
+	}
+	return plan, s.create(ctx, old)
+}
+
+// create creates the table, after dropping old unless that is nil.
+func (s *sink) create(ctx context.Context, old *table) error {
+	c := s.cluster
 	t, err := s.define(ctx)
 	if err != nil {
 		return err
@@ -151,7 +165,7 @@ func (s *sink) Impact(ctx context.Context) (impact plugin.TargetImpact) {
 func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	info.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	t, err := s.cluster.describe(ctx, s.path)
-	if errors.Is(err, metastore.ErrNotFound) || s.schemaMode == savemode.Recreate {
+	if errors.Is(err, metastore.ErrNotFound) || s.modes.Recreates() {
 		info.New = true
 		return info, nil
 	} else if err != nil {

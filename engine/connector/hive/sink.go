@@ -27,7 +27,7 @@ type sink struct {
 	static   partitionSpec
 	request  ddl.Request
 
-	schemaMode, dataMode       string
+	modes                      savemode.Modes
 	replaceWritten, replaceAll bool
 	sharing                    int  // number of the job's sinks for this table; 0 if not known
 	conflicts                  bool // one of them replaces what another one appends to
@@ -54,7 +54,7 @@ var (
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (_ plugin.Sink, err error) {
-	s := &sink{clusters: clusters{}, opts: opts, input: input, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"),
+	s := &sink{clusters: clusters{}, opts: opts, input: input, modes: savemode.Read(opts),
 		codec: opts.String(compress.OptionKey), temp: opts.String("tmp_path"), int96: opts.Bool(int96Key), rowsPerFile: opts.Int("batch_size")}
 	if previous, ok := job.Previous.(*sink); ok {
 		s.clusters = previous.clusters
@@ -83,9 +83,9 @@ func (s *sink) readTableOptions() (err error) {
 			return opts.Problem("partition", "", "%v", err)
 		}
 	}
-	s.replaceWritten = opts.Bool("overwrite") || s.dataMode == savemode.DropData
-	s.replaceAll = s.replaceWritten && opts.String("overwrite_scope") == wholeTable || s.schemaMode == savemode.Recreate
-	if s.replaceAll && s.schemaMode != savemode.Recreate && len(s.static.keys) > 0 {
+	s.replaceWritten = opts.Bool("overwrite") || s.modes.DataStep() == savemode.DeleteRows
+	s.replaceAll = s.replaceWritten && opts.String("overwrite_scope") == wholeTable || s.modes.Recreates()
+	if s.replaceAll && !s.modes.Recreates() && len(s.static.keys) > 0 {
 		return opts.Problem("partition", "", "overwrite_scope = TABLE and copy --replace would drop all other partitions; to replace only %s, set overwrite = true instead", s.static)
 	}
 	keys := opts.List("partition_by")
@@ -97,11 +97,11 @@ func (s *sink) readTableOptions() (err error) {
 
 // plan checks that the rows can be written, before the save modes delete anything.
 func (s *sink) plan(ctx context.Context) (err error) {
-	if s.stored, err = s.cluster.describe(ctx, s.path); err != nil && (!errors.Is(err, metastore.ErrNotFound) || !s.creates()) {
+	if s.stored, err = s.cluster.describe(ctx, s.path); err != nil && (!errors.Is(err, metastore.ErrNotFound) || !s.modes.Creates()) {
 		return err
 	}
 	t := s.stored
-	if t == nil || s.schemaMode == savemode.Recreate {
+	if t == nil || s.modes.Recreates() {
 		if t, err = s.define(ctx); err != nil {
 			return err
 		}

@@ -51,15 +51,17 @@ var readOptions = []option.Option{
 }
 
 func writeOptions() []option.Option {
-	modes, codec := savemode.Options(), compress.WriteOption()
-	modes[1].Doc = "What to do with existing rows. DROP_DATA replaces them when the job publishes its first files."
+	dataMode := savemode.DataOption()
+	dataMode.Doc = "What to do with existing rows. DROP_DATA replaces them when the job publishes its first files."
+	codec := compress.WriteOption()
 	codec.Group = option.Format
 	codec.Default = nil
 	codec.Doc = "How to compress the files. Default: the table's `parquet.compression` or `orc.compress`, else none."
-	return slices.Concat([]option.Option{
+	return []option.Option{
 		{Key: tableKey, Group: option.Table, Main: true, Example: "shop.orders", Doc: "Table to write, as `database.table`."},
 		{Key: "partition", Group: option.Table, Main: true, Example: "day=2024-01-01", Doc: "Static values of partition keys, as `key=value/key=value`. Other keys take their values from the rows."},
-	}, modes, []option.Option{
+		savemode.SchemaOption(),
+		dataMode,
 		{Key: "overwrite", Group: option.Table, Type: option.Bool, Default: false, Doc: "The same as `data_save_mode = DROP_DATA`."},
 		{Key: "overwrite_scope", Group: option.Table, Type: option.Enum, Default: "PARTITIONS", Choices: []string{"PARTITIONS", wholeTable},
 			Doc: "Whether DROP_DATA replaces only the partitions that the job writes, or also drops all others."},
@@ -74,7 +76,7 @@ func writeOptions() []option.Option {
 		{Key: "tmp_path", Group: option.Writing, Doc: "Directory for uncommitted files, on the table's file system. Default: a hidden directory in the table."},
 		{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."},
 		{Key: "abort_drop_partition_metadata", Group: option.Writing, Type: option.Bool, Default: false, NoEffect: "partitions are added only after their files are committed."},
-	})
+	}
 }
 
 func init() {

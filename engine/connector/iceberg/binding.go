@@ -15,6 +15,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -99,7 +100,7 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		b.fields = append(b.fields, f)
 		b.sources = append(b.sources, source)
 	}
-	if b.omitted != nil && b.Key != nil && !s.job.Captured && s.opts.String("data_save_mode") == upsertData {
+	if b.omitted != nil && b.Key != nil && !s.job.Captured && s.DataStep() == savemode.RequireKey {
 		return nil, fmt.Errorf("an upsert replaces whole rows, so it would erase the columns %s, which the input lacks; add them to the input", strings.Join(b.omitted, ", "))
 	}
 	b.Schema.Freeze()

@@ -32,9 +32,18 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 	}
-	if err := savemode.New(s.opts, target{s, task.JobID}).PrepareTable(ctx, task); err != nil || s.opts.String("data_save_mode") != upsertData || s.Overwrites() {
+	plan, err := savemode.New(s.opts, target{s, task.JobID}).ApplyModes(ctx, task)
+	if err != nil {
 		return err
 	}
+	if plan.Data == savemode.RequireKey && !s.Overwrites() {
+		return s.requireKey(ctx)
+	}
+	return nil
+}
+
+// requireKey fails if the table has rows that the job could not replace by the table's identifier fields.
+func (s *sink) requireKey(ctx context.Context) error {
 	t, err := s.load(ctx)
 	if err != nil {
 		return err

@@ -63,7 +63,7 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)
 	} else if r.Repeatable || len(r.Keys)+len(r.SourceKey) > 0 {
-		block.Put("data_save_mode", upsertData)
+		block.Put("data_save_mode", savemode.UpsertData)
 	}
 	return block, nil
 }

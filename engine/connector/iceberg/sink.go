@@ -29,7 +29,7 @@ const maintenanceProperty = "seikan.maintenance"
 
 // sink writes one table of the job.
 type sink struct {
-	savemode.Modes
+	savemode.Preparer
 	*block
 	job   plugin.Job
 	opts  *option.Values
@@ -74,7 +74,8 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 		name:     nameOf(tables.Single(opts)),
 		equality: opts.String("delete_mode") == "equality",
 		branch:   cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
-	s.upsert = opts.String("data_save_mode") == upsertData && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))
+	s.Preparer = savemode.New(opts, target{s, ""})
+	s.upsert = s.DataStep() == savemode.RequireKey && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))
 	s.upsert = s.upsert || bulk.Upserts(job, input.Table(), opts, upsertKey, job.Captured)
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
@@ -82,7 +83,7 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 			return nil, opts.Problem(catalogKey, "", "all tables of this sink must be on the same server")
 		}
 	}
-	if s.branch != catalog.MainBranch && opts.String("schema_save_mode") == savemode.Recreate {
+	if s.branch != catalog.MainBranch && s.Recreates() {
 		return nil, opts.Problem(branchKey, "", "RECREATE_SCHEMA would drop all branches; use data_save_mode = DROP_DATA")
 	}
 	s.name = catalog.Name{Namespace: cmp.Or(s.name.Namespace, input.Path.Schema, input.Path.Database), Table: cmp.Or(s.name.Table, input.Path.Table)}
@@ -92,7 +93,6 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	if s.kind == "hive" {
 		s.name = catalog.Name{Namespace: strings.ToLower(s.name.Namespace), Table: strings.ToLower(s.name.Table)}
 	}
-	s.Modes = savemode.New(opts, target{s, ""})
 	if len(input.Columns) == 0 { // see plugin.Scheme.Typed
 		return s, nil
 	}
@@ -199,7 +199,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	info.Holds = func(t record.Type) bool { return !t.Nanos() }
 	t, err := s.load(ctx)
-	if errors.Is(err, catalog.ErrNotFound) || s.opts.String("schema_save_mode") == savemode.Recreate {
+	if errors.Is(err, catalog.ErrNotFound) || s.Recreates() {
 		info.New = true
 		return info, nil
 	} else if err != nil {
@@ -237,12 +237,12 @@ type joined []*sink
 func (j joined) CheckTarget(ctx context.Context) error {
 	for _, s := range j {
 		t, err := s.load(ctx)
-		switch mode := s.opts.String("schema_save_mode"); {
-		case errors.Is(err, catalog.ErrNotFound) && mode != savemode.ErrorIfMissing:
+		switch {
+		case errors.Is(err, catalog.ErrNotFound) && !s.RequiresTarget():
 			err = nil
 		case err != nil && !retry.IsPermanent(err) && !s.job.NeedsTargets:
 			return nil
-		case err == nil && mode != savemode.Recreate && !s.adapts():
+		case err == nil && !s.Recreates() && !s.adapts():
 			var b *binding
 			if b, err = s.bind(t, s.input); err == nil {
 				b.warnOfShifts(s.job.Log, s.name)

@@ -29,7 +29,6 @@ const (
 	writePropsKey  = "iceberg.table.write-props"
 	createPropsKey = "iceberg.table.auto-create-props"
 	strategyKey    = "stream_scan_strategy"
-	upsertData     = "UPSERT_DATA"
 )
 
 // The values of stream_scan_strategy.
@@ -80,10 +79,9 @@ func sourceOptions() []option.Option {
 }
 
 func sinkOptions() []option.Option {
-	modes := savemode.Options()
-	modes[1].Choices = append(modes[1].Choices, upsertData)
-	modes[1].Doc = "What to do with existing rows. DROP_DATA replaces them in the first commit. UPSERT_DATA fails if they cannot be replaced by key."
-	return append(modes, []option.Option{bulk.ReplicaOption,
+	dataMode := savemode.DataOption(savemode.UpsertData)
+	dataMode.Doc = "What to do with existing rows. DROP_DATA replaces them in the first commit. UPSERT_DATA fails if they cannot be replaced by key."
+	return []option.Option{savemode.SchemaOption(), dataMode, bulk.ReplicaOption,
 		{Key: "table", Group: option.Table, Main: true, Doc: "Table to write. Default: the name of the source table."},
 		{Key: keysKey, Group: option.Table, Main: true, Doc: "Columns that identify a row, separated by commas. Default: the source's primary key, then the table's identifier fields."},
 		{Key: partitionsKey, Group: option.Table, Main: true, Placeholders: []string{"partition_keys"}, Example: "day(created), bucket(id, 16)",
@@ -99,7 +97,7 @@ func sinkOptions() []option.Option {
 		{Key: "maintenance", Group: option.Writing, Type: option.Bool, Doc: "Whether the job compacts files and expires snapshots. Default: only in tables that Seikan has created."},
 		{Key: "allow_unsafe_commits", Group: option.Writing, Type: option.Bool, Default: false,
 			Doc: "Allows a Hadoop catalog on storage without an atomic create-if-absent. The job must be the only writer."},
-	}...)
+	}
 }
 
 func init() {

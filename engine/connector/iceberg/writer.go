@@ -14,7 +14,6 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
-	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -216,7 +215,7 @@ func (w *writer) Act(ctx context.Context, input int, action record.TableAction) 
 	err := w.reload(ctx, o, func(*table.Edit) error { return nil }) // an error here fails only this table, and one of the committer fails all
 	if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.AbandonPass {
 		return nil
-	} else if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.BeginPass && o.opts.String("schema_save_mode") == savemode.CreateIfMissing {
+	} else if errors.Is(err, catalog.ErrNotFound) && action.Kind == record.BeginPass && o.Creates() && !o.Recreates() {
 		o.uuid = ""
 		o.restored = ""
 		err = target{sink: o.sink}.Create(ctx)

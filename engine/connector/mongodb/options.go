@@ -48,7 +48,7 @@ var readOptions = []option.Option{
 	{Key: "max.time-min", Group: option.Reading, Type: option.Long, Default: int64(600), Min: 0, Max: 35000, Doc: "Limit of the server's processing time per split, in minutes. 0 means none."},
 }
 
-var writeOptions = append([]option.Option{
+var writeOptions = []option.Option{
 	{Key: "primary-key", Aliases: []string{"upsert-key"}, Group: option.Table, Main: true, Type: option.List, Doc: "Fields that identify a document. Default: the primary key of the rows, or else the column `_id`."},
 	{Key: "upsert-enable", Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Whether an insert overwrites the document with its key. Change data capture always does."},
 	{Key: "write_mode", Group: option.Writing, Type: option.Enum, Choices: []string{"merge", "replace", replaceWhole}, Doc: "Whether an upsert keeps the document's other fields. `replace_whole` replaces only if the rows are whole documents from MongoDB. Default: that for change data capture, or else `merge`."},
@@ -61,7 +61,9 @@ var writeOptions = append([]option.Option{
 	{Key: "transaction", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Asks for each row once, which needs upserts. No transactions are used."},
 	{Key: "schema", Group: option.Data, Type: option.Schema, NoEffect: "documents get the columns of the rows."},
 	bulk.ReplicaOption,
-}, savemode.Options()...)
+	savemode.SchemaOption(),
+	savemode.DataOption(),
+}
 
 func init() {
 	spec := option.Spec{Name: pluginName, Options: ConnectionOptions, Example: `MongoDB { uri = "mongodb://localhost:27017", database = "shop", collection = "orders" }`}.

@@ -26,7 +26,7 @@ import (
 
 type sink struct {
 	bulk.Sink
-	savemode.Modes
+	savemode.Preparer
 	target           *target
 	table            *record.Schema
 	path             record.TablePath
@@ -64,7 +64,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if s.upserts && !slices.Contains(s.keys, document.ID) {
 		s.target.index = s.keys
 	}
-	s.Modes = savemode.New(opts, s.target)
+	s.Preparer = savemode.New(opts, s.target)
 	return s, s.checkTransaction(job, opts)
 }
 
@@ -115,7 +115,7 @@ func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
 
 // PrepareTable implements plugin.TablePreparer.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	if err := s.Modes.PrepareTable(ctx, task); err != nil {
+	if err := s.Preparer.PrepareTable(ctx, task); err != nil {
 		return err
 	}
 	return retry.Outage(task.Log).Do(ctx, func() error {

@@ -103,7 +103,7 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 
 // plannedModel returns the model that the target has, or will be created with.
 func (s *server) plannedModel(ctx context.Context, job plugin.Job, path record.TablePath, input *record.Schema, opts *option.Values) (model, error) {
-	if !s.unreachable && opts.String("schema_save_mode") != savemode.Recreate {
+	if !s.unreachable && !savemode.Read(opts).Recreates() {
 		var stored *model
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
 			stored, err = s.storedModel(ctx, path)

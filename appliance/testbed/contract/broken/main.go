@@ -21,7 +21,7 @@ import (
 
 func main() {
 	sound, _ := plugin.FindSink("Redis")
-	spec := sound.Spec.With(append(savemode.Options(), option.Option{Key: "fault"})) // it ignores its save modes
+	spec := sound.Spec.With([]option.Option{savemode.SchemaOption(), savemode.DataOption(), {Key: "fault"}}) // it ignores its save modes
 	spec.Name = "Broken"
 	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec, MultiTable: true, Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit },
 		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

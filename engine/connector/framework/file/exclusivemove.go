@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/savemode"
 )
 
 // Exclusive is a System that can move a file without ever replacing another one. A System that cannot has a moment in
@@ -41,7 +42,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 		case same:
 			return c.sink.sys.Remove(ctx, from)
 		case f.More:
-			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or set data_save_mode = %s", to, dropData))
+			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or set data_save_mode = %s", to, savemode.DropData))
 		}
 	}
 	stem, extension := c.sink.naming.split(f.Name)
@@ -54,7 +55,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 		if err := c.renameNew(ctx, from, other); !errors.Is(err, fs.ErrExist) {
 			if err == nil && t.Replaces == replacesNothing { // else the other file is the job's own
 				c.besides.Do(func() {
-					c.task.Log.Warn("a file with this name already exists; the new one gets the next free number. To replace old files, set data_save_mode = "+dropData,
+					c.task.Log.Warn("a file with this name already exists; the new one gets the next free number. To replace old files, set data_save_mode = "+savemode.DropData,
 						"exists", to, "new", other)
 				})
 			}

@@ -53,7 +53,7 @@ func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 	}
 	_, err := s.sys.Stat(ctx, s.dir)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && s.opts.String("schema_save_mode") != errorIfMissing:
+	case errors.Is(err, fs.ErrNotExist) && !s.modes.RequiresTarget():
 		return plugin.TargetImpact{Creates: []string{s.dir}}
 	case s.replaces == replacesNothing:
 		return plugin.TargetImpact{}

@@ -36,9 +36,9 @@ const wholePath = "."
 
 func (s *sink) replacedByOptions() replacing {
 	switch {
-	case s.opts.String("schema_save_mode") == recreate:
+	case s.modes.Recreates():
 		return replacesAll
-	case s.opts.String("data_save_mode") != dropData:
+	case !s.modes.Deletes():
 		return replacesNothing
 	case s.layout != nil && !s.layout.binary && (s.layout.partitions || !s.layout.named):
 		return replacesPartitions

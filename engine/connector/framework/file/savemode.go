@@ -6,21 +6,23 @@ import (
 	"io/fs"
 	"strings"
 
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )
 
-// The save modes of a directory.
-const (
-	recreate        = savemode.Recreate
-	createIfMissing = savemode.CreateIfMissing
-	errorIfMissing  = savemode.ErrorIfMissing
-	ignore          = savemode.Ignore
-
-	dropData    = savemode.DropData
-	appendData  = savemode.AppendData
-	errorIfData = savemode.ErrorIfData
-)
+// saveModeOptions returns the options schema_save_mode and data_save_mode.
+func saveModeOptions() (schema, data option.Option) {
+	schema = savemode.SchemaOption()
+	schema.Group = option.Writing
+	schema.Doc = "What to do with the directory `path`. RECREATE_SCHEMA replaces all files in it when the job publishes its first ones; " +
+		"the other modes apply before the job starts."
+	data = savemode.DataOption()
+	data.Group = option.Writing
+	data.Doc = "What to do with existing files in `path`. DROP_DATA replaces them when the job publishes its first files, " +
+		"with `partition_by` only in the partitions that the job writes. ERROR_WHEN_DATA_EXISTS stops the job before it starts."
+	return schema, data
+}
 
 // PrepareTable checks the save modes and creates the directory path, which is the table. Old files are replaced by the
 // first commit (replace.go).
@@ -39,20 +41,26 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 	if s.replaces != replacesNothing && strings.Contains(s.dir, "${") {
 		return s.opts.Problem("path", "a directory", "variable in %q has no value, so the directory to replace is unknown", s.dir)
 	}
-	switch mode := s.opts.String("schema_save_mode"); {
-	case mode == errorIfMissing && !exists:
+	// With ReplacedOnCommit, the plan has no step that deletes.
+	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.replaces != replacesNothing})
+	switch {
+	case plan.Schema == savemode.FailMissing:
 		return s.opts.Problem("path", "an existing directory", "The sink table not exist: there is no directory %s", s.dir)
-	case (mode == recreate || mode == createIfMissing) && !exists:
+	case plan.Schema == savemode.CreateTarget:
 		return writeError("create", s.dir, s.sys.MkdirAll(ctx, s.dir))
+	case plan.Data == savemode.RequireEmpty:
+		return s.requireEmpty(ctx)
 	}
-	if exists && s.replaces == replacesNothing && s.opts.String("data_save_mode") == errorIfData {
-		f, err := filter{}.list(ctx, s.sys, s.dir)
-		if err != nil {
-			return err
-		}
-		if n := f.files.len() + f.empty + len(f.unfinished); n > 0 {
-			return s.opts.Problem("path", "an empty directory", "The target data source already has data: %d files in %s", n, s.dir)
-		}
+	return nil
+}
+
+func (s *sink) requireEmpty(ctx context.Context) error {
+	found, err := filter{}.list(ctx, s.sys, s.dir)
+	if err != nil {
+		return err
+	}
+	if n := found.files.len() + found.empty + len(found.unfinished); n > 0 {
+		return s.opts.Problem("path", "an empty directory", "The target data source already has data: %d files in %s", n, s.dir)
 	}
 	return nil
 }

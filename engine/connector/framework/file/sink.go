@@ -12,6 +12,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -37,6 +38,7 @@ type sink struct {
 	createEmpty      bool       // create_empty_file_when_no_data
 	direct           bool       // publish_mode
 	replacedByOthers bool       // another sink of the job would delete the files of this direct one
+	modes            savemode.Modes
 	replaces         replacing
 	static           string   // the partition of all rows, which is replaced even if there are none
 	confined         bool     // nothing is written next to dir
@@ -48,8 +50,7 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 	s := &sink{warned: new(plugin.WarnOnce), listable: new(sync.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
-	_ = opts.String("schema_save_mode")
-	_ = opts.String("data_save_mode") // PrepareTable reads them; see option.Values.Unused
+	s.modes = savemode.Read(opts)
 	if err := s.chooseDirectories(); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ const (
 
 // SinkFactory returns the factory for the sink of a connector.
 func SinkFactory(c Connector) *plugin.SinkFactory {
+	schemaMode, dataMode := saveModeOptions()
 	lists := [][]option.Option{{
 		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "Directory for the files. It may contain placeholders such as `${table_name}`.", Example: "/data/out/${table_name}"},
 		{Key: "tmp_path", Group: option.Writing, Type: option.String, Path: true, Default: defaultTemp, Doc: "Directory for files that are not committed yet. If files cannot be renamed from there to `path`, because it is on another file system, a hidden directory next to `path` is used and a warning is logged."},
@@ -41,8 +42,8 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		{Key: "batch_size", Group: option.Writing, Type: option.Int, Default: int64(1_000_000), Min: 1, Max: math.MaxInt32, Doc: "Number of rows after which the next file is started."},
 		compress.WriteOption(),
 		{Key: compress.ArchiveOptionKey, Type: option.Enum, Default: "none", Choices: compress.ArchiveOption().Choices, NoEffect: "sinks write no archives.", Doc: "Archive format."},
-		{Key: "schema_save_mode", Group: option.Writing, Type: option.Enum, Default: createIfMissing, Choices: []string{recreate, createIfMissing, errorIfMissing, ignore}, Doc: "What to do with the directory `path`. RECREATE_SCHEMA replaces all files in it when the job publishes its first ones; the other modes apply before the job starts."},
-		{Key: "data_save_mode", Group: option.Writing, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, errorIfData}, Doc: "What to do with existing files in `path`. DROP_DATA replaces them when the job publishes its first files, with `partition_by` only in the partitions that the job writes. ERROR_WHEN_DATA_EXISTS stops the job before it starts."},
+		schemaMode,
+		dataMode,
 	}}
 	if c.NodeBound == "" {
 		lists = append(lists, []option.Option{publishMode})

@@ -19,25 +19,20 @@ import (
 // TemplateKey is the option with the statement that creates a table.
 const TemplateKey = "save_mode_create_template"
 
-const (
-	customProcessing = "CUSTOM_PROCESSING"
-	upsertData       = "UPSERT_DATA"
-)
-
 // Options returns the options that NewSink reads. A connector must also have the option table.
 func Options() []option.Option {
-	modes := savemode.Options()
-	modes[1].Choices = append(modes[1].Choices, customProcessing, upsertData)
-	modes[1].Doc = "What to do with existing rows before the job starts. UPSERT_DATA fails if the table has rows that cannot be replaced by key."
-	return append(modes, bulk.ReplicaOption,
-		option.Option{Key: "custom_sql", Group: option.Table, OnlyWith: "data_save_mode = " + customProcessing, Doc: "Statement to run for each table before the job starts."},
-		option.Option{Key: TemplateKey, Group: option.Table, Excluded: true,
+	dataMode := savemode.DataOption(savemode.CustomProcessing, savemode.UpsertData)
+	dataMode.Doc = "What to do with existing rows before the job starts. UPSERT_DATA fails if the table has rows that cannot be replaced by key."
+	return []option.Option{savemode.SchemaOption(), dataMode, bulk.ReplicaOption,
+		{Key: "custom_sql", Group: option.Table, OnlyWith: "data_save_mode = " + savemode.CustomProcessing, Doc: "Statement to run for each table before the job starts."},
+		{Key: TemplateKey, Group: option.Table, Excluded: true,
 			Placeholders: []string{"database", "table", "table_name", "comment", "rowtype_fields", "rowtype_primary_key", "rowtype_unique_key", "rowtype_duplicate_key"},
-			Doc:          "CREATE TABLE statement for missing tables, with `${database}`, `${table}`, `${rowtype_fields}`, `${rowtype_primary_key}` and `${comment}`. Columns that it names without a type get theirs."})
+			Doc:          "CREATE TABLE statement for missing tables, with `${database}`, `${table}`, `${rowtype_fields}`, `${rowtype_primary_key}` and `${comment}`. Columns that it names without a type get theirs."},
+	}
 }
 
 // CustomSQLRule belongs to Options.
-var CustomSQLRule = option.RequiredIf("data_save_mode", []string{customProcessing}, "custom_sql")
+var CustomSQLRule = option.RequiredIf("data_save_mode", []string{savemode.CustomProcessing}, "custom_sql")
 
 // CopyOptions returns the options table and data_save_mode for a plugin.Scheme.
 func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
@@ -48,13 +43,10 @@ func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	case r.Replace:
 		block.Put("data_save_mode", savemode.DropData)
 	case r.Repeatable:
-		block.Put("data_save_mode", upsertData)
+		block.Put("data_save_mode", savemode.UpsertData)
 	}
 	return block, nil
 }
-
-// Recreates reports whether the job drops and creates the table.
-func (s *Sink) Recreates() bool { return s.Options.String("schema_save_mode") == savemode.Recreate }
 
 // check fails if the rows cannot be written to t or, if that is nil or will be dropped, to a new table.
 func (s *Sink) check(t *Table) (err error) {
@@ -78,13 +70,14 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 	}
-	if err := s.Modes.PrepareTable(ctx, task); err != nil {
+	plan, err := s.ApplyModes(ctx, task)
+	if err != nil {
 		return err
 	}
-	switch mode := s.Options.String("data_save_mode"); {
-	case mode == customProcessing:
+	switch {
+	case plan.Data == savemode.RunCustomSQL:
 		return Exec(ctx, s.Server, s.Options.String("custom_sql"))
-	case mode == upsertData && !s.Upsert:
+	case plan.Data == savemode.RequireKey && !s.Upsert:
 		if found, err := s.hasRows(ctx); !found {
 			return err
 		}
@@ -125,7 +118,7 @@ func (t target) Dataset(context.Context) plugin.Dataset {
 
 func (t target) Describe(ctx context.Context) (exists, hasRows bool, err error) {
 	stored, err := t.Server.Describe(ctx, t.Path)
-	if stored != nil && (t.Deletes() || t.Options.String("data_save_mode") == savemode.ErrorIfData) { // other modes need no right to read
+	if stored != nil && t.NeedsRowCheck() { // other modes need no right to read
 		hasRows, err = t.hasRows(ctx)
 	}
 	return stored != nil, hasRows, err

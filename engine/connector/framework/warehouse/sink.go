@@ -36,7 +36,7 @@ type Config struct {
 // Sink is the plugin.Sink of one table.
 type Sink struct {
 	Config
-	savemode.Modes
+	savemode.Preparer
 	Job     plugin.Job
 	Input   *record.Schema
 	Options *option.Values
@@ -69,7 +69,7 @@ func NewSink(job plugin.Job, table *record.Schema, opts *option.Values, server S
 	if c.Path.Database == "" || c.Path.Table == "" {
 		return nil, opts.Problem("table", "", "the target needs a database and a table name")
 	}
-	s.Modes = savemode.New(opts, target{s})
+	s.Preparer = savemode.New(opts, target{s})
 	s.Upsert = c.Upsert && len(c.KeyNames) > 0
 	s.followsKey = SameSet(c.KeyNames, schemadiff.Key(table))
 	_, _ = opts.String("custom_sql"), opts.String(TemplateKey) // PrepareTable reads them; see option.Values.Unused

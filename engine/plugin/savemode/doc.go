@@ -1,0 +1,19 @@
+// Package savemode decides what schema_save_mode and data_save_mode do to a target.
+//
+// Start reading at [Decide], a pure function from the [Modes] of a job and the [Facts] about a target to a [Plan]. A
+// connector supplies the facts and carries out the plan's steps. Most leave that to a [Preparer]. Previews and checks
+// ask the methods of Modes, which use the same tables as Decide.
+//
+// A plan never deletes anything unless [Modes.Deletes] reports it, because the planner relies on that method to refuse
+// a job that would delete what it reads.
+//
+// # Adding a save mode
+//
+// A mode that uses existing steps touches two files and their documentation:
+//
+//   - decide.go: its name, and its row in schemaSteps or dataSteps. decide_test.go then asks for the expected plans.
+//   - options.go: the choices. If only some sinks offer the mode, they pass it to [DataOption] instead. The Jdbc sink
+//     has its own list of data modes.
+//
+// A new step must also be carried out, in preparer.go and in the savemode.go of each sink that offers the mode.
+package savemode

@@ -1,0 +1,113 @@
+package savemode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+)
+
+// Target is a table, index or collection. Its methods must be idempotent, because they are repeated after an outage.
+type Target interface {
+	// Dataset identifies the target.
+	Dataset(ctx context.Context) plugin.Dataset
+	// Describe reports the state of the target. hasRows matters only if Modes.NeedsRowCheck is true.
+	Describe(ctx context.Context) (exists, hasRows bool, err error)
+	// Create creates the target.
+	Create(ctx context.Context) error
+	// Truncate deletes all rows, or arranges for the first commit to delete them.
+	Truncate(ctx context.Context) error
+	// Drop deletes the target.
+	Drop(ctx context.Context) error
+}
+
+// Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, DataReplacer and
+// ImpactReporter.
+type Preparer struct {
+	Modes
+	target Target
+}
+
+// New returns a Preparer with the modes of a block.
+func New(opts *option.Values, target Target) Preparer {
+	return Preparer{Modes: Read(opts), target: target}
+}
+
+// PrepareTable implements plugin.TablePreparer.
+func (p Preparer) PrepareTable(ctx context.Context, task plugin.Task) error {
+	_, err := p.ApplyModes(ctx, task)
+	return err
+}
+
+// ApplyModes decides on a plan, carries it out and returns it. It waits out an outage. The steps RequireKey and
+// RunCustomSQL are left to the caller.
+func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error) {
+	var plan Plan
+	if Decide(p.Modes, Facts{}) == plan && Decide(p.Modes, Facts{Exists: true}) == plan {
+		return plan, nil // nothing depends on the target, so the user needs no right to inspect it
+	}
+	err := retry.Outage(task.Log).Do(ctx, func() error {
+		exists, hasRows, err := p.target.Describe(ctx)
+		if err != nil {
+			return err
+		}
+		plan = Decide(p.Modes, Facts{Exists: exists, Empty: !hasRows})
+		if err := p.applySchemaStep(ctx, plan.Schema); err != nil {
+			return err
+		}
+		return p.applyDataStep(ctx, plan.Data)
+	})
+	if err != nil {
+		return Plan{}, fmt.Errorf("%s: %w", p.target.Dataset(ctx).Name, err)
+	}
+	return plan, nil
+}
+
+func (p Preparer) applySchemaStep(ctx context.Context, step SchemaStep) error {
+	switch step {
+	case FailMissing:
+		return retry.Permanent(errors.New("the target does not exist, and schema_save_mode is " + p.SchemaMode))
+	case CreateTarget:
+		return p.target.Create(ctx)
+	case RecreateTarget:
+		if err := p.target.Drop(ctx); err != nil {
+			return err
+		}
+		return p.target.Create(ctx)
+	}
+	return nil
+}
+
+func (p Preparer) applyDataStep(ctx context.Context, step DataStep) error {
+	switch step {
+	case RequireEmpty: // Describe has found rows
+		return retry.Permanent(errors.New("the target has data, and data_save_mode is " + p.DataMode))
+	case DeleteRows:
+		return p.target.Truncate(ctx)
+	}
+	return nil
+}
+
+// Replaces implements plugin.DataReplacer.
+func (p Preparer) Replaces(ctx context.Context) []plugin.Dataset {
+	if !p.Deletes() {
+		return nil
+	}
+	return []plugin.Dataset{p.target.Dataset(ctx)}
+}
+
+// Impact implements plugin.ImpactReporter. A target that cannot be reached is assumed to have rows.
+func (p Preparer) Impact(ctx context.Context) plugin.TargetImpact {
+	name := []string{p.target.Dataset(ctx).Name}
+	exists, hasRows, err := p.target.Describe(ctx)
+	if err == nil && !exists {
+		return plugin.TargetImpact{Creates: name}
+	}
+	if p.Deletes() && (hasRows || err != nil) {
+		return plugin.TargetImpact{Deletes: name}
+	}
+	return plugin.TargetImpact{}
+}
