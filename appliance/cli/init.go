@@ -34,7 +34,15 @@ func initCommand(t *terminal) *cobra.Command {
 			}
 			return nil
 		},
-		ValidArgsFunction: completePlugins(func(index int) string { return []string{"source", "sink", "none"}[min(index, 2)] }),
+		ValidArgsFunction: completePlugins(func(index int) string {
+			switch index {
+			case 0:
+				return "source"
+			case 1:
+				return "sink"
+			}
+			return "none"
+		}),
 		RunE: func(c *cobra.Command, args []string) error {
 			var known map[string]*conf.Node
 			if from != "" {

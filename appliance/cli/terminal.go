@@ -137,7 +137,11 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 			if p.Option != "" && p.Option != "path" && p.Option != "url" && p.Option != "query" && !p.Warning {
 				parts = append(parts, "to change it, set "+p.Option)
 			}
-			fmt.Fprintln(t.err, map[bool]string{false: "error:", true: "warning:"}[p.Warning], strings.Join(parts, "\n  "))
+			severity := "error:"
+			if p.Warning {
+				severity = "warning:"
+			}
+			fmt.Fprintln(t.err, severity, strings.Join(parts, "\n  "))
 		}
 		return
 	}

@@ -107,7 +107,11 @@ func countersOf(counters, before map[string]int64) []views.TableCounters {
 	add(before, true)
 	out := []views.TableCounters{}
 	for k, c := range all {
-		other := all[key{map[string]string{views.Source: views.Sink, views.Sink: views.Source}[k.side], k.table}]
+		otherSide := views.Source
+		if k.side == views.Source {
+			otherSide = views.Sink
+		}
+		other := all[key{otherSide, k.table}]
 		if c.Counters == (views.Counters{}) && other != nil && other.Counters != (views.Counters{}) {
 			continue // a table that is only read has counters of a sink, too
 		}

@@ -70,8 +70,12 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 			sqliteOpened.Unlock()
 			// Each job applies its save modes, writes, completes its target and cleans up. The last two may find the writer's connection
 			// still in use, or just released.
-			if want := map[bool][2]int{true: {1, 3}, false: {4, 8}}[keep]; opened < want[0] || opened > want[1] {
-				t.Errorf("two jobs have opened %d connections, want %d to %d", opened, want[0], want[1])
+			least, most := 4, 8
+			if keep {
+				least, most = 1, 3
+			}
+			if opened < least || opened > most {
+				t.Errorf("two jobs have opened %d connections, want %d to %d", opened, least, most)
 			}
 		})
 	}

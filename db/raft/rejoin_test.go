@@ -200,7 +200,11 @@ func TestVoteChangesInPlace(t *testing.T) {
 			t.Fatalf("members are %v (%v)", members, err)
 		}
 		awaitMember(t, nodes[0], nodes[2].ID(), func(m Member) bool { return m.Voter == voter })
-		write(t, nodes[2].Forwarding(), op("voter "+map[bool]string{true: "yes", false: "no"}[voter]))
+		answer := "no"
+		if voter {
+			answer = "yes"
+		}
+		write(t, nodes[2].Forwarding(), op("voter "+answer))
 	}
 }
 

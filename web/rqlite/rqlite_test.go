@@ -59,7 +59,10 @@ func convert(s *proto.Statement) (out []any) {
 		case *proto.Parameter_Y:
 			v = p.Y
 		case *proto.Parameter_B:
-			v = map[bool]int64{true: 1}[p.B]
+			v = int64(0)
+			if p.B {
+				v = int64(1)
+			}
 		}
 		if p.Name != "" {
 			v = sql.Named(p.Name, v)

@@ -107,7 +107,11 @@ func (w *workload) columnClause(t *liveTable) string {
 		return "RENAME COLUMN <id> TO " + w.quote(t.id)
 	case n == 8:
 		c.notNull = !c.notNull
-		return w.either("ALTER "+name+map[bool]string{true: " SET", false: " DROP"}[c.notNull]+" NOT NULL", "MODIFY "+name+" "+c.name+nullability(*c)+place)
+		verb := " DROP"
+		if c.notNull {
+			verb = " SET"
+		}
+		return w.either("ALTER "+name+verb+" NOT NULL", "MODIFY "+name+" "+c.name+nullability(*c)+place)
 	case n == 9 && !w.keepsTypes: // PostgreSQL's log may not tell this from a conversion
 		c.columnType, c.notNull = fresh.columnType, false
 		return "DROP COLUMN " + name + ", ADD " + name + " " + c.name + " NULL"

@@ -259,7 +259,11 @@ func swept(folder string, saved bool) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
-	if want := map[bool]int{true: 1}[saved]; err == nil && len(left) != want {
+	want := 0
+	if saved {
+		want = 1
+	}
+	if err == nil && len(left) != want {
 		err = fmt.Errorf("these are there: %q", left)
 	}
 	return err

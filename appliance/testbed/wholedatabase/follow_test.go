@@ -56,7 +56,11 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 			source := newShop(t, from)
 			target := newDatabase(t, to, "")
 			state := t.TempDir()
-			key := map[bool]string{true: "serial", false: "int AUTO_INCREMENT"}[from == "postgres"] + " PRIMARY KEY"
+			counter := "int AUTO_INCREMENT"
+			if from == "postgres" {
+				counter = "serial"
+			}
+			key := counter + " PRIMARY KEY"
 			source.run("ALTER TABLE visits ADD n " + key + "; CREATE TABLE log (line int); CREATE TABLE notes (id " + key + "); INSERT INTO notes VALUES (1), (2)")
 			args := []string{"copy", source.url, target.url, "--follow"}
 			contains(t, seikan(t, state, 3, args...), "log", "--exclude")

@@ -19,7 +19,10 @@ func checkShop(d database, remembers bool) {
 	d.t.Helper()
 	d.expectNoLeftovers()
 	d.expect("SELECT id, name, coalesce(boss, 0) FROM staff ORDER BY id; SELECT id, manager FROM stores ORDER BY id; SELECT count(*) FROM visits", "1 a 2, 2 b 0, 1 1, 2 2, 2")
-	next := map[bool]string{true: "4", false: "3"}[remembers]
+	next := "3"
+	if remembers {
+		next = "4"
+	}
 	d.expect(`INSERT INTO staff (name) VALUES ('new'); INSERT INTO stores (code) VALUES ('west'); INSERT INTO visits (store) VALUES (1);
 SELECT id, store, grade FROM staff WHERE name = 'new' AND hired > '2020-01-01' AND pay * 2 = 25; SELECT id FROM stores WHERE code = 'west' AND open;
 SELECT length(note) FROM visits WHERE store = 1`, next+" north junior, "+next+", 3")
@@ -28,7 +31,11 @@ SELECT length(note) FROM visits WHERE store = 1`, next+" north junior, "+next+",
 	d.refuses("INSERT INTO staff (name, pay) VALUES ('x', 100.01)", "constraint")
 	d.refuses("INSERT INTO staff (name, age) VALUES ('x', 13)", "constraint")
 	d.refuses("INSERT INTO staff (name, grade) VALUES ('x', 'boss')", "error")
-	d.refuses("INSERT INTO stores (code) VALUES ('west')", map[bool]string{true: "unique", false: "duplicate"}[d.client[0] == "sqlite3"])
+	violation := "duplicate"
+	if d.client[0] == "sqlite3" {
+		violation = "unique"
+	}
+	d.refuses("INSERT INTO stores (code) VALUES ('west')", violation)
 	d.expect(`INSERT INTO staff (name, grade) VALUES ('x', 'it''s senior'); DELETE FROM stores WHERE id = 2; DELETE FROM staff WHERE id = 2;
 SELECT count(*) FROM visits; SELECT count(boss) FROM staff`, "1, 0")
 }

@@ -37,7 +37,10 @@ func equal(got, want any) bool {
 	case []byte:
 		text = string(b)
 	case bool:
-		text = map[bool]string{false: "0", true: "1"}[b]
+		text = "0"
+		if b {
+			text = "1"
+		}
 	}
 	about, within := 0.0, 0.0
 	switch w := want.(type) {

@@ -150,14 +150,25 @@ func (c *connection) explainLogin(err error) (text string, lasting bool) {
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
 		return fmt.Sprintf("the broker does not accept the sasl.mechanism in kafka.config (%v)", err), true
 	case errors.Is(err, kerr.IllegalSaslState):
-		return "this listener does not use SASL; set security.protocol in kafka.config to " + map[bool]string{false: "PLAINTEXT", true: "SSL"}[c.encrypted] + ", or use the port of another listener", true
+		return "this listener does not use SASL; set security.protocol in kafka.config to " + securityProtocol(false, c.encrypted) + ", or use the port of another listener", true
 	}
 	return "", false
 }
 
+// securityProtocol returns the value of security.protocol for a listener.
+func securityProtocol(login, encrypted bool) string {
+	transport := "PLAINTEXT"
+	if encrypted {
+		transport = "SSL"
+	}
+	if login {
+		return "SASL_" + transport
+	}
+	return transport
+}
+
 // explainTLS explains errors of encryption, and its absence on one side.
 func (c *connection) explainTLS(err error) string {
-	with := map[bool]string{false: "PLAINTEXT", true: "SASL_PLAINTEXT"}[c.login]
 	var header tls.RecordHeaderError
 	var name x509.HostnameError
 	var alert tls.AlertError
@@ -170,11 +181,11 @@ func (c *connection) explainTLS(err error) string {
 	case errors.As(err, new(*tls.CertificateVerificationError)):
 		return "the broker's certificate is not valid: " + errors.Unwrap(findVerification(err)).Error()
 	case errors.As(err, &header):
-		return "the broker does not use TLS on this port; set security.protocol = " + with + " in kafka.config, or use the port of its listener with TLS"
+		return "the broker does not use TLS on this port; set security.protocol = " + securityProtocol(c.login, false) + " in kafka.config, or use the port of its listener with TLS"
 	case errors.As(err, &alert), strings.Contains(err.Error(), "remote error: tls: "):
 		return "the broker refuses the encrypted connection (" + tail(err.Error(), "remote error: ") + "); it may require a client certificate: ssl.keystore.location in kafka.config"
 	case !c.encrypted && strings.Contains(err.Error(), "tls alert record"):
-		return "the broker requires TLS on this port; set security.protocol = " + map[bool]string{false: "SSL", true: "SASL_SSL"}[c.login] + " in kafka.config"
+		return "the broker requires TLS on this port; set security.protocol = " + securityProtocol(c.login, true) + " in kafka.config"
 	}
 	return ""
 }

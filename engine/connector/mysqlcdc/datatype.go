@@ -184,7 +184,10 @@ func (db *database) setType(c *record.Column, t dataType, collation string) {
 		if n := int64(utf8.RuneCountInString(member)); t.is("enum") {
 			length = max(length, n)
 		} else {
-			length += n + int64(min(i, 1))
+			length += n
+			if i > 0 {
+				length++ // the comma
+			}
 		}
 	}
 	c.Source = t.name

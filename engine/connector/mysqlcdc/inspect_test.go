@@ -79,7 +79,11 @@ func TestTheJobEndsIfTheLogLacksRows(t *testing.T) {
 				}
 				r := s.follow("table-names = [t]", nil)
 				r.Rows(1)
-				s.exec("SET "+setting, "CREATE TABLE other (id int PRIMARY KEY)", "INSERT INTO other VALUES (1)", "UPDATE t SET v = 3"+map[bool]string{true: ", j = JSON_SET(j, '$.b', 2)"}[s.part == "mysql"])
+				setJSON := ""
+				if s.part == "mysql" {
+					setJSON = ", j = JSON_SET(j, '$.b', 2)"
+				}
+				s.exec("SET "+setting, "CREATE TABLE other (id int PRIMARY KEY)", "INSERT INTO other VALUES (1)", "UPDATE t SET v = 3"+setJSON)
 				cdctest.WantError(t, r.Err(), help, fmt.Sprint(s.name, ".t"))
 			})
 		})

@@ -188,7 +188,9 @@ func spaced(rows [][]byte, s Splitter) (most, every bool) {
 		n := bytes.Count(row, l.Delim)
 		delims += n
 		blanks += bytes.Count(row, append(l.Delim[:1:1], ' '))
-		several += min(n, 1)
+		if n > 0 {
+			several++
+		}
 	}
 	return several > 1 && blanks*4 > delims*3, several > 1 && blanks == delims
 }

@@ -149,7 +149,11 @@ func (s *section) classify() {
 		return slices.IndexFunc(s.tokens, func(t token) bool { return strings.IndexByte(kinds, t.kind) >= 0 })
 	}
 	if has("DT") >= 0 { // the date or time as the computer is set up to show it
-		s.tokens = split(map[bool]string{true: isoDate, false: isoTime}[has("D") >= 0])[0].tokens
+		pattern := isoTime
+		if has("D") >= 0 {
+			pattern = isoDate
+		}
+		s.tokens = split(pattern)[0].tokens
 	}
 	digit := has("0#?")
 	switch {

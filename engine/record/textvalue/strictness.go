@@ -80,7 +80,13 @@ func (s Strictness) allowsNumber(t *record.Type, text []byte, form Form) bool {
 			return false
 		}
 	}
-	return t.Kind != record.Float && t.Kind != record.Double || FitsFloat(text, 32<<(t.Kind-record.Float))
+	switch t.Kind {
+	case record.Float:
+		return FitsFloat(text, 32)
+	case record.Double:
+		return FitsFloat(text, 64)
+	}
+	return true
 }
 
 func (s Strictness) allowsTime(t *record.Type, text []byte) bool {

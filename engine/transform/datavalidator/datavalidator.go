@@ -100,8 +100,11 @@ func (t *transform) Close() error { return nil }
 
 // appendRow appends a row as a JSON object.
 func appendRow(dst []byte, b *record.Batch, row int) []byte {
+	dst = append(dst, '{')
 	for i, c := range b.Schema.Columns {
-		dst = append(dst, "{,"[min(i, 1)])
+		if i > 0 {
+			dst = append(dst, ',')
+		}
 		dst = append(textvalue.AppendJSONString(dst, c.Name), ':')
 		dst = textvalue.AppendJSON(dst, c.Type, b.Data.Column(i), row)
 	}

@@ -89,8 +89,11 @@ func (r *router) Route(_ context.Context, task plugin.Task, in *record.Batch) ([
 
 // appendErrors appends the broken rules of a row as a JSON array.
 func appendErrors(dst []byte, rules []*rule) []byte {
+	dst = append(dst, '[')
 	for i, r := range rules {
-		dst = append(dst, "[,"[min(i, 1)])
+		if i > 0 {
+			dst = append(dst, ',')
+		}
 		dst = textvalue.AppendJSONString(append(dst, `{"field_name":`...), r.column)
 		dst = textvalue.AppendJSONString(append(dst, `,"error_message":`...), r.text)
 		dst = append(dst, '}')

@@ -123,18 +123,22 @@ func (c *compiler) between(x *syntax.Between) (*node, error) {
 		return nil, err
 	}
 	n, again := c.once(n)
-	var sides [2]*node
-	for i, limit := range []syntax.Expr{x.Lo, x.Hi} {
-		side, err := c.expr(limit)
+	compareWith := func(value *node, operator string, limit syntax.Expr) (*node, error) {
+		compiled, err := c.expr(limit)
 		if err != nil {
 			return nil, err
 		}
-		if sides[i], err = c.compare(x, [2]string{">=", "<="}[i], n, side); err != nil {
-			return nil, err
-		}
-		n = again
+		return c.compare(x, operator, value, compiled)
 	}
-	out := c.both(x, true, sides[0], sides[1])
+	lower, err := compareWith(n, ">=", x.Lo)
+	if err != nil {
+		return nil, err
+	}
+	upper, err := compareWith(again, "<=", x.Hi)
+	if err != nil {
+		return nil, err
+	}
+	out := c.both(x, true, lower, upper)
 	if x.Not {
 		return c.not(x, out)
 	}

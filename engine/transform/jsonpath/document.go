@@ -35,8 +35,11 @@ func (d *document) load(data arrow.RecordBatch, row int) {
 		d.buf = append(d.buf, col.(*array.Binary).Value(row)...)
 	case record.Row:
 		s := col.(*array.Struct)
+		d.buf = append(d.buf, '[')
 		for i, f := range d.typ.Fields {
-			d.buf = append(d.buf, "[,"[min(i, 1)])
+			if i > 0 {
+				d.buf = append(d.buf, ',')
+			}
 			d.buf = textvalue.AppendJSON(d.buf, f.Type, s.Field(i), row)
 		}
 		d.buf = append(d.buf, ']')

@@ -84,7 +84,10 @@ func chosen(files *files, all bool) []choice {
 // spread returns up to most indexes below n, at equal distances, with the first and the last one.
 func spread(n, most int) []int {
 	if most < 2 {
-		return []int{0}[:min(n, 1)]
+		if n == 0 {
+			return nil
+		}
+		return []int{0}
 	}
 	var out []int
 	for i := range min(n, most) {

@@ -232,8 +232,17 @@ func (e *Edit) summarize(parent *catalog.Snapshot) ice.Properties {
 func count(files []*datafile.File) map[string]int64 {
 	out := map[string]int64{}
 	for _, f := range files {
-		out[[]string{"data-files", "delete-files", "delete-files"}[f.Content]]++
-		out[[]string{"records", "position-deletes", "equality-deletes"}[f.Content]] += f.Rows
+		switch f.Content {
+		case ice.EntryContentData:
+			out["data-files"]++
+			out["records"] += f.Rows
+		case ice.EntryContentPosDeletes:
+			out["delete-files"]++
+			out["position-deletes"] += f.Rows
+		case ice.EntryContentEqDeletes:
+			out["delete-files"]++
+			out["equality-deletes"] += f.Rows
+		}
 		out["files-size"] += f.Size
 	}
 	return out
