@@ -64,6 +64,11 @@ func TestTheManualNamesTheTargetsThatVerifyReads(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	sinks, err := filepath.Glob("../../engine/connector/*/sink/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files = append(files, sinks...)
 	names := map[string][]string{"streamload": {"doris", "starrocks"}} // packages that are not named after a connector
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -73,7 +78,7 @@ func TestTheManualNamesTheTargetsThatVerifyReads(t *testing.T) {
 		if strings.HasSuffix(file, "_test.go") || !strings.Contains(string(text), ") ReadBack(") {
 			continue
 		}
-		dir := filepath.Base(filepath.Dir(file))
+		dir := filepath.Base(strings.TrimSuffix(filepath.Dir(file), "/sink"))
 		connectors, special := names[dir]
 		if !special {
 			connectors = []string{dir}

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 func init() {
@@ -75,12 +76,12 @@ func splitFile(text string) (file, table string) {
 }
 
 func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
-	block := conf.ObjectOf("generate_sink_sql", true, "table", r.Table, "rounding", roundReject)
+	block := conf.ObjectOf("generate_sink_sql", true, "table", r.Table, "rounding", "REJECT")
 	if len(r.Keys) > 0 {
 		block.Put("primary_keys", r.Keys)
 	}
 	if r.Replace {
-		block.Put("data_save_mode", dropData)
+		block.Put("data_save_mode", savemode.DropData)
 	}
 	if r.Evolve {
 		block.Put("evolve_schema", true)

@@ -17,14 +17,14 @@ import (
 	"github.com/go-mysql-org/go-mysql/mysql"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/connector/jdbc"
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 // database implements cdc.Database for MySQL and MariaDB.
 type database struct {
-	conn       *jdbc.Connection
+	conn       *jdbcsource.Connection
 	lifetimeMS atomic.Int64  // kept, for other goroutines
 	log        *slog.Logger  // may be nil
 	timeout    time.Duration // to connect
@@ -34,7 +34,7 @@ type database struct {
 	mariadb    bool
 	tables     []*record.Schema                    // of the job
 	mirror     bool                                // see plugin.Job
-	conform    func(*record.Schema) *record.Schema // see jdbc.Capture.Conform; nil if the types are those of the catalog
+	conform    func(*record.Schema) *record.Schema // see jdbcsource.Capture.Conform; nil if the types are those of the catalog
 	planned    cdc.Offset                          // the end of the log before tables were described, or ""
 	marked     bool                                // the server says which place in the log a snapshot has
 	variables  map[string]string                   // of the server

@@ -17,7 +17,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/framework/cdc/cdctest"
-	"seikan/engine/connector/jdbc"
+	jdbcsource "seikan/engine/connector/jdbc/source"
 )
 
 var databases atomic.Int64
@@ -126,8 +126,8 @@ func (s *server) position() (file string, pos int64) {
 // database returns what a job uses to read the log.
 func (s *server) database() *database {
 	s.t.Helper()
-	o := jdbc.CaptureOptions{URL: fmt.Sprintf("jdbc:mysql://%s/%s", s.address, s.name), User: s.user, Password: s.password, Timeout: time.Minute}
-	c, err := jdbc.CaptureConnection(cdctest.Job, o)
+	o := jdbcsource.CaptureOptions{URL: fmt.Sprintf("jdbc:mysql://%s/%s", s.address, s.name), User: s.user, Password: s.password, Timeout: time.Minute}
+	c, err := jdbcsource.CaptureConnection(cdctest.Job, o)
 	if err != nil {
 		s.t.Fatal(err)
 	}

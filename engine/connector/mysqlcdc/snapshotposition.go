@@ -139,7 +139,7 @@ func (db *database) value(ctx context.Context, conn *sql.Conn, ask string) (stri
 	return strings.Join(strings.Fields(rows[0][0]), ""), nil
 }
 
-// Begin is the jdbc.CaptureOptions.Begin of the database. The snapshot is a place in the log.
+// Begin is the jdbcsource.CaptureOptions.Begin of the database. The snapshot is a place in the log.
 func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (string, error) {
 	began := time.Now()
 	for try := 1; ; try++ {

@@ -12,7 +12,8 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/framework/cdc/relational"
-	"seikan/engine/connector/jdbc"
+	_ "seikan/engine/connector/jdbc" // registers the connector whose connection options the source has
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -20,9 +21,9 @@ import (
 )
 
 // open checks the connection options. It does not connect.
-func open(job plugin.Job, opts *option.Values, properties map[string]string) (*jdbc.Connection, jdbc.CaptureOptions, error) {
+func open(job plugin.Job, opts *option.Values, properties map[string]string) (*jdbcsource.Connection, jdbcsource.CaptureOptions, error) {
 	o := relational.CaptureOptions(opts, properties)
-	c, err := jdbc.CaptureConnection(job, o)
+	c, err := jdbcsource.CaptureConnection(job, o)
 	if err == nil && c.Target.Product.MySQLProtocol() {
 		return c, o, nil
 	}
@@ -104,7 +105,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 }
 
 // choose returns the tables of the job.
-func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbc.CaptureOptions) ([]cdc.CapturedTable, error) {
+func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbcsource.CaptureOptions) ([]cdc.CapturedTable, error) {
 	databases, conn := opts.List("database-names"), db.conn
 	first := conn.Target.Database
 	pattern, err := regexp.Compile("^(?:" + cmp.Or(opts.String("database-pattern"), ".*") + ")$")
@@ -117,7 +118,7 @@ func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Val
 	if len(databases) > 0 || opts.Given("database-pattern") { // table-pattern is for all databases then
 		o.Properties = maps.Clone(o.Properties)
 		o.Properties["databaseName"] = ""
-		if conn, err = jdbc.CaptureConnection(job, o); err != nil {
+		if conn, err = jdbcsource.CaptureConnection(job, o); err != nil {
 			return nil, opts.Problem("base-url", "", "%v", err)
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"sync/atomic"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/connector/jdbc"
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/record"
 )
 
 // database is the PostgreSQL of a job, with the slot that keeps its log.
 type database struct {
-	conn        *jdbc.Connection
+	conn        *jdbcsource.Connection
 	retainedLog atomic.Value // plugin.RetainedLog
 	job         string       // its ID; empty while a file is only checked
 	identity    string       // what the same jobs have in common, see claim; empty while a file is only checked

@@ -17,7 +17,7 @@ import (
 
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/framework/cdc/cdctest"
-	"seikan/engine/connector/jdbc"
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -125,7 +125,7 @@ func (s *server) follow(options string, from *cdctest.Saved) *cdctest.Run {
 // database returns what a job uses to manage its slot.
 func (s *server) database() *database {
 	s.t.Helper()
-	c, err := jdbc.CaptureConnection(cdctest.Job, jdbc.CaptureOptions{URL: "jdbc:postgresql://" + s.address + "/" + s.name, User: s.user, Password: s.password, Timeout: patience})
+	c, err := jdbcsource.CaptureConnection(cdctest.Job, jdbcsource.CaptureOptions{URL: "jdbc:postgresql://" + s.address + "/" + s.name, User: s.user, Password: s.password, Timeout: patience})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
-// Begin is the jdbc.CaptureOptions.Begin of the database. A snapshot knows which transactions it sees: xmin:xmax:those that are running.
+// Begin is the jdbcsource.CaptureOptions.Begin of the database. A snapshot knows which transactions it sees: xmin:xmax:those that are running.
 func (db *database) Begin(ctx context.Context, conn *sql.Conn, _ string) (snapshot string, err error) {
 	const begin, ask = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", "SELECT pg_current_snapshot()"
 	if _, err := conn.ExecContext(ctx, begin); err != nil {

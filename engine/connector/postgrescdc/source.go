@@ -8,16 +8,17 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/framework/cdc/relational"
-	"seikan/engine/connector/jdbc"
+	_ "seikan/engine/connector/jdbc" // registers the connector whose connection options the source has
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 // open checks the connection options. It does not connect.
-func open(job plugin.Job, opts *option.Values) (*jdbc.Connection, jdbc.CaptureOptions, error) {
+func open(job plugin.Job, opts *option.Values) (*jdbcsource.Connection, jdbcsource.CaptureOptions, error) {
 	o := relational.CaptureOptions(opts, nil)
-	c, err := jdbc.CaptureConnection(job, o)
+	c, err := jdbcsource.CaptureConnection(job, o)
 	if err != nil {
 		return nil, o, opts.Problem("base-url", "jdbc:postgresql://host:5432/database", "%v", err)
 	}
@@ -33,7 +34,7 @@ func connect(ctx context.Context, job plugin.Job, opts *option.Values, search st
 }
 
 // newDatabase returns the database and the slot that the options name. It does not connect.
-func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbc.CaptureOptions, error) {
+func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.CaptureOptions, error) {
 	c, o, err := open(job, opts)
 	if err != nil {
 		return nil, o, err
@@ -43,7 +44,7 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbc.CaptureOp
 			return nil, o, opts.Problem("database-names", "one database", "a job reads the log of one database; use a job for each of %s", strings.Join(names, ", "))
 		}
 		o.URL = otherDatabase(o.URL, names[0])
-		if c, err = jdbc.CaptureConnection(job, o); err != nil {
+		if c, err = jdbcsource.CaptureConnection(job, o); err != nil {
 			return nil, o, opts.Problem("database-names", "", "%v", err)
 		}
 	}

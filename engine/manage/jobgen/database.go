@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/jdbc"
+	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -216,13 +216,13 @@ func (d Database) source() *conf.Node {
 
 // createsConstraints is false where JDBC's metadata is all that is known of a database. The sink then warns of what it leaves out.
 func (d Database) createsConstraints() bool {
-	return d.Constraints && d.From.URL != "" && !jdbc.UsesBridge(d.From.URL) && !jdbc.UsesBridge(d.To.URL)
+	return d.Constraints && d.From.URL != "" && !connection.UsesBridge(d.From.URL) && !connection.UsesBridge(d.To.URL)
 }
 
 // keepsSchemas reports whether the target has schemas within a database.
 func (d Database) keepsSchemas() bool {
 	t, isServer, _ := jdbcurl.Parse(d.To.URL, nil)
-	return isServer && t != nil && !jdbc.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
+	return isServer && t != nil && !connection.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
 }
 
 func (d Database) databaseSink(table string) (*conf.Field, error) {

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"seikan/engine/connector/jdbc"
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/jobfile/conf"
 )
@@ -74,7 +74,7 @@ func (d Database) followText() ([]byte, error) {
 		}
 		return "(" + prefix + ")?(" + strings.Join(expressions, "|") + ")"
 	}
-	tables, excluded := ".*", ".*("+jdbc.OwnTables+")"
+	tables, excluded := ".*", ".*("+dialect.OwnTables+")"
 	if d.Tables != nil {
 		tables = anyOf(d.Tables)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/connector/jdbc"
+	jdbcsource "seikan/engine/connector/jdbc/source"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -18,21 +18,21 @@ import (
 )
 
 // NewCapture is cdc.NewCapture for the tables of a connection.
-func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbc.Connection, o jdbc.CaptureOptions, c cdc.Catalog) (*jdbc.Capture, *cdc.Pattern, error) {
-	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, jdbc.IsMissingTable, func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
+func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbcsource.Connection, o jdbcsource.CaptureOptions, c cdc.Catalog) (*jdbcsource.Capture, *cdc.Pattern, error) {
+	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, jdbcsource.IsMissingTable, func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
 		some := o
 		some.Tables, some.Excluded = tables, excluded
-		return jdbc.NewCapture(ctx, job, conn, some)
+		return jdbcsource.NewCapture(ctx, job, conn, some)
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	return capture.(*jdbc.Capture), pattern, nil
+	return capture.(*jdbcsource.Capture), pattern, nil
 }
 
 // CaptureOptions returns what the options say about the connection. properties are those that the connector adds.
-func CaptureOptions(opts *option.Values, properties map[string]string) jdbc.CaptureOptions {
-	out := jdbc.CaptureOptions{URL: strings.TrimSpace(opts.String("base-url")), User: opts.String("username"), Password: opts.String("password"),
+func CaptureOptions(opts *option.Values, properties map[string]string) jdbcsource.CaptureOptions {
+	out := jdbcsource.CaptureOptions{URL: strings.TrimSpace(opts.String("base-url")), User: opts.String("username"), Password: opts.String("password"),
 		Timeout: time.Duration(opts.Int("connect.timeout.ms")) * time.Millisecond, Properties: properties}
 	if cdc.WritesRecords(opts) { // records have instants in UTC
 		delete(properties, "serverTimezone")
@@ -44,7 +44,7 @@ func CaptureOptions(opts *option.Values, properties map[string]string) jdbc.Capt
 }
 
 // ChooseTables returns the tables that the options name. full returns the name of a table with its database and schema.
-func ChooseTables(ctx context.Context, conn *jdbc.Connection, opts *option.Values, full func(path record.TablePath) record.TablePath, schemaFirst bool) ([]cdc.CapturedTable, error) {
+func ChooseTables(ctx context.Context, conn *jdbcsource.Connection, opts *option.Values, full func(path record.TablePath) record.TablePath, schemaFirst bool) ([]cdc.CapturedTable, error) {
 	keys := map[record.TablePath][]string{}
 	for _, o := range opts.Objects("table-names-config") {
 		path, err := record.ParseTablePath(o.String("table"), schemaFirst)

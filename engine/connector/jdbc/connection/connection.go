@@ -1,0 +1,225 @@
+// Package connection reads the connection options of the Jdbc source and sink, chooses the dialect, and opens and shares
+// connections.
+package connection
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/generic"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/connector/jdbc/sqlite"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/connpool"
+)
+
+// ServerDialect returns the dialect of a database on a server.
+func ServerDialect(t *jdbcurl.Target) dialect.Dialect {
+	if t.Product.MySQLProtocol() {
+		return mysql.New(t)
+	}
+	return postgres.New(t)
+}
+
+// UsesBridge reports whether a URL is opened with a JDBC driver, in Java.
+func UsesBridge(url string) bool {
+	starts := func(prefix string) bool { return strings.HasPrefix(strings.ToLower(url), prefix) }
+	if bridge.Forced() && (starts("jdbc:postgresql:") || starts("jdbc:mysql:")) {
+		return true
+	}
+	return generic.Accepts(url) && !starts(sqlite.Scheme) && !slices.ContainsFunc(jdbcurl.Prefixes(), starts)
+}
+
+// Config has the connection options.
+type Config struct {
+	dialect.Endpoint
+	User, Password string
+	Bridged        bool           // a JDBC driver makes the connections
+	job            string         // whose JVM has them
+	Readers        int            // maximum number of connections that read at a time; 0 for any
+	Patient        bool           // see await
+	Pool           *connpool.Pool // shares and reuses connections; if nil, each task opens its own
+}
+
+// Parse reads the connection options of a source or, with write, of a sink, and chooses the dialect. It does not connect.
+func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dialect, error) {
+	c := Config{Pool: job.Connections, Patient: job.Started, User: opts.String("user"), Password: opts.String("password"),
+		Endpoint: dialect.Endpoint{URL: strings.TrimSpace(opts.String("url")), Write: write,
+			Timeout: time.Duration(opts.Int("connection_check_timeout_sec")) * time.Second, Waits: opts.Given("connection_check_timeout_sec")}}
+	for _, p := range opts.Map("properties") {
+		if c.Properties == nil {
+			c.Properties = map[string]string{}
+		}
+		c.Properties[p.Key] = p.Value
+	}
+	c.Bridged = UsesBridge(c.URL) || strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle")
+	if c.Bridged {
+		c.job = job.ID
+		d := generic.New(generic.Options{URL: c.URL, Job: job.ID, User: c.User, Password: c.Password, Class: opts.String("driver"), Log: job.Log,
+			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing")})
+		d.Ignore(opts)
+		return c, d, nil
+	}
+	if err := c.Resolve(); err != nil {
+		key := "url"
+		if _, given := c.Properties[err.Key]; given {
+			key = "properties"
+		}
+		return c, nil, opts.Problem(key, err.Hint, "%s", err.Text)
+	}
+	d, err := c.dialect(opts)
+	if err != nil {
+		return c, nil, err
+	}
+	files := []string{d.File(c.Endpoint)}
+	if t := c.Target; t != nil {
+		files = append(files, t.TLS.CA, t.TLS.Cert, t.TLS.Key)
+		if driver := opts.String("driver"); driver != "" && !t.Product.DriverOf(driver) {
+			opts.Ignore("driver", "the URL is for "+string(t.Product))
+		}
+	}
+	for _, file := range files {
+		if file == "" {
+			continue
+		}
+		if err := job.Guard.Path("open", file); err != nil {
+			return c, nil, opts.Problem("url", "name a file elsewhere", "%v", err)
+		}
+	}
+	d.Ignore(opts)
+	return c, d, nil
+}
+
+// dialect returns the dialect that the URL and compatible_mode choose.
+func (c *Config) dialect(opts *option.Values) (dialect.Dialect, error) {
+	if strings.HasPrefix(strings.ToLower(c.URL), sqlite.Scheme) {
+		return sqlite.New(), nil
+	}
+	if c.Target == nil {
+		return nil, opts.Problem("url", "jdbc:postgresql://HOST/DATABASE, or the URL that the database's driver takes", "%q is not a JDBC URL", c.Shown())
+	}
+	if mode := opts.String("compatible_mode"); mode != "" {
+		product, err := c.Target.Product.Mode(mode)
+		if err != nil {
+			return nil, opts.Problem("compatible_mode", "", "%v", err)
+		}
+		c.Target.Product = product
+	}
+	return ServerDialect(c.Target), nil
+}
+
+// OnServer is false for a SQLite file.
+func (c Config) OnServer() bool { return c.Target != nil || c.Bridged }
+
+// Elsewhere reports whether a table path names a database that the connection cannot reach.
+func (c Config) Elsewhere(d dialect.Dialect, database string) bool {
+	return d.SchemaFirst() && database != "" && c.Target != nil && c.Target.Database != "" && database != c.Target.Database
+}
+
+// Resolve reads the URL of a database on a server.
+func (c *Config) Resolve() *jdbcurl.Error {
+	target, ok, err := jdbcurl.Parse(c.URL, c.Properties)
+	if err != nil {
+		var wrong *jdbcurl.Error
+		if !errors.As(err, &wrong) {
+			wrong = &jdbcurl.Error{Key: "url", Text: err.Error()}
+		}
+		return wrong
+	}
+	if !ok {
+		return nil
+	}
+	if c.User != "" {
+		target.User, target.Password = c.User, c.Password
+	} else if target.Password == "" {
+		target.Password = c.Password
+	}
+	c.Target = target
+	return nil
+}
+
+// Check validates the connection options without connecting. It logs a warning for those that are ignored.
+func (c Config) Check(d dialect.Dialect, log *slog.Logger) error {
+	c.Log = log
+	if c.Target != nil && len(c.Target.Unknown) > 0 && log != nil {
+		log.Warn("some connection parameters are not used", "parameters", c.Target.Unknown)
+	}
+	c.WarnOfParameters(log)
+	db, err := d.Open(c.Endpoint)
+	if err != nil {
+		return err
+	}
+	return db.Close()
+}
+
+// WarnOfParameters logs which parameters apply only in part. log may be nil.
+func (c Config) WarnOfParameters(log *slog.Logger) {
+	if c.Target == nil || log == nil {
+		return
+	}
+	for _, text := range c.Target.Warnings {
+		log.Warn(text)
+	}
+}
+
+// Blame makes a permanent error point to the option that must be changed.
+func Blame(opts *option.Values, key string, err error) error {
+	if err == nil || !retry.IsPermanent(err) || errors.As(err, new(conf.Diagnostic)) {
+		return err
+	}
+	return opts.Problem(key, "", "%v", err)
+}
+
+// Open opens a database and makes one connection.
+func Open(ctx context.Context, d dialect.Dialect, c Config) (*Lease, *sql.Conn, error) {
+	db, err := c.Lease(ctx, d)
+	if err != nil {
+		return nil, nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	conn, err := db.Resource.Session(ctx, c.Patient && c.OnServer())
+	if err == nil {
+		err = conn.PingContext(ctx)
+	}
+	if err != nil {
+		if conn != nil {
+			err = errors.Join(err, Release(conn, false))
+		}
+		if why := d.Unreachable(c.Endpoint); why != "" {
+			err = fmt.Errorf("%s: %w", why, err)
+		}
+		return nil, nil, dialect.Annotate(d, errors.Join(err, db.Close()), "", "connecting to %s", c.Shown())
+	}
+	return db, conn, nil
+}
+
+// NarrowIntegers applies int_type_narrowing = false as the property that means the same, so that no pool is shared with other settings.
+func (c *Config) NarrowIntegers(opts *option.Values) {
+	switch {
+	case c.Target == nil || !c.Target.Product.MySQLProtocol():
+		opts.Ignore("int_type_narrowing", "it applies only to MySQL")
+	case !opts.Bool("int_type_narrowing"):
+		if c.Properties == nil {
+			c.Properties = map[string]string{}
+		}
+		c.Properties["tinyInt1isBit"] = "false"
+		c.Target.TinyIsBit = false
+	}
+}
+
+// ProbeAfter is how long a session may be idle before it is tested. Servers and proxies close idle sessions after a second at the earliest.
+const ProbeAfter = 500 * time.Millisecond

@@ -1,0 +1,44 @@
+package connection
+
+import (
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Dataset identifies a table for the plan.
+func (c Config) Dataset(d dialect.Dialect, table record.TablePath) plugin.Dataset {
+	within, id := d.Location(c.Endpoint), c.qualified(d, table)
+	shown := id
+	if id.Schema == d.DefaultSchema(c.Endpoint) {
+		shown.Schema = ""
+	}
+	return plugin.Dataset{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
+}
+
+// qualified returns a table with its schema, or with its database if there are no schemas.
+func (c Config) qualified(d dialect.Dialect, table record.TablePath) record.TablePath {
+	id := record.TablePath{Schema: d.DefaultSchema(c.Endpoint), Table: table.Table}
+	if !d.SchemaFirst() && table.Database != "" {
+		table.Schema = table.Database
+	}
+	if (id.Schema != "" || c.Target != nil) && table.Schema != "" {
+		id.Schema = table.Schema
+	}
+	return id
+}
+
+// NameOf returns the names of a table and its database system, as plugin.TableNamer does.
+func (c Config) NameOf(d dialect.Dialect, table record.TablePath) (system, name string) {
+	system = strings.TrimPrefix(c.Shown(), "jdbc:")
+	if c.OnServer() {
+		within := d.Location(c.Endpoint)
+		system = within[len(within)-1]
+	}
+	if table.Table == "" {
+		return system, "(query)"
+	}
+	return system, c.qualified(d, table).String()
+}

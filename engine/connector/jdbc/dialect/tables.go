@@ -1,0 +1,43 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// IncompleteList is the name of the table that lists the tables which create_constraints has created, until they have their indexes and
+// constraints. It is in the target, so that any later run completes them, and no run alters a table that the user has created.
+const IncompleteList = "seikan_incomplete"
+
+// StoredTables returns the names of all tables that are no views.
+func StoredTables(ctx context.Context, conn *sql.Conn, d Dialect) ([]string, error) {
+	return ListedTables(ctx, conn, d, d.Tables())
+}
+
+// ListedTables returns the sorted names that a query in the form of Dialect.Tables lists, without those of views.
+func ListedTables(ctx context.Context, conn *sql.Conn, d Dialect, query string) ([]string, error) {
+	out := []string{}
+	err := Scan(ctx, conn, d, query, func(row []any) {
+		if view := len(row) > 1 && (row[1] == true || row[1] == int64(1)); !view {
+			out = append(out, fmt.Sprint(row[0]))
+		}
+	})
+	slices.Sort(out)
+	return out, err
+}
+
+// FirstNames lists names for a message, at most twenty of them.
+func FirstNames(names []string) string {
+	const most = 20
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}
+
+// OwnTables is a regular expression for the ends of the names of the tables that a sink keeps for itself: the default ledger, its lists and
+// staging tables.
+const OwnTables = `(^|\.)(seikan_ledger|` + IncompleteList + `|` + Markers + `)$|_seikan_(new|old|keys_[0-9a-f]{6})_[0-9a-f]{8}$`

@@ -1,0 +1,245 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
+
+// changeSchema applies a schema change of the input table to the target. Every writer of the table calls it, so it
+// skips changes that the target already has. Because of the barrier before the change, all writers have written their
+// rows with the old columns. sharers are the other input tables with the same target.
+func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaChange, sharers []*tableWriter) error {
+	if w.s.own != nil && change.Before.SameRow(change.After) && !schemadiff.Has(change.Changes, record.RenameColumn) {
+		return nil
+	}
+	if w.s.own != nil {
+		return retry.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
+			w.s.Input.Table(), change.Statement))
+	}
+	if len(change.Changes) == 0 { // the target stays as it is
+		return w.follow(change)
+	}
+	if g := w.stager; g != nil { // the staged rows have the old columns
+		err := w.transaction(ctx, func(ctx context.Context) error {
+			return errors.Join(w.choose(ctx), g.table.publish(ctx, w.conn, w.task, true), w.writeTo(g.table))
+		})
+		if err != nil {
+			w.failed = true
+			return err
+		}
+	}
+	after, err := w.s.with(change)
+	if err == nil {
+		err = after.checkZone(w.conn, nil)
+	}
+	if err != nil {
+		return err
+	}
+	err = w.evolve(ctx, change, after, sharers)
+	if retry.IsPermanent(err) || w.d.Classify(err) == dialect.RejectedRow {
+		err = w.evolveAgain(ctx, change, after, sharers, err)
+	}
+	if err != nil {
+		w.failed = true
+		return fmt.Errorf("changing the columns of table %s: %w", w.s.table(), err)
+	}
+	return w.follow(change)
+}
+
+// evolveAgain handles a change that the target has refused.
+func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter, refused error) error {
+	widens := change.Before.SameRow(change.After) && !slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool {
+		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
+	})
+	switch {
+	case change.Disposable && w.d.Classify(refused) == dialect.RejectedRow: // the old values are in the way
+		if err := w.checkNoCascade(ctx, []*sink{w.s}); err != nil {
+			return fmt.Errorf("%w; change the table yourself: %w", refused, err)
+		}
+		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)
+		if err := w.exec(ctx, "DELETE FROM "+w.d.Table(w.s.Path)); err != nil {
+			return errors.Join(refused, err)
+		}
+		return w.evolve(ctx, change, after, sharers)
+	case widens && !change.Disposable:
+		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse or convert new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
+		return nil
+	}
+	return retry.Permanent(refused)
+}
+
+// evolve applies the changes of the columns, and then those of the keys. after is the sink for the new definition.
+func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter) error {
+	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && !w.s.namedKey
+	if rekeys && len(sharers) > 0 {
+		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
+	}
+	var first, last []record.ColumnChange
+	for _, c := range change.Changes {
+		switch c.Kind {
+		case record.ChangeKey, record.DropUnique:
+			continue
+		case record.DropColumn:
+			if i := slices.IndexFunc(sharers, func(o *tableWriter) bool { return o.s.Input.Index(c.OldName) >= 0 }); i >= 0 {
+				c.Kind = record.ModifyColumn
+				c.Column = sharers[i].s.Input.Columns[sharers[i].s.Input.Index(c.OldName)]
+				c.Column.NotNull = false // the last of these tables drops it
+			} else if rekeys && change.After.Index(c.OldName) < 0 && !slices.ContainsFunc(change.Changes, func(k record.ColumnChange) bool { return k.Column.Name == c.OldName }) {
+				last = append(last, c) // the target has a key at all times
+				continue
+			}
+		case record.AddColumn:
+			c.Column.NotNull = c.Column.NotNull && len(sharers) == 0
+		case record.ModifyColumn, record.RenameColumn:
+			c.Column = widest(c, sharers)
+			if rekeys { // a column that leaves the key may allow null
+				last = append(last, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Column.Name, Column: c.Column})
+			}
+		}
+		first = append(first, c)
+	}
+	if err := w.dropUniqueKeys(ctx, change); err != nil {
+		return err
+	}
+	if err := w.alter(ctx, w.s, first); err != nil || !rekeys {
+		return err
+	}
+	if err := w.changeKey(ctx, change, after); err != nil {
+		return err
+	}
+	return w.alter(ctx, after, last)
+}
+
+// follow makes w write rows with the new columns.
+func (w *tableWriter) follow(change *record.SchemaChange) error {
+	w.described = false
+	return w.update(func(s *sink) (*sink, error) { return s.with(change) })
+}
+
+// with returns the sink for the table after a change. Other writers still use s.
+func (s *sink) with(change *record.SchemaChange) (*sink, error) {
+	out := *s
+	out.Input = change.After
+	out.Columns = nil
+	out.Keys = nil
+	out.Computed = nil
+	all := make([]int, len(change.After.Columns))
+	for i, c := range change.After.Columns {
+		out.Columns = append(out.Columns, s.columnName(c.Name))
+		all[i] = i
+	}
+	for _, k := range s.Computed {
+		if i := change.After.Index(s.Input.Columns[k].Name); i >= 0 {
+			out.Computed = append(out.Computed, i)
+		}
+	}
+	for _, name := range s.keyAfter(change) {
+		i := change.After.Index(name)
+		if i < 0 {
+			return nil, retry.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
+		}
+		out.Keys = append(out.Keys, i)
+	}
+	return &out, out.supports(all)
+}
+
+// keyAfter returns the input columns of the key after a change. If the input no longer has a primary key, the old one stays.
+func (s *sink) keyAfter(change *record.SchemaChange) (names []string) {
+	if key := schemadiff.Key(change.After); key != nil && !s.namedKey && s.notNull {
+		return key
+	}
+	for _, k := range s.Keys {
+		name := s.Input.Columns[k].Name
+		if renamed := schemadiff.NameAfter(name, change.Changes); renamed != "" && change.After.Index(renamed) >= 0 {
+			name = renamed
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// alter applies changes to the target. If it fails, another writer may have been faster.
+func (w *tableWriter) alter(ctx context.Context, s *sink, changes []record.ColumnChange) error {
+	if !w.s.Dialect.TransactionalDDL() {
+		for i := range changes {
+			if err := w.alterTogether(ctx, s, changes[i:i+1]); err != nil && !w.altered(ctx, s, changes[i:i+1]) {
+				return err
+			}
+		}
+		return nil
+	}
+	err := w.transaction(ctx, func(ctx context.Context) error { return w.alterTogether(ctx, s, changes) })
+	if err != nil && w.altered(ctx, s, changes) {
+		return nil
+	}
+	return err
+}
+
+func (w *tableWriter) alterTogether(ctx context.Context, s *sink, changes []record.ColumnChange) error {
+	for _, c := range changes {
+		statements, err := w.alterations(ctx, s, c)
+		if err != nil {
+			return err
+		}
+		for _, statement := range statements {
+			if err := w.exec(ctx, statement); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// altered reports whether the target has all changes.
+func (w *tableWriter) altered(ctx context.Context, s *sink, changes []record.ColumnChange) bool {
+	return !slices.ContainsFunc(changes, func(c record.ColumnChange) bool {
+		statements, err := w.alterations(ctx, s, c)
+		return err != nil || len(statements) > 0
+	})
+}
+
+// definition returns the columns and keys that the target has now.
+func (w *tableWriter) definition(ctx context.Context) (*record.Schema, error) {
+	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
+	if err != nil {
+		return nil, err
+	}
+	if info == nil {
+		return nil, retry.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
+	}
+	return info.Schema, nil
+}
+
+// alterations returns the statements for a change that the target does not have yet.
+func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnChange) ([]string, error) {
+	table, err := w.definition(ctx)
+	if err != nil {
+		return nil, err
+	}
+	known, err := w.s.collations(ctx, w.conn)
+	if err != nil {
+		return nil, err
+	}
+	if c.Column.Verbatim {
+		native, err := s.nativeColumns(ctx, w.conn, []record.Column{c.Column})
+		if err != nil {
+			return nil, err
+		}
+		c.Column = native[0]
+	}
+	if c.Column, err = s.substitute(ctx, w.conn, c.Column); err != nil {
+		return nil, err
+	}
+	statements, err := s.alterations(table, c, known)
+	if err != nil {
+		return nil, retry.Permanent(err)
+	}
+	return statements, nil
+}

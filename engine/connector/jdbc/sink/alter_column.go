@@ -1,0 +1,141 @@
+package sink
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the
+// change already: each writer applies it, and a restarted job does so again.
+func (s *sink) alterations(table *record.Schema, change record.ColumnChange, known dialect.Collations) ([]string, error) {
+	c := s.native(change.Column)
+	before := s.columnName(change.OldName)
+	after := s.columnName(c.Name)
+	find := func(name string) int {
+		return slices.IndexFunc(table.Columns, func(t record.Column) bool { return s.Dialect.SameName(t.Name, name) })
+	}
+	was, is := find(before), find(after)
+	alter := "ALTER TABLE " + s.Dialect.Table(s.Path)
+	var out []string
+	switch change.Kind {
+	case record.AddColumn:
+		if is >= 0 {
+			return nil, nil
+		}
+		c.Name, c.Collation = after, known.Choose(change.Column, false)
+		return s.addition(alter, c)
+	case record.DropColumn:
+		if was < 0 {
+			return nil, nil
+		}
+		return []string{alter + " DROP COLUMN " + s.Dialect.Quote(table.Columns[was].Name)}, nil
+	case record.RenameColumn:
+		if was >= 0 && (is < 0 || is == was && table.Columns[was].Name != after) {
+			out = append(out, alter+" RENAME COLUMN "+s.Dialect.Quote(table.Columns[was].Name)+" TO "+s.Dialect.Quote(after))
+			is = was
+		}
+	}
+	if is < 0 {
+		return nil, nil
+	}
+	key := s.isKey(before) || s.isKey(after)
+	unique := slices.ContainsFunc(dialect.KeysOf(table), func(k []string) bool { return slices.Contains(k, table.Columns[is].Name) })
+	c.Name = after
+	c.Collation = known.Change(table.Columns[is].Collation, change.Column, key || unique)
+	more, err := s.modification(table.Columns[is], c, key)
+	return append(out, more...), err
+}
+
+// addition adds a column. Its default fills the rows that exist, as it did in the source, where no change of a row tells of that.
+func (s *sink) addition(alter string, c record.Column) ([]string, error) {
+	typ, err := s.declared(c, false)
+	if err != nil {
+		return nil, err
+	}
+	value, filled := dialect.DefaultValue(c, typ)
+	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
+	if s.c.Bridged {
+		if filled {
+			return nil, retry.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
+		}
+		line = alter + " ADD " + s.Dialect.Quote(c.Name) + " " + typ
+	}
+	if filled && c.NotNull {
+		line += " NOT NULL"
+	}
+	if filled {
+		line += " DEFAULT " + s.Dialect.Constant(value, typ)
+	}
+	out := []string{line}
+	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && c.Comment != "" {
+		out[0] += d.Comment(c.Comment, false)
+	} else if d, ok := s.Dialect.(dialect.Commenter); ok && c.Comment != "" {
+		out = append(out, d.Comments(s.Dialect.Table(s.Path), "", [][2]string{{c.Name, c.Comment}})...)
+	}
+	return out, nil
+}
+
+// declared returns the type of a column, which may differ in a key.
+func (s *sink) declared(c record.Column, key bool) (string, error) {
+	if c.Verbatim && c.Sink != "" {
+		return c.Sink, nil
+	}
+	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && key {
+		return d.DeclareKey(c, s.Input.Catalog)
+	}
+	return s.Dialect.Declare(c)
+}
+
+func (s *sink) isKey(name string) bool {
+	return slices.ContainsFunc(s.Names(s.Keys), func(k string) bool { return s.Dialect.SameName(k, name) })
+}
+
+// modification gives a column of the target another type. A column that may have nulls keeps them, since the target may have some.
+func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
+	c.NotNull = is.NotNull && (c.NotNull || key)
+	typ, err := s.declared(c, key)
+	if err != nil {
+		return nil, err
+	}
+	sameCollation := dialect.Collate(typ, is.Collation) == dialect.Collate(typ, c.Collation)
+	if s.hasType(is, c, typ, key) && is.NotNull == c.NotNull && sameCollation {
+		return nil, nil
+	}
+	c.Comment = cmp.Or(c.Comment, is.Comment)
+	if from, to := is.Type.Kind, c.Type.Kind; c.Default == nil && (from == to || to == record.String || from.Numeric() && to.Numeric()) { // else it may not fit
+		c.Default = is.Default
+	}
+	table := s.Dialect.Table(s.Path)
+	statements := []string{s.Dialect.Retype(table, is, c, typ)}
+	if d, ok := s.Dialect.(dialect.Bridged); ok && is.NotNull && !c.NotNull {
+		statements = append(statements, d.AllowNull(table, c.Name))
+	}
+	return slices.DeleteFunc(statements, func(text string) bool { return text == "" }), nil
+}
+
+// hasType reports whether a column of the target has the type typ, which was declared for c.
+func (s *sink) hasType(is, c record.Column, typ string, key bool) bool {
+	if c.Verbatim && c.Sink != "" {
+		return is.Source == c.Source && is.Native == c.Native
+	}
+	if is.Source == "longtext" && is.Collation == "utf8mb4_bin" { // MariaDB's catalog shows JSON like this, and only a new definition removes its check
+		return false
+	}
+	declares := func(c record.Column) bool {
+		own, err := s.declared(c, key)
+		return err == nil && strings.EqualFold(own, typ)
+	}
+	if declares(is) {
+		return true
+	}
+	// The catalog may spell typ differently. But several types of a database have one engine type, such as CHAR, JSON and TEXT.
+	plain := is
+	plain.Source = ""
+	return c.Source == "" && !strings.HasPrefix(is.Source, "json") && declares(plain)
+}

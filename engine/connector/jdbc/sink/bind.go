@@ -1,0 +1,162 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// cells returns the functions that get the values of some columns.
+func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
+	out := make([]dialect.Cell, len(columns))
+	for i, c := range columns {
+		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
+		if err != nil {
+			return nil, retry.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
+		}
+		if d, ok := w.s.Dialect.(dialect.ColumnBinder); ok {
+			if own := d.BindColumn(&w.s.Target, c); own != nil {
+				bind = own
+			}
+		}
+		out[i] = bind(b.Data.Column(c))
+	}
+	return out, nil
+}
+
+// values returns some columns of a row as arguments.
+func (w *tableWriter) values(b *record.Batch, row int, columns []int) ([]any, error) {
+	cells, err := w.cells(b, columns)
+	args := make([]any, len(cells))
+	for i, cell := range cells {
+		if err == nil && !b.Data.Column(columns[i]).IsNull(row) {
+			args[i], err = cell(row)
+		}
+	}
+	return args, err
+}
+
+// binding binds the rows of a batch to the arguments of one kind of statement.
+type binding struct {
+	w       *tableWriter
+	b       *record.Batch
+	columns []int
+	data    []arrow.Array
+	cells   []dialect.Cell
+	used    []int
+}
+
+func (w *tableWriter) bind(b *record.Batch, v verb) (*binding, error) {
+	out := &binding{w: w, b: b, columns: w.s.arguments(v)}
+	var err error
+	if out.cells, err = w.cells(b, out.columns); err != nil {
+		return nil, err
+	}
+	for _, c := range out.columns {
+		out.data = append(out.data, b.Data.Column(c))
+	}
+	return out, nil
+}
+
+// fill sets the arguments for up to n rows from the start of rows, and rejects invalid ones. It returns the rows that
+// it bound, which are fewer than n if there are no more.
+func (k *binding) fill(p *prepared, n int, rows *[]int) ([]int, error) {
+	k.used = k.used[:0]
+	for len(k.used) < n && len(*rows) > 0 {
+		row := (*rows)[0]
+		*rows = (*rows)[1:]
+		if err := k.row(p, len(k.used), row); err != nil {
+			k.refuse(row, err)
+			continue
+		}
+		k.used = append(k.used, row)
+	}
+	return k.used, nil
+}
+
+var errNullKey = errors.New("the key is null")
+
+func (k *binding) row(p *prepared, at, row int) error {
+	if k.w.s.notNull {
+		for _, c := range k.w.s.Keys {
+			if k.b.Data.Column(c).IsNull(row) {
+				return fmt.Errorf("column %s: %w", k.w.s.Columns[c], errNullKey)
+			}
+		}
+	}
+	args := p.args[at*len(k.cells):]
+	for i, cell := range k.cells {
+		if k.data[i].IsNull(row) {
+			args[i].Value = nil
+			continue
+		}
+		v, err := cell(row)
+		if err != nil {
+			return fmt.Errorf("column %s: %w", k.w.s.Columns[k.columns[i]], err)
+		}
+		args[i].Value = v
+	}
+	return nil
+}
+
+// oneByOne retries rows that failed together one at a time, to find the invalid ones.
+func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
+	p, err := k.w.prepare(ctx, v, 1)
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		if err := k.row(p, 0, row); err != nil {
+			k.refuse(row, err)
+			continue
+		}
+		if err := k.w.attempt(ctx, p); err != nil {
+			if err := k.refused(ctx, row, p, err); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// refused rejects a row if the database did not accept it. Any other error is returned.
+func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) error {
+	cause := dialect.Failed(k.w.s.Dialect, err, p.text)
+	if errors.Is(err, errAnotherWay) {
+		return err
+	}
+	if k.w.s.Dialect.Classify(err) != dialect.RejectedRow {
+		return cause
+	}
+	k.refuse(row, cause)
+	return k.w.transactionOpen(ctx, cause)
+}
+
+func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }
+
+func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
+	switch {
+	case w.fold.on && w.setApart(b, row):
+	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
+		w.collisions = append(w.collisions, collision{b, row, err})
+	default:
+		w.reject(b, row, err)
+	}
+}
+
+func (w *tableWriter) reject(b *record.Batch, row int, err error) {
+	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
+		err = fmt.Errorf("%w; %s", err, notExchanged)
+	}
+	given := w.asGiven(b, row)
+	defer given.Release()
+	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+}

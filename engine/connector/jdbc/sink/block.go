@@ -1,0 +1,63 @@
+package sink
+
+import (
+	"sync"
+
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/source"
+	"seikan/engine/plugin"
+)
+
+// block is what the sinks of all tables of a sink block share.
+type block struct {
+	sinks   []*sink
+	byInput map[string]*sink
+	source  *source.Source // nil unless the rows come unchanged from a Jdbc source
+	// defining has the definitions for create_constraints: it is source, or reads the tables of change data capture. It may be nil.
+	defining  *source.Source
+	whole     bool // it reads the tables that match a pattern
+	streaming bool // rows cannot wait for the end of the job
+	mirror    bool // see plugin.Job
+	captured  bool // see plugin.Job
+	unchanged bool // there are no transforms
+	rejects   bool // env.dirty allows rejected rows
+
+	mu       sync.Mutex
+	defined  *definitions     // nil until they are read
+	replaced map[string]int64 // by JoinKey, the attempt that has replaced the tables that foreign keys link
+
+	warnedOfDefaults, warnedOfRows sync.Once
+}
+
+// join adds a sink to the block of its job's previous one.
+func (s *sink) join(job plugin.Job) {
+	if previous, ok := job.Previous.(*sink); ok {
+		s.block = previous.block
+	} else {
+		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming || job.Consumed, mirror: job.Mirror,
+			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
+		if from, ok := job.Source.(*source.Source); ok {
+			s.block.source = from
+			s.block.defining = from
+			s.block.whole = from.HasPattern()
+		} else if c, ok := cdc.CaptureOf(job.Source).(*source.Capture); ok {
+			s.block.defining = c.Source
+			s.block.whole = job.Source.Traits().FindsTables
+		}
+	}
+	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s
+}
+
+// siblings returns the sinks of the block that write to the same database, including s.
+func (s *sink) siblings() (out []*sink) {
+	key := s.JoinKey()
+	for _, other := range s.block.sinks {
+		if other.JoinKey() == key {
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
+// follows reports whether the rows come unchanged from change data capture.
+func (b *block) follows() bool { return b.defining != b.source }

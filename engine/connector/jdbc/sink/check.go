@@ -1,0 +1,82 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"os"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// CheckTarget implements plugin.TargetChecker. It connects to the database, if that exists.
+func (j *joined) CheckTarget(ctx context.Context) error {
+	s, c := j.first, j.first.c
+	if s.log == nil {
+		return nil
+	}
+	c.Write, c.Pool = c.OnServer(), nil // a file is not created
+	if file := s.Dialect.File(c.Endpoint); file != "" {
+		if _, err := os.Stat(file); err != nil {
+			return nil
+		}
+	}
+	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	if err != nil {
+		if c.OnServer() && (s.needsTarget || retry.IsPermanent(err)) {
+			return err
+		}
+		return nil // the job will say why
+	}
+	if err = checkZones(ctx, conn, j.tables); err == nil {
+		err = warnOfAlteredText(ctx, conn, j.tables, s.log)
+	}
+	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
+}
+
+// warnOfAlteredText names the columns that change values in the tables that sinks write.
+func warnOfAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, log *slog.Logger) error {
+	writers, infos, err := describeTargets(ctx, conn, sinks)
+	for i, info := range infos {
+		writers[i].warnOfAlteredText(info, log)
+	}
+	return err
+}
+
+// describeTargets returns the tables that sinks write, nil for those that do not exist, and the sink of each.
+func describeTargets(ctx context.Context, conn *sql.Conn, sinks []*sink) (writers []*sink, infos []*dialect.TableInfo, err error) {
+	var paths []record.TablePath
+	for _, s := range sinks {
+		targets := []record.TablePath{s.Path}
+		if s.own != nil { // after an error, the first row will show what is wrong with the statement
+			targets, _ = s.Dialect.Used(ctx, conn, strings.Join(s.own.pieces, "NULL"), true)
+		}
+		for _, path := range targets {
+			paths, writers = append(paths, path), append(writers, s)
+		}
+	}
+	infos, err = dialect.DescribeAll(ctx, conn, sinks[0].Dialect, paths)
+	return writers, infos, err
+}
+
+// warnOfAlteredText names the columns of a table that change values. info is nil if the table does not exist.
+func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
+	s.warnOfShiftedTimes(info, log)
+	if info == nil {
+		return
+	}
+	for _, c := range info.Schema.Columns {
+		if !s.Dialect.AltersText(c) {
+			continue
+		}
+		if i := s.inputOf(c); i >= 0 && s.Input.Columns[i].Type.Kind == record.String && s.Input.Columns[i].Numeral == nil && !s.keepsType(i, c.Source) {
+			log.Warn(s.Dialect.Name()+" converts numeric strings to numbers in this column, so that 007 becomes 7; declare it as text to keep them",
+				"table", info.Schema.Path.Table, "column", c.Name, "declared", c.Source)
+		}
+	}
+}

@@ -1,0 +1,240 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// completion adds indexes and constraints to the loaded tables that are listed as incomplete. It can be repeated after a failure.
+type completion struct {
+	*joined
+	conn    *sql.Conn
+	task    plugin.Task
+	defined *definitions
+	designs []*design
+}
+
+func (c *completion) run(ctx context.Context) error {
+	d := c.first.Dialect
+	listed, err := incompleteTables(ctx, c.conn, d)
+	if err != nil {
+		return err
+	}
+	var created []*sink
+	for _, s := range c.tables {
+		refused, isListed := listed[s.incompleteID()]
+		if !isListed {
+			continue
+		}
+		g := &design{s: s, leftOut: c.defined.of(s).LeftOut}
+		if c.hasAdditions(s) { // which saves a query for each plain table
+			quiet := *s
+			quiet.runLog = nil // it has warned when it created the table
+			if g, err = quiet.design(ctx, c.conn, c.defined); err != nil {
+				return err
+			}
+		}
+		g.leftOut = slices.Concat(g.leftOut, refused)
+		created, c.designs = append(created, s), append(c.designs, g)
+	}
+	if n := len(c.tables) - len(created); n > 0 {
+		c.task.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
+	}
+	leftOut, err := c.add(ctx)
+	if err != nil {
+		return err
+	}
+	if checker, ok := d.(dialect.LateChecker); ok {
+		violations, err := checker.Violations(ctx, c.conn, pathsOf(c.tables))
+		if err != nil {
+			return err
+		}
+		for _, text := range violations {
+			c.task.Log.Warn("a foreign key is violated: " + text)
+		}
+	}
+	if len(leftOut) > 0 {
+		c.task.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.SkippedObjects(leftOut))
+	}
+	if listed == nil {
+		return nil
+	}
+	return unlistIncomplete(ctx, c.conn, d, created)
+}
+
+func (c *completion) hasAdditions(s *sink) bool {
+	t := c.defined.of(s)
+	return len(s.Input.Constraints)+len(t.Clauses)+len(t.Checks)+len(t.Indexes)+len(t.ForeignKeys)+len(t.After) > 0
+}
+
+// add adds all that follows the load, and returns what the target lacks.
+func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
+	d, native := c.first.Dialect, c.defined.native(c.first)
+	if len(c.designs) > 0 {
+		c.task.Log.Info("adding indexes and constraints", "tables", len(c.designs))
+		leftOut = slices.Clone(c.defined.LeftOut)
+	}
+	if err := c.updateColumns(ctx); err != nil {
+		return nil, err
+	}
+	if err := c.addIndexes(ctx); err != nil {
+		return nil, err
+	}
+	for _, g := range c.designs { // one at a time, because a foreign key locks two tables
+		if err := g.add(ctx, c.conn, g.constraints); err != nil {
+			return nil, err
+		}
+		refused, err := createObjects(ctx, c.conn, d, g.after, d.Table(g.s.Path))
+		if err != nil {
+			return nil, err
+		}
+		for _, about := range append(g.leftOut, refused...) {
+			leftOut = append(leftOut, "table "+g.s.Path.String()+": "+about)
+		}
+	}
+	var objects []dialect.Object
+	for _, o := range c.defined.Before {
+		switch {
+		case len(c.designs) == 0:
+		case native:
+			objects = append(objects, o) // again, for the reason
+		case !o.Implied:
+			leftOut = append(leftOut, o.About)
+		}
+	}
+	if native {
+		objects = append(objects, c.defined.After...)
+	}
+	refused, err := createObjects(ctx, c.conn, d, objects, "")
+	return append(leftOut, refused...), err
+}
+
+// addIndexes uses as many connections as the job has writers.
+func (c *completion) addIndexes(ctx context.Context) error {
+	waiting := slices.DeleteFunc(slices.Clone(c.designs), func(g *design) bool { return len(g.indexes) == 0 })
+	group, ctx := errgroup.WithContext(ctx)
+	var taken atomic.Int64
+	work := func(conn *sql.Conn) (err error) {
+		for i := int(taken.Add(1)); i <= len(waiting) && err == nil; i = int(taken.Add(1)) {
+			err = waiting[i-1].add(ctx, conn, waiting[i-1].indexes)
+		}
+		return err
+	}
+	group.Go(func() error { return work(c.conn) })
+	for i := 1; i < min(c.task.Parallelism, len(waiting)) && c.first.c.Target != nil; i++ {
+		group.Go(func() error {
+			db, conn, err := connection.Open(ctx, c.first.Dialect, c.first.c)
+			if err != nil {
+				return nil // the others do its work
+			}
+			err = work(conn)
+			return errors.Join(err, connection.Release(conn, err == nil), db.Close())
+		})
+	}
+	return group.Wait()
+}
+
+// add adds indexes or constraints to the table, and notes those that the database refuses. It tries one statement first, because each
+// one may read or rewrite the whole table.
+func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) error {
+	additions, err := g.withoutSubstituted(ctx, conn, additions)
+	if err != nil {
+		return fmt.Errorf("table %s: %w", g.s.Path, err)
+	}
+	var together []string
+	for _, a := range additions {
+		if a.constraint != "" {
+			together = append(together, a.constraint)
+		}
+	}
+	done := false
+	if len(together) > 1 {
+		reason, err := g.refusal(ctx, conn, g.statement(addition{constraint: strings.Join(together, ", ADD ")}))
+		done = reason == ""
+		if err != nil {
+			return fmt.Errorf("table %s: %w", g.s.Path, err)
+		}
+	}
+	var has map[string]bool
+	for _, a := range additions {
+		if a.constraint != "" && done {
+			continue
+		}
+		reason, err := g.refusal(ctx, conn, g.statement(a))
+		if reason != "" && has == nil {
+			has, err = g.s.namesInTarget(ctx, conn)
+		}
+		if err != nil {
+			return fmt.Errorf("table %s: %w", g.s.Path, err)
+		}
+		if reason == "" || has[a.name] { // an earlier attempt may have added it
+			continue
+		}
+		added, err := g.addSubstitute(ctx, conn, a)
+		if err != nil {
+			return fmt.Errorf("table %s: %w", g.s.Path, err)
+		}
+		if !added {
+			g.leftOut = append(g.leftOut, a.about+": "+reason)
+		}
+	}
+	return nil
+}
+
+// statement returns the one that adds an index or a constraint to the table.
+func (g *design) statement(a addition) string {
+	if a.constraint == "" {
+		return a.statement
+	}
+	return "ALTER TABLE " + g.s.Dialect.Table(g.s.Path) + " ADD " + a.constraint
+}
+
+// refusal is the function refusal for a statement that may run in a transaction, which PostgreSQL aborts after any error.
+func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) (string, error) {
+	d := g.s.Dialect
+	if !g.creating || !d.TransactionalDDL() {
+		return refusal(ctx, conn, d, statement)
+	}
+	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_add"); err != nil {
+		return "", err
+	}
+	reason, err := refusal(ctx, conn, d, statement)
+	if err == nil && reason != "" {
+		err = dialect.ExecAll(ctx, conn, d, "ROLLBACK TO SAVEPOINT seikan_add")
+	}
+	if err != nil {
+		return "", err
+	}
+	return reason, dialect.ExecAll(ctx, conn, d, "RELEASE SAVEPOINT seikan_add")
+}
+
+// namesInTarget returns the names of the table's indexes and constraints.
+func (s *sink) namesInTarget(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
+	defined, err := s.Dialect.(dialect.Definer).Define(ctx, conn, []record.TablePath{s.Path}, false)
+	if err != nil {
+		return nil, err
+	}
+	has, t := map[string]bool{}, defined.Tables[0]
+	for _, index := range t.Indexes {
+		has[index.Name] = true
+	}
+	for _, c := range t.Checks {
+		has[c.Name] = true
+	}
+	for _, k := range t.ForeignKeys {
+		has[k.Name] = true
+	}
+	return has, nil
+}

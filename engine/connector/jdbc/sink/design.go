@@ -1,0 +1,282 @@
+package sink
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// design says how a created table gets the definition of its source. Making one is a pure function, so that the attempt which completes
+// a table finds the same one as the attempt which has created it.
+type design struct {
+	s       *sink
+	defined *definitions
+	source  dialect.TableDefinition
+	layout  *dialect.Layout
+	native  bool
+	flavor  sqltext.Flavor // of the target
+
+	creating bool // the statements run in the transaction of the save modes, if DDL is transactional
+
+	before      []dialect.Object // the table is created
+	parts       []tablePart      // of CREATE TABLE
+	indexes     []addition       // after the load
+	constraints []addition       // after the indexes of all tables
+	after       []dialect.Object
+	leftOut     []string
+}
+
+// tablePart is an optional part of CREATE TABLE. It has one of the texts.
+type tablePart struct {
+	about         string
+	column        int
+	kind          dialect.ClauseKind // of clause
+	clause, typ   string             // of the column
+	line          string             // after the columns
+	key, keyIndex string             // a constraint, or a statement that follows CREATE TABLE, in the place of the usual key
+	keyOption     string
+	options       string // after the parentheses
+}
+
+// addition is an index or a constraint that is added to a loaded table.
+type addition struct {
+	about, name string
+	constraint  string // for ALTER TABLE ADD, or ""
+	statement   string // otherwise
+	index       bool
+}
+
+const untranslated = ": it cannot be translated"
+
+// newDesign returns the design of a sink whose input has the types of its layout. warnings are those of the layout.
+func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings []string) *design {
+	g := &design{s: s, defined: defined, source: defined.of(s), layout: layout, native: defined.native(s), flavor: s.Dialect.(dialect.Definer).Flavor()}
+	g.leftOut = slices.Clone(g.source.LeftOut)
+	if g.native {
+		g.after = slices.Clone(g.source.After)
+		g.addTableOptions()
+	} else {
+		g.leftOut = append(g.leftOut, warnings...)
+	}
+	for _, c := range g.source.Clauses {
+		if i := s.inputIndex(c.Column); i >= 0 {
+			g.addClause(i, c)
+		} else if s.block.follows() { // the log does not have it
+			g.leftOut = append(g.leftOut, "column "+c.Column)
+		}
+	}
+	g.addIndexes()
+	for n, k := range g.source.ForeignKeys { // first, because MySQL allows either a check or a cascading key on a column
+		g.addForeignKey(n, k)
+	}
+	for n, c := range g.source.Checks {
+		g.addCheck(n, c)
+	}
+	return g
+}
+
+// inputIndex returns the input column that a definition names, or -1.
+func (s *sink) inputIndex(name string) int {
+	if i := s.Input.Index(name); i >= 0 {
+		return i
+	}
+	return slices.IndexFunc(s.Input.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) })
+}
+
+// targetColumns returns the quoted names that columns of the source have in the table.
+func (s *sink) targetColumns(names []string) string {
+	out := make([]string, len(names))
+	for n, name := range names {
+		if i := s.inputIndex(name); i >= 0 {
+			name = s.Columns[i]
+		}
+		out[n] = s.Dialect.Quote(name)
+	}
+	return strings.Join(out, ", ")
+}
+
+func (g *design) addTableOptions() {
+	t := g.source
+	for _, p := range []tablePart{{about: t.KeyOption, keyOption: t.KeyOption}, {about: t.Options, options: t.Options}} {
+		if p.keyOption+p.options != "" {
+			g.parts = append(g.parts, p)
+		}
+	}
+	for _, index := range t.Indexes { // before the column that needs it
+		if g.created(index) {
+			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, key: index.Constraint, keyIndex: index.Create.Statement(g.s.Dialect.Table(g.s.Path))})
+		} else if index.Early {
+			g.parts = append(g.parts, tablePart{about: "index " + index.Name, line: index.Constraint})
+		}
+	}
+}
+
+func (g *design) addClause(i int, c dialect.ColumnClause) {
+	s, ok := g.s, true
+	column, typ := s.Input.Columns[i], g.layout.Columns[i].Type
+	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i, kind: c.Kind}
+	switch {
+	case g.native:
+		p.clause = c.Native
+	case c.Kind == dialect.Default:
+		p.clause, ok = sqltext.TranslateDefault(c.Expression, g.defined.flavor, g.flavor, column.Type.Kind, typ)
+		if p.clause != "" {
+			p.clause = "DEFAULT " + p.clause
+		}
+		p.about = fmt.Sprintf("default %s of column %s", c.Expression, c.Column)
+	case c.Kind == dialect.AutoIncrement:
+		var made dialect.Generator
+		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
+		ok = ok && column.NotNull && column.Type.Kind.Numeric()
+		if ok { // it would replace nulls
+			p.clause = made.Clause
+			p.typ = made.Type
+			g.before = append(g.before, made.Before...)
+			g.after = append(g.after, made.After...)
+		}
+	case c.Kind == dialect.Enumeration && len(c.Values) > 0:
+		values := make([]string, len(c.Values))
+		for n, v := range c.Values {
+			values[n] = sqltext.String(v, g.flavor)
+		}
+		g.addConstraint(p.about, dialect.IndexName(s.Dialect, s.Path.Table, s.Columns[i]+"_enum"), "CHECK ("+s.Dialect.Quote(s.Columns[i])+" IN ("+strings.Join(values, ", ")+"))")
+	default:
+		ok = false
+	}
+	if !ok {
+		g.leftOut = append(g.leftOut, p.about+untranslated)
+	} else if p.clause+p.typ != "" {
+		g.parts = append(g.parts, p)
+	}
+}
+
+// name returns the name of an index or a constraint in the target. Databases differ in where it must be unique, so it keeps the source's
+// name only if nothing else has that. class is the prefix by which it is counted.
+func (g *design) name(class, name, otherwise string) string {
+	limit := g.s.Dialect.MaxName()
+	unique := g.defined.names[strings.ToLower(class+name)] == 1 && (limit == 0 || len(name) <= limit)
+	switch {
+	case name == "" || strings.HasPrefix(name, "sqlite_"):
+		name = otherwise
+	case unique, g.native && g.flavor != sqltext.MySQL:
+		return name
+	}
+	return dialect.IndexName(g.s.Dialect, g.s.Path.Table, name)
+}
+
+// addConstraint adds a check or a foreign key. SQLite takes them only in CREATE TABLE, and does not enforce foreign keys by default.
+func (g *design) addConstraint(about, name, text string) {
+	text = "CONSTRAINT " + g.s.Dialect.Quote(name) + " " + text
+	if g.flavor == sqltext.SQLite {
+		g.parts = append(g.parts, tablePart{about: about, line: text})
+	} else {
+		g.constraints = append(g.constraints, addition{about: about, name: name, constraint: text})
+	}
+}
+
+// created reports whether an index is the key with which the table is created.
+func (g *design) created(index dialect.Index) bool {
+	s := g.s
+	primary := s.Input.PrimaryKey
+	return index.Primary && primary != nil && slices.Equal(fold(primary.Columns), fold(s.Names(s.Keys))) || slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		return k.Name == index.Name && k.Kind == record.UniqueKey && slices.EqualFunc(k.Columns, s.Keys, func(c record.KeyColumn, i int) bool { return c.Name == s.Input.Columns[i].Name })
+	})
+}
+
+func (g *design) addIndexes() {
+	s, table := g.s, g.s.Dialect.Table(g.s.Path)
+	if !s.index {
+		return
+	}
+	for _, index := range g.source.Indexes {
+		a := addition{about: "index " + index.Name, name: index.Name, constraint: index.Constraint, statement: index.Create.Statement(table), index: true}
+		plain := slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == index.Name })
+		switch {
+		case g.created(index), g.native && index.Early:
+		case g.native:
+			g.indexes = append(g.indexes, a)
+		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
+			g.leftOut = append(g.leftOut, a.about+untranslated)
+		}
+	}
+	for n, index := range g.layout.Indexes {
+		if g.native && slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == index.Name }) {
+			continue
+		}
+		a := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1)), index: true}
+		kind := "INDEX "
+		if index.Unique {
+			kind = "UNIQUE INDEX "
+		}
+		a.statement = "CREATE " + kind + s.Dialect.Quote(a.name) + " ON " + table + s.indexColumns(index)
+		g.indexes = append(g.indexes, a)
+	}
+}
+
+func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
+	s := g.s
+	about := fmt.Sprintf("foreign key (%s) to %s", strings.Join(k.Columns, ", "), k.ParentPath.Table)
+	if k.To == dialect.Outside {
+		g.leftOut = append(g.leftOut, fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
+		return
+	}
+	parent, options := g.defined.sinks[k.To], k.Options
+	if k.ParentColumns == nil && parent.Input.PrimaryKey != nil {
+		k.ParentColumns = parent.Input.PrimaryKey.Columns
+	}
+	if !g.native {
+		options = ""
+		for _, action := range [][2]string{{"DELETE", k.OnDelete}, {"UPDATE", k.OnUpdate}} {
+			if action[1] != "" {
+				options += "ON " + action[0] + " " + action[1] + " "
+			}
+		}
+		if k.Deferral != "" && g.flavor == sqltext.MySQL {
+			g.leftOut = append(g.leftOut, "DEFERRABLE of "+about+untranslated)
+		} else {
+			options += k.Deferral
+		}
+	}
+	g.addConstraint(about, g.name("foreign key ", k.Name, fmt.Sprint("fkey", n+1)),
+		strings.TrimSpace(fmt.Sprintf("FOREIGN KEY (%s) REFERENCES %s (%s) %s", s.targetColumns(k.Columns), s.Dialect.Table(parent.Path), parent.targetColumns(k.ParentColumns), options)))
+}
+
+func (g *design) addCheck(n int, c dialect.Check) {
+	about, text := "check "+cmp.Or(c.Name, c.Condition), c.Native
+	if c.Column != "" {
+		about += " of column " + c.Column
+	}
+	if !g.native {
+		condition, ok := sqltext.Translate(c.Condition, g.defined.flavor, g.flavor, func(name string) (string, bool) {
+			return g.operand(cmp.Or(c.Column, name), c.Column != "" && name != "VALUE")
+		})
+		text = "CHECK (" + condition + ")"
+		if !ok || condition == "" {
+			g.leftOut = append(g.leftOut, about+untranslated)
+			return
+		}
+	}
+	if text != "" {
+		g.addConstraint(about, g.name("", c.Name, fmt.Sprint("check", n+1)), text)
+	}
+}
+
+// operand returns the expression for a column in a translated condition. It returns false if foreign is set, or if the values of the
+// column compare differently in the target.
+func (g *design) operand(name string, foreign bool) (string, bool) {
+	i := g.s.inputIndex(name)
+	if i < 0 || foreign {
+		return "", false
+	}
+	kind := g.s.Input.Columns[i].Type.Kind
+	quoted := g.s.Dialect.Quote(g.s.Columns[i])
+	if kind == record.Decimal && g.flavor == sqltext.SQLite { // it may be stored as text
+		return "CAST(" + quoted + " AS NUMERIC)", true
+	}
+	return quoted, kind != record.Array
+}

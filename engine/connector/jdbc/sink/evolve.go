@@ -1,0 +1,99 @@
+package sink
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// evolveTable adds the input columns that the target lacks, and widens those that are narrower than the input's. It returns the new definition.
+func (s *sink) evolveTable(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, log *slog.Logger) (*dialect.TableInfo, error) {
+	known, err := s.collations(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	for i, c := range s.Input.Columns {
+		var statements []string
+		if stored := s.storedColumn(info, i); stored != nil {
+			statements, err = s.widening(ctx, conn, info, *stored, c)
+		} else if !slices.ContainsFunc(info.Schema.Names(), func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }) { // see fits
+			c.NotNull, c.Default = false, nil // the old rows have no value
+			statements, err = s.alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
+		}
+		if err == nil && len(statements) == 0 {
+			continue
+		}
+		if err == nil {
+			err = dialect.ExecAll(ctx, conn, s.Dialect, statements...)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("change column %s: %w", s.Columns[i], err)
+		}
+		if info, err = s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
+			return nil, err
+		}
+		if now := s.storedColumn(info, i); now != nil {
+			log.Warn("a column was added or widened for the new rows", "table", s.table(), "column", now.Name, "type", now.Source)
+		}
+	}
+	return info, nil
+}
+
+// widening returns the statements after which a stored column holds the values of an input column.
+func (s *sink) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, stored, in record.Column) ([]string, error) {
+	wide, needed := s.widened(stored, in)
+	if !needed || slices.Contains(info.Generated, stored.Name) {
+		return nil, nil
+	}
+	key := slices.Contains(slices.Concat(dialect.KeysOf(info.Schema)...), stored.Name) || slices.ContainsFunc(info.Schema.Constraints, func(k record.ConstraintKey) bool {
+		return slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == stored.Name })
+	})
+	typ, err := s.declared(wide, key)
+	if err != nil || strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
+		return nil, retry.Permanent(err)
+	}
+	if p := dialect.PrecisionOf(typ, 0); p.Kind == record.String && stored.Length != nil && int64(p.Scale) <= *stored.Length { // the limit of a key
+		return nil, nil
+	}
+	if d, ok := s.Dialect.(dialect.Widener); ok {
+		statements, err := d.Widen(ctx, conn, info, stored.Name, typ)
+		return statements, retry.Permanent(err)
+	}
+	return s.modification(stored, wide, key)
+}
+
+// widened returns a stored column with a type that holds the values of an input column, and whether that is another type.
+func (s *sink) widened(stored, in record.Column) (wide record.Column, needed bool) {
+	var kept dialect.Precision
+	if d, ok := s.Dialect.(dialect.Rounder); ok {
+		kept = d.Precision(stored.Source)
+	}
+	wide = stored
+	wide.Type = record.Wider(stored.Type, in.Type)
+	wide.Source = ""
+	wide.Length = nil
+	wide.Numeral = nil
+	switch from := stored.Type.Kind; {
+	case in.Source != "" && in.Source == stored.Source, in.Numeral != nil, from.Integer() && in.Type.Kind == record.Boolean:
+		return wide, false
+	case from == record.Decimal && in.Type.Kind.Numeric() && (stored.Source == "numeric" || stored.Type.Precision >= 38): // it may hold more than any DECIMAL
+		return wide, false
+	case from == record.String:
+		if in.Length != nil && *in.Length > 0 {
+			wide.Length = in.Length
+		}
+		return wide, in.Type.Kind == record.String && kept.Kind == record.String && (wide.Length == nil || *wide.Length > int64(kept.Scale))
+	case from > record.Date && from.Temporal() && wide.Type.Kind == from && kept.Kind.Temporal():
+		wide.Type.Scale = 6
+		return wide, in.Type.Kind != record.Date && kept.Scale < min(cmp.Or(in.Type.Scale, 6), 6)
+	}
+	return wide, !wide.Type.Equal(stored.Type)
+}

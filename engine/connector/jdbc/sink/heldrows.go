@@ -1,0 +1,214 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses it, the rows of its table
+// are held back in a staging table from then on, with their positions in the ledger as usual. When the job has all rows, those of all
+// such tables are moved at once. A job whose rows arrive in a valid order pays nothing for this.
+
+// errOrphan ends a transaction, so that the writer can decide whether to hold back the rows of a table.
+var errOrphan = errors.New("a row references a missing row")
+
+// holding returns the sink that writes to the table of a job's held rows.
+func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
+
+// mayHold reports whether the table's rows can wait for the end of the job, if its foreign keys ask for it. Rows that are orphans even
+// then could no longer be rejected one by one.
+func (w *tableWriter) mayHold() bool {
+	s := w.s
+	switch {
+	case w.decided || !w.task.Completes || w.stages() || s.own != nil || s.sharing > 1 || s.block.rejects:
+		return false
+	case s.block.captured:
+		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, func(b *record.Batch) bool { return !b.Consistent })
+	}
+	return !s.block.streaming && !slices.ContainsFunc(w.pending, isChanges)
+}
+
+func isOrphan(d dialect.Dialect, err error) bool {
+	linker, ok := d.(dialect.Linker)
+	return ok && linker.Orphan(err)
+}
+
+// anotherWay returns errAnotherWay if a row that was refused may be accepted when the transaction is written differently.
+func (w *tableWriter) anotherWay(refused error) error {
+	if w.holder != nil {
+		return nil
+	}
+	if isOrphan(w.d, refused) && w.mayHold() {
+		return errors.Join(errAnotherWay, errOrphan, refused)
+	}
+	if again := w.refills(refused); again != nil {
+		return again
+	}
+	return w.outOfOrder(refused)
+}
+
+// hold holds back the rows of those tables of a failed transaction that refer to a table of the job. It reports whether it is worth repeating.
+func (w *writer) hold(ctx context.Context, tables []*tableWriter) (again bool, err error) {
+	for _, t := range tables {
+		if w.writing != nil && w.writing != t || !t.mayHold() { // a deferred key fails at COMMIT, without a table
+			continue
+		}
+		w.tied = w.tied && (t.refers || w.writing == nil) // the foreign key may be new
+		if err := w.tie(ctx); err != nil {
+			return false, err
+		}
+		t.decided, again = true, true
+		if t.refers {
+			if err := t.startHolding(ctx); err != nil {
+				return false, err
+			}
+			w.holds = w.holds || t.holder != nil
+		}
+	}
+	return again, nil
+}
+
+func (w *tableWriter) startHolding(ctx context.Context) error {
+	held := w.s.holding(w.task.JobID)
+	err := w.transaction(ctx, func(ctx context.Context) error {
+		if err := w.s.replacement(w.task.JobID).Lock(ctx, w.conn, held.key(), false); err != nil {
+			return err
+		}
+		_, err := w.s.createStaging(ctx, w.conn, held)
+		return err
+	})
+	switch {
+	case err == nil && w.s.block.captured:
+		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until all tables are copied", "table", w.s.table(), "staging", held.Path.String())
+		w.holder = w.newHolder()
+		return nil
+	case err == nil:
+		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
+		w.held = true
+		return w.writeTo(held)
+	case retry.IsPermanent(err): // the row is rejected
+		w.task.Log.Warn("rows arrive before the rows they reference, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
+		return nil
+	}
+	return err
+}
+
+// stagedTables returns the indexes of the sinks whose staging table of a kind exists.
+func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(s *sink, job string) *sink, job string) (out []int, err error) {
+	first := sinks[0]
+	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming && !first.block.captured {
+		return nil, nil
+	}
+	paths := make([]record.TablePath, len(sinks))
+	for i, s := range sinks {
+		paths[i] = kind(s, job).Path
+	}
+	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, paths)
+	for i, info := range infos {
+		if info != nil {
+			out = append(out, i)
+		}
+	}
+	return out, err
+}
+
+// resumeHolding sends rows to the staging tables that earlier attempts have created, so that the last row of a key stays the last one.
+func (w *writer) resumeHolding(ctx context.Context) error {
+	if w.task.Attempt <= 1 || w.first.block.captured {
+		return nil
+	}
+	held, err := stagedTables(ctx, w.conn, w.sinks, (*sink).holding, w.task.JobID)
+	for _, i := range held {
+		t := w.tables[i]
+		info, err := w.d.Describe(ctx, w.conn, t.s.Path)
+		if err == nil {
+			err = t.adapt(info)
+		}
+		if err != nil {
+			return err
+		}
+		t.s = t.s.holding(w.task.JobID)
+		t.held = true
+		t.decided = true
+	}
+	return err
+}
+
+var errHeldChange = retry.Permanent(errors.New("updates and deletes cannot be applied to rows staged for a foreign key; write the referenced table first, in its own job"))
+
+// moveHeld moves the held rows of all tables.
+func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
+	d := j.first.Dialect
+	held, err := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
+	if err != nil || held == nil {
+		return err
+	}
+	moves := dialect.Moves{Dialect: d, Log: task.Log}
+	var names []string
+	for _, i := range held {
+		s := j.tables[i]
+		info, err := d.Describe(ctx, conn, s.Path)
+		if err != nil || info == nil {
+			return errors.Join(fmt.Errorf("table %s not found", s.Path), err)
+		}
+		s = s.withInfo(info)
+		m := dialect.Move{Index: i, From: s.holding(task.JobID).Path, To: s.Path, Info: info, Columns: s.Names(s.Stored())}
+		if s.Upserts() {
+			m.Key = s.Names(s.Keys)
+		}
+		moves.Tables = append(moves.Tables, m)
+		names = append(names, m.From.String())
+	}
+	if moves.ForeignKeys, err = foreignKeys(ctx, conn, j.tables); err == nil {
+		err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+			if j.first.block.captured {
+				if err := moves.Cascade(ctx, conn); err != nil {
+					return err
+				}
+			}
+			return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over", err, strings.Join(names, ", "))
+	}
+	return nil
+}
+
+// Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
+// stay where that would add rows twice.
+func (j *joined) Release(ctx context.Context, task plugin.Task) error {
+	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil {
+		return nil
+	}
+	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		var staged []int
+		var err error
+		if j.first.block.streaming {
+			err = j.dropKeyTables(ctx, conn, task.JobID)
+		} else {
+			staged, err = stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
+		}
+		for _, i := range staged {
+			err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
+		}
+		held, unknown := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
+		for _, i := range held {
+			if s := j.tables[i]; s.Overwrites() || s.stages() { // the latter is a later job that replaces all rows
+				err = errors.Join(err, s.dropStaged(ctx, conn, task, s.holding(task.JobID)))
+			} else {
+				task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore the job", "staging", s.holding(task.JobID).Path.String())
+			}
+		}
+		return errors.Join(err, unknown)
+	})
+}

@@ -1,0 +1,127 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"io/fs"
+	"os"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Impact implements plugin.ImpactReporter.
+func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
+	unknown := plugin.TargetImpact{}
+	for _, data := range s.Replaces(ctx) { // unless the database says that there is nothing
+		unknown.Deletes = append(unknown.Deletes, data.Name)
+	}
+	c := s.c
+	c.Write = false
+	c.Probe = true
+	c.Pool = nil
+	if file := s.Dialect.File(c.Endpoint); file != "" {
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			return plugin.TargetImpact{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
+		}
+	}
+	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	if err != nil {
+		return unknown
+	}
+	out := unknown
+	out.Creates = s.missing(func(path record.TablePath) bool {
+		info, e := s.Dialect.Describe(ctx, conn, path)
+		err = errors.Join(err, e)
+		return info != nil || e != nil
+	})
+	if len(out.Deletes) > 0 && s.empty(ctx, conn) {
+		out.Deletes = nil
+	}
+	if err = errors.Join(err, connection.Release(conn, false), db.Close()); err != nil {
+		return unknown
+	}
+	return out
+}
+
+// missing returns the names of the tables that the job needs and creates.
+func (s *sink) missing(exists func(record.TablePath) bool) (names []string) {
+	if s.own == nil && (s.schemaMode == recreateSchema || s.schemaMode == createWhenNotExist) && !exists(s.Path) {
+		names = append(names, s.Path.Table)
+	}
+	if s.ledger != "" && !exists(record.TablePath{Table: s.ledger}) {
+		names = append(names, s.ledger)
+	}
+	return names
+}
+
+// empty reports whether the target has no rows, or does not exist.
+func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
+	if info, err := s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
+		return err == nil
+	}
+	var one int
+	return errors.Is(conn.QueryRowContext(ctx, s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)).Scan(&one), sql.ErrNoRows)
+}
+
+// CountRows implements plugin.RowCounter.
+func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
+	c := s.c
+	if file := s.Dialect.File(c.Endpoint); file != "" {
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			return 0, nil
+		}
+		c.Write = false // a writer would change the journal mode
+		c.Probe, c.Pool = true, nil
+	}
+	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	if err != nil {
+		return 0, err
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if info != nil {
+		count := "SELECT COUNT(*) FROM " + s.Dialect.Table(s.Path)
+		err = dialect.Failed(s.Dialect, conn.QueryRowContext(ctx, count).Scan(&rows), count)
+	}
+	return rows, errors.Join(err, connection.Release(conn, err == nil), db.Close())
+}
+
+// Inspect implements plugin.TargetInspector.
+func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
+	out := plugin.TargetInfo{Holds: func(t record.Type) bool {
+		d, rounds := s.Dialect.(dialect.Rounder)
+		declared, err := s.Dialect.Declare(record.Column{Type: t})
+		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)
+	}}
+	if d, ok := s.Dialect.(dialect.NumberLimiter); ok {
+		out.NumberDigits = d.NumberDigits()
+	}
+	c := s.c
+	c.Write = false
+	c.Probe = true
+	c.Pool = nil
+	file := s.Dialect.File(c.Endpoint)
+	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.schemaMode == recreateSchema {
+		out.New = s.own == nil
+		return out, nil
+	}
+	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	if err != nil {
+		return out, err
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	out.New = info == nil && err == nil
+	if info != nil {
+		out.Columns = info.Schema.Columns
+		out.HasRows = !s.empty(ctx, conn)
+	}
+	for i, c := range out.Columns {
+		if c.Source == "" || s.Dialect.AltersText(c) {
+			out.Columns[i].Type = record.Type{}
+		}
+	}
+	return out, errors.Join(err, connection.Release(conn, false), db.Close())
+}

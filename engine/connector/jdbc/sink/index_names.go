@@ -1,0 +1,79 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+)
+
+// A job that follows changes copies a renamed table again, and leaves the old one in the target. Except in MySQL, the name of an index
+// must be unique among all tables, so the old table holds the names that the new one needs.
+
+// substitute returns an index under a name that begins with that of its table. It returns false if the index needs no other name, or if the
+// source uses that one, too.
+func (g *design) substitute(a addition) (addition, bool) {
+	name := dialect.IndexName(g.s.Dialect, g.s.Path.Table, a.name)
+	used := slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == name })
+	if !a.index || !g.s.block.follows() || g.flavor == sqltext.MySQL || used {
+		return a, false
+	}
+	out := a
+	out.name = name
+	out.constraint = withName(a.constraint, g.flavor, a.name, g.s.Dialect.Quote(name))
+	out.statement = withName(a.statement, g.flavor, a.name, g.s.Dialect.Quote(name))
+	return out, true
+}
+
+// withName replaces the name in the definition of an index or a constraint.
+func withName(definition string, flavor sqltext.Flavor, name, quoted string) string {
+	tokens := sqltext.Scan(definition, flavor)
+	for i, t := range tokens {
+		if t.Name() == name && tokens.At(i-1).Is("INDEX", "CONSTRAINT") {
+			return definition[:t.Start] + quoted + definition[t.End:]
+		}
+	}
+	return definition
+}
+
+// withoutSubstituted returns the additions that the table does not have under a substitute name, and notes the others.
+func (g *design) withoutSubstituted(ctx context.Context, conn *sql.Conn, additions []addition) ([]addition, error) {
+	var has map[string]bool
+	var out []addition
+	for _, a := range additions {
+		other, possible := g.substitute(a)
+		if possible && has == nil {
+			var err error
+			if has, err = g.s.namesInTarget(ctx, conn); err != nil {
+				return nil, err
+			}
+		}
+		if possible && has[other.name] && !has[a.name] {
+			g.noteSubstitute(a, other)
+			continue
+		}
+		out = append(out, a)
+	}
+	return out, nil
+}
+
+// addSubstitute adds a refused index under another name, and reports whether the database has accepted that.
+func (g *design) addSubstitute(ctx context.Context, conn *sql.Conn, a addition) (bool, error) {
+	other, possible := g.substitute(a)
+	if !possible {
+		return false, nil
+	}
+	reason, err := g.refusal(ctx, conn, g.statement(other))
+	if err != nil || reason != "" {
+		return false, err
+	}
+	g.noteSubstitute(a, other)
+	return true, nil
+}
+
+func (g *design) noteSubstitute(a, other addition) {
+	g.leftOut = append(g.leftOut, fmt.Sprintf("name of %s: it was taken, as by a table from before a rename, so the index is called %s", a.about, other.name))
+}

@@ -1,0 +1,47 @@
+package sink
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// withNativeTypes returns a sink that declares verbatim columns as their source does, as far as the server can.
+func (s *sink) withNativeTypes(ctx context.Context, conn *sql.Conn) (*sink, error) {
+	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
+		return s, nil
+	}
+	columns, err := s.nativeColumns(ctx, conn, s.Input.Columns)
+	if err != nil {
+		return nil, err
+	}
+	out := *s
+	out.Input = s.Input.WithColumns(columns)
+	return &out, nil
+}
+
+// nativeColumns returns verbatim columns with the types that the target declares for them.
+func (s *sink) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
+	d, ok := s.Dialect.(dialect.NativeDeclarer)
+	if !ok {
+		return columns, nil
+	}
+	types, err := d.DeclareNative(ctx, conn, columns, func(column, missing, instead string) {
+		if s.runLog != nil {
+			s.runLog.Warn("the target database lacks a type or collation of the source; to keep it, create it there before the table",
+				"table", s.table(), "column", column, "missing", missing, "instead", instead)
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	columns = slices.Clone(columns)
+	for i := range columns {
+		columns[i].Sink = cmp.Or(columns[i].Sink, types[i])
+	}
+	return columns, nil
+}

@@ -1,0 +1,51 @@
+package sink
+
+import (
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+)
+
+const (
+	// flushBytes is the maximum size of the rows that a writer buffers for its next transaction, unless that grows.
+	flushBytes = 4 << 20
+	// Transactions grow by doubling, up to these limits.
+	mostDoublings = 3
+	grownBytes    = 16 << 20
+)
+
+// commitPacer lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each commit, the session waits
+// until its log is on the disk; in a longer transaction, another process of the server has written most of it by then.
+type commitPacer struct {
+	doublings int
+	committed time.Time // when the last transaction ended
+}
+
+// full reports whether the buffered rows make a transaction. usual is the number of rows of one that has not grown.
+func (p commitPacer) full(usual, rows int, bytes int64, endOfSplit bool) bool {
+	if endOfSplit { // no more rows may come, and these should not stay in memory
+		p.doublings = 0
+	}
+	return rows >= usual<<p.doublings || bytes >= min(int64(flushBytes)<<p.doublings, grownBytes)
+}
+
+// after returns the pace after a transaction. plain says that it only added rows, none of which was rejected.
+func (p commitPacer) after(began, ended time.Time, plain bool) commitPacer {
+	waited, worked := began.Sub(p.committed), ended.Sub(began)
+	switch {
+	case !plain:
+		p.doublings = 0
+	case waited < worked:
+		p.doublings = min(p.doublings+1, mostDoublings)
+	default:
+		p.doublings = max(p.doublings-1, 0)
+	}
+	p.committed = ended
+	return p
+}
+
+// mayGrow reports whether the transaction that has just been written may be followed by a larger one.
+func (w *tableWriter) mayGrow() bool {
+	t, ok := w.bulk.(dialect.GrowingTable)
+	return ok && t.Grows() && w.s.grows && !w.careful
+}

@@ -1,0 +1,194 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// saveModeSplit is the ledger row for the save modes. Splits never have an empty ID.
+const saveModeSplit = ""
+
+// preparation applies the save modes of some tables on one connection.
+type preparation struct {
+	d       dialect.Dialect
+	conn    *sql.Conn
+	task    plugin.Task
+	ledger  *ledger // may be nil
+	allowed func() error
+}
+
+// PrepareTables implements plugin.MultiTablePreparer. With a ledger, the save modes take effect once per run, no matter how often it is
+// called, and never after a newer attempt has applied them.
+func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
+	first := j.first
+	if first.constraints && !task.Completes {
+		return retry.Permanent(errors.New("create_constraints needs all nodes of the cluster to be upgraded"))
+	}
+	db, conn, err := connection.Await(ctx, first.Dialect, first.c)
+	if err != nil {
+		return err
+	}
+	sinks := make([]*sink, len(tables))
+	for i, t := range tables {
+		sinks[i] = j.tables[t]
+	}
+	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
+	if err = checkZones(ctx, conn, sinks); err == nil && first.constraints {
+		err = j.prepareDefinitions(ctx, conn, task.Log)
+	}
+	if err == nil && (first.own == nil || first.dataMode == customProcessing) {
+		var denied error
+		p.ledger, denied, err = first.keepLedger(ctx, conn, task)
+		if denied != nil && tables[0] == 0 { // once for all tables
+			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
+		}
+		if err == nil {
+			err = p.prepareAll(ctx, sinks)
+		}
+	}
+	if err == nil && first.own != nil {
+		err = warnOfAlteredText(ctx, conn, sinks, task.Log)
+	}
+	return errors.Join(err, connection.Release(conn, err == nil && first.dataMode != customProcessing), db.Close())
+}
+
+// prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
+func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
+	together := len(sinks)
+	if !p.d.TransactionalDDL() || sinks[0].dataMode == customProcessing {
+		together = 1
+	}
+	for some := range slices.Chunk(sinks, together) {
+		prepare := func(ctx context.Context) error { return p.prepare(ctx, some) }
+		var err error
+		if p.d.TransactionalDDL() {
+			err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), p.conn, p.d, prepare)
+		} else {
+			for try := 1; ; try++ { // another sink may create the table at the same time
+				if err = prepare(ctx); err == nil || try == dialect.MaxRaces || p.d.Classify(err) != dialect.Raced {
+					break
+				}
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
+	infos, err := p.lockAndDescribe(ctx, sinks)
+	if err != nil {
+		return err
+	}
+	if sinks[0].constraints && slices.Contains(infos, nil) {
+		if err := openIncomplete(ctx, p.conn, p.d); err != nil {
+			return err
+		}
+	}
+	prepared := map[string]bool{}
+	schemas := map[record.TablePath]bool{}
+	for i, s := range sinks {
+		err := p.allowed()
+		if err == nil && prepared[s.key()] { // several input tables have this target
+			infos[i], err = p.d.Describe(ctx, p.conn, s.Path)
+		}
+		if err == nil && infos[i] == nil {
+			err = p.createSchema(ctx, s, schemas)
+		}
+		if err == nil && infos[i] != nil && s.evolves {
+			infos[i], err = s.evolveTable(ctx, p.conn, infos[i], p.task.Log)
+		}
+		if err == nil && s.schemaMode != recreateSchema {
+			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
+		}
+		if err == nil {
+			err = p.prepareOnce(ctx, s, infos[i], i > 0)
+		}
+		if err != nil {
+			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
+		}
+		prepared[s.key()] = true
+		if s.schemaMode != recreateSchema {
+			s.warnOfAlteredText(infos[i], p.task.Log)
+		}
+	}
+	return nil
+}
+
+// createSchema creates the schema or database of a missing table if the save mode creates the table. known has those that exist.
+func (p *preparation) createSchema(ctx context.Context, s *sink, known map[record.TablePath]bool) error {
+	schema := record.TablePath{Database: s.Path.Database, Schema: s.Path.Schema}
+	d, ok := p.d.(dialect.SchemaCreator)
+	if !ok || known[schema] || s.own != nil || s.schemaMode != createWhenNotExist && s.schemaMode != recreateSchema {
+		return nil
+	}
+	known[schema] = true
+	return d.CreateSchema(ctx, p.conn, schema)
+}
+
+// lockAndDescribe keeps other jobs from creating or replacing the targets, and returns their definitions.
+func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*dialect.TableInfo, error) {
+	if sinks[0].own != nil {
+		return make([]*dialect.TableInfo, len(sinks)), nil
+	}
+	var locks []string
+	var paths []record.TablePath
+	for _, s := range sinks {
+		paths = append(paths, s.Path)
+		if p.d.Guard(s.key(), false) != "" {
+			locks = append(locks, p.d.Guard(s.key(), false))
+		}
+	}
+	slices.Sort(locks)
+	if len(locks) > 0 { // in one order, so that two jobs do not deadlock
+		if err := dialect.ExecAll(ctx, p.conn, p.d, strings.Join(locks, "; ")); err != nil {
+			return nil, err
+		}
+	}
+	return dialect.DescribeAll(ctx, p.conn, p.d, paths)
+}
+
+// prepareOnce applies the save modes of a table unless the ledger says that they are applied. info is nil if the table does not exist.
+// fenced says that the transaction has taken the row of another table, so that no newer attempt has prepared the tables.
+func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.TableInfo, fenced bool) error {
+	switch {
+	case s.c.Bridged && s.joins && s.sharing > 1:
+		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
+	case !s.replaces() || s.stages() || s.own != nil:
+	case s.c.Bridged:
+		if info != nil {
+			p.task.Log.Warn("the old rows are deleted before the job has new ones, because a JDBC driver cannot replace them atomically", "table", s.table())
+		}
+	default:
+		p.task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
+	}
+	if p.task.Redefined {
+		unchecked := *s
+		unchecked.redefined = true
+		s = &unchecked
+	}
+	if p.ledger == nil || s.stages() || fenced && (s.dataMode == appendData || s.dataMode == upsertData) { // repeating these does no harm
+		return s.saveModes(ctx, p.conn, info)
+	}
+	row := &ledgerRow{table: p.ledger.tableName(s.Input.Table()), split: saveModeSplit}
+	if err := p.ledger.take(ctx, p.conn, row); err != nil || row.at.Done {
+		return err
+	}
+	if err := s.saveModes(ctx, p.conn, info); err != nil {
+		return err
+	}
+	row.at.Done = true
+	return p.ledger.store(ctx, p.conn, []*ledgerRow{row})
+}

@@ -1,0 +1,315 @@
+package sink
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// During a pass of a resync, the key of each row is also written to a key table, in the same transaction. At its end, the rows whose keys
+// are not there are deleted. So the target compares the keys, by its own rules. A table that is empty when the pass begins has no key table.
+
+// Prunable implements plugin.Pruner.
+func (s *sink) Prunable() string {
+	if !s.Overwrites() || s.sharing > 1 || !s.Dialect.Savepoints() {
+		return ""
+	}
+	return s.Path.String()
+}
+
+// Shared implements plugin.Pruner.
+func (s *sink) Shared() bool { return s.sharing > 1 }
+
+// keyTableMark is part of the name of each key table of a job.
+func keyTableMark(job string) string {
+	hash := sha256.Sum256([]byte(job))
+	return fmt.Sprintf("_seikan_keys_%x_", hash[:3])
+}
+
+// keyTable returns the sink that writes to the key table of a pass.
+func (s *sink) keyTable(job string, pass int) *sink {
+	out := *s
+	hash := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", s.key(), pass))
+	suffix := fmt.Sprintf("%s%x", keyTableMark(job), hash[:4])
+	out.Path.Table = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix)) + suffix
+	out.stagedFor = s.Path.String()
+	out.Columns = s.Names(s.Keys)
+	out.Keys = nil
+	out.Computed = nil
+	out.Info = nil
+	out.linkedColumns = nil
+	out.index = false
+	var columns []record.Column
+	for i, k := range s.Keys {
+		columns = append(columns, s.Input.Columns[k])
+		out.Keys = append(out.Keys, i)
+	}
+	out.Input = (&record.Schema{Catalog: s.Input.Catalog, Path: s.Input.Path, Columns: columns}).Freeze()
+	return &out
+}
+
+// action is a record.TableAction that waits for the others of its kind, because foreign keys decide their order.
+type action struct {
+	record.TableAction
+	table *tableWriter
+}
+
+// Act implements plugin.TableActionWriter.
+func (w *writer) Act(_ context.Context, table int, a record.TableAction) error {
+	w.actions = append(w.actions, action{a, w.tables[table]})
+	return nil
+}
+
+// act applies the waiting actions. One that fails is repeated after the others, which may delete the rows that refer to its table.
+func (w *writer) act(ctx context.Context) error {
+	if len(w.actions) == 0 {
+		return nil
+	}
+	if err := w.revive(ctx); err != nil {
+		return err
+	}
+	if err := w.findHolders(ctx); err != nil {
+		return err
+	}
+	rest, err := w.withTables(ctx, w.actions)
+	var cleared []*sink
+	for _, a := range rest {
+		if a.Kind == record.Clear {
+			cleared = append(cleared, a.table.target())
+		}
+	}
+	if err == nil && cleared != nil {
+		err = w.checkNoCascade(ctx, cleared)
+	}
+	for w.actions = nil; err == nil && len(rest) > 0; {
+		var failed []action
+		for _, a := range rest {
+			if e := a.table.act(ctx, a.TableAction); e != nil {
+				failed = append(failed, a)
+				err = &plugin.TableError{Table: a.table.s.Input.Table(), Err: fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), e)}
+				if w.d.Classify(e) == dialect.RejectedRow {
+					err = retry.Permanent(err)
+				} else if !retry.IsPermanent(e) {
+					break
+				}
+			}
+		}
+		if len(failed) < len(rest) && retry.IsPermanent(err) {
+			err = nil
+		}
+		rest = failed
+	}
+	w.failed = w.failed || err != nil
+	return err
+}
+
+// checkNoCascade fails if emptying some tables would let a foreign key change rows of another table. The source has not changed those.
+func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
+	keys, err := foreignKeys(ctx, s.conn, emptied)
+	for _, k := range keys {
+		if k.From != dialect.Outside || k.OnDelete == "" || k.OnDelete == "RESTRICT" {
+			continue
+		}
+		refers := false
+		query := "SELECT 1 FROM " + s.d.Table(k.ChildPath) + " WHERE " + strings.Join(dialect.QuoteAll(s.d, k.Columns), " IS NOT NULL AND ") + " IS NOT NULL"
+		err := dialect.Scan(ctx, s.conn, s.d, s.d.First(query, 1), func([]any) { refers = true })
+		if refers {
+			err = retry.Permanent(fmt.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s", k.ParentPath, k.OnDelete, k.ChildPath))
+		}
+		if err != nil {
+			return &plugin.TableError{Table: emptied[k.To].Input.Table(), Err: err}
+		}
+	}
+	return err
+}
+
+// withTables returns the actions whose table exists: the key table at the end of a pass, else the target.
+func (w *writer) withTables(ctx context.Context, actions []action) (out []action, err error) {
+	paths := make([]record.TablePath, len(actions))
+	for i, a := range actions {
+		paths[i] = a.table.target().Path
+		if a.Kind == record.EndPass || a.Kind == record.AbandonPass {
+			paths[i] = a.table.target().keyTable(w.task.JobID, a.Pass).Path
+		}
+	}
+	infos, err := dialect.DescribeAll(ctx, w.conn, w.d, paths)
+	for i, info := range infos {
+		if info != nil {
+			out = append(out, actions[i])
+		}
+	}
+	return out, err
+}
+
+func (w *tableWriter) act(ctx context.Context, a record.TableAction) error {
+	s := w.target()
+	if a.Kind == record.Clear { // TRUNCATE would need more privileges, and refuses tables that foreign keys refer to
+		if w.holder != nil {
+			if err := w.holder.act(ctx, a); err != nil {
+				return err
+			}
+		}
+		return w.exec(ctx, "DELETE FROM "+w.d.Table(s.Path))
+	}
+	if err := w.forgetKeys(); err != nil {
+		return err
+	}
+	keys := s.keyTable(w.task.JobID, a.Pass)
+	switch a.Kind {
+	case record.BeginPass:
+		return w.createKeyTable(ctx, s, keys)
+	case record.EndPass:
+		if err := w.prune(ctx, s, keys); err != nil {
+			return err
+		}
+	}
+	return w.exec(ctx, "DROP TABLE "+w.d.Table(keys.Path))
+}
+
+// createKeyTable creates an empty key table with the types of the target, unless that has no rows.
+func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
+	rows := false
+	if err := dialect.Scan(ctx, w.conn, w.d, w.d.First("SELECT 1 FROM "+w.d.Table(s.Path), 1), func([]any) { rows = true }); err != nil || !rows {
+		return err
+	}
+	infos, err := dialect.DescribeAll(ctx, w.conn, w.d, []record.TablePath{s.Path, keys.Path})
+	if err != nil {
+		return err
+	}
+	if infos[1] != nil { // of a run that was restored from an older checkpoint
+		if err := w.exec(ctx, "DROP TABLE "+w.d.Table(keys.Path)); err != nil {
+			return err
+		}
+	}
+	declared := *keys
+	declared.Input = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}
+	declared.runLog = nil
+	for _, name := range keys.Columns {
+		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
+		if i < 0 { // the table is about to be recreated, or the first row will fail
+			return nil
+		}
+		c := infos[0].Schema.Columns[i]
+		c.Default, c.Comment = nil, ""
+		declared.Input.Columns = append(declared.Input.Columns, c)
+	}
+	statements, err := declared.createTableOn(ctx, w.conn)
+	if err == nil {
+		err = dialect.ExecAll(ctx, w.conn, w.d, statements...)
+	}
+	if err != nil {
+		return fmt.Errorf("creating a table for the keys of the copied rows: %w", err)
+	}
+	return nil
+}
+
+// prune deletes the rows whose keys are not in the key table.
+func (w *tableWriter) prune(ctx context.Context, s, keys *sink) error {
+	table := w.d.Table(s.Path)
+	equal := make([]string, len(keys.Columns))
+	for i, name := range keys.Columns {
+		equal[i] = "seikan_keys." + w.d.Quote(name) + " = " + table + "." + w.d.Quote(name)
+	}
+	statement := "DELETE FROM " + table + " WHERE NOT EXISTS (SELECT 1 FROM " + w.d.Table(keys.Path) + " seikan_keys WHERE " + strings.Join(equal, " AND ") + ")"
+	result, err := w.conn.ExecContext(ctx, statement)
+	if err != nil {
+		return dialect.Failed(w.d, err, statement)
+	}
+	if n, err := result.RowsAffected(); err == nil && n > 0 {
+		w.task.Log.Info("rows that the source does not have are deleted", "table", s.table(), "rows", n)
+	}
+	return nil
+}
+
+// keyRecorder writes the keys of a table's rows during a pass.
+type keyRecorder struct {
+	pass   int
+	of     *record.Schema // the input for which writer was made
+	writer *tableWriter   // nil if the pass has no key table
+}
+
+func (w *tableWriter) forgetKeys() (err error) {
+	if k := w.keys.writer; k != nil {
+		err = k.closeStatements()
+	}
+	w.keys = keyRecorder{}
+	return err
+}
+
+// recordKeys writes the keys of the buffered rows that belong to a pass, inside their transaction.
+func (w *tableWriter) recordKeys(ctx context.Context) error {
+	pass := 0
+	if n := len(w.pending); n > 0 { // a checkpoint separates passes
+		pass = w.pending[n-1].Pass
+	}
+	if pass == 0 {
+		return nil
+	}
+	s := w.target()
+	if w.keys.pass != pass || w.keys.of != s.Input {
+		keys := s.keyTable(w.task.JobID, pass)
+		info, err := w.d.Describe(ctx, w.conn, keys.Path)
+		if err = errors.Join(err, w.forgetKeys()); err != nil {
+			return err
+		}
+		w.keys.pass, w.keys.of = pass, s.Input
+		if info != nil {
+			w.keys.writer = &tableWriter{session: w.session, s: keys.withInfo(info), described: true, decided: true}
+		}
+	}
+	k := w.keys.writer
+	if k == nil {
+		return nil
+	}
+	defer k.release()
+	for _, b := range w.pending {
+		keys, err := keysOf(b, s.Keys, k.s.Input)
+		if err != nil {
+			return err
+		}
+		k.pending = append(k.pending, keys)
+	}
+	return k.writeRows(ctx) // a row that it rejects is rejected by the table, too
+}
+
+// keysOf returns the key columns of the rows of b that are written.
+func keysOf(b *record.Batch, key []int, schema *record.Schema) (*record.Batch, error) {
+	columns := make([]arrow.Array, len(key))
+	for i, k := range key {
+		columns[i] = b.Data.Column(k)
+	}
+	all := record.NewBatch(schema, array.NewRecordBatch(schema.Arrow(), columns, b.Data.NumRows()))
+	if b.Kinds == nil {
+		return all, nil
+	}
+	defer all.Release()
+	written := make([]bool, b.Rows())
+	for i, kind := range b.Kinds {
+		written[i] = kind == record.Insert || kind == record.UpdateAfter
+	}
+	return record.Filter(all, written)
+}
+
+// dropKeyTables drops the key tables of a job that will not continue.
+func (j *joined) dropKeyTables(ctx context.Context, conn *sql.Conn, job string) error {
+	d := j.first.Dialect
+	names, err := dialect.StoredTables(ctx, conn, d)
+	for _, name := range names {
+		if path, invalid := record.ParseTablePath(name, d.SchemaFirst()); invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
+			err = errors.Join(err, dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(path)))
+		}
+	}
+	return err
+}

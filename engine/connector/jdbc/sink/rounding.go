@@ -1,0 +1,165 @@
+package sink
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// The values of the option rounding.
+const (
+	roundAuto   = "AUTO"
+	roundReject = "REJECT"
+	roundAllow  = "ALLOW"
+)
+
+// narrowColumn is a column of the target that would round or truncate some values of its input column without an error.
+type narrowColumn struct {
+	index    int    // of the input column
+	declared string // type in the target
+	length   int    // of a varchar, or 0
+	exact    valueTest
+	allowed  bool // such values are written, with one warning
+	warned   bool
+
+	numericKey bool // the test is one of numericKeyTests
+}
+
+// storedColumn returns the definition of the column that input column i is written to, or nil.
+func (s *sink) storedColumn(info *dialect.TableInfo, i int) *record.Column {
+	at := slices.IndexFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.Columns[i]) })
+	if at < 0 {
+		return nil
+	}
+	return &info.Schema.Columns[at]
+}
+
+// narrowColumns returns the columns whose values must be tested. info is nil if the sink has yet to create the table.
+func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
+	d, ok := s.Dialect.(dialect.Rounder)
+	if !ok {
+		return nil
+	}
+	for _, i := range s.Stored() {
+		in, declared := s.Input.Columns[i], ""
+		var stored *record.Column
+		if info == nil {
+			declared, _ = s.Dialect.Declare(s.native(in)) // see supports
+			declared = cmp.Or(in.Sink, declared)
+		} else if stored = s.storedColumn(info, i); stored != nil {
+			declared = stored.Source
+		}
+		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.native(in).Source == declared { // the values have this very type
+			continue
+		}
+		p := d.Precision(declared)
+		exact := exactTest(in.Type, p)
+		if exact != nil && dialect.HasLiterals(s.Dialect, in) {
+			exact = s.literalTest(in, textTest(p), true)
+		}
+		if print := dialect.SpecialPrinterOf(s.Dialect, in); exact != nil && print != nil {
+			exact = orSpecial(exact, print)
+		}
+		if exact != nil {
+			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
+			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}
+			if p.Kind == record.String {
+				c.length = p.Scale
+			}
+			out = append(out, c)
+		}
+		if s.rounding == roundReject && in.Type.Kind == record.String && in.Numeral == nil && p.Kind == record.Decimal && !slices.Contains(s.Keys, i) && stored != nil && stored.Type.Kind.Numeric() {
+			out = append(out, &narrowColumn{index: i, declared: declared, exact: func(column arrow.Array, row int) bool { // leading zeros
+				return textvalue.Exact.Allows(&record.Type{Kind: record.Decimal}, dialect.ViewBytes(column.(*array.String).Value(row)), textvalue.Untyped)
+			}})
+		}
+		if slices.Contains(s.Keys, i) {
+			out = append(out, s.numericKeyTests(i, stored, declared, p)...)
+		}
+	}
+	return out
+}
+
+// keepsType reports whether input column i is read verbatim from a column that is declared in this way.
+func (s *sink) keepsType(i int, declared string) bool {
+	return s.Input.Columns[i].Verbatim && strings.EqualFold(s.Input.Columns[i].Source, declared)
+}
+
+// usualRounding reports whether the digits that a column drops are likely to come from the input's type rather than from its data: those of
+// floating-point numbers in a DECIMAL and, unless a database has stored them, those of a DOUBLE in a FLOAT and fractional seconds.
+func usualRounding(t record.Type, p dialect.Precision, stored bool) bool {
+	switch t.Kind {
+	case record.Float, record.Double:
+		return p.Fixed && p.Scale > 0 || !p.Fixed && !stored
+	case record.Time:
+		return !stored
+	case record.Timestamp, record.TimestampTZ:
+		return !stored && p.Kind == record.Timestamp
+	}
+	return false
+}
+
+// exactPieces is exactRows for several batches. It reuses pieces.
+func (w *tableWriter) exactPieces(pieces []dialect.Piece, v verb) []dialect.Piece {
+	for i, p := range pieces {
+		pieces[i].Rows = w.exactRows(p.Batch, v, p.Rows)
+	}
+	return slices.DeleteFunc(pieces, func(p dialect.Piece) bool { return len(p.Rows) == 0 })
+}
+
+// exactRows rejects the rows with a value that the table would round, and returns the others. It does not change rows.
+func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
+	for _, c := range w.narrow {
+		if c.warned || v == remove && !slices.Contains(w.s.Keys, c.index) {
+			continue
+		}
+		column := b.Data.Column(c.index)
+		rounded := func(row int) bool { return !column.IsNull(row) && !c.exact(column, row) }
+		switch {
+		case !slices.ContainsFunc(rows, rounded):
+		case c.allowed:
+			w.warnOfRounding(c)
+		default:
+			print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
+			format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
+			if c.numericKey {
+				format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
+					"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"
+			}
+			rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
+				if !rounded(row) {
+					return false
+				}
+				w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
+				return true
+			})
+		}
+	}
+	return rows
+}
+
+func (w *tableWriter) warnOfRounding(c *narrowColumn) {
+	c.warned = true
+	text := "values are rounded or truncated to fit this column"
+	remedy := "widen it"
+	if c.numericKey {
+		text = "strings are converted to numbers in this column, which changes their formatting"
+		remedy = "make it a text column"
+	}
+	if slices.Contains(w.s.Keys, c.index) {
+		text += ", so rows with different keys may replace each other"
+	}
+	table := w.target().Path
+	if w.c.Target == nil { // the option database means nothing for a file
+		table.Database = ""
+	}
+	w.task.Log.Warn(text+"; "+remedy+" to keep them, or set rounding = "+roundReject+" to reject such rows", "table", table.String(), "column", w.s.Columns[c.index], "declared", c.declared)
+}

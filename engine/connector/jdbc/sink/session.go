@@ -1,0 +1,107 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+)
+
+// session is the connection that all tables of a writer share.
+type session struct {
+	d    dialect.Dialect
+	c    connection.Config
+	task plugin.Task
+	db   *connection.Lease
+	conn *sql.Conn
+
+	name     string    // by which later attempts can end the session, see dialect.Evictor; may be empty
+	mark     string    // statement that begins each transaction of a session with a name; may be empty
+	lastUsed time.Time // end of the last transaction
+	failed   bool      // the connection may be in an unknown state
+	all      []int     // 0, 1, 2, …
+
+	rollbackCtx context.Context // for rollbacks
+	cutOff      context.CancelFunc
+}
+
+func openSession(ctx context.Context, s *sink, task plugin.Task) (*session, error) {
+	db, conn, err := connection.Await(ctx, s.Dialect, s.c)
+	if err != nil {
+		return nil, err
+	}
+	out := &session{d: s.Dialect, c: s.c, task: task, db: db, conn: conn, lastUsed: time.Now()}
+	out.rollbackCtx, out.cutOff = context.WithCancel(context.WithoutCancel(ctx))
+	return out, nil
+}
+
+// alive reports whether the server still answers on a session that has been idle.
+func (s *session) alive(ctx context.Context) bool {
+	if !s.c.OnServer() || time.Since(s.lastUsed) < connection.ProbeAfter {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.c.Timeout)
+	defer cancel()
+	return s.exec(ctx, "SELECT 1") == nil
+}
+
+// reconnect replaces a connection that is lost. It must not be called inside a transaction.
+func (s *session) reconnect(ctx context.Context) error {
+	s.task.Log.Info("the idle connection to the target is lost; reconnecting", "url", s.c.Shown())
+	_ = connection.Release(s.conn, false) // it is broken
+	db, conn, err := connection.Await(ctx, s.d, s.c)
+	if err != nil {
+		s.failed = true
+		return err
+	}
+	err = s.db.Close()
+	s.db = db
+	s.conn = conn
+	s.lastUsed = time.Now()
+	if s.name != "" {
+		s.claim(ctx, s.name)
+	}
+	return errors.Join(err, ctx.Err())
+}
+
+// claim gives the session a name, if the database allows it. Without one, a later attempt waits for the session's locks.
+func (s *session) claim(ctx context.Context, name string) {
+	var err error
+	if s.mark, err = s.d.(dialect.Evictor).Claim(ctx, s.conn, name); err == nil {
+		s.name = name
+	}
+}
+
+// transaction runs do in a transaction, again if another session was faster.
+func (s *session) transaction(ctx context.Context, do func(ctx context.Context) error) error {
+	defer func() { s.lastUsed = time.Now() }()
+	return dialect.InTransaction(ctx, s.rollbackCtx, s.conn, s.d, func(ctx context.Context) error {
+		if s.mark != "" {
+			if err := s.exec(ctx, s.mark); err != nil {
+				return err
+			}
+		}
+		return do(ctx)
+	})
+}
+
+func (s *session) exec(ctx context.Context, statement string) error {
+	return dialect.ExecAll(ctx, s.conn, s.d, statement)
+}
+
+// Interrupt implements plugin.Interrupter. It cancels a rollback if the server does not respond; the driver then
+// closes the connection.
+func (s *session) Interrupt() { s.cutOff() }
+
+// close ends the session. If reusable, and nothing has failed, the connection goes back to its pool.
+func (s *session) close(reusable bool) error {
+	defer s.cutOff()
+	if s.name != "" && !s.failed {
+		s.failed = s.d.(dialect.Evictor).Unclaim(s.rollbackCtx, s.conn, s.name) != nil
+	}
+	return errors.Join(connection.Release(s.conn, reusable && !s.failed), s.db.Close())
+}

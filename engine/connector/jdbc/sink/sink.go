@@ -1,0 +1,294 @@
+// Package sink is the Jdbc sink, which writes tables of SQL databases.
+package sink
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Guarantee returns the guarantee according to the options. If the key comes from the input table, it is not known
+// yet.
+func Guarantee(opts *option.Values) plugin.Guarantee {
+	switch {
+	case opts.Bool("is_exactly_once"): // if the source and the target allow it, see sink.Guarantee
+		return plugin.Ledger
+	case generates(opts) && len(opts.List("primary_keys")) > 0 && !placeholder(opts.List("primary_keys")) && opts.Bool("enable_upsert") && !opts.Bool("support_upsert_by_insert_only"):
+		return plugin.Idempotent
+	}
+	return plugin.AtLeastOnce
+}
+
+// generates reports whether the sink makes its statements. As in SeaTunnel, a query takes precedence.
+func generates(opts *option.Values) bool {
+	return opts.Bool("generate_sink_sql") && ownQuery(opts) == ""
+}
+
+func ownQuery(opts *option.Values) string {
+	return strings.TrimRight(strings.TrimSpace(opts.String("query")), "; \t\r\n")
+}
+
+// placeholder reports whether the key will be taken from the input table.
+func placeholder(names []string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(n, "${") })
+}
+
+// freshRows is the default number of rows per transaction.
+const freshRows = 16384
+
+// sink writes one table.
+type sink struct {
+	dialect.Target
+	c connection.Config
+
+	ide     string // case of table and column names
+	notNull bool   // rows with a null key are rejected
+	own     *userStatement
+
+	namedKey bool // the option primary_keys names the key, so it does not follow that of the input
+
+	namedByInput bool   // the table has the name of the input table
+	rounding     string // what happens to values that the table would round
+
+	batchRows    int
+	grows        bool // transactions may have more rows, see pace
+	retries      int
+	ledger       string // name of the table, or "" without exactly-once
+	ledgerOption string // ledger_table, whether or not a ledger is kept
+	required     bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
+
+	tables []string     // of the whole input
+	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
+	runLog *slog.Logger // for warnings outside a task; may be nil
+
+	redefined bool // see plugin.Task.Redefined
+
+	schemaMode, dataMode, customSQL string
+	evolves                         bool // see evolveTable
+	index, constraints              bool
+	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
+	block                           *block
+
+	correctsInstants bool // see instants.go
+
+	exactKey    bool   // see key
+	joins       bool   // another of these sinks replaces the old rows
+	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
+	needsTarget bool   // see plugin.Job.NeedsTargets
+	stagedFor   string // target is the staging table of this one
+}
+
+// New implements plugin.SinkFactory.New. It validates the options for one input table without connecting.
+func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
+	c, d, err := connection.Parse(job, opts, true)
+	if err != nil {
+		return nil, err
+	}
+	c.Verbatim = slices.ContainsFunc(input.Columns, func(c record.Column) bool { return c.Verbatim })
+	log := job.Log
+	if len(job.Tables) > 0 && job.Tables[0] != input.Table() { // one warning for all tables
+		log = nil
+	}
+	if err := c.Check(d, log); err != nil {
+		return nil, connection.Blame(opts, "url", err)
+	}
+	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
+		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
+		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
+	s.rounding = opts.String("rounding")
+	s.runLog = job.Log
+	s.UpdatesKey = s.dataMode == upsertData
+	s.correctsInstants = job.Upgraded("0.3.0")
+	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
+	if opts.Given("batch_size") {
+		s.batchRows = int(opts.Int("batch_size"))
+	}
+	if err := s.chooseLedger(job, opts); err != nil {
+		return nil, err
+	}
+	if err := s.choose(opts); err != nil {
+		return nil, err
+	}
+	if err := s.possible(opts); err != nil {
+		return nil, err
+	}
+	s.join(job)
+	if err := s.chooseConstraints(opts); err != nil {
+		return nil, err
+	}
+	if s.dataMode != customProcessing {
+		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+customProcessing)
+	}
+	if job.ID == "" && job.Log != nil {
+		s.log, s.needsTarget = job.Log, job.NeedsTargets
+	}
+	return s, nil
+}
+
+// choose determines the target, its key and the statement.
+func (s *sink) choose(opts *option.Values) error {
+	s.ide = opts.String("field_ide")
+	if d, ok := s.Dialect.(dialect.Bridged); ok && d.UpperCase() && !opts.Given("field_ide") {
+		s.ide = "UPPERCASE"
+	}
+	for _, name := range s.Input.Names() {
+		s.Columns = append(s.Columns, s.columnName(name))
+	}
+	if err := s.path(opts); err != nil {
+		return err
+	}
+	query := ownQuery(opts)
+	switch {
+	case generates(opts):
+		if err := s.checkCutNames(); err != nil {
+			return err
+		}
+		return s.chooseKey(opts)
+	case query == "":
+		return opts.Problem("generate_sink_sql", "true, or a query", "either query or generate_sink_sql = true is needed")
+	case opts.Bool("generate_sink_sql"):
+		for _, o := range Spec().Options {
+			if o.Key == "generate_sink_sql" || o.OnlyWith == "generate_sink_sql = true" {
+				opts.Ignore(o.Key, "query is run instead of generated statements")
+			}
+		}
+	}
+	for _, key := range []string{"schema_save_mode", "data_save_mode"} {
+		if mode := opts.String(key); slices.Contains([]string{recreateSchema, errorWhenNotExist, dropData, upsertData, errorWhenDataExists}, mode) {
+			return opts.Problem(key, "use generate_sink_sql and table, or data_save_mode = "+customProcessing+" with custom_sql", "%s needs a table, and query names none", mode)
+		}
+	}
+	var err error
+	if s.own, err = parseUserStatement(s.Dialect, query, s.Input); err != nil {
+		return opts.Problem("query", "", "%v", err)
+	}
+	return s.supports(s.own.columns)
+}
+
+func (s *sink) path(opts *option.Values) error {
+	name := opts.String("table")
+	if name == "" || strings.HasPrefix(name, "${table_name") {
+		name = s.Input.Path.Table
+	}
+	database := opts.String("database")
+	switch {
+	case !opts.Given("database") && (s.c.Bridged || s.c.Target != nil && s.c.Target.Database != ""):
+		database = "" // that of the URL
+	case strings.HasPrefix(database, "${database_name"):
+		database = s.Input.Path.Database
+	}
+	if generates(opts) && s.c.Elsewhere(s.Dialect, database) {
+		return opts.Problem("database", "omit it", "a connection to %s reaches only the database in its URL, %s, and not %s", s.Dialect.Name(), s.c.Target.Database, database)
+	}
+	schema, table := splitTable(name, s.Input.Path)
+	s.namedByInput = table == s.Input.Path.Table
+	if table == "" && generates(opts) {
+		return opts.Problem("table", "", "no table is named, and the input has no name either")
+	}
+	table = opts.String("tablePrefix") + table + opts.String("tableSuffix")
+	s.Path = record.TablePath{Database: database, Schema: schema, Table: cased(table, s.ide)}
+	return nil
+}
+
+func cased(name, ide string) string {
+	switch ide {
+	case "UPPERCASE":
+		return strings.ToUpper(name)
+	case "LOWERCASE":
+		return strings.ToLower(name)
+	}
+	return name
+}
+
+func (s *sink) chooseKey(opts *option.Values) error {
+	names := opts.List("primary_keys")
+	switch {
+	case len(names) > 0 && !placeholder(names):
+		s.notNull, s.namedKey = true, true
+	case s.Input.PrimaryKey != nil:
+		names, s.notNull = s.Input.PrimaryKey.Columns, true
+	default:
+		names = nil
+		if keys := dialect.KeysOf(s.Input); len(keys) > 0 {
+			names = keys[0]
+		}
+	}
+	for _, n := range names {
+		i := slices.IndexFunc(s.Input.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, n) })
+		if exact := s.Input.Index(n); exact >= 0 {
+			i = exact
+		}
+		if i < 0 {
+			return opts.Problem("primary_keys", "one of "+strings.Join(s.Input.Names(), ", "), "table %s has no column %q", s.inputName(), n)
+		}
+		s.Keys = append(s.Keys, i)
+	}
+	all := make([]int, len(s.Input.Columns))
+	for i := range all {
+		all[i] = i
+	}
+	return s.supports(all)
+}
+
+// inputName names the input in a message. One without a name, such as a file, takes that of the target.
+func (s *sink) inputName() string {
+	if name := s.Input.Table(); name != "" {
+		return name
+	}
+	return s.table()
+}
+
+// supports checks that the database supports the types of the columns.
+func (s *sink) supports(columns []int) error {
+	for _, i := range columns {
+		if _, err := s.Dialect.Declare(s.Input.Columns[i]); err != nil {
+			return retry.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
+		}
+	}
+	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
+		return retry.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
+	}
+	return nil
+}
+
+// native returns a column without the type name of another kind of database.
+func (s *sink) native(c record.Column) record.Column {
+	if s.Input.Catalog != s.Dialect.Name() && !c.Verbatim {
+		c.Source = ""
+	}
+	return c
+}
+
+// table returns the name of the target for messages.
+func (s *sink) table() string {
+	if s.own != nil {
+		return "the query's table"
+	}
+	if s.stagedFor != "" {
+		return s.stagedFor
+	}
+	return s.Path.String()
+}
+
+// NodeBound implements plugin.NodeBound.
+func (s *sink) NodeBound() plugin.NodeAffinity {
+	return plugin.NodeAffinity{Reason: s.Dialect.NodeBound(s.c.Endpoint)}
+}
+
+// System implements plugin.SinkFactory.System. A custom query may compute with its parameters, so it gets typed values.
+func System(opts *option.Values) string {
+	_, d, err := connection.Parse(plugin.Job{}, opts, true)
+	if v, ok := d.(dialect.VerbatimReader); ok && err == nil && generates(opts) {
+		return v.System()
+	}
+	return ""
+}

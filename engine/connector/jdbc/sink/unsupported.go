@@ -1,0 +1,25 @@
+package sink
+
+import (
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/jobfile/option"
+)
+
+// possible reports an option that asks for something that the database cannot do, before the job starts.
+func (s *sink) possible(opts *option.Values) error {
+	_, stages := s.Dialect.(dialect.TableStager)
+	_, publishes := s.Dialect.(dialect.Publisher)
+	switch {
+	case s.ledger != "" && s.Dialect.LedgerDDL(s.ledger) == "":
+		return opts.Problem("is_exactly_once", "false",
+			"%s cannot store positions in the same transaction as the rows; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
+	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.TransactionalDDL()):
+		key := "data_save_mode"
+		if s.schemaMode == recreateSchema {
+			key = "schema_save_mode"
+		}
+		return opts.Problem(key, "data_save_mode = "+customProcessing,
+			`%s cannot replace the rows of a table atomically; to delete the old ones when the job starts, set custom_sql = "TRUNCATE TABLE %s"`, s.Dialect.Name(), s.Path)
+	}
+	return nil
+}

@@ -1,0 +1,392 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// tableWriter writes the rows of one table, inside the transactions of its writer.
+type tableWriter struct {
+	*session
+	s          *sink   // of the table that gets the rows, which may be the staging table
+	stager     *stager // nil if no old rows are replaced
+	described  bool    // s is adapted to the table's definition
+	narrow     []*narrowColumn
+	inspect    dialect.Inspect // see inspectPending
+	keysDated  bool            // checkMisreadKeys has passed
+	statements map[string]*prepared
+
+	shifts   []shift        // that the writer corrects, see instants.go
+	shiftsOf *record.Schema // the input for which they were found
+
+	pending []*record.Batch
+	rows    int
+
+	rejected []plugin.DirtyRow // rows rejected in the transaction
+	run      []int             // consecutive rows for the same kind of statement
+	inserts  []dialect.Piece   // rows to insert, of several batches
+	bulk     dialect.BulkTable // see bulkTable
+	bulkOf   *sink
+	warned   bool
+	careful  bool // each statement has a savepoint
+	fold     folding
+	keys     keyRecorder
+
+	tableRelations
+	untied     bool        // the foreign keys have been read again for this transaction, see keepOrder
+	collisions []collision // see uniqueconflict.go
+	displaced  bool
+
+	held, decided bool         // s is the table of held rows; it is known whether rows are held, see heldrows.go
+	holder        *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
+}
+
+func (w *tableWriter) stages() bool { return w.stager != nil }
+
+// target returns the sink of the table itself, even while rows are staged.
+func (w *tableWriter) target() *sink {
+	if w.stages() {
+		return w.stager.table
+	}
+	return w.s
+}
+
+// update replaces the sinks of the table and of its staging table by what f makes of them.
+func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
+	after, err := f(w.target())
+	if err != nil {
+		return err
+	}
+	if g := w.stager; g != nil {
+		staged := w.s == g.staging
+		g.table, g.staging = after, after.staging(w.task.JobID)
+		if staged {
+			after = g.staging
+		}
+	}
+	return w.writeTo(after)
+}
+
+// adapt applies the definition of the table. info is nil if the table does not exist, or if the sink recreates it.
+func (w *tableWriter) adapt(info *dialect.TableInfo) error {
+	if err := w.target().checkZone(w.conn, info); err != nil {
+		return err
+	}
+	err := w.setInfo(info)
+	w.described, w.narrow = true, w.s.narrowColumns(info)
+	if w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+		w.holder = w.newHolder()
+	}
+	return err
+}
+
+// setInfo gives the sink the definition, and leaves out the columns that the table does not let a job set.
+func (w *tableWriter) setInfo(info *dialect.TableInfo) error {
+	if info == nil {
+		return nil
+	}
+	return w.update(func(s *sink) (*sink, error) { return s.withInfo(info), nil })
+}
+
+func (s *sink) withInfo(info *dialect.TableInfo) *sink {
+	out := *s
+	out.Info, out.Computed = info, nil
+	for i, name := range s.Columns {
+		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
+			out.Computed = append(out.Computed, i)
+		}
+	}
+	return &out
+}
+
+// writeTo changes the table. Prepared statements name the old one.
+func (w *tableWriter) writeTo(s *sink) error {
+	if w.s == s {
+		return nil
+	}
+	w.s = s
+	return w.closeStatements()
+}
+
+// closeStatements frees what the table holds on the connection, and its buffers. They are made again when rows come.
+func (w *tableWriter) closeStatements() (err error) {
+	for _, p := range w.statements {
+		err = errors.Join(err, p.stmt.Close())
+	}
+	if w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+	}
+	w.statements = nil
+	w.bulk = nil
+	w.bulkOf = nil
+	w.run = nil
+	w.inserts = nil
+	w.fold.seen = nil
+	return errors.Join(err, w.forgetKeys())
+}
+
+// committed ends the table's part of a transaction.
+func (w *tableWriter) committed() {
+	w.careful = false
+	w.rejected = nil
+	w.untied = false
+	w.fold.reset()
+	if w.link != nil {
+		w.link.strict = false
+	}
+	if w.holder != nil {
+		w.holder.committed()
+	}
+	w.decided = w.decided && !w.s.block.captured
+	if g := w.stager; g != nil && w.s == g.staging {
+		g.created, g.rows = true, true
+	}
+	w.release()
+}
+
+func (w *tableWriter) release() {
+	for _, b := range w.pending {
+		b.Release()
+	}
+	w.pending, w.rows = nil, 0
+}
+
+// writeRows writes the buffered rows.
+func (w *tableWriter) writeRows(ctx context.Context) error {
+	if err := w.begin(ctx); err != nil {
+		return err
+	}
+	return w.writePending(ctx)
+}
+
+// begin starts the table's part of a transaction, or starts it again.
+func (w *tableWriter) begin(ctx context.Context) error {
+	if !w.described && w.s.own == nil {
+		if err := w.adapt(nil); err != nil {
+			return err
+		}
+	}
+	w.rejected = nil
+	w.collisions = nil
+	w.inserts = w.inserts[:0]
+	w.careful = w.careful || w.holder != nil
+	if w.d.Savepoints() && (w.careful || !w.d.AbortsOnError()) { // see transactionOpen
+		return w.exec(ctx, "SAVEPOINT seikan_rows")
+	}
+	return nil
+}
+
+func (w *tableWriter) writePending(ctx context.Context) error {
+	if w.holder != nil {
+		return w.writeHeld(ctx)
+	}
+	if w.held && slices.ContainsFunc(w.pending, isChanges) {
+		return errHeldChange
+	}
+	if err := w.inspectPending(ctx); err != nil {
+		return err
+	}
+	if err := w.checkMisreadKeys(ctx); err != nil {
+		return err
+	}
+	if w.folds() {
+		return w.writeFolded(ctx)
+	}
+	for _, b := range w.pending {
+		if err := w.writeBatch(ctx, b); err != nil {
+			return err
+		}
+	}
+	return w.insert(ctx)
+}
+
+// errAnotherWay means that the rows of a table must be written again. The writer has been told how: see tableWriter.careful and folding.
+var errAnotherWay = errors.New("the transaction needs a different write strategy")
+
+// carefully makes the transaction repeat with a savepoint for each statement, which usually is not worth its price.
+func (w *tableWriter) carefully(refused error) error {
+	w.careful = true
+	return errors.Join(errAnotherWay, refused)
+}
+
+// savepoint prepares for a statement that may fail.
+func (w *tableWriter) savepoint(ctx context.Context) error {
+	if !w.careful || !w.s.Dialect.Savepoints() || !w.s.Dialect.AbortsOnError() {
+		return nil
+	}
+	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
+}
+
+// attempt executes a statement.
+func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
+	if err := w.savepoint(ctx); err != nil {
+		return err
+	}
+	_, err := p.run(ctx, w.s.Dialect)
+	if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
+		return err
+	}
+	if again := w.anotherWay(err); again != nil {
+		return again
+	}
+	if !w.careful && w.s.Dialect.AbortsOnError() {
+		return w.carefully(err)
+	}
+	return err
+}
+
+// transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
+// it is not, and further statements would be committed one by one.
+func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
+	if !w.s.Dialect.Savepoints() {
+		if !w.s.Dialect.AbortsOnError() {
+			return nil
+		}
+		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.s.Dialect.Name())
+	}
+	if w.s.Dialect.AbortsOnError() {
+		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
+	}
+	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {
+		return fmt.Errorf("%w; the database has rolled back the whole transaction, so individual rows cannot be skipped", cause)
+	}
+	return w.exec(ctx, "SAVEPOINT seikan_rows")
+}
+
+// verbOf returns the kind of statement for row i of b, or false if the row is skipped.
+func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
+	s := w.s
+	if len(s.Keys) == 0 {
+		if k := b.Kind(i); k != record.Insert && k != record.UpdateAfter && !w.warned {
+			w.warned = true
+			w.task.Log.Warn("the table has no key: every change is appended as a new row", "table", s.table(), "kind", k.Short())
+		}
+		return put, true
+	}
+	switch b.Kind(i) {
+	case record.UpdateBefore:
+		return put, false
+	case record.Delete:
+		return remove, true
+	case record.UpdateAfter:
+		if !s.Upsert && !s.InsertOnly || b.Note(i).Unchanged != nil {
+			return change, true
+		}
+	}
+	return put, true
+}
+
+// writeBatch writes the rows in order. Consecutive rows of the same kind share a statement.
+func (w *tableWriter) writeBatch(ctx context.Context, b *record.Batch) error {
+	if b.Kinds == nil { // all are inserts
+		for len(w.all) < b.Rows() {
+			w.all = append(w.all, len(w.all))
+		}
+		if b.Rows() > 0 {
+			w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: w.all[:b.Rows():b.Rows()]})
+		}
+		return nil
+	}
+	w.run = w.run[:0]
+	current := put
+	for i := range b.Rows() {
+		v, any := w.verbOf(b, i)
+		if !any {
+			continue
+		}
+		if v != current && len(w.run) > 0 {
+			if err := w.endRun(ctx, b, current); err != nil {
+				return err
+			}
+		}
+		current = v
+		w.run = append(w.run, i)
+	}
+	return w.endRun(ctx, b, current)
+}
+
+// endRun writes the rows of a run. Inserts wait for those of the next batch.
+func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error {
+	rows := w.run
+	if len(rows) == 0 {
+		return nil
+	}
+	w.run = nil
+	if v == put && b.Kinds != nil && len(w.s.Keys) > 0 && w.s.Upsert && !w.s.InsertOnly {
+		rows = dialect.LastOfEach(b, w.s.Keys, rows)
+	}
+	if v == put {
+		w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: rows})
+		return nil
+	}
+	if err := w.insert(ctx); err != nil {
+		return err
+	}
+	w.run = rows[:0]
+	if _, exact := w.d.(dialect.ExactAssigner); v == remove || b.Notes == nil && !exact {
+		return w.writeRun(ctx, b, v, rows)
+	}
+	for _, row := range rows {
+		if err := w.updateRow(ctx, b, row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {
+	binding, err := w.bind(b, v)
+	if err != nil {
+		return err
+	}
+	if v != put { // insert has tested those
+		rows = w.exactRows(b, v, rows)
+	}
+	sizes := w.s.rowsPerStatement(v)
+	for len(rows) > 0 {
+		for sizes[0] > len(rows) {
+			sizes = sizes[1:]
+		}
+		n := sizes[0]
+		p, err := w.prepare(ctx, v, n)
+		if err != nil {
+			return err
+		}
+		used, err := binding.fill(p, n, &rows)
+		if err != nil {
+			return err
+		}
+		if len(used) == n {
+			if err = w.attempt(ctx, p); err == nil {
+				continue
+			}
+			if errors.Is(err, errAnotherWay) {
+				return err
+			}
+			if n == 1 {
+				if err := binding.refused(ctx, used[0], p, err); err != nil {
+					return err
+				}
+				continue
+			}
+			cause := dialect.Failed(w.s.Dialect, err, p.text)
+			if w.s.Dialect.Classify(err) != dialect.RejectedRow {
+				return cause
+			}
+			if err := w.transactionOpen(ctx, cause); err != nil {
+				return err
+			}
+		}
+		if err := binding.oneByOne(ctx, v, used); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,374 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+const (
+	// tablesPerTransaction limits the locks and savepoints of a transaction, unless one of the source has more.
+	tablesPerTransaction = 50
+	// maxOpenTables limits the tables that keep prepared statements and buffers between transactions.
+	maxOpenTables = 100
+	// transactionBytes is the size at which a transaction of the source is cut.
+	transactionBytes = 32 << 20
+)
+
+// writer collects the batches of all its tables and writes them in shared transactions, table by table. No transaction stays open between
+// calls: with SQLite's single write lock, all other writers would wait for this writer's input.
+type writer struct {
+	*session
+	first     *sink // see joined
+	sinks     []*sink
+	tables    []*tableWriter
+	positions *positions // nil without a ledger
+
+	waiting []*tableWriter // tables with buffered rows, in the order of their first ones
+	rows    int
+	bytes   int64
+	pace    commitPacer
+	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
+	writing *tableWriter          // whose statements are running; nil for those of all tables
+
+	arrivals  []bufferedBatch // the buffered batches
+	window    int             // of the next one
+	changes   bool            // their order matters
+	continues bool            // they end within a transaction of the source
+	tied      bool            // the ties of the tables are known
+	nests     bool            // each unit of the transaction has a savepoint; changes do without until one has failed
+
+	postponed bool   // see postponeLinked
+	log       string // the split for which the holders are known, see heldrows_changes.go
+	holds     bool   // a table has one
+
+	actions []action // see prune.go
+
+	record func(ctx context.Context) error // stores the positions inside the transaction; may be nil
+}
+
+// Writer implements plugin.MultiTableSink.
+func (j *joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+	w, err := j.newWriter(ctx, task, states)
+	switch {
+	case err != nil:
+		return nil, err
+	case w.positions == nil:
+		return w, nil
+	}
+	return resumer{w}, nil
+}
+
+func (j *joined) newWriter(ctx context.Context, task plugin.Task, states [][]plugin.State) (*writer, error) {
+	session, err := openSession(ctx, j.first, task)
+	if err != nil {
+		return nil, err
+	}
+	w := &writer{session: session, first: j.first, sinks: j.tables, open: map[*tableWriter]bool{}}
+	if err := w.setUp(ctx, j.tables, states); err != nil {
+		w.failed = true
+		return nil, errors.Join(err, w.Close())
+	}
+	return w, nil
+}
+
+func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.State) error {
+	for i, s := range tables {
+		stager, err := s.newStager(w.task, states[i])
+		if err != nil {
+			return err
+		}
+		w.tables = append(w.tables, &tableWriter{session: w.session, s: s, stager: stager})
+	}
+	if err := w.resumeHolding(ctx); err != nil {
+		return err
+	}
+	l, _, err := w.first.keepLedger(ctx, w.conn, w.task)
+	if err != nil || l == nil {
+		return err
+	}
+	if err := w.evictOlder(ctx, l); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(w.tables, (*tableWriter).stages) {
+		emptied, err := l.savedModes(ctx, w.conn)
+		if err != nil {
+			return err
+		}
+		for _, t := range w.tables {
+			if emptied[l.tableName(t.s.Input.Table())] { // by an earlier version, which deleted the old rows first
+				t.stager = nil
+			}
+		}
+	}
+	w.positions = newPositions(l, w.tables)
+	w.record = func(ctx context.Context) error { return w.positions.store(ctx, w.conn) }
+	return nil
+}
+
+// Write implements plugin.MultiTableWriter.
+func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
+	if err := w.act(ctx); err != nil { // a restart does not repeat actions once the ledger has a position after them
+		return err
+	}
+	if b.FromLog && w.task.Replica == 0 {
+		if err := w.followLog(ctx, b); err != nil {
+			w.failed = true
+			return err
+		}
+	}
+	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.continues && !w.positions.withinBatch() {
+		if err := w.flush(ctx); err != nil {
+			return err
+		}
+	}
+	limit := int64(transactionBytes)
+	if b.Continues && b.Data != nil && !b.To.After(b.From) { // the next batch has rows of another table that came between these
+		limit *= 2
+	} else {
+		defer func() { w.window++ }()
+	}
+	w.continues = b.Continues && w.bytes+b.Bytes < limit
+	if w.positions != nil {
+		return w.writeUnknown(ctx, table, b)
+	}
+	w.add(table, b)
+	return w.flushIfFull(ctx, b)
+}
+
+// add buffers the rows of b.
+func (w *writer) add(table int, b *record.Batch) {
+	if b.Rows() == 0 {
+		return
+	}
+	t := w.tables[table]
+	if t.rows == 0 {
+		w.waiting = append(w.waiting, t)
+	}
+	b.Retain()
+	b = t.s.rekeyed(b)
+	t.pending = append(t.pending, b)
+	w.arrivals = append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window})
+	w.changes = w.changes || isChanges(b)
+	t.rows += b.Rows()
+	w.rows += b.Rows()
+	w.bytes += b.Bytes
+}
+
+func (w *writer) flushIfFull(ctx context.Context, last *record.Batch) error {
+	if !w.continues && w.pace.full(w.first.batchRows, w.rows, w.bytes, last.To.Done) {
+		return w.flush(ctx)
+	}
+	return nil
+}
+
+// Prepare implements plugin.MultiTableWriter.
+func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
+	if err := w.flush(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.act(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.forgetHolders(); err != nil {
+		return nil, err
+	}
+	if barrier.Kind != record.CompletedPoint {
+		if err := w.postponeLinked(ctx); err != nil {
+			w.failed = true
+			return nil, err
+		}
+	}
+	last := barrier.Kind == record.CompletedPoint && w.task.Subtask == 0 && w.task.Replica == 0
+	out := make([]plugin.Prepared, len(w.tables))
+	for i, t := range w.tables {
+		if !t.stages() {
+			continue
+		}
+		var err error
+		if last { // without rows, the old ones are replaced by nothing
+			if err = w.revive(ctx); err == nil {
+				err = t.openStaging(ctx)
+			}
+		}
+		if err == nil {
+			out[i], err = t.stager.prepared(barrier, last)
+		}
+		if err != nil {
+			w.failed = true
+			return nil, fmt.Errorf("table %s: %w", t.s.table(), err)
+		}
+	}
+	return out, nil
+}
+
+// Flush implements plugin.Flusher.
+func (w *writer) Flush(ctx context.Context) error {
+	if w.rows == 0 { // a position alone can wait
+		return nil
+	}
+	return w.flush(ctx)
+}
+
+// Buffered implements plugin.MultiTableBuffered.
+func (w *writer) Buffered(table int) int64 { return int64(w.tables[table].rows) }
+
+// ChangeSchema implements plugin.MultiTableSchemaChanger.
+func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
+	if err := w.flush(ctx); err != nil {
+		return err
+	}
+	if err := w.revive(ctx); err != nil {
+		return err
+	}
+	if err := w.act(ctx); err != nil {
+		return err
+	}
+	t := w.tables[table]
+	others := w.sharers(t)
+	for _, o := range others { // the names of the columns may change
+		o.described = false
+	}
+	if len(change.Changes) > 0 {
+		if err := w.findHolders(ctx); err != nil {
+			return err
+		}
+		if t.holder != nil {
+			if err := t.holder.changeSchema(ctx, change, nil); err != nil {
+				return t.blame(err)
+			}
+		}
+	}
+	return t.blame(t.changeSchema(ctx, change, others))
+}
+
+// Close implements plugin.MultiTableWriter.
+func (w *writer) Close() (err error) {
+	for _, t := range w.waiting {
+		t.release()
+	}
+	for t := range w.open {
+		err = errors.Join(err, t.closeStatements())
+	}
+	return errors.Join(err, w.close(w.first.own == nil))
+}
+
+// revive reconnects if the server has closed the idle session.
+func (w *writer) revive(ctx context.Context) error {
+	if w.alive(ctx) {
+		return nil
+	}
+	for t := range w.open {
+		_ = t.closeStatements() // their connection is gone
+	}
+	clear(w.open)
+	return w.reconnect(ctx)
+}
+
+// flush writes all buffered rows and their positions. If the database has savepoints, it does so in one transaction.
+func (w *writer) flush(ctx context.Context) error {
+	if len(w.waiting) == 0 && !w.positions.moved() {
+		return nil
+	}
+	began := time.Now()
+	err := w.revive(ctx)
+	if err == nil {
+		err = w.openTables(ctx)
+	}
+	if err == nil {
+		err = w.correctInstants(ctx)
+	}
+	if err == nil && w.changes {
+		err = w.tie(ctx)
+	}
+	grows := !slices.ContainsFunc(w.waiting, (*tableWriter).folds)
+	commit := func(only *unit, tables []*tableWriter) {
+		if err == nil {
+			err = w.commit(ctx, only)
+		}
+		for _, t := range tables {
+			grows = grows && t.mayGrow()
+			if err == nil {
+				t.committed()
+			}
+		}
+	}
+	if w.d.Savepoints() {
+		commit(nil, w.waiting)
+	} else { // a table could not be repeated alone; such a database keeps no ledger
+		for _, u := range w.units() {
+			commit(u, u.tables)
+		}
+	}
+	if err != nil {
+		w.failed = true
+		return err
+	}
+	w.pace = w.pace.after(began, time.Now(), grows)
+	w.positions.committed()
+	err = w.closeUnused()
+	w.waiting = w.waiting[:0]
+	w.arrivals = nil
+	w.rows = 0
+	w.bytes = 0
+	w.changes = false
+	return err
+}
+
+// openTables prepares the waiting tables for a transaction.
+func (w *writer) openTables(ctx context.Context) error {
+	var unknown []*tableWriter
+	var paths []record.TablePath
+	for _, t := range w.waiting {
+		w.open[t] = true
+		if !t.described && t.s.own == nil && (t.s.schemaMode != recreateSchema || w.c.Bridged) {
+			unknown = append(unknown, t)
+			paths = append(paths, t.target().Path)
+		}
+	}
+	infos, err := dialect.DescribeAll(ctx, w.conn, w.d, paths)
+	if err != nil {
+		return err
+	}
+	for i, t := range unknown {
+		if err := t.useSharedNames(infos[i], w.sharers(t)); err != nil {
+			return err
+		}
+		if err := t.adapt(infos[i]); err != nil {
+			return t.blame(err)
+		}
+	}
+	for _, t := range w.waiting {
+		// In MySQL, creating the staging table would commit the rows of other tables. Elsewhere, writers could deadlock.
+		if g := t.stager; g != nil && !g.created && !g.direct && len(w.waiting) > 1 {
+			if err := t.openStaging(ctx); err != nil {
+				return t.blame(fmt.Errorf("writing table %s: %w", t.s.table(), err))
+			}
+		}
+	}
+	return nil
+}
+
+// closeUnused frees what the tables hold that had no rows in the last transaction, if too many are open.
+func (w *writer) closeUnused() (err error) {
+	if len(w.open) <= maxOpenTables {
+		return nil
+	}
+	used := make(map[*tableWriter]bool, len(w.waiting))
+	for _, t := range w.waiting {
+		used[t] = true
+	}
+	for t := range w.open {
+		if !used[t] {
+			err = errors.Join(err, t.closeStatements())
+			delete(w.open, t)
+		}
+	}
+	return err
+}

@@ -1,0 +1,30 @@
+package source
+
+import (
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/plugin"
+)
+
+var (
+	_ cdc.ZoneMarker           = (*Capture)(nil)
+	_ plugin.CorrectedSource   = (*Source)(nil)
+	_ plugin.DataReader        = (*Capture)(nil)
+	_ plugin.IncrementalSource = (*Capture)(nil)
+	_ plugin.RestrictedSource  = (*Capture)(nil)
+	_ plugin.Selector          = (*Capture)(nil)
+	_ plugin.SnapshotSource    = (*Capture)(nil)
+	_ plugin.TableNamer        = (*Capture)(nil)
+	_ plugin.VerbatimSource    = (*Capture)(nil)
+	_ plugin.DataReader        = (*selection)(nil)
+	_ plugin.IncrementalSource = (*selection)(nil)
+	_ plugin.RestrictedSource  = (*selection)(nil)
+	_ plugin.Selector          = (*selection)(nil)
+	_ plugin.TableNamer        = (*selection)(nil)
+	_ plugin.VerbatimSource    = (*selection)(nil)
+	_ plugin.DataReader        = (*Source)(nil)
+	_ plugin.IncrementalSource = (*Source)(nil)
+	_ plugin.RestrictedSource  = (*Source)(nil)
+	_ plugin.Selector          = (*Source)(nil)
+	_ plugin.TableNamer        = (*Source)(nil)
+	_ plugin.VerbatimSource    = (*Source)(nil)
+)

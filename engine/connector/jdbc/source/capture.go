@@ -1,0 +1,366 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Capture reads whole tables that change meanwhile, for change data capture. It tells from which snapshot each part of a table was
+// read, so that the changes that are in it can be left out of the log.
+type Capture struct {
+	*Source
+	options CaptureOptions
+}
+
+// CaptureOptions describes the database and the tables of a Capture.
+type CaptureOptions struct {
+	URL, User, Password string
+	Properties          map[string]string
+	Timeout             time.Duration // to wait for a connection
+	Tables              []cdc.CapturedTable
+	RangeRows           int64 // number of rows in a split; 0 for the default of the database
+	// Unlogged indicates that the log has no columns that the database computes, so they are left out.
+	Unlogged bool
+	// Excluded reports whether a column is not read; it may be nil. Capture.Tables has such columns, because the log does.
+	Excluded func(table *record.Schema, column string) bool
+	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
+	TargetSystem string
+	// OwnRows leaves out the rows of tables that inherit from one.
+	OwnRows bool
+	// Begin starts a read-only transaction for one table, and returns what the database says about the snapshot that it reads.
+	Begin func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error)
+}
+
+// Connection is how a Capture connects to its database.
+type Connection struct{ connection.Config }
+
+// CaptureConnection checks the options of a connection. It does not connect.
+func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
+	c := connection.Config{Pool: job.Connections, Patient: job.Started, User: o.User, Password: o.Password,
+		Endpoint: dialect.Endpoint{URL: o.URL, Properties: o.Properties, Timeout: o.Timeout, Waits: true}}
+	if err := c.Resolve(); err != nil {
+		return nil, err
+	}
+	if c.Target == nil {
+		return nil, fmt.Errorf("no database at %q", c.Shown())
+	}
+	c.WarnOfParameters(job.Log)
+	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
+	if !job.Mirror {
+		c.Target.Coerced = coercionWarner(job.Log)
+	}
+	return &Connection{c}, nil
+}
+
+// coercionWarner returns a jdbcurl.Target.Coerced that warns once for each column. log may be nil.
+func coercionWarner(log *slog.Logger) func(table, column, change string) {
+	var warned sync.Map
+	return func(table, column, change string) {
+		if _, before := warned.LoadOrStore([2]string{table, column}, true); !before && log != nil {
+			log.Warn("the target differs from the source: "+change, "table", table, "column", column)
+		}
+	}
+}
+
+// Do runs f with a session of the database. It waits for a server that is restarting if the job is running.
+func (c *Connection) Do(ctx context.Context, f func(ctx context.Context, conn *sql.Conn) error) error {
+	d := connection.ServerDialect(c.Target)
+	db, conn, err := connection.Open(ctx, d, c.Config)
+	if err != nil {
+		return err
+	}
+	err = f(ctx, conn)
+	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
+}
+
+// Tables returns the names of all tables that are no views; in PostgreSQL with their schemas, whatever the search path is.
+func (c *Connection) Tables(ctx context.Context) (names []string, err error) {
+	d := connection.ServerDialect(c.Target)
+	query := d.Tables()
+	if c.Target.Product == jdbcurl.PostgreSQL {
+		query = postgres.QualifiedTables
+	}
+	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		names, err = dialect.ListedTables(ctx, conn, d, query)
+		return err
+	})
+	return names, err
+}
+
+// Describe returns a table as it is at the moment, or nil if it does not exist.
+func (c *Connection) Describe(ctx context.Context, path record.TablePath) (s *record.Schema, err error) {
+	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		info, err := connection.ServerDialect(c.Target).Describe(ctx, conn, path)
+		if info != nil {
+			s = info.Schema
+		}
+		return err
+	})
+	return s, err
+}
+
+// Probe returns what the connection leads to, for somebody who is filling in a form. option takes the names of tables.
+func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.Connection, error) {
+	found := plugin.Connection{Option: option}
+	d := connection.ServerDialect(c.Target)
+	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		names, err := dialect.StoredTables(ctx, conn, d)
+		if err != nil {
+			return err
+		}
+		found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.MatchesSearch(name, search) }))
+		return dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = connection.System(d.Name(), fmt.Sprint(row[0])) })
+	})
+	return found, err
+}
+
+// Failed explains an error of the database, and marks it as permanent if another attempt cannot help. statement may be empty.
+func (c *Connection) Failed(err error, statement string) error {
+	return dialect.Failed(connection.ServerDialect(c.Target), err, statement)
+}
+
+type missingTable struct{ error }
+
+// IsMissingTable reports whether an error is about a table that the catalog does not describe.
+func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
+
+// NewCapture finds the tables.
+func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {
+	d := connection.ServerDialect(c.Target)
+	s := &Source{d: d, c: c.Config, begin: o.Begin, how: splitting{low: 0.05, high: 100, threshold: 1000, rate: 1000, size: o.RangeRows, given: o.RangeRows > 0, parallelism: int64(max(job.Parallelism, 1))}}
+	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		var err error
+		s.tables, err = capturedTables(ctx, conn, d, o)
+		return err
+	})
+	s.index()
+	s.markLocalTimes()
+	return &Capture{s, o}, err
+}
+
+func capturedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, o CaptureOptions) ([]*table, error) {
+	wanted := o.Tables
+	paths := make([]record.TablePath, len(wanted))
+	for i, w := range wanted {
+		paths[i] = w.Path
+	}
+	infos, err := dialect.DescribeAll(ctx, conn, d, paths)
+	if err != nil {
+		return nil, err
+	}
+	tables := make([]*table, len(wanted))
+	for i := range wanted {
+		if tables[i], err = capturedTable(ctx, conn, d, wanted[i], infos[i], o); err != nil {
+			return nil, err
+		}
+	}
+	return tables, nil
+}
+
+func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wanted cdc.CapturedTable, info *dialect.TableInfo, o CaptureOptions) (*table, error) {
+	t := &table{path: wanted.Path}
+	if err := t.fromCatalog(ctx, conn, d, info); err != nil {
+		return nil, err
+	}
+	if o.Unlogged && len(t.generated) > 0 {
+		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }))
+		t.key = notNullKey(t.schema)
+		t.unique = len(t.key) > 0
+	}
+	if len(wanted.Key) > 0 {
+		if err := t.replaceKey(wanted.Key); err != nil {
+			return nil, err
+		}
+	}
+	if o.OwnRows && t.parent {
+		t.from, t.schema.OwnRows = onlyKeyword+t.from, true
+	}
+	t.from, t.schema = t.from+" tmp", withNulls(d, t.schema)
+	t.logged = t.schema.Freeze()
+	t.schema = o.visible(t.logged)
+	if t.schema != t.logged {
+		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
+			return nil, retry.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
+		}
+		t.key = notNullKey(t.schema)
+		t.unique = len(t.key) > 0
+	}
+	t.checksummed = len(t.key) == 0                  // its rows are appended, so an interrupted split must not start again
+	if !wanted.Whole && t.schema.PrimaryKey != nil { // the changes of other tables are compared with one snapshot
+		t.chooseColumn()
+	}
+	if v, ok := d.(dialect.VerbatimReader); ok && v.System() == o.TargetSystem {
+		t.logical, t.logged = t.schema, capturedVerbatim(v, t.logged)
+		t.schema = o.visible(t.logged)
+	}
+	return t, nil
+}
+
+// capturedVerbatim is verbatim, except that instants stay local times if the job has asked for that with a time zone.
+func capturedVerbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema {
+	columns := slices.Clone(verbatim(v, t).Columns)
+	for i, c := range t.Columns {
+		if c.Type.Kind == record.Timestamp && columns[i].Type.Kind == record.TimestampTZ {
+			columns[i].Type, columns[i].Zone = c.Type, c.Zone
+		}
+	}
+	return t.WithColumns(columns)
+}
+
+// Conform gives a definition that a connector has derived from its log the types with which c would read that table.
+func (c *Capture) Conform(t *record.Schema) *record.Schema {
+	t = withNulls(c.d, t)
+	if v, ok := c.d.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
+		t = capturedVerbatim(v, t)
+	}
+	return t
+}
+
+// Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.
+func (c *Capture) Tables() []*record.Schema {
+	out := make([]*record.Schema, len(c.tables))
+	for i, t := range c.tables {
+		out[i] = t.logged
+	}
+	return out
+}
+
+// Visible returns a table without its excluded columns, or t if it has none.
+func (c *Capture) Visible(t *record.Schema) *record.Schema { return c.options.visible(t) }
+
+func (o CaptureOptions) visible(t *record.Schema) *record.Schema {
+	excluded := func(c record.Column) bool { return o.Excluded(t, c.Name) }
+	if o.Excluded == nil || !slices.ContainsFunc(t.Columns, excluded) {
+		return t
+	}
+	return t.WithColumns(slices.DeleteFunc(slices.Clone(t.Columns), excluded))
+}
+
+// replaceKey makes columns the primary key.
+func (t *table) replaceKey(names []string) error {
+	schema := *t.schema
+	schema.Columns = append([]record.Column{}, schema.Columns...)
+	schema.PrimaryKey = &record.PrimaryKey{Columns: names}
+	t.key, t.unique = nil, true
+	for _, name := range names {
+		i := schema.Index(name)
+		if i < 0 {
+			return retry.Permanent(fmt.Errorf("the primary key (%s) is not in table %s", name, t.path))
+		}
+		schema.Columns[i].NotNull = true
+		t.key = append(t.key, orderColumn{name: name, typ: schema.Columns[i].Type, index: i})
+	}
+	t.schema = &schema
+	return nil
+}
+
+// Order returns the columns by which a table is read. It is empty if the table is read without an order.
+func (c *Capture) Order(table string) (columns []string) {
+	t, err := c.find(table)
+	if err != nil {
+		return nil
+	}
+	order, _ := t.order()
+	for _, o := range order {
+		columns = append(columns, o.name)
+	}
+	return columns
+}
+
+// Pieces returns the parts of a split that has been read, in the order of the table.
+func (c *Capture) Pieces(split plugin.Split) ([]cdc.Piece, error) {
+	var b bounds
+	var p positionToken
+	if err := errors.Join(json.Unmarshal(split.Data, &b), json.Unmarshal(split.At.Token, &p)); err != nil {
+		return nil, retry.Permanent(fmt.Errorf("position of split %s: %w", split.ID, err))
+	}
+	out := make([]cdc.Piece, len(p.Snapshots))
+	for i, s := range p.Snapshots {
+		out[i] = cdc.Piece{Snapshot: s.Snapshot, After: len(s.After) > 0}
+		for _, k := range s.After {
+			out[i].From = append(out[i].From, k.v)
+		}
+		if i == 0 && b.From != nil && len(s.After) == 0 {
+			out[i].From = []any{b.From.v}
+		}
+	}
+	return out, nil
+}
+
+// snapshotSpan is the snapshot from which the rows after a position were read.
+type snapshotSpan struct {
+	After    []stored `json:"after,omitempty"` // order columns of the row before; empty at the start of the split
+	Snapshot string   `json:"snapshot"`
+}
+
+// enter starts the transaction for the rest of a split, and notes its snapshot.
+func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
+	var at positionToken
+	if token := s.split.At.Token; len(token) > 0 {
+		if err := json.Unmarshal(token, &at); err != nil {
+			return retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
+		}
+	}
+	snapshot, err := s.r.s.begin(ctx, conn, s.t.schema.Table())
+	if err != nil {
+		return err
+	}
+	if s.split.At.Rows == 0 {
+		at = positionToken{}
+	}
+	if s.t.checksummed { // this snapshot has the rows before the position, too, or the split fails
+		at.Snapshots = nil
+	}
+	s.snapshots = append(at.Snapshots, snapshotSpan{After: at.Key, Snapshot: snapshot})
+	at.Snapshots = s.snapshots
+	token, err := json.Marshal(at)
+	if err != nil {
+		return err
+	}
+	// Even if no row follows, the end of the split names the snapshot.
+	s.split.At.Token = token
+	s.send(ctx, chunk{batch: &record.Batch{To: s.split.At}})
+	return nil
+}
+
+// Only returns an enumerator for some of the tables. Those that the job does not have are left out.
+//
+// Only the database knows the order of texts, for example. So it is not known from which snapshot a row with such a key was read if there are several,
+// and some of its changes are written twice. Targets that do not overwrite rows get these tables from one snapshot.
+func (c *Capture) Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
+	s := *c.Source
+	s.tables = nil
+	for _, t := range c.tables {
+		if !slices.Contains(tables, t.schema.Table()) {
+			continue
+		}
+		if order, _ := t.order(); !task.Overwrites && slices.ContainsFunc(order, func(o orderColumn) bool { return !knownOrder(t.columnOf(o)) }) {
+			whole := *t
+			whole.column = nil
+			t = &whole
+		}
+		s.tables = append(s.tables, t)
+	}
+	return s.Enumerator(ctx, task, state)
+}
+
+// knownOrder reports whether package cdc can compare values of a column as the database does.
+func knownOrder(c record.Column) bool {
+	return c.Type.Kind.Integer() || c.Type.Kind == record.Decimal && c.Type.Scale == 0 && c.Type.Precision <= 20 || c.Source == "uuid"
+}

@@ -1,0 +1,44 @@
+package source
+
+import (
+	"context"
+	"errors"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// Dialect returns the dialect of the source's database.
+func (s *Source) Dialect() dialect.Dialect { return s.d }
+
+// Bridged reports whether a JDBC driver makes the source's connections.
+func (s *Source) Bridged() bool { return s.c.Bridged }
+
+// TableInfo returns what the catalog says about one of the source's tables, or nil for a query or an unknown name.
+func (s *Source) TableInfo(name string) *dialect.TableInfo {
+	t, err := s.find(name)
+	if err != nil {
+		return nil
+	}
+	return t.info
+}
+
+// Definitions reads the definitions of the source's stored tables, and returns the name of each table. The dialect must
+// be a dialect.Definer, whose Define receives whole.
+func (s *Source) Definitions(ctx context.Context, whole bool) (*dialect.Definitions, []string, error) {
+	var names []string
+	var paths []record.TablePath
+	for _, t := range s.tables {
+		if t.info != nil {
+			names = append(names, t.schema.Table())
+			paths = append(paths, t.path)
+		}
+	}
+	db, conn, err := connection.Await(ctx, s.d, s.c)
+	if err != nil {
+		return nil, nil, err
+	}
+	defined, err := s.d.(dialect.Definer).Define(ctx, conn, paths, whole)
+	return defined, names, errors.Join(err, connection.Release(conn, err == nil), db.Close())
+}

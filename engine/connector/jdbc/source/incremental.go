@@ -1,0 +1,298 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"database/sql/driver"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record"
+)
+
+// window is the range of incremental_column that a run reads.
+type window struct {
+	key       string  // of the greatest value among the items of earlier runs
+	first     bool    // no run has delivered rows
+	nulls     bool    // the column has only nulls, and their rows are read
+	low, high *stored // low is nil for the first run, and high if there is nothing to read
+	again     bool    // rows with the value low are read again
+}
+
+// incrementalOn makes the table one of which each run reads only the rows above what earlier runs delivered.
+func (t *table) incrementalOn(block *option.Values, name string) error {
+	for _, other := range []string{"partition_column", "partition_lower_bound", "partition_upper_bound"} {
+		if block.Given(other) {
+			return block.Problem(other, "remove it", "incremental_column already determines which rows are read")
+		}
+	}
+	i := t.schema.Index(name)
+	if i < 0 {
+		return block.Problem("incremental_column", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
+	}
+	c := t.schema.Columns[i]
+	if !splittable(c.Type) && c.Type.Kind != record.Timestamp && c.Type.Kind != record.TimestampTZ {
+		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
+	}
+	t.overlap = block.Int("incremental_overlap")
+	if t.overlap > 0 && c.Type.Kind == record.String {
+		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
+	}
+	t.column = &orderColumn{name: name, typ: c.Type, index: i}
+	t.nullable = !c.NotNull
+	t.onlyNew = true
+	return nil
+}
+
+// mayRepeat reports whether a row that is added later may have the same value in the incremental column as an earlier one.
+func (t *table) mayRepeat() bool {
+	only := []string{t.column.name}
+	return (!t.unique || len(t.key) != 1 || t.key[0].name != only[0]) &&
+		!slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return slices.Equal(key, only) })
+}
+
+// AppendWarning implements plugin.IncrementalSource.
+func (s *Source) AppendWarning() string {
+	var names []string
+	for _, t := range s.tables {
+		if t.onlyNew && t.overlap == 0 && t.mayRepeat() {
+			names = append(names, t.schema.Table()+"."+t.column.name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "incremental_column is not unique (" + dialect.FirstNames(names) + "), so a row that is added with the greatest value of an earlier run is never read. " +
+		"Use a unique column, or a target that replaces rows by a key; incremental_overlap reads such rows, but repeats others"
+}
+
+// findNew determines what the run reads of each incremental table. resumed says that it has begun before.
+func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
+	if e.task.History == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
+		return nil
+	}
+	known, err := e.task.History.Known(ctx)
+	if err != nil {
+		return err
+	}
+	log := cmp.Or(e.task.Log, slog.New(slog.DiscardHandler))
+	e.windows = e.s.windows(known)
+	var mine map[string]string
+	if resumed {
+		if mine, err = e.task.History.Claimed(ctx); err == nil {
+			e.followClaim(mine, log)
+		}
+	} else {
+		mine, err = e.claim(ctx, known, log)
+	}
+	if err != nil {
+		return err
+	}
+	for t, w := range e.windows {
+		if err := w.open(known, mine); err != nil {
+			return err
+		}
+		if !resumed {
+			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name, "above", w.low.text(), "up_to", w.high.text())
+		}
+		if w.low == nil || t.overlap == 0 && !(e.task.Overwrites && t.mayRepeat()) {
+			continue
+		}
+		w.high, w.again = cmp.Or(w.high, w.low), true
+		if t.overlap == 0 {
+			continue
+		}
+		before, err := lowered(w.low.v, t.overlap)
+		if err != nil {
+			return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
+		}
+		w.low = keep(before)
+	}
+	return nil
+}
+
+// windows returns a window for each incremental table, with the key of its greatest value in this database.
+func (s *Source) windows(known func(string) (string, bool)) map[*table]*window {
+	out, address := map[*table]*window{}, s.address()
+	for _, t := range s.tables {
+		if !t.onlyNew {
+			continue
+		}
+		out[t] = &window{key: t.valueKey()}
+		if first, ok := known(t.databaseKey()); ok && first != address {
+			out[t].key += otherDatabase + address
+		}
+	}
+	return out
+}
+
+// followClaim lets a resumed run continue with the values that it began with, even if the address has changed.
+func (e *enumerator) followClaim(mine map[string]string, log *slog.Logger) {
+	keys, moved := claimedKeys(mine), false
+	for t, w := range e.windows {
+		if key, ok := keys[t.valueKey()]; ok && key != w.key {
+			w.key, moved = key, true
+		}
+	}
+	if moved {
+		log.Warn("the run began with another address of the source, and continues as if this were the same database", "database", e.s.address())
+	}
+}
+
+// claim reserves the rows that are new, and returns the items that no other run has reserved.
+func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (map[string]string, error) {
+	fresh, address := map[string]string{}, e.s.address()
+	var adopted, unknown []string
+	for _, t := range e.s.tables {
+		w := e.windows[t]
+		if w == nil {
+			continue
+		}
+		if err := w.open(known, nil); err != nil {
+			return nil, err
+		}
+		key, value, err := e.newItem(ctx, t, w)
+		if err != nil {
+			return nil, err
+		}
+		if key != "" {
+			fresh[key] = value
+		}
+		_, owned := known(t.databaseKey())
+		if !owned && (key != "" || w.low != nil) {
+			fresh[t.databaseKey()] = address
+		}
+		switch {
+		case !owned && w.low != nil:
+			adopted = append(adopted, t.schema.Table())
+		case w.key != t.valueKey() && w.first && key != "":
+			unknown = append(unknown, t.schema.Table())
+		}
+	}
+	if adopted != nil {
+		log.Warn("an earlier version did not record which database its runs read; the job continues above their greatest value. "+
+			"If that was another database, start over with seikan jobs forget NAME", "database", address, "tables", dialect.FirstNames(adopted))
+	}
+	if unknown != nil {
+		log.Warn("earlier runs of the job read another database, so all rows of this one are read. If only its address has changed, "+
+			"a target without a key gets rows twice", "database", address, "tables", dialect.FirstNames(unknown))
+	}
+	if len(fresh) == 0 {
+		return nil, nil
+	}
+	return e.task.History.Claim(ctx, fresh)
+}
+
+// newItem returns the item that stands for the new rows of a table. key is "" if there are none.
+func (e *enumerator) newItem(ctx context.Context, t *table, w *window) (key, value string, err error) {
+	greatest, err := e.greatest(ctx, t, w.low)
+	switch {
+	case err != nil:
+		return "", "", err
+	case greatest != nil:
+		text, err := json.Marshal(stored{greatest})
+		return w.key, string(text), err
+	case !w.first || !t.nullable:
+		return "", "", nil
+	}
+	p := planner{d: e.s.d, conn: e.conn, t: t}
+	if row, err := p.value(ctx, e.s.d.First("SELECT 1 FROM "+t.from, 1)); err != nil || row == nil {
+		return "", "", err
+	}
+	return nullsKey(w.key), "read", nil
+}
+
+// open sets the limits from what earlier runs have delivered and what this one has claimed.
+func (w *window) open(known func(string) (string, bool), mine map[string]string) (err error) {
+	if w.low, err = valueOf(known(w.key)); err != nil {
+		return err
+	}
+	_, nullsDelivered := known(nullsKey(w.key))
+	w.first = w.low == nil && !nullsDelivered
+	_, w.nulls = mine[nullsKey(w.key)]
+	text, claimed := mine[w.key]
+	w.high, err = valueOf(text, claimed)
+	return err
+}
+
+// plan returns the bounds of the window's splits and its number of rows, if that is known.
+func (w *window) plan(ctx context.Context, p *planner) ([]bounds, int64, error) {
+	switch {
+	case w.nulls:
+		return []bounds{{Null: true}}, 0, nil
+	case w.low != nil:
+		return []bounds{{From: w.low, Above: !w.again, To: w.high, UpTo: true}}, 0, nil
+	}
+	p.until = w.high
+	all, rows, err := p.plan(ctx)
+	return slices.DeleteFunc(all, func(b bounds) bool { return b.Null && !w.first }), rows, err
+}
+
+// valueOf returns a value that an earlier run delivered.
+func valueOf(text string, known bool) (*stored, error) {
+	if !known {
+		return nil, nil
+	}
+	s := &stored{}
+	if err := json.Unmarshal([]byte(text), s); err != nil {
+		return nil, fmt.Errorf("read the greatest value of an earlier run: %w", err)
+	}
+	return s, nil
+}
+
+func (s *stored) text() string {
+	if s == nil {
+		return ""
+	}
+	return fmt.Sprint(s.v)
+}
+
+// greatest returns the greatest value of the incremental column that is above low, or nil.
+func (e *enumerator) greatest(ctx context.Context, t *table, low *stored) (driver.Value, error) {
+	d := e.s.d
+	p := planner{d: d, conn: e.conn, t: t}
+	column, from := "tmp."+d.Quote(t.column.name), t.from
+	if low == nil {
+		return p.value(ctx, d.Extreme(column, from, true))
+	}
+	from = fmt.Sprintf("(SELECT %s FROM %s WHERE %s > %s) tmp", column, from, column, d.Compared(1, t.columnOf(*t.column)))
+	return p.value(ctx, d.Extreme(column, from, true), low.v)
+}
+
+// moments are the notations of times and dates in which databases return them.
+var moments = []string{time.DateOnly, "2006-01-02 15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02T15:04:05.999999999", time.RFC3339Nano}
+
+// lowered returns a value that is smaller by a number or, for times, by as many seconds.
+func lowered(v driver.Value, by int64) (driver.Value, error) {
+	switch x := v.(type) {
+	case int64:
+		if x < x-by {
+			return nil, errors.New("integer underflow")
+		}
+		return x - by, nil
+	case float64:
+		return x - float64(by), nil
+	case []byte:
+		v = string(x)
+	}
+	text := fmt.Sprint(v)
+	for _, layout := range moments {
+		if at, err := time.Parse(layout, text); err == nil {
+			return at.Add(-time.Duration(by) * time.Second).Format(layout), nil
+		}
+	}
+	if n, ok := new(big.Rat).SetString(text); ok {
+		_, fraction, _ := strings.Cut(text, ".")
+		return n.Sub(n, big.NewRat(by, 1)).FloatString(len(fraction)), nil
+	}
+	return nil, fmt.Errorf("%q is neither a number nor a time", text)
+}

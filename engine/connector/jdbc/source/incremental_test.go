@@ -1,0 +1,183 @@
+package source
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
+)
+
+// earlier is what the runs of a job have delivered.
+type earlier struct {
+	known, mine map[string]string
+	taken       bool            // another run gets everything
+	overwrites  bool            // the target has a key
+	log         strings.Builder // the warnings of the last run
+}
+
+func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
+	return func(key string) (string, bool) {
+		v, known := e.known[key]
+		return v, known
+	}, nil
+}
+
+func (e *earlier) Claim(_ context.Context, items map[string]string) (map[string]string, error) {
+	e.mine = items
+	if e.taken {
+		e.mine = nil
+	}
+	return e.mine, nil
+}
+
+func (e *earlier) Claimed(context.Context) (map[string]string, error) { return e.mine, nil }
+
+func (e *earlier) finish() {
+	if e.known == nil {
+		e.known = map[string]string{}
+	}
+	maps.Copy(e.known, e.mine)
+	e.mine = nil
+}
+
+// run reads what a run of the job would read, and returns the first column of the rows in order. With halfway, it starts again from the
+// state after the first split.
+func (e *earlier) run(t *testing.T, db, options string, halfway bool) string {
+	t.Helper()
+	s := mustSource(t, db, options)
+	task := plugintest.Task(t, 1)
+	e.log.Reset()
+	task.History = e
+	task.Overwrites = e.overwrites
+	task.Log = slog.New(slog.NewTextHandler(&e.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	var splits []plugin.Split
+	var state *plugin.State
+	for done := false; !done; {
+		found, err := s.Enumerator(t.Context(), task, state)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for !done {
+			d, err := found.Discover(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			splits, done = append(splits, d.Splits...), d.Done
+			if halfway {
+				halfway = false
+				now, err := found.Snapshot()
+				if err != nil {
+					t.Fatal(err)
+				}
+				state = &now
+				break
+			}
+		}
+		if err := found.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rows, err := jdbctest.ReadAll(t, s, task, splits...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, row := range rows {
+		rows[i] = strings.Split(row, "|")[1]
+	}
+	slices.Sort(rows)
+	return strings.Join(rows, " ")
+}
+
+func TestAResumedRunReadsUpToTheSameRow(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, slices.Concat(jdbctest.Series("a", "id INTEGER PRIMARY KEY, v INT", 3, "i, i"), jdbctest.Series("b", "id INTEGER PRIMARY KEY, v INT", 3, "i + 10, i"))...)
+	const options = "table_list = [{ table_path = a, incremental_column = v }, { table_path = b, incremental_column = v }]"
+	job := &earlier{}
+	if got := job.run(t, db, options, true); got != "1 11 12 13 2 3" {
+		t.Errorf("the run reads %s", got)
+	}
+	job.finish()
+	jdbctest.Exec(t, db, "INSERT INTO b VALUES (14, 4)")
+	if got := job.run(t, db, options, true); got != "14" {
+		t.Errorf("the next run reads %s", got)
+	}
+}
+
+func TestIncrementalColumnsMustGrow(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, data BLOB, name TEXT)")
+	for options, want := range map[string]string{
+		"incremental_column = when":                          "no column",
+		"incremental_column = data":                          "a time, a date or a number",
+		"incremental_column = name, incremental_overlap = 5": "is a string",
+		"incremental_column = id, partition_column = id":     "already determines",
+	} {
+		_, err := openSource(t, db, "table_path = t, "+options)
+		jdbctest.WantError(t, err, want)
+	}
+}
+
+// expect runs the job on table t to its end, and checks the rows and a part of the warning, which is "" for none.
+func (e *earlier) expect(t *testing.T, db, rows, warning string) {
+	t.Helper()
+	got := e.run(t, db, "table_path = t, incremental_column = v", true)
+	if log := e.log.String(); got != rows || !strings.Contains(log, warning) || warning == "" && log != "" {
+		t.Errorf("the run reads %q and warns %q, want %q and %q", got, log, rows, warning)
+	}
+	e.finish()
+}
+
+func TestTheGreatestValueIsReadAgainForATargetWithAKey(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, v INT)", "INSERT INTO t VALUES (1, 1), (2, 2)")
+	keyed, appended := &earlier{overwrites: true}, &earlier{}
+	keyed.expect(t, db, "1 2", "")
+	appended.expect(t, db, "1 2", "")
+	jdbctest.Exec(t, db, "INSERT INTO t VALUES (3, 2)")
+	keyed.expect(t, db, "2 3", "")
+	appended.expect(t, db, "", "")
+	for options, warns := range map[string]bool{
+		"table_path = t, incremental_column = v":                          true,
+		"table_path = t, incremental_column = v, incremental_overlap = 1": false,
+		"table_path = t, incremental_column = id":                         false,
+		`query = "select * from t", incremental_column = id`:              false,
+	} {
+		if got := mustSource(t, db, options).(plugin.IncrementalSource).AppendWarning(); (got != "") != warns {
+			t.Errorf("%s: warning %q", options, got)
+		}
+	}
+}
+
+func TestEachDatabaseHasItsOwnGreatestValue(t *testing.T) {
+	t.Parallel()
+	a := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (500)")
+	b := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
+	job := &earlier{known: map[string]string{"column|t|v": `["i","500"]`}} // as release 001bff20 stores it
+	job.expect(t, a, "", "did not record which database")
+	job.expect(t, b, "1 2", "another database")
+	jdbctest.Exec(t, a, "INSERT INTO t VALUES (501)")
+	jdbctest.Exec(t, b, "INSERT INTO t VALUES (3)")
+	job.expect(t, b, "3", "")
+	job.expect(t, a, "501", "")
+	if got := job.known["column|t|v"]; got != `["i","501"]` {
+		t.Errorf("release 001bff20 would continue above %s", got)
+	}
+}
+
+func TestTheFirstRunReadsAColumnOfNulls(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, v INT)")
+	job := &earlier{}
+	job.expect(t, db, "", "")
+	jdbctest.Exec(t, db, "INSERT INTO t VALUES (1, NULL), (2, NULL)")
+	job.expect(t, db, "1 2", "")
+	job.expect(t, db, "", "")
+	jdbctest.Exec(t, db, "INSERT INTO t VALUES (3, 7)")
+	job.expect(t, db, "3", "")
+}

@@ -1,0 +1,50 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well. log may be nil.
+func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
+	d, ok := s.d.(dialect.Inheritor)
+	if !ok || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
+		return nil
+	}
+	tables := slices.DeleteFunc(slices.Clone(s.tables), func(t *table) bool { return t.path.Table == "" })
+	paths := make([]record.TablePath, len(tables))
+	for i, t := range tables {
+		paths[i] = t.path
+	}
+	complete, err := d.Complete(ctx, conn, paths)
+	if err != nil {
+		return err
+	}
+	for i, t := range tables {
+		switch name := s.d.Table(t.path); {
+		case t.parent && complete[i]:
+			t.from = strings.Replace(t.from, name, onlyKeyword+name, 1)
+			t.schema.OwnRows = true
+		case t.parent && log != nil:
+			log.Warn("the table is read with the rows of the tables that inherit from it, so rows and keys may repeat; list all of those tables too, or select FROM ONLY it in a query",
+				"table", t.schema.Table())
+		}
+	}
+	return nil
+}
+
+const onlyKeyword = "ONLY "
+
+// identity is from for the IDs of splits, which stay those that earlier versions have stored in ledgers.
+func (t *table) identity() string {
+	if before, after, found := strings.Cut(t.from, onlyKeyword); t.parent && found && (before == "" || before == "(SELECT * FROM ") {
+		return before + after
+	}
+	return t.from
+}

@@ -1,0 +1,102 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record"
+)
+
+// namedTable is a table to read, with the block that has its options.
+type namedTable struct {
+	block *option.Values
+	name  string
+}
+
+var ownTable = regexp.MustCompile(dialect.OwnTables)
+
+// namedTables replaces each pattern by the tables that match it, in alphabetical order. The first pattern that matches a table takes it.
+func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, blocks []*option.Values) ([]namedTable, error) {
+	var out []namedTable
+	var all []string
+	matched := map[string]bool{}
+	for _, block := range blocks {
+		name := strings.TrimSpace(block.String("table_path"))
+		if !block.Bool("use_regex") {
+			out = append(out, namedTable{block, name})
+			continue
+		}
+		if block.Given("query") {
+			return nil, block.Problem("use_regex", "false", "cannot be combined with query, which names one table")
+		}
+		pattern, err := regexp.Compile("^(?:" + name + ")$")
+		if err != nil || name == "" {
+			return nil, block.Problem("table_path", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", name)
+		}
+		if all == nil {
+			if all, err = dialect.StoredTables(ctx, conn, d); err != nil {
+				return nil, err
+			}
+			all = slices.DeleteFunc(all, ownTable.MatchString)
+		}
+		found := false
+		for _, t := range all {
+			if slices.ContainsFunc(fullNames(d, c, t), pattern.MatchString) {
+				found = true
+				if !matched[t] {
+					out, matched[t] = append(out, namedTable{block, t}), true
+				}
+			}
+		}
+		if !found {
+			return nil, block.Problem("table_path", "", "none of the %d tables in the %s database matches %s", len(all), d.Name(), name)
+		}
+	}
+	return out, nil
+}
+
+// withoutExcluded removes the tables that a pattern has found and exclude_tables matches.
+func withoutExcluded(d dialect.Dialect, c connection.Config, opts *option.Values, named []namedTable) ([]namedTable, error) {
+	if !slices.ContainsFunc(named, func(n namedTable) bool { return n.block.Bool("use_regex") }) {
+		opts.Ignore("exclude_tables", "it applies to the tables that use_regex finds")
+		return named, nil
+	}
+	found := len(named)
+	for _, text := range opts.List("exclude_tables") {
+		pattern, err := regexp.Compile("^(?:" + text + ")$")
+		if err != nil {
+			return nil, opts.Problem("exclude_tables", `regular expressions, such as log_\\d+`, "%q is invalid", text)
+		}
+		named = slices.DeleteFunc(named, func(n namedTable) bool {
+			return n.block.Bool("use_regex") && slices.ContainsFunc(fullNames(d, c, n.name), pattern.MatchString)
+		})
+	}
+	switch len(named) {
+	case 0:
+		return nil, opts.Problem("exclude_tables", "", "no table is left to read")
+	case found:
+		opts.Ignore("exclude_tables", "it matches none of the tables")
+	}
+	return named, nil
+}
+
+// fullNames returns the names by which a pattern may mean a table: alone, and after its schema and its database.
+func fullNames(d dialect.Dialect, c connection.Config, table string) []string {
+	path, _ := record.ParseTablePath(table, true) // it comes from the catalog
+	out := []string{path.String()}
+	if schema := d.DefaultSchema(c.Endpoint); schema != "" && path.Schema == "" {
+		out = append(out, schema+"."+path.Table)
+	}
+	if c.Target != nil && c.Target.Database != "" {
+		for _, name := range out {
+			out = append(out, c.Target.Database+"."+name)
+		}
+	}
+	return out
+}

@@ -1,0 +1,342 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"math"
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// splitting has the options for splitting tables dynamically.
+type splitting struct {
+	size            int64
+	given           bool // size is from the job file
+	parallelism     int64
+	low, high       float64 // limits of (max-min+1)/rows for ranges of equal width
+	threshold, rate int64   // with at least threshold ranges, sample every rate-th value
+	whole           bool    // for a preview: the rows are not even counted
+}
+
+func splittingOf(opts *option.Values) splitting {
+	return splitting{
+		size: opts.Int("split.size"), given: opts.Given("split.size"),
+		low: opts.Double("split.even-distribution.factor.lower-bound"), high: opts.Double("split.even-distribution.factor.upper-bound"),
+		threshold: opts.Int("split.sample-sharding.threshold"), rate: opts.Int("split.inverse-sampling.rate"),
+	}
+}
+
+// planner divides a table into splits.
+type planner struct {
+	d    dialect.Dialect
+	conn *sql.Conn
+	t    *table
+	how  splitting
+	col  string // the split column, quoted
+
+	until  *stored // the greatest value to read of an incremental table, or nil
+	shared bool    // all splits are read from one snapshot
+	rest   *rest   // nil once the whole table is divided
+}
+
+// plan returns the bounds of the table's splits and its number of rows. If rest is set, step returns more.
+func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
+	if p.t.sorted != "" {
+		return []bounds{{}}, 0, nil
+	}
+	if p.t.column == nil {
+		return p.byPages(ctx)
+	}
+	p.col = "tmp." + p.d.Quote(p.t.column.name)
+	rows, err := p.count(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	if p.how.size, err = p.size(ctx, rows); err != nil {
+		return nil, 0, err
+	}
+	bounded := p.t.lower != "" || p.t.upper != "" || p.until != nil
+	if (!p.t.fixed || p.how.whole) && rows <= p.how.size && !bounded {
+		return []bounds{{}}, rows, nil
+	}
+	low, high, err := p.extent(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	var out []bounds
+	switch {
+	case low == nil || high == nil: // no rows, or only nulls
+		out = []bounds{{}}
+	case p.t.fixed && p.t.column.typ.Kind == record.String && dialect.IsBridged(p.d):
+		out, err = p.sampled(ctx, low, high, p.t.parts)
+	case p.t.fixed && p.t.column.typ.Kind == record.String:
+		for i := range p.t.parts {
+			out = append(out, bounds{Part: i, Parts: p.t.parts})
+		}
+	case p.t.fixed:
+		out, err = p.even(low, high, p.t.parts)
+	case equal(low, high):
+		out = []bounds{{}}
+	default:
+		out, err = p.dynamic(ctx, low, high, rows)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	for bounded && p.rest != nil {
+		more, err := p.step(ctx)
+		if err != nil {
+			return nil, 0, err
+		}
+		out = append(out, more...)
+	}
+	if bounded { // the job restricts the range
+		last := len(out) - 1
+		for i := range out {
+			if p.t.lower != "" && (i == 0 || out[i].Parts > 0) {
+				out[i].From = keep(low)
+			}
+			if (p.t.upper != "" || p.until != nil) && (i == last || out[i].Parts > 0) {
+				out[i].To, out[i].UpTo = keep(high), true
+			}
+		}
+	}
+	if p.t.nullable && (p.until != nil || !bounded && len(out) > 1) {
+		out = append(out, bounds{Null: true})
+	}
+	return out, rows, nil
+}
+
+func (p *planner) count(ctx context.Context) (int64, error) {
+	if p.how.whole {
+		return 0, nil
+	}
+	if !p.t.counted {
+		if n, ok, err := p.d.Estimate(ctx, p.conn, p.t.path); err != nil || ok {
+			return n, err
+		}
+	}
+	var n int64
+	statement := "SELECT COUNT(*) FROM " + p.t.from
+	if err := p.conn.QueryRowContext(ctx, statement).Scan(&n); err != nil {
+		return 0, dialect.Failed(p.d, err, statement)
+	}
+	return n, nil
+}
+
+// extent returns the minimum and maximum of the split column.
+func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error) {
+	if p.until != nil {
+		high = p.until.v
+	}
+	if p.t.lower != "" {
+		if low, err = p.t.column.bound(p.t.lower); err != nil {
+			return nil, nil, err
+		}
+	}
+	if p.t.upper != "" {
+		if high, err = p.t.column.bound(p.t.upper); err != nil {
+			return nil, nil, err
+		}
+	}
+	if bounded := low != nil || high != nil; bounded && p.t.column.typ.Kind.Numeric() {
+		minimum, err := p.value(ctx, p.d.Extreme(p.col, p.t.from, false))
+		if err != nil {
+			return nil, nil, err
+		}
+		if _, text := minimum.(string); text && !p.d.Typed() {
+			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
+		}
+	}
+	for _, end := range []struct {
+		greatest bool
+		into     *driver.Value
+	}{{false, &low}, {true, &high}} {
+		if *end.into == nil {
+			if *end.into, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, end.greatest)); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	return low, high, nil
+}
+
+// value returns the single value of a query, as stored.
+func (p *planner) value(ctx context.Context, statement string, args ...any) (out driver.Value, err error) {
+	err = dialect.EachRow(ctx, p.conn, p.d, statement, args, func(row []driver.Value) bool {
+		out = row[0]
+		return false
+	})
+	return out, err
+}
+
+// Servers get larger ranges than files, because each one costs a round trip, or several.
+const (
+	leastRange      = 100000
+	rangesPerReader = 16
+)
+
+// dynamic divides the table into ranges of about size rows.
+func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int64) ([]bounds, error) {
+	from, fok := number(low)
+	to, tok := number(high)
+	if fok && tok && p.t.column.typ.Kind.Numeric() && rows > 0 {
+		if factor := (to - from + 1) / float64(rows); factor >= p.how.low && factor <= p.how.high {
+			step := math.Max(factor*float64(p.how.size), 1)
+			return p.even(low, high, int(math.Min(math.Ceil((to-from+1)/step), 1<<20)))
+		}
+	}
+	if s, ok := p.d.(dialect.Sampler); ok && !p.t.hasOwnQuery {
+		values, err := s.Quantiles(ctx, p.conn, p.t.path, p.t.column.name)
+		if err != nil {
+			return nil, err
+		}
+		if parts := int(min((rows+p.how.size-1)/p.how.size, int64(len(values)-1))); parts > 1 {
+			var cuts []driver.Value
+			for i := 1; i < parts; i++ {
+				cuts = append(cuts, values[i*(len(values)-1)/parts])
+			}
+			return ranges(cuts), nil
+		}
+	}
+	if ranges := rows / p.how.size; ranges > p.how.threshold || dialect.IsBridged(p.d) {
+		return p.sampled(ctx, low, high, int(ranges))
+	}
+	return p.stepwise(ctx, low, high)
+}
+
+func number(v driver.Value) (float64, bool) {
+	switch x := v.(type) {
+	case int64:
+		return float64(x), true
+	case float64:
+		return x, true
+	}
+	return 0, false
+}
+
+// firstYear is the least value of MySQL's YEAR after 0. The server takes a bound between them for a two-digit year, or finds no rows below it.
+const firstYear = 1901
+
+// even divides [low, high] into ranges of equal width. The first and last range are unbounded.
+func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
+	if p.t.column.typ.Kind == record.Decimal && p.d.Typed() {
+		low, high = approximate(low), approximate(high)
+		if low == nil || high == nil {
+			return []bounds{{}}, nil
+		}
+	}
+	a, aok := low.(int64)
+	b, bok := high.(int64)
+	at := func(n int64) driver.Value { return n }
+	if p.t.column.typ.Kind == record.Date && !(aok && bok) {
+		from, fok := day(low)
+		to, tok := day(high)
+		if !fok || !tok {
+			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.t.column.name, low, high)
+		}
+		a = from
+		b = to
+		aok = true
+		bok = true
+		at = func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
+	}
+	var cuts []driver.Value
+	if aok && bok {
+		if source := p.t.columnOf(*p.t.column).Source; source == "year" || source == "year(4)" {
+			a = max(a, firstYear)
+		}
+		width := uint64(b) - uint64(a) // correct even if the difference overflows int64
+		if b < a {
+			width = 0
+		}
+		for i := 1; i < parts; i++ {
+			// width*i/parts without overflow
+			off := width/uint64(parts)*uint64(i) + width%uint64(parts)*uint64(i)/uint64(parts)
+			if cut := int64(uint64(a) + off); cut > a && (len(cuts) == 0 || at(cut) != cuts[len(cuts)-1]) {
+				cuts = append(cuts, at(cut))
+			}
+		}
+		return ranges(cuts), nil
+	}
+	from, fok := number(low)
+	to, tok := number(high)
+	if !fok || !tok {
+		return nil, fmt.Errorf("partition_column %s: %v or %v is not a number", p.t.column.name, low, high)
+	}
+	for i := 1; i < parts; i++ {
+		if cut := from + (to-from)*float64(i)/float64(parts); cut > from && (len(cuts) == 0 || cut != cuts[len(cuts)-1]) {
+			cuts = append(cuts, cut)
+		}
+	}
+	return ranges(cuts), nil
+}
+
+// approximate returns the text of a decimal as a number that is close enough to divide a range, or nil if it is not finite.
+func approximate(v driver.Value) driver.Value {
+	if b, ok := v.([]byte); ok {
+		v = string(b)
+	}
+	text, ok := v.(string)
+	if !ok {
+		return v
+	}
+	n, _ := parseNumber(text)
+	return n
+}
+
+func day(v driver.Value) (int64, bool) {
+	switch x := v.(type) {
+	case string:
+		n, ok := textvalue.ParseDate([]byte(x))
+		return int64(n), ok
+	case time.Time:
+		return dialect.FloorDiv(x.Unix(), 86400), true
+	}
+	return 0, false
+}
+
+// ranges returns the n+1 ranges between n boundaries.
+func ranges(cuts []driver.Value) []bounds {
+	out := make([]bounds, 0, len(cuts)+1)
+	var from driver.Value
+	for _, c := range cuts {
+		out = append(out, between(from, c))
+		from = c
+	}
+	return append(out, between(from, nil))
+}
+
+// sampled uses every rate-th value of the column to find the boundaries.
+func (p *planner) sampled(ctx context.Context, low, high driver.Value, parts int) ([]bounds, error) {
+	rate := max(min(p.how.rate, p.how.size), 1)
+	var sample []driver.Value
+	n := int64(0)
+	c := p.t.columnOf(*p.t.column)
+	statement := fmt.Sprintf("SELECT %s FROM %s WHERE %s >= %s AND %s <= %s ORDER BY %s", p.col, p.t.from,
+		p.col, p.d.Compared(1, c), p.col, p.d.Compared(2, c), p.d.Ascending(p.col, c, false))
+	err := dialect.EachRow(ctx, p.conn, p.d, statement, []any{low, high}, func(row []driver.Value) bool {
+		n++
+		if n%rate == 0 && (len(sample) == 0 || !equal(sample[len(sample)-1], row[0])) {
+			sample = append(sample, row[0])
+		}
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	var cuts []driver.Value
+	for i := 1; i < parts; i++ {
+		if at := len(sample) * i / parts; at < len(sample) && (len(cuts) == 0 || !equal(sample[at], cuts[len(cuts)-1])) {
+			cuts = append(cuts, sample[at])
+		}
+	}
+	return ranges(cuts), nil
+}

@@ -1,0 +1,88 @@
+package source
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+)
+
+// planned is the state of an enumerator.
+type planned struct {
+	Tables []string `json:"tables"` // that are completely divided
+	Rest   *rest    `json:"rest,omitempty"`
+}
+
+// write uses version 1, the list of tables alone, wherever it can, because older nodes read only that.
+func (p planned) write() (plugin.State, error) {
+	if p.Rest == nil {
+		data, err := json.Marshal(p.Tables)
+		return plugin.State{Version: 1, Data: data}, err
+	}
+	data, err := json.Marshal(p)
+	return plugin.State{Version: 2, Data: data}, err
+}
+
+func (p *planned) read(s *plugin.State) error {
+	into := any(p)
+	switch s.Version {
+	case 1:
+		into = &p.Tables
+	case 2:
+	default:
+		return fmt.Errorf("the saved state of the Jdbc source has version %d; this program reads 1 and 2", s.Version)
+	}
+	if err := json.Unmarshal(s.Data, into); err != nil {
+		return fmt.Errorf("reading the saved state of the Jdbc source: %w", err)
+	}
+	return nil
+}
+
+// noMoreTables follows the tables of a pattern once all are divided. Earlier versions take it for the name of a table.
+const noMoreTables = ""
+
+// leaveOutNewTables removes the tables that a pattern finds only now, if the job is restored with all its splits. Nothing would read
+// them, but a sink would create their targets, or replace them by nothing.
+func (s *Source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
+	if job.Saved == nil || !s.HasPattern() {
+		return nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	var saved planned
+	if err == nil && state != nil {
+		err = saved.read(state)
+	}
+	known := map[string]bool{}
+	for _, name := range saved.Tables {
+		known[name] = true
+	}
+	if err != nil || !known[noMoreTables] {
+		return err
+	}
+	var late []string
+	kept := slices.DeleteFunc(slices.Clone(s.tables), func(t *table) bool {
+		isNew := t.matched && !known[t.schema.Table()]
+		if isNew {
+			late = append(late, t.schema.Table())
+		}
+		return isNew
+	})
+	if len(kept) == 0 {
+		return retry.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
+	}
+	s.tables = kept
+	if late != nil && job.Log != nil {
+		job.Log.Warn("tables that were created after the job began are not read; run the job again for them", "tables", strings.Join(late, ", "))
+	}
+	return nil
+}
+
+// HasPattern reports whether use_regex has found a table of the source.
+func (s *Source) HasPattern() bool {
+	return slices.ContainsFunc(s.tables, func(t *table) bool { return t.matched })
+}

@@ -1,0 +1,235 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"sync"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+)
+
+// With prefer_snapshot, the first attempt of a job reads one snapshot if that blocks nobody. Splits are planned as without a snapshot, so
+// any of them can also be read later. Whatever is read outside the snapshot is reported.
+
+// preferredSnapshot is the state of prefer_snapshot that the enumerator and the readers of a node share.
+type preferredSnapshot struct {
+	warned sync.Map // the warnings that were logged, by table; "" stands for all tables
+
+	mu       sync.Mutex
+	lost     bool        // no further split can be read from the snapshot
+	opened   bool        // OpenSnapshot was called
+	openErr  error       // why that has failed
+	sessions []*sql.Conn // the idle sessions of a dialect.SnapshotOpener
+	readers  int         // the last reader to close ends the sessions
+}
+
+// prefersSnapshot reports whether a snapshot can make a difference. A single statement sees one state of the database by itself.
+func (s *Source) prefersSnapshot() bool {
+	oneStatement := len(s.tables) == 1 && s.tables[0].column == nil
+	return !s.snapshot && !oneStatement && !s.ownQuery()
+}
+
+// warnOnce logs the first warning about a table, or about all tables if table is "".
+func (p *preferredSnapshot) warnOnce(log *slog.Logger, table, message string, args ...any) {
+	if _, done := p.warned.LoadOrStore(table, true); !done && log != nil {
+		log.Warn(message, args...)
+	}
+}
+
+// lose gives up the snapshot for all further splits.
+func (p *preferredSnapshot) lose(log *slog.Logger, reason any) {
+	p.mu.Lock()
+	p.lost = true
+	p.mu.Unlock()
+	p.warnOnce(log, "", "the snapshot of the source is not available; the remaining rows are read later, so the target may be inconsistent if the source has changed",
+		"reason", reason)
+}
+
+func (p *preferredSnapshot) isLost() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lost
+}
+
+// noteNoSnapshot says that the database offers no snapshot without blocking writers, and what the user can do.
+func (s *Source) noteNoSnapshot(log *slog.Logger) {
+	if _, done := s.preferred.warned.LoadOrStore("", true); done || log == nil {
+		return
+	}
+	message := "no snapshot is read, so the target may be inconsistent if the source changes meanwhile"
+	if _, locks := s.d.(dialect.SnapshotSharer); locks {
+		message += "; consistent_snapshot = true reads one after locking the tables briefly"
+	} else if s.d.File(s.c.Endpoint) != "" {
+		message += "; a snapshot requires PRAGMA journal_mode = WAL"
+	}
+	log.Info(message)
+}
+
+// offerSnapshot decides, once, from which snapshot the splits are read.
+func (e *enumerator) offerSnapshot(ctx context.Context) {
+	// A later attempt takes no new snapshot: the target has rows of the first one, and a standby would cancel its queries again.
+	if e.s.preferred == nil || e.offered || e.task.Attempt > 1 {
+		return
+	}
+	e.offered = true
+	exporter, exports := e.s.d.(dialect.SnapshotExporter)
+	_, opens := e.s.d.(dialect.SnapshotOpener)
+	oneNode := e.s.how.parallelism == 1 || e.s.d.File(e.s.c.Endpoint) != ""
+	switch {
+	case exports:
+		if err := e.export(ctx, exporter); err != nil && ctx.Err() == nil {
+			e.s.preferred.lose(e.task.Log, err)
+		}
+	case opens && oneNode:
+		e.from = &shared{Attempt: e.task.Attempt}
+	default:
+		e.s.noteNoSnapshot(e.task.Log)
+	}
+}
+
+// export takes the snapshot in a session that reads no table. Otherwise its locks would block ALTER TABLE until the job ends.
+func (e *enumerator) export(ctx context.Context, d dialect.SnapshotExporter) error {
+	ctx, cancel := context.WithTimeout(ctx, e.s.c.Timeout)
+	defer cancel()
+	conn, err := e.db.Resource.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	id, err := d.ExportSnapshot(ctx, conn)
+	if err != nil {
+		return errors.Join(err, connection.Release(conn, false))
+	}
+	e.exporting = conn
+	e.from = &shared{ID: id, Attempt: e.task.Attempt}
+	return nil
+}
+
+// preferredConnection returns a session that reads the split from the snapshot, and the function that the caller must call afterwards.
+// It returns nil if the split has to be read outside the snapshot.
+func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(clean bool) error) {
+	p, log := s.r.s.preferred, s.r.task.Log
+	if s.r.task.Attempt > 1 {
+		p.lose(log, "the job was interrupted")
+	}
+	if s.shared == nil || p.isLost() {
+		return nil, nil
+	}
+	conn, end, err := s.enterSnapshot(ctx)
+	if errors.Is(err, dialect.ErrBlocksWriters) {
+		s.r.s.noteNoSnapshot(log)
+	}
+	if err != nil {
+		if ctx.Err() == nil {
+			p.lose(log, err)
+		}
+		return nil, nil
+	}
+	intact, err := s.r.s.d.(dialect.SnapshotChecker).InSnapshot(ctx, conn, s.t.path)
+	if err == nil && intact {
+		return conn, end
+	}
+	err = errors.Join(err, end(err == nil))
+	switch {
+	case ctx.Err() != nil:
+	case err != nil:
+		p.lose(log, err)
+	default:
+		table := s.t.schema.Table()
+		p.warnOnce(log, table, "the table was rewritten after the snapshot was taken; its remaining rows are read later, so it may be inconsistent with the other tables", "table", table)
+	}
+	return nil, nil
+}
+
+// enterSnapshot returns a session within the snapshot, and the function that gives it back.
+func (s *splitReader) enterSnapshot(ctx context.Context) (*sql.Conn, func(clean bool) error, error) {
+	if d, ok := s.r.s.d.(dialect.SnapshotOpener); ok {
+		return s.r.borrowSession(ctx, d)
+	}
+	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
+	defer cancel()
+	conn, err := s.r.db.Resource.Session(connecting, true)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := s.r.s.d.(dialect.SnapshotExporter).Join(ctx, conn, s.shared.ID, s.r.task); err != nil {
+		return nil, nil, errors.Join(err, connection.Release(conn, false))
+	}
+	return conn, committing(ctx, conn), nil
+}
+
+// borrowSession returns one of the sessions that hold the snapshot. The first call opens them.
+func (r *reader) borrowSession(ctx context.Context, d dialect.SnapshotOpener) (*sql.Conn, func(clean bool) error, error) {
+	p := r.s.preferred
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.opened {
+		p.opened = true
+		if err := r.openSessions(ctx, d); err != nil {
+			p.openErr = errors.Join(err, p.closeSessions())
+		}
+	}
+	if p.openErr != nil {
+		return nil, nil, p.openErr
+	}
+	if len(p.sessions) == 0 {
+		return nil, nil, errors.New("its sessions have ended")
+	}
+	conn := p.sessions[0]
+	p.sessions = p.sessions[1:]
+	return conn, func(clean bool) error {
+		clean = clean && d.UnlockTables(ctx, conn) == nil
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if !clean || p.readers == 0 {
+			return connection.Release(conn, false)
+		}
+		p.sessions = append(p.sessions, conn)
+		return nil
+	}, nil
+}
+
+// openSessions opens a session for each split that can be read at a time. The caller holds the mutex.
+func (r *reader) openSessions(ctx context.Context, d dialect.SnapshotOpener) error {
+	p, n := r.s.preferred, int(r.s.how.parallelism)
+	if r.s.c.Readers > 0 {
+		n = min(n, r.s.c.Readers)
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.s.c.Timeout)
+	defer cancel()
+	for range n {
+		conn, err := r.db.Resource.Session(ctx, r.s.c.OnServer())
+		if err != nil {
+			return err
+		}
+		p.sessions = append(p.sessions, conn)
+	}
+	return d.OpenSnapshot(ctx, p.sessions)
+}
+
+// closeSessions ends the idle sessions. The caller holds the mutex.
+func (p *preferredSnapshot) closeSessions() (err error) {
+	for _, conn := range p.sessions {
+		err = errors.Join(err, connection.Release(conn, false))
+	}
+	p.sessions = nil
+	return err
+}
+
+func (p *preferredSnapshot) addReader() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.readers++
+}
+
+func (p *preferredSnapshot) removeReader() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.readers--
+	if p.readers > 0 {
+		return nil
+	}
+	return p.closeSessions()
+}

@@ -1,0 +1,140 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+)
+
+// shared names the snapshot that a split must be read from. It ends with the attempt that took it.
+type shared struct {
+	ID      string `json:"id,omitempty"`
+	Attempt int64  `json:"attempt"`
+}
+
+// canShare reports a consistent_snapshot that the database does not have.
+func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, parallelism int) error {
+	how, ok := d.(dialect.SnapshotSharer)
+	switch {
+	case !ok:
+		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
+	case how.Early() && c.Readers > 0 && c.Readers < parallelism:
+		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs its own connection in %s", parallelism, d.Name())
+	}
+	return nil
+}
+
+var errSnapshotGone = retry.Permanent(errors.New("the job was interrupted, and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
+	"or restore it with consistent_snapshot = false to read the rest as it is now"))
+
+// joined checks that a split can be read, and returns the snapshot to read it from, if any.
+func (r *reader) joined(split plugin.Split) (*shared, error) {
+	var b bounds
+	if err := json.Unmarshal(split.Data, &b); err != nil {
+		return nil, retry.Permanent(fmt.Errorf("bounds of split %s: %w", split.ID, err))
+	}
+	switch {
+	case r.s.snapshot && (b.Shared == nil || b.Shared.Attempt != r.task.Attempt):
+		return nil, errSnapshotGone
+	case r.s.snapshot:
+		return b.Shared, nil
+	case b.Pages != nil:
+		return nil, retry.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
+	case r.s.preferred != nil:
+		return b.Shared, nil
+	}
+	return nil, nil
+}
+
+// snapshotSession is the session of a reader that joins the snapshot when it starts.
+type snapshotSession struct {
+	conn   *sql.Conn
+	err    error
+	ready  chan struct{} // closed when conn or err is set
+	cancel context.CancelFunc
+	busy   sync.Mutex // held while a split is read
+}
+
+func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
+	out := &snapshotSession{ready: make(chan struct{})}
+	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	go func() {
+		defer close(out.ready)
+		if out.conn, out.err = r.db.Resource.Conn(ctx); out.err == nil {
+			out.err = d.Join(ctx, out.conn, "", r.task)
+		}
+	}()
+	return out
+}
+
+func (s *snapshotSession) close() error {
+	s.cancel()
+	<-s.ready
+	s.busy.Lock()
+	defer s.busy.Unlock()
+	if s.conn == nil {
+		return nil
+	}
+	return connection.Release(s.conn, false)
+}
+
+// connection returns the session for a split. The caller must call end, and say whether the session is clean.
+func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(clean bool) error, err error) {
+	if seat := s.r.seat; seat != nil {
+		select {
+		case <-seat.ready:
+			if seat.err != nil {
+				return nil, nil, seat.err
+			}
+			seat.busy.Lock()
+			return seat.conn, func(bool) error {
+				seat.busy.Unlock()
+				return nil
+			}, nil
+		case <-ctx.Done():
+			return nil, nil, ctx.Err()
+		}
+	}
+	if s.r.s.preferred != nil {
+		if conn, end := s.preferredConnection(ctx); conn != nil {
+			return conn, end, nil
+		}
+	}
+	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
+	defer cancel()
+	if conn, err = s.r.db.Resource.Session(connecting, s.r.s.c.OnServer()); err != nil {
+		return nil, nil, dialect.Annotate(s.r.s.d, err, "", "connecting to %s", s.r.s.c.Shown())
+	}
+	switch {
+	case s.r.s.begin != nil:
+		err = s.enter(ctx, conn)
+	case !s.r.s.snapshot:
+		return conn, func(clean bool) error { return connection.Release(conn, clean) }, nil
+	default:
+		err = s.r.s.d.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.r.task)
+	}
+	if err != nil {
+		return nil, nil, errors.Join(err, connection.Release(conn, false))
+	}
+	return conn, committing(ctx, conn), nil
+}
+
+// committing returns the function that ends the transaction of a split and releases its session.
+func committing(ctx context.Context, conn *sql.Conn) func(clean bool) error {
+	return func(clean bool) error {
+		if clean {
+			_, err := conn.ExecContext(ctx, "COMMIT")
+			clean = err == nil
+		}
+		return connection.Release(conn, clean)
+	}
+}

@@ -1,0 +1,39 @@
+//go:build databases
+
+package source
+
+import (
+	"strings"
+	"testing"
+
+	"seikan/engine/connector/jdbc/jdbctest"
+)
+
+func TestTablesByPattern(t *testing.T) {
+	t.Parallel()
+	for _, create := range []func(testing.TB, ...string) string{jdbctest.SQLiteFile, jdbctest.PostgresDB} {
+		path := create(t, "CREATE TABLE order_2 (id int PRIMARY KEY)", "CREATE TABLE order_10 (id int PRIMARY KEY)", "CREATE TABLE orders (id int PRIMARY KEY)", "CREATE VIEW order_3 AS SELECT * FROM orders")
+		names := func(text string) string {
+			var out []string
+			for _, s := range mustSource(t, path, text).Tables() {
+				out = append(out, s.Table())
+			}
+			return strings.Join(out, " ")
+		}
+		if got := names(`table_path = "order_\\d+", use_regex = true`); got != "order_10 order_2" {
+			t.Errorf("read %s", got)
+		}
+		if got := names(`table_list = [{table_path = orders}, {table_path = "order_\\d", use_regex = true}]`); got != "orders order_2" {
+			t.Errorf("read %s", got)
+		}
+		if strings.HasPrefix(path, "jdbc:") {
+			if got := names(`table_path = "parts\\.t\\d+_\\d+\\.order.*", use_regex = true`); got != "order_10 order_2 orders" {
+				t.Errorf("read %s", got)
+			}
+		}
+		_, err := openSource(t, path, `table_path = "shop_.*", use_regex = true`)
+		jdbctest.WantError(t, err, "none of the ", "matches shop_")
+		_, err = openSource(t, path, `table_path = "order_(", use_regex = true`)
+		jdbctest.WantError(t, err, "regular expression")
+	}
+}

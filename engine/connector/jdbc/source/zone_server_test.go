@@ -1,0 +1,37 @@
+//go:build databases
+
+package source
+
+import (
+	"testing"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/jdbctest"
+)
+
+func TestMySQLQueriesRunInTheZoneOfTheURL(t *testing.T) {
+	t.Parallel()
+	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, "CREATE TABLE t (at timestamp(3) PRIMARY KEY DEFAULT '2000-01-01')",
+			"INSERT INTO t VALUES ('2025-12-31 19:00:00.250'), ('2026-01-01 04:00:00'), ('2026-01-01 19:00:00'), ('2026-07-01 00:00:00')")
+		const day = "where at >= '2026-01-01' and at < '2026-01-02'"
+		for _, text := range []string{`query = "select * from t ` + day + `"`, "table_path = t\n where_condition = \"" + day + `"`} {
+			jdbctest.WantRows(t, read(t, db+"&serverTimezone=Asia/Shanghai", text), "+I|2026-01-01T03:00:00.25", "+I|2026-01-01T12:00:00")
+		}
+		jdbctest.WantRows(t, read(t, db+"&serverTimezone=Europe/Berlin", `query = "select * from t where at > '2026-06-01'"`), "+I|2026-07-01T02:00:00")
+
+		// Positions are in UTC, as earlier releases stored them.
+		s := mustSource(t, db+"&serverTimezone=GMT-5", "table_path = t\n where_condition = \"where true\"").(*Source)
+		lease, conn, err := connection.Open(t.Context(), s.d, s.c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer lease.Close()
+		defer conn.Close()
+		var next string
+		err = conn.QueryRowContext(t.Context(), "SELECT MIN(at) FROM t WHERE at > "+s.d.Compared(1, s.Tables()[0].Columns[0]), "2026-01-01 03:59:59.999").Scan(&next)
+		if err != nil || next != "2026-01-01 04:00:00.000" {
+			t.Errorf("got %q, %v", next, err)
+		}
+	})
+}
