@@ -144,14 +144,14 @@ func (l *leadership) end(ctx context.Context, e End) error {
 		return fmt.Errorf("encode the job's counters: %w", err)
 	}
 	if e.Status == state.Failed {
-		e.Error += l.published(ctx, e.JobID)
+		e.Error += l.publishedRemark(ctx, e.JobID)
 	}
 	failpoint.Point("job.finish.before")
 	_, err = l.jobs.FinishJob(ctx, e.JobID, e.Status, e.Error, string(metrics))
 	failpoint.Point("job.finish.after")
 	if e.Forced && errors.Is(err, state.ErrUnacknowledged) {
 		l.cluster.Log.Warn("cancel forced; uncommitted work remains", "job", e.JobID, "error", err)
-		_, err = l.jobs.Move(ctx, e.JobID, forced(err))
+		_, err = l.jobs.Move(ctx, e.JobID, failForcedCancel(err))
 		return err
 	}
 	if err != nil {
@@ -173,8 +173,8 @@ func (l *leadership) end(ctx context.Context, e End) error {
 	return nil
 }
 
-// forced fails a canceled job whose uncommitted work could not be committed in time.
-func forced(reason error) state.Move {
+// failForcedCancel fails a canceled job whose uncommitted work could not be committed in time.
+func failForcedCancel(reason error) state.Move {
 	return state.Move{To: state.Failing, Allowed: immediately,
 		Error: fmt.Sprintf("the cancel was forced after %v: %v; restoring the job (-r) commits them first", cancelWithin, reason)}
 }

@@ -40,7 +40,7 @@ func baselineFromManifests(ctx context.Context, jobs *state.Jobs, blobs storage.
 			log.Warn("cannot read the counters of the restored checkpoint; displayed rates include earlier runs", "job", j.ID, "error", err)
 			return nil
 		default:
-			add(sum, counters)
+			addCounters(sum, counters)
 		}
 	}
 	return sum

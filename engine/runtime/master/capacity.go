@@ -24,15 +24,15 @@ type nodeCapacity struct {
 
 // placementStep is one step of a trial placement, so that it can be undone.
 type placementStep struct {
-	room, slots int
+	node, slots int
 	bytes       int64
 }
 
 const unavailable = "away"
 
-// sees says whether this node can read the data that a home node has at paths. The zero TaskLocation stands for
+// seesFiles says whether this node can read the data that a home node has at paths. The zero TaskLocation stands for
 // data that every node can read.
-func (r *nodeCapacity) sees(home TaskLocation, paths []string) bool {
+func (r *nodeCapacity) seesFiles(home TaskLocation, paths []string) bool {
 	switch {
 	case home.Node == "":
 		return true
@@ -43,8 +43,8 @@ func (r *nodeCapacity) sees(home TaskLocation, paths []string) bool {
 	return home.Volumes != "" && r.node.volumes(paths) == home.Volumes
 }
 
-// before says whether this node is a better choice than another.
-func (r *nodeCapacity) before(o *nodeCapacity) bool {
+// betterThan says whether this node is a better choice than another.
+func (r *nodeCapacity) betterThan(o *nodeCapacity) bool {
 	switch {
 	case r.silent != o.silent:
 		return o.silent
@@ -62,8 +62,8 @@ func (d *decider) hasWorkers() bool {
 	return slices.ContainsFunc(d.capacities, func(r nodeCapacity) bool { return !r.unavailable() })
 }
 
-// awaited returns a worker that takes no tasks until its checkpoint directory is mounted, or nil.
-func (d *decider) awaited() *nodeCapacity {
+// nodeAwaitingMount returns a worker that takes no tasks until its checkpoint directory is mounted, or nil.
+func (d *decider) nodeAwaitingMount() *nodeCapacity {
 	i := slices.IndexFunc(d.capacities, func(r nodeCapacity) bool { return !r.unavailable() && !r.node.Info.Draining && r.node.Info.Waits != "" })
 	if i < 0 {
 		return nil
@@ -136,10 +136,10 @@ func (r *nodeCapacity) take(j JobSnapshot, slots int) (bytes int64) {
 	return j.Summary.MemoryBytes
 }
 
-// giveBack undoes the trial placement of one job.
-func (d *decider) giveBack(job string) {
+// undoTrial undoes the trial placement of one job.
+func (d *decider) undoTrial(job string) {
 	for _, t := range d.trial {
-		r := &d.capacities[t.room]
+		r := &d.capacities[t.node]
 		r.used -= t.slots
 		if t.bytes > 0 {
 			r.bytes -= t.bytes
@@ -149,18 +149,18 @@ func (d *decider) giveBack(job string) {
 	d.trial = d.trial[:0]
 }
 
-// occupied counts the slots and the memory taken on each node: by running attempts, by ended ones whose tasks
+// countUsedCapacity counts the slots and the memory taken on each node: by running attempts, by ended ones whose tasks
 // may still run, by placements whose write is in doubt, and by tasks of earlier attempts that do not stop.
-func (d *decider) occupied() {
+func (d *decider) countUsedCapacity() {
 	d.capacities = make([]nodeCapacity, 0, len(d.Nodes))
-	d.index = make(map[string]int, len(d.Nodes))
+	d.nodeIndex = make(map[string]int, len(d.Nodes))
 	for _, id := range slices.Sorted(maps.Keys(d.Nodes)) {
 		n := d.Nodes[id]
-		d.index[id] = len(d.capacities)
-		d.capacities = append(d.capacities, nodeCapacity{id: id, node: &n, lost: d.lost(id, n.Info.Incarnation), silent: n.Disconnected || d.quiet(n) > d.Lease/2})
+		d.nodeIndex[id] = len(d.capacities)
+		d.capacities = append(d.capacities, nodeCapacity{id: id, node: &n, lost: d.isLost(id, n.Info.Incarnation), silent: n.Disconnected || d.silentFor(n) > d.Lease/2})
 	}
 	for _, r := range d.reserved {
-		if i, known := d.index[r.id]; known {
+		if i, known := d.nodeIndex[r.id]; known {
 			d.capacities[i].used, d.capacities[i].bytes = r.used, r.bytes
 		}
 	}
@@ -175,12 +175,12 @@ func (d *decider) occupied() {
 				continue
 			}
 			present[attempt{j.Job.ID, id}] = p.Row.Attempt
-			d.taken(j, id, p.Placement)
+			d.reserve(j, id, p.Placement)
 		}
 		for id, p := range j.InDoubt {
 			p = maps.Clone(p)
-			maps.DeleteFunc(p, func(_ string, at TaskLocation) bool { return !d.starts(at) })
-			d.taken(j, id, p)
+			maps.DeleteFunc(p, func(_ string, at TaskLocation) bool { return !d.canStartOn(at) })
+			d.reserve(j, id, p)
 		}
 	}
 	for i := range d.capacities {
@@ -192,20 +192,20 @@ func (d *decider) occupied() {
 	}
 }
 
-// quiet is how long ago the node last reported.
-func (d *decider) quiet(n NodeSnapshot) time.Duration { return d.Now - n.Heard }
+// silentFor is how long ago the node last reported.
+func (d *decider) silentFor(n NodeSnapshot) time.Duration { return d.Now - n.Heard }
 
-func (d *decider) taken(j JobSnapshot, pipeline int, p Placement) {
+func (d *decider) reserve(j JobSnapshot, pipeline int, p Placement) {
 	shape := summaryOf(j, pipeline)
 	for name, at := range p {
-		if i, known := d.index[at.Node]; known {
+		if i, known := d.nodeIndex[at.Node]; known {
 			d.capacities[i].take(j, shape.slots(name))
 		}
 	}
 }
 
-// slots are the slots taken on each node.
-func (d *decider) slots() map[string]int {
+// usedSlots are the slots taken on each node.
+func (d *decider) usedSlots() map[string]int {
 	out := make(map[string]int, len(d.capacities))
 	for i := range d.capacities {
 		out[d.capacities[i].id] = d.capacities[i].used

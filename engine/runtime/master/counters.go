@@ -19,12 +19,12 @@ import (
 // pipelineCounters are the counters of one pipeline, either as reported by the tasks of its newest attempt (the
 // coordinator reports those of earlier attempts) or from its last manifest, which is exact.
 type pipelineCounters struct {
-	attempt int64
-	placed  int  // number of tasks in the attempt, 0 until its row is read
-	first   bool // nothing was counted before this attempt, so a partial sum is never a step back
-	tasks   map[rpc.TaskKey]map[string]int64
-	before  map[string]int64 // the sum before this attempt, used until all its tasks have reported; nil if this master does not know it
-	final   map[string]int64
+	attempt  int64
+	placed   int  // number of tasks in the attempt, 0 until its row is read
+	fromZero bool // nothing was counted before this attempt, so a partial sum is never a step back
+	tasks    map[rpc.TaskKey]map[string]int64
+	before   map[string]int64 // the sum before this attempt, used until all its tasks have reported; nil if this master does not know it
+	final    map[string]int64
 }
 
 // begin starts counting a new attempt.
@@ -36,7 +36,7 @@ func (t *pipelineCounters) begin(attempt int64) {
 	}
 	t.attempt = attempt
 	t.placed = 0
-	t.first = false
+	t.fromZero = false
 	t.final = nil
 	clear(t.tasks)
 }
@@ -46,23 +46,23 @@ func (t *pipelineCounters) complete() bool { return t.placed > 0 && len(t.tasks)
 // known says whether the sum covers all tasks. A new master has heard from only a few at first, and a partial
 // sum would look like a job that started over.
 func (t *pipelineCounters) known() bool {
-	return t.final != nil || t.before != nil || t.first || t.complete()
+	return t.final != nil || t.before != nil || t.fromZero || t.complete()
 }
 
 func (t *pipelineCounters) addTo(sum map[string]int64) {
 	switch {
 	case t.final != nil:
-		add(sum, t.final)
+		addCounters(sum, t.final)
 	case t.before != nil && !t.complete():
-		add(sum, t.before)
+		addCounters(sum, t.before)
 	default:
 		for _, counters := range t.tasks {
-			add(sum, counters)
+			addCounters(sum, counters)
 		}
 	}
 }
 
-func add(sum, counters map[string]int64) {
+func addCounters(sum, counters map[string]int64) {
 	for k, n := range counters {
 		sum[k] += n
 	}
@@ -72,8 +72,8 @@ func add(sum, counters map[string]int64) {
 type jobCounters struct {
 	*term
 	byJob     map[string]map[int]*pipelineCounters
-	uncounted []finished    // attempts whose counters countFinals has yet to read
-	finishes  chan struct{} // signals that uncounted has grown
+	uncounted []finishedAttempt // attempts whose counters countFinals has yet to read
+	finishes  chan struct{}     // signals that uncounted has grown
 }
 
 func newJobCounters(t *term) *jobCounters {
@@ -120,7 +120,7 @@ func (c *jobCounters) expect(job string, pipelines map[int]PipelineSnapshot) {
 		}
 		if p.Row.Attempt == t.attempt {
 			t.placed = len(p.Placement)
-			t.first = t.first || t.attempt == 1 && p.Row.Status == state.PipelineCreated
+			t.fromZero = t.fromZero || t.attempt == 1 && p.Row.Status == state.PipelineCreated
 		}
 	}
 }
@@ -132,15 +132,15 @@ const (
 	countAtOnce = 4
 )
 
-// finished is an attempt of a pipeline that has finished.
-type finished struct {
+// finishedAttempt is an attempt of a pipeline that has finished.
+type finishedAttempt struct {
 	job      string
 	pipeline int
 	attempt  int64
 }
 
 // countLater queues a finished attempt for countFinals.
-func (c *jobCounters) countLater(f finished) {
+func (c *jobCounters) countLater(f finishedAttempt) {
 	c.mu.Lock()
 	c.uncounted = append(c.uncounted, f)
 	c.mu.Unlock()
@@ -174,7 +174,7 @@ func (c *jobCounters) countFinals(ctx context.Context) error {
 	return errors.Join(group.Wait(), ctx.Err())
 }
 
-func (c *jobCounters) countFinal(ctx context.Context, f finished) {
+func (c *jobCounters) countFinal(ctx context.Context, f finishedAttempt) {
 	ctx, cancel := context.WithTimeout(ctx, countWithin)
 	defer cancel()
 	counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, f.job, f.pipeline)
@@ -253,7 +253,7 @@ func (c *jobCounters) final(ctx context.Context, jobID string) map[string]int64 
 		if err != nil {
 			return c.reported(jobID)
 		}
-		add(sum, counters)
+		addCounters(sum, counters)
 	}
 	return sum
 }

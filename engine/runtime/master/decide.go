@@ -17,15 +17,15 @@ func Decide(f Snapshot) []Action {
 	blocked := false
 	for _, j := range f.Jobs {
 		if !isWaiting(j) {
-			d.job(j, &blocked)
+			d.decideJob(j, &blocked)
 		}
 	}
 	for _, j := range f.Jobs { // after the running ones, whose capacity is reserved
 		if isWaiting(j) {
-			d.job(j, &blocked)
+			d.decideJob(j, &blocked)
 		}
 	}
-	return d.out
+	return d.actions
 }
 
 // isWaiting says whether a planned job waits for capacity.
@@ -46,24 +46,24 @@ func isEnding(j JobSnapshot) bool {
 type decider struct {
 	Snapshot
 	capacities []nodeCapacity // sorted by node ID
-	index      map[string]int
+	nodeIndex  map[string]int
 	trial      []placementStep         // what was placed since fits started
 	homes      map[string]TaskLocation // node of each job's node-bound pipelines, see home
-	out        []Action
+	actions    []Action
 }
 
 func newDecider(f Snapshot) *decider {
 	d := &decider{Snapshot: f, homes: map[string]TaskLocation{}}
-	d.occupied()
+	d.countUsedCapacity()
 	return d
 }
 
-func (d *decider) do(a Action) { d.out = append(d.out, a) }
+func (d *decider) emit(a Action) { d.actions = append(d.actions, a) }
 
-func (d *decider) job(j JobSnapshot, blocked *bool) {
+func (d *decider) decideJob(j JobSnapshot, blocked *bool) {
 	id := j.Job.ID
 	if j.NewerVersion != "" {
-		d.do(Hold{id, j.NewerVersion})
+		d.emit(Hold{id, j.NewerVersion})
 		return
 	}
 	cancel := j.Job.Desired == state.WantCancel
@@ -75,26 +75,26 @@ func (d *decider) job(j JobSnapshot, blocked *bool) {
 	case state.Initializing:
 		switch {
 		case cancel:
-			d.do(Move{id, moveTo(j, state.Canceling)})
+			d.emit(Move{id, moveTo(j, state.Canceling)})
 		case j.Summary != nil:
-			d.pending(j, blocked)
+			d.decideWaiting(j, blocked)
 		case j.Missing != "" && j.Job.Desired != state.WantRun:
 			d.stopBeforeStart(j)
 		case j.Missing != "":
-			d.do(Hold{id, j.Missing})
+			d.emit(Hold{id, j.Missing})
 		case d.overdue(j):
 			d.failFor(j, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)))
 		case !j.Planning:
-			d.do(Plan{id})
+			d.emit(Plan{id})
 		}
 	case state.Created, state.Pending, state.Scheduled:
-		d.pending(j, blocked)
+		d.decideWaiting(j, blocked)
 	case state.Running, state.DoingSavepoint:
-		d.running(j)
+		d.decideRunning(j)
 	case state.Failing:
-		d.stopping(j, state.Failed)
+		d.decideEnding(j, state.Failed)
 	case state.Canceling:
-		d.stopping(j, state.Canceled)
+		d.decideEnding(j, state.Canceled)
 	}
 }
 
@@ -102,7 +102,7 @@ func (d *decider) job(j JobSnapshot, blocked *bool) {
 func (d *decider) fail(j JobSnapshot, reason string, details *state.Failure) {
 	m := moveTo(j, state.Failing)
 	m.Error, m.Failure = reason, details
-	d.do(Move{j.Job.ID, m})
+	d.emit(Move{j.Job.ID, m})
 }
 
 // failFor is fail for a reason of the master's own, which quotes no error.
@@ -113,8 +113,8 @@ func (d *decider) failFor(j JobSnapshot, reason string) {
 // behindAnother is why most jobs of a queue wait.
 const behindAnother = "waiting behind an earlier job"
 
-// pending starts a job once there is capacity for all of it. The queue is first in, first out.
-func (d *decider) pending(j JobSnapshot, blocked *bool) {
+// decideWaiting starts a job once there is capacity for all of it. The queue is first in, first out.
+func (d *decider) decideWaiting(j JobSnapshot, blocked *bool) {
 	id := j.Job.ID
 	switch {
 	case j.Job.Desired != state.WantRun:
@@ -130,8 +130,8 @@ func (d *decider) pending(j JobSnapshot, blocked *bool) {
 	reason, full := d.fits(j)
 	switch {
 	case reason == "":
-		d.do(Move{id, step(j, state.Running)})
-	case d.Wait || d.Now < d.Lease || !d.hasWorkers() || d.awaited() != nil:
+		d.emit(Move{id, advanceTo(j, state.Running)})
+	case d.Wait || d.Now < d.Lease || !d.hasWorkers() || d.nodeAwaitingMount() != nil:
 		// Right after a change of master, or a restart of all nodes, workers have yet to report, so it is too
 		// early to reject the job. The same is true while a worker waits for its checkpoint folder. A job that
 		// lacks more than capacity must not block the queue.
@@ -148,14 +148,14 @@ func (d *decider) pending(j JobSnapshot, blocked *bool) {
 func (d *decider) queue(j JobSnapshot, reason string) {
 	switch j.Job.Status {
 	case state.Pending, state.Scheduled:
-		d.do(Hold{j.Job.ID, reason})
+		d.emit(Hold{j.Job.ID, reason})
 	default:
-		d.do(Move{j.Job.ID, step(j, state.Pending)})
+		d.emit(Move{j.Job.ID, advanceTo(j, state.Pending)})
 	}
 }
 
-// step moves a waiting job to PENDING or RUNNING, passing the statuses in between in the same write.
-func step(j JobSnapshot, s state.Status) state.Move {
+// advanceTo moves a waiting job to PENDING or RUNNING, passing the statuses in between in the same write.
+func advanceTo(j JobSnapshot, s state.Status) state.Move {
 	m := state.Move{From: []state.Status{j.Job.Status}, To: s}
 	way := []state.Status{state.Created, state.Pending}
 	switch j.Job.Status {
@@ -180,20 +180,20 @@ func (d *decider) stopBeforeStart(j JobSnapshot) {
 		d.failFor(j, "stopped before it ran; its checkpoints are kept")
 		return
 	}
-	d.do(Move{j.Job.ID, moveTo(j, state.Canceling)})
+	d.emit(Move{j.Job.ID, moveTo(j, state.Canceling)})
 }
 
-// running starts pipelines, applies what their tasks report, and ends the job when all pipelines have ended.
-func (d *decider) running(j JobSnapshot) {
+// decideRunning starts pipelines, applies what their tasks report, and ends the job when all pipelines have ended.
+func (d *decider) decideRunning(j JobSnapshot) {
 	id := j.Job.ID
 	switch {
 	case j.Job.Desired == state.WantCancel:
-		d.do(Move{id, moveTo(j, state.Canceling)})
+		d.emit(Move{id, moveTo(j, state.Canceling)})
 		return
 	case (j.Job.Desired == state.WantSavepoint || j.Job.Desired == state.WantStop) && j.Job.Status == state.Running:
 		m := moveTo(j, state.DoingSavepoint)
 		m.From = []state.Status{state.Running}
-		d.do(Move{id, m})
+		d.emit(Move{id, m})
 		return
 	}
 	if limit := j.Summary.DirtyMaxCount; limit > 0 && j.Dirty > limit { // each coordinator sees only its own pipeline
@@ -202,7 +202,7 @@ func (d *decider) running(j JobSnapshot) {
 	}
 	_, prepares := j.Pipelines[0]
 	prepares = prepares || !j.Summary.NoPrepare
-	if prepares && !d.pipeline(j, PipelineSummary{ID: 0}, []string{string(rpc.Prepare)}) {
+	if prepares && !d.decidePipeline(j, PipelineSummary{ID: 0}, []string{string(rpc.Prepare)}) {
 		for _, p := range j.Summary.Pipelines { // their capacity stays reserved
 			_, _ = d.place(j, p, tasksOf(p))
 		}
@@ -213,7 +213,7 @@ func (d *decider) running(j JobSnapshot) {
 	saved := false
 	gone := true
 	for _, p := range j.Summary.Pipelines {
-		if d.pipeline(j, p, tasksOf(p)) {
+		if d.decidePipeline(j, p, tasksOf(p)) {
 			finished++
 			saved = saved || j.Pipelines[p.ID].Row.FinalKind == state.Savepoint
 			gone = gone && d.allStopped(j, p.ID, j.Pipelines[p.ID])
@@ -224,13 +224,13 @@ func (d *decider) running(j JobSnapshot) {
 		d.failOverdueSavepoint(j)
 	case !gone: // some subtasks are still ending
 	case j.Job.Status == state.DoingSavepoint: // also when the data ended before the savepoint
-		d.do(End{JobID: id, Status: state.SavepointDone})
+		d.emit(End{JobID: id, Status: state.SavepointDone})
 	case saved:
 		m := moveTo(j, state.DoingSavepoint)
 		m.From = []state.Status{state.Running}
-		d.do(Move{id, m})
+		d.emit(Move{id, m})
 	default:
-		d.do(End{JobID: id, Status: state.Finished})
+		d.emit(End{JobID: id, Status: state.Finished})
 	}
 }
 
@@ -256,10 +256,10 @@ func DesiredTasks(f Snapshot) map[NodeInstance][]rpc.TaskSpec {
 		live := j.Job.Status == state.Running || j.Job.Status == state.DoingSavepoint
 		for _, id := range slices.Sorted(maps.Keys(j.Pipelines)) {
 			p, shape := j.Pipelines[id], summaryOf(j, id)
-			if p.Row.Status.Ended() || !live && !settles(p) {
+			if p.Row.Status.Ended() || !live && !isSettling(p) {
 				continue
 			}
-			_, move := d.draining(p)
+			_, move := d.drainingNode(p)
 			for _, name := range p.tasks() {
 				at := p.Placement[name]
 				spec := rpc.TaskSpec{TaskKey: taskKey(j, id, p.Row.Attempt, name), RunID: j.Job.RunID, RunNo: j.Job.RunNo, Slots: shape.slots(name),

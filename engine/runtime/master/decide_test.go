@@ -32,7 +32,7 @@ func TestStaticSlotsAreCounted(t *testing.T) {
 	facts().node("a", slots(2)).node("b", slots(2)).job("1", state.Pending).want(t, running)
 	busy := facts().node("a", slots(4)).node("b", slots(3)).job("0", state.Running, placed(state.PipelineRunning, time.Minute)).
 		says("0", "head", rpc.Running).says("0", "chain-0", rpc.Running).says("0", "chain-1", rpc.Running)
-	if used := newDecider(busy.Snapshot).slots(); used["a"] != 3 || used["b"] != 1 {
+	if used := newDecider(busy.Snapshot).usedSlots(); used["a"] != 3 || used["b"] != 1 {
 		t.Errorf("slots taken: %v, not 2 of the head and 1 of a subtask, and 1", used)
 	}
 	busy.job("1", state.Pending).want(t, "1 is FAILING within 1m30s NoEnoughResourceException: no worker has enough capacity: 2 with fewer than 1 free slots")
@@ -276,14 +276,14 @@ func TestEveryTransientStateEnds(t *testing.T) {
 	hung := func(ago time.Duration) *table {
 		return facts().node("a").node("b").job("1", state.Running, placed(state.PipelineFailed, ago, falls(state.FailureHistory{Failures: 1, Last: state.ReasonFailure}))).says("1", "chain-1", rpc.Running)
 	}
-	hung(abandon-time.Second).want(t, "")
-	hung(abandon+time.Second).want(t, "1/1 begins on a:5801 b:5801")
+	hung(abandonAfter-time.Second).want(t, "")
+	hung(abandonAfter+time.Second).want(t, "1/1 begins on a:5801 b:5801")
 	long := func(ago, lease time.Duration) *table { // a node that still holds a lease is not abandoned as soon
 		f := hung(ago)
 		f.Lease = lease
 		return f
 	}
-	long(2*abandon, 2*time.Minute).want(t, "")
+	long(2*abandonAfter, 2*time.Minute).want(t, "")
 	long(4*time.Minute+time.Second, 2*time.Minute).want(t, "1/1 begins on a:5801 b:5801")
 
 	saving := func(d time.Duration) *table {
@@ -308,7 +308,7 @@ func TestPlacementInDoubtKeepsItsSlots(t *testing.T) {
 	f := facts().node("a", slots(4)).node("b", slots(9)).job("0", state.Running).job("1", state.Running)
 	f.Jobs[1].InDoubt = u.of(f.Jobs[1], f.Now)
 	f.want(t, "0/1 begins on b:5801\n1/1 begins on a:5801")
-	if later := u.of(f.Jobs[1], f.Now+inFlight); later != nil {
+	if later := u.of(f.Jobs[1], f.Now+inDoubtFor); later != nil {
 		t.Errorf("%v is in flight for ever", later)
 	}
 }

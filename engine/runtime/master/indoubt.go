@@ -15,8 +15,8 @@ type placementInDoubt struct {
 	where Placement
 }
 
-// inFlight is how long a write in doubt may take to have its effect.
-const inFlight = time.Minute
+// inDoubtFor is how long a write in doubt may take to have its effect.
+const inDoubtFor = time.Minute
 
 // inDoubt are the placements in doubt of one leadership, by job and pipeline.
 type inDoubt map[string]map[int]placementInDoubt
@@ -36,7 +36,7 @@ func (u inDoubt) note(b Begin, err error, now time.Duration) {
 func (u inDoubt) of(j JobSnapshot, now time.Duration) map[int]Placement {
 	var out map[int]Placement
 	for id, s := range u[j.Job.ID] {
-		if j.Pipelines[id].Row.Attempt != s.after || now-s.at > inFlight {
+		if j.Pipelines[id].Row.Attempt != s.after || now-s.at > inDoubtFor {
 			delete(u[j.Job.ID], id)
 			continue
 		}
@@ -48,18 +48,18 @@ func (u inDoubt) of(j JobSnapshot, now time.Duration) map[int]Placement {
 	return out
 }
 
-// stands says whether every task of a placement could be started now.
-func (d *decider) stands(p Placement) bool {
+// canStartAll says whether every task of a placement could be started now.
+func (d *decider) canStartAll(p Placement) bool {
 	for _, at := range p {
-		if !d.starts(at) {
+		if !d.canStartOn(at) {
 			return false
 		}
 	}
 	return true
 }
 
-// starts says whether a node starts the tasks that it is assigned.
-func (d *decider) starts(at TaskLocation) bool {
+// canStartOn says whether a node starts the tasks that it is assigned.
+func (d *decider) canStartOn(at TaskLocation) bool {
 	n, known := d.Nodes[at.Node]
-	return known && !n.Info.Draining && !d.lost(at.Node, at.Incarnation)
+	return known && !n.Info.Draining && !d.isLost(at.Node, at.Incarnation)
 }

@@ -49,20 +49,20 @@ type jobLoad struct {
 }
 
 type taskLoad struct {
-	node     string
-	heard    time.Time
-	reports  [][]rpc.Load // the newest last, the first about liveWindow before it
-	sample   time.Time    // to which it contributed last
-	rows     []rowRate    // by vertex
-	progress *rpc.Progress
+	node       string
+	heard      time.Time
+	reports    [][]rpc.Load // the newest last, the first about liveWindow before it
+	lastSample time.Time    // to which it contributed last
+	rows       []rowRate    // by vertex
+	progress   *rpc.Progress
 }
 
 // rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between reports.
-type rowRate struct{ before, last rpc.Load }
+type rowRate struct{ previous, last rpc.Load }
 
 func (r *rowRate) add(l rpc.Load) {
 	if l.RowsOut != r.last.RowsOut {
-		r.before, r.last = r.last, l
+		r.previous, r.last = r.last, l
 	}
 }
 
@@ -71,9 +71,9 @@ func (r *rowRate) add(l rpc.Load) {
 func (r *rowRate) perSecond(first, now rpc.Load) float64 {
 	rows, us := now.RowsOut-first.RowsOut, now.Elapsed-first.Elapsed
 	worked := now.Busy - first.Busy + now.Backpressured - first.Backpressured
-	if r.before.Elapsed <= first.Elapsed && 2*worked > us {
-		rows = r.last.RowsOut - r.before.RowsOut
-		us = max(r.last.Elapsed-r.before.Elapsed, now.Elapsed-r.last.Elapsed)
+	if r.previous.Elapsed <= first.Elapsed && 2*worked > us {
+		rows = r.last.RowsOut - r.previous.RowsOut
+		us = max(r.last.Elapsed-r.previous.Elapsed, now.Elapsed-r.last.Elapsed)
 	}
 	return float64(rows) / float64(max(us, 1)) * 1e6
 }
@@ -113,7 +113,7 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 	}
 	t.heard, t.progress = l.now(), r.Progress
 	if before := t.add(r.Load); before != nil {
-		l.sample(j, t, before, r.Load)
+		l.addToSample(j, t, before, r.Load)
 	}
 }
 
@@ -152,7 +152,7 @@ func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
 			if before != nil {
 				t.rows[i].last = before[i]
 			}
-			t.rows[i].before = t.rows[i].last
+			t.rows[i].previous = t.rows[i].last
 		}
 	}
 	for i := range now {
@@ -167,8 +167,8 @@ func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
 
 func elapsed(l []rpc.Load) time.Duration { return time.Duration(l[0].Elapsed) * time.Microsecond }
 
-// sample adds what a subtask did between two reports to the job's present sample.
-func (l *loads) sample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
+// addToSample adds what a subtask did between two reports to the job's present sample.
+func (l *loads) addToSample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
 	begin := l.now().Truncate(SampleEvery)
 	if n := len(j.samples); n == 0 || !j.samples[n-1].Begin.Equal(begin) {
 		j.samples = append(j.samples, Sample{Begin: begin})
@@ -181,8 +181,8 @@ func (l *loads) sample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
 		}
 	}
 	s := &j.samples[len(j.samples)-1]
-	first := !t.sample.Equal(begin)
-	t.sample = begin
+	first := !t.lastSample.Equal(begin)
+	t.lastSample = begin
 	for i, n := range now {
 		at, found := slices.BinarySearchFunc(s.Vertices, n.Vertex, func(v VertexSample, id int) int { return v.Vertex - id })
 		if !found {

@@ -42,18 +42,18 @@ func (l *Local) environment() task.Environment {
 
 // LocalRun is a job being run.
 type LocalRun struct {
-	local    *Local
-	plan     *plan.Plan
-	job      state.Job
-	restore  bool
-	budget   *task.Budget
-	bad      *task.BadRows
-	mu       sync.Mutex
-	attempts map[int]*task.Attempt // the running ones, by pipeline
-	last     map[int]map[string]int64
-	ended    *task.Attempt // the last one that has ended, or nil
-	began    time.Time
-	loads    *loads
+	local        *Local
+	plan         *plan.Plan
+	job          state.Job
+	restore      bool
+	budget       *task.Budget
+	badRows      *task.BadRows
+	mu           sync.Mutex
+	attempts     map[int]*task.Attempt // the running ones, by pipeline
+	lastCounters map[int]map[string]int64
+	lastEnded    *task.Attempt // the last one that has ended, or nil
+	began        time.Time
+	loads        *loads
 
 	replanned map[int]*plan.Plan // by pipeline, see planOf
 
@@ -83,8 +83,8 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		job = moved
 	}
 	return &LocalRun{local: l, plan: p, job: job, restore: restore, began: time.Now(),
-		budget: task.NewBudget(p.Env.MemoryBytes), bad: task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
-		attempts: map[int]*task.Attempt{}, last: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now),
+		budget: task.NewBudget(p.Env.MemoryBytes), badRows: task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
+		attempts: map[int]*task.Attempt{}, lastCounters: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now),
 		suspending: make(chan struct{})}, nil
 }
 
@@ -109,11 +109,11 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	}
 	wg.Go(func() { r.watchDesired(watching, stop) })
 	wg.Go(func() { r.watchLoad(watching) })
-	ends := make([]end, len(r.plan.Pipelines))
+	ends := make([]pipelineEnd, len(r.plan.Pipelines))
 	var pipelines sync.WaitGroup
 	for i, p := range r.plan.Pipelines {
 		pipelines.Go(func() {
-			ends[i] = r.pipeline(running, p)
+			ends[i] = r.runPipeline(running, p)
 			if ends[i].err != nil {
 				stop(errPipeline)
 			}
@@ -122,7 +122,7 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	pipelines.Wait()
 	quit()
 	wg.Wait()
-	status, err := verdict(ends, context.Cause(running))
+	status, err := statusAfter(ends, context.Cause(running))
 	if errors.Is(err, errSuspend) {
 		err = r.suspendedError()
 	}
@@ -135,14 +135,14 @@ var (
 	errSuspend  = errors.New("the job was suspended")
 )
 
-type end struct {
+type pipelineEnd struct {
 	kind record.BarrierKind // Checkpoint: the pipeline was suspended
 	err  error
 }
 
-// verdict derives the job's status from the ends of its pipelines: a failure takes precedence over a cancel,
+// statusAfter derives the job's status from the ends of its pipelines: a failure takes precedence over a cancel,
 // a cancel over a suspension, and that over a savepoint. A suspended job is FAILED with errSuspend.
-func verdict(ends []end, cause error) (state.Status, error) {
+func statusAfter(ends []pipelineEnd, cause error) (state.Status, error) {
 	status := state.Finished
 	var failures []error
 	suspended := false
@@ -198,14 +198,14 @@ func (r *LocalRun) watchDesired(ctx context.Context, stop context.CancelCauseFun
 					r.local.Log.Warn("cannot record that a savepoint is being taken; retrying", "error", err)
 				}
 			}
-			for _, a := range r.present() {
+			for _, a := range r.runningAttempts() {
 				a.Savepoint()
 			}
 		}
 	}
 }
 
-func (r *LocalRun) present() []*task.Attempt {
+func (r *LocalRun) runningAttempts() []*task.Attempt {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []*task.Attempt
@@ -215,23 +215,23 @@ func (r *LocalRun) present() []*task.Attempt {
 	return out
 }
 
-// pipeline runs attempts until one finishes or none is left.
-func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
+// runPipeline runs attempts until one finishes or none is left.
+func (r *LocalRun) runPipeline(ctx context.Context, p *plan.Pipeline) pipelineEnd {
 	log := r.local.Log.With("pipeline", p.ID)
 	for restores := 0; ; restores++ {
-		kind, err, recorded := r.attempt(ctx, p, restores > 0 || r.restore, log)
+		kind, err, recorded := r.recordAttempt(ctx, p, restores > 0 || r.restore, log)
 		if err == nil && recorded == nil {
 			if kind == record.Checkpoint && !r.isSuspending() { // the source has other tables
 				continue
 			}
-			return end{kind, nil}
+			return pipelineEnd{kind, nil}
 		}
 		if ctx.Err() != nil { // errors of tasks that were stopped do not matter
-			return end{"", ctx.Err()}
+			return pipelineEnd{"", ctx.Err()}
 		}
 		if r.isSuspending() { // source and sink may be shutting down with this host
 			log.Warn("pipeline failed before its last checkpoint; a restore continues from the one before", "error", errors.Join(err, recorded))
-			return end{record.Checkpoint, nil}
+			return pipelineEnd{record.Checkpoint, nil}
 		}
 		if recorded == nil && errors.As(err, new(*task.TableStoppedError)) {
 			continue
@@ -241,27 +241,27 @@ func (r *LocalRun) pipeline(ctx context.Context, p *plan.Pipeline) end {
 		wait, giveUp := again.after(failures)
 		recorded = errors.Join(recorded, uncounted)
 		if retry.IsPermanent(err) || giveUp || recorded != nil {
-			return end{"", fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(err, recorded))}
+			return pipelineEnd{"", fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(err, recorded))}
 		}
 		log.Warn("pipeline failed; retrying", "error", err, "retry", failures.Failures, "of", again.times, "delay", wait)
 		select {
 		case <-ctx.Done():
-			return end{"", ctx.Err()}
+			return pipelineEnd{"", ctx.Err()}
 		case <-r.suspending:
-			return end{record.Checkpoint, nil}
+			return pipelineEnd{record.Checkpoint, nil}
 		case <-time.After(wait):
 		}
 	}
 }
 
-// attempt runs a pipeline once. recorded is an error of writing its rows, without which the job cannot
+// recordAttempt runs a pipeline once. recorded is an error of writing its rows, without which the job cannot
 // continue.
-func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, log *slog.Logger) (kind record.BarrierKind, err, recorded error) {
+func (r *LocalRun) recordAttempt(ctx context.Context, p *plan.Pipeline, restore bool, log *slog.Logger) (kind record.BarrierKind, err, recorded error) {
 	row, err := r.local.Jobs.StartAttempt(ctx, r.job.ID, int64(p.ID))
 	if err != nil {
 		return "", nil, err
 	}
-	kind, err = r.try(ctx, p, &row, restore, log)
+	kind, err = r.runAttempt(ctx, p, &row, restore, log)
 	status := state.PipelineFinished
 	falls := []state.FailureReason(nil)
 	switch {
@@ -282,13 +282,13 @@ func (r *LocalRun) attempt(ctx context.Context, p *plan.Pipeline, restore bool, 
 	return kind, err, recorded
 }
 
-func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipeline, restore bool, log *slog.Logger) (record.BarrierKind, error) {
+func (r *LocalRun) runAttempt(ctx context.Context, p *plan.Pipeline, row *state.Pipeline, restore bool, log *slog.Logger) (record.BarrierKind, error) {
 	if row.Restores > 0 {
 		if err := r.replan(ctx, p, row.Attempt, log); err != nil {
 			return "", err
 		}
 	}
-	cfg, err := r.coordinator(ctx, p, row.Attempt, restore, log)
+	cfg, err := r.coordinatorConfig(ctx, p, row.Attempt, restore, log)
 	if err != nil {
 		return "", err
 	}
@@ -299,7 +299,7 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 		return "", err
 	}
 	r.passFinish(cfg.Pipeline)
-	a := task.NewAttempt(cfg, r.budget, r.bad)
+	a := task.NewAttempt(cfg, r.budget, r.badRows)
 	r.mu.Lock()
 	r.attempts[p.ID] = a
 	r.mu.Unlock()
@@ -311,14 +311,14 @@ func (r *LocalRun) try(ctx context.Context, p *plan.Pipeline, row *state.Pipelin
 	}
 	r.mu.Lock()
 	delete(r.attempts, p.ID)
-	r.last[p.ID], r.ended = a.Map(), a
+	r.lastCounters[p.ID], r.lastEnded = a.Map(), a
 	r.mu.Unlock()
 	r.reportLoad(a, rpc.Finished)
 	return kind, env.StopFailedTable(ctx, cfg.Plan, cfg.Task, err)
 }
 
-// coordinator is what an attempt of a pipeline starts from.
-func (r *LocalRun) coordinator(ctx context.Context, p *plan.Pipeline, attempt int64, restore bool, log *slog.Logger) (task.CoordinatorConfig, error) {
+// coordinatorConfig is what an attempt of a pipeline starts from.
+func (r *LocalRun) coordinatorConfig(ctx context.Context, p *plan.Pipeline, attempt int64, restore bool, log *slog.Logger) (task.CoordinatorConfig, error) {
 	t := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Pipeline: p.ID, Parallelism: p.Parallelism, Attempt: attempt, Completes: true, Log: log, Now: time.Now}
 	return r.local.environment().Coordinator(ctx, r.planOf(p.ID), t, checkpoint.StateBlobLimit, restore)
 }
@@ -354,7 +354,7 @@ func (r *LocalRun) Counters() map[string]int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	sum := map[string]int64{}
-	for id, m := range r.last {
+	for id, m := range r.lastCounters {
 		if r.attempts[id] == nil {
 			for k, v := range m {
 				sum[k] += v

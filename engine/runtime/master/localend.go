@@ -66,7 +66,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}
 	if status == state.Failed && !suspended {
-		if left := r.published(ctx); left != "" {
+		if left := r.publishedRemark(ctx); left != "" {
 			message += left
 			out.Err = fmt.Errorf("%w%s", out.Err, left)
 		}
@@ -75,7 +75,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	if err != nil {
 		return out, fmt.Errorf("encode the job's counters: %w", err)
 	}
-	for _, s := range wayTo(status) {
+	for _, s := range statusesBefore(status) {
 		if _, err := r.local.Jobs.SetStatus(ctx, r.job.ID, nil, s); err != nil && !errors.Is(err, state.ErrConflict) {
 			return out, err
 		}
@@ -94,8 +94,8 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	return out, nil
 }
 
-// wayTo returns the transient status that precedes an end; the job may already have it.
-func wayTo(s state.Status) []state.Status {
+// statusesBefore returns the transient status that precedes an end; the job may already have it.
+func statusesBefore(s state.Status) []state.Status {
 	switch s {
 	case state.Failed:
 		return []state.Status{state.Failing}
@@ -120,7 +120,7 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 		if err != nil {
 			return err
 		}
-		cfg, err := r.coordinator(ctx, p, row.Attempt, true, r.local.Log)
+		cfg, err := r.coordinatorConfig(ctx, p, row.Attempt, true, r.local.Log)
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ func (r *LocalRun) watchLoad(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		for _, a := range r.present() {
+		for _, a := range r.runningAttempts() {
 			r.reportLoad(a, rpc.Running)
 		}
 	}
@@ -43,7 +43,7 @@ func (r *LocalRun) reportLoad(a *task.Attempt, s rpc.TaskState) {
 
 // Tasks returns the reports of the job's tasks that run.
 func (r *LocalRun) Tasks() (out []rpc.TaskReport) {
-	for _, a := range r.present() {
+	for _, a := range r.runningAttempts() {
 		out = append(out, a.Loads()...)
 	}
 	return out
@@ -79,7 +79,7 @@ func (r *LocalRun) Progress() []PipelineProgress {
 	defer r.mu.Unlock()
 	var out []PipelineProgress
 	for _, p := range r.plan.Pipelines {
-		m := r.last[p.ID]
+		m := r.lastCounters[p.ID]
 		a := r.attempts[p.ID]
 		switch {
 		case a != nil:
@@ -100,7 +100,7 @@ func (r *LocalRun) Progress() []PipelineProgress {
 // Tables returns how far each table has been read, for a job with one pipeline.
 func (r *LocalRun) Tables() []task.TableProgress {
 	r.mu.Lock()
-	a := cmp.Or(r.attempts[1], r.ended)
+	a := cmp.Or(r.attempts[1], r.lastEnded)
 	r.mu.Unlock()
 	if a == nil {
 		return nil

@@ -35,7 +35,7 @@ func (r *LocalRun) watchSuspend(ctx context.Context, stop context.CancelCauseFun
 	}
 	deadline := time.After(suspendTimeout)
 	for {
-		for _, a := range r.present() {
+		for _, a := range r.runningAttempts() {
 			a.Move()
 		}
 		select {

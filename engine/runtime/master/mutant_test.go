@@ -167,7 +167,7 @@ func (r *simLeadership) abrupt(f Snapshot) (out []Action) {
 	for _, j := range f.Jobs {
 		for _, id := range sortedKeys(j.Pipelines) {
 			p := j.Pipelines[id]
-			if _, drained := (&decider{Snapshot: f}).draining(p); drained && p.Row.Status == state.PipelineRunning {
+			if _, drained := (&decider{Snapshot: f}).drainingNode(p); drained && p.Row.Status == state.PipelineRunning {
 				p.Row.Status = state.PipelineCanceled
 				out = append(out, Save{p.Row, state.ReasonMoved})
 			}

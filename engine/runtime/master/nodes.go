@@ -22,7 +22,7 @@ func (c *Cluster) Nodes() ([]NodeView, error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	used := newDecider(l.lastSnapshot).slots()
+	used := newDecider(l.lastSnapshot).usedSlots()
 	var out []NodeView
 	for _, n := range l.workers.nodes {
 		if n.snapshot.Tasks == nil { // it has not reported yet
@@ -106,7 +106,7 @@ func (c *Cluster) MarkDead(instance NodeInstance) {
 	n := l.workers.nodes[instance.Node]
 	switch {
 	case n == nil:
-		l.workers.nodes[instance.Node] = &node{first: map[string]uint64{}, disconnected: true, snapshot: NodeSnapshot{Dead: true, Heard: l.now(),
+		l.workers.nodes[instance.Node] = &node{firstSession: map[string]uint64{}, disconnected: true, snapshot: NodeSnapshot{Dead: true, Heard: l.now(),
 			Info: rpc.NodeInfo{ID: instance.Node, Incarnation: instance.Incarnation}, Tasks: map[rpc.TaskKey]rpc.TaskReport{}}}
 	case n.disconnected && n.snapshot.Info.Incarnation == instance.Incarnation:
 		n.snapshot.Dead = true

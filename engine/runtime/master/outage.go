@@ -28,13 +28,13 @@ func retryOf(j JobSnapshot, f PipelineSnapshot) restartPolicy {
 	r := j.Summary.retry()
 	endless := f.Outlasts && j.Job.Desired == state.WantRun && f.Failures.Panics <= r.times
 	if endless && f.Failures.Failures > r.times {
-		return restartPolicy{times: math.MaxInt64, wait: max(r.wait, leastEndlessWait)}
+		return restartPolicy{times: math.MaxInt64, wait: max(r.wait, minEndlessRetryWait)}
 	}
 	return r
 }
 
-// leastEndlessWait makes a job back off even if its job.retry.interval.seconds is 0.
-const leastEndlessWait = 250 * time.Millisecond
+// minEndlessRetryWait makes a job back off even if its job.retry.interval.seconds is 0.
+const minEndlessRetryWait = 250 * time.Millisecond
 
 func (t *term) outlasts(ctx context.Context, jobID string) (bool, error) {
 	if t.cluster.Outlasts == nil {
@@ -59,8 +59,8 @@ func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p st
 // planRetry is the backoff of planning, before the job's own interval is known.
 var planRetry = restartPolicy{wait: 3 * time.Second}
 
-// waitsOut reports whether a job whose planning has failed is planned again, and records the failure if so.
-func (p *planner) waitsOut(ctx context.Context, jobID string, cause error) bool {
+// shouldRetry reports whether a job whose planning has failed is planned again, and records the failure if so.
+func (p *planner) shouldRetry(ctx context.Context, jobID string, cause error) bool {
 	if cause == nil || retry.IsPermanent(cause) {
 		return false
 	}

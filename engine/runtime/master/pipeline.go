@@ -11,15 +11,15 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// pipeline takes the next step for one pipeline; true when it is finished.
-func (d *decider) pipeline(j JobSnapshot, p PipelineSummary, tasks []string) bool {
+// decidePipeline takes the next step for one pipeline; true when it is finished.
+func (d *decider) decidePipeline(j JobSnapshot, p PipelineSummary, tasks []string) bool {
 	f, started := j.Pipelines[p.ID]
 	if !started {
-		d.begin(j, p, tasks)
+		d.beginAttempt(j, p, tasks)
 		return false
 	}
 	if f.Outage != "" && j.Job.Desired == state.WantRun {
-		d.do(Hold{j.Job.ID, f.Outage})
+		d.emit(Hold{j.Job.ID, f.Outage})
 	}
 	switch f.Row.Status {
 	case state.PipelineFinished:
@@ -28,35 +28,35 @@ func (d *decider) pipeline(j JobSnapshot, p PipelineSummary, tasks []string) boo
 		d.restart(j, p, f, tasks)
 		return false
 	}
-	d.save(f, d.progress(j, p, f, tasks))
+	d.saveIfChanged(f, d.nextStatus(j, p, f, tasks))
 	return false
 }
 
-func (d *decider) begin(j JobSnapshot, p PipelineSummary, tasks []string) {
+func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string) {
 	placement, sent := j.InDoubt[p.ID]
-	if !sent || len(placement) != len(tasks) || !d.stands(placement) {
+	if !sent || len(placement) != len(tasks) || !d.canStartAll(placement) {
 		var reason string
 		if placement, reason = d.place(j, p, tasks); reason != "" {
-			d.do(Hold{j.Job.ID, reason})
+			d.emit(Hold{j.Job.ID, reason})
 			return
 		}
 	}
 	if j.Missing != "" && !isEnding(j) {
-		d.do(Hold{j.Job.ID, j.Missing})
+		d.emit(Hold{j.Job.ID, j.Missing})
 		return
 	}
 	if p.NodeBound != "" || p.ID == 0 {
 		if why := d.volumesPending(j, placement); why != "" {
-			d.do(Hold{j.Job.ID, why})
+			d.emit(Hold{j.Job.ID, why})
 			return
 		}
 	}
-	d.do(Begin{j.Job.ID, p.ID, placement, j.Pipelines[p.ID].Row.Attempt, startWithin})
+	d.emit(Begin{j.Job.ID, p.ID, placement, j.Pipelines[p.ID].Row.Attempt, startWithin})
 }
 
-func (d *decider) save(f PipelineSnapshot, s Save) {
+func (d *decider) saveIfChanged(f PipelineSnapshot, s Save) {
 	if s.Pipeline.Status != f.Row.Status {
-		d.do(s)
+		d.emit(s)
 	}
 }
 
@@ -73,13 +73,13 @@ func (d *decider) restart(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, 
 	case d.Now-f.Since < wait:
 		_, _ = d.place(j, p, tasks) // its capacity stays reserved
 	default:
-		d.begin(j, p, tasks)
+		d.beginAttempt(j, p, tasks)
 	}
 }
 
-// lost says whether tasks on a node instance have certainly stopped. Silence proves that only after a full
+// isLost says whether tasks on a node instance have certainly stopped. Silence proves that only after a full
 // lease, counted from the start of this leadership at the earliest. (Invariant 7)
-func (d *decider) lost(node, incarnation string) bool {
+func (d *decider) isLost(node, incarnation string) bool {
 	n, known := d.Nodes[node]
 	switch {
 	case !known:
@@ -92,12 +92,12 @@ func (d *decider) lost(node, incarnation string) bool {
 
 // allStopped says whether no task of the pipeline's attempt can still be running.
 func (d *decider) allStopped(j JobSnapshot, pipeline int, f PipelineSnapshot) bool {
-	if d.Now-f.Since > max(abandon, 2*d.Lease) { // a silent node has lost its lease by then
+	if d.Now-f.Since > max(abandonAfter, 2*d.Lease) { // a silent node has lost its lease by then
 		return true
 	}
 	for name, at := range f.Placement {
 		n, known := d.Nodes[at.Node]
-		if d.lost(at.Node, at.Incarnation) {
+		if d.isLost(at.Node, at.Incarnation) {
 			continue
 		}
 		if !known {
@@ -120,8 +120,8 @@ func (d *decider) allStopped(j JobSnapshot, pipeline int, f PipelineSnapshot) bo
 // otherTables is why a pipeline starts again with a new plan.
 const otherTables = "started again: the source has other tables now"
 
-// progress updates the pipeline's row from its tasks' reports, with the reason if the attempt has failed.
-func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, tasks []string) Save {
+// nextStatus updates the pipeline's row from its tasks' reports, with the reason if the attempt has failed.
+func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, tasks []string) Save {
 	row := f.Row
 	failed := func(s state.PipelineStatus, why state.FailureReason, format string, args ...any) Save {
 		row.Status, row.Error = s, fmt.Sprintf(format, args...)
@@ -147,7 +147,7 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 			return Save{Pipeline: row}
 		}
 	}
-	if t, failed := d.failure(reports, f); failed {
+	if t, failed := d.failedTask(reports, f); failed {
 		row.Status = state.PipelineFailed
 		row.Error = t.Error
 		row.Permanent = t.Permanent
@@ -157,8 +157,8 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 	running, stopped := 0, ""
 	for i, name := range f.tasks() {
 		at := f.Placement[name]
-		if d.lost(at.Node, at.Incarnation) {
-			return failedAt(at.Addr, failed(state.PipelineFailed, state.ReasonOffline, "node %s was lost while it ran %s", at.Addr, title(name)))
+		if d.isLost(at.Node, at.Incarnation) {
+			return failedAt(at.Addr, failed(state.PipelineFailed, state.ReasonOffline, "node %s was lost while it ran %s", at.Addr, taskTitle(name)))
 		}
 		switch reports[i].State {
 		case rpc.Stopped:
@@ -168,14 +168,14 @@ func (d *decider) progress(j JobSnapshot, p PipelineSummary, f PipelineSnapshot,
 		}
 	}
 	if stopped != "" {
-		return failedAt(f.Placement[stopped].Addr, failed(state.PipelineFailed, state.ReasonMoved, "%s on node %s was stopped", title(stopped), f.Placement[stopped].Addr))
+		return failedAt(f.Placement[stopped].Addr, failed(state.PipelineFailed, state.ReasonMoved, "%s on node %s was stopped", taskTitle(stopped), f.Placement[stopped].Addr))
 	}
 	if addr, reason := d.mustLeave(f, reports); reason != "" {
 		return failedAt(addr, failed(state.PipelineCanceled, state.ReasonMoved, "node %s is draining: %s", addr, reason))
 	}
 	if running == len(tasks) && row.Status != state.PipelineRunning {
 		row.Status, row.Allowed = state.PipelineRunning, 0
-		if p.ID == 0 || settles(f) {
+		if p.ID == 0 || isSettling(f) {
 			row.Allowed = prepareWithin
 		}
 		return Save{Pipeline: row}
@@ -221,11 +221,11 @@ func (d *decider) reports(j JobSnapshot, pipeline int, f PipelineSnapshot) []rpc
 	return out
 }
 
-// failure returns the first task that failed by itself. A subtask that lost its link to the coordinator may
+// failedTask returns the first task that failed by itself. A subtask that lost its link to the coordinator may
 // only be the consequence of an ended coordinator or a lost node. It counts as a failure once the coordinator's
 // node has applied a generation made after the report and the coordinator still runs. An earlier report may be
 // outdated.
-func (d *decider) failure(reports []rpc.TaskReport, f PipelineSnapshot) (rpc.TaskReport, bool) {
+func (d *decider) failedTask(reports []rpc.TaskReport, f PipelineSnapshot) (rpc.TaskReport, bool) {
 	var link, coordinator rpc.TaskReport
 	for _, t := range reports {
 		if t.Role == rpc.Coordinator {
@@ -247,7 +247,7 @@ func (d *decider) failure(reports []rpc.TaskReport, f PipelineSnapshot) (rpc.Tas
 // failureReason says whether the job itself is to blame: not while one of its nodes is draining, waits for its
 // checkpoint folder, or is silent and so perhaps lost.
 func (d *decider) failureReason(f PipelineSnapshot) state.FailureReason {
-	if _, yes := d.draining(f); yes {
+	if _, yes := d.drainingNode(f); yes {
 		return state.ReasonMoved
 	}
 	for _, at := range f.Placement {
@@ -258,8 +258,8 @@ func (d *decider) failureReason(f PipelineSnapshot) state.FailureReason {
 	return state.ReasonFailure
 }
 
-// draining returns a node of the pipeline that is being drained, if there is one. (Invariant 9)
-func (d *decider) draining(f PipelineSnapshot) (TaskLocation, bool) {
+// drainingNode returns a node of the pipeline that is being drained, if there is one. (Invariant 9)
+func (d *decider) drainingNode(f PipelineSnapshot) (TaskLocation, bool) {
 	for _, name := range f.tasks() {
 		at := f.Placement[name]
 		if n := d.Nodes[at.Node]; n.Info.Draining && n.Info.Incarnation == at.Incarnation {
@@ -272,7 +272,7 @@ func (d *decider) draining(f PipelineSnapshot) (TaskLocation, bool) {
 // mustLeave says why a pipeline leaves a draining node without a checkpoint: its coordinator took none in time,
 // or the node never started the task. Pipelines without a coordinator are short and may end there.
 func (d *decider) mustLeave(f PipelineSnapshot, reports []rpc.TaskReport) (addr, reason string) {
-	at, yes := d.draining(f)
+	at, yes := d.drainingNode(f)
 	if !yes {
 		return "", ""
 	}
@@ -282,7 +282,7 @@ func (d *decider) mustLeave(f PipelineSnapshot, reports []rpc.TaskReport) (addr,
 	}
 	for i, name := range f.tasks() {
 		if f.Placement[name] == at && reports[i].State == "" && n.Heard >= f.Since && n.ObservedGeneration >= f.SinceGeneration {
-			return at.Addr, title(name) + " was not started there"
+			return at.Addr, taskTitle(name) + " was not started there"
 		}
 	}
 	return "", ""
@@ -293,7 +293,7 @@ func activities(f PipelineSnapshot, reports []rpc.TaskReport) string {
 	var out []string
 	for i, name := range f.tasks() {
 		t := reports[i]
-		s := title(name) + " on node " + f.Placement[name].Addr
+		s := taskTitle(name) + " on node " + f.Placement[name].Addr
 		switch {
 		case t.State == "":
 			s += " was not started"
@@ -307,8 +307,8 @@ func activities(f PipelineSnapshot, reports []rpc.TaskReport) string {
 	return strings.Join(out, "; ")
 }
 
-// title names a task of a Placement in messages.
-func title(name string) string { return taskKey(JobSnapshot{}, 0, 0, name).Title() }
+// taskTitle names a task of a Placement in messages.
+func taskTitle(name string) string { return taskKey(JobSnapshot{}, 0, 0, name).Title() }
 
 func taskKey(j JobSnapshot, pipeline int, attempt int64, name string) rpc.TaskKey {
 	key := rpc.TaskKey{JobID: j.Job.ID, Pipeline: pipeline, Attempt: attempt, Role: rpc.Role(name)}

@@ -17,22 +17,22 @@ func (d *decider) fits(j JobSnapshot) (reason string, full bool) {
 	defer func() { d.homes = homes }()
 	for _, p := range j.Summary.Pipelines {
 		if _, reason := d.place(j, p, tasksOf(p)); reason != "" {
-			full = d.open(j, p)
-			d.giveBack(j.Job.ID)
+			full = d.hasEligibleNode(j, p)
+			d.undoTrial(j.Job.ID)
 			return reason, full
 		}
 	}
 	return "", false
 }
 
-// open says whether a pipeline has a node where it could run if there were capacity.
-func (d *decider) open(j JobSnapshot, p PipelineSummary) bool {
+// hasEligibleNode says whether a pipeline has a node where it could run if there were capacity.
+func (d *decider) hasEligibleNode(j JobSnapshot, p PipelineSummary) bool {
 	home := TaskLocation{}
 	if p.NodeBound != "" {
 		home = d.home(j)
 	}
 	paths := j.Summary.paths()
-	return slices.ContainsFunc(d.capacities, func(r nodeCapacity) bool { return r.sees(home, paths) && r.excludes(j) == "" })
+	return slices.ContainsFunc(d.capacities, func(r nodeCapacity) bool { return r.seesFiles(home, paths) && r.excludes(j) == "" })
 }
 
 func tasksOf(p PipelineSummary) []string {
@@ -66,11 +66,11 @@ func (j JobSnapshot) home() TaskLocation {
 	return j.Pipelines[0].Placement[string(rpc.Prepare)]
 }
 
-// bound counts the slots of a job's node-bound pipelines.
-func bound(j JobSnapshot) (slots int) {
+// nodeBoundSlots counts the slots of a job's node-bound pipelines.
+func nodeBoundSlots(j JobSnapshot) (slots int) {
 	for _, p := range j.Summary.Pipelines {
 		if p.NodeBound != "" {
-			slots += p.all()
+			slots += p.totalSlots()
 		}
 	}
 	return slots
@@ -87,9 +87,9 @@ func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string) (Place
 		}
 		free := need
 		if home.Node == "" {
-			free = bound(j)
+			free = nodeBoundSlots(j)
 		}
-		n, reason := d.choose(j, need, free, home, j.Summary.paths())
+		n, reason := d.chooseNode(j, need, free, home, j.Summary.paths())
 		if reason != "" {
 			return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
 		}
@@ -102,9 +102,9 @@ func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string) (Place
 	for _, t := range tasks {
 		free, paths := p.slots(t), []string(nil)
 		if t == string(rpc.Prepare) { // its node becomes the home of the node-bound pipelines
-			free, paths = max(free, bound(j)), j.Summary.paths()
+			free, paths = max(free, nodeBoundSlots(j)), j.Summary.paths()
 		}
-		n, reason := d.choose(j, p.slots(t), free, TaskLocation{}, paths)
+		n, reason := d.chooseNode(j, p.slots(t), free, TaskLocation{}, paths)
 		if reason != "" {
 			return nil, reason
 		}
@@ -113,15 +113,15 @@ func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string) (Place
 	return out, ""
 }
 
-// choose picks a node with enough capacity and takes slots of it. A home limits the choice to that node and
+// chooseNode picks a node with enough capacity and takes slots of it. A home limits the choice to that node and
 // those that see the same data. Silent nodes, which may be lost, come last, and before them those that have not
 // named their volumes yet.
-func (d *decider) choose(j JobSnapshot, slots, free int, home TaskLocation, paths []string) (TaskLocation, string) {
+func (d *decider) chooseNode(j JobSnapshot, slots, free int, home TaskLocation, paths []string) (TaskLocation, string) {
 	best := -1
 	for i := range d.capacities {
 		r := &d.capacities[i]
 		_, r.volumesPending = r.node.unreportedVolume(paths)
-		if !r.sees(home, paths) || best >= 0 && !r.before(&d.capacities[best]) {
+		if !r.seesFiles(home, paths) || best >= 0 && !r.betterThan(&d.capacities[best]) {
 			continue
 		}
 		if r.rejects(j, free) == "" {
@@ -143,8 +143,8 @@ func (d *decider) choose(j JobSnapshot, slots, free int, home TaskLocation, path
 // WaitingFor is how the reason begins why a job waits whose files are on a node that is offline.
 func WaitingFor(addr string) string { return "waiting for node " + addr + ": " }
 
-// lacks turns the reason why a node is rejected into what is said of that node.
-func lacks(why string) string {
+// asPredicate turns the reason why a node is rejected into what is said of that node.
+func asPredicate(why string) string {
 	if what, ok := strings.CutPrefix(why, "with "); ok {
 		return "has " + what
 	}
@@ -155,7 +155,7 @@ func lacks(why string) string {
 func (d *decider) refusal(j JobSnapshot, free int, home TaskLocation, paths []string) string {
 	count := map[string]int{}
 	for i := range d.capacities {
-		if r := &d.capacities[i]; r.sees(home, paths) {
+		if r := &d.capacities[i]; r.seesFiles(home, paths) {
 			count[r.rejects(j, free)]++
 		} else if path, gone := r.node.remounted(home, paths); gone && r.id == home.Node && !r.unavailable() {
 			return fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again", path, home.Addr)
@@ -171,13 +171,13 @@ func (d *decider) refusal(j JobSnapshot, free int, home TaskLocation, paths []st
 	if len(count) == 0 {
 		return none
 	}
-	if r := d.awaited(); r != nil && r.sees(home, paths) {
+	if r := d.nodeAwaitingMount(); r != nil && r.seesFiles(home, paths) {
 		return WaitingFor(r.node.Info.Addr) + r.node.Info.Waits
 	}
 	if home.Node != "" && len(count) == 1 {
 		for why, n := range count {
 			if n == 1 {
-				return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), lacks(why))
+				return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), asPredicate(why))
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func (p *planner) start(ctx context.Context, id string) {
 	p.plans[id] = work
 	p.mu.Unlock()
 	go func() {
-		for failures := int64(1); p.try(ctx, id, work); failures++ {
+		for failures := int64(1); p.planOnce(ctx, id, work); failures++ {
 			if clock.Sleep(ctx, planRetry.pause(failures)) != nil {
 				return
 			}
@@ -50,8 +50,8 @@ func (p *planner) start(ctx context.Context, id string) {
 	}()
 }
 
-// try plans a job once, and reports whether it should be planned again.
-func (p *planner) try(ctx context.Context, id string, work *planning) (again bool) {
+// planOnce plans a job once, and reports whether it should be planned again.
+func (p *planner) planOnce(ctx context.Context, id string, work *planning) (again bool) {
 	select {
 	case p.slots <- struct{}{}:
 	case <-ctx.Done():
@@ -85,7 +85,7 @@ func (p *planner) try(ctx context.Context, id string, work *planning) (again boo
 		}
 		return err
 	})
-	again = p.waitsOut(ctx, id, err)
+	again = p.shouldRetry(ctx, id, err)
 	if ctx.Err() != nil { // leadership has ended, which is not the job's fault either
 		return false
 	}

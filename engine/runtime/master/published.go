@@ -90,23 +90,23 @@ func remark(jobID string, all []published) string {
 	return text + fmt.Sprintf("Submitting the job again replaces %s", them)
 }
 
-// inCheckpoint is the number of written rows in a pipeline's newest checkpoint.
-func inCheckpoint(counters map[string]int64, err error) int64 {
+// writtenRows is the number of written rows in a pipeline's newest checkpoint.
+func writtenRows(counters map[string]int64, err error) int64 {
 	if err != nil { // there is none, or the storage does not respond
 		return 0
 	}
 	return task.Sum(counters, "SinkWriteCount")
 }
 
-// published returns the remark for a job that has failed.
-func (r *LocalRun) published(ctx context.Context) string {
+// publishedRemark returns the remark for a job that has failed.
+func (r *LocalRun) publishedRemark(ctx context.Context) string {
 	var all []published
 	for _, p := range r.plan.Pipelines {
 		rerun, direct := rerunOf(p)
-		rows := inCheckpoint(checkpoint.Counters(ctx, r.local.Jobs, r.local.Blobs, r.job.ID, p.ID))
+		rows := writtenRows(checkpoint.Counters(ctx, r.local.Jobs, r.local.Blobs, r.job.ID, p.ID))
 		if direct {
 			r.mu.Lock()
-			rows = max(rows, task.Sum(r.last[p.ID], "SinkWriteCount"))
+			rows = max(rows, task.Sum(r.lastCounters[p.ID], "SinkWriteCount"))
 			r.mu.Unlock()
 		}
 		all = append(all, published{rows, rerun})
@@ -114,7 +114,7 @@ func (r *LocalRun) published(ctx context.Context) string {
 	return remark(r.job.ID, all)
 }
 
-func (l *leadership) published(ctx context.Context, jobID string) string {
+func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 	ctx, cancel := context.WithTimeout(ctx, countWithin)
 	defer cancel()
 	j, err := l.jobs.Job(ctx, jobID)
@@ -131,7 +131,7 @@ func (l *leadership) published(ctx context.Context, jobID string) string {
 		if err != nil && !errors.Is(err, state.ErrNotFound) {
 			l.cluster.Log.Warn("cannot read how many rows a failed job has published", "job", jobID, "pipeline", p.ID, "error", err)
 		}
-		rows := inCheckpoint(counters, err)
+		rows := writtenRows(counters, err)
 		if p.Direct {
 			rows = max(rows, l.counters.written(jobID, p.ID))
 		}

@@ -30,10 +30,10 @@ func TestNodeWithANewIDIsFoundAtItsAddress(t *testing.T) {
 		}
 	}
 	d := &decider{Snapshot: Snapshot{Nodes: nodes, Lease: 1}}
-	if !d.lost(p["chain-0"].Node, p["chain-0"].Incarnation) {
+	if !d.isLost(p["chain-0"].Node, p["chain-0"].Incarnation) {
 		t.Error("the old process at a taken address counts as alive")
 	}
-	if d.lost(p["chain-2"].Node, p["chain-2"].Incarnation) {
+	if d.isLost(p["chain-2"].Node, p["chain-2"].Incarnation) {
 		t.Error("a node that is merely silent counts as dead")
 	}
 }

@@ -17,8 +17,8 @@ func (s *PlanSummary) retry() restartPolicy {
 }
 
 const (
-	leastWindow = time.Hour
-	longestWait = time.Minute // unless job.retry.interval.seconds is longer
+	minRetryWindow = time.Hour
+	maxRetryWait   = time.Minute // unless job.retry.interval.seconds is longer
 )
 
 // pause is the delay before the n-th retry in a window, counted from 1. It doubles each time.
@@ -26,7 +26,7 @@ func (r restartPolicy) pause(n int64) time.Duration {
 	if n < 1 {
 		return 0
 	}
-	return min(r.wait<<min(n-1, 20), max(r.wait, longestWait))
+	return min(r.wait<<min(n-1, 20), max(r.wait, maxRetryWait))
 }
 
 // window is the period in which failures are counted together, long enough that a permanent failure uses up all
@@ -37,7 +37,7 @@ func (r restartPolicy) window() time.Duration {
 		waits += r.pause(n)
 	}
 	waits += time.Duration(max(0, r.times-20)) * r.pause(r.times)
-	return max(leastWindow, 2*waits)
+	return max(minRetryWindow, 2*waits)
 }
 
 // after returns the delay before the next start, or that the pipeline has no retries left. A lost or draining

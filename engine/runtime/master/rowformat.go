@@ -18,7 +18,7 @@ const (
 // ErrNewer indicates that a row is intact but has a version this program does not know.
 var ErrNewer = errors.New("written by a newer version")
 
-func newer(what string, version, known int) error {
+func newerVersionError(what string, version, known int) error {
 	return fmt.Errorf("%s has version %d, and this node reads up to %d: %w; transfer leadership to a newer node (seikan cluster transfer), or upgrade this one",
 		what, version, known, ErrNewer)
 }
@@ -39,7 +39,7 @@ func ReadPlanSummary(text string) (*PlanSummary, error) {
 		return nil, fmt.Errorf("the stored plan summary: %w", err)
 	}
 	if v.Version > PlanSummaryVersion { // fields may have other types
-		return nil, newer("the stored plan summary", v.Version, PlanSummaryVersion)
+		return nil, newerVersionError("the stored plan summary", v.Version, PlanSummaryVersion)
 	}
 	s := &PlanSummary{}
 	if err := json.Unmarshal([]byte(text), s); err != nil {
@@ -66,7 +66,7 @@ func readPlacement(pipeline int64, text string) (Placement, error) {
 	var err error
 	for name, at := range stored {
 		if at.Version > PlacementVersion {
-			err = newer(what, at.Version, PlacementVersion)
+			err = newerVersionError(what, at.Version, PlacementVersion)
 		}
 		out[name] = at.TaskLocation
 	}

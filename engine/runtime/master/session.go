@@ -100,15 +100,15 @@ type desiredTasks struct {
 
 // node is a worker as its sessions show it.
 type node struct {
-	snapshot     NodeSnapshot
-	arrivals     uint64            // sessions so far
-	session      uint64            // the present one
-	seq          uint64            // of the newest report
-	confirmed    uint64            // newest report received before leadership was last confirmed
-	first        map[string]uint64 // session in which each incarnation was first seen
-	proven       uint64            // newest session whose incarnation knows this master; older incarnations are refused
-	push         chan struct{}     // of the present session
-	disconnected bool              // the present session has ended
+	snapshot          NodeSnapshot
+	sessions          uint64            // sessions so far
+	session           uint64            // the present one
+	seq               uint64            // of the newest report
+	confirmed         uint64            // newest report received before leadership was last confirmed
+	firstSession      map[string]uint64 // session in which each incarnation was first seen
+	newestIncarnation uint64            // newest session whose incarnation knows this master; older incarnations are refused
+	push              chan struct{}     // of the present session
+	disconnected      bool              // the present session has ended
 }
 
 func newWorkers(t *term, counters *jobCounters) *workers {
@@ -142,14 +142,14 @@ func (w *workers) openSession(instance NodeInstance) (n *node, session uint64) {
 	defer w.mu.Unlock()
 	n = w.nodes[instance.Node]
 	if n == nil {
-		n = &node{first: map[string]uint64{}}
+		n = &node{firstSession: map[string]uint64{}}
 		w.nodes[instance.Node] = n
 	}
-	n.arrivals++
-	if n.first[instance.Incarnation] == 0 {
-		n.first[instance.Incarnation] = n.arrivals
+	n.sessions++
+	if n.firstSession[instance.Incarnation] == 0 {
+		n.firstSession[instance.Incarnation] = n.sessions
 	}
-	return n, n.arrivals
+	return n, n.sessions
 }
 
 // sendWithoutLease answers a worker that does not know this master yet. Its report may be a delayed message of
@@ -172,12 +172,12 @@ func (w *workers) sendWithoutLease(s rpc.Stream[rpc.DesiredTasks, rpc.Report], i
 // been admitted.
 func (w *workers) admit(n *node, session uint64, report *rpc.Report) (push chan struct{}, ok bool) {
 	w.mu.Lock()
-	first := n.first[report.Node.Incarnation]
-	if session < n.session || first < n.proven {
+	first := n.firstSession[report.Node.Incarnation]
+	if session < n.session || first < n.newestIncarnation {
 		w.mu.Unlock()
 		return nil, false
 	}
-	n.proven = max(n.proven, first)
+	n.newestIncarnation = max(n.newestIncarnation, first)
 	n.session = session
 	n.seq = 0
 	n.confirmed = 0

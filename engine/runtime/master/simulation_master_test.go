@@ -380,7 +380,7 @@ func (r *simLeadership) carryOut(a Action, done func(error)) {
 		w.change(r, a.JobID, func() error {
 			err := w.move(a.JobID, state.Move{To: a.Status, Error: a.Error})
 			if a.Forced && errors.Is(err, state.ErrUnacknowledged) {
-				err = w.move(a.JobID, forced(err))
+				err = w.move(a.JobID, failForcedCancel(err))
 			}
 			return err
 		}, done)

@@ -156,8 +156,8 @@ func (p PipelineSummary) slots(name string) int {
 	return 1
 }
 
-// all is how many slots the whole pipeline takes.
-func (p PipelineSummary) all() int { return 1 + p.Committers + p.Parallelism }
+// totalSlots is how many slots the whole pipeline takes.
+func (p PipelineSummary) totalSlots() int { return 1 + p.Committers + p.Parallelism }
 
 // Action is something the master does to a job.
 type Action interface{ action() }

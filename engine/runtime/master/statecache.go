@@ -161,7 +161,7 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 			}
 			k.seen[p.ID] = s
 			if p.Status == state.PipelineFinished && p.ID > 0 {
-				l.counters.countLater(finished{row.Job.ID, int(p.ID), p.Attempt})
+				l.counters.countLater(finishedAttempt{row.Job.ID, int(p.ID), p.Attempt})
 			}
 		}
 		f.Since = s.at

@@ -15,5 +15,5 @@ func withoutSteadyDiffers(all Snapshot, actions []Action) bool {
 	}
 	steady, others := splitSteady(all, actions, known)
 	others.omitted, others.reserved = steady.has, steady.reserved
-	return len(steady.rows) > 0 && (!reflect.DeepEqual(Decide(others), actions) || !maps.Equal(newDecider(others).slots(), newDecider(all).slots()))
+	return len(steady.rows) > 0 && (!reflect.DeepEqual(Decide(others), actions) || !maps.Equal(newDecider(others).usedSlots(), newDecider(all).usedSlots()))
 }

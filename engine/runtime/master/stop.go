@@ -9,19 +9,19 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// stopping waits until no task of the job runs and then settles its pipelines: it commits the uncommitted work
+// decideEnding waits until no task of the job runs and then settles its pipelines: it commits the uncommitted work
 // that recorded checkpoints hold. It always ends, and what cannot be committed in time is left for a restore.
-func (d *decider) stopping(j JobSnapshot, end state.Status) {
+func (d *decider) decideEnding(j JobSnapshot, end state.Status) {
 	stopped := true // all at once: hung tasks are waited for together
 	for _, p := range slices.Sorted(maps.Keys(j.Pipelines)) {
-		if f := j.Pipelines[p]; !f.Row.Status.Ended() && !settles(f) {
+		if f := j.Pipelines[p]; !f.Row.Status.Ended() && !isSettling(f) {
 			f.Row.Status = state.PipelineCanceled
-			d.do(Save{Pipeline: f.Row})
+			d.emit(Save{Pipeline: f.Row})
 			stopped = false
 		}
 	}
 	for p, f := range j.Pipelines {
-		stopped = stopped && (settles(f) || d.allStopped(j, p, f))
+		stopped = stopped && (isSettling(f) || d.allStopped(j, p, f))
 	}
 	if !stopped {
 		return
@@ -30,28 +30,28 @@ func (d *decider) stopping(j JobSnapshot, end state.Status) {
 	if j.Summary != nil && !forced {
 		for _, p := range j.Summary.Pipelines {
 			if f, started := j.Pipelines[p.ID]; started {
-				settled = d.settled(j, p, f, end) && settled
+				settled = d.settle(j, p, f, end) && settled
 			}
 		}
 	}
 	if settled {
-		d.do(End{JobID: j.Job.ID, Status: end, Error: j.Job.Error, Forced: forced})
+		d.emit(End{JobID: j.Job.ID, Status: end, Error: j.Job.Error, Forced: forced})
 	}
 }
 
-func settles(f PipelineSnapshot) bool {
+func isSettling(f PipelineSnapshot) bool {
 	_, ok := f.Placement[string(rpc.Settle)]
 	return ok
 }
 
-// settled runs a settle task for a pipeline that had started; true when the task has ended. A canceled job
+// settle runs a settle task for a pipeline that had started; true when the task has ended. A canceled job
 // retries until the cancel is forced. A failed job tries once: its own error matters more, and a restore
 // settles it again.
-func (d *decider) settled(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, end state.Status) bool {
+func (d *decider) settle(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, end state.Status) bool {
 	tasks := []string{string(rpc.Settle)}
-	if !settles(f) {
+	if !isSettling(f) {
 		if f.Row.Status != state.PipelineFinished {
-			d.begin(j, p, tasks)
+			d.beginAttempt(j, p, tasks)
 			return false
 		}
 		return true
@@ -66,10 +66,10 @@ func (d *decider) settled(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, 
 		case f.Row.Permanent:
 			d.fail(j, f.Row.Error, nil)
 		case d.Now-f.Since > time.Second && d.allStopped(j, p.ID, f):
-			d.begin(j, p, tasks)
+			d.beginAttempt(j, p, tasks)
 		}
 		return false
 	}
-	d.save(f, d.progress(j, p, f, tasks))
+	d.saveIfChanged(f, d.nextStatus(j, p, f, tasks))
 	return false
 }

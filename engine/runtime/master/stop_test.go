@@ -30,7 +30,7 @@ func TestCancelAlwaysEnds(t *testing.T) {
 			p.Placement = Placement{"head": {Node: "b", Incarnation: "b.1"}, "chain-0": {Node: "b", Incarnation: "b.1"}}
 		})).want(t, c.want)
 	}
-	if m := forced(errors.New("job 1 owes")); m.To != state.Failing || m.Allowed <= 0 || !strings.Contains(m.Error, "restoring the job (-r)") {
+	if m := failForcedCancel(errors.New("job 1 owes")); m.To != state.Failing || m.Allowed <= 0 || !strings.Contains(m.Error, "restoring the job (-r)") {
 		t.Errorf("%+v", m)
 	}
 }
@@ -54,8 +54,8 @@ func TestCancelStopsAllPipelinesAtOnce(t *testing.T) {
 		return f
 	}
 	hung(state.PipelineRunning, time.Minute).want(t, "1/1 is CANCELED:\n1/2 is CANCELED:\n1/3 is CANCELED:")
-	hung(state.PipelineCanceled, abandon-time.Second).want(t, "")
-	hung(state.PipelineCanceled, abandon+time.Second).want(t, "1/1 begins on a:5801\n1/2 begins on a:5801\n1/3 begins on a:5801")
+	hung(state.PipelineCanceled, abandonAfter-time.Second).want(t, "")
+	hung(state.PipelineCanceled, abandonAfter+time.Second).want(t, "1/1 begins on a:5801\n1/2 begins on a:5801\n1/3 begins on a:5801")
 }
 
 // Its uncommitted work is committed, if possible.

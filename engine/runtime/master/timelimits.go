@@ -26,9 +26,9 @@ const (
 	cancelWithin = 2 * time.Minute
 	// failWithin is for a failed job to stop, and to commit its uncommitted work if possible.
 	failWithin = 90 * time.Second
-	// abandon is how long a task may take to stop before it is abandoned. Its attempt is fenced off, so
+	// abandonAfter is how long a task may take to stop before it is abandoned. Its attempt is fenced off, so
 	// whatever it still does is refused or has no effect.
-	abandon = time.Minute
+	abandonAfter = time.Minute
 	// immediately forces the end of a state, for a job that has waited long enough in another one.
 	immediately = time.Millisecond
 )

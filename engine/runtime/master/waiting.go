@@ -8,8 +8,8 @@ import (
 	"seikan/db/state"
 )
 
-// waitsLong is how long a job waits before the log says why. Nodes that restart are back before that.
-const waitsLong = 5 * time.Second
+// logWaitAfter is how long a job waits before the log says why. Nodes that restart are back before that.
+const logWaitAfter = 5 * time.Second
 
 // waitingJob is a job that waits.
 type waitingJob struct {
@@ -28,7 +28,7 @@ func (w waitingLog) due(reasons map[string]string, now time.Duration) (out []str
 		if !known {
 			j.since = now
 		}
-		if reason := reasons[id]; !j.logged && reason != "" && reason != behindAnother && now-j.since >= waitsLong {
+		if reason := reasons[id]; !j.logged && reason != "" && reason != behindAnother && now-j.since >= logWaitAfter {
 			j.logged = true
 			out = append(out, id)
 		}

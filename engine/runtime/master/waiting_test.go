@@ -24,7 +24,7 @@ func TestEachWaitingJobIsLoggedOnce(t *testing.T) {
 		{full, nil}, // it waits again
 		{full, []string{"1"}},
 	} {
-		if got := w.due(step.reasons, time.Duration(i)*waitsLong); !slices.Equal(got, step.want) {
+		if got := w.due(step.reasons, time.Duration(i)*logWaitAfter); !slices.Equal(got, step.want) {
 			t.Errorf("step %d: %v, want %v", i, got, step.want)
 		}
 	}
