@@ -16,56 +16,71 @@ import (
 	"seikan/engine/foundation/failpoint"
 )
 
+// concurrentJobs is how many jobs have their actions written at the same time.
+const concurrentJobs = 16
+
 // act carries out the actions of one step: those of each job in their order, and many jobs at the same time. It
-// says whether anything was changed.
+// reports whether it has changed a row.
 func (l *leadership) act(ctx context.Context, actions []Action) (acted bool, err error) {
-	byJob := map[string][]Action{}
-	held := map[string]string{}
+	writes := map[string][]Action{}
+	waiting := map[string]string{}
 	for _, a := range actions {
-		if h, ok := a.(Hold); ok {
-			held[h.JobID] = h.Reason
-			continue
-		}
-		if p, ok := a.(Plan); ok { // runs beside the control loop
-			l.planner.start(ctx, p.JobID)
-			continue
-		}
-		id := jobOf(a)
-		byJob[id] = append(byJob[id], a)
-	}
-	l.mu.Lock()
-	l.waiting = held
-	l.mu.Unlock()
-	for _, id := range l.waitingLog.due(held, l.now()) {
-		l.cluster.Log.Warn("the job waits", "job", id, "reason", held[id])
-		if !IsRetrying(held[id]) {
-			continue
-		}
-		if err := l.jobs.AddEvent(ctx, id, state.WarningKind, held[id], ""); err != nil {
-			return false, err
+		switch a := a.(type) {
+		case Hold:
+			waiting[a.JobID] = a.Reason
+		case Plan:
+			l.planner.start(ctx, a.JobID)
+		default:
+			id := jobOf(a)
+			writes[id] = append(writes[id], a)
 		}
 	}
-	var done atomic.Int64
-	group, inner := errgroup.WithContext(ctx)
-	group.SetLimit(16)
-	for _, id := range slices.Sorted(maps.Keys(byJob)) {
+	if err := l.recordWaiting(ctx, waiting); err != nil {
+		return false, err
+	}
+
+	var changed atomic.Bool
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(concurrentJobs)
+	for _, id := range slices.Sorted(maps.Keys(writes)) {
 		group.Go(func() error {
-			for _, a := range byJob[id] {
-				switch err := l.carryOut(inner, a); {
-				case err == nil:
-					done.Add(1)
-					l.markProgress()
-				case !errors.Is(err, state.ErrConflict): // the next snapshot shows the change that got in between
+			for _, a := range writes[id] {
+				err := l.carryOut(groupCtx, a)
+				if errors.Is(err, state.ErrConflict) {
+					continue // the next snapshot shows the change that got in between
+				}
+				if err != nil {
 					return err
 				}
+				changed.Store(true)
+				l.markProgress()
 			}
 			return nil
 		})
 	}
 	err = group.Wait()
-	return done.Load() > 0, err
+	return changed.Load(), err
 }
 
+// recordWaiting remembers why each waiting job waits, and logs the jobs that have waited for some time.
+func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]string) error {
+	l.mu.Lock()
+	l.waiting = reasons
+	l.mu.Unlock()
+	for _, id := range l.waitingLog.due(reasons, l.now()) {
+		reason := reasons[id]
+		l.cluster.Log.Warn("the job waits", "job", id, "reason", reason)
+		if !IsRetrying(reason) {
+			continue
+		}
+		if err := l.jobs.AddEvent(ctx, id, state.WarningKind, reason, ""); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// jobOf returns the ID of the job that an action changes or holds. It is "" for a Plan.
 func jobOf(a Action) string {
 	switch a := a.(type) {
 	case Move:
@@ -82,43 +97,65 @@ func jobOf(a Action) string {
 	return ""
 }
 
-// carryOut writes one action to the state store.
+// carryOut writes one action to the state store. The write fails with state.ErrDeposed if another master has taken a
+// later epoch. (Invariant 6)
 func (l *leadership) carryOut(ctx context.Context, a Action) error {
-	var err error
 	switch a := a.(type) {
 	case Move:
-		failpoint.Point("job.move.before")
-		_, err = l.jobs.Move(ctx, a.JobID, a.Move)
-		failpoint.Point("job.move.after")
+		return l.moveJob(ctx, a)
 	case Begin:
-		var text []byte
-		if text, err = json.Marshal(a.Placement); err == nil {
-			var row state.Pipeline
-			failpoint.Point("pipeline.place.before")
-			row, err = l.jobs.PlaceAttempt(ctx, a.JobID, int64(a.Pipeline), a.After, string(text), a.Within)
-			failpoint.Point("pipeline.place.after")
-			l.mu.Lock()
-			l.inDoubt.note(a, err, l.now())
-			l.mu.Unlock()
-			if err == nil && a.Pipeline > 0 {
-				l.cluster.Log.Info("pipeline placed", "job", a.JobID, "pipeline", a.Pipeline, "attempt", row.Attempt, "on", a.Placement.addrs())
-			}
-		}
+		return l.placeAttempt(ctx, a)
 	case Save:
-		failpoint.Point("pipeline.save.before")
-		_, err = l.jobs.SavePipeline(ctx, a.Pipeline, a.failures()...)
-		failpoint.Point("pipeline.save.after")
-		switch {
-		case err != nil:
-		case a.Failure == state.ReasonMoved:
-			l.cluster.Log.Info("pipeline moved", "job", a.Pipeline.JobID, "pipeline", a.Pipeline.ID, "attempt", a.Pipeline.Attempt, "why", a.Pipeline.Error)
-		case a.Pipeline.Status == state.PipelineFailed:
-			l.cluster.Log.Warn("pipeline failed", "job", a.Pipeline.JobID, "pipeline", a.Pipeline.ID, "attempt", a.Pipeline.Attempt, "error", a.Pipeline.Error)
-		}
+		return l.savePipeline(ctx, a)
 	case End:
-		err = l.end(ctx, a)
+		return l.endJob(ctx, a)
 	}
+	return nil
+}
+
+func (l *leadership) moveJob(ctx context.Context, m Move) error {
+	failpoint.Point("job.move.before")
+	_, err := l.jobs.Move(ctx, m.JobID, m.Move)
+	failpoint.Point("job.move.after")
 	return err
+}
+
+func (l *leadership) placeAttempt(ctx context.Context, b Begin) error {
+	placement, err := json.Marshal(b.Placement)
+	if err != nil {
+		return err
+	}
+	failpoint.Point("pipeline.place.before")
+	row, err := l.jobs.PlaceAttempt(ctx, b.JobID, int64(b.Pipeline), b.After, string(placement), b.Within)
+	failpoint.Point("pipeline.place.after")
+	l.mu.Lock()
+	l.inDoubt.note(b, err, l.now())
+	l.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	if b.Pipeline != saveModePipeline {
+		l.cluster.Log.Info("pipeline placed",
+			"job", b.JobID, "pipeline", b.Pipeline, "attempt", row.Attempt, "on", b.Placement.addrs())
+	}
+	return nil
+}
+
+func (l *leadership) savePipeline(ctx context.Context, s Save) error {
+	p := s.Pipeline
+	failpoint.Point("pipeline.save.before")
+	_, err := l.jobs.SavePipeline(ctx, p, s.failures()...)
+	failpoint.Point("pipeline.save.after")
+	if err != nil {
+		return err
+	}
+	switch {
+	case s.Failure == state.ReasonMoved:
+		l.cluster.Log.Info("pipeline moved", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "why", p.Error)
+	case p.Status == state.PipelineFailed:
+		l.cluster.Log.Warn("pipeline failed", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "error", p.Error)
+	}
+	return nil
 }
 
 // addrs are the addresses of a placement's nodes.
@@ -138,7 +175,8 @@ func (a Save) failures() []state.FailureReason {
 	return []state.FailureReason{a.Failure}
 }
 
-func (l *leadership) end(ctx context.Context, e End) error {
+// endJob stores a job's final status and counters.
+func (l *leadership) endJob(ctx context.Context, e End) error {
 	metrics, err := json.Marshal(l.counters.final(ctx, e.JobID))
 	if err != nil {
 		return fmt.Errorf("encode the job's counters: %w", err)
@@ -158,23 +196,21 @@ func (l *leadership) end(ctx context.Context, e End) error {
 		return err
 	}
 	level := slog.LevelInfo
-	if e.Status == state.Failed { // whoever alarms on errors must see it
+	if e.Status == state.Failed { // monitoring that alerts on errors must see a failed job
 		level = slog.LevelError
 	}
-	facts := []any{"job", e.JobID, "status", e.Status}
+	attrs := []any{"job", e.JobID, "status", e.Status}
 	if e.Error != "" {
-		facts = append(facts, "error", e.Error)
+		attrs = append(attrs, "error", e.Error)
 	}
-	l.cluster.Log.Log(ctx, level, "job ended", facts...)
-	select {
-	case l.jobEnded <- struct{}{}:
-	default:
-	}
+	l.cluster.Log.Log(ctx, level, "job ended", attrs...)
+	signal(l.jobEnded)
 	return nil
 }
 
 // failForcedCancel fails a canceled job whose uncommitted work could not be committed in time.
 func failForcedCancel(reason error) state.Move {
-	return state.Move{To: state.Failing, Allowed: immediately,
-		Error: fmt.Sprintf("the cancel was forced after %v: %v; restoring the job (-r) commits them first", cancelWithin, reason)}
+	message := fmt.Sprintf("the cancel was forced after %v: %v; restoring the job (-r) commits them first",
+		cancelWithin, reason)
+	return state.Move{To: state.Failing, Allowed: immediately, Error: message}
 }

@@ -25,7 +25,9 @@ func BaselineCounters(j state.Job) map[string]int64 {
 }
 
 // baselineFromManifests reads the baseline from the manifests, before the run writes any.
-func baselineFromManifests(ctx context.Context, jobs *state.Jobs, blobs storage.Store, j state.Job, p *plan.Plan, log *slog.Logger) map[string]int64 {
+func baselineFromManifests(
+	ctx context.Context, jobs *state.Jobs, blobs storage.Store, j state.Job, p *plan.Plan, log *slog.Logger,
+) map[string]int64 {
 	if j.RestoredFrom == "" {
 		return nil
 	}
@@ -37,7 +39,8 @@ func baselineFromManifests(ctx context.Context, jobs *state.Jobs, blobs storage.
 		switch {
 		case errors.Is(err, state.ErrNotFound): // this pipeline starts from the beginning
 		case err != nil:
-			log.Warn("cannot read the counters of the restored checkpoint; displayed rates include earlier runs", "job", j.ID, "error", err)
+			log.Warn("cannot read the counters of the restored checkpoint; displayed rates include earlier runs",
+				"job", j.ID, "error", err)
 			return nil
 		default:
 			addCounters(sum, counters)

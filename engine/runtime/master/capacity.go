@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"seikan/engine/foundation/release"
 )
@@ -15,96 +14,102 @@ type nodeCapacity struct {
 	id             string
 	node           *NodeSnapshot
 	lost           bool
-	silent         bool // the node may be lost
-	volumesPending bool // it has not yet named the volumes of the paths that the job needs
-	used           int  // slots
-	jobs           map[string]int64
-	bytes          int64 // reserved for jobs: the sum of jobs
+	silent         bool             // the node may be lost
+	volumesPending bool             // it has not yet named the volumes of the paths that the job needs
+	used           int              // slots
+	jobs           map[string]int64 // bytes of memory reserved, by job
+	bytes          int64            // the sum of jobs
 }
 
 // placementStep is one step of a trial placement, so that it can be undone.
 type placementStep struct {
-	node, slots int
-	bytes       int64
+	node  int // index into decider.capacities
+	slots int
+	bytes int64
 }
 
+// unavailable is the reason why a lost node, or one that is no worker, is rejected. Messages leave such nodes out.
 const unavailable = "away"
 
-// seesFiles says whether this node can read the data that a home node has at paths. The zero TaskLocation stands for
+// seesFiles reports whether this node can read the data that a home node has at paths. The zero TaskLocation stands for
 // data that every node can read.
-func (r *nodeCapacity) seesFiles(home TaskLocation, paths []string) bool {
+func (c *nodeCapacity) seesFiles(home TaskLocation, paths []string) bool {
 	switch {
 	case home.Node == "":
 		return true
-	case r.id == home.Node, home.Files != "" && r.node.Info.Files == home.Files:
-		_, gone := r.node.remounted(home, paths)
+	case c.id == home.Node, home.Files != "" && c.node.Info.Files == home.Files:
+		_, gone := c.node.remounted(home, paths)
 		return !gone
 	}
-	return home.Volumes != "" && r.node.volumes(paths) == home.Volumes
+	return home.Volumes != "" && c.node.volumes(paths) == home.Volumes
 }
 
-// betterThan says whether this node is a better choice than another.
-func (r *nodeCapacity) betterThan(o *nodeCapacity) bool {
+// betterThan reports whether this node is a better choice than another. Silent nodes, which may be lost, come last, and
+// before them those that have not named their volumes yet. Otherwise the node with fewer slots taken is better.
+func (c *nodeCapacity) betterThan(other *nodeCapacity) bool {
 	switch {
-	case r.silent != o.silent:
-		return o.silent
-	case r.volumesPending != o.volumesPending:
-		return o.volumesPending
+	case c.silent != other.silent:
+		return other.silent
+	case c.volumesPending != other.volumesPending:
+		return other.volumesPending
 	}
-	return r.used < o.used
+	return c.used < other.used
 }
 
 // unavailable says that no task can run there: the node is lost, or is not a worker.
-func (r *nodeCapacity) unavailable() bool { return r.lost || r.node.Info.Role == "master" }
+func (c *nodeCapacity) unavailable() bool { return c.lost || c.node.Info.Role == "master" }
 
-// hasWorkers says whether any worker is online.
+// hasWorkers reports whether any worker is online.
 func (d *decider) hasWorkers() bool {
-	return slices.ContainsFunc(d.capacities, func(r nodeCapacity) bool { return !r.unavailable() })
+	return slices.ContainsFunc(d.capacities, func(c nodeCapacity) bool { return !c.unavailable() })
 }
 
 // nodeAwaitingMount returns a worker that takes no tasks until its checkpoint directory is mounted, or nil.
 func (d *decider) nodeAwaitingMount() *nodeCapacity {
-	i := slices.IndexFunc(d.capacities, func(r nodeCapacity) bool { return !r.unavailable() && !r.node.Info.Draining && r.node.Info.Waits != "" })
-	if i < 0 {
-		return nil
+	for i := range d.capacities {
+		c := &d.capacities[i]
+		if !c.unavailable() && !c.node.Info.Draining && c.node.Info.Waits != "" {
+			return c
+		}
 	}
-	return &d.capacities[i]
+	return nil
 }
 
 // excludes says why a job cannot run here regardless of free capacity; "" if it can.
-func (r *nodeCapacity) excludes(j JobSnapshot) string {
-	i := &r.node.Info
+func (c *nodeCapacity) excludes(j JobSnapshot) string {
+	info := &c.node.Info
 	switch {
-	case r.unavailable():
+	case c.unavailable():
 		return unavailable
-	case i.Draining:
+	case info.Draining:
 		return "draining"
-	case i.Waits != "":
+	case info.Waits != "":
 		return "waiting for its checkpoint directory"
-	case !hasTags(i.Tags, j.Summary.Tags):
+	case !hasTags(info.Tags, j.Summary.Tags):
 		return fmt.Sprintf("lacking the tags %v", j.Summary.Tags)
-	case j.Summary.Replaces && !i.ReplacesAtCommit: // nodes of both kinds would keep old data, or delete new data
+	case j.Summary.Replaces && !info.ReplacesAtCommit: // nodes of both kinds would keep old data, or delete new data
 		return "with an older version, which cannot replace data together with newer ones"
-	case j.Summary.Mirror && !i.Resyncs:
+	case j.Summary.Mirror && !info.Resyncs:
 		return "with an older version, which ignores env.mirror"
-	case j.Summary.VerbatimLog && !i.Resyncs:
+	case j.Summary.VerbatimLog && !info.Resyncs:
 		return "with an older version, which reads the log with other types"
-	case release.Before(cmp.Or(i.Release, release.Unreported), j.Summary.OldestRelease):
+	case release.Before(cmp.Or(info.Release, release.Unreported), j.Summary.OldestRelease):
 		return "with a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"
 	}
 	return ""
 }
 
 // rejects says why a task that needs this many slots cannot run here; "" if it can.
-func (r *nodeCapacity) rejects(j JobSnapshot, slots int) string {
-	if why := r.excludes(j); why != "" {
+func (c *nodeCapacity) rejects(j JobSnapshot, slots int) string {
+	if why := c.excludes(j); why != "" {
 		return why
 	}
-	i := &r.node.Info
-	switch _, has := r.jobs[j.Job.ID]; {
-	case i.Slots > 0 && r.used+slots > i.Slots:
+	info := &c.node.Info
+	_, hasMemory := c.jobs[j.Job.ID] // a job reserves its memory once on each node
+	switch {
+	case info.Slots > 0 && c.used+slots > info.Slots:
 		return fmt.Sprintf("with fewer than %d free slots", slots)
-	case !has && i.MemoryBytes > 0 && r.bytes+j.Summary.MemoryBytes > i.MemoryBytes:
+	case !hasMemory && info.MemoryBytes > 0 && c.bytes+j.Summary.MemoryBytes > info.MemoryBytes:
 		return fmt.Sprintf("with less than %d bytes of free memory (env memory.bytes)", j.Summary.MemoryBytes)
 	}
 	return ""
@@ -120,30 +125,30 @@ func hasTags(have, want map[string]string) bool {
 }
 
 // take reserves slots for a job and returns the memory that it newly reserved for it.
-func (r *nodeCapacity) take(j JobSnapshot, slots int) (bytes int64) {
-	r.used += slots
+func (c *nodeCapacity) take(j JobSnapshot, slots int) (bytes int64) {
+	c.used += slots
 	if j.Summary == nil {
 		return 0
 	}
-	if _, has := r.jobs[j.Job.ID]; has {
+	if _, has := c.jobs[j.Job.ID]; has {
 		return 0
 	}
-	if r.jobs == nil {
-		r.jobs = map[string]int64{}
+	if c.jobs == nil {
+		c.jobs = map[string]int64{}
 	}
-	r.jobs[j.Job.ID] = j.Summary.MemoryBytes
-	r.bytes += j.Summary.MemoryBytes
+	c.jobs[j.Job.ID] = j.Summary.MemoryBytes
+	c.bytes += j.Summary.MemoryBytes
 	return j.Summary.MemoryBytes
 }
 
 // undoTrial undoes the trial placement of one job.
 func (d *decider) undoTrial(job string) {
 	for _, t := range d.trial {
-		r := &d.capacities[t.node]
-		r.used -= t.slots
+		c := &d.capacities[t.node]
+		c.used -= t.slots
 		if t.bytes > 0 {
-			r.bytes -= t.bytes
-			delete(r.jobs, job)
+			c.bytes -= t.bytes
+			delete(c.jobs, job)
 		}
 	}
 	d.trial = d.trial[:0]
@@ -152,54 +157,85 @@ func (d *decider) undoTrial(job string) {
 // countUsedCapacity counts the slots and the memory taken on each node: by running attempts, by ended ones whose tasks
 // may still run, by placements whose write is in doubt, and by tasks of earlier attempts that do not stop.
 func (d *decider) countUsedCapacity() {
+	d.listCapacities()
+	counted := d.reserveForPlacements()
+	d.reserveForStragglers(counted)
+}
+
+// listCapacities starts each node with the capacity that the omitted jobs take.
+func (d *decider) listCapacities() {
 	d.capacities = make([]nodeCapacity, 0, len(d.Nodes))
 	d.nodeIndex = make(map[string]int, len(d.Nodes))
 	for _, id := range slices.Sorted(maps.Keys(d.Nodes)) {
 		n := d.Nodes[id]
 		d.nodeIndex[id] = len(d.capacities)
-		d.capacities = append(d.capacities, nodeCapacity{id: id, node: &n, lost: d.isLost(id, n.Info.Incarnation), silent: n.Disconnected || d.silentFor(n) > d.Lease/2})
+		d.capacities = append(d.capacities, nodeCapacity{
+			id:     id,
+			node:   &n,
+			lost:   d.isLost(id, n.Info.Incarnation),
+			silent: n.Disconnected || d.isSilent(n),
+		})
 	}
-	for _, r := range d.reserved {
-		if i, known := d.nodeIndex[r.id]; known {
-			d.capacities[i].used, d.capacities[i].bytes = r.used, r.bytes
+	for _, reserved := range d.reserved {
+		if i, known := d.nodeIndex[reserved.id]; known {
+			d.capacities[i].used = reserved.used
+			d.capacities[i].bytes = reserved.bytes
 		}
 	}
-	type attempt struct {
-		job      string
-		pipeline int
-	}
-	present := make(map[attempt]int64, 2*len(d.Jobs))
+}
+
+// pipelineKey identifies a pipeline among those of all jobs.
+type pipelineKey struct {
+	job      string
+	pipeline int
+}
+
+// reserveForPlacements reserves capacity for stored placements and those in doubt. It returns the stored attempt that
+// it has counted for each pipeline.
+func (d *decider) reserveForPlacements() (counted map[pipelineKey]int64) {
+	counted = make(map[pipelineKey]int64, 2*len(d.Jobs))
 	for _, j := range d.Jobs {
-		for id, p := range j.Pipelines {
-			if p.Row.Status.Ended() && d.allStopped(j, id, p) {
+		for id, attempt := range j.Pipelines {
+			if attempt.Row.Status.Ended() && d.allStopped(j, id, attempt) {
 				continue
 			}
-			present[attempt{j.Job.ID, id}] = p.Row.Attempt
-			d.reserve(j, id, p.Placement)
+			counted[pipelineKey{j.Job.ID, id}] = attempt.Row.Attempt
+			d.reserve(j, id, attempt.Placement)
 		}
-		for id, p := range j.InDoubt {
-			p = maps.Clone(p)
-			maps.DeleteFunc(p, func(_ string, at TaskLocation) bool { return !d.canStartOn(at) })
-			d.reserve(j, id, p)
+		for id, inDoubt := range j.InDoubt {
+			startable := maps.Clone(inDoubt)
+			maps.DeleteFunc(startable, func(_ string, at TaskLocation) bool { return !d.canStartOn(at) })
+			d.reserve(j, id, startable)
 		}
 	}
+	return counted
+}
+
+// reserveForStragglers reserves slots for the tasks that still run although their attempt was not counted.
+func (d *decider) reserveForStragglers(counted map[pipelineKey]int64) {
 	for i := range d.capacities {
-		for key, t := range d.capacities[i].node.Tasks {
-			if (d.omitted == nil || !d.omitted(key.JobID)) && !t.State.Ended() && present[attempt{key.JobID, key.Pipeline}] != key.Attempt {
-				d.capacities[i].used += max(1, t.Slots)
+		c := &d.capacities[i]
+		for key, report := range c.node.Tasks {
+			omitted := d.omitted != nil && d.omitted(key.JobID)
+			if omitted || report.State.Ended() {
+				continue
+			}
+			if counted[pipelineKey{key.JobID, key.Pipeline}] != key.Attempt {
+				c.used += max(1, report.Slots)
 			}
 		}
 	}
 }
 
-// silentFor is how long ago the node last reported.
-func (d *decider) silentFor(n NodeSnapshot) time.Duration { return d.Now - n.Heard }
+// isSilent reports whether a node has not reported for half a lease, and so may be lost.
+func (d *decider) isSilent(n NodeSnapshot) bool { return d.Now-n.Heard > d.Lease/2 }
 
+// reserve takes the slots and the memory of a placement.
 func (d *decider) reserve(j JobSnapshot, pipeline int, p Placement) {
-	shape := summaryOf(j, pipeline)
+	summary := summaryOf(j, pipeline)
 	for name, at := range p {
 		if i, known := d.nodeIndex[at.Node]; known {
-			d.capacities[i].take(j, shape.slots(name))
+			d.capacities[i].take(j, summary.slots(name))
 		}
 	}
 }
@@ -213,6 +249,7 @@ func (d *decider) usedSlots() map[string]int {
 	return out
 }
 
+// summaryOf returns the summary of a pipeline. One that is not in the plan, such as saveModePipeline, has only its ID.
 func summaryOf(j JobSnapshot, pipeline int) PipelineSummary {
 	if j.Summary != nil {
 		for _, p := range j.Summary.Pipelines {

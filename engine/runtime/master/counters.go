@@ -23,40 +23,41 @@ type pipelineCounters struct {
 	placed   int  // number of tasks in the attempt, 0 until its row is read
 	fromZero bool // nothing was counted before this attempt, so a partial sum is never a step back
 	tasks    map[rpc.TaskKey]map[string]int64
-	before   map[string]int64 // the sum before this attempt, used until all its tasks have reported; nil if this master does not know it
-	final    map[string]int64
+	// before is the sum before this attempt, used until all its tasks have reported. It is nil if it is unknown.
+	before map[string]int64
+	final  map[string]int64 // nil until the pipeline has finished
 }
 
 // begin starts counting a new attempt.
-func (t *pipelineCounters) begin(attempt int64) {
-	if t.known() {
+func (pc *pipelineCounters) begin(attempt int64) {
+	if pc.known() {
 		sum := map[string]int64{}
-		t.addTo(sum)
-		t.before = sum
+		pc.addTo(sum)
+		pc.before = sum
 	}
-	t.attempt = attempt
-	t.placed = 0
-	t.fromZero = false
-	t.final = nil
-	clear(t.tasks)
+	pc.attempt = attempt
+	pc.placed = 0
+	pc.fromZero = false
+	pc.final = nil
+	clear(pc.tasks)
 }
 
-func (t *pipelineCounters) complete() bool { return t.placed > 0 && len(t.tasks) >= t.placed }
+func (pc *pipelineCounters) complete() bool { return pc.placed > 0 && len(pc.tasks) >= pc.placed }
 
-// known says whether the sum covers all tasks. A new master has heard from only a few at first, and a partial
+// known reports whether the sum covers all tasks. A new master has heard from only a few at first, and a partial
 // sum would look like a job that started over.
-func (t *pipelineCounters) known() bool {
-	return t.final != nil || t.before != nil || t.fromZero || t.complete()
+func (pc *pipelineCounters) known() bool {
+	return pc.final != nil || pc.before != nil || pc.fromZero || pc.complete()
 }
 
-func (t *pipelineCounters) addTo(sum map[string]int64) {
+func (pc *pipelineCounters) addTo(sum map[string]int64) {
 	switch {
-	case t.final != nil:
-		addCounters(sum, t.final)
-	case t.before != nil && !t.complete():
-		addCounters(sum, t.before)
+	case pc.final != nil:
+		addCounters(sum, pc.final)
+	case pc.before != nil && !pc.complete():
+		addCounters(sum, pc.before)
 	default:
-		for _, counters := range t.tasks {
+		for _, counters := range pc.tasks {
 			addCounters(sum, counters)
 		}
 	}
@@ -85,25 +86,25 @@ func (c *jobCounters) of(job string, pipeline int) *pipelineCounters {
 	if c.byJob[job] == nil {
 		c.byJob[job] = map[int]*pipelineCounters{}
 	}
-	t := c.byJob[job][pipeline]
-	if t == nil {
-		t = &pipelineCounters{tasks: map[rpc.TaskKey]map[string]int64{}}
-		c.byJob[job][pipeline] = t
+	pc := c.byJob[job][pipeline]
+	if pc == nil {
+		pc = &pipelineCounters{tasks: map[rpc.TaskKey]map[string]int64{}}
+		c.byJob[job][pipeline] = pc
 	}
-	return t
+	return pc
 }
 
 // count stores the counters a task reported; c.mu is held. Counters of an earlier attempt are replaced all at
 // once, because the new coordinator reports them as well.
 func (c *jobCounters) count(report rpc.TaskReport) {
-	t := c.of(report.JobID, report.Pipeline)
-	if report.Attempt < t.attempt {
+	pc := c.of(report.JobID, report.Pipeline)
+	if report.Attempt < pc.attempt {
 		return
 	}
-	if report.Attempt > t.attempt {
-		t.begin(report.Attempt)
+	if report.Attempt > pc.attempt {
+		pc.begin(report.Attempt)
 	}
-	t.tasks[report.TaskKey] = maps.Clone(report.Counters)
+	pc.tasks[report.TaskKey] = maps.Clone(report.Counters)
 }
 
 // expect notes how many tasks each of a job's pipelines has, according to its rows.
@@ -111,16 +112,18 @@ func (c *jobCounters) expect(job string, pipelines map[int]PipelineSnapshot) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, p := range pipelines {
-		if id == 0 { // save modes have no counters
+		if id == saveModePipeline { // it has no counters
 			continue
 		}
-		t := c.of(job, id)
-		if p.Row.Attempt > t.attempt {
-			t.begin(p.Row.Attempt)
+		pc := c.of(job, id)
+		if p.Row.Attempt > pc.attempt {
+			pc.begin(p.Row.Attempt)
 		}
-		if p.Row.Attempt == t.attempt {
-			t.placed = len(p.Placement)
-			t.fromZero = t.fromZero || t.attempt == 1 && p.Row.Status == state.PipelineCreated
+		if p.Row.Attempt == pc.attempt {
+			pc.placed = len(p.Placement)
+			if pc.attempt == 1 && p.Row.Status == state.PipelineCreated {
+				pc.fromZero = true
+			}
 		}
 	}
 }
@@ -144,10 +147,7 @@ func (c *jobCounters) countLater(f finishedAttempt) {
 	c.mu.Lock()
 	c.uncounted = append(c.uncounted, f)
 	c.mu.Unlock()
-	select {
-	case c.finishes <- struct{}{}:
-	default:
-	}
+	signal(c.finishes)
 }
 
 // countFinals replaces the counters of finished pipelines with those of their manifests, because an earlier
@@ -180,22 +180,23 @@ func (c *jobCounters) countFinal(ctx context.Context, f finishedAttempt) {
 	counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, f.job, f.pipeline)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := c.of(f.job, f.pipeline)
-	if t.attempt > f.attempt {
+	pc := c.of(f.job, f.pipeline)
+	if pc.attempt > f.attempt {
 		return
 	}
 	if err != nil { // fall back to what was reported
 		counters = map[string]int64{}
-		t.addTo(counters)
+		pc.addTo(counters)
 	}
-	t.attempt, t.final = f.attempt, counters
+	pc.attempt = f.attempt
+	pc.final = counters
 }
 
 // sum adds up all pipelines of a job; c.mu is held.
 func (c *jobCounters) sum(job string) map[string]int64 {
 	sum := map[string]int64{}
-	for _, t := range c.byJob[job] {
-		t.addTo(sum)
+	for _, pc := range c.byJob[job] {
+		pc.addTo(sum)
 	}
 	return sum
 }
@@ -205,8 +206,8 @@ func (c *jobCounters) total(jobID string) map[string]int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	all := c.byJob[jobID]
-	for _, t := range all {
-		if !t.known() {
+	for _, pc := range all {
+		if !pc.known() {
 			return nil
 		}
 	}
@@ -216,12 +217,12 @@ func (c *jobCounters) total(jobID string) map[string]int64 {
 	return c.sum(jobID)
 }
 
-// heardOfAll says whether every task of a job has reported to this master.
+// heardOfAll reports whether every task of a job has reported to this master.
 func (c *jobCounters) heardOfAll(jobID string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, t := range c.byJob[jobID] {
-		if t.final == nil && !t.complete() {
+	for _, pc := range c.byJob[jobID] {
+		if pc.final == nil && !pc.complete() {
 			return false
 		}
 	}
@@ -246,7 +247,7 @@ func (c *jobCounters) final(ctx context.Context, jobID string) map[string]int64 
 		return c.reported(jobID)
 	}
 	for _, p := range rows {
-		if p.ID == 0 {
+		if p.ID == saveModePipeline {
 			continue
 		}
 		counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, jobID, int(p.ID))
@@ -279,13 +280,14 @@ func (c *Cluster) Progress(jobID string) ([]PipelineProgress, error) {
 	defer l.mu.Unlock()
 	var out []PipelineProgress
 	for _, id := range slices.Sorted(maps.Keys(l.counters.byJob[jobID])) {
-		t, m := l.counters.byJob[jobID][id], map[string]int64{}
-		if !t.known() {
+		pc := l.counters.byJob[jobID][id]
+		if !pc.known() {
 			continue
 		}
-		t.addTo(m)
-		out = append(out, PipelineProgress{ID: id, Running: t.final == nil, Read: task.Sum(m, "SourceReceivedCount"),
-			ReadBytes: task.Sum(m, "SourceReceivedBytes"), Written: task.Sum(m, "SinkWriteCount")})
+		sum := map[string]int64{}
+		pc.addTo(sum)
+		out = append(out, PipelineProgress{ID: id, Running: pc.final == nil, Read: task.Sum(sum, "SourceReceivedCount"),
+			ReadBytes: task.Sum(sum, "SourceReceivedBytes"), Written: task.Sum(sum, "SinkWriteCount")})
 	}
 	return out, nil
 }

@@ -17,8 +17,9 @@ const (
 	crashWindow = time.Hour
 )
 
-// RecordCrash counts a crash of the node at addr against the job that it points to, and fails the job at the limit. The node calls it
-// itself before it takes any work, so that a single node does not start the job once more. Repeating the call counts the crash once.
+// RecordCrash counts a crash of the node at addr against the job that it points to, and fails the job at the limit. The
+// node calls it itself before it takes any work, so that a single node does not start the job once more. Repeating the
+// call counts the crash once.
 func RecordCrash(ctx context.Context, jobs *state.Jobs, addr string, c crash.Crash) error {
 	job, err := jobs.Job(ctx, c.JobID)
 	if errors.Is(err, state.ErrNotFound) {
@@ -41,7 +42,8 @@ func RecordCrash(ctx context.Context, jobs *state.Jobs, addr string, c crash.Cra
 		return err
 	}
 	reason := fmt.Sprintf("%s, %d times within an hour: %s; %s", state.CrashesNodes, count, what, remedy)
-	_, err = jobs.Move(ctx, job.ID, state.Move{To: state.Failing, Allowed: failWithin, Error: reason, Failure: &state.Failure{Summary: reason, Node: addr, Permanent: true}})
+	failure := &state.Failure{Summary: reason, Node: addr, Permanent: true}
+	_, err = jobs.Move(ctx, job.ID, state.Move{To: state.Failing, Allowed: failWithin, Error: reason, Failure: failure})
 	return err
 }
 

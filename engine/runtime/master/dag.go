@@ -50,13 +50,19 @@ func (v DagVertex) Plugin() string {
 	return strings.TrimRight(name, "]")
 }
 
+// dag returns the graph of a plan as the JSON of a Dag.
 func dag(p *plan.Plan) json.RawMessage {
 	d := Dag{PipelineEdges: map[string][]DagEdge{}}
-	next := 0
-	add := func(kind, name string, pipeline int, tables []string) int {
-		next++
-		d.Vertices = append(d.Vertices, DagVertex{next, kind, fmt.Sprintf("pipeline-%d [%s]", pipeline, name), append([]string{}, tables...)})
-		return next
+	lastID := 0
+	addVertex := func(kind, name string, pipeline int, tables []string) int {
+		lastID++
+		d.Vertices = append(d.Vertices, DagVertex{
+			ID:         lastID,
+			Type:       kind,
+			Name:       fmt.Sprintf("pipeline-%d [%s]", pipeline, name),
+			TablePaths: append([]string{}, tables...),
+		})
+		return lastID
 	}
 	for _, pl := range p.Pipelines {
 		key := fmt.Sprint(pl.ID)
@@ -64,14 +70,14 @@ func dag(p *plan.Plan) json.RawMessage {
 		for _, t := range pl.Source.Tables {
 			tables = append(tables, t.Table())
 		}
-		ids := []int{add("source", pl.Source.Action, pl.ID, tables)}
-		edge := func(from, to int) {
+		ids := []int{addVertex("source", pl.Source.Action, pl.ID, tables)}
+		addEdge := func(from, to int) {
 			d.PipelineEdges[key] = append(d.PipelineEdges[key], DagEdge{fmt.Sprint(from), fmt.Sprint(to)})
 		}
 		for _, t := range pl.Transforms {
-			id := add("transform", fmt.Sprintf("TransformChain[%s]", t.Action), pl.ID, nil)
+			id := addVertex("transform", fmt.Sprintf("TransformChain[%s]", t.Action), pl.ID, nil)
 			for _, v := range t.Inputs {
-				edge(ids[v], id)
+				addEdge(ids[v], id)
 			}
 			ids = append(ids, id)
 		}
@@ -80,9 +86,9 @@ func dag(p *plan.Plan) json.RawMessage {
 			for _, t := range s.Tables {
 				tables = append(tables, strings.TrimSpace(t.Table))
 			}
-			id := add("sink", s.Action, pl.ID, tables)
+			id := addVertex("sink", s.Action, pl.ID, tables)
 			for _, v := range s.Inputs {
-				edge(ids[v], id)
+				addEdge(ids[v], id)
 			}
 		}
 	}

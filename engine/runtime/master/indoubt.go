@@ -48,7 +48,7 @@ func (u inDoubt) of(j JobSnapshot, now time.Duration) map[int]Placement {
 	return out
 }
 
-// canStartAll says whether every task of a placement could be started now.
+// canStartAll reports whether every task of a placement could be started now.
 func (d *decider) canStartAll(p Placement) bool {
 	for _, at := range p {
 		if !d.canStartOn(at) {
@@ -58,7 +58,7 @@ func (d *decider) canStartAll(p Placement) bool {
 	return true
 }
 
-// canStartOn says whether a node starts the tasks that it is assigned.
+// canStartOn reports whether a node starts the tasks that it is assigned.
 func (d *decider) canStartOn(at TaskLocation) bool {
 	n, known := d.Nodes[at.Node]
 	return known && !n.Info.Draining && !d.isLost(at.Node, at.Incarnation)

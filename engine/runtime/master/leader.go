@@ -1,17 +1,3 @@
-// Package master decides where and when jobs run. Start reading at leadership.step in this file, the
-// control loop of the cluster's leader. Each step
-//
-//   - takes a snapshot of the stored rows and of what the workers reported (statecache.go),
-//   - publishes the tasks that each worker should run, with a new generation (DesiredTasks),
-//   - decides what to do next for each job (Decide in decide.go, which is pure),
-//   - and carries it out (actions.go).
-//
-// Between full steps, it leaves out the jobs that just run (steady.go).
-//
-// Workers connect in session.go: they report their tasks, and each answer renews their lease (lease.go).
-// pipeline.go has the rules for one pipeline, placement.go and capacity.go choose its nodes, stop.go ends a job,
-// retry.go, outage.go, crashes.go and timelimits.go say when to retry and to give up. local.go runs
-// a job without a cluster.
 package master
 
 import (
@@ -35,13 +21,14 @@ import (
 
 // Cluster is the master of a cluster. Its control loop runs while its node is the Raft leader.
 type Cluster struct {
-	Jobs  *state.Jobs // writes go through this node's own store only
-	Blobs storage.Store
+	Jobs  *state.Jobs   // writes go through this node's own store only
+	Blobs storage.Store // the checkpoint storage
 	// Plan builds a job's plan from its row.
 	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
-	// Missing says what a job needs that this node does not have, "" if nothing; may be nil.
+	// Missing names what a job needs and this node lacks, such as the cluster key, or returns "". It may be nil.
 	Missing func(jobID string) string
-	// Outlasts reports whether a job is retried for as long as its errors are not permanent, instead of job.retry.times; may be nil.
+	// Outlasts reports whether a job outlasts outages: it is retried until an error is permanent, instead of
+	// job.retry.times times. It may be nil.
 	Outlasts func(ctx context.Context, jobID string) (bool, error)
 
 	Node  string // this node's ID
@@ -103,12 +90,11 @@ func (c *Cluster) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// pollInterval is how often rows are read without being woken, busyPollInterval the limit with many
-// jobs, idlePollInterval the pace without jobs: submitting one wakes the master.
+// The time between two full steps, unless the loop is woken.
 const (
-	pollInterval     = 250 * time.Millisecond
-	busyPollInterval = 2 * time.Second
-	idlePollInterval = time.Second
+	pollInterval     = 250 * time.Millisecond // with few jobs
+	busyPollInterval = 2 * time.Second        // the limit with many jobs
+	idlePollInterval = time.Second            // without jobs; submitting one wakes the master
 )
 
 // loop repeats step, at once while there is something to do, until ctx ends or another node is the master.
@@ -118,11 +104,12 @@ func (l *leadership) loop(ctx context.Context) error {
 	for {
 		l.markProgress()
 		if l.nodesChanged.Swap(false) || time.Until(nextFull) <= 0 {
-			l.cache.steady = nil
+			l.cache.steady = nil // forces a full step
 		}
-		before := l.cache.steady
+		steadyBefore := l.cache.steady
 		acted, err := l.step(ctx)
-		if err != nil || l.cache.steady != before {
+		wasFull := l.cache.steady != steadyBefore
+		if err != nil || wasFull {
 			nextFull = time.Now().Add(fullStepEvery(len(l.allJobs), err))
 		}
 		if !errors.Is(err, state.ErrDeposed) {
@@ -166,7 +153,8 @@ func (l *leadership) step(ctx context.Context) (acted bool, err error) {
 		l.cache.steady, s = splitSteady(s, actions, l.cache.known)
 	}
 	l.workers.unsteady.Store(len(s.Jobs) > 0)
-	l.workers.publish(l.cache.steady.desiredWith(s), Paths(s))
+	desired := l.cache.steady.desiredWith(s)
+	l.workers.publish(desired, Paths(s))
 	return l.act(ctx, actions)
 }
 
@@ -184,6 +172,7 @@ func (c *Cluster) SinceLastStep() (ago time.Duration, leading bool) {
 	return l.now() - time.Duration(l.progressed.Load()), true
 }
 
+// current returns this node's leadership, or nil if the node is not the master.
 func (c *Cluster) current() *leadership {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -215,16 +204,32 @@ type term struct {
 	epoch        int64
 	began        time.Time
 	wake         chan struct{}
-	nodesChanged atomic.Bool   // or their tasks, since the last step
+	nodesChanged atomic.Bool   // a node or one of its tasks has changed since the last step
 	ended        chan struct{} // closed when the leadership has ended
 	mu           sync.Mutex    // guards the state of all parts
 }
 
 func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
-	t := &term{cluster: c, jobs: jobs, epoch: epoch, began: time.Now(), wake: make(chan struct{}, 1), ended: make(chan struct{})}
+	t := &term{
+		cluster: c,
+		jobs:    jobs,
+		epoch:   epoch,
+		began:   time.Now(),
+		wake:    make(chan struct{}, 1),
+		ended:   make(chan struct{}),
+	}
 	counters := newJobCounters(t)
-	return &leadership{term: t, workers: newWorkers(t, counters), planner: newPlanner(t), counters: counters, cache: newStateCache(jobs),
-		inDoubt: inDoubt{}, waiting: map[string]string{}, waitingLog: waitingLog{}, jobEnded: make(chan struct{}, 1)}
+	return &leadership{
+		term:       t,
+		workers:    newWorkers(t, counters),
+		planner:    newPlanner(t),
+		counters:   counters,
+		cache:      newStateCache(jobs),
+		inDoubt:    inDoubt{},
+		waiting:    map[string]string{},
+		waitingLog: waitingLog{},
+		jobEnded:   make(chan struct{}, 1),
+	}
 }
 
 // now is the time since the leadership began.
@@ -237,9 +242,12 @@ func (t *term) wakeForNode() {
 }
 
 // wakeUp makes the control loop run soon.
-func (t *term) wakeUp() {
+func (t *term) wakeUp() { signal(t.wake) }
+
+// signal wakes the receiver of a channel with capacity 1. It never blocks: signals that are not yet received merge.
+func signal(c chan<- struct{}) {
 	select {
-	case t.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -29,7 +29,7 @@ func (w *workers) renewLeases(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case err != nil:
+		case err != nil: // the epoch is unknown, so no lease is renewed
 		case epoch != w.epoch:
 			return fmt.Errorf("%w: the epoch is %d, this master has %d", state.ErrDeposed, epoch, w.epoch)
 		default:
@@ -44,28 +44,29 @@ func (w *workers) renewLeases(ctx context.Context) error {
 	}
 }
 
-// latestReports returns the session and number of each node's newest report.
-func (w *workers) latestReports() map[string][2]uint64 {
+// reportID identifies a report of a node.
+type reportID struct{ session, seq uint64 }
+
+// latestReports returns the newest report of each node.
+func (w *workers) latestReports() map[string]reportID {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := make(map[string][2]uint64, len(w.nodes))
+	latest := make(map[string]reportID, len(w.nodes))
 	for id, n := range w.nodes {
-		out[id] = [2]uint64{n.session, n.seq}
+		latest[id] = reportID{n.session, n.seq}
 	}
-	return out
+	return latest
 }
 
-// confirmReports lets the sessions of these reports renew their leases.
-func (w *workers) confirmReports(heard map[string][2]uint64) {
+// confirmReports makes each session answer the given report, which renews its worker's lease.
+func (w *workers) confirmReports(reports map[string]reportID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for id, n := range w.nodes {
-		if h := heard[id]; h[0] == n.session && h[1] > n.confirmed && n.push != nil {
-			n.confirmed = h[1]
-			select {
-			case n.push <- struct{}{}:
-			default:
-			}
+		report := reports[id]
+		if report.session == n.session && report.seq > n.confirmed && n.push != nil {
+			n.confirmed = report.seq
+			signal(n.push)
 		}
 	}
 }

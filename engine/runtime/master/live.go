@@ -55,8 +55,8 @@ func (c *Cluster) Live(jobID string) (*Live, error) {
 	return l.workers.loads.live(jobID), nil
 }
 
-// Rates returns the throughput of all running jobs by ID, without those for which it is unknown. On other nodes the error is
-// ErrNotMaster.
+// Rates returns the throughput of all running jobs by ID, without those for which it is unknown. On other nodes the
+// error is ErrNotMaster.
 func (c *Cluster) Rates() (map[string]JobRate, error) {
 	l := c.current()
 	if l == nil {

@@ -17,8 +17,8 @@ type Sample struct {
 	Vertices []VertexSample // ordered by ID
 }
 
-// VertexSample adds up the subtasks of a vertex. Times and rows are those of the sample alone, Queue and QueueLimit those at its
-// end, and Lag is the greatest.
+// VertexSample adds up the subtasks of a vertex. Times and rows are those of the sample alone, Queue and QueueLimit
+// those at its end, and Lag is the greatest.
 type VertexSample struct {
 	rpc.Load
 	Subtasks int
@@ -57,7 +57,8 @@ type taskLoad struct {
 	progress   *rpc.Progress
 }
 
-// rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between reports.
+// rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between
+// reports.
 type rowRate struct{ previous, last rpc.Load }
 
 func (r *rowRate) add(l rpc.Load) {
@@ -66,16 +67,19 @@ func (r *rowRate) add(l rpc.Load) {
 	}
 }
 
-// perSecond returns the rate between first and now. If a vertex that is not idle has had too few new rows in this time, it is the rate of
-// its newest rows, which falls while no more come.
+// perSecond returns the rate between first and now. If a vertex that is not idle has had too few new rows in this time,
+// it is the rate of its newest rows, which falls while no more come.
 func (r *rowRate) perSecond(first, now rpc.Load) float64 {
-	rows, us := now.RowsOut-first.RowsOut, now.Elapsed-first.Elapsed
+	rows := now.RowsOut - first.RowsOut
+	micros := now.Elapsed - first.Elapsed
 	worked := now.Busy - first.Busy + now.Backpressured - first.Backpressured
-	if r.previous.Elapsed <= first.Elapsed && 2*worked > us {
+	tooFewBatches := r.previous.Elapsed <= first.Elapsed
+	mostlyWorking := 2*worked > micros
+	if tooFewBatches && mostlyWorking {
 		rows = r.last.RowsOut - r.previous.RowsOut
-		us = max(r.last.Elapsed-r.previous.Elapsed, now.Elapsed-r.last.Elapsed)
+		micros = max(r.last.Elapsed-r.previous.Elapsed, now.Elapsed-r.last.Elapsed)
 	}
-	return float64(rows) / float64(max(us, 1)) * 1e6
+	return float64(rows) / float64(max(micros, 1)) * 1e6
 }
 
 func newLoads(now func() time.Time) *loads { return &loads{now: now, jobs: map[string]*jobLoad{}} }
@@ -111,13 +115,14 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 	if len(r.Load) == 0 {
 		return
 	}
-	t.heard, t.progress = l.now(), r.Progress
+	t.heard = l.now()
+	t.progress = r.Progress
 	if before := t.add(r.Load); before != nil {
 		l.addToSample(j, t, before, r.Load)
 	}
 }
 
-// outdated says whether a newer attempt of the task's pipeline is known. Tasks of older ones are forgotten.
+// outdated reports whether a newer attempt of the task's pipeline is known. Tasks of older ones are forgotten.
 func (j *jobLoad) outdated(key rpc.TaskKey) bool {
 	for other := range j.tasks {
 		if other.Pipeline == key.Pipeline && other.Attempt > key.Attempt {
@@ -130,8 +135,8 @@ func (j *jobLoad) outdated(key rpc.TaskKey) bool {
 	return false
 }
 
-// add keeps a report and returns the one before it. A subtask that has just started begins from zero; what an older one did before
-// the first report to this master is unknown.
+// add keeps a report and returns the one before it. A subtask that has just started begins from zero; what an older one
+// did before the first report to this master is unknown.
 func (t *taskLoad) add(now []rpc.Load) (before []rpc.Load) {
 	if n := len(t.reports); n > 0 {
 		before = t.reports[n-1]
@@ -170,50 +175,62 @@ func elapsed(l []rpc.Load) time.Duration { return time.Duration(l[0].Elapsed) * 
 // addToSample adds what a subtask did between two reports to the job's present sample.
 func (l *loads) addToSample(j *jobLoad, t *taskLoad, before, now []rpc.Load) {
 	begin := l.now().Truncate(SampleEvery)
-	if n := len(j.samples); n == 0 || !j.samples[n-1].Begin.Equal(begin) {
+	if load := len(j.samples); load == 0 || !j.samples[load-1].Begin.Equal(begin) {
 		j.samples = append(j.samples, Sample{Begin: begin})
-		// At most two at once, so that all jobs keep about as many.
-		for range 2 {
-			if len(j.samples) > keptSamples || l.vertices > keptVertices && len(j.samples) > 2 {
-				l.vertices -= len(j.samples[0].Vertices)
-				j.samples = slices.Delete(j.samples, 0, 1)
-			}
-		}
+		l.dropOldSamples(j)
 	}
 	s := &j.samples[len(j.samples)-1]
 	first := !t.lastSample.Equal(begin)
 	t.lastSample = begin
-	for i, n := range now {
-		at, found := slices.BinarySearchFunc(s.Vertices, n.Vertex, func(v VertexSample, id int) int { return v.Vertex - id })
+	for i, load := range now {
+		at, found := slices.BinarySearchFunc(s.Vertices, load.Vertex, func(v VertexSample, id int) int {
+			return v.Vertex - id
+		})
 		if !found {
-			s.Vertices = slices.Insert(s.Vertices, at, VertexSample{Load: rpc.Load{Vertex: n.Vertex, Lag: -1}})
+			s.Vertices = slices.Insert(s.Vertices, at, VertexSample{Load: rpc.Load{Vertex: load.Vertex, Lag: -1}})
 			l.vertices++
 		}
-		v, b := &s.Vertices[at], before[i]
+		sum := &s.Vertices[at]
+		previous := before[i]
 		if first {
-			v.Subtasks++
-			b.Queue = 0
-			b.QueueLimit = 0
-			b.QueueRows = 0
+			sum.Subtasks++
+			previous.Queue = 0
+			previous.QueueLimit = 0
+			previous.QueueRows = 0
 		}
-		v.Busy += n.Busy - b.Busy
-		v.Backpressured += n.Backpressured - b.Backpressured
-		v.Blocking += n.Blocking - b.Blocking
-		v.Elapsed += n.Elapsed - b.Elapsed
-		v.RowsIn += n.RowsIn - b.RowsIn
-		v.RowsOut += n.RowsOut - b.RowsOut
-		v.Queue += n.Queue - b.Queue
-		v.QueueLimit += n.QueueLimit - b.QueueLimit
-		v.QueueRows += n.QueueRows - b.QueueRows
-		if isSink(n) {
-			v.Lag = max(v.Lag, n.Lag)
+		sum.Busy += load.Busy - previous.Busy
+		sum.Backpressured += load.Backpressured - previous.Backpressured
+		sum.Blocking += load.Blocking - previous.Blocking
+		sum.Elapsed += load.Elapsed - previous.Elapsed
+		sum.RowsIn += load.RowsIn - previous.RowsIn
+		sum.RowsOut += load.RowsOut - previous.RowsOut
+		sum.Queue += load.Queue - previous.Queue
+		sum.QueueLimit += load.QueueLimit - previous.QueueLimit
+		sum.QueueRows += load.QueueRows - previous.QueueRows
+		if isSink(load) {
+			sum.Lag = max(sum.Lag, load.Lag)
 		}
 	}
 }
 
+// dropOldSamples drops a job's oldest samples while a limit is exceeded: at most two at once, so that all jobs keep
+// about as many.
+func (l *loads) dropOldSamples(j *jobLoad) {
+	for range 2 {
+		overJobLimit := len(j.samples) > keptSamples
+		overTotalLimit := l.vertices > keptVertices && len(j.samples) > 2
+		if !overJobLimit && !overTotalLimit {
+			return
+		}
+		l.vertices -= len(j.samples[0].Vertices)
+		j.samples = slices.Delete(j.samples, 0, 1)
+	}
+}
+
+// isSink reports whether a load is that of a sink: only sinks have a queue before them.
 func isSink(l rpc.Load) bool { return l.QueueLimit > 0 }
 
-// keep forgets all jobs but these.
+// keep forgets the jobs that are not running.
 func (l *loads) keep(running func(jobID string) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -231,7 +248,8 @@ func (l *loads) forget(jobID string) {
 	l.drop(jobID)
 }
 
-func (l *loads) drop(jobID string) { // l.mu is held
+// drop forgets a job. The caller holds l.mu.
+func (l *loads) drop(jobID string) {
 	if j := l.jobs[jobID]; j != nil {
 		for _, s := range j.samples {
 			l.vertices -= len(s.Vertices)
@@ -278,30 +296,39 @@ func (t *taskLoad) live(at time.Time) []LiveVertex {
 		return out
 	}
 	first, last := t.reports[0], t.reports[len(t.reports)-1]
-	us := float64(last[0].Elapsed - first[0].Elapsed)
-	if us <= 0 {
+	micros := float64(last[0].Elapsed - first[0].Elapsed)
+	if micros <= 0 {
 		return out
 	}
-	share := func(part int64) float64 { return min(1, max(0, float64(part)/us)) }
-	for i, n := range last {
-		b := first[i]
-		v := LiveVertex{Vertex: n.Vertex, RowsIn: n.RowsIn, RowsOut: n.RowsOut, RowsPerS: t.rows[i].perSecond(b, n),
-			BusyRatio: share(n.Busy - b.Busy), BackpressuredRatio: share(n.Backpressured - b.Backpressured), QueueFillRatio: -1, LagMS: -1}
-		if isSink(n) {
-			v.QueueFillRatio = min(1, float64(n.Queue)/float64(n.QueueLimit))
-			v.LagMS = n.Lag
+	share := func(part int64) float64 { return min(1, max(0, float64(part)/micros)) }
+	for i, load := range last {
+		before := first[i]
+		v := LiveVertex{
+			Vertex:             load.Vertex,
+			RowsIn:             load.RowsIn,
+			RowsOut:            load.RowsOut,
+			RowsPerS:           t.rows[i].perSecond(before, load),
+			BusyRatio:          share(load.Busy - before.Busy),
+			BackpressuredRatio: share(load.Backpressured - before.Backpressured),
+			QueueFillRatio:     -1,
+			LagMS:              -1,
+		}
+		if isSink(load) {
+			v.QueueFillRatio = min(1, float64(load.Queue)/float64(load.QueueLimit))
+			v.LagMS = load.Lag
 		}
 		out = append(out, v)
 	}
 	return out
 }
 
-// rates adds up the subtasks of each job. A job is left out if the load of a subtask is unknown, because a part would look like a
-// slow job.
+// rates adds up the subtasks of each job. A job is left out if the load of a subtask is unknown, because a part would
+// look like a slow job.
 func (l *loads) rates() map[string]JobRate {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	at, out := l.now(), map[string]JobRate{}
+	at := l.now()
+	out := map[string]JobRate{}
 	for id, j := range l.jobs {
 		if r, known := j.rate(at); known {
 			out[id] = r

@@ -3,17 +3,14 @@ package master
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 	"seikan/storage"
@@ -30,9 +27,9 @@ type Local struct {
 	Interval, Timeout time.Duration
 	// Retained is the number of completed checkpoints kept for each pipeline.
 	Retained int
-	// Ended gets the last report of each task; nil: nobody does.
+	// Ended receives the last report of each task. It may be nil.
 	Ended func(rpc.TaskReport)
-	// Plan plans the job again, for sources that find their tables themselves; nil: they keep the first ones.
+	// Plan plans the job again, for sources that find their tables themselves. If it is nil, they keep their tables.
 	Plan func(ctx context.Context) (*plan.Plan, error)
 }
 
@@ -42,23 +39,23 @@ func (l *Local) environment() task.Environment {
 
 // LocalRun is a job being run.
 type LocalRun struct {
-	local        *Local
-	plan         *plan.Plan
-	job          state.Job
-	restore      bool
-	budget       *task.Budget
-	badRows      *task.BadRows
-	mu           sync.Mutex
-	attempts     map[int]*task.Attempt // the running ones, by pipeline
-	lastCounters map[int]map[string]int64
-	lastEnded    *task.Attempt // the last one that has ended, or nil
-	began        time.Time
-	loads        *loads
-
-	replanned map[int]*plan.Plan // by pipeline, see planOf
+	local   *Local
+	plan    *plan.Plan
+	job     state.Job
+	restore bool // the first attempts start from the newest checkpoints
+	budget  *task.Budget
+	badRows *task.BadRows
+	began   time.Time
+	loads   *loads
 
 	suspending chan struct{} // closed by Suspend
 	finishing  bool          // see Finish
+
+	mu           sync.Mutex
+	attempts     map[int]*task.Attempt    // the running ones, by pipeline
+	lastCounters map[int]map[string]int64 // of each pipeline's last ended attempt
+	lastEnded    *task.Attempt            // nil until an attempt has ended
+	replanned    map[int]*plan.Plan       // by pipeline, see planOf
 }
 
 // Outcome is how a job ended.
@@ -82,22 +79,39 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		}
 		job = moved
 	}
-	return &LocalRun{local: l, plan: p, job: job, restore: restore, began: time.Now(),
-		budget: task.NewBudget(p.Env.MemoryBytes), badRows: task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
-		attempts: map[int]*task.Attempt{}, lastCounters: map[int]map[string]int64{}, replanned: map[int]*plan.Plan{}, loads: newLoads(time.Now),
-		suspending: make(chan struct{})}, nil
+	return &LocalRun{
+		local:        l,
+		plan:         p,
+		job:          job,
+		restore:      restore,
+		began:        time.Now(),
+		budget:       task.NewBudget(p.Env.MemoryBytes),
+		badRows:      task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
+		attempts:     map[int]*task.Attempt{},
+		lastCounters: map[int]map[string]int64{},
+		replanned:    map[int]*plan.Plan{},
+		loads:        newLoads(time.Now),
+		suspending:   make(chan struct{}),
+	}, nil
 }
 
 // Wait runs the job to its end and records the outcome. Ending ctx cancels the job; committed rows stay.
 func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	identity := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Attempt: 1, Completes: true, Log: r.local.Log, Now: time.Now}
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	watching, quit := context.WithCancel(running)
-	defer quit()
-	wg.Go(func() { r.watchSuspend(watching, stop) })
+	identity := plugin.Task{
+		JobID:     r.job.ID,
+		RunID:     r.job.RunID,
+		Attempt:   1,
+		Completes: true,
+		Log:       r.local.Log,
+		Now:       time.Now,
+	}
+	var watchers sync.WaitGroup
+	defer watchers.Wait()
+	watching, stopWatching := context.WithCancel(running)
+	defer stopWatching()
+	watchers.Go(func() { r.watchSuspend(watching, stop) })
 	if err := task.SaveModes(running, r.local.Jobs, r.plan, identity, running.Err); err != nil {
 		switch {
 		case errors.Is(context.Cause(running), errSuspend):
@@ -107,21 +121,11 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 		}
 		return r.failToStart(ctx, err)
 	}
-	wg.Go(func() { r.watchDesired(watching, stop) })
-	wg.Go(func() { r.watchLoad(watching) })
-	ends := make([]pipelineEnd, len(r.plan.Pipelines))
-	var pipelines sync.WaitGroup
-	for i, p := range r.plan.Pipelines {
-		pipelines.Go(func() {
-			ends[i] = r.runPipeline(running, p)
-			if ends[i].err != nil {
-				stop(errPipeline)
-			}
-		})
-	}
-	pipelines.Wait()
-	quit()
-	wg.Wait()
+	watchers.Go(func() { r.watchDesired(watching, stop) })
+	watchers.Go(func() { r.watchLoad(watching) })
+	ends := r.runPipelines(running, stop)
+	stopWatching()
+	watchers.Wait()
 	status, err := statusAfter(ends, context.Cause(running))
 	if errors.Is(err, errSuspend) {
 		err = r.suspendedError()
@@ -129,12 +133,30 @@ func (r *LocalRun) Wait(ctx context.Context) (Outcome, error) {
 	return r.end(ctx, status, err)
 }
 
+// runPipelines runs all pipelines to their ends. The first one that fails stops the others.
+func (r *LocalRun) runPipelines(ctx context.Context, stop context.CancelCauseFunc) []pipelineEnd {
+	ends := make([]pipelineEnd, len(r.plan.Pipelines))
+	var wg sync.WaitGroup
+	for i, p := range r.plan.Pipelines {
+		wg.Go(func() {
+			ends[i] = r.runPipeline(ctx, p)
+			if ends[i].err != nil {
+				stop(errPipeline)
+			}
+		})
+	}
+	wg.Wait()
+	return ends
+}
+
+// The causes with which a run stops its pipelines.
 var (
 	errPipeline = errors.New("another pipeline failed")
 	errCancel   = errors.New("the job was canceled")
 	errSuspend  = errors.New("the job was suspended")
 )
 
+// pipelineEnd is how a pipeline ended: with a final barrier of some kind, or with an error.
 type pipelineEnd struct {
 	kind record.BarrierKind // Checkpoint: the pipeline was suspended
 	err  error
@@ -193,15 +215,21 @@ func (r *LocalRun) watchDesired(ctx context.Context, stop context.CancelCauseFun
 			stop(errCancel)
 			return
 		case state.WantSavepoint, state.WantStop:
-			if job.Status == state.Running {
-				if _, err := r.local.Jobs.SetStatus(ctx, r.job.ID, []state.Status{state.Running}, state.DoingSavepoint); err != nil {
-					r.local.Log.Warn("cannot record that a savepoint is being taken; retrying", "error", err)
-				}
-			}
-			for _, a := range r.runningAttempts() {
-				a.Savepoint()
-			}
+			r.requestSavepoint(ctx, job.Status)
 		}
+	}
+}
+
+// requestSavepoint moves the job to DOING_SAVEPOINT and asks the running attempts for a savepoint. It may be repeated.
+func (r *LocalRun) requestSavepoint(ctx context.Context, status state.Status) {
+	if status == state.Running {
+		_, err := r.local.Jobs.SetStatus(ctx, r.job.ID, []state.Status{state.Running}, state.DoingSavepoint)
+		if err != nil {
+			r.local.Log.Warn("cannot record that a savepoint is being taken; retrying", "error", err)
+		}
+	}
+	for _, a := range r.runningAttempts() {
+		a.Savepoint()
 	}
 }
 
@@ -215,114 +243,6 @@ func (r *LocalRun) runningAttempts() []*task.Attempt {
 	return out
 }
 
-// runPipeline runs attempts until one finishes or none is left.
-func (r *LocalRun) runPipeline(ctx context.Context, p *plan.Pipeline) pipelineEnd {
-	log := r.local.Log.With("pipeline", p.ID)
-	for restores := 0; ; restores++ {
-		kind, err, recorded := r.recordAttempt(ctx, p, restores > 0 || r.restore, log)
-		if err == nil && recorded == nil {
-			if kind == record.Checkpoint && !r.isSuspending() { // the source has other tables
-				continue
-			}
-			return pipelineEnd{kind, nil}
-		}
-		if ctx.Err() != nil { // errors of tasks that were stopped do not matter
-			return pipelineEnd{"", ctx.Err()}
-		}
-		if r.isSuspending() { // source and sink may be shutting down with this host
-			log.Warn("pipeline failed before its last checkpoint; a restore continues from the one before", "error", errors.Join(err, recorded))
-			return pipelineEnd{record.Checkpoint, nil}
-		}
-		if recorded == nil && errors.As(err, new(*task.TableStoppedError)) {
-			continue
-		}
-		again := restartPolicy{int64(r.plan.Env.RetryTimes), r.plan.Env.RetryInterval}
-		failures, uncounted := r.local.Jobs.FailureHistory(ctx, r.job.ID, int64(p.ID), time.Now().Add(-again.window()))
-		wait, giveUp := again.after(failures)
-		recorded = errors.Join(recorded, uncounted)
-		if retry.IsPermanent(err) || giveUp || recorded != nil {
-			return pipelineEnd{"", fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(err, recorded))}
-		}
-		log.Warn("pipeline failed; retrying", "error", err, "retry", failures.Failures, "of", again.times, "delay", wait)
-		select {
-		case <-ctx.Done():
-			return pipelineEnd{"", ctx.Err()}
-		case <-r.suspending:
-			return pipelineEnd{record.Checkpoint, nil}
-		case <-time.After(wait):
-		}
-	}
-}
-
-// recordAttempt runs a pipeline once. recorded is an error of writing its rows, without which the job cannot
-// continue.
-func (r *LocalRun) recordAttempt(ctx context.Context, p *plan.Pipeline, restore bool, log *slog.Logger) (kind record.BarrierKind, err, recorded error) {
-	row, err := r.local.Jobs.StartAttempt(ctx, r.job.ID, int64(p.ID))
-	if err != nil {
-		return "", nil, err
-	}
-	kind, err = r.runAttempt(ctx, p, &row, restore, log)
-	status := state.PipelineFinished
-	falls := []state.FailureReason(nil)
-	switch {
-	case err != nil && ctx.Err() != nil:
-		status = state.PipelineCanceled
-	case errors.As(err, new(*task.TableStoppedError)):
-		status = state.PipelineCanceled
-		falls = []state.FailureReason{state.ReasonMoved}
-	case err != nil:
-		status = state.PipelineFailed
-		falls = []state.FailureReason{state.ReasonFailure}
-	case kind == record.Checkpoint && !r.isSuspending():
-		status = state.PipelineCanceled
-		falls = []state.FailureReason{state.ReasonMoved}
-		row.Error = otherTables
-	}
-	_, recorded = r.local.Jobs.SavePipeline(context.WithoutCancel(ctx), withStatus(row, status, err), falls...)
-	return kind, err, recorded
-}
-
-func (r *LocalRun) runAttempt(ctx context.Context, p *plan.Pipeline, row *state.Pipeline, restore bool, log *slog.Logger) (record.BarrierKind, error) {
-	if row.Restores > 0 {
-		if err := r.replan(ctx, p, row.Attempt, log); err != nil {
-			return "", err
-		}
-	}
-	cfg, err := r.coordinatorConfig(ctx, p, row.Attempt, restore, log)
-	if err != nil {
-		return "", err
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	env := r.local.environment()
-	if cfg.Task.Requests, err = env.WatchRequests(ctx, cfg.Plan, cfg.Task); err != nil {
-		return "", err
-	}
-	r.passFinish(cfg.Pipeline)
-	a := task.NewAttempt(cfg, r.budget, r.badRows)
-	r.mu.Lock()
-	r.attempts[p.ID] = a
-	r.mu.Unlock()
-	saved, err := r.local.Jobs.SavePipeline(ctx, withStatus(*row, state.PipelineRunning, nil))
-	kind := record.BarrierKind("")
-	if err == nil {
-		*row = saved
-		kind, err = abandonIfStuck(ctx, stopTimeout, a.Run)
-	}
-	r.mu.Lock()
-	delete(r.attempts, p.ID)
-	r.lastCounters[p.ID], r.lastEnded = a.Map(), a
-	r.mu.Unlock()
-	r.reportLoad(a, rpc.Finished)
-	return kind, env.StopFailedTable(ctx, cfg.Plan, cfg.Task, err)
-}
-
-// coordinatorConfig is what an attempt of a pipeline starts from.
-func (r *LocalRun) coordinatorConfig(ctx context.Context, p *plan.Pipeline, attempt int64, restore bool, log *slog.Logger) (task.CoordinatorConfig, error) {
-	t := plugin.Task{JobID: r.job.ID, RunID: r.job.RunID, Pipeline: p.ID, Parallelism: p.Parallelism, Attempt: attempt, Completes: true, Log: log, Now: time.Now}
-	return r.local.environment().Coordinator(ctx, r.planOf(p.ID), t, checkpoint.StateBlobLimit, restore)
-}
-
 // failToStart ends a job whose tables cannot be prepared.
 func (r *LocalRun) failToStart(ctx context.Context, cause error) (Outcome, error) {
 	m := state.Move{To: state.Failing, Error: cause.Error(), Failure: describe(cause)}
@@ -332,21 +252,12 @@ func (r *LocalRun) failToStart(ctx context.Context, cause error) (Outcome, error
 	return r.end(ctx, state.Failed, cause)
 }
 
-// describe leaves out the line: it is that of the user's own file, and the record of the job is formatted differently.
+// describe returns the details of an error without its line number, which refers to the user's own file: the job's
+// record shows the job file in another layout.
 func describe(err error) *state.Failure {
 	out := task.Describe(err)
 	out.Line = 0
 	return out
-}
-
-func withStatus(p state.Pipeline, s state.PipelineStatus, err error) state.Pipeline {
-	p.Status = s
-	if err != nil {
-		p.Error = err.Error()
-		p.Permanent = retry.IsPermanent(err)
-		p.Failure = describe(err)
-	}
-	return p
 }
 
 // Counters returns the total counters of all pipelines, running or ended.
@@ -354,17 +265,13 @@ func (r *LocalRun) Counters() map[string]int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	sum := map[string]int64{}
-	for id, m := range r.lastCounters {
+	for id, counters := range r.lastCounters {
 		if r.attempts[id] == nil {
-			for k, v := range m {
-				sum[k] += v
-			}
+			addCounters(sum, counters)
 		}
 	}
 	for _, a := range r.attempts {
-		for k, v := range a.Map() {
-			sum[k] += v
-		}
+		addCounters(sum, a.Map())
 	}
 	return sum
 }

@@ -19,7 +19,8 @@ const endTimeout = 30 * time.Second
 // stopTimeout is how long a canceled attempt may take to stop. Its plugins are interrupted before that.
 const stopTimeout = 15 * time.Second
 
-// abandonIfStuck waits for work, but at most for grace after ctx has ended. As on a cluster, the next attempt fences abandoned work.
+// abandonIfStuck waits for work, but at most for grace after ctx has ended. As on a cluster, the next attempt fences
+// abandoned work.
 func abandonIfStuck[T any](ctx context.Context, grace time.Duration, work func(context.Context) (T, error)) (none T, _ error) {
 	var result T
 	done := make(chan error, 1)
@@ -37,7 +38,8 @@ func abandonIfStuck[T any](ctx context.Context, grace time.Duration, work func(c
 	case err := <-done:
 		return result, err
 	case <-time.After(grace):
-		return none, fmt.Errorf("a server does not respond, so staged data may remain until the job is restored: %w", ctx.Err())
+		return none, fmt.Errorf("a server does not respond, so staged data may remain until the job is restored: %w",
+			ctx.Err())
 	}
 }
 
@@ -52,7 +54,8 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	}
 	suspended := errors.As(cause, new(*SuspendedError))
 	var err error
-	if !suspended { // else the process must end soon, the sinks may be unreachable, and the restore settles
+	// A suspended job is settled by its restore: this process must end soon, and the sinks may be unreachable.
+	if !suspended {
 		err = r.settle(ctx, status)
 	}
 	ctx, cancel := context.WithTimeout(ctx, endTimeout)
@@ -66,9 +69,9 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}
 	if status == state.Failed && !suspended {
-		if left := r.publishedRemark(ctx); left != "" {
-			message += left
-			out.Err = fmt.Errorf("%w%s", out.Err, left)
+		if remark := r.publishedRemark(ctx); remark != "" {
+			message += remark
+			out.Err = fmt.Errorf("%w%s", out.Err, remark)
 		}
 	}
 	metrics, err := json.Marshal(out.Counters)
@@ -124,8 +127,10 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 		if err != nil {
 			return err
 		}
-		h := task.NewPipelineCoordinator(cfg)
-		settle := func(ctx context.Context) (any, error) { return nil, errors.Join(h.Settle(ctx), h.Close()) }
+		coordinator := task.NewPipelineCoordinator(cfg)
+		settle := func(ctx context.Context) (any, error) {
+			return nil, errors.Join(coordinator.Settle(ctx), coordinator.Close())
+		}
 		if _, err := abandonIfStuck(ctx, time.Second, settle); err != nil {
 			return err
 		}

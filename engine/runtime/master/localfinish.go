@@ -13,8 +13,8 @@ type finisher interface {
 	Finish()
 }
 
-// Finish lets the job catch up with its sources and end as FINISHED, and then frees what their servers keep for it. It must be called
-// before Wait. A source that cannot end keeps the job running.
+// Finish lets the job catch up with its sources and end as FINISHED, and then frees what their servers keep for it. It
+// must be called before Wait. A source that cannot end keeps the job running.
 func (r *LocalRun) Finish() { r.finishing = true }
 
 // passFinish tells the source of an attempt about Finish.
@@ -29,7 +29,8 @@ func (r *LocalRun) releaseSources(ctx context.Context) {
 	for _, p := range r.plan.Pipelines {
 		if source, ok := p.Source.Source.(plugin.Releaser); ok {
 			if err := source.Release(ctx, false); err != nil {
-				r.local.Log.Warn("cannot release the job's resources in the source", "source", p.Source.Action, "reason", err)
+				r.local.Log.Warn("cannot release the job's resources in the source",
+					"source", p.Source.Action, "reason", err)
 			}
 		}
 	}

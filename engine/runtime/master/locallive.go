@@ -25,6 +25,7 @@ func (r *LocalRun) watchLoad(ctx context.Context) {
 	}
 }
 
+// reportLoad records the reports that the attempt's subtasks and its coordinator would send to a master.
 func (r *LocalRun) reportLoad(a *task.Attempt, s rpc.TaskState) {
 	for _, t := range a.Loads() {
 		t.State = s
@@ -79,20 +80,26 @@ func (r *LocalRun) Progress() []PipelineProgress {
 	defer r.mu.Unlock()
 	var out []PipelineProgress
 	for _, p := range r.plan.Pipelines {
-		m := r.lastCounters[p.ID]
+		counters := r.lastCounters[p.ID]
 		a := r.attempts[p.ID]
 		switch {
 		case a != nil:
-			m = a.Map()
-		case m == nil:
+			counters = a.Map()
+		case counters == nil:
 			continue
 		}
-		pp := PipelineProgress{ID: p.ID, Source: p.Source.Action, Running: a != nil, Read: task.Sum(m, "SourceReceivedCount"),
-			ReadBytes: task.Sum(m, "SourceReceivedBytes"), Written: task.Sum(m, "SinkWriteCount")}
-		if a != nil {
-			pp.Total, pp.Finished = a.Progress()
+		progress := PipelineProgress{
+			ID:        p.ID,
+			Source:    p.Source.Action,
+			Running:   a != nil,
+			Read:      task.Sum(counters, "SourceReceivedCount"),
+			ReadBytes: task.Sum(counters, "SourceReceivedBytes"),
+			Written:   task.Sum(counters, "SinkWriteCount"),
 		}
-		out = append(out, pp)
+		if a != nil {
+			progress.Total, progress.Finished = a.Progress()
+		}
+		out = append(out, progress)
 	}
 	return out
 }

@@ -21,10 +21,12 @@ func (r *LocalRun) planOf(pipeline int) *plan.Plan {
 	return r.plan
 }
 
-// replan plans the job again for the next attempt of a pipeline whose tables or named connections may have changed, and prepares new targets.
+// replan plans the job again for the next attempt of a pipeline whose tables or named connections may have changed, and
+// prepares new targets.
 func (r *LocalRun) replan(ctx context.Context, p *plan.Pipeline, attempt int64, log *slog.Logger) error {
 	findsTables := p.Source.Source.Traits().FindsTables
-	if !findsTables && !r.plan.UsesConnections || r.local.Plan == nil {
+	mayHaveChanged := findsTables || r.plan.UsesConnections
+	if !mayHaveChanged || r.local.Plan == nil {
 		return nil
 	}
 	next, err := r.local.Plan(ctx)

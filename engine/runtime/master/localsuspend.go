@@ -8,11 +8,13 @@ import (
 	"seikan/engine/plugin"
 )
 
-// suspendTimeout is how long a suspended job may take for its last checkpoint. Docker kills a process ten seconds after SIGTERM.
+// suspendTimeout is how long a suspended job may take for its last checkpoint. Docker kills a process ten seconds after
+// SIGTERM.
 const suspendTimeout = 5 * time.Second
 
-// Suspend ends the job so that it can be restored, because its process must end. It returns at once, and must be called at most once.
-// Each pipeline stops at a last checkpoint, or without one after suspendTimeout. Wait then reports FAILED with a *SuspendedError.
+// Suspend ends the job so that it can be restored, because its process must end. It returns at once, and must be called
+// at most once. Each pipeline stops at a last checkpoint, or without one after suspendTimeout. Wait then reports FAILED
+// with a *SuspendedError.
 //
 // The checkpoint is not a savepoint: that would be kept for good, and with it the replication slot after a later cancel.
 func (r *LocalRun) Suspend() { close(r.suspending) }

@@ -39,19 +39,21 @@ func (c *Cluster) Nodes() ([]NodeView, error) {
 
 // TaskCounts returns how many tasks run on each node, by ID. It is empty on other nodes than the master.
 func (c *Cluster) TaskCounts() map[string]int {
-	out := map[string]int{}
-	if l := c.current(); l != nil {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		for id, n := range l.workers.nodes {
-			for _, t := range n.snapshot.Tasks {
-				if !t.State.Ended() {
-					out[id]++
-				}
+	counts := map[string]int{}
+	l := c.current()
+	if l == nil {
+		return counts
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, n := range l.workers.nodes {
+		for _, t := range n.snapshot.Tasks {
+			if !t.State.Ended() {
+				counts[id]++
 			}
 		}
 	}
-	return out
+	return counts
 }
 
 // CheckpointFolders returns which directory each worker has its checkpoints in, by address. On other nodes the error
@@ -95,7 +97,7 @@ func (c *Cluster) Disconnected() ([]NodeInstance, error) {
 	return out, nil
 }
 
-// MarkDead indicates that a node's process has certainly ended, so that its tasks can be moved without waiting for
+// MarkDead records that a node's process has certainly ended, so that its tasks can be moved without waiting for
 // its lease to expire.
 func (c *Cluster) MarkDead(instance NodeInstance) {
 	l := c.current()
@@ -106,8 +108,13 @@ func (c *Cluster) MarkDead(instance NodeInstance) {
 	n := l.workers.nodes[instance.Node]
 	switch {
 	case n == nil:
-		l.workers.nodes[instance.Node] = &node{firstSession: map[string]uint64{}, disconnected: true, snapshot: NodeSnapshot{Dead: true, Heard: l.now(),
-			Info: rpc.NodeInfo{ID: instance.Node, Incarnation: instance.Incarnation}, Tasks: map[rpc.TaskKey]rpc.TaskReport{}}}
+		dead := NodeSnapshot{
+			Dead:  true,
+			Heard: l.now(),
+			Info:  rpc.NodeInfo{ID: instance.Node, Incarnation: instance.Incarnation},
+			Tasks: map[rpc.TaskKey]rpc.TaskReport{},
+		}
+		l.workers.nodes[instance.Node] = &node{firstSession: map[string]uint64{}, disconnected: true, snapshot: dead}
 	case n.disconnected && n.snapshot.Info.Incarnation == instance.Incarnation:
 		n.snapshot.Dead = true
 	}

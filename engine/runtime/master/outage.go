@@ -11,10 +11,10 @@ import (
 	"seikan/engine/runtime/task"
 )
 
-// retrying begins the reason why a job waits that outlasts outages. See Cluster.Outlasts.
+// retrying is the prefix of the reason why a job that outlasts outages waits. See Cluster.Outlasts.
 const retrying = "retrying until this error is resolved: "
 
-// IsRetrying reports whether a job waits, for this reason, until an error is resolved.
+// IsRetrying reports whether the reason why a job waits is an error that is retried until it is resolved.
 func IsRetrying(reason string) bool { return strings.HasPrefix(reason, retrying) }
 
 func retryingAfter(message string) string {
@@ -22,12 +22,12 @@ func retryingAfter(message string) string {
 	return retrying + line
 }
 
-// retryOf returns the retries of a failed pipeline. They have no limit if its job outlasts outages, unless the job was told to stop or
-// keeps panicking.
-func retryOf(j JobSnapshot, f PipelineSnapshot) restartPolicy {
+// retryOf returns the retries of a failed pipeline. They have no limit if its job outlasts outages, unless the job was
+// told to stop or keeps panicking.
+func retryOf(j JobSnapshot, attempt PipelineSnapshot) restartPolicy {
 	r := j.Summary.retry()
-	endless := f.Outlasts && j.Job.Desired == state.WantRun && f.Failures.Panics <= r.times
-	if endless && f.Failures.Failures > r.times {
+	endless := attempt.Outlasts && j.Job.Desired == state.WantRun && attempt.Failures.Panics <= r.times
+	if endless && attempt.Failures.Failures > r.times {
 		return restartPolicy{times: math.MaxInt64, wait: max(r.wait, minEndlessRetryWait)}
 	}
 	return r
@@ -43,7 +43,7 @@ func (t *term) outlasts(ctx context.Context, jobID string) (bool, error) {
 	return t.cluster.Outlasts(ctx, jobID)
 }
 
-// observeFailure adds to the status of an attempt that has ended early what decides about the next one.
+// observeFailure completes s, the status of an attempt that has ended early, with the facts that decide about a retry.
 func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p state.Pipeline, r restartPolicy) (err error) {
 	s.failures, err = l.jobs.FailureHistory(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
 	if err != nil || s.failures.Failures == 0 || p.Permanent {
@@ -65,7 +65,7 @@ func (p *planner) shouldRetry(ctx context.Context, jobID string, cause error) bo
 		return false
 	}
 	details := task.Describe(cause)
-	if details.Stack != "" {
+	if details.Stack != "" { // a panic
 		return false
 	}
 	outlasts, err := p.outlasts(ctx, jobID)

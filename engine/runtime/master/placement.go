@@ -9,32 +9,41 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// fits tries to place all pipelines of a job. full says that only capacity is missing, which other jobs may
-// release.
-func (d *decider) fits(j JobSnapshot) (reason string, full bool) {
+// fits tries to place all pipelines of a job. If they fit, their capacity stays reserved and reason is "". Otherwise
+// onlyLacksCapacity reports whether the job would fit once other jobs release capacity.
+func (d *decider) fits(j JobSnapshot) (reason string, onlyLacksCapacity bool) {
 	homes := d.homes
-	d.homes, d.trial = map[string]TaskLocation{}, d.trial[:0]
-	defer func() { d.homes = homes }()
+	defer func() { d.homes = homes }() // a trial does not choose the job's home
+	d.homes = map[string]TaskLocation{}
+	d.trial = d.trial[:0]
 	for _, p := range j.Summary.Pipelines {
 		if _, reason := d.place(j, p, tasksOf(p)); reason != "" {
-			full = d.hasEligibleNode(j, p)
+			onlyLacksCapacity = d.hasEligibleNode(j, p)
 			d.undoTrial(j.Job.ID)
-			return reason, full
+			return reason, onlyLacksCapacity
 		}
 	}
 	return "", false
 }
 
-// hasEligibleNode says whether a pipeline has a node where it could run if there were capacity.
+// keepCapacity reserves capacity for a pipeline that starts later, so that no waiting job takes it in this step.
+func (d *decider) keepCapacity(j JobSnapshot, p PipelineSummary, tasks []string) {
+	_, _ = d.place(j, p, tasks)
+}
+
+// hasEligibleNode reports whether a pipeline has a node where it could run if there were capacity.
 func (d *decider) hasEligibleNode(j JobSnapshot, p PipelineSummary) bool {
 	home := TaskLocation{}
 	if p.NodeBound != "" {
 		home = d.home(j)
 	}
 	paths := j.Summary.paths()
-	return slices.ContainsFunc(d.capacities, func(r nodeCapacity) bool { return r.seesFiles(home, paths) && r.excludes(j) == "" })
+	return slices.ContainsFunc(d.capacities, func(c nodeCapacity) bool {
+		return c.seesFiles(home, paths) && c.excludes(j) == ""
+	})
 }
 
+// tasksOf returns the names of a pipeline's tasks: the coordinator and the subtasks.
 func tasksOf(p PipelineSummary) []string {
 	names := []string{string(rpc.Coordinator)}
 	for i := range p.Parallelism {
@@ -60,10 +69,10 @@ func (j JobSnapshot) home() TaskLocation {
 			continue
 		}
 		for _, at := range j.Pipelines[p.ID].Placement {
-			return at
+			return at // any task will do, since all are on one node
 		}
 	}
-	return j.Pipelines[0].Placement[string(rpc.Prepare)]
+	return j.Pipelines[saveModePipeline].Placement[string(rpc.Prepare)]
 }
 
 // nodeBoundSlots counts the slots of a job's node-bound pipelines.
@@ -76,74 +85,99 @@ func nodeBoundSlots(j JobSnapshot) (slots int) {
 	return slots
 }
 
-// place chooses a node for each task: of those with the job's tags and enough capacity, the one with the fewest
-// slots taken. All tasks of a node-bound pipeline get the same node.
+// place chooses a node for each task and reserves its capacity, or returns the reason why it cannot.
 func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string) (Placement, string) {
-	out := Placement{}
 	if p.NodeBound != "" {
-		need, home := 0, d.home(j)
-		for _, t := range tasks {
-			need += p.slots(t)
-		}
-		free := need
-		if home.Node == "" {
-			free = nodeBoundSlots(j)
-		}
-		n, reason := d.chooseNode(j, need, free, home, j.Summary.paths())
-		if reason != "" {
-			return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
-		}
-		d.homes[j.Job.ID] = n
-		for _, t := range tasks {
-			out[t] = n
-		}
-		return out, ""
+		return d.placeOnOneNode(j, p, tasks)
 	}
-	for _, t := range tasks {
-		free, paths := p.slots(t), []string(nil)
-		if t == string(rpc.Prepare) { // its node becomes the home of the node-bound pipelines
-			free, paths = max(free, nodeBoundSlots(j)), j.Summary.paths()
+	placement := Placement{}
+	for _, name := range tasks {
+		want := demand{slots: p.slots(name), free: p.slots(name)}
+		if name == string(rpc.Prepare) { // its node becomes the home of the node-bound pipelines
+			want.free = max(want.free, nodeBoundSlots(j))
+			want.paths = j.Summary.paths()
 		}
-		n, reason := d.chooseNode(j, p.slots(t), free, TaskLocation{}, paths)
+		at, reason := d.chooseNode(j, want)
 		if reason != "" {
 			return nil, reason
 		}
-		out[t] = n
+		placement[name] = at
 	}
-	return out, ""
+	return placement, ""
 }
 
-// chooseNode picks a node with enough capacity and takes slots of it. A home limits the choice to that node and
-// those that see the same data. Silent nodes, which may be lost, come last, and before them those that have not
-// named their volumes yet.
-func (d *decider) chooseNode(j JobSnapshot, slots, free int, home TaskLocation, paths []string) (TaskLocation, string) {
+// placeOnOneNode is place for a node-bound pipeline. The node becomes the job's home.
+func (d *decider) placeOnOneNode(j JobSnapshot, p PipelineSummary, tasks []string) (Placement, string) {
+	want := demand{home: d.home(j), paths: j.Summary.paths()}
+	for _, name := range tasks {
+		want.slots += p.slots(name)
+	}
+	want.free = want.slots
+	if want.home.Node == "" { // the job's other node-bound pipelines will follow
+		want.free = nodeBoundSlots(j)
+	}
+	at, reason := d.chooseNode(j, want)
+	if reason != "" {
+		return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
+	}
+	d.homes[j.Job.ID] = at
+	placement := Placement{}
+	for _, name := range tasks {
+		placement[name] = at
+	}
+	return placement, ""
+}
+
+// demand is what tasks need of their node.
+type demand struct {
+	slots int          // to take now
+	free  int          // slots that must be free, including those for pipelines that will follow to the same node
+	home  TaskLocation // if set, the node must be this one or see the same files
+	paths []string     // the job's local paths
+}
+
+// chooseNode takes slots on the best node that meets a demand (see nodeCapacity.betterThan), or returns the reason why
+// no node does.
+func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) {
 	best := -1
 	for i := range d.capacities {
-		r := &d.capacities[i]
-		_, r.volumesPending = r.node.unreportedVolume(paths)
-		if !r.seesFiles(home, paths) || best >= 0 && !r.betterThan(&d.capacities[best]) {
+		c := &d.capacities[i]
+		_, c.volumesPending = c.node.unreportedVolume(want.paths)
+		if !c.seesFiles(want.home, want.paths) {
 			continue
 		}
-		if r.rejects(j, free) == "" {
+		if best >= 0 && !c.betterThan(&d.capacities[best]) {
+			continue
+		}
+		if c.rejects(j, want.free) == "" {
 			best = i
 		}
 	}
 	if best < 0 {
-		return TaskLocation{}, d.refusal(j, free, home, paths)
+		return TaskLocation{}, d.refusal(j, want)
 	}
-	r := &d.capacities[best]
-	d.trial = append(d.trial, placementStep{best, slots, r.take(j, slots)})
-	at := TaskLocation{Node: r.id, Incarnation: r.node.Info.Incarnation, Addr: r.node.Info.Addr, Files: r.node.Info.Files, Volumes: r.node.volumes(paths)}
-	if at.Volumes == "" && r.id == home.Node {
-		at.Volumes = home.Volumes
+	c := &d.capacities[best]
+	bytes := c.take(j, want.slots)
+	d.trial = append(d.trial, placementStep{node: best, slots: want.slots, bytes: bytes})
+	at := TaskLocation{
+		Node:        c.id,
+		Incarnation: c.node.Info.Incarnation,
+		Addr:        c.node.Info.Addr,
+		Files:       c.node.Info.Files,
+		Volumes:     c.node.volumes(want.paths),
+	}
+	if at.Volumes == "" && c.id == want.home.Node {
+		at.Volumes = want.home.Volumes
 	}
 	return at, ""
 }
 
-// WaitingFor is how the reason begins why a job waits whose files are on a node that is offline.
+// WaitingFor returns the prefix of the reason why a job waits for the node at addr, for example because the node has
+// the job's files and is offline.
 func WaitingFor(addr string) string { return "waiting for node " + addr + ": " }
 
-// asPredicate turns the reason why a node is rejected into what is said of that node.
+// asPredicate turns the reason why a node is rejected into the rest of a sentence: "draining" into "is draining", and
+// "with fewer slots" into "has fewer slots".
 func asPredicate(why string) string {
 	if what, ok := strings.CutPrefix(why, "with "); ok {
 		return "has " + what
@@ -151,39 +185,42 @@ func asPredicate(why string) string {
 	return "is " + why
 }
 
-// refusal says why no node was chosen.
-func (d *decider) refusal(j JobSnapshot, free int, home TaskLocation, paths []string) string {
-	count := map[string]int{}
+// refusal explains why no node meets a demand.
+func (d *decider) refusal(j JobSnapshot, want demand) string {
+	home := want.home
+	rejected := map[string]int{} // number of nodes, by reason
 	for i := range d.capacities {
-		if r := &d.capacities[i]; r.seesFiles(home, paths) {
-			count[r.rejects(j, free)]++
-		} else if path, gone := r.node.remounted(home, paths); gone && r.id == home.Node && !r.unavailable() {
-			return fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again", path, home.Addr)
+		c := &d.capacities[i]
+		if c.seesFiles(home, want.paths) {
+			rejected[c.rejects(j, want.free)]++
+			continue
+		}
+		if path, remounted := c.node.remounted(home, want.paths); remounted && c.id == home.Node && !c.unavailable() {
+			return fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again",
+				path, home.Addr)
 		}
 	}
-	delete(count, unavailable)
-	who := "no worker has enough capacity"
-	none := "waiting for a worker: none is online"
-	if home.Node != "" {
-		who = fmt.Sprintf("node %s, which has the job's files, has no capacity", home.name())
-		none = WaitingFor(home.name()) + "the job reads or writes files on it, and it is offline"
-	}
-	if len(count) == 0 {
-		return none
-	}
-	if r := d.nodeAwaitingMount(); r != nil && r.seesFiles(home, paths) {
-		return WaitingFor(r.node.Info.Addr) + r.node.Info.Waits
-	}
-	if home.Node != "" && len(count) == 1 {
-		for why, n := range count {
-			if n == 1 {
-				return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), asPredicate(why))
-			}
+	delete(rejected, unavailable)
+	if len(rejected) == 0 {
+		if home.Node == "" {
+			return "waiting for a worker: none is online"
 		}
+		return WaitingFor(home.name()) + "the job reads or writes files on it, and it is offline"
 	}
-	var whys []string
-	for _, why := range slices.Sorted(maps.Keys(count)) {
-		whys = append(whys, fmt.Sprintf("%d %s", count[why], why))
+	if c := d.nodeAwaitingMount(); c != nil && c.seesFiles(home, want.paths) {
+		return WaitingFor(c.node.Info.Addr) + c.node.Info.Waits
 	}
-	return who + ": " + strings.Join(whys, ", ")
+
+	reasons := slices.Sorted(maps.Keys(rejected))
+	var counts []string
+	for _, reason := range reasons {
+		counts = append(counts, fmt.Sprintf("%d %s", rejected[reason], reason))
+	}
+	if home.Node == "" {
+		return "no worker has enough capacity: " + strings.Join(counts, ", ")
+	}
+	if len(reasons) == 1 && rejected[reasons[0]] == 1 {
+		return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), asPredicate(reasons[0]))
+	}
+	return fmt.Sprintf("node %s, which has the job's files, has no capacity: %s", home.name(), strings.Join(counts, ", "))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/plan"
@@ -24,7 +23,7 @@ const (
 	rerunRepeats  Rerun = "repeat"  // they are added again in either case, as far as they are newer than the checkpoint
 )
 
-// rerunOf also reports whether rows get into a target before their checkpoint.
+// rerunOf returns the worst Rerun of a pipeline's sinks, and whether any rows reach a target before their checkpoint.
 func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
 	rank := map[Rerun]int{rerunHarmless: 0, rerunReplaces: 1, rerunDoubles: 2, rerunRepeats: 3}
 	for _, s := range p.Sinks {
@@ -32,18 +31,20 @@ func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
 			if _, stores := t.Sink.(plugin.TablePreparer); !stores {
 				continue
 			}
-			this := rerunDoubles
-			switch r, ok := t.Sink.(plugin.DataReplacer); {
-			case ok && len(r.Replaces(context.Background())) > 0:
-				this = rerunReplaces
+			rerun := rerunDoubles
+			replacer, canReplace := t.Sink.(plugin.DataReplacer)
+			switch {
+			case canReplace && len(replacer.Replaces(context.Background())) > 0:
+				rerun = rerunReplaces
 			case s.Overwrites:
-				this = rerunHarmless
+				rerun = rerunHarmless
 			case s.Guarantee == plugin.AtLeastOnce:
-				this = rerunRepeats
+				rerun = rerunRepeats
 			}
-			direct = direct || s.Guarantee != plugin.TwoPhaseCommit && this != rerunReplaces // what replaces old rows is staged
-			if rank[this] > rank[worst] {
-				worst = this
+			staged := s.Guarantee == plugin.TwoPhaseCommit || rerun == rerunReplaces
+			direct = direct || !staged
+			if rank[rerun] > rank[worst] {
+				worst = rerun
 			}
 		}
 	}
@@ -52,10 +53,17 @@ func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
 
 // AddsAgain reports whether a new run of a job that has finished adds the same rows a second time.
 func AddsAgain(p *plan.Plan) bool {
-	return !p.Env.Streaming && slices.ContainsFunc(p.Pipelines, func(p *plan.Pipeline) bool {
-		worst, _ := rerunOf(p)
-		return !p.Source.Source.Traits().OnlyNew && (worst == rerunDoubles || worst == rerunRepeats)
-	})
+	if p.Env.Streaming {
+		return false
+	}
+	for _, pl := range p.Pipelines {
+		worst, _ := rerunOf(pl)
+		addsRows := worst == rerunDoubles || worst == rerunRepeats
+		if addsRows && !pl.Source.Source.Traits().OnlyNew {
+			return true
+		}
+	}
+	return false
 }
 
 // published is what a failed pipeline has left in its targets.
@@ -67,11 +75,11 @@ type published struct {
 // remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them.
 func remark(jobID string, all []published) string {
 	var rows int64
-	rank := map[Rerun]int{}
+	pipelines := map[Rerun]int{}
 	for _, p := range all {
 		if p.rows > 0 && p.rerun != rerunHarmless {
 			rows += p.rows
-			rank[p.rerun]++
+			pipelines[p.rerun]++
 		}
 	}
 	noun, them := "rows are", "them"
@@ -82,10 +90,11 @@ func remark(jobID string, all []published) string {
 	switch {
 	case rows == 0:
 		return ""
-	case rank[rerunRepeats] > 0:
+	case pipelines[rerunRepeats] > 0:
 		return text + fmt.Sprintf("Running the job again adds %s again: delete %s first", them, them)
-	case rank[rerunDoubles] > 0:
-		return text + fmt.Sprintf("Resume job %s after fixing the cause; submitting the job again would add %s twice", jobID, them)
+	case pipelines[rerunDoubles] > 0:
+		return text + fmt.Sprintf("Resume job %s after fixing the cause; submitting the job again would add %s twice",
+			jobID, them)
 	}
 	return text + fmt.Sprintf("Submitting the job again replaces %s", them)
 }
@@ -114,6 +123,7 @@ func (r *LocalRun) publishedRemark(ctx context.Context) string {
 	return remark(r.job.ID, all)
 }
 
+// publishedRemark returns the remark for a job that has failed, or "" if the job's rows cannot be read.
 func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 	ctx, cancel := context.WithTimeout(ctx, countWithin)
 	defer cancel()
@@ -129,7 +139,8 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 	for _, p := range s.Pipelines {
 		counters, err := checkpoint.Counters(ctx, l.jobs, l.cluster.Blobs, jobID, p.ID)
 		if err != nil && !errors.Is(err, state.ErrNotFound) {
-			l.cluster.Log.Warn("cannot read how many rows a failed job has published", "job", jobID, "pipeline", p.ID, "error", err)
+			l.cluster.Log.Warn("cannot read how many rows a failed job has published",
+				"job", jobID, "pipeline", p.ID, "error", err)
 		}
 		rows := writtenRows(counters, err)
 		if p.Direct {
@@ -145,8 +156,8 @@ func (c *jobCounters) written(jobID string, pipeline int) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	sum := map[string]int64{}
-	if t := c.byJob[jobID][pipeline]; t != nil {
-		t.addTo(sum)
+	if pc := c.byJob[jobID][pipeline]; pc != nil {
+		pc.addTo(sum)
 	}
 	return task.Sum(sum, "SinkWriteCount")
 }

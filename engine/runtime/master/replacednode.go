@@ -5,28 +5,37 @@ import (
 	"time"
 )
 
-// replaceNodes puts the node that now has an address in the place of the one that had it before. A node gets a
-// new ID when its disk was lost or the cluster was restored from a backup, but files on the host are still
-// there, and a new process at the address proves that the old one has ended. The incarnation stays that of the
-// old node, which counts as ended. A node that this master has heard from is replaced only once its lease has
-// expired: any node heard since lately may still run tasks. (Invariant 7)
-func replaceNodes(p Placement, nodes map[string]NodeSnapshot, lately time.Duration) (to Placement, any bool) {
+// replaceNodes returns a copy of a placement in which the node that now has an address takes the place of the node that
+// had it before, and whether there is such a node. A node gets a new ID when its disk was lost or the cluster was
+// restored from a backup. The files on the host are still there, and a new process at the address proves that the old
+// one has ended. The incarnation stays that of the old node, which counts as ended.
+//
+// leaseStart is one lease ago. A node that has reported since then may still run tasks, and is not replaced.
+// (Invariant 7)
+func replaceNodes(p Placement, nodes map[string]NodeSnapshot, leaseStart time.Duration) (to Placement, replaced bool) {
 	for task, at := range p {
-		old, known := nodes[at.Node]
-		if at.Addr == "" || known && (!old.Disconnected || old.Heard >= lately || old.Info.Addr != at.Addr) {
+		if at.Addr == "" {
 			continue
 		}
-		newest := lately
+		old, known := nodes[at.Node]
+		expiredHere := old.Disconnected && old.Heard < leaseStart && old.Info.Addr == at.Addr
+		if known && !expiredHere {
+			continue
+		}
+		newest := leaseStart
 		for id, n := range nodes {
-			if id == at.Node || n.Info.Addr != at.Addr || n.Info.Incarnation == at.Incarnation || n.Heard < newest {
+			isSuccessor := id != at.Node && n.Info.Addr == at.Addr && n.Info.Incarnation != at.Incarnation
+			if !isSuccessor || n.Heard < newest {
 				continue
 			}
-			if !any {
-				to, any = maps.Clone(p), true
+			if !replaced {
+				to = maps.Clone(p)
+				replaced = true
 			}
-			newest, at.Node = n.Heard, id
+			newest = n.Heard
+			at.Node = id
 			to[task] = at
 		}
 	}
-	return to, any
+	return to, replaced
 }

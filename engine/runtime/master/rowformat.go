@@ -23,6 +23,7 @@ func newerVersionError(what string, version, known int) error {
 		what, version, known, ErrNewer)
 }
 
+// encode returns the summary as it is stored in the job's row, in state.Job.Shape.
 func (s *PlanSummary) encode() string {
 	s.Version = PlanSummaryVersion
 	b, err := json.Marshal(s)

@@ -2,7 +2,6 @@ package master
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -15,67 +14,75 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// Session serves a worker. Each report renews its lease and is answered with the tasks that it should run.
-// (rpc.Handler)
-func (c *Cluster) Session(s rpc.Stream[rpc.DesiredTasks, rpc.Report]) error {
+// Session implements rpc.Handler. It serves one worker: each report renews the worker's lease and is answered with the
+// tasks that the worker should run.
+func (c *Cluster) Session(stream rpc.Stream[rpc.DesiredTasks, rpc.Report]) error {
 	l := c.current()
 	if l == nil {
-		return status.Error(codes.Unavailable, ErrNotMaster.Error())
+		return notMasterStatus()
 	}
-	first, err := s.Recv()
+	report, err := stream.Recv()
 	if err != nil {
 		return err
 	}
-	instance := NodeInstance{first.Node.ID, first.Node.Incarnation}
+	instance := NodeInstance{report.Node.ID, report.Node.Incarnation}
 	n, session := l.workers.openSession(instance)
-	for first.Epoch < l.epoch {
-		if err := l.workers.sendWithoutLease(s, instance); err != nil {
+	for report.Epoch < l.epoch {
+		if err := l.workers.sendWithoutLease(stream, instance); err != nil {
 			return err
 		}
-		if first, err = s.Recv(); err != nil {
+		report, err = stream.Recv()
+		if err != nil {
 			return err
 		}
 	}
-	if first.Epoch > l.epoch {
-		return status.Error(codes.Unavailable, ErrNotMaster.Error())
+	if report.Epoch > l.epoch { // the worker knows a newer master (Invariant 6)
+		return notMasterStatus()
 	}
-	push, ok := l.workers.admit(n, session, first)
+	push, ok := l.workers.admit(n, session, report)
 	if !ok {
-		return status.Error(codes.FailedPrecondition, fmt.Sprintf("incarnation %s of node %s was replaced by a newer one", instance.Incarnation, instance.Node))
+		return status.Errorf(codes.FailedPrecondition, "incarnation %s of node %s was replaced by a newer one",
+			instance.Incarnation, instance.Node)
 	}
 	defer l.workers.closeSession(n, session)
-	reports := make(chan error, 1)
-	go func() {
-		for {
-			report, err := s.Recv()
-			if err != nil {
-				reports <- err
-				return
-			}
-			if !l.workers.handleReport(report, session) {
-				reports <- errors.New("replaced by a newer session of this node or a newer master")
-				return
-			}
-		}
-	}()
+
+	receiveErr := make(chan error, 1)
+	go func() { receiveErr <- l.workers.receiveReports(stream, session) }()
 	for {
 		select {
-		case err := <-reports:
+		case err := <-receiveErr:
 			return err
-		case <-s.Context().Done():
-			return s.Context().Err()
+		case <-stream.Context().Done():
+			return stream.Context().Err()
 		case <-l.ended:
-			return status.Error(codes.Unavailable, ErrNotMaster.Error())
+			return notMasterStatus()
 		case <-push:
 		}
-		order, ready := l.workers.desiredTasksFor(first.Node.ID, n)
+		desired, ready := l.workers.desiredTasksFor(report.Node.ID, n)
 		if !ready {
 			continue
 		}
-		if err := s.Send(order); err != nil {
+		if err := stream.Send(desired); err != nil {
 			return err
 		}
-		_ = clock.Sleep(s.Context(), min(rpc.Linger(len(order.Tasks)), c.Lease/16)) // the next select sees the error
+		linger := min(rpc.Linger(len(desired.Tasks)), c.Lease/16)
+		_ = clock.Sleep(stream.Context(), linger) // the next select sees the error
+	}
+}
+
+// notMasterStatus is ErrNotMaster as a gRPC status, which makes the worker look for the master again.
+func notMasterStatus() error { return status.Error(codes.Unavailable, ErrNotMaster.Error()) }
+
+// receiveReports handles the reports of a session until the stream fails or the session is replaced.
+func (w *workers) receiveReports(stream rpc.Stream[rpc.DesiredTasks, rpc.Report], session uint64) error {
+	for {
+		report, err := stream.Recv()
+		if err != nil {
+			return err
+		}
+		if !w.handleReport(report, session) {
+			return errors.New("replaced by a newer session of this node or a newer master")
+		}
 	}
 }
 
@@ -94,25 +101,35 @@ type workers struct {
 type desiredTasks struct {
 	tasks      map[NodeInstance][]rpc.TaskSpec // nil before the first decision
 	paths      []string                        // whose volumes workers should name
-	generation uint64
-	published  chan struct{} // closed when there are desired tasks
+	generation uint64                          // counts the calls of publish
+	published  chan struct{}                   // closed when there are desired tasks
 }
 
-// node is a worker as its sessions show it.
+// node is what the master knows of a worker from its sessions, which are numbered from 1.
 type node struct {
-	snapshot          NodeSnapshot
-	sessions          uint64            // sessions so far
-	session           uint64            // the present one
-	seq               uint64            // of the newest report
-	confirmed         uint64            // newest report received before leadership was last confirmed
-	firstSession      map[string]uint64 // session in which each incarnation was first seen
-	newestIncarnation uint64            // newest session whose incarnation knows this master; older incarnations are refused
-	push              chan struct{}     // of the present session
-	disconnected      bool              // the present session has ended
+	snapshot  NodeSnapshot
+	sessions  uint64 // how many were opened
+	session   uint64 // the number of the present one
+	seq       uint64 // the number of the newest report
+	confirmed uint64 // the newest report received before leadership was last confirmed
+
+	// Incarnations have no order of their own, so the master orders them by their first session.
+	firstSession      map[string]uint64 // by incarnation
+	newestIncarnation uint64            // the first session of the newest admitted incarnation; older ones are refused
+
+	push         chan struct{} // makes the present session send the desired tasks
+	disconnected bool          // the present session has ended
 }
 
 func newWorkers(t *term, counters *jobCounters) *workers {
-	return &workers{term: t, counters: counters, loads: newLoads(time.Now), nodes: map[string]*node{}, desired: desiredTasks{published: make(chan struct{})}, admitted: make(chan struct{}, 1)}
+	return &workers{
+		term:     t,
+		counters: counters,
+		loads:    newLoads(time.Now),
+		nodes:    map[string]*node{},
+		desired:  desiredTasks{published: make(chan struct{})},
+		admitted: make(chan struct{}, 1),
+	}
 }
 
 // publish replaces the desired tasks and pushes them to the nodes for which they changed.
@@ -121,15 +138,17 @@ func (w *workers) publish(tasks map[NodeInstance][]rpc.TaskSpec, paths []string)
 	defer w.mu.Unlock()
 	first := w.desired.tasks == nil
 	for id, n := range w.nodes {
+		if n.push == nil {
+			continue
+		}
 		instance := NodeInstance{id, n.snapshot.Info.Incarnation}
-		if n.push != nil && (first || !slices.Equal(w.desired.tasks[instance], tasks[instance]) || !slices.Equal(w.desired.paths, paths)) {
-			select {
-			case n.push <- struct{}{}:
-			default:
-			}
+		unchanged := slices.Equal(w.desired.tasks[instance], tasks[instance]) && slices.Equal(w.desired.paths, paths)
+		if first || !unchanged {
+			signal(n.push)
 		}
 	}
-	w.desired.tasks, w.desired.paths = tasks, paths
+	w.desired.tasks = tasks
+	w.desired.paths = paths
 	w.desired.generation++
 	if first {
 		close(w.desired.published)
@@ -154,18 +173,18 @@ func (w *workers) openSession(instance NodeInstance) (n *node, session uint64) {
 
 // sendWithoutLease answers a worker that does not know this master yet. Its report may be a delayed message of
 // a process that has ended, so it counts only once the worker has shown the new epoch.
-func (w *workers) sendWithoutLease(s rpc.Stream[rpc.DesiredTasks, rpc.Report], instance NodeInstance) error {
+func (w *workers) sendWithoutLease(stream rpc.Stream[rpc.DesiredTasks, rpc.Report], instance NodeInstance) error {
 	select {
 	case <-w.desired.published:
 	case <-w.ended:
-		return status.Error(codes.Unavailable, ErrNotMaster.Error())
-	case <-s.Context().Done():
-		return s.Context().Err()
+		return notMasterStatus()
+	case <-stream.Context().Done():
+		return stream.Context().Err()
 	}
 	w.mu.Lock()
-	o := &rpc.DesiredTasks{Epoch: w.epoch, Generation: w.desired.generation, Tasks: w.desired.tasks[instance]}
+	desired := &rpc.DesiredTasks{Epoch: w.epoch, Generation: w.desired.generation, Tasks: w.desired.tasks[instance]}
 	w.mu.Unlock()
-	return s.Send(o)
+	return stream.Send(desired)
 }
 
 // admit makes this the node's session, in place of an earlier one; false when a later session or process has
@@ -182,14 +201,12 @@ func (w *workers) admit(n *node, session uint64, report *rpc.Report) (push chan 
 	n.seq = 0
 	n.confirmed = 0
 	push = make(chan struct{}, 1)
-	n.push, n.disconnected = push, false
+	n.push = push
+	n.disconnected = false
 	w.mu.Unlock()
 	w.handleReport(report, session)
 	w.wakeForNode()
-	select {
-	case w.admitted <- struct{}{}:
-	default:
-	}
+	signal(w.admitted)
 	return push, true
 }
 
@@ -202,13 +219,14 @@ func (w *workers) handleReport(report *rpc.Report, session uint64) bool {
 		return false
 	}
 	for _, t := range report.Tasks {
-		if (t.Role == rpc.Coordinator || t.Role == rpc.Subtask) && t.State != rpc.Starting { // other tasks have no counters, or none yet
+		hasCounters := t.Role == rpc.Coordinator || t.Role == rpc.Subtask
+		if hasCounters && t.State != rpc.Starting {
 			w.counters.count(t)
 		}
 	}
-	fact, changed := n.snapshot.next(report, w.now(), w.desired.generation)
-	applied := fact.ObservedGeneration != n.snapshot.ObservedGeneration
-	n.snapshot = fact
+	next, changed := n.snapshot.next(report, w.now(), w.desired.generation)
+	applied := next.ObservedGeneration != n.snapshot.ObservedGeneration
+	n.snapshot = next
 	n.seq = report.Seq
 	w.mu.Unlock()
 	for _, t := range report.Tasks {
@@ -222,11 +240,21 @@ func (w *workers) handleReport(report *rpc.Report, session uint64) bool {
 	return true
 }
 
-// next returns the node's snapshot after a report, and whether anything but the time has changed. ordered is
-// the newest generation of desired tasks.
-func (n NodeSnapshot) next(report *rpc.Report, now time.Duration, ordered uint64) (out NodeSnapshot, changed bool) {
-	out = NodeSnapshot{Info: report.Node, Heard: now, ObservedGeneration: report.ObservedGeneration, Volumes: report.Volumes, Tasks: make(map[rpc.TaskKey]rpc.TaskReport, len(report.Tasks))}
-	changed = n.Info.Incarnation != out.Info.Incarnation || n.Info.Draining != out.Info.Draining || n.Info.Waits != out.Info.Waits || !maps.Equal(n.Info.Tags, out.Info.Tags) || !maps.Equal(n.Volumes, out.Volumes)
+// next returns the node's snapshot after a report, and whether the change calls for a full step. generation is the
+// newest generation of desired tasks.
+func (n NodeSnapshot) next(report *rpc.Report, now time.Duration, generation uint64) (out NodeSnapshot, changed bool) {
+	out = NodeSnapshot{
+		Info:               report.Node,
+		Heard:              now,
+		ObservedGeneration: report.ObservedGeneration,
+		Volumes:            report.Volumes,
+		Tasks:              make(map[rpc.TaskKey]rpc.TaskReport, len(report.Tasks)),
+	}
+	changed = n.Info.Incarnation != out.Info.Incarnation ||
+		n.Info.Draining != out.Info.Draining ||
+		n.Info.Waits != out.Info.Waits ||
+		!maps.Equal(n.Info.Tags, out.Info.Tags) ||
+		!maps.Equal(n.Volumes, out.Volumes)
 	if out.Info.Draining {
 		out.Draining = now
 		if n.Info.Draining && n.Info.Incarnation == out.Info.Incarnation {
@@ -237,7 +265,7 @@ func (n NodeSnapshot) next(report *rpc.Report, now time.Duration, ordered uint64
 		old, known := n.Tasks[t.TaskKey]
 		changed = changed || !known || old.State != t.State
 		if t.State.Ended() {
-			t.SinceGeneration = ordered + 1
+			t.SinceGeneration = generation + 1
 			if known && old.State.Ended() {
 				t.SinceGeneration = old.SinceGeneration
 			}
@@ -247,14 +275,21 @@ func (n NodeSnapshot) next(report *rpc.Report, now time.Duration, ordered uint64
 	return out, changed || len(out.Tasks) != len(n.Tasks)
 }
 
+// desiredTasksFor returns the next message for a node, or false before the master's first decision.
 func (w *workers) desiredTasksFor(id string, n *node) (*rpc.DesiredTasks, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.desired.tasks == nil {
 		return nil, false
 	}
-	return &rpc.DesiredTasks{Epoch: w.epoch, Generation: w.desired.generation, Seq: n.confirmed, Lease: w.cluster.Lease.Milliseconds(),
-		Tasks: w.desired.tasks[NodeInstance{id, n.snapshot.Info.Incarnation}], Paths: w.desired.paths}, true
+	return &rpc.DesiredTasks{
+		Epoch:      w.epoch,
+		Generation: w.desired.generation,
+		Seq:        n.confirmed,
+		Lease:      w.cluster.Lease.Milliseconds(),
+		Tasks:      w.desired.tasks[NodeInstance{id, n.snapshot.Info.Incarnation}],
+		Paths:      w.desired.paths,
+	}, true
 }
 
 // closeSession notes that a node's session has ended, perhaps because its process has.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -22,8 +24,8 @@ type Snapshot struct {
 	Nodes map[string]NodeSnapshot
 	Jobs  []JobSnapshot // not ended, oldest submit first
 
-	omitted  func(jobID string) bool // from Jobs, see steadyJobs; nil if none are
-	reserved []nodeCapacity          // by the omitted jobs
+	omitted  func(jobID string) bool // whether a job is left out of Jobs, see steadyJobs; nil if none is
+	reserved []nodeCapacity          // the capacity that the omitted jobs take
 }
 
 // NodeSnapshot is the latest report of a worker.
@@ -32,11 +34,11 @@ type NodeSnapshot struct {
 	Heard        time.Duration // when its newest report arrived
 	Dead         bool          // its process has certainly ended
 	Disconnected bool          // its session has ended: it may be lost, or reconnect
-	// Draining is when the node started to drain, which Info tells.
+	// Draining is when the node started to drain. It is valid if Info.Draining is set.
 	Draining time.Duration
 	// ObservedGeneration is the newest generation of desired tasks that Tasks reflect.
 	ObservedGeneration uint64
-	// Volumes are the volumes it named for paths. (rpc.Report)
+	// Volumes names the volume of each path that the master asked about. See rpc.Report.
 	Volumes map[string]string
 	Tasks   map[rpc.TaskKey]rpc.TaskReport
 }
@@ -44,18 +46,21 @@ type NodeSnapshot struct {
 // JobSnapshot is a job that has not ended.
 type JobSnapshot struct {
 	Job          state.Job
-	Summary      *PlanSummary // nil until planned
-	PlanErr      error        // planning failed, or the rows cannot be read
-	NewerVersion string       // why this program cannot interpret its rows, which a newer version wrote; "" if it can
-	Missing      string       // what the job waits for before more of it is started
-	Planning     bool
+	Summary      *PlanSummary             // nil until planned
+	PlanErr      error                    // planning failed, or the rows cannot be read
+	NewerVersion string                   // why this program cannot interpret its rows, which a newer version wrote; "" if it can
+	Missing      string                   // what the job waits for before more of it is started
+	Planning     bool                     // the planner is working on the job
 	Dirty        int64                    // rejected rows of all pipelines as last reported, for jobs that limit them
 	Since        time.Duration            // when this master first saw the job's status
-	Pipelines    map[int]PipelineSnapshot // started ones; 0 runs the save modes
-	InDoubt      map[int]Placement        // of pipelines, whose write may still take effect
+	Pipelines    map[int]PipelineSnapshot // those that have started, by ID; see saveModePipeline
+	InDoubt      map[int]Placement        // placements whose write may still take effect, by pipeline
 }
 
-// PipelineSnapshot is a pipeline's row, decoded.
+// saveModePipeline is the ID of the pipeline that runs a job's save modes. The plan's pipelines count from 1.
+const saveModePipeline = 0
+
+// PipelineSnapshot is the newest attempt of a pipeline: its row, decoded.
 type PipelineSnapshot struct {
 	Row       state.Pipeline
 	Placement Placement
@@ -66,15 +71,21 @@ type PipelineSnapshot struct {
 	SinceGeneration uint64
 	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
 	Outlasts bool
-	// Outage is why such a pipeline waits, from a failure until it runs again.
+	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages.
 	Outage string
 }
 
-func (f PipelineSnapshot) tasks() []string {
-	if len(f.Names) == len(f.Placement) {
-		return f.Names
+// endedEarly reports whether an attempt with this status has ended before its pipeline finished.
+func endedEarly(s state.PipelineStatus) bool {
+	return s == state.PipelineFailed || s == state.PipelineCanceled
+}
+
+// tasks returns the names of the attempt's tasks, sorted.
+func (p PipelineSnapshot) tasks() []string {
+	if len(p.Names) == len(p.Placement) {
+		return p.Names
 	}
-	return slices.Sorted(maps.Keys(f.Placement))
+	return slices.Sorted(maps.Keys(p.Placement))
 }
 
 // Placement maps each task of an attempt to its location.
@@ -86,7 +97,7 @@ type TaskLocation struct {
 	Incarnation string `json:"incarnation"`
 	Addr        string `json:"addr"`
 	Files       string `json:"files,omitempty"` // see rpc.NodeInfo
-	// Volumes are the volumes that hold the job's paths on this node. (volumes)
+	// Volumes are the volumes that hold the job's paths on this node. See NodeSnapshot.volumes.
 	Volumes string `json:"volumes,omitempty"`
 }
 
@@ -163,14 +174,14 @@ func (p PipelineSummary) totalSlots() int { return 1 + p.Committers + p.Parallel
 type Action interface{ action() }
 
 type (
-	// Plan a job, beside the control loop.
+	// Plan starts to plan a job, beside the control loop.
 	Plan struct{ JobID string }
 	// Move changes a job's status.
 	Move struct {
 		JobID string
 		Move  state.Move
 	}
-	// Begin an attempt of a pipeline at this placement, with a time limit to get running.
+	// Begin starts an attempt of a pipeline at a placement. All its tasks must run within the time limit.
 	Begin struct {
 		JobID     string
 		Pipeline  int
@@ -178,13 +189,13 @@ type (
 		After     int64 // number of the previous attempt
 		Within    time.Duration
 	}
-	// Save the status of a pipeline's attempt, with the reason if it failed.
+	// Save stores the status of a pipeline's attempt, with the reason if the attempt has failed.
 	Save struct {
 		Pipeline state.Pipeline
 		Failure  state.FailureReason
 	}
-	// End a job. Forced means that it was not settled in time: with uncommitted work it cannot be CANCELED and
-	// fails instead.
+	// End gives a job its final status. Forced means that the job was not settled in time: with uncommitted work it
+	// cannot be CANCELED and fails instead.
 	End struct {
 		JobID  string
 		Status state.Status
@@ -201,3 +212,16 @@ func (Begin) action() {}
 func (Save) action()  {}
 func (End) action()   {}
 func (Hold) action()  {}
+
+// taskTitle names a task of a Placement in messages.
+func taskTitle(name string) string { return taskKey(JobSnapshot{}, 0, 0, name).Title() }
+
+// taskKey returns the key of the task that has a name in a Placement. It is the inverse of TaskName.
+func taskKey(j JobSnapshot, pipeline int, attempt int64, name string) rpc.TaskKey {
+	key := rpc.TaskKey{JobID: j.Job.ID, Pipeline: pipeline, Attempt: attempt, Role: rpc.Role(name)}
+	if n, isChain := strings.CutPrefix(name, "chain-"); isChain {
+		key.Role = rpc.Subtask
+		key.Subtask, _ = strconv.Atoi(n) // made by TaskName
+	}
+	return key
+}

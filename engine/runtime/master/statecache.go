@@ -27,6 +27,8 @@ type knownJob struct {
 	seen     map[int64]observedStatus // by pipeline
 }
 
+// observedStatus is a status of a pipeline's attempt, and what the master noted when it first saw that status. The
+// last five fields become those of the PipelineSnapshot.
 type observedStatus struct {
 	status     state.PipelineStatus
 	attempt    int64
@@ -43,14 +45,45 @@ func newStateCache(jobs *state.Jobs) *stateCache {
 
 // snapshot collects rows and reports for one step.
 func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
-	f := Snapshot{Lease: l.cluster.Lease, Wait: l.cluster.Wait, Nodes: map[string]NodeSnapshot{}}
+	s := Snapshot{Lease: l.cluster.Lease, Wait: l.cluster.Wait, Nodes: map[string]NodeSnapshot{}}
 	rows, err := l.cache.read(ctx)
 	if err != nil {
-		return f, err
+		return s, err
 	}
-	f.Now = l.now()
-	known, steady := l.cache.known, l.cache.steady
-	if steady == nil {
+	s.Now = l.now()
+	if err := l.decodeChanged(ctx, rows, s.Now); err != nil {
+		return s, err
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, n := range l.workers.nodes {
+		if n.snapshot.Tasks == nil { // its first report is still being processed
+			continue
+		}
+		reported := n.snapshot
+		reported.Disconnected = n.disconnected
+		s.Nodes[id] = reported
+	}
+	s.Jobs = make([]JobSnapshot, 0, len(rows))
+	for _, row := range rows {
+		s.Jobs = append(s.Jobs, l.jobSnapshot(l.cache.known[row.Job.ID], s.Nodes, s.Now))
+	}
+	if steady := l.cache.steady; steady != nil {
+		s.omitted = steady.has
+		s.reserved = steady.reserved
+	} else {
+		l.forgetEndedJobs()
+		l.allJobs = s.Jobs
+	}
+	l.lastSnapshot = s
+	return s, nil
+}
+
+// decodeChanged brings the cache up to date with the rows of a step. A full step also drops the jobs that have ended.
+func (l *leadership) decodeChanged(ctx context.Context, rows []*state.LiveJob, now time.Duration) error {
+	known := l.cache.known
+	if l.cache.steady == nil {
 		known = make(map[string]*knownJob, len(rows))
 	}
 	for _, row := range rows {
@@ -58,124 +91,140 @@ func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
 		if k == nil {
 			k = &knownJob{seen: map[int64]observedStatus{}}
 		}
-		if k.row != row {
-			if err := l.decode(ctx, k, row, f.Now); err != nil {
-				return f, err
+		if k.row != row { // state.Watch returns the same pointer while a job's rows are unchanged
+			if err := l.decode(ctx, k, row, now); err != nil {
+				return err
 			}
 		}
 		known[row.Job.ID] = k
 	}
 	l.cache.known = known
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for id, n := range l.workers.nodes {
-		if n.snapshot.Tasks != nil { // else its first report is just being processed
-			fact := n.snapshot
-			fact.Disconnected = n.disconnected
-			f.Nodes[id] = fact
+	return nil
+}
+
+// jobSnapshot adds to a job's decoded rows what only this master knows. The caller holds l.mu.
+func (l *leadership) jobSnapshot(k *knownJob, nodes map[string]NodeSnapshot, now time.Duration) JobSnapshot {
+	j := k.snapshot
+	for id, attempt := range j.Pipelines {
+		if placement, replaced := replaceNodes(attempt.Placement, nodes, now-l.cluster.Lease); replaced {
+			attempt.Placement = placement
+			j.Pipelines[id] = attempt
 		}
 	}
-	f.Jobs = make([]JobSnapshot, 0, len(rows))
-	for _, row := range rows {
-		j := known[row.Job.ID].snapshot
-		for id, p := range j.Pipelines {
-			if to, yes := replaceNodes(p.Placement, f.Nodes, f.Now-f.Lease); yes {
-				p.Placement = to
-				j.Pipelines[id] = p
-			}
-		}
-		if l.cluster.Missing != nil {
-			j.Missing = l.cluster.Missing(row.Job.ID)
-		}
-		p := l.planner.plans[row.Job.ID]
-		if p != nil && j.Missing == "" {
-			j.Missing = p.outage
-		}
-		if queued := p != nil && !p.begun; (j.Missing != "" || queued) && j.Job.Status == state.Initializing { // the time limit for planning has not started
-			j.Since = f.Now
-			known[row.Job.ID].since, known[row.Job.ID].snapshot.Since = f.Now, f.Now
-		}
-		if p != nil {
-			j.Planning = !p.done
-			if j.Summary == nil && j.PlanErr == nil {
-				j.Summary, j.PlanErr = p.summary, p.err
-			}
-		}
-		if j.Summary != nil && j.Summary.DirtyMaxCount > 0 {
-			j.Dirty = task.Sum(l.counters.sum(row.Job.ID), "DirtyCount")
-		}
-		j.InDoubt = l.inDoubt.of(j, f.Now)
-		f.Jobs = append(f.Jobs, j)
+	if l.cluster.Missing != nil {
+		j.Missing = l.cluster.Missing(j.Job.ID)
 	}
-	if steady != nil {
-		f.omitted, f.reserved = steady.has, steady.reserved
-		l.lastSnapshot = f
-		return f, nil
+	queuedForPlanning := false
+	if work := l.planner.plans[j.Job.ID]; work != nil {
+		queuedForPlanning = !work.begun
+		j.Planning = !work.done
+		if j.Missing == "" {
+			j.Missing = work.outage
+		}
+		if j.Summary == nil && j.PlanErr == nil {
+			j.Summary = work.summary
+			j.PlanErr = work.err
+		}
 	}
+	if j.Job.Status == state.Initializing && (j.Missing != "" || queuedForPlanning) {
+		// The time limit for planning starts only when planning does.
+		j.Since = now
+		k.since = now
+		k.snapshot.Since = now
+	}
+	if j.Summary != nil && j.Summary.DirtyMaxCount > 0 {
+		j.Dirty = task.Sum(l.counters.sum(j.Job.ID), "DirtyCount")
+	}
+	j.InDoubt = l.inDoubt.of(j, now)
+	return j
+}
+
+// forgetEndedJobs drops what the master keeps about the jobs that a full step has not found. The caller holds l.mu.
+func (l *leadership) forgetEndedJobs() {
+	known := l.cache.known
 	maps.DeleteFunc(l.inDoubt, func(id string, _ map[int]placementInDoubt) bool { return known[id] == nil })
 	maps.DeleteFunc(l.planner.plans, func(id string, _ *planning) bool { return known[id] == nil })
 	maps.DeleteFunc(l.counters.byJob, func(id string, _ map[int]*pipelineCounters) bool { return known[id] == nil })
 	l.workers.loads.keep(func(id string) bool { return known[id] != nil })
-	l.lastSnapshot, l.allJobs = f, f.Jobs
-	return f, nil
 }
 
 // decode updates a job from rows that have changed.
 func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob, now time.Duration) error {
-	if k.row != nil && k.row.Job.RunNo != row.Job.RunNo { // restarted between two steps
+	id := row.Job.ID
+	firstSeen := k.row == nil
+	restarted := !firstSeen && k.row.Job.RunNo != row.Job.RunNo // between two steps
+	if restarted {
 		l.mu.Lock()
-		delete(l.planner.plans, row.Job.ID)
-		delete(l.counters.byJob, row.Job.ID)
-		l.workers.loads.forget(row.Job.ID)
+		delete(l.planner.plans, id)
+		delete(l.counters.byJob, id)
+		l.workers.loads.forget(id)
 		l.mu.Unlock()
 	}
-	if k.row == nil || k.status != row.Job.Status || k.row.Job.RunNo != row.Job.RunNo {
-		k.status, k.since = row.Job.Status, now
+	if firstSeen || restarted || k.status != row.Job.Status {
+		k.status = row.Job.Status
+		k.since = now
 	}
-	out := JobSnapshot{Job: row.Job, Since: k.since, Pipelines: make(map[int]PipelineSnapshot, len(row.Pipelines))}
-	switch {
-	case row.Job.Shape == "" && row.Job.Status != state.Initializing:
-		out.PlanErr = errors.New("the job's row has no plan summary")
-	case row.Job.Shape != "":
-		var err error
-		out.Summary, err = ReadPlanSummary(row.Job.Shape)
-		out.noteUnreadable(err)
+
+	j := JobSnapshot{Job: row.Job, Since: k.since, Pipelines: make(map[int]PipelineSnapshot, len(row.Pipelines))}
+	if row.Job.Shape != "" {
+		summary, err := ReadPlanSummary(row.Job.Shape)
+		j.Summary = summary
+		j.noteUnreadable(err)
+	} else if row.Job.Status != state.Initializing {
+		j.PlanErr = errors.New("the job's row has no plan summary")
 	}
 	for _, p := range row.Pipelines {
-		f := PipelineSnapshot{Row: p}
-		var err error
-		f.Placement, err = readPlacement(p.ID, p.Placement)
-		out.noteUnreadable(err)
-		f.Names = slices.Sorted(maps.Keys(f.Placement))
-		s, ok := k.seen[p.ID]
-		if !ok || s.status != p.Status || s.attempt != p.Attempt {
-			before := s
-			s = observedStatus{status: p.Status, attempt: p.Attempt, at: now, generation: l.workers.desired.generation + 1}
-			if starting := !p.Status.Ended() && p.Status != state.PipelineRunning; starting && k.row != nil && k.row.Job.RunNo == p.RunNo {
-				s.outage = before.outage
-			}
-			if out.Summary != nil && (p.Status == state.PipelineFailed || p.Status == state.PipelineCanceled) {
-				if err := l.observeFailure(ctx, &s, p, out.Summary.retry()); err != nil {
-					return err
-				}
-			}
-			k.seen[p.ID] = s
-			if p.Status == state.PipelineFinished && p.ID > 0 {
-				l.counters.countLater(finishedAttempt{row.Job.ID, int(p.ID), p.Attempt})
-			}
+		placement, err := readPlacement(p.ID, p.Placement)
+		j.noteUnreadable(err)
+		seen, err := l.observeStatus(ctx, k, &j, p, now)
+		if err != nil {
+			return err
 		}
-		f.Since = s.at
-		f.SinceGeneration = s.generation
-		f.Failures = s.failures
-		f.Outlasts, f.Outage = s.outlasts, s.outage
-		out.Pipelines[int(p.ID)] = f
+		j.Pipelines[int(p.ID)] = PipelineSnapshot{
+			Row:             p,
+			Placement:       placement,
+			Names:           slices.Sorted(maps.Keys(placement)),
+			Since:           seen.at,
+			SinceGeneration: seen.generation,
+			Failures:        seen.failures,
+			Outlasts:        seen.outlasts,
+			Outage:          seen.outage,
+		}
 	}
-	l.counters.expect(row.Job.ID, out.Pipelines)
-	if out.NewerVersion != "" && (k.row == nil || k.snapshot.NewerVersion == "") {
-		l.cluster.Log.Error("job was written by a newer version; its tasks keep running, but this master does not manage it", "job", row.Job.ID, "reason", out.NewerVersion)
+	l.counters.expect(id, j.Pipelines)
+	if j.NewerVersion != "" && (firstSeen || k.snapshot.NewerVersion == "") {
+		l.cluster.Log.Error("job was written by a newer version; its tasks keep running, but this master does not manage it",
+			"job", id, "reason", j.NewerVersion)
 	}
-	k.row, k.snapshot = row, out
+	k.row = row
+	k.snapshot = j
 	return nil
+}
+
+// observeStatus returns what the master noted when it first saw the present status of a pipeline, which may be now.
+func (l *leadership) observeStatus(
+	ctx context.Context, k *knownJob, j *JobSnapshot, p state.Pipeline, now time.Duration,
+) (observedStatus, error) {
+	previous, ok := k.seen[p.ID]
+	if ok && previous.status == p.Status && previous.attempt == p.Attempt {
+		return previous, nil
+	}
+	seen := observedStatus{status: p.Status, attempt: p.Attempt, at: now, generation: l.workers.desired.generation + 1}
+	starting := !p.Status.Ended() && p.Status != state.PipelineRunning
+	sameRun := k.row != nil && k.row.Job.RunNo == p.RunNo
+	if starting && sameRun { // an outage lasts until the pipeline runs again
+		seen.outage = previous.outage
+	}
+	if j.Summary != nil && endedEarly(p.Status) {
+		if err := l.observeFailure(ctx, &seen, p, j.Summary.retry()); err != nil {
+			return seen, err
+		}
+	}
+	k.seen[p.ID] = seen
+	if p.Status == state.PipelineFinished && p.ID != saveModePipeline {
+		l.counters.countLater(finishedAttempt{j.Job.ID, int(p.ID), p.Attempt})
+	}
+	return seen, nil
 }
 
 // noteUnreadable notes why rows of the job cannot be decoded.

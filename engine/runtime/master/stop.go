@@ -10,66 +10,80 @@ import (
 )
 
 // decideEnding waits until no task of the job runs and then settles its pipelines: it commits the uncommitted work
-// that recorded checkpoints hold. It always ends, and what cannot be committed in time is left for a restore.
+// that recorded checkpoints hold. The job always ends; what cannot be committed in time is left for a restore.
 func (d *decider) decideEnding(j JobSnapshot, end state.Status) {
-	stopped := true // all at once: hung tasks are waited for together
-	for _, p := range slices.Sorted(maps.Keys(j.Pipelines)) {
-		if f := j.Pipelines[p]; !f.Row.Status.Ended() && !isSettling(f) {
-			f.Row.Status = state.PipelineCanceled
-			d.emit(Save{Pipeline: f.Row})
-			stopped = false
-		}
-	}
-	for p, f := range j.Pipelines {
-		stopped = stopped && (isSettling(f) || d.allStopped(j, p, f))
-	}
-	if !stopped {
+	if !d.stopAttempts(j) {
 		return
 	}
-	settled, forced := true, d.overdue(j)
-	if j.Summary != nil && !forced {
-		for _, p := range j.Summary.Pipelines {
-			if f, started := j.Pipelines[p.ID]; started {
-				settled = d.settle(j, p, f, end) && settled
-			}
-		}
-	}
-	if settled {
+	forced := d.overdue(j)
+	if forced || d.settleAll(j, end) {
 		d.emit(End{JobID: j.Job.ID, Status: end, Error: j.Job.Error, Forced: forced})
 	}
 }
 
-func isSettling(f PipelineSnapshot) bool {
-	_, ok := f.Placement[string(rpc.Settle)]
+// stopAttempts cancels the job's attempts, except those that settle, and reports whether their tasks have stopped.
+// It cancels all at once, so that tasks that hang are waited for together.
+func (d *decider) stopAttempts(j JobSnapshot) (stopped bool) {
+	stopped = true
+	for _, id := range slices.Sorted(maps.Keys(j.Pipelines)) {
+		attempt := j.Pipelines[id]
+		switch {
+		case isSettling(attempt):
+		case !attempt.Row.Status.Ended():
+			attempt.Row.Status = state.PipelineCanceled
+			d.emit(Save{Pipeline: attempt.Row})
+			stopped = false
+		case !d.allStopped(j, id, attempt):
+			stopped = false
+		}
+	}
+	return stopped
+}
+
+// settleAll settles each pipeline that had started, and reports whether all are settled.
+func (d *decider) settleAll(j JobSnapshot, end state.Status) (settled bool) {
+	if j.Summary == nil {
+		return true
+	}
+	settled = true
+	for _, p := range j.Summary.Pipelines {
+		if attempt, started := j.Pipelines[p.ID]; started && !d.settle(j, p, attempt, end) {
+			settled = false
+		}
+	}
+	return settled
+}
+
+// isSettling reports whether an attempt consists of a settle task, which commits and cleans up but reads nothing.
+func isSettling(attempt PipelineSnapshot) bool {
+	_, ok := attempt.Placement[string(rpc.Settle)]
 	return ok
 }
 
-// settle runs a settle task for a pipeline that had started; true when the task has ended. A canceled job
-// retries until the cancel is forced. A failed job tries once: its own error matters more, and a restore
-// settles it again.
-func (d *decider) settle(j JobSnapshot, p PipelineSummary, f PipelineSnapshot, end state.Status) bool {
-	tasks := []string{string(rpc.Settle)}
-	if !isSettling(f) {
-		if f.Row.Status != state.PipelineFinished {
-			d.beginAttempt(j, p, tasks)
-			return false
-		}
+// settle runs a settle task for a pipeline that had started, and reports whether nothing is left to do. A canceled job
+// retries until the cancel is forced. A failed job tries once: its own error matters more, and a restore settles the
+// pipeline again.
+func (d *decider) settle(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot, end state.Status) (done bool) {
+	if attempt.Row.Status == state.PipelineFinished {
 		return true
 	}
-	switch f.Row.Status {
-	case state.PipelineFinished:
-		return true
-	case state.PipelineFailed, state.PipelineCanceled:
-		switch {
-		case end == state.Failed && (f.Row.Permanent || f.Failures.Last == state.ReasonFailure):
-			return true
-		case f.Row.Permanent:
-			d.fail(j, f.Row.Error, nil)
-		case d.Now-f.Since > time.Second && d.allStopped(j, p.ID, f):
-			d.beginAttempt(j, p, tasks)
-		}
+	tasks := []string{string(rpc.Settle)}
+	if !isSettling(attempt) {
+		d.beginAttempt(j, p, tasks)
 		return false
 	}
-	d.saveIfChanged(f, d.nextStatus(j, p, f, tasks))
+	if !endedEarly(attempt.Row.Status) {
+		d.observe(j, p, attempt, tasks)
+		return false
+	}
+	failedByItself := attempt.Row.Permanent || attempt.Failures.Last == state.ReasonFailure
+	switch {
+	case end == state.Failed && failedByItself:
+		return true
+	case attempt.Row.Permanent:
+		d.fail(j, attempt.Row.Error, nil)
+	case d.Now-attempt.Since > time.Second && d.allStopped(j, p.ID, attempt):
+		d.beginAttempt(j, p, tasks)
+	}
 	return false
 }

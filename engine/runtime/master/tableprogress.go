@@ -21,8 +21,11 @@ type JobProgress struct {
 func (l *loads) reportPending(r rpc.TaskReport) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	switch j := l.jobs[r.JobID]; {
-	case j == nil:
+	j := l.jobs[r.JobID]
+	if j == nil {
+		return
+	}
+	switch {
 	case r.Progress != nil:
 		j.pending[r.Pipeline] = *r.Progress
 	case r.Kind == record.CompletedPoint:
@@ -43,21 +46,35 @@ func (j *jobLoad) progress(now time.Time) *JobProgress {
 			return nil
 		}
 		out.Add(*t.progress)
-		sources[t.reports[len(t.reports)-1][0].Vertex] = true
+		newest := t.reports[len(t.reports)-1]
+		sources[newest[0].Vertex] = true // the source is a subtask's first vertex
 	}
 	for _, p := range j.pending {
 		out.Add(p)
 	}
-	if recent := j.samples[max(0, len(j.samples)-int(time.Minute/SampleEvery)):]; len(recent) > 0 && now.Sub(recent[0].Begin) >= rpc.SteadyAfter {
-		for _, s := range recent {
-			for _, v := range s.Vertices {
-				if sources[v.Vertex] {
-					out.RowsPerS += float64(v.RowsOut) / now.Sub(recent[0].Begin).Seconds()
-				}
+	out.RowsPerS = j.rateOfLastMinute(sources, now)
+	return out
+}
+
+// rateOfLastMinute returns the rows per second that some vertices have sent on, or 0 before rpc.SteadyAfter.
+func (j *jobLoad) rateOfLastMinute(vertices map[int]bool, now time.Time) (rowsPerS float64) {
+	const samplesPerMinute = int(time.Minute / SampleEvery)
+	recent := j.samples[max(0, len(j.samples)-samplesPerMinute):]
+	if len(recent) == 0 {
+		return 0
+	}
+	period := now.Sub(recent[0].Begin)
+	if period < rpc.SteadyAfter {
+		return 0
+	}
+	for _, s := range recent {
+		for _, v := range s.Vertices {
+			if vertices[v.Vertex] {
+				rowsPerS += float64(v.RowsOut) / period.Seconds()
 			}
 		}
 	}
-	return out
+	return rowsPerS
 }
 
 // TableProgress returns the progress of the jobs for which it is known, by ID. On other nodes the error is ErrNotMaster.
@@ -66,7 +83,8 @@ func (c *Cluster) TableProgress() (map[string]*JobProgress, error) {
 	if leader == nil {
 		return nil, ErrNotMaster
 	}
-	l, out := leader.workers.loads, map[string]*JobProgress{}
+	l := leader.workers.loads
+	out := map[string]*JobProgress{}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id, j := range l.jobs {
@@ -83,8 +101,8 @@ type TableStatus struct {
 	LagMS            *int64 // while it follows changes
 }
 
-// StatusOf returns the status of a table from which a job has read some rows. stored is its state in the store, which only change data
-// capture has. p may be nil.
+// StatusOf returns the status of a table from which a job has read some rows. stored is its state in the store, which
+// only change data capture has. p may be nil.
 func (p *JobProgress) StatusOf(job state.Job, table string, read int64, stored state.TableState) TableStatus {
 	out := TableStatus{State: stored}
 	if job.Status == state.Finished && !stored.NeedsResync() {
@@ -93,10 +111,12 @@ func (p *JobProgress) StatusOf(job state.Job, table string, read int64, stored s
 	if p == nil || job.Status.Ended() {
 		return out
 	}
-	switch t := p.Tables[table]; {
-	case stored == state.TableFailed, stored == state.TableWaiting && !t.Pending, stored == state.TableCopying && !t.Pending:
+	t := p.Tables[table]
+	storedAsPending := stored == state.TableWaiting || stored == state.TableCopying
+	switch {
+	case stored == state.TableFailed, storedAsPending && !t.Pending: // the stored state stands
 	case t.Pending:
-		out = (TableStatus{State: state.TableWaiting, Copied: t.Copied, Estimate: t.Estimate})
+		out = TableStatus{State: state.TableWaiting, Copied: t.Copied, Estimate: t.Estimate}
 		if t.Copying > 0 {
 			out.State = state.TableCopying
 		}

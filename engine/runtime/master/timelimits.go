@@ -7,10 +7,9 @@ import (
 	"seikan/db/state"
 )
 
-// How long each transient state may last (P5, Invariant 10). The row says it; these are what is written there,
-// and what holds for rows of older programs, which say nothing. When one has passed, the master goes
-// one step further: from asking (a checkpoint, a savepoint) to canceling, and from waiting for an end to
-// leaving a task to itself, fenced by its attempt.
+// How long each transient state may last (Invariant 10). The master writes the limit into the row, and also applies
+// these values to the rows of older releases, which have none. When a limit has passed, the master escalates: from
+// asking for a checkpoint or savepoint to canceling, and from waiting for a task to abandoning it.
 const (
 	// planWithin bounds planning, which may connect to the job's systems.
 	planWithin = time.Minute
@@ -54,11 +53,12 @@ func timeLimit(j JobSnapshot) time.Duration {
 
 // moveTo is a move into a transient status with the time that it may last.
 func moveTo(j JobSnapshot, s state.Status) state.Move {
-	j.Job.Status, j.Job.Allowed = s, 0
+	j.Job.Status = s // j is a copy
+	j.Job.Allowed = 0
 	return state.Move{To: s, Allowed: timeLimit(j)}
 }
 
-// overdue says whether a job has been in its status for too long.
+// overdue reports whether a job has been in its status for too long.
 func (d *decider) overdue(j JobSnapshot) bool {
 	limit := timeLimit(j)
 	return limit > 0 && d.Now-j.Since > limit

@@ -28,22 +28,30 @@ func (s *PlanSummary) paths() []string {
 }
 
 // Paths are the paths whose volumes workers should name: those of jobs that are about to be placed.
-func Paths(f Snapshot) []string {
-	var out []string
-	for _, j := range f.Jobs {
-		if j.Summary == nil || j.NewerVersion != "" {
-			continue
-		}
-		if slices.ContainsFunc(j.Summary.Pipelines, func(p PipelineSummary) bool {
-			f, started := j.Pipelines[p.ID]
-			s := f.Row.Status
-			return p.NodeBound != "" && (!started || s == state.PipelineFailed || s == state.PipelineCanceled || isEnding(j) && s != state.PipelineFinished)
-		}) {
-			out = append(out, j.Summary.paths()...)
+func Paths(s Snapshot) []string {
+	var paths []string
+	for _, j := range s.Jobs {
+		if j.Summary != nil && j.NewerVersion == "" && placesNodeBoundPipeline(j) {
+			paths = append(paths, j.Summary.paths()...)
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// placesNodeBoundPipeline reports whether a node-bound pipeline of a job is about to start, restart or be settled.
+func placesNodeBoundPipeline(j JobSnapshot) bool {
+	for _, p := range j.Summary.Pipelines {
+		if p.NodeBound == "" {
+			continue
+		}
+		attempt, started := j.Pipelines[p.ID]
+		willSettle := isEnding(j) && attempt.Row.Status != state.PipelineFinished
+		if !started || endedEarly(attempt.Row.Status) || willSettle {
+			return true
+		}
+	}
+	return false
 }
 
 // volumes are the names that a node gives for paths, one per line; "" if one of them has none.
@@ -59,29 +67,30 @@ func (n *NodeSnapshot) volumes(paths []string) string {
 }
 
 // unreportedVolume returns the first path whose volume the node has not named yet.
-func (n *NodeSnapshot) unreportedVolume(paths []string) (path string, any bool) {
-	i := slices.IndexFunc(paths, func(p string) bool {
-		_, told := n.Volumes[p]
-		return !told
-	})
-	if i < 0 || !n.Info.Volumes {
+func (n *NodeSnapshot) unreportedVolume(paths []string) (path string, found bool) {
+	if !n.Info.Volumes { // a node of an older release names no volumes at all
 		return "", false
 	}
-	return paths[i], true
+	for _, path := range paths {
+		if _, reported := n.Volumes[path]; !reported {
+			return path, true
+		}
+	}
+	return "", false
 }
 
 // remounted returns the first path that was on another file system when the job was placed on this node: a
 // share was mounted or unmounted since. The names of a machine's own disks are ignored, because they change
 // when it boots.
-func (n *NodeSnapshot) remounted(home TaskLocation, paths []string) (path string, any bool) {
-	was := strings.Split(home.Volumes, "\n")
-	if home.Volumes == "" || len(was) != len(paths) {
+func (n *NodeSnapshot) remounted(home TaskLocation, paths []string) (path string, found bool) {
+	before := strings.Split(home.Volumes, "\n")
+	if home.Volumes == "" || len(before) != len(paths) {
 		return "", false
 	}
 	for i, path := range paths {
-		now, told := n.Volumes[path]
-		own := !strings.HasPrefix(was[i], rpc.NetworkVolume) && !strings.HasPrefix(now, rpc.NetworkVolume)
-		if told && now != was[i] && !own {
+		now, reported := n.Volumes[path]
+		bothLocal := !strings.HasPrefix(before[i], rpc.NetworkVolume) && !strings.HasPrefix(now, rpc.NetworkVolume)
+		if reported && now != before[i] && !bothLocal {
 			return path, true
 		}
 	}
@@ -97,8 +106,9 @@ func (d *decider) volumesPending(j JobSnapshot, p Placement) string {
 		if at.Node == home.Node && at.Incarnation == home.Incarnation {
 			continue // its mounts are those it was placed with
 		}
-		if path, any := n.unreportedVolume(paths); any {
-			return fmt.Sprintf("waiting for node %s to report the file system of %s; if this takes long, check that the mount responds", at.Addr, path)
+		if path, found := n.unreportedVolume(paths); found {
+			return fmt.Sprintf("waiting for node %s to report the file system of %s; if this takes long, check that the mount responds",
+				at.Addr, path)
 		}
 	}
 	return ""

@@ -17,24 +17,26 @@ type waitingJob struct {
 	logged bool
 }
 
-// waitingLog remembers which waiting jobs the log has, so that each is logged once.
+// waitingLog remembers since when each job waits, and whether that was logged, so that each job is logged once.
 type waitingLog map[string]waitingJob
 
 // due returns the jobs to log now, given why each waiting job waits.
 func (w waitingLog) due(reasons map[string]string, now time.Duration) (out []string) {
 	maps.DeleteFunc(w, func(id string, _ waitingJob) bool { return reasons[id] == "" })
 	for _, id := range slices.Sorted(maps.Keys(reasons)) {
+		reason := reasons[id]
+		if reason == "" {
+			continue
+		}
 		j, known := w[id]
 		if !known {
 			j.since = now
 		}
-		if reason := reasons[id]; !j.logged && reason != "" && reason != behindAnother && now-j.since >= logWaitAfter {
+		if !j.logged && reason != behindAnother && now-j.since >= logWaitAfter {
 			j.logged = true
 			out = append(out, id)
 		}
-		if reasons[id] != "" {
-			w[id] = j
-		}
+		w[id] = j
 	}
 	return out
 }

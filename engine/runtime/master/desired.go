@@ -1,0 +1,76 @@
+package master
+
+import (
+	"maps"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/runtime/rpc"
+)
+
+// DesiredTasks returns the tasks that each worker should run, derived from the rows alone. It includes workers that
+// have not reported yet, since their tasks keep running through a change of master.
+func DesiredTasks(s Snapshot) map[NodeInstance][]rpc.TaskSpec {
+	d := &decider{Snapshot: s}
+	features := commonFeatures(s.Nodes)
+	desired := map[NodeInstance][]rpc.TaskSpec{}
+	for _, j := range s.Jobs {
+		running := j.Job.Status == state.Running || j.Job.Status == state.DoingSavepoint
+		for _, id := range slices.Sorted(maps.Keys(j.Pipelines)) {
+			attempt := j.Pipelines[id]
+			if attempt.Row.Status.Ended() {
+				continue
+			}
+			if running || isSettling(attempt) {
+				d.addDesiredTasks(desired, j, id, features)
+			}
+		}
+	}
+	return desired
+}
+
+// addDesiredTasks adds the tasks of a pipeline's attempt to the nodes on which they are placed.
+func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j JobSnapshot, pipeline int, f features) {
+	attempt := j.Pipelines[pipeline]
+	summary := summaryOf(j, pipeline)
+	_, draining := d.drainingNode(attempt)
+	for _, name := range attempt.tasks() {
+		spec := rpc.TaskSpec{
+			TaskKey:         taskKey(j, pipeline, attempt.Row.Attempt, name),
+			RunID:           j.Job.RunID,
+			RunNo:           j.Job.RunNo,
+			Slots:           summary.slots(name),
+			Restore:         attempt.Row.Restores > 0 || j.Job.RestoredFrom != "",
+			Completes:       f.completes,
+			CoordinatorAddr: attempt.Placement[string(rpc.Coordinator)].Addr,
+		}
+		switch rpc.Role(name) {
+		case rpc.Coordinator:
+			spec.Savepoint = j.Job.Status == state.DoingSavepoint
+			spec.Move = draining
+			spec.StateBlobs = f.stateBlobs
+		case rpc.Settle:
+			spec.Canceled = j.Job.Status == state.Canceling
+		}
+		at := attempt.Placement[name]
+		instance := NodeInstance{at.Node, at.Incarnation}
+		desired[instance] = append(desired[instance], spec)
+	}
+}
+
+// features are the capabilities of rpc.NodeInfo that decide which formats tasks may write.
+type features struct{ stateBlobs, completes bool }
+
+// commonFeatures returns the features that all nodes have, so that no task writes a format that the oldest node cannot
+// read.
+func commonFeatures(nodes map[string]NodeSnapshot) features {
+	common := features{stateBlobs: true, completes: true}
+	for _, n := range nodes {
+		if n.Info.Addr == "" { // the node died before it reported to this master
+			continue
+		}
+		common.stateBlobs = common.stateBlobs && n.Info.StateBlobs
+		common.completes = common.completes && n.Info.Completes
+	}
+	return common
+}

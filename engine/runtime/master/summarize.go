@@ -1,0 +1,114 @@
+package master
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/task"
+)
+
+// Summarize reduces a plan to what the master needs of it.
+func Summarize(p *plan.Plan) *PlanSummary {
+	s := &PlanSummary{
+		NoPrepare:           !task.HasSaveModes(p),
+		Replaces:            replaces(p),
+		Mirror:              p.Env.Mirror,
+		VerbatimLog:         slices.ContainsFunc(p.Pipelines, readsLogVerbatim),
+		RetryTimes:          int64(p.Env.RetryTimes),
+		CheckpointTimeoutMS: p.Env.CheckpointTimeout.Milliseconds(),
+		DirtyMaxCount:       p.Env.Dirty.MaxCount,
+		RetryWaitMS:         p.Env.RetryInterval.Milliseconds(),
+		MemoryBytes:         p.Env.MemoryBytes,
+		Tags:                p.Env.Tags(),
+		EnvOptions:          p.Env.Options(),
+		Dag:                 dag(p),
+		Flows:               p.Flows(),
+		Delivery:            deliveryOf(p),
+		OldestRelease:       p.OldestRelease,
+		Overwrites:          pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
+		Ledgers:             pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }),
+	}
+	for _, pl := range p.Pipelines {
+		bound := pl.NodeBound()
+		rerun, direct := rerunOf(pl)
+		s.Pipelines = append(s.Pipelines, PipelineSummary{
+			ID:          pl.ID,
+			Parallelism: pl.Parallelism,
+			Committers:  pl.Slots() - 1 - pl.Parallelism,
+			NodeBound:   bound.Reason,
+			Paths:       bound.Paths,
+			Rerun:       rerun,
+			Direct:      direct,
+		})
+	}
+	return s
+}
+
+// replaces reports whether a sink of the job deletes what its target holds.
+func replaces(p *plan.Plan) bool {
+	var sinks []*plan.SinkNode
+	for _, pipeline := range p.Pipelines {
+		sinks = append(sinks, pipeline.Sinks...)
+	}
+	if p.Dirty != nil {
+		sinks = append(sinks, p.Dirty)
+	}
+	for _, s := range sinks {
+		for _, t := range s.Tables {
+			if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(context.Background())) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// deliveryOf returns the weakest guarantee of a plan's sinks. If a source cannot continue where it was, a restart may
+// lose rows.
+func deliveryOf(p *plan.Plan) string {
+	out := "exactly-once"
+	for _, pl := range p.Pipelines {
+		if t := pl.Source.Source.Traits(); !t.Stored && !t.Replayable && !t.Rereads {
+			return "best-effort"
+		}
+		for _, s := range pl.Sinks {
+			if !pl.Deliver(s).ExactlyOnce {
+				out = "at-least-once"
+			}
+		}
+	}
+	return out
+}
+
+// pluginsOf returns the sink plugins all of whose sinks in the plan meet a condition, sorted.
+func pluginsOf(p *plan.Plan, condition func(s *plan.SinkNode) bool) (names []string) {
+	allMeet := map[string]bool{}
+	for _, pl := range p.Pipelines {
+		for _, s := range pl.Sinks {
+			name := DagVertex{Type: "sink", Name: s.Action}.Plugin()
+			if soFar, seen := allMeet[name]; soFar || !seen {
+				allMeet[name] = condition(s)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(allMeet)) {
+		if allMeet[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// readsLogVerbatim reports whether a source of changes saves its table definitions with verbatim types. Releases of
+// format 2 cannot decode a log with such definitions.
+func readsLogVerbatim(p *plan.Pipeline) bool {
+	for _, t := range p.Source.Tables {
+		if len(t.Columns) > 0 && t.Columns[0].Verbatim {
+			return p.Source.Source.Traits().Resyncs
+		}
+	}
+	return false
+}
