@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -58,5 +59,5 @@ type BlockReader interface {
 type Column struct {
 	Index   int         // index in the file, or -1 if the file lacks the column
 	Type    record.Type // type of the values that Convert returns
-	Convert Converter
+	Convert fit.Converter
 }

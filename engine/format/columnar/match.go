@@ -3,13 +3,13 @@ package columnar
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -18,11 +18,11 @@ import (
 func Match(f File, schema *record.Schema) ([]Column, error) {
 	columns := make([]Column, len(schema.Columns))
 	for i, c := range schema.Columns {
-		at, err := Find(f.Fields(), c.Name)
+		at, err := fit.FindField(f.Fields(), c.Name)
 		if err != nil {
 			return nil, err
 		}
-		columns[i] = Column{Index: at, Type: c.Type, Convert: nulls(c.Type)}
+		columns[i] = Column{Index: at, Type: c.Type, Convert: fit.Nulls(c.Type)}
 		if at < 0 {
 			continue
 		}
@@ -31,13 +31,6 @@ func Match(f File, schema *record.Schema) ([]Column, error) {
 		}
 	}
 	return columns, nil
-}
-
-// nulls returns a Converter that replaces each value with null.
-func nulls(t record.Type) Converter {
-	return func(arr arrow.Array, _ Reject) (arrow.Array, error) {
-		return array.MakeArrayOfNull(memory.DefaultAllocator, t.Arrow(), arr.Len()), nil
-	}
 }
 
 // constants lets columns that the file lacks take their value from its path, if that has a directory with their name.
@@ -69,8 +62,8 @@ func constants(f plugin.File, columns []Column, schema *record.Schema) error {
 }
 
 // repeat returns a Converter that replaces each value with the first one of an array.
-func repeat(value arrow.Array) Converter {
-	return func(arr arrow.Array, _ Reject) (arrow.Array, error) {
+func repeat(value arrow.Array) fit.Converter {
+	return func(arr arrow.Array, _ fit.Reject) (arrow.Array, error) {
 		for value.Len() < arr.Len() { // for the first batch, since the others are not longer
 			var err error
 			if value, err = array.Concatenate([]arrow.Array{value, value}, memory.DefaultAllocator); err != nil {
@@ -79,27 +72,6 @@ func repeat(value arrow.Array) Converter {
 		}
 		return array.NewSlice(value, 0, int64(arr.Len())), nil
 	}
-}
-
-// Find returns the index of the field called name or, if there is none, of the only field whose name differs just in
-// case. It returns -1 if there is no such field either, and an error if there are several.
-func Find(fields []arrow.Field, name string) (int, error) {
-	for i, f := range fields {
-		if f.Name == name {
-			return i, nil
-		}
-	}
-	found := -1
-	for i, f := range fields {
-		if !strings.EqualFold(f.Name, name) {
-			continue
-		}
-		if found >= 0 {
-			return -1, fmt.Errorf("column %q can be %q or %q; write the name as in the file", name, fields[found].Name, f.Name)
-		}
-		found = i
-	}
-	return found, nil
 }
 
 // Distinct renames columns that have the same name as an earlier one: a, a and a become a, a_1 and a_2.

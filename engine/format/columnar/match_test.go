@@ -7,21 +7,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
-
-func TestFind(t *testing.T) {
-	t.Parallel()
-	fields := []arrow.Field{{Name: "a"}, {Name: "Id"}, {Name: "ID"}, {Name: "Name"}}
-	for name, want := range map[string]int{"a": 0, "A": 0, "ID": 2, "Id": 1, "name": 3, "x": -1} {
-		if got, err := Find(fields, name); err != nil || got != want {
-			t.Errorf("%s is column %d, want %d; error %v", name, got, want, err)
-		}
-	}
-	if _, err := Find(fields, "id"); err == nil || !strings.Contains(err.Error(), `can be "Id" or "ID"`) {
-		t.Errorf("error %v for a name that fits two columns", err)
-	}
-}
 
 func TestDistinct(t *testing.T) {
 	t.Parallel()
@@ -36,7 +24,7 @@ func TestDistinct(t *testing.T) {
 type fileOf []arrow.Field
 
 func (f fileOf) Fields() []arrow.Field                                       { return f }
-func (f fileOf) Type(i int) (record.Type, error)                             { return TypeOf(f[i].Type) }
+func (f fileOf) Type(i int) (record.Type, error)                             { return fit.TypeOf(f[i].Type) }
 func (f fileOf) ReadType(i int, _ record.Type) arrow.DataType                { return f[i].Type }
 func (fileOf) Blocks() []Block                                               { return nil }
 func (fileOf) OpenBlock(context.Context, int, []Column) (BlockReader, error) { return nil, nil }

@@ -41,8 +41,8 @@ func merge(a, b record.Type) (t record.Type, ok bool) {
 	return a, false
 }
 
-// digits is the number of decimal digits of the integer types.
-var digits = map[record.Kind]int{record.TinyInt: 3, record.SmallInt: 5, record.Int: 10, record.BigInt: 19}
+// integerDigits is the number of decimal digits of the integer types.
+var integerDigits = map[record.Kind]int{record.TinyInt: 3, record.SmallInt: 5, record.Int: 10, record.BigInt: 19}
 
 // mergeNumbers does not merge BIGINT and DECIMAL with DOUBLE, which holds just 15 digits exactly.
 func mergeNumbers(a, b record.Type) (record.Type, bool) {
@@ -55,7 +55,7 @@ func mergeNumbers(a, b record.Type) (record.Type, bool) {
 	case b.Kind == record.Float, b.Kind == record.Double:
 		return record.Of(record.Double), a.Kind != record.BigInt
 	case a.Kind.Integer():
-		a = record.DecimalOf(digits[a.Kind], 0)
+		a = record.DecimalOf(integerDigits[a.Kind], 0)
 	case a.Kind != record.Decimal:
 		return b, false
 	}

@@ -7,7 +7,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
 )
 
 // Projection selects the columns that a job reads.
@@ -50,9 +52,9 @@ func (p Projection) apply(schema *record.Schema) (*record.Schema, error) {
 	}
 	columns := make([]record.Column, len(p.Columns))
 	for i, name := range p.Columns {
-		at, err := Find(fields, name)
+		at, err := fit.FindField(fields, name)
 		if err == nil && at < 0 {
-			err = fmt.Errorf("the schema has no column %q, only %s", name, list(schema.Names()))
+			err = fmt.Errorf("the schema has no column %q, only %s", name, header.List(schema.Names()))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read_columns: %w", err)

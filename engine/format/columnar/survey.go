@@ -4,14 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
+	"seikan/engine/record/header"
 )
 
 // Each footer costs at least one request, so the schema comes from a few files: the first, the last, and others at equal
@@ -71,7 +71,7 @@ func (r *Reading) Schema(ctx context.Context, files []plugin.File) (*record.Sche
 			which += fmt.Sprintf(" first %d", searched)
 		}
 		return nil, retry.Permanent(fmt.Errorf("%s %s files, such as %s, has column %s; the job names %s, but the files have %s",
-			which, r.Format, files[0].Name(), list(lost), list(s.names()), list(namesOf(s.fields))))
+			which, r.Format, files[0].Name(), header.List(lost), header.List(s.names()), header.List(namesOf(s.fields))))
 	}
 	if s.schema != nil {
 		return s.schema, nil
@@ -118,7 +118,7 @@ func (s *survey) add(f File, name string) error {
 	before := s.fields
 	related := len(s.fields) == 0 || s.names() != nil
 	for i, field := range f.Fields() {
-		at, err := Find(before, field.Name)
+		at, err := fit.FindField(before, field.Name)
 		if err != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func (s *survey) add(f File, name string) error {
 // unrelated returns the error for a file that has none of the columns of the others.
 func unrelated(f File, columns []string) error {
 	return fmt.Errorf("the file has different columns from the files before it: %s, not %s; select files of one table with file_filter_pattern",
-		list(namesOf(f.Fields())), list(columns))
+		header.List(namesOf(f.Fields())), header.List(columns))
 }
 
 // addType adds column i of a file. at is its index in columns, or -1 if it is new.
@@ -188,7 +188,7 @@ func common(a, b record.Type) string {
 func (s *survey) lost() []string {
 	var missing []string
 	for _, name := range s.names() {
-		if at, err := Find(s.fields, name); err == nil && at < 0 && !slices.Contains(s.path, name) {
+		if at, err := fit.FindField(s.fields, name); err == nil && at < 0 && !slices.Contains(s.path, name) {
 			missing = append(missing, name)
 		}
 	}
@@ -196,18 +196,4 @@ func (s *survey) lost() []string {
 		return nil
 	}
 	return missing
-}
-
-// list writes names for a message.
-func list(names []string) string {
-	const most = 50
-	quoted := make([]string, min(len(names), most))
-	for i := range quoted {
-		quoted[i] = strconv.Quote(names[i])
-	}
-	text := strings.Join(quoted, ", ")
-	if more := len(names) - most; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
 }

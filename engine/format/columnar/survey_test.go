@@ -175,3 +175,12 @@ func TestColumnsFromThePath(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+func typeOf(t *testing.T, text string) record.Type {
+	t.Helper()
+	out, err := record.ParseType(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"seikan/engine/record"
+	"seikan/engine/record/header"
 )
 
 // warnings says which warnings were logged, so that each appears once for all files.
@@ -20,7 +21,7 @@ func (r *Reading) warn(log *slog.Logger, f *input, columns []Column, schema *rec
 	if r.Projection.names() == nil {
 		if found := unread(f, schema); len(found) > 0 && r.warned.unread.CompareAndSwap(false, true) {
 			log.Warn("a file has columns that are not read, because other files lack them; to read them, name all columns in schema or read_columns",
-				"file", f.file.Name(), "columns", list(found))
+				"file", f.file.Name(), "columns", header.List(found))
 		}
 		return
 	}
@@ -33,7 +34,7 @@ func (r *Reading) warn(log *slog.Logger, f *input, columns []Column, schema *rec
 	}
 	if len(missing) > 0 && r.warned.missing.CompareAndSwap(false, true) {
 		log.Warn("a file lacks columns that the job names; they are null in its rows, and in those of other such files",
-			"file", f.file.Name(), "columns", list(missing), "file_has", list(namesOf(f.Fields())))
+			"file", f.file.Name(), "columns", header.List(missing), "file_has", header.List(namesOf(f.Fields())))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/format/codec/orc"
 	"seikan/engine/format/columnar"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -54,7 +55,7 @@ func (f *file) Type(column int) (record.Type, error) {
 	if err := f.reader.Supported(column); err != nil {
 		return record.Type{}, err
 	}
-	return columnar.TypeOf(f.fields[column].Type)
+	return fit.TypeOf(f.fields[column].Type)
 }
 
 // ReadType implements columnar.File.

@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -139,7 +140,7 @@ func (f *file) Type(column int) (record.Type, error) {
 	if f.int96(column) {
 		return record.Of(record.Timestamp), nil
 	}
-	return columnar.TypeOf(f.fields[column].Type)
+	return fit.TypeOf(f.fields[column].Type)
 }
 
 // ReadType implements columnar.File.

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/format/columnar"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -29,7 +30,7 @@ type Writing struct {
 
 	fields  []Output
 	columns []int // the table's column for each field, or -1
-	convert []columnar.Converter
+	convert []fit.Converter
 }
 
 // Missing is the error for a column that the messages' schema does not have.
@@ -42,13 +43,13 @@ func (m Missing) Error() string {
 
 // NewWriting matches the columns of a table with the fields of a schema, by name.
 func NewWriting(fields []Output, table *record.Schema) (*Writing, error) {
-	w := &Writing{fields: fields, columns: make([]int, len(fields)), convert: make([]columnar.Converter, len(fields))}
+	w := &Writing{fields: fields, columns: make([]int, len(fields)), convert: make([]fit.Converter, len(fields))}
 	named := make([]arrow.Field, len(fields))
 	for i, f := range fields {
 		named[i].Name, w.columns[i] = f.Name, -1
 	}
 	for i, c := range table.Columns {
-		at, err := columnar.Find(named, c.Name)
+		at, err := fit.FindField(named, c.Name)
 		if err == nil && at < 0 {
 			err = Missing(c.Name)
 		}
@@ -58,7 +59,7 @@ func NewWriting(fields []Output, table *record.Schema) (*Writing, error) {
 		w.columns[at] = i
 	}
 	for i, f := range fields {
-		t, err := columnar.TypeOf(f.Type)
+		t, err := fit.TypeOf(f.Type)
 		from := arrow.DataType(arrow.Null)
 		if w.columns[i] >= 0 {
 			from = table.Columns[w.columns[i]].Type.Arrow()

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -44,7 +45,7 @@ var Inserted = []record.RowKind{record.Insert}
 func Columns(fields []Field) ([]record.Column, error) {
 	out := make([]record.Column, len(fields))
 	for i, f := range fields {
-		t, err := columnar.TypeOf(f.Type)
+		t, err := fit.TypeOf(f.Type)
 		if err != nil {
 			return nil, fmt.Errorf("field %q: %w", f.Name, err)
 		}
@@ -68,7 +69,7 @@ func find(fields []Field, names []string) (int, error) {
 	for i, f := range fields {
 		plain[i].Name = f.Name
 	}
-	return columnar.Find(plain, names[0])
+	return fit.FindField(plain, names[0])
 }
 
 // part has the messages of one layout during a call of Decode.
@@ -166,8 +167,8 @@ func (p *part) convert(reject func(message int32, err error)) ([]arrow.Array, er
 }
 
 // constant returns a Converter that makes a column of one value, or of nulls if it has no text.
-func constant(t record.Type, text []byte) columnar.Converter {
-	return func(from arrow.Array, reject columnar.Reject) (arrow.Array, error) {
+func constant(t record.Type, text []byte) fit.Converter {
+	return func(from arrow.Array, reject fit.Reject) (arrow.Array, error) {
 		if text == nil {
 			return array.MakeArrayOfNull(memory.DefaultAllocator, t.Arrow(), from.Len()), nil
 		}

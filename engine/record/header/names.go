@@ -3,6 +3,7 @@ package header
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -91,4 +92,18 @@ func (n *Names) Missing(elsewhere func(column int) bool) ([]string, error) {
 		return nil, fmt.Errorf("none of the %d rows has a column of the schema, which has %s; their names are %s", n.Rows, strings.Join(missing, ", "), strings.Join(n.Other(), ", "))
 	}
 	return missing, nil
+}
+
+// List returns the quoted names of columns for a message, shortened if there are many.
+func List(names []string) string {
+	const most = 50
+	quoted := make([]string, min(len(names), most))
+	for i := range quoted {
+		quoted[i] = strconv.Quote(names[i])
+	}
+	text := strings.Join(quoted, ", ")
+	if more := len(names) - most; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
 }

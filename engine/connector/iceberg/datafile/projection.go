@@ -15,6 +15,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/format/columnar"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -35,7 +36,7 @@ func find(stored []arrow.Field, id int, mapping []ice.MappedField) (int, []ice.M
 }
 
 // converter returns how to turn the arrays of a file into those of a field. stored is read with the field IDs.
-func converter(read, stored arrow.DataType, want ice.Type, mapping []ice.MappedField, to record.Type) (_ columnar.Converter, err error) {
+func converter(read, stored arrow.DataType, want ice.Type, mapping []ice.MappedField, to record.Type) (_ fit.Converter, err error) {
 	if want.Equals(ice.UUIDType{}) && read.ID() == arrow.FIXED_SIZE_BINARY {
 		return unmarkedUUIDs, nil
 	}
@@ -80,7 +81,7 @@ func renamed(stored arrow.DataType, want ice.Type, mapping []ice.MappedField) (_
 	return stored, err
 }
 
-func unmarkedUUIDs(values arrow.Array, _ columnar.Reject) (arrow.Array, error) {
+func unmarkedUUIDs(values arrow.Array, _ fit.Reject) (arrow.Array, error) {
 	b := array.NewStringBuilder(memory.DefaultAllocator)
 	for row := range values.Len() {
 		if values.IsNull(row) {
@@ -93,7 +94,7 @@ func unmarkedUUIDs(values arrow.Array, _ columnar.Reject) (arrow.Array, error) {
 }
 
 // constant returns the converter for a field that a file lacks.
-func constant(t *catalog.Table, f *File, field ice.NestedField, to record.Type) (columnar.Converter, error) {
+func constant(t *catalog.Table, f *File, field ice.NestedField, to record.Type) (fit.Converter, error) {
 	value, err := Default(field, field.InitialDefault)
 	spec := t.Spec(f.Spec)
 	for _, p := range spec.FieldsBySourceID(field.ID) {
@@ -104,5 +105,5 @@ func constant(t *catalog.Table, f *File, field ice.NestedField, to record.Type) 
 	if err == nil && field.Required && value.IsNull(0) {
 		err = errors.New("the column is required, but the file lacks it")
 	}
-	return func(rows arrow.Array, _ columnar.Reject) (arrow.Array, error) { return Repeat(value, rows.Len()) }, err
+	return func(rows arrow.Array, _ fit.Reject) (arrow.Array, error) { return Repeat(value, rows.Len()) }, err
 }

@@ -1,4 +1,4 @@
-package columnar
+package fit
 
 import (
 	"fmt"
@@ -41,8 +41,8 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 	case t.Kind == record.Date:
 		return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 			get := ticks(arr)
-			return mapped(arr, want, reject, func(i int) (int32, error) {
-				d, ok := scale(get(i), unit, nanosPerDay)
+			return mapValues(arr, want, reject, func(i int) (int32, error) {
+				d, ok := changeUnit(get(i), unit, nanosPerDay)
 				if !ok || int64(int32(d)) != d {
 					return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
 				}
@@ -57,7 +57,7 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 	ofDay := t.Kind == record.Time // times of other time zones can be outside the day, too
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 		get := ticks(arr)
-		return mapped(arr, want, reject, func(i int) (int64, error) {
+		return mapValues(arr, want, reject, func(i int) (int64, error) {
 			v := get(i)
 			if ofDay {
 				v %= nanosPerDay / unit
@@ -65,7 +65,7 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 					v += nanosPerDay / unit
 				}
 			}
-			out, ok := scale(v, unit, step)
+			out, ok := changeUnit(v, unit, step)
 			if !ok {
 				return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
 			}
@@ -76,9 +76,9 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 
 func nanos(u arrow.TimeUnit) int64 { return int64(u.Multiplier()) }
 
-// scale converts v from units of from nanoseconds to units of to nanoseconds, rounding down. It returns false if the
+// changeUnit converts v from units of from nanoseconds to units of to nanoseconds, rounding down. It returns false if the
 // result overflows.
-func scale(v, from, to int64) (int64, bool) {
+func changeUnit(v, from, to int64) (int64, bool) {
 	if from >= to {
 		by := from / to
 		hi, lo := bits.Mul64(abs(v), uint64(by))

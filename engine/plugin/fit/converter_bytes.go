@@ -1,4 +1,4 @@
-package columnar
+package fit
 
 import (
 	"errors"
@@ -58,7 +58,7 @@ func checkText(arr arrow.Array, reject Reject) (arrow.Array, error) {
 			}
 		}
 	}
-	return keep(arr, reject)
+	return unchanged(arr, reject)
 }
 
 func byteStrings(arr arrow.Array) func(int) []byte {

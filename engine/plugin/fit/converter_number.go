@@ -1,4 +1,4 @@
-package columnar
+package fit
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 	"seikan/engine/record"
 )
 
-// integers returns a function that reads whole numbers from an array of integers or floats. ok is false for other types.
-func integers(arr arrow.Array) (get func(i int) (v int64, fits bool), ok bool) {
+// wholeNumbers returns a function that reads whole numbers from an array of integers or floats. ok is false for other types.
+func wholeNumbers(arr arrow.Array) (get func(i int) (v int64, fits bool), ok bool) {
 	switch a := arr.(type) {
 	case *array.Int8:
 		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
@@ -33,14 +33,14 @@ func integers(arr arrow.Array) (get func(i int) (v int64, fits bool), ok bool) {
 	case *array.Uint64:
 		return func(i int) (int64, bool) { return int64(a.Value(i)), a.Value(i) <= math.MaxInt64 }, true
 	case *array.Float32:
-		return func(i int) (int64, bool) { return whole(float64(a.Value(i))) }, true
+		return func(i int) (int64, bool) { return wholeFloat(float64(a.Value(i))) }, true
 	case *array.Float64:
-		return func(i int) (int64, bool) { return whole(a.Value(i)) }, true
+		return func(i int) (int64, bool) { return wholeFloat(a.Value(i)) }, true
 	}
 	return nil, false
 }
 
-func whole(f float64) (int64, bool) {
+func wholeFloat(f float64) (int64, bool) {
 	if f != math.Trunc(f) || math.Abs(f) >= 1<<63 {
 		return 0, false
 	}
@@ -55,9 +55,9 @@ func toInteger(from arrow.DataType, t record.Type) (Converter, error) {
 	want := t.Arrow()
 	bits := uint(want.(arrow.FixedWidthDataType).BitWidth())
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get, ok := integers(arr)
+		get, ok := wholeNumbers(arr)
 		if !ok {
-			get = wholes(arr, from)
+			get = wholeDecimals(arr, from)
 		}
 		value := func(i int) (int64, error) {
 			v, fits := get(i)
@@ -68,13 +68,13 @@ func toInteger(from arrow.DataType, t record.Type) (Converter, error) {
 		}
 		switch t.Kind {
 		case record.TinyInt:
-			return mapped(arr, want, reject, narrow[int8](value)), nil
+			return mapValues(arr, want, reject, narrow[int8](value)), nil
 		case record.SmallInt:
-			return mapped(arr, want, reject, narrow[int16](value)), nil
+			return mapValues(arr, want, reject, narrow[int16](value)), nil
 		case record.Int:
-			return mapped(arr, want, reject, narrow[int32](value)), nil
+			return mapValues(arr, want, reject, narrow[int32](value)), nil
 		}
-		return mapped(arr, want, reject, value), nil
+		return mapValues(arr, want, reject, value), nil
 	}, nil
 }
 
@@ -85,8 +85,8 @@ func narrow[T int8 | int16 | int32](get func(int) (int64, error)) func(int) (T, 
 	}
 }
 
-// wholes returns a function that reads decimals as integers. fits is false if there is a fraction.
-func wholes(arr arrow.Array, from arrow.DataType) func(i int) (v int64, fits bool) {
+// wholeDecimals returns a function that reads decimals as integers. fits is false if there is a fraction.
+func wholeDecimals(arr arrow.Array, from arrow.DataType) func(i int) (v int64, fits bool) {
 	get := decimals(arr)
 	scale := from.(arrow.DecimalType).GetScale()
 	return func(i int) (int64, bool) {
@@ -141,13 +141,13 @@ func toDecimal(from arrow.DataType, t record.Type) (Converter, error) {
 		get := decimals(arr)
 		if u, ok := arr.(*array.Uint64); ok {
 			get = func(i int) *big.Int { return new(big.Int).SetUint64(u.Value(i)) }
-		} else if whole, ok := integers(arr); ok {
+		} else if whole, ok := wholeNumbers(arr); ok {
 			get = func(i int) *big.Int {
 				v, _ := whole(i)
 				return big.NewInt(v)
 			}
 		}
-		return mapped(arr, want, reject, func(i int) (decimal128.Num, error) {
+		return mapValues(arr, want, reject, func(i int) (decimal128.Num, error) {
 			v, exact := rescale(get(i), scale, t.Scale)
 			if !exact || v.CmpAbs(limit) >= 0 {
 				return decimal128.Num{}, fmt.Errorf("%s is not a value of %s", arr.ValueStr(i), t)
@@ -168,9 +168,9 @@ func toFloat(from arrow.DataType, t record.Type) (Converter, error) {
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 		get := floats(arr, from)
 		if t.Kind == record.Double {
-			return mapped(arr, want, reject, func(i int) (float64, error) { return get(i), nil }), nil
+			return mapValues(arr, want, reject, func(i int) (float64, error) { return get(i), nil }), nil
 		}
-		return mapped(arr, want, reject, func(i int) (float32, error) {
+		return mapValues(arr, want, reject, func(i int) (float32, error) {
 			v := get(i)
 			if f := float32(v); !math.IsInf(float64(f), 0) || math.IsInf(v, 0) {
 				return f, nil
@@ -191,7 +191,7 @@ func floats(arr arrow.Array, from arrow.DataType) func(int) float64 {
 	case *array.Uint64:
 		return func(i int) float64 { return float64(a.Value(i)) }
 	}
-	if whole, ok := integers(arr); ok {
+	if whole, ok := wholeNumbers(arr); ok {
 		return func(i int) float64 {
 			v, _ := whole(i)
 			return float64(v)

@@ -1,4 +1,4 @@
-package columnar
+package fit
 
 import (
 	"github.com/apache/arrow-go/v18/arrow"
@@ -8,18 +8,18 @@ import (
 )
 
 // TypeOf returns the type of a column if the job declares none.
-func TypeOf(dt arrow.DataType) (record.Type, error) { return record.FromArrow(plain(dt)) }
+func TypeOf(dt arrow.DataType) (record.Type, error) { return record.FromArrow(withoutEncoding(dt)) }
 
-// plain removes the parts of a type that only affect storage: dictionaries, extensions, views and wide decimals. UUIDs
+// withoutEncoding removes the parts of a type that only affect storage: dictionaries, extensions, views and wide decimals. UUIDs
 // and decimals with more than 38 digits, the most that DECIMAL holds, become texts.
-func plain(dt arrow.DataType) arrow.DataType {
+func withoutEncoding(dt arrow.DataType) arrow.DataType {
 	switch d := dt.(type) {
 	case *arrow.DictionaryType:
-		return plain(d.ValueType)
+		return withoutEncoding(d.ValueType)
 	case *extensions.UUIDType:
 		return arrow.BinaryTypes.String
 	case arrow.ExtensionType:
-		return plain(d.StorageType())
+		return withoutEncoding(d.StorageType())
 	case *arrow.BinaryViewType:
 		return arrow.BinaryTypes.Binary
 	case *arrow.Decimal256Type:
@@ -28,15 +28,15 @@ func plain(dt arrow.DataType) arrow.DataType {
 		}
 		return arrow.BinaryTypes.String
 	case *arrow.MapType:
-		return arrow.MapOf(plain(d.KeyType()), plain(d.ItemType()))
+		return arrow.MapOf(withoutEncoding(d.KeyType()), withoutEncoding(d.ItemType()))
 	case *arrow.StructType:
 		fields := make([]arrow.Field, d.NumFields())
 		for i, f := range d.Fields() {
-			fields[i] = arrow.Field{Name: f.Name, Type: plain(f.Type), Nullable: f.Nullable}
+			fields[i] = arrow.Field{Name: f.Name, Type: withoutEncoding(f.Type), Nullable: f.Nullable}
 		}
 		return arrow.StructOf(fields...)
 	case arrow.ListLikeType:
-		return arrow.ListOf(plain(d.Elem()))
+		return arrow.ListOf(withoutEncoding(d.Elem()))
 	}
 	return dt
 }

@@ -1,16 +1,18 @@
-package columnar
+package fit
 
 import (
 	"errors"
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/record"
+	"seikan/engine/record/header"
 )
 
 func toList(from, want arrow.DataType, elem record.Type) (Converter, error) {
@@ -18,7 +20,7 @@ func toList(from, want arrow.DataType, elem record.Type) (Converter, error) {
 	if !ok || from.ID() == arrow.MAP {
 		return nil, errNoConversion
 	}
-	convert, err := to(f.Elem(), elem)
+	convert, err := newConverter(f.Elem(), elem)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +38,7 @@ func toList(from, want arrow.DataType, elem record.Type) (Converter, error) {
 		}
 		part := array.NewSlice(l.ListValues(), first, first+int64(offsets[arr.Len()]))
 		defer part.Release()
-		values, err := convert(part, rowOf(offsets, reject))
+		values, err := convert(part, rejectingRows(offsets, reject))
 		if err != nil {
 			return nil, err
 		}
@@ -62,8 +64,8 @@ func rebase(l array.ListLike) (offsets []int32, first int64, err error) {
 	return offsets, first, nil
 }
 
-// rowOf returns a Reject for elements that rejects the rows they belong to.
-func rowOf(offsets []int32, reject Reject) Reject {
+// rejectingRows returns a Reject for elements that rejects the rows they belong to.
+func rejectingRows(offsets []int32, reject Reject) Reject {
 	return func(element int, err error) {
 		reject(sort.Search(len(offsets)-1, func(i int) bool { return int(offsets[i+1]) > element }), err)
 	}
@@ -90,11 +92,11 @@ func toMap(from, want arrow.DataType, key, value record.Type) (Converter, error)
 	if err != nil {
 		return nil, err
 	}
-	keys, err := to(k, key)
+	keys, err := newConverter(k, key)
 	if err != nil {
 		return nil, err
 	}
-	items, err := to(v, value)
+	items, err := newConverter(v, value)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +117,7 @@ func toMap(from, want arrow.DataType, key, value record.Type) (Converter, error)
 		if n := min(entries.Field(0).Len(), entries.Field(1).Len()); last > int64(n) {
 			return nil, fmt.Errorf("the file is damaged: maps end at entry %d of %d", last, n)
 		}
-		rejectRow := rowOf(offsets, reject)
+		rejectRow := rejectingRows(offsets, reject)
 		part := func(a arrow.Array, convert Converter) (arrow.Array, error) {
 			s := array.NewSlice(a, first, last)
 			defer s.Release()
@@ -157,24 +159,32 @@ func toRow(from arrow.DataType, t record.Type) (Converter, error) {
 		return nil, errNoConversion
 	}
 	want := t.Arrow()
-	parts := make([]Column, len(t.Fields))
+	type part struct {
+		index   int // in the struct, or -1
+		convert Converter
+	}
+	parts := make([]part, len(t.Fields))
 	found := false
 	for i, field := range t.Fields {
-		at, err := Find(f.Fields(), field.Name)
+		at, err := FindField(f.Fields(), field.Name)
 		if err != nil {
 			return nil, err
 		}
-		parts[i] = Column{at, field.Type, nulls(field.Type)}
+		parts[i] = part{index: at, convert: Nulls(field.Type)}
 		if at < 0 {
 			continue
 		}
 		found = true
-		if parts[i].Convert, err = to(f.Field(at).Type, field.Type); err != nil {
+		if parts[i].convert, err = newConverter(f.Field(at).Type, field.Type); err != nil {
 			return nil, err
 		}
 	}
 	if !found {
-		return nil, fmt.Errorf("the file has none of the fields of %s, only %s", t, list(namesOf(f.Fields())))
+		var names []string
+		for _, field := range f.Fields() {
+			names = append(names, field.Name)
+		}
+		return nil, fmt.Errorf("the file has none of the fields of %s, only %s", t, header.List(names))
 	}
 	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
 		s, ok := arr.(*array.Struct)
@@ -184,13 +194,13 @@ func toRow(from arrow.DataType, t record.Type) (Converter, error) {
 		children := make([]arrow.ArrayData, len(parts))
 		for i, p := range parts {
 			field := arr
-			if p.Index >= 0 {
-				field = s.Field(p.Index)
+			if p.index >= 0 {
+				field = s.Field(p.index)
 			}
 			if n := field.Len(); n != arr.Len() {
 				return nil, fmt.Errorf("the file is damaged: %d rows have %d values of field %q", arr.Len(), n, t.Fields[i].Name)
 			}
-			c, err := p.Convert(field, reject)
+			c, err := p.convert(field, reject)
 			if err != nil {
 				return nil, err
 			}
@@ -199,4 +209,25 @@ func toRow(from arrow.DataType, t record.Type) (Converter, error) {
 		}
 		return assemble(arr, want, children), nil
 	}, nil
+}
+
+// FindField returns the index of the field called name or, if there is none, of the only field whose name differs just in
+// case. It returns -1 if there is no such field either, and an error if there are several.
+func FindField(fields []arrow.Field, name string) (int, error) {
+	for i, f := range fields {
+		if f.Name == name {
+			return i, nil
+		}
+	}
+	found := -1
+	for i, f := range fields {
+		if !strings.EqualFold(f.Name, name) {
+			continue
+		}
+		if found >= 0 {
+			return -1, fmt.Errorf("column %q can be %q or %q; write the name as in the file", name, fields[found].Name, f.Name)
+		}
+		found = i
+	}
+	return found, nil
 }

@@ -1,4 +1,4 @@
-package columnar
+package fit
 
 import (
 	"github.com/apache/arrow-go/v18/arrow"
@@ -44,17 +44,17 @@ func printer(from arrow.DataType) (textvalue.Print, Converter, error) {
 	case *extensions.UUIDType:
 		return func(dst []byte, arr arrow.Array, i int) []byte {
 			return append(dst, arr.(*extensions.UUIDArray).Value(i).String()...)
-		}, keep, nil
+		}, unchanged, nil
 	case *arrow.Decimal256Type:
 		return func(dst []byte, arr arrow.Array, i int) []byte {
 			return append(dst, arr.(*array.Decimal256).Value(i).ToString(f.Scale)...)
-		}, keep, nil
+		}, unchanged, nil
 	}
 	natural, err := TypeOf(from)
 	if err != nil {
 		return nil, nil, err
 	}
-	values, err := to(from, natural)
+	values, err := newConverter(from, natural)
 	return textvalue.Printer(natural, textvalue.Options{}), values, err
 }
 
