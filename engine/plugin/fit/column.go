@@ -1,5 +1,3 @@
-// Package fit converts columns to the types of a target without loss, and reports each value that the target cannot hold. It is for
-// servers and formats that would truncate, round or replace such a value silently.
 package fit
 
 import (
@@ -73,6 +71,7 @@ func Plain(t record.Type) record.Type {
 	return t
 }
 
+// parts returns the children of a type, in the order of Column.Children.
 func parts(t record.Type) []record.Field {
 	t = Plain(t)
 	switch t.Kind {
@@ -108,7 +107,8 @@ func (c Column) For(from record.Type) Column {
 // whose result is undefined. emptied reports a null that becomes empty. The caller releases the result.
 func (c *Column) Convert(values arrow.Array, from record.Type, reject func(row int, err error)) (out arrow.Array, emptied bool) {
 	out = c.convert(values, Plain(from), &emptied, func(row int) {
-		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD"), c.Declared))
+		value := strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD")
+		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, value, c.Declared))
 	})
 	return out, emptied
 }
@@ -119,17 +119,21 @@ func (c *Column) convert(values arrow.Array, from record.Type, emptied *bool, re
 	case c.sameShape(from):
 		out = c.convertParts(values, from, emptied, reject)
 	case c.Children != nil:
-		parsed := throughText(values, from, c.wallClock().Type, reject)
+		textType := c.wallClock().Type
+		parsed := throughText(values, from, textType, reject)
 		defer parsed.Release()
-		out = c.convertParts(parsed, c.wallClock().Type, emptied, reject)
+		out = c.convertParts(parsed, textType, emptied, reject)
 	default:
 		out = c.convertScalar(values, from, reject)
 	}
 	if c.Spell != nil {
 		out = c.spell(out.(*array.String), reject)
 	}
-	*emptied = *emptied || c.NullBecomesEmpty && out.NullN() > 0
-	c.check(out, reject)
+	if c.NullBecomesEmpty && out.NullN() > 0 {
+		*emptied = true
+	}
+	c.checkConstraints(out, reject)
+	c.checkRange(out, reject)
 	return out
 }
 
@@ -147,43 +151,29 @@ func (c Column) wallClock() Column {
 	return c
 }
 
+// convertParts converts the children of nested values, and keeps their offsets and nulls.
 func (c *Column) convertParts(values arrow.Array, from record.Type, emptied *bool, reject func(row int)) arrow.Array {
-	parent, members := values.Data(), values.Data()
-	if values.DataType().ID() == arrow.MAP {
+	parent := values.Data()
+	isMap := values.DataType().ID() == arrow.MAP
+	members := parent // has a child for each part
+	if isMap {
 		members = parent.Children()[0]
 	}
-	rowOf := func(i int) int { return i - parent.Offset() }
-	if list, ok := values.(array.ListLike); ok {
-		rowOf = func(i int) int {
-			if members != parent {
-				i -= members.Offset()
-			}
-			row := sort.Search(list.Len(), func(row int) bool {
-				_, end := list.ValueOffsets(row)
-				return int64(i) < end
-			})
-			if row < list.Len() {
-				if start, _ := list.ValueOffsets(row); int64(i) < start {
-					return -1
-				}
-			}
-			return row
+	rejectEntry := func(entry int) {
+		if row, found := rowOfEntry(values, entry); found && values.IsValid(row) {
+			reject(row)
 		}
 	}
 	var children []arrow.ArrayData
 	for i, f := range parts(from) {
 		child := array.MakeFromData(members.Children()[i])
 		defer child.Release()
-		converted := c.Children[i].convert(child, Plain(f.Type), emptied, func(i int) {
-			if row := rowOf(i); row >= 0 && row < values.Len() && values.IsValid(row) { // children have entries outside a slice
-				reject(row)
-			}
-		})
+		converted := c.Children[i].convert(child, Plain(f.Type), emptied, rejectEntry)
 		defer converted.Release()
 		children = append(children, converted.Data())
 	}
 	t := c.Type.Arrow()
-	if members != parent {
+	if isMap {
 		entries := relabel(members, t.(*arrow.MapType).Elem(), children...)
 		defer entries.Release()
 		children = []arrow.ArrayData{entries.Data()}
@@ -191,38 +181,71 @@ func (c *Column) convertParts(values arrow.Array, from record.Type, emptied *boo
 	return relabel(parent, t, children...)
 }
 
-// relabel gives data another type with the same layout.
-func relabel(d arrow.ArrayData, t arrow.DataType, children ...arrow.ArrayData) arrow.Array {
-	data := array.NewData(t, d.Len(), d.Buffers(), children, d.NullN(), d.Offset())
-	defer data.Release()
-	return array.MakeFromData(data)
+// rowOfEntry returns the row of nested values that an entry of a child array belongs to. It returns false if there is
+// none, because the children of a slice keep the entries of the rows around it.
+func rowOfEntry(values arrow.Array, entry int) (row int, found bool) {
+	list, isList := values.(array.ListLike)
+	if !isList {
+		row = entry - values.Data().Offset()
+		return row, row >= 0 && row < values.Len()
+	}
+	if values.DataType().ID() == arrow.MAP {
+		entry -= values.Data().Children()[0].Offset()
+	}
+	row = sort.Search(list.Len(), func(row int) bool {
+		_, end := list.ValueOffsets(row)
+		return int64(entry) < end
+	})
+	if row == list.Len() {
+		return 0, false
+	}
+	start, _ := list.ValueOffsets(row)
+	return row, int64(entry) >= start
 }
 
-func (c *Column) check(values arrow.Array, reject func(row int)) {
-	if c.NotNull && values.NullN() > 0 || c.Accepts != nil {
-		for row := range values.Len() {
-			if null := values.IsNull(row); null && c.NotNull || !null && c.Accepts != nil && !c.Accepts(values, row) {
-				reject(row)
-			}
-		}
-	}
-	if c.Min == c.Max && c.Step <= 1 {
+// checkConstraints applies NotNull and Accepts.
+func (c *Column) checkConstraints(values arrow.Array, reject func(row int)) {
+	hasForbiddenNulls := c.NotNull && values.NullN() > 0
+	if !hasForbiddenNulls && c.Accepts == nil {
 		return
 	}
-	at := integers(values)
 	for row := range values.Len() {
-		if v := at(row); (c.Min != c.Max && (v < c.Min || v > c.Max) || c.Step > 1 && v%c.Step != 0) && values.IsValid(row) {
+		if values.IsNull(row) {
+			if c.NotNull {
+				reject(row)
+			}
+		} else if c.Accepts != nil && !c.Accepts(values, row) {
 			reject(row)
 		}
 	}
 }
 
-// spell releases texts.
+// checkRange applies Min, Max and Step.
+func (c *Column) checkRange(values arrow.Array, reject func(row int)) {
+	bounded := c.Min != c.Max
+	coarse := c.Step > 1
+	if !bounded && !coarse {
+		return
+	}
+	integerAt := storedIntegers(values)
+	for row := range values.Len() {
+		v := integerAt(row)
+		outside := bounded && (v < c.Min || v > c.Max)
+		betweenSteps := coarse && v%c.Step != 0
+		if (outside || betweenSteps) && values.IsValid(row) {
+			reject(row)
+		}
+	}
+}
+
+// spell applies Spell, and releases texts.
 func (c *Column) spell(texts *array.String, reject func(row int)) arrow.Array {
 	defer texts.Release()
-	return build(texts, c.Type, reject, func(b array.Builder, row int) bool {
-		text, ok := c.Spell(texts.Value(row))
+	return build(texts, c.Type, func(b array.Builder, row int) {
+		text, valid := c.Spell(texts.Value(row))
 		b.(*array.StringBuilder).Append(text)
-		return ok
+		if !valid {
+			reject(row)
+		}
 	})
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/extensions"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/record"
@@ -15,13 +14,14 @@ import (
 // Reject reports a row with a value that does not fit the target type. The caller must drop the row.
 type Reject func(row int, err error)
 
-// Converter converts an array to one type. The caller owns both arrays.
+// Converter converts an array to one type. The caller owns both arrays. An error means that the array is damaged or of
+// an unsupported kind.
 type Converter func(arr arrow.Array, reject Reject) (arrow.Array, error)
 
 var errNoConversion = errors.New("no conversion")
 
-// NewConverter returns the converter from a file's type to the Arrow type of t, which may have another width,
-// unit or encoding. It fails when no value could be converted.
+// NewConverter returns the converter from any Arrow type to that of t, which may have another width, unit or encoding.
+// It fails if no value could be converted.
 func NewConverter(from arrow.DataType, t record.Type) (Converter, error) {
 	c, err := newConverter(from, t)
 	if errors.Is(err, errNoConversion) {
@@ -34,6 +34,7 @@ func NewConverter(from arrow.DataType, t record.Type) (Converter, error) {
 	return c, err
 }
 
+// newConverter is NewConverter for a type or one of its parts. It returns errNoConversion if the types do not match.
 func newConverter(from arrow.DataType, t record.Type) (Converter, error) {
 	want := t.Arrow()
 	if !arrow.IsNested(from.ID()) && arrow.TypeEqual(from, want) {
@@ -42,32 +43,27 @@ func newConverter(from arrow.DataType, t record.Type) (Converter, error) {
 			return checkText, nil
 		case arrow.TIMESTAMP: // the arrays may have a time zone, see the parquet package
 			return retyped(want), nil
-		case arrow.TIME64: // some are outside the day
-		default:
-			return unchanged, nil
+		case arrow.TIME64: // some values are outside the day
+			return toTemporal(from, t)
 		}
+		return unchanged, nil
 	}
-	if id := from.ID(); id == arrow.STRING || id == arrow.LARGE_STRING || id == arrow.STRING_VIEW {
-		switch t.Kind {
-		case record.String, record.Bytes, record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
-		default:
-			return fromText(t), nil
-		}
+	if isText(from) && !holdsBytes(t.Kind) {
+		return fromText(t), nil
 	}
 	switch f := from.(type) {
 	case *arrow.NullType:
-		return func(arr arrow.Array, _ Reject) (arrow.Array, error) {
-			return array.MakeArrayOfNull(memory.DefaultAllocator, want, arr.Len()), nil
-		}, nil
+		return Nulls(t), nil
 	case *arrow.DictionaryType:
 		return fromDictionary(f, t)
-	case *extensions.UUIDType:
-		if t.Kind == record.String {
+	case arrow.ExtensionType:
+		if isUUID(f) && t.Kind == record.String {
 			return toText(f)
 		}
 		return fromStorage(f, t)
-	case arrow.ExtensionType:
-		return fromStorage(f, t)
+	}
+	if holdsBytes(t.Kind) {
+		return toBytes(from, t)
 	}
 	switch t.Kind {
 	case record.TinyInt, record.SmallInt, record.Int, record.BigInt:
@@ -76,8 +72,6 @@ func newConverter(from arrow.DataType, t record.Type) (Converter, error) {
 		return toFloat(from, t)
 	case record.Decimal:
 		return toDecimal(from, t)
-	case record.String, record.Bytes, record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
-		return toBytes(from, t)
 	case record.Date, record.Time, record.Timestamp, record.TimestampTZ:
 		return toTemporal(from, t)
 	case record.Array:
@@ -110,42 +104,11 @@ func unchanged(arr arrow.Array, _ Reject) (arrow.Array, error) {
 	return arr, nil
 }
 
-// validity returns the validity bitmap of arr, adjusted to offset 0, or nil if there are no nulls.
-func validity(arr arrow.Array) *memory.Buffer {
-	if arr.NullN() == 0 {
-		return nil
+// retyped keeps the buffers and changes the type to one with the same memory layout.
+func retyped(want arrow.DataType) Converter {
+	return func(arr arrow.Array, _ Reject) (arrow.Array, error) {
+		return relabel(arr.Data(), want, arr.Data().Children()...), nil
 	}
-	bits := make([]byte, (arr.Len()+7)/8)
-	for i := range arr.Len() {
-		if arr.IsValid(i) {
-			bits[i/8] |= 1 << (i % 8)
-		}
-	}
-	return memory.NewBufferBytes(bits)
-}
-
-// assemble returns an array that is null where arr is null.
-func assemble(arr arrow.Array, want arrow.DataType, children []arrow.ArrayData, buffers ...*memory.Buffer) arrow.Array {
-	d := array.NewData(want, arr.Len(), append([]*memory.Buffer{validity(arr)}, buffers...), children, arr.NullN(), 0)
-	defer d.Release()
-	return array.MakeFromData(d)
-}
-
-// mapValues returns an array of fixed-width values. It calls value for each row of arr that is not null.
-func mapValues[T arrow.FixedWidthType](arr arrow.Array, want arrow.DataType, reject Reject, value func(i int) (T, error)) arrow.Array {
-	out := make([]T, arr.Len())
-	for i := range out {
-		if arr.IsNull(i) {
-			continue
-		}
-		v, err := value(i)
-		if err != nil {
-			reject(i, err)
-			continue
-		}
-		out[i] = v
-	}
-	return assemble(arr, want, nil, memory.NewBufferBytes(arrow.GetBytes(out)))
 }
 
 // fromDictionary converts the dictionary of a column and looks up the value of each row.
@@ -173,11 +136,12 @@ func fromDictionary(from *arrow.DictionaryType, t record.Type) (Converter, error
 			if d.IsValid(i) {
 				at = d.GetValueIndex(i)
 			}
-			switch err := rejected[at]; {
-			case err != nil:
-				reject(i, err)
-				fallthrough
-			case at < 0:
+			reason := rejected[at]
+			if reason != nil {
+				reject(i, reason)
+			}
+			switch {
+			case reason != nil || at < 0:
 				parts = append(parts, array.MakeArrayOfNull(memory.DefaultAllocator, dict.DataType(), 1))
 			case at >= dict.Len():
 				return nil, fmt.Errorf("the file is damaged: dictionary index %d of %d entries", at, dict.Len())

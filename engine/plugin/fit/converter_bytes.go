@@ -6,83 +6,56 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/record"
 )
 
-// toBytes converts texts and bytes to STRING, BYTES and vectors of bytes.
+func isText(t arrow.DataType) bool {
+	return t.ID() == arrow.STRING || t.ID() == arrow.LARGE_STRING || t.ID() == arrow.STRING_VIEW
+}
+
+// holdsBytes reports whether the values of a kind are stored as byte strings.
+func holdsBytes(k record.Kind) bool {
+	switch k {
+	case record.String, record.Bytes, record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
+		return true
+	}
+	return false
+}
+
+// toBytes converts to STRING, BYTES and vectors of bytes. Only STRING also takes values other than texts and bytes.
 func toBytes(from arrow.DataType, t record.Type) (Converter, error) {
 	want := t.Arrow()
-	text := t.Kind == record.String
-	switch id := from.ID(); {
-	case id == arrow.STRING && !text:
+	wantsText := t.Kind == record.String
+	id := from.ID()
+	hasBytes := arrow.IsBaseBinary(id) || id == arrow.STRING_VIEW || id == arrow.BINARY_VIEW || id == arrow.FIXED_SIZE_BINARY
+	switch {
+	case id == arrow.STRING && !wantsText:
 		return retyped(want), nil
-	case arrow.IsBaseBinary(id), id == arrow.STRING_VIEW, id == arrow.BINARY_VIEW, id == arrow.FIXED_SIZE_BINARY:
-	case text:
+	case !hasBytes && wantsText:
 		return toText(from)
-	default:
+	case !hasBytes:
 		return nil, errNoConversion
 	}
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get := byteStrings(arr)
-		b := array.NewBinaryBuilder(memory.DefaultAllocator, arrow.BinaryTypes.Binary)
-		defer b.Release()
-		b.Reserve(arr.Len())
-		for i := range arr.Len() {
-			if arr.IsNull(i) {
-				b.AppendNull()
-				continue
-			}
-			v := get(i)
-			if text && !utf8.Valid(v) {
-				reject(i, errNotText)
-			}
-			b.Append(v)
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		bytesAt := byteStrings(values)
+		copied := build(values, record.Of(record.Bytes), func(b array.Builder, row int) {
+			b.(*array.BinaryBuilder).Append(bytesAt(row))
+		})
+		defer copied.Release()
+		if wantsText {
+			rejectInvalidUTF8(copied, func(row int) { reject(row, errNotText) })
 		}
-		out := b.NewBinaryArray()
-		defer out.Release()
-		return retyped(want)(out, reject)
+		return relabel(copied.Data(), want), nil
 	}, nil
 }
 
 var errNotText = errors.New("the value is not text in UTF-8; declare the column as bytes in schema")
 
 // checkText rejects texts that are not in UTF-8. It checks all values at once, which is much faster than one by one.
-func checkText(arr arrow.Array, reject Reject) (arrow.Array, error) {
-	texts := arr.(*array.String)
-	if !utf8.Valid(texts.ValueBytes()) {
-		for i := range texts.Len() {
-			if texts.IsValid(i) && !utf8.ValidString(texts.Value(i)) {
-				reject(i, errNotText)
-			}
-		}
+func checkText(values arrow.Array, reject Reject) (arrow.Array, error) {
+	if !utf8.Valid(values.(*array.String).ValueBytes()) {
+		rejectInvalidUTF8(values, func(row int) { reject(row, errNotText) })
 	}
-	return unchanged(arr, reject)
-}
-
-func byteStrings(arr arrow.Array) func(int) []byte {
-	switch a := arr.(type) {
-	case *array.Binary:
-		return a.Value
-	case *array.LargeBinary:
-		return a.Value
-	case *array.BinaryView:
-		return a.Value
-	case *array.FixedSizeBinary:
-		return a.Value
-	case array.StringLike:
-		return func(i int) []byte { return []byte(a.Value(i)) }
-	}
-	panic("columnar: " + arr.DataType().String() + " has no bytes")
-}
-
-// retyped keeps the buffers and changes the type to one with the same memory layout.
-func retyped(want arrow.DataType) Converter {
-	return func(arr arrow.Array, _ Reject) (arrow.Array, error) {
-		d := arr.Data()
-		out := array.NewData(want, d.Len(), d.Buffers(), d.Children(), d.NullN(), d.Offset())
-		defer out.Release()
-		return array.MakeFromData(out), nil
-	}
+	return unchanged(values, reject)
 }

@@ -3,6 +3,7 @@ package fit
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"strings"
@@ -56,7 +57,7 @@ func rebase(l array.ListLike) (offsets []int32, first int64, err error) {
 	}
 	for i := range l.Len() {
 		from, to := l.ValueOffsets(i)
-		if from-first != int64(offsets[i]) || to < from || to-first > 1<<31-1 {
+		if from-first != int64(offsets[i]) || to < from || to-first > math.MaxInt32 {
 			return nil, 0, errors.New("the file is damaged: list offsets are out of order")
 		}
 		offsets[i+1] = int32(to - first)
@@ -75,8 +76,8 @@ func offsetBuffer(offsets []int32) *memory.Buffer {
 	return memory.NewBufferBytes(arrow.GetBytes(offsets))
 }
 
-// pairs returns the types of the keys and values of maps and of lists of structs with two fields.
-func pairs(from arrow.DataType) (key, value arrow.DataType, err error) {
+// entryTypes returns the types of the keys and values of maps and of lists of structs with two fields.
+func entryTypes(from arrow.DataType) (key, value arrow.DataType, err error) {
 	if l, ok := from.(arrow.ListLikeType); ok {
 		if s, ok := l.Elem().(*arrow.StructType); ok && s.NumFields() == 2 {
 			return s.Field(0).Type, s.Field(1).Type, nil
@@ -88,7 +89,7 @@ func pairs(from arrow.DataType) (key, value arrow.DataType, err error) {
 var errNullKey = errors.New("a map has a null key")
 
 func toMap(from, want arrow.DataType, key, value record.Type) (Converter, error) {
-	k, v, err := pairs(from)
+	k, v, err := entryTypes(from)
 	if err != nil {
 		return nil, err
 	}
@@ -128,28 +129,36 @@ func toMap(from, want arrow.DataType, key, value record.Type) (Converter, error)
 			return nil, err
 		}
 		defer k.Release()
-		keyData := k.Data()
-		if k.NullN() > 0 {
-			for i := range k.Len() {
-				if k.IsNull(i) {
-					rejectRow(i, errNullKey)
-				}
-			}
-			buffers := slices.Clone(keyData.Buffers())
-			buffers[0] = nil // Arrow does not allow null keys, even in rejected rows
-			keyData = array.NewData(k.DataType(), k.Len(), buffers, keyData.Children(), 0, keyData.Offset())
-			defer keyData.Release()
-		}
+		keyData := rejectNullKeys(k, rejectRow)
+		defer keyData.Release()
 		v, err := part(entries.Field(1), items)
 		if err != nil {
 			return nil, err
 		}
 		defer v.Release()
-		pairs := array.NewData(want.(*arrow.MapType).Elem(), k.Len(), []*memory.Buffer{nil},
+		converted := array.NewData(want.(*arrow.MapType).Elem(), k.Len(), []*memory.Buffer{nil},
 			[]arrow.ArrayData{keyData, v.Data()}, 0, 0)
-		defer pairs.Release()
-		return assemble(arr, want, []arrow.ArrayData{pairs}, offsetBuffer(offsets)), nil
+		defer converted.Release()
+		return assemble(arr, want, []arrow.ArrayData{converted}, offsetBuffer(offsets)), nil
 	}, nil
+}
+
+// rejectNullKeys returns the keys of maps without their validity bitmap, because Arrow does not allow null keys even in
+// rejected rows. The caller releases the result.
+func rejectNullKeys(keys arrow.Array, reject Reject) arrow.ArrayData {
+	data := keys.Data()
+	if keys.NullN() == 0 {
+		data.Retain()
+		return data
+	}
+	for i := range keys.Len() {
+		if keys.IsNull(i) {
+			reject(i, errNullKey)
+		}
+	}
+	buffers := slices.Clone(data.Buffers())
+	buffers[0] = nil
+	return array.NewData(keys.DataType(), keys.Len(), buffers, data.Children(), 0, data.Offset())
 }
 
 // toRow converts to a ROW. It matches the fields by name. Those that the file lacks are null.

@@ -8,43 +8,13 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
-	"github.com/apache/arrow-go/v18/arrow/decimal256"
 
 	"seikan/engine/record"
 )
 
-// wholeNumbers returns a function that reads whole numbers from an array of integers or floats. ok is false for other types.
-func wholeNumbers(arr arrow.Array) (get func(i int) (v int64, fits bool), ok bool) {
-	switch a := arr.(type) {
-	case *array.Int8:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Int16:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Int32:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Int64:
-		return func(i int) (int64, bool) { return a.Value(i), true }, true
-	case *array.Uint8:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Uint16:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Uint32:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), true }, true
-	case *array.Uint64:
-		return func(i int) (int64, bool) { return int64(a.Value(i)), a.Value(i) <= math.MaxInt64 }, true
-	case *array.Float32:
-		return func(i int) (int64, bool) { return wholeFloat(float64(a.Value(i))) }, true
-	case *array.Float64:
-		return func(i int) (int64, bool) { return wholeFloat(a.Value(i)) }, true
-	}
-	return nil, false
-}
-
-func wholeFloat(f float64) (int64, bool) {
-	if f != math.Trunc(f) || math.Abs(f) >= 1<<63 {
-		return 0, false
-	}
-	return int64(f), true
+// notAValue returns the function that rejects a number of values which t cannot hold.
+func notAValue(values arrow.Array, t record.Type, reject Reject) func(row int) {
+	return func(row int) { reject(row, fmt.Errorf("%s is not a value of %s", values.ValueStr(row), t)) }
 }
 
 // toInteger converts whole numbers. Writers such as pandas turn integers into floats when some are null.
@@ -52,155 +22,121 @@ func toInteger(from arrow.DataType, t record.Type) (Converter, error) {
 	if id := from.ID(); !arrow.IsInteger(id) && !arrow.IsDecimal(id) && id != arrow.FLOAT32 && id != arrow.FLOAT64 {
 		return nil, errNoConversion
 	}
-	want := t.Arrow()
-	bits := uint(want.(arrow.FixedWidthDataType).BitWidth())
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get, ok := wholeNumbers(arr)
-		if !ok {
-			get = wholeDecimals(arr, from)
-		}
-		value := func(i int) (int64, error) {
-			v, fits := get(i)
-			if !fits || v<<(64-bits)>>(64-bits) != v {
-				return 0, fmt.Errorf("%s is not a value of %s", arr.ValueStr(i), t)
-			}
-			return v, nil
-		}
-		switch t.Kind {
-		case record.TinyInt:
-			return mapValues(arr, want, reject, narrow[int8](value)), nil
-		case record.SmallInt:
-			return mapValues(arr, want, reject, narrow[int16](value)), nil
-		case record.Int:
-			return mapValues(arr, want, reject, narrow[int32](value)), nil
-		}
-		return mapValues(arr, want, reject, value), nil
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		return toIntegers(values, wholeNumbers(values), t, notAValue(values, t, reject)), nil
 	}, nil
 }
 
-func narrow[T int8 | int16 | int32](get func(int) (int64, error)) func(int) (T, error) {
-	return func(i int) (T, error) {
-		v, err := get(i)
-		return T(v), err
+// scaleOf returns the scale of a decimal type, and 0 for other types.
+func scaleOf(t arrow.DataType) int {
+	if decimal, ok := t.(arrow.DecimalType); ok {
+		return int(decimal.GetScale())
 	}
+	return 0
 }
 
-// wholeDecimals returns a function that reads decimals as integers. fits is false if there is a fraction.
-func wholeDecimals(arr arrow.Array, from arrow.DataType) func(i int) (v int64, fits bool) {
-	get := decimals(arr)
-	scale := from.(arrow.DecimalType).GetScale()
-	return func(i int) (int64, bool) {
-		v, ok := rescale(get(i), int(scale), 0)
-		return v.Int64(), ok && v.IsInt64()
-	}
-}
-
-// decimals returns a function that reads the unscaled values of a decimal array.
-func decimals(arr arrow.Array) func(int) *big.Int {
-	switch a := arr.(type) {
+// unscaledNumbers returns the accessor of an array of decimals or integers. It ignores the decimal point.
+func unscaledNumbers(values arrow.Array) func(row int) *big.Int {
+	switch a := values.(type) {
 	case *array.Decimal32:
-		return func(i int) *big.Int { return big.NewInt(int64(a.Value(i))) }
+		return func(row int) *big.Int { return big.NewInt(int64(a.Value(row))) }
 	case *array.Decimal64:
-		return func(i int) *big.Int { return big.NewInt(int64(a.Value(i))) }
+		return func(row int) *big.Int { return big.NewInt(int64(a.Value(row))) }
 	case *array.Decimal128:
-		return func(i int) *big.Int { return a.Value(i).BigInt() }
+		return func(row int) *big.Int { return a.Value(row).BigInt() }
 	case *array.Decimal256:
-		return func(i int) *big.Int {
-			v := a.Value(i)
-			return decimal256.Num(v).BigInt()
-		}
+		return func(row int) *big.Int { return a.Value(row).BigInt() }
+	case *array.Uint64:
+		return func(row int) *big.Int { return new(big.Int).SetUint64(a.Value(row)) }
 	}
-	return nil
+	if !arrow.IsInteger(values.DataType().ID()) {
+		panic("fit: " + values.DataType().String() + " has no exact numbers")
+	}
+	read := wholeNumbers(values)
+	return func(row int) *big.Int {
+		v, _ := read(row)
+		return big.NewInt(v)
+	}
 }
 
-// rescale changes the scale of a decimal. ok is false if that would lose digits.
+// rescale changes the scale of a decimal, and may overwrite v. It returns false if digits are lost.
 func rescale(v *big.Int, from, to int) (*big.Int, bool) {
 	if from <= to {
 		return v.Mul(v, pow10(to-from)), true
 	}
-	q, r := new(big.Int).QuoRem(v, pow10(from-to), new(big.Int))
-	return q, r.Sign() == 0
+	quotient, remainder := new(big.Int).QuoRem(v, pow10(from-to), new(big.Int))
+	return quotient, remainder.Sign() == 0
 }
 
 func pow10(n int) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
 
 func toDecimal(from arrow.DataType, t record.Type) (Converter, error) {
-	want := t.Arrow()
-	scale := 0
-	switch {
-	case arrow.IsDecimal(from.ID()):
-		scale = int(from.(arrow.DecimalType).GetScale())
-	case arrow.IsFloating(from.ID()):
+	if arrow.IsFloating(from.ID()) {
 		text, err := toText(from)
 		return chain(text, fromText(t)), err
-	case !arrow.IsInteger(from.ID()):
-		return nil, errNoConversion
 	}
-	limit := pow10(t.Precision)
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get := decimals(arr)
-		if u, ok := arr.(*array.Uint64); ok {
-			get = func(i int) *big.Int { return new(big.Int).SetUint64(u.Value(i)) }
-		} else if whole, ok := wholeNumbers(arr); ok {
-			get = func(i int) *big.Int {
-				v, _ := whole(i)
-				return big.NewInt(v)
-			}
-		}
-		return mapValues(arr, want, reject, func(i int) (decimal128.Num, error) {
-			v, exact := rescale(get(i), scale, t.Scale)
-			if !exact || v.CmpAbs(limit) >= 0 {
-				return decimal128.Num{}, fmt.Errorf("%s is not a value of %s", arr.ValueStr(i), t)
-			}
-			return decimal128.FromBigInt(v), nil
-		}), nil
-	}, nil
-}
-
-func toFloat(from arrow.DataType, t record.Type) (Converter, error) {
-	switch {
-	case arrow.IsFloating(from.ID()), arrow.IsInteger(from.ID()):
-	case arrow.IsDecimal(from.ID()):
-	default:
+	if !arrow.IsDecimal(from.ID()) && !arrow.IsInteger(from.ID()) {
 		return nil, errNoConversion
 	}
 	want := t.Arrow()
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get := floats(arr, from)
-		if t.Kind == record.Double {
-			return mapValues(arr, want, reject, func(i int) (float64, error) { return get(i), nil }), nil
-		}
-		return mapValues(arr, want, reject, func(i int) (float32, error) {
-			v := get(i)
-			if f := float32(v); !math.IsInf(float64(f), 0) || math.IsInf(v, 0) {
-				return f, nil
+	scale := scaleOf(from)
+	limit := pow10(t.Precision)
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		unscaledAt := unscaledNumbers(values)
+		return mapValues(values, want, notAValue(values, t, reject), func(row int) (decimal128.Num, bool) {
+			v, exact := rescale(unscaledAt(row), scale, t.Scale)
+			if !exact || v.CmpAbs(limit) >= 0 {
+				return decimal128.Num{}, false
 			}
-			return 0, fmt.Errorf("%s is not a value of %s", arr.ValueStr(i), t)
+			return decimal128.FromBigInt(v), true
 		}), nil
 	}, nil
 }
 
-func floats(arr arrow.Array, from arrow.DataType) func(int) float64 {
-	switch a := arr.(type) {
+// toFloat rounds to the nearest FLOAT or DOUBLE. It rejects only finite numbers that would become infinite.
+func toFloat(from arrow.DataType, t record.Type) (Converter, error) {
+	if id := from.ID(); !arrow.IsFloating(id) && !arrow.IsInteger(id) && !arrow.IsDecimal(id) {
+		return nil, errNoConversion
+	}
+	want := t.Arrow()
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		floatAt := floats(values, from)
+		rejectRow := notAValue(values, t, reject)
+		if t.Kind == record.Double {
+			return mapValues(values, want, rejectRow, func(row int) (float64, bool) { return floatAt(row), true }), nil
+		}
+		return mapValues(values, want, rejectRow, func(row int) (float32, bool) {
+			v := floatAt(row)
+			narrow := float32(v)
+			return narrow, !math.IsInf(float64(narrow), 0) || math.IsInf(v, 0)
+		}), nil
+	}, nil
+}
+
+// floats returns an accessor that rounds the numbers of an array to the nearest float64.
+func floats(values arrow.Array, from arrow.DataType) func(row int) float64 {
+	switch a := values.(type) {
 	case *array.Float16:
-		return func(i int) float64 { return float64(a.Value(i).Float32()) }
+		return func(row int) float64 { return float64(a.Value(row).Float32()) }
 	case *array.Float32:
-		return func(i int) float64 { return float64(a.Value(i)) }
+		return func(row int) float64 { return float64(a.Value(row)) }
 	case *array.Float64:
 		return a.Value
 	case *array.Uint64:
-		return func(i int) float64 { return float64(a.Value(i)) }
+		return func(row int) float64 { return float64(a.Value(row)) }
 	}
-	if whole, ok := wholeNumbers(arr); ok {
-		return func(i int) float64 {
-			v, _ := whole(i)
+	if arrow.IsInteger(from.ID()) {
+		read := wholeNumbers(values)
+		return func(row int) float64 {
+			v, _ := read(row)
 			return float64(v)
 		}
 	}
-	get := decimals(arr)
-	unit := new(big.Rat).SetInt(pow10(int(from.(arrow.DecimalType).GetScale())))
-	return func(i int) float64 {
-		v, _ := new(big.Rat).Quo(new(big.Rat).SetInt(get(i)), unit).Float64()
+	unscaledAt := unscaledNumbers(values)
+	unit := new(big.Rat).SetInt(pow10(scaleOf(from)))
+	return func(row int) float64 {
+		exact := new(big.Rat).SetInt(unscaledAt(row))
+		v, _ := exact.Quo(exact, unit).Float64()
 		return v
 	}
 }

@@ -5,73 +5,79 @@ import (
 	"math/bits"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/record"
 )
 
-const nanosPerDay = 86_400_000_000_000
+const nanosPerDay = secondsPerDay * 1_000_000_000
 
-// toTemporal converts between units. It can also extract the date or time of day of a timestamp.
+// toTemporal converts between units, rounding down. It can also extract the date or time of day of a timestamp.
 func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 	want := t.Arrow()
-	var unit int64 // nanoseconds per unit in the file
-	moment := false
+	var unit int64 // nanoseconds per unit of the input
+	var hasDate, hasTime bool
 	switch f := from.(type) {
 	case *arrow.TimestampType:
-		unit, moment = nanos(f.Unit), true
 		if w, ok := want.(*arrow.TimestampType); ok && w.Unit == f.Unit {
 			return retyped(want), nil
 		}
+		unit = nanos(f.Unit)
+		hasDate, hasTime = true, true
 	case *arrow.Date32Type:
-		unit, moment = nanosPerDay, true
+		unit, hasDate = nanosPerDay, true
 	case *arrow.Date64Type:
-		unit, moment = 1_000_000, true
+		unit, hasDate = nanos(arrow.Millisecond), true
 	case *arrow.Time32Type:
-		unit = nanos(f.Unit)
+		unit, hasTime = nanos(f.Unit), true
 	case *arrow.Time64Type:
-		unit = nanos(f.Unit)
-	default:
-		return nil, errNoConversion
+		unit, hasTime = nanos(f.Unit), true
 	}
-	date := from.ID() == arrow.DATE32 || from.ID() == arrow.DATE64
 	switch {
-	case t.Kind == record.Time && date, t.Kind != record.Time && !moment:
-		return nil, errNoConversion
-	case t.Kind == record.Date:
-		return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-			get := ticks(arr)
-			return mapValues(arr, want, reject, func(i int) (int32, error) {
-				d, ok := changeUnit(get(i), unit, nanosPerDay)
-				if !ok || int64(int32(d)) != d {
-					return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
-				}
-				return int32(d), nil
-			}), nil
-		}, nil
+	case t.Kind == record.Date && hasDate:
+		return toDate(unit, t), nil
+	case t.Kind == record.Time && hasTime, t.Kind != record.Time && hasDate:
+		return toTicks(unit, t), nil
 	}
-	step := int64(1000)
-	if t.Nanos() {
-		step = 1
-	}
-	ofDay := t.Kind == record.Time // times of other time zones can be outside the day, too
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get := ticks(arr)
-		return mapValues(arr, want, reject, func(i int) (int64, error) {
-			v := get(i)
-			if ofDay {
-				v %= nanosPerDay / unit
-				if v < 0 {
-					v += nanosPerDay / unit
-				}
-			}
-			out, ok := changeUnit(v, unit, step)
-			if !ok {
-				return 0, fmt.Errorf("%s is out of range for %s", arr.ValueStr(i), t)
-			}
-			return out, nil
+	return nil, errNoConversion
+}
+
+// outOfRange returns the function that rejects a date or time of values which t cannot hold.
+func outOfRange(values arrow.Array, t record.Type, reject Reject) func(row int) {
+	return func(row int) { reject(row, fmt.Errorf("%s is out of range for %s", values.ValueStr(row), t)) }
+}
+
+// toDate converts to DATE from a unit in nanoseconds.
+func toDate(unit int64, t record.Type) Converter {
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		ticksAt := storedIntegers(values)
+		return mapValues(values, t.Arrow(), outOfRange(values, t, reject), func(row int) (int32, bool) {
+			days, ok := changeUnit(ticksAt(row), unit, nanosPerDay)
+			return int32(days), ok && int64(int32(days)) == days
 		}), nil
-	}, nil
+	}
+}
+
+// toTicks converts to TIME or a timestamp from a unit in nanoseconds.
+func toTicks(unit int64, t record.Type) Converter {
+	want := t.Arrow()
+	wantedUnit := nanos(arrow.Microsecond)
+	if t.Nanos() {
+		wantedUnit = 1
+	}
+	ticksPerDay := nanosPerDay / unit
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		ticksAt := storedIntegers(values)
+		return mapValues(values, want, outOfRange(values, t, reject), func(row int) (int64, bool) {
+			ticks := ticksAt(row)
+			if t.Kind == record.Time { // times of other time zones can be outside the day, too
+				ticks %= ticksPerDay
+				if ticks < 0 {
+					ticks += ticksPerDay
+				}
+			}
+			return changeUnit(ticks, unit, wantedUnit)
+		}), nil
+	}
 }
 
 func nanos(u arrow.TimeUnit) int64 { return int64(u.Multiplier()) }
@@ -100,20 +106,4 @@ func abs(v int64) uint64 {
 		return uint64(-v)
 	}
 	return uint64(v)
-}
-
-func ticks(arr arrow.Array) func(int) int64 {
-	switch a := arr.(type) {
-	case *array.Timestamp:
-		return func(i int) int64 { return int64(a.Value(i)) }
-	case *array.Date32:
-		return func(i int) int64 { return int64(a.Value(i)) }
-	case *array.Date64:
-		return func(i int) int64 { return int64(a.Value(i)) }
-	case *array.Time32:
-		return func(i int) int64 { return int64(a.Value(i)) }
-	case *array.Time64:
-		return func(i int) int64 { return int64(a.Value(i)) }
-	}
-	return nil
 }

@@ -3,8 +3,6 @@ package fit
 import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/extensions"
-	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -12,42 +10,29 @@ import (
 
 // toText converts values of any type to STRING, in the form that they have in text files.
 func toText(from arrow.DataType) (Converter, error) {
-	print, values, err := printer(from)
+	format, prepare, err := printer(from)
 	if err != nil {
 		return nil, err
 	}
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		arr, err := values(arr, reject)
-		if err != nil {
-			return nil, err
-		}
-		defer arr.Release()
-		b := array.NewStringBuilder(memory.DefaultAllocator)
-		defer b.Release()
-		b.Reserve(arr.Len())
+	return chain(prepare, func(values arrow.Array, _ Reject) (arrow.Array, error) {
 		var text []byte
-		for i := range arr.Len() {
-			if arr.IsNull(i) {
-				b.AppendNull()
-				continue
-			}
-			text = print(text[:0], arr, i)
-			b.BinaryBuilder.Append(text)
-		}
-		return b.NewArray(), nil
-	}, nil
+		return build(values, record.Of(record.String), func(b array.Builder, row int) {
+			text = format(text[:0], values, row)
+			b.(*array.StringBuilder).BinaryBuilder.Append(text)
+		}), nil
+	}), nil
 }
 
 // printer returns how to print values, and the conversion that is needed before.
 func printer(from arrow.DataType) (textvalue.Print, Converter, error) {
-	switch f := from.(type) {
-	case *extensions.UUIDType:
-		return func(dst []byte, arr arrow.Array, i int) []byte {
-			return append(dst, arr.(*extensions.UUIDArray).Value(i).String()...)
+	if isUUID(from) {
+		return func(dst []byte, values arrow.Array, row int) []byte {
+			return append(dst, values.ValueStr(row)...)
 		}, unchanged, nil
-	case *arrow.Decimal256Type:
-		return func(dst []byte, arr arrow.Array, i int) []byte {
-			return append(dst, arr.(*array.Decimal256).Value(i).ToString(f.Scale)...)
+	}
+	if wide, ok := from.(*arrow.Decimal256Type); ok {
+		return func(dst []byte, values arrow.Array, row int) []byte {
+			return append(dst, values.(*array.Decimal256).Value(row).ToString(wide.Scale)...)
 		}, unchanged, nil
 	}
 	natural, err := TypeOf(from)
@@ -61,19 +46,13 @@ func printer(from arrow.DataType) (textvalue.Print, Converter, error) {
 // fromText parses the values of a STRING column.
 func fromText(t record.Type) Converter {
 	parse := textvalue.Appender(t, textvalue.Options{})
-	return func(arr arrow.Array, reject Reject) (arrow.Array, error) {
-		get := byteStrings(arr)
-		b := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
-		defer b.Release()
-		b.Reserve(arr.Len())
-		for i := range arr.Len() {
-			if arr.IsNull(i) {
-				b.AppendNull()
-			} else if err := parse(b, get(i)); err != nil {
-				reject(i, err)
+	return func(values arrow.Array, reject Reject) (arrow.Array, error) {
+		textAt := byteStrings(values)
+		return build(values, t, func(b array.Builder, row int) {
+			if err := parse(b, textAt(row)); err != nil {
+				reject(row, err)
 			}
-		}
-		return b.NewArray(), nil
+		}), nil
 	}
 }
 

@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -20,20 +19,21 @@ type Table struct {
 	KeyHint string         // how to get a key, for the error of an update or delete without one
 }
 
-// Convert returns the rows of in that fit the target, as inserts and deletes, and the errors of the others by row. It calls emptied for
-// columns in which a null becomes an empty value.
+// Convert returns the rows of in that fit the target, as inserts and deletes, and the errors of the others by row. It
+// calls emptied for columns in which a null becomes an empty value. The caller releases the batch.
 func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.Batch, map[int]error, error) {
 	rejected := map[int]error{}
 	columns := make([]arrow.Array, len(t.Columns))
 	for i := range t.Columns {
-		var lossy bool
-		columns[i], lossy = t.Columns[i].Convert(in.Data.Column(i), in.Schema.Columns[i].Type, func(row int, err error) {
-			if in.Kind(row).Alone() == record.Insert || slices.Contains(t.Key, i) {
-				rejected[row] = cmp.Or(rejected[row], err)
+		converted, lostNulls := t.Columns[i].Convert(in.Data.Column(i), in.Schema.Columns[i].Type, func(row int, err error) {
+			needsValue := in.Kind(row).Alone() == record.Insert || slices.Contains(t.Key, i) // a delete needs only its key
+			if needsValue && rejected[row] == nil {
+				rejected[row] = err
 			}
 		})
-		defer columns[i].Release()
-		if lossy {
+		defer converted.Release()
+		columns[i] = converted
+		if lostNulls {
 			emptied(t.Columns[i].Name)
 		}
 	}
@@ -42,26 +42,40 @@ func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.
 		return out, nil, nil
 	}
 	defer out.Release()
+	out.Kinds = insertsAndDeletes(in.Kinds)
+	out.Notes = nil
+	kept, err := record.Filter(out, t.rowsToKeep(in, rejected))
+	return kept, rejected, err
+}
+
+// insertsAndDeletes returns kinds with each update as a delete and an insert, or nil if there are only inserts.
+func insertsAndDeletes(kinds []record.RowKind) []record.RowKind {
+	if !slices.ContainsFunc(kinds, func(k record.RowKind) bool { return k != record.Insert }) {
+		return nil
+	}
+	out := make([]record.RowKind, len(kinds))
+	for row, kind := range kinds {
+		out[row] = kind.Alone()
+	}
+	return out
+}
+
+// rowsToKeep returns which rows of in go to the target. It adds to rejected the changes of a table without a key.
+//
+// The old row of an update becomes a delete, which a new row with the same key supersedes. If the new row does not
+// arrive, the old one stays in the target, so it is neither sent nor rejected.
+func (t *Table) rowsToKeep(in *record.Batch, rejected map[int]error) []bool {
 	keep := make([]bool, in.Rows())
-	out.Kinds, out.Notes = make([]record.RowKind, len(keep)), nil
-	changes := false
-	for row := len(keep) - 1; row >= 0; row-- {
+	for row := len(keep) - 1; row >= 0; row-- { // backward, because an old row depends on the next one
 		kind := in.Kind(row)
-		changes = changes || kind != record.Insert
+		if kind == record.UpdateBefore && (in.Note(row).Unpaired || rejected[row+1] != nil) {
+			delete(rejected, row)
+			continue
+		}
 		if kind != record.Insert && t.Key == nil {
 			rejected[row] = errors.New("updates and deletes need a key; " + t.KeyHint)
 		}
-		// The old row of an update is a delete, which a new row with the same key supersedes. It stays if the new row does not arrive.
-		stays := kind == record.UpdateBefore && (in.Note(row).Unpaired || rejected[row+1] != nil)
-		keep[row] = rejected[row] == nil && !stays
-		out.Kinds[row] = kind.Alone()
-		if stays {
-			delete(rejected, row)
-		}
+		keep[row] = rejected[row] == nil
 	}
-	if !changes {
-		out.Kinds = nil
-	}
-	kept, err := record.Filter(out, keep)
-	return kept, rejected, err
+	return keep
 }

@@ -2,12 +2,11 @@ package fit
 
 import (
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/extensions"
 
 	"seikan/engine/record"
 )
 
-// TypeOf returns the type of a column if the job declares none.
+// TypeOf returns the type that holds all values of an Arrow type. A column has this type if the job declares none.
 func TypeOf(dt arrow.DataType) (record.Type, error) { return record.FromArrow(withoutEncoding(dt)) }
 
 // withoutEncoding removes the parts of a type that only affect storage: dictionaries, extensions, views and wide decimals. UUIDs
@@ -16,9 +15,10 @@ func withoutEncoding(dt arrow.DataType) arrow.DataType {
 	switch d := dt.(type) {
 	case *arrow.DictionaryType:
 		return withoutEncoding(d.ValueType)
-	case *extensions.UUIDType:
-		return arrow.BinaryTypes.String
 	case arrow.ExtensionType:
+		if isUUID(d) {
+			return arrow.BinaryTypes.String
+		}
 		return withoutEncoding(d.StorageType())
 	case *arrow.BinaryViewType:
 		return arrow.BinaryTypes.Binary
@@ -39,4 +39,10 @@ func withoutEncoding(dt arrow.DataType) arrow.DataType {
 		return arrow.ListOf(withoutEncoding(d.Elem()))
 	}
 	return dt
+}
+
+// isUUID goes by the name, because importing Arrow's extensions package would link Parquet into every user of this one.
+func isUUID(dt arrow.DataType) bool {
+	extension, ok := dt.(arrow.ExtensionType)
+	return ok && extension.ExtensionName() == "arrow.uuid"
 }

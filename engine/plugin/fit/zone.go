@@ -17,13 +17,13 @@ import (
 type Shift struct {
 	Column   string         // in the target
 	From, To *time.Location // record.Column.Zone of the input, and the zone in which the target interprets local times
-	// InKey indicates that the target identifies rows by the column. Earlier releases have stored shifted values in it, and the right ones
-	// would duplicate these rows. So the values stay shifted.
+	// InKey indicates that the target identifies rows by the column. Earlier releases have stored shifted values in the
+	// column, and correct values would duplicate those rows, so the values stay shifted.
 	InKey bool
 }
 
-// ShiftOf returns the shift of an input in a column for instants that interprets local times in a zone, with nil for UTC. It returns
-// false if there is none.
+// ShiftOf returns the shift between an input and a target column that interprets local times in the zone to, with nil
+// for UTC. It returns false if the input has no zone or the same one.
 func ShiftOf(in record.Column, column string, to *time.Location) (Shift, bool) {
 	s := Shift{Column: column, From: in.Zone, To: cmp.Or(to, time.UTC)}
 	return s, s.From != nil && s.From.String() != s.To.String()
@@ -103,8 +103,8 @@ func (c Column) Correcting(s Shift) Column {
 	return c
 }
 
-// Rezone returns the local times that one zone has at the local times of another. It converts the timestamps at any depth, and takes
-// instants for local times of UTC. The caller releases the result.
+// Rezone converts local times of the zone from to the local times of the same instants in the zone to. It converts the
+// timestamps at any depth, and treats instants as local times of UTC. The caller releases the result.
 func Rezone(values arrow.Array, from, to *time.Location) arrow.Array {
 	if times, ok := values.(*array.Timestamp); ok {
 		return rezoneTimes(times, from, to)
