@@ -11,6 +11,7 @@ import (
 // RowKind says what a row does to its table.
 type RowKind uint8
 
+// The kinds of rows.
 const (
 	Insert       RowKind = iota // +I
 	UpdateBefore                // -U
@@ -48,7 +49,10 @@ type Position struct {
 
 // After reports whether p lies after o.
 func (p Position) After(o Position) bool {
-	return p.Rows > o.Rows || p.Rows == o.Rows && p.Done && !o.Done
+	if p.Rows != o.Rows {
+		return p.Rows > o.Rows
+	}
+	return p.Done && !o.Done
 }
 
 // Names of metadata columns, see Batch.Meta. Both are BIGINT, in milliseconds.
@@ -79,14 +83,16 @@ type Batch struct {
 	// dropped from the batch. Rows that a transform has made of one have the same number.
 	// nil: row i is number From.Rows+1+i.
 	Ordinals []int64
-	// Pass is the resync of the table during which the rows are written, if that ends by deleting all others; else 0. See TableAction.
+	// Pass identifies the resync during which the rows are written, if the resync ends by deleting all other rows of the
+	// table. Otherwise it is 0. See TableAction.
 	Pass int
-	// FromLog indicates that the split is the log of a database. One reader reads it, and meanwhile no other split of the source is read.
+	// FromLog indicates that the split is the log of a database. One reader reads the log, and meanwhile no other split
+	// of the source is read.
 	FromLog bool
 	// Continues indicates that the next batch has more of the same transaction of the source. A target should not commit in between.
 	Continues bool
-	// Consistent indicates that all tables, with the rows before this batch, are as they were at one moment in the source. They are not while they
-	// are copied, and until the log has passed their snapshots.
+	// Consistent indicates that the rows before this batch bring all tables to their state at one moment in the source.
+	// It is false while tables are copied, and until the log has passed their snapshots.
 	Consistent bool
 
 	Events *TimeRange             // event times, when the source knows them
@@ -166,7 +172,7 @@ func (b *Batch) Release() {
 	}
 }
 
-// With returns a batch with the same rows, kinds and place but other columns. It takes over
+// With returns a batch with the same rows, kinds and positions but other columns. It takes over
 // the reference to data and does not release b.
 func (b *Batch) With(schema *Schema, data arrow.RecordBatch) *Batch {
 	out := *b

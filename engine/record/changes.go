@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// RowNote says what the kind of a changed row does not.
+// RowNote has the facts about a changed row that its RowKind cannot express.
 type RowNote struct {
 	// Unpaired marks an UpdateBefore or UpdateAfter whose counterpart was dropped.
 	Unpaired bool
@@ -51,6 +51,7 @@ func (b *Batch) BeginsUpdate(i int) bool {
 	return !note.Unpaired && (b.Kind(i) == UpdateBefore || note.Moved)
 }
 
+// counterpart returns the kind of the new row of an update, given that of its old row.
 func counterpart(old RowKind) RowKind {
 	if old == Delete {
 		return Insert
@@ -61,21 +62,30 @@ func counterpart(old RowKind) RowKind {
 // endOfCopies returns the end of the rows that a transform has made of the same row as row i.
 func (b *Batch) endOfCopies(i int) int {
 	end := i + 1
-	for end < len(b.Kinds) && b.Kinds[end] == b.Kinds[i] && b.Ordinal(end) == b.Ordinal(i) && b.Note(end).Unpaired == b.Note(i).Unpaired {
+	for end < len(b.Kinds) && b.areCopies(i, end) {
 		end++
 	}
 	return end
 }
 
-// notesWithout returns the notes of all rows of b, for a batch that has only the kept ones.
+func (b *Batch) areCopies(i, j int) bool {
+	return b.Kinds[i] == b.Kinds[j] && b.Ordinal(i) == b.Ordinal(j) && b.Note(i).Unpaired == b.Note(j).Unpaired
+}
+
+// notesWithout returns a note for each row of b, or nil, for a batch that has only the kept rows. It marks the updates
+// that lose their old or new rows as Unpaired.
 func (b *Batch) notesWithout(keep []bool) []RowNote {
-	notes, own := b.Notes, false
+	notes := b.Notes
+	copied := false
 	for u := range b.Updates() {
-		if slices.Contains(keep[u.Old:u.New], true) == slices.Contains(keep[u.New:u.End], true) {
+		keepsOld := slices.Contains(keep[u.Old:u.New], true)
+		keepsNew := slices.Contains(keep[u.New:u.End], true)
+		if keepsOld == keepsNew {
 			continue
 		}
-		if !own {
-			notes, own = b.CopyNotes(), true
+		if !copied {
+			notes = b.CopyNotes()
+			copied = true
 		}
 		for i := u.Old; i < u.End; i++ {
 			notes[i].Unpaired = true

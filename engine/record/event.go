@@ -49,7 +49,7 @@ type ColumnChange struct {
 	OldName string // Drop, Modify, Rename
 	Column  Column // Add, Modify, Rename
 	After   string // Add: name of the column it follows, "" for the end
-	// Columns are, for DropUnique, those of the unique key, and for ChangeKey, those of the old key. They have their names of before the SchemaChange.
+	// Columns are the unique key of a DropUnique or the old key of a ChangeKey, with the names before the SchemaChange.
 	Columns []string `json:",omitempty"`
 }
 
@@ -84,5 +84,6 @@ func (e Event) Bytes() int64 {
 	if e.Batch == nil {
 		return 0
 	}
-	return e.Batch.Bytes + 256
+	const batchOverhead = 256
+	return e.Batch.Bytes + batchOverhead
 }

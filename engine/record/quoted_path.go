@@ -18,21 +18,28 @@ func splitPath(text string) (parts []string) {
 	return parts
 }
 
+// cutQuoted returns the first part of a path without its quotes, and the text after the closing quote. It returns false
+// unless the quotes enclose the whole part and the part has a dot.
 func cutQuoted(text string) (name, rest string, ok bool) {
-	if text == "" || text[0] != '"' && text[0] != '`' {
+	if !strings.HasPrefix(text, `"`) && !strings.HasPrefix(text, "`") {
 		return "", "", false
 	}
 	quote := text[:1]
-	for rest = text[1:]; ; name, rest = name+quote, rest[1:] {
-		var piece string
-		if piece, rest, ok = strings.Cut(rest, quote); !ok {
+	rest = text[1:]
+	for {
+		piece, after, closed := strings.Cut(rest, quote)
+		if !closed {
 			return "", "", false
 		}
 		name += piece
-		if !strings.HasPrefix(rest, quote) {
-			return name, rest, strings.Contains(name, ".") && (rest == "" || rest[0] == '.')
+		var doubled bool
+		if rest, doubled = strings.CutPrefix(after, quote); !doubled {
+			break
 		}
+		name += quote
 	}
+	endsPart := rest == "" || rest[0] == '.'
+	return name, rest, endsPart && strings.Contains(name, ".")
 }
 
 // Quoted is String with quotes around the parts that have a dot, as ParseTablePath takes them.

@@ -13,8 +13,8 @@ import (
 // EncodeRow returns a row with its exact values: a byte for its kind, and an Arrow stream. It is nil if Arrow cannot write the row.
 func (b *Batch) EncodeRow(i int) []byte {
 	row := b.Data.NewSlice(int64(i), int64(i+1))
-	out := bytes.NewBuffer([]byte{byte(b.Kind(i))})
 	defer row.Release()
+	out := bytes.NewBuffer([]byte{byte(b.Kind(i))})
 	w := ipc.NewWriter(out, ipc.WithSchema(row.Schema()))
 	if errors.Join(w.Write(row), w.Close()) != nil {
 		return nil
@@ -22,9 +22,14 @@ func (b *Batch) EncodeRow(i int) []byte {
 	return out.Bytes()
 }
 
-// DecodeRow returns the result of EncodeRow as a batch of a table. missing are the columns that the row lacks or has with another type; they are null.
+// DecodeRow returns the result of EncodeRow as a batch of a table. missing are the columns that the row lacks or
+// has with another type; they are null.
 func DecodeRow(table *Schema, data []byte) (b *Batch, missing []string, err error) {
-	r, err := ipc.NewReader(bytes.NewReader(data[min(1, len(data)):]))
+	var stream []byte // without data, Arrow reports that the stream is empty
+	if len(data) > 0 {
+		stream = data[1:]
+	}
+	r, err := ipc.NewReader(bytes.NewReader(stream))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -35,7 +40,8 @@ func DecodeRow(table *Schema, data []byte) (b *Batch, missing []string, err erro
 	}
 	var columns []arrow.Array
 	for _, f := range table.Arrow().Fields() {
-		if at := row.Schema().FieldIndices(f.Name); len(at) == 1 && arrow.TypeEqual(row.Column(at[0]).DataType(), f.Type) {
+		at := row.Schema().FieldIndices(f.Name)
+		if len(at) == 1 && arrow.TypeEqual(row.Column(at[0]).DataType(), f.Type) {
 			columns = append(columns, row.Column(at[0]))
 		} else {
 			columns = append(columns, array.MakeArrayOfNull(memory.DefaultAllocator, f.Type, 1))

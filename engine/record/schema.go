@@ -193,16 +193,16 @@ func (s *Schema) WithColumns(columns []Column) *Schema {
 func (s *Schema) Renamed(names []string) *Schema {
 	out := *s
 	out.arrow = nil
-	to := make(map[string]string, len(names))
+	newName := make(map[string]string, len(names))
 	out.Columns = slices.Clone(s.Columns)
 	for i, name := range names {
-		to[s.Columns[i].Name] = name
+		newName[s.Columns[i].Name] = name
 		out.Columns[i].Name = name
 	}
 	rename := func(old []string) []string {
 		renamed := make([]string, len(old))
 		for i, name := range old {
-			renamed[i] = to[name]
+			renamed[i] = newName[name]
 		}
 		return renamed
 	}
@@ -214,7 +214,7 @@ func (s *Schema) Renamed(names []string) *Schema {
 	for i, k := range out.Constraints {
 		out.Constraints[i].Columns = slices.Clone(k.Columns)
 		for j, c := range k.Columns {
-			out.Constraints[i].Columns[j].Name = to[c.Name]
+			out.Constraints[i].Columns[j].Name = newName[c.Name]
 		}
 	}
 	return out.Freeze()

@@ -5,12 +5,13 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/bitutil"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 )
 
 // Filter keeps the rows where keep is true, with their kinds, ordinals and metadata. The
-// caller still owns b and gets one reference to the result, which is b itself when every
-// row is kept.
+// caller still owns b and gets one reference to the result, which shares the columns of b
+// when every row is kept.
 func Filter(b *Batch, keep []bool) (*Batch, error) {
 	if b.Data == nil { // only progress
 		b.Retain()
@@ -64,14 +65,15 @@ func Pick(b *Batch, schema *Schema, columns []int, keep []bool) (*Batch, error) 
 
 // pickRows keeps the kinds, notes and ordinals of the kept rows of b.
 func (out *Batch) pickRows(b *Batch, keep []bool, rows int) {
-	out.Kinds, out.Ordinals = nil, make([]int64, 0, rows)
+	out.Ordinals = make([]int64, 0, rows)
+	out.Kinds = nil
 	if b.Kinds != nil {
 		out.Kinds = make([]RowKind, 0, rows)
 	}
 	notes := b.notesWithout(keep)
 	out.Notes = nil
-	for i, k := range keep {
-		if !k {
+	for i, kept := range keep {
+		if !kept {
 			continue
 		}
 		out.Ordinals = append(out.Ordinals, b.Ordinal(i))
@@ -200,7 +202,7 @@ func pickArray(a arrow.Array, runs []run, rows int) arrow.Array {
 		for _, r := range runs {
 			for i := r.from; i < r.to; i++ {
 				if a.IsValid(i) {
-					bits[k>>3] |= 1 << (k & 7)
+					bitutil.SetBit(bits, k)
 				} else {
 					nulls++
 				}

@@ -30,7 +30,8 @@ func (b *Batch) Expand(schema *Schema, columns []arrow.Array, rows []int32) (*Ba
 		out.Kinds = make([]RowKind, len(rows))
 		kept := make([]bool, b.Rows())
 		for i, row := range rows {
-			out.Kinds[i], kept[row] = b.Kinds[row], true
+			out.Kinds[i] = b.Kinds[row]
+			kept[row] = true
 		}
 		if notes := b.notesWithout(kept); notes != nil {
 			for _, row := range rows {
@@ -76,12 +77,13 @@ func Take(a arrow.Array, index []int32) (arrow.Array, error) {
 
 // assemble returns the result of Take from its buffers and children. It sets the first buffer, which says what is null.
 func assemble(a arrow.Array, index []int32, buffers []*memory.Buffer, children ...arrow.ArrayData) arrow.Array {
-	nulls, bits := 0, make([]byte, (len(index)+7)/8)
+	nulls := 0
+	bits := make([]byte, (len(index)+7)/8)
 	for i, k := range index {
 		if k < 0 || a.IsNull(int(k)) {
 			nulls++
 		} else {
-			bits[i>>3] |= 1 << (i & 7)
+			bitutil.SetBit(bits, i)
 		}
 	}
 	if nulls > 0 {

@@ -23,7 +23,8 @@ func (b *Batch) SetTimes(events []int64, now time.Time) {
 }
 
 func int64s(values []int64) arrow.Array {
-	data := array.NewData(arrow.PrimitiveTypes.Int64, len(values), []*memory.Buffer{nil, memory.NewBufferBytes(arrow.Int64Traits.CastToBytes(values))}, nil, 0, 0)
+	buffers := []*memory.Buffer{nil, memory.NewBufferBytes(arrow.Int64Traits.CastToBytes(values))}
+	data := array.NewData(arrow.PrimitiveTypes.Int64, len(values), buffers, nil, 0, 0)
 	defer data.Release()
 	return array.NewInt64Data(data)
 }

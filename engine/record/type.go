@@ -1,5 +1,3 @@
-// Package record holds what flows through a job: types, schemas, batches and
-// the events that travel between them.
 package record
 
 import (
@@ -62,6 +60,22 @@ func (k Kind) Numeric() bool { return k >= TinyInt && k <= Decimal }
 // Temporal reports whether k is a date, a time or a timestamp.
 func (k Kind) Temporal() bool { return k >= Date && k <= TimestampTZ }
 
+// Digits returns the most decimal digits that a value of an integer type has, and 0 for other kinds. The type holds
+// all numbers with fewer digits.
+func (k Kind) Digits() int {
+	switch k {
+	case TinyInt:
+		return 3
+	case SmallInt:
+		return 5
+	case Int:
+		return 10
+	case BigInt:
+		return 19
+	}
+	return 0
+}
+
 // Type is a column type. The zero Type is NULL.
 type Type struct {
 	Kind Kind
@@ -105,7 +119,7 @@ func (t Type) String() string {
 	case Decimal:
 		return fmt.Sprintf("Decimal(%d, %d)", t.Precision, t.Scale)
 	case Time, Timestamp, TimestampTZ:
-		if t.Scale > 6 {
+		if t.Nanos() {
 			return fmt.Sprintf("%s(%d)", t.Kind, t.Scale)
 		}
 	case Array:

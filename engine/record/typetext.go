@@ -30,26 +30,42 @@ func ParseType(text string) (Type, error) {
 	if err != nil {
 		return Type{}, err
 	}
-	p.skip()
+	p.skipSpace()
 	if p.rest != "" {
 		return Type{}, p.fail("unexpected %q after the type", p.rest)
 	}
 	return t, nil
 }
 
+// TypeError is the error of ParseType.
+type TypeError struct {
+	Text    string // the whole type
+	Problem string
+	Unknown bool   // the problem is that no type is called Name
+	Name    string // in lower case; may be empty
+}
+
+// Error returns the type and its problem.
+func (e *TypeError) Error() string { return fmt.Sprintf("type %q: %s", e.Text, e.Problem) }
+
 // maxTypeDepth bounds nesting, so that a hostile text cannot exhaust the stack.
 const maxTypeDepth = 64
 
+// wordEnds are the characters that a name can only have in quotes.
+const wordEnds = "<>(),{}=:\" \t\r\n"
+
+// typeParser is a recursive descent parser. rest is the part of text that it has not read.
 type typeParser struct{ text, rest string }
 
 func (p *typeParser) fail(format string, args ...any) error {
-	return fmt.Errorf("type %q: %s", p.text, fmt.Sprintf(format, args...))
+	return &TypeError{Text: p.text, Problem: fmt.Sprintf(format, args...)}
 }
 
-func (p *typeParser) skip() { p.rest = strings.TrimLeft(p.rest, " \t\r\n") }
+func (p *typeParser) skipSpace() { p.rest = strings.TrimLeft(p.rest, " \t\r\n") }
 
-func (p *typeParser) take(s string) bool {
-	p.skip()
+// accept consumes s if it comes next.
+func (p *typeParser) accept(s string) bool {
+	p.skipSpace()
 	if strings.HasPrefix(p.rest, s) {
 		p.rest = p.rest[len(s):]
 		return true
@@ -58,9 +74,9 @@ func (p *typeParser) take(s string) bool {
 }
 
 func (p *typeParser) word() string {
-	p.skip()
+	p.skipSpace()
 	i := 0
-	for i < len(p.rest) && !strings.ContainsRune("<>(),{}=:\" \t\r\n", rune(p.rest[i])) {
+	for i < len(p.rest) && !strings.ContainsRune(wordEnds, rune(p.rest[i])) {
 		i++
 	}
 	w := p.rest[:i]
@@ -72,84 +88,100 @@ func (p *typeParser) parse(depth int) (Type, error) {
 	if depth > maxTypeDepth {
 		return Type{}, p.fail("nested deeper than %d levels", maxTypeDepth)
 	}
-	if p.take("{") {
+	if p.accept("{") {
 		return p.row(depth)
 	}
-	quoted := p.take(`"`)
+	quoted := p.accept(`"`)
 	w := strings.ToLower(p.word())
 	t, err := p.named(w, depth)
-	if err == nil && quoted && !p.take(`"`) {
+	if err == nil && quoted && !p.accept(`"`) {
 		err = p.fail("missing closing quote")
 	}
 	return t, err
 }
 
-func (p *typeParser) named(w string, depth int) (Type, error) {
-	switch w {
+// named parses the rest of a type that begins with a word.
+func (p *typeParser) named(word string, depth int) (Type, error) {
+	switch word {
 	case "decimal":
-		args, err := p.args()
-		if err != nil {
-			return Type{}, err
-		}
-		if len(args) != 2 {
-			return Type{}, p.fail("decimal needs precision and scale, as in decimal(10,2)")
-		}
-		if args[0] < 1 || args[0] > 38 || args[1] < 0 || args[1] > args[0] {
-			return Type{}, p.fail("decimal precision must be 1 to 38 and scale 0 to the precision")
-		}
-		return DecimalOf(args[0], args[1]), nil
+		return p.decimal()
 	case "array":
-		if !p.take("<") {
-			return Type{}, p.fail("array needs an element type, as in array<int>")
-		}
-		e, err := p.parse(depth + 1)
-		if err != nil {
-			return Type{}, err
-		}
-		if !p.take(">") {
-			return Type{}, p.fail("missing > after the element type")
-		}
-		return ArrayOf(e), nil
+		return p.array(depth)
 	case "map":
-		if !p.take("<") {
-			return Type{}, p.fail("map needs key and value types, as in map<string, int>")
-		}
-		k, err := p.parse(depth + 1)
-		if err != nil {
-			return Type{}, err
-		}
-		if !p.take(",") {
-			return Type{}, p.fail("missing , between key and value types")
-		}
-		v, err := p.parse(depth + 1)
-		if err != nil {
-			return Type{}, err
-		}
-		if !p.take(">") {
-			return Type{}, p.fail("missing > after the value type")
-		}
-		return MapOf(k, v), nil
+		return p.mapType(depth)
 	}
-	k, ok := kindWords[w]
+	k, ok := kindWords[word]
 	if !ok {
-		return Type{}, p.fail("unknown type %q; known are %s", w, strings.Join(TypeWords(), ", "))
+		problem := fmt.Sprintf("unknown type %q; known are %s", word, strings.Join(TypeWords(), ", "))
+		return Type{}, &TypeError{Text: p.text, Problem: problem, Unknown: true, Name: word}
 	}
-	t := Of(k)
-	if (k == Time || k == Timestamp || k == TimestampTZ) && strings.HasPrefix(strings.TrimLeft(p.rest, " "), "(") {
-		args, err := p.args()
-		if err != nil {
-			return Type{}, err
-		}
-		if len(args) != 1 || args[0] < 0 || args[0] > 9 {
-			return Type{}, p.fail("%s takes one number of fraction digits, 0 to 9", w)
-		}
-		t.Scale = args[0]
+	hasSeconds := k == Time || k == Timestamp || k == TimestampTZ
+	if !hasSeconds || !strings.HasPrefix(strings.TrimLeft(p.rest, " "), "(") {
+		return Of(k), nil
 	}
-	return t, nil
+	args, err := p.args()
+	if err != nil {
+		return Type{}, err
+	}
+	if len(args) != 1 || args[0] < 0 || args[0] > 9 {
+		return Type{}, p.fail("%s takes one number of fraction digits, 0 to 9", word)
+	}
+	return Type{Kind: k, Scale: args[0]}, nil
 }
 
+func (p *typeParser) decimal() (Type, error) {
+	args, err := p.args()
+	if err != nil {
+		return Type{}, err
+	}
+	if len(args) != 2 {
+		return Type{}, p.fail("decimal needs precision and scale, as in decimal(10,2)")
+	}
+	precision, scale := args[0], args[1]
+	if precision < 1 || precision > maxDecimalDigits || scale < 0 || scale > precision {
+		return Type{}, p.fail("decimal precision must be 1 to 38 and scale 0 to the precision")
+	}
+	return DecimalOf(precision, scale), nil
+}
+
+func (p *typeParser) array(depth int) (Type, error) {
+	if !p.accept("<") {
+		return Type{}, p.fail("array needs an element type, as in array<int>")
+	}
+	element, err := p.parse(depth + 1)
+	if err != nil {
+		return Type{}, err
+	}
+	if !p.accept(">") {
+		return Type{}, p.fail("missing > after the element type")
+	}
+	return ArrayOf(element), nil
+}
+
+func (p *typeParser) mapType(depth int) (Type, error) {
+	if !p.accept("<") {
+		return Type{}, p.fail("map needs key and value types, as in map<string, int>")
+	}
+	key, err := p.parse(depth + 1)
+	if err != nil {
+		return Type{}, err
+	}
+	if !p.accept(",") {
+		return Type{}, p.fail("missing , between key and value types")
+	}
+	value, err := p.parse(depth + 1)
+	if err != nil {
+		return Type{}, err
+	}
+	if !p.accept(">") {
+		return Type{}, p.fail("missing > after the value type")
+	}
+	return MapOf(key, value), nil
+}
+
+// args parses a list of integers in parentheses, if one comes next.
 func (p *typeParser) args() ([]int, error) {
-	if !p.take("(") {
+	if !p.accept("(") {
 		return nil, nil
 	}
 	var out []int
@@ -160,31 +192,23 @@ func (p *typeParser) args() ([]int, error) {
 			return nil, p.fail("%q is not a whole number", w)
 		}
 		out = append(out, n)
-		if p.take(")") {
+		if p.accept(")") {
 			return out, nil
 		}
-		if !p.take(",") {
+		if !p.accept(",") {
 			return nil, p.fail("missing ) ")
 		}
 	}
 }
 
+// row parses the fields of a ROW after the opening brace.
 func (p *typeParser) row(depth int) (Type, error) {
 	var fields []Field
 	seen := map[string]bool{}
-	for {
-		if p.take("}") {
-			break
-		}
-		name := ""
-		if p.take(`"`) {
-			end := strings.IndexByte(p.rest, '"')
-			if end < 0 {
-				return Type{}, p.fail("missing closing quote after field name %q", p.word())
-			}
-			name, p.rest = p.rest[:end], p.rest[end+1:]
-		} else {
-			name = p.word()
+	for !p.accept("}") {
+		name, err := p.fieldName()
+		if err != nil {
+			return Type{}, err
 		}
 		if name == "" {
 			return Type{}, p.fail("a field name is missing")
@@ -193,16 +217,16 @@ func (p *typeParser) row(depth int) (Type, error) {
 			return Type{}, p.fail("field %q appears twice", name)
 		}
 		seen[name] = true
-		if !p.take("=") {
-			p.take(":")
+		if !p.accept("=") {
+			p.accept(":")
 		}
 		t, err := p.parse(depth + 1)
 		if err != nil {
 			return Type{}, err
 		}
 		fields = append(fields, Field{Name: name, Type: t})
-		p.take(",")
-		p.skip()
+		p.accept(",")
+		p.skipSpace()
 		if p.rest == "" {
 			return Type{}, p.fail("missing }")
 		}
@@ -211,6 +235,19 @@ func (p *typeParser) row(depth int) (Type, error) {
 		return Type{}, p.fail("a row type needs at least one field")
 	}
 	return RowOf(fields...), nil
+}
+
+// fieldName parses a word, or any text in double quotes.
+func (p *typeParser) fieldName() (string, error) {
+	if !p.accept(`"`) {
+		return p.word(), nil
+	}
+	name, rest, closed := strings.Cut(p.rest, `"`)
+	if !closed {
+		return "", p.fail("missing closing quote after field name %q", p.word())
+	}
+	p.rest = rest
+	return name, nil
 }
 
 // Text writes the type as ParseType reads it and a job file has it: decimal(10,2), array<{a = int}>.
@@ -226,7 +263,7 @@ func (t Type) Text() string {
 		fields := make([]string, len(t.Fields))
 		for i, f := range t.Fields {
 			name := f.Name
-			if strings.ContainsAny(name, "<>(),{}=:\" \t\r\n") {
+			if strings.ContainsAny(name, wordEnds) {
 				name = `"` + name + `"`
 			}
 			fields[i] = name + " = " + f.Type.Text()
@@ -234,7 +271,7 @@ func (t Type) Text() string {
 		return "{" + strings.Join(fields, ", ") + "}"
 	}
 	text := strings.ToLower(t.Kind.String())
-	if t.Scale > 6 && t.Kind.Temporal() {
+	if t.Nanos() {
 		text += fmt.Sprintf("(%d)", t.Scale)
 	}
 	return text

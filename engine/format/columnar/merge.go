@@ -41,9 +41,6 @@ func merge(a, b record.Type) (t record.Type, ok bool) {
 	return a, false
 }
 
-// integerDigits is the number of decimal digits of the integer types.
-var integerDigits = map[record.Kind]int{record.TinyInt: 3, record.SmallInt: 5, record.Int: 10, record.BigInt: 19}
-
 // mergeNumbers does not merge BIGINT and DECIMAL with DOUBLE, which holds just 15 digits exactly.
 func mergeNumbers(a, b record.Type) (record.Type, bool) {
 	if a.Kind > b.Kind {
@@ -55,7 +52,7 @@ func mergeNumbers(a, b record.Type) (record.Type, bool) {
 	case b.Kind == record.Float, b.Kind == record.Double:
 		return record.Of(record.Double), a.Kind != record.BigInt
 	case a.Kind.Integer():
-		a = record.DecimalOf(integerDigits[a.Kind], 0)
+		a = record.DecimalOf(a.Kind.Digits(), 0)
 	case a.Kind != record.Decimal:
 		return b, false
 	}

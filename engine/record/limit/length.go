@@ -17,7 +17,7 @@ func Length(t record.Type) func(arrow.Array, int) int {
 			n := 0
 			for _, r := range col.(*array.String).Value(row) {
 				n++
-				if r > 0xffff {
+				if r > 0xffff { // a surrogate pair
 					n++
 				}
 			}
@@ -31,6 +31,6 @@ func Length(t record.Type) func(arrow.Array, int) int {
 			return int(to - from)
 		}
 	}
-	print := textvalue.Printer(t, textvalue.Options{})
-	return func(col arrow.Array, row int) int { return len(print(nil, col, row)) }
+	format := textvalue.Printer(t, textvalue.Options{})
+	return func(col arrow.Array, row int) int { return len(format(nil, col, row)) }
 }

@@ -1,4 +1,6 @@
-// Package limit compares the values of columns with limits from job files.
+// Package limit compares the values of columns with limits from job files. Start with Of.
+//
+// A Check only finds rows; the caller decides what happens to them. Integers and decimals are never compared as floats.
 package limit
 
 import (
@@ -24,15 +26,15 @@ type Bound struct {
 	Open  bool // the bound itself is not allowed
 }
 
-// Check returns the first row between from (included) and to (excluded) whose value breaks a rule, or -1. What it says about
-// nulls has no meaning.
+// Check returns the first row in [from, to) whose value breaks a rule, or -1. A check of a Bound may or may not return
+// a row that is null.
 type Check func(col arrow.Array, from, to int) int
 
 // Of returns a check for columns of type t, which must be a number, a date or a time. Whole numbers and decimals are compared
 // exactly.
 func Of(t record.Type, b Bound) (Check, error) {
 	if t.Kind.Temporal() {
-		return temporal(t, b)
+		return temporalCheck(t, b)
 	}
 	if !t.Kind.Numeric() {
 		return nil, fmt.Errorf("values of type %s have no limits", t)
@@ -44,23 +46,25 @@ func Of(t record.Type, b Bound) (Check, error) {
 	}
 	switch t.Kind {
 	case record.Float:
-		return floats[float32](number, b), nil
+		return floatCheck[float32](number, b), nil
 	case record.Double:
-		return floats[float64](number, b), nil
+		return floatCheck[float64](number, b), nil
 	}
 	n := b.round(text, number, t.Scale)
 	switch {
 	case t.Kind == record.Decimal && n.BitLen() < 128:
-		return decimals(decimal128.FromBigInt(n), b.Upper), nil
+		return decimalCheck(decimal128.FromBigInt(n), b.Upper), nil
 	case t.Kind == record.Decimal, !n.IsInt64(): // no value of the type reaches the limit
+		negative := n.Sign() < 0
+		excludesAll := negative == b.Upper
 		return func(_ arrow.Array, from, to int) int {
-			if from < to && n.Sign() < 0 == b.Upper {
+			if excludesAll && from < to {
 				return from
 			}
 			return -1
 		}, nil
 	}
-	return wholes(t.Kind, n.Int64(), b.Upper), nil
+	return integerCheck(t.Kind, n.Int64(), b.Upper), nil
 }
 
 // round returns the last value inside the bound, as a multiple of 10^-scale. number is the value of text as a float.
@@ -69,7 +73,8 @@ func (b Bound) round(text string, number float64, scale int) *big.Int {
 	if !ok { // an exponent that is too small to be written out
 		exact = new(big.Rat).SetFloat64(number)
 	}
-	exact.Mul(exact, new(big.Rat).SetInt(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(scale)), nil)))
+	unitsInOne := new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(scale)), nil)
+	exact.Mul(exact, new(big.Rat).SetInt(unitsInOne))
 	n, rest := new(big.Int).DivMod(exact.Num(), exact.Denom(), new(big.Int)) // rounds down
 	switch {
 	case b.Upper && b.Open && rest.Sign() == 0:
@@ -80,8 +85,8 @@ func (b Bound) round(text string, number float64, scale int) *big.Int {
 	return n
 }
 
-// temporal returns a check for dates and times. The bound is written as in a schema's default values.
-func temporal(t record.Type, b Bound) (Check, error) {
+// temporalCheck returns a check for dates and times. The bound is written as in a schema's default values.
+func temporalCheck(t record.Type, b Bound) (Check, error) {
 	builder := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
 	defer builder.Release()
 	if err := textvalue.Appender(t, textvalue.Options{})(builder, []byte(b.Text)); err != nil {
@@ -106,28 +111,28 @@ func temporal(t record.Type, b Bound) (Check, error) {
 	} else if b.Open {
 		n++
 	}
-	return wholes(t.Kind, n, b.Upper), nil
+	return integerCheck(t.Kind, n, b.Upper), nil
 }
 
-func wholes(kind record.Kind, n int64, upper bool) Check {
+func integerCheck(kind record.Kind, n int64, upper bool) Check {
 	switch kind {
 	case record.TinyInt:
-		return whole[int8](n, upper)
+		return integerCheckOf[int8](n, upper)
 	case record.SmallInt:
-		return whole[int16](n, upper)
+		return integerCheckOf[int16](n, upper)
 	case record.Int:
-		return whole[int32](n, upper)
+		return integerCheckOf[int32](n, upper)
 	case record.Date:
-		return whole[arrow.Date32](n, upper)
+		return integerCheckOf[arrow.Date32](n, upper)
 	case record.Time:
-		return whole[arrow.Time64](n, upper)
+		return integerCheckOf[arrow.Time64](n, upper)
 	case record.Timestamp, record.TimestampTZ:
-		return whole[arrow.Timestamp](n, upper)
+		return integerCheckOf[arrow.Timestamp](n, upper)
 	}
-	return whole[int64](n, upper)
+	return integerCheckOf[int64](n, upper)
 }
 
-func whole[T ~int8 | ~int16 | ~int32 | ~int64](n int64, upper bool) Check {
+func integerCheckOf[T ~int8 | ~int16 | ~int32 | ~int64](n int64, upper bool) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(interface{ Values() []T }).Values()[from:to] {
 			if v := int64(v); v < n && !upper || v > n && upper {
@@ -138,11 +143,13 @@ func whole[T ~int8 | ~int16 | ~int32 | ~int64](n int64, upper bool) Check {
 	}
 }
 
-func floats[T float32 | float64](n float64, b Bound) Check {
+func floatCheck[T float32 | float64](n float64, b Bound) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(interface{ Values() []T }).Values()[from:to] {
 			v := float64(v)
-			if inside := b.Upper && v < n || !b.Upper && v > n || !b.Open && v == n; !inside { // NaN is not
+			inside := b.Upper && v < n || !b.Upper && v > n // false for NaN
+			onClosedBound := !b.Open && v == n
+			if !inside && !onClosedBound {
 				return from + i
 			}
 		}
@@ -150,7 +157,7 @@ func floats[T float32 | float64](n float64, b Bound) Check {
 	}
 }
 
-func decimals(n decimal128.Num, upper bool) Check {
+func decimalCheck(n decimal128.Num, upper bool) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(*array.Decimal128).Values()[from:to] {
 			if order := v.Cmp(n); order < 0 && !upper || order > 0 && upper {

@@ -22,22 +22,23 @@ func ResolvePlaceholders(options *conf.Node, schema *record.Schema, excluded []s
 		case v.Kind == conf.String:
 			v.Text = resolveText(v.Text, schema)
 		case v.Kind == conf.List && len(v.Items) == 1 && v.Items[0].Kind == conf.String:
-			v.Items = resolveOnly(v.Items[0], schema)
+			v.Items = resolveElement(v.Items[0], schema)
 		}
 	}
 	return out
 }
 
-// resolveOnly resolves the single element of a list.
-func resolveOnly(item *conf.Node, schema *record.Schema) []*conf.Node {
-	m := job.Placeholder.FindStringSubmatch(item.Text)
-	if m == nil || m[0] != item.Text || !slices.Contains([]string{"primary_key", "unique_key", "field_names"}, m[1]) {
+// resolveElement resolves the single element of a list.
+func resolveElement(item *conf.Node, schema *record.Schema) []*conf.Node {
+	match := job.Placeholder.FindString(item.Text)
+	placeholder, argument := splitPlaceholder(match)
+	if match != item.Text || !slices.Contains(listPlaceholders, placeholder) {
 		item.Text = resolveText(item.Text, schema)
 		return []*conf.Node{item}
 	}
-	names := keyNames(m[1], schema)
-	if len(names) == 0 && len(m[2]) > 1 {
-		names = strings.Split(m[2][1:], ",")
+	names := keyNames(placeholder, schema)
+	if len(names) == 0 && argument != "" {
+		names = strings.Split(argument, ",")
 	}
 	items := make([]*conf.Node, len(names))
 	for i, name := range names {
@@ -48,20 +49,32 @@ func resolveOnly(item *conf.Node, schema *record.Schema) []*conf.Node {
 
 func resolveText(text string, schema *record.Schema) string {
 	return job.Placeholder.ReplaceAllStringFunc(text, func(match string) string {
-		m := job.Placeholder.FindStringSubmatch(match)
-		if !job.IsTablePlaceholder(m[1]) {
+		placeholder, argument := splitPlaceholder(match)
+		if !job.IsTablePlaceholder(placeholder) {
 			return match
 		}
-		if separator, short := shortNames[m[1]]; short {
-			return shortName(schema.Path, strings.TrimPrefix(m[2], ":"), separator)
+		if separator, short := shortNames[placeholder]; short {
+			return shortName(schema.Path, argument, separator)
 		}
-		value := tablePart(m[1], schema)
-		if value == "" && m[2] != "" {
-			value = m[2][1:]
+		if value := tablePart(placeholder, schema); value != "" {
+			return value
 		}
-		return value
+		return argument
 	})
 }
+
+// splitPlaceholder returns the parts of ${name:argument}, which are empty if text has no placeholder. For most
+// placeholders, the argument is the default value.
+func splitPlaceholder(text string) (name, argument string) {
+	m := job.Placeholder.FindStringSubmatch(text)
+	if m == nil {
+		return "", ""
+	}
+	return m[1], strings.TrimPrefix(m[2], ":")
+}
+
+// listPlaceholders stand for lists of columns.
+var listPlaceholders = []string{"primary_key", "unique_key", "field_names"}
 
 // shortNames are the placeholders whose argument is a schema to leave out, with their separators.
 var shortNames = map[string]string{"table_short_name": ".", "table_short_flat_name": "_"}
@@ -88,7 +101,8 @@ func tablePart(name string, schema *record.Schema) string {
 	case "table_full_name":
 		return path.String()
 	case "table_flat_name":
-		return strings.Join(append(slices.DeleteFunc([]string{path.Database, path.Schema}, func(part string) bool { return part == "" }), path.Table), "_")
+		prefixes := slices.DeleteFunc([]string{path.Database, path.Schema}, func(part string) bool { return part == "" })
+		return strings.Join(append(prefixes, path.Table), "_")
 	}
 	return strings.Join(keyNames(name, schema), ",")
 }

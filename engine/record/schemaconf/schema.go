@@ -1,10 +1,12 @@
 // Package schemaconf connects schemas with job files: it reads and writes the schema block, and fills placeholders such as
-// ${table_name} from a schema.
+// ${table_name} from a schema. Start with ParseSchema (schema.go) and ResolvePlaceholders (placeholder.go).
+//
+// It never changes the nodes of a job file, and the parser does not stop at the first problem.
 package schemaconf
 
 import (
+	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,7 +34,7 @@ func ParseSchema(v *conf.Node) (*record.Schema, error) {
 	case fields != nil:
 		p.fields(fields.Value)
 	case columns != nil:
-		p.each(columns, p.column)
+		p.eachObject(columns, p.column)
 	default:
 		p.fail(v.Pos, `expected "fields" or "columns"`, "the schema names no columns")
 	}
@@ -118,8 +120,8 @@ func (p *schemaParser) fields(v *conf.Node) {
 	}
 }
 
-// each calls read for each object of a list.
-func (p *schemaParser) each(list *conf.Field, read func(*conf.Node)) {
+// eachObject calls read for each object of a list.
+func (p *schemaParser) eachObject(list *conf.Field, read func(*conf.Node)) {
 	if list.Value.Kind != conf.List {
 		p.fail(list.Value.Pos, "expected [ { … }, … ]", "%q is %s", list.Key, list.Value.Kind)
 		return
@@ -135,7 +137,7 @@ func (p *schemaParser) each(list *conf.Field, read func(*conf.Node)) {
 
 // column reads an element of columns.
 func (p *schemaParser) column(v *conf.Node) {
-	name, typ := p.need(v, "name"), v.Lookup("type")
+	name, typ := p.requiredText(v, "name"), v.Lookup("type")
 	if typ == nil {
 		p.fail(v.Pos, "", `column %q has no "type"`, name)
 		return
@@ -150,20 +152,23 @@ func (p *schemaParser) column(v *conf.Node) {
 	}
 	length := p.number(v, "columnLength")
 	c := record.Column{Name: name, Type: t, NotNull: !p.flag(v, "nullable", true), Length: &length}
-	if scale := int(p.number(v, "columnScale")); scale > 6 && scale <= 9 && t.Kind.Temporal() && t.Kind != record.Date && t.Scale == 0 {
+	scale := int(p.number(v, "columnScale"))
+	wantsNanos := scale > 6 && scale <= 9
+	hasSeconds := t.Kind.Temporal() && t.Kind != record.Date
+	if wantsNanos && hasSeconds && t.Scale == 0 {
 		c.Type.Scale = scale
 	}
 	if e := v.Lookup("comment"); e != nil {
 		c.Comment = p.text(e)
 	}
 	if e := v.Lookup("defaultValue"); e != nil {
-		c.Default = p.plain(e)
+		c.Default = p.defaultValue(e)
 	}
 	p.out.Columns = append(p.out.Columns, c)
 }
 
-// need returns the text of a required entry.
-func (p *schemaParser) need(v *conf.Node, key string) string {
+// requiredText returns the text of a required entry.
+func (p *schemaParser) requiredText(v *conf.Node, key string) string {
 	e := v.Lookup(key)
 	if e == nil {
 		p.fail(v.Pos, "missing in this block", "%q must be given", key)
@@ -176,8 +181,8 @@ func (p *schemaParser) need(v *conf.Node, key string) string {
 	return text
 }
 
-// plain converts a scalar to a value for record.Column.
-func (p *schemaParser) plain(e *conf.Field) any {
+// defaultValue converts a scalar to a value for record.Column.
+func (p *schemaParser) defaultValue(e *conf.Field) any {
 	text := e.Value.Text
 	switch e.Value.Kind {
 	case conf.Null:
@@ -204,13 +209,14 @@ func (p *schemaParser) columnType(name string, v *conf.Node) (record.Type, bool)
 			p.fail(v.Pos, "expected { name = type, … }", "the row type of %q has no fields", name)
 			return record.Type{}, false
 		}
-		fields, good := make([]record.Field, 0, len(v.Fields)), true
+		fields := make([]record.Field, 0, len(v.Fields))
+		valid := true
 		for _, e := range v.Fields {
 			t, ok := p.columnType(name+"."+e.Key, e.Value)
-			good = good && ok
+			valid = valid && ok
 			fields = append(fields, record.Field{Name: e.Key, Type: t})
 		}
-		return record.RowOf(fields...), good
+		return record.RowOf(fields...), valid
 	case v.Kind == conf.Null:
 		return record.Of(record.Null), true
 	case v.Kind == conf.List:
@@ -235,19 +241,19 @@ var otherNames = map[string]string{
 	"row": "{field = type, …}", "struct": "{field = type, …}", "list": "array<T>",
 }
 
-var unknownType = regexp.MustCompile(`unknown type "([^"]*)"`)
-
-// typeHint suggests a correction for an invalid type.
+// typeHint suggests a correction for an error of record.ParseType.
 func typeHint(err error) (label, help string) {
-	m := unknownType.FindStringSubmatch(err.Error())
-	if m == nil {
-		_, detail, _ := strings.Cut(err.Error(), `": `)
-		return detail, ""
+	invalid, ok := errors.AsType[*record.TypeError](err)
+	if !ok {
+		return err.Error(), ""
+	}
+	if !invalid.Unknown {
+		return invalid.Problem, ""
 	}
 	words := record.TypeWords()
-	near := otherNames[m[1]]
+	near := otherNames[invalid.Name]
 	if near == "" {
-		near = option.Nearest(m[1], words)
+		near = option.Nearest(invalid.Name, words)
 	}
 	if near != "" {
 		label = fmt.Sprintf("did you mean %s?", near)
@@ -257,16 +263,16 @@ func typeHint(err error) (label, help string) {
 
 // keys reads primaryKey and constraintKeys.
 func (p *schemaParser) keys(v *conf.Node) {
-	known := len(p.problems) == 0 // if there are invalid columns, do not report missing ones
+	columnsValid := len(p.problems) == 0 // if there are invalid columns, do not report missing ones
 	if e := v.Lookup("primaryKey"); e != nil {
-		p.primaryKey(e.Value, known)
+		p.primaryKey(e.Value, columnsValid)
 	}
 	if e := v.Lookup("constraintKeys"); e != nil {
-		p.each(e, func(v *conf.Node) { p.constraint(v, known) })
+		p.eachObject(e, func(v *conf.Node) { p.constraint(v, columnsValid) })
 	}
 }
 
-func (p *schemaParser) primaryKey(v *conf.Node, known bool) {
+func (p *schemaParser) primaryKey(v *conf.Node, columnsValid bool) {
 	if v.Kind != conf.Object {
 		p.fail(v.Pos, "expected { name = pk, columnNames = [id] }", "primaryKey is %s", v.Kind)
 		return
@@ -284,25 +290,26 @@ func (p *schemaParser) primaryKey(v *conf.Node, known bool) {
 		return
 	}
 	for _, item := range names.Value.Items {
-		p.exists(item.Text, item.Pos, known)
+		p.checkColumnExists(item.Text, item.Pos, columnsValid)
 		key.Columns = append(key.Columns, item.Text)
 	}
 	p.out.PrimaryKey = key
 }
 
-func (p *schemaParser) exists(name string, pos conf.Pos, known bool) {
-	if known && p.out.Index(name) < 0 {
-		label := ""
-		if near := option.Nearest(name, p.out.Names()); near != "" {
-			label = fmt.Sprintf("did you mean %q?", near)
-		}
-		p.fail(pos, label, "the schema has no column %q", name)
+func (p *schemaParser) checkColumnExists(name string, pos conf.Pos, columnsValid bool) {
+	if !columnsValid || p.out.Index(name) >= 0 {
+		return
 	}
+	label := ""
+	if near := option.Nearest(name, p.out.Names()); near != "" {
+		label = fmt.Sprintf("did you mean %q?", near)
+	}
+	p.fail(pos, label, "the schema has no column %q", name)
 }
 
-func (p *schemaParser) constraint(v *conf.Node, known bool) {
-	key := record.ConstraintKey{Name: p.need(v, "constraintName")}
-	kind := p.need(v, "constraintType")
+func (p *schemaParser) constraint(v *conf.Node, columnsValid bool) {
+	key := record.ConstraintKey{Name: p.requiredText(v, "constraintName")}
+	kind := p.requiredText(v, "constraintType")
 	key.Kind = record.ConstraintKind(strings.ToUpper(kind))
 	kinds := []record.ConstraintKind{record.IndexKey, record.UniqueKey, record.ForeignKey, record.VectorIndexKey}
 	if kind != "" && !slices.Contains(kinds, key.Kind) {
@@ -313,10 +320,10 @@ func (p *schemaParser) constraint(v *conf.Node, known bool) {
 		p.fail(v.Pos, "missing in this block", `"constraintColumns" must be given`)
 		return
 	}
-	p.each(columns, func(c *conf.Node) {
-		column := record.KeyColumn{Name: p.need(c, "columnName"), Sort: "ASC"}
+	p.eachObject(columns, func(c *conf.Node) {
+		column := record.KeyColumn{Name: p.requiredText(c, "columnName"), Sort: "ASC"}
 		if column.Name != "" {
-			p.exists(column.Name, c.Lookup("columnName").Value.Pos, known)
+			p.checkColumnExists(column.Name, c.Lookup("columnName").Value.Pos, columnsValid)
 		}
 		if e := c.Lookup("sortType"); e != nil {
 			column.Sort = strings.ToUpper(p.text(e))

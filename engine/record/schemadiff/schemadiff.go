@@ -1,4 +1,6 @@
-// Package schemadiff finds the steps from one definition of a table to another.
+// Package schemadiff finds the steps from one definition of a table to another. Start with Between.
+//
+// It only compares schemas: it never changes one, and never guesses that a column was renamed.
 package schemadiff
 
 import (
@@ -9,8 +11,8 @@ import (
 	"seikan/engine/record"
 )
 
-// Between returns the changes that give a target of before the columns and keys of after. It omits changes that only restrict
-// the rows, such as NOT NULL or a new unique key, and takes a renamed column for a dropped and an added one.
+// Between returns the changes that turn a target made for before into one with the columns and keys of after. It omits
+// changes that only restrict the rows, such as NOT NULL or a new unique key. A renamed column is dropped and added.
 func Between(before, after *record.Schema) []record.ColumnChange { return Complete(before, after, nil) }
 
 // Complete returns known, which are some of the changes between two definitions in their order, followed by the others.
@@ -21,20 +23,24 @@ func Complete(before, after *record.Schema, known []record.ColumnChange) []recor
 			out = append(out, record.ColumnChange{Kind: record.DropColumn, OldName: name})
 		}
 	}
-	origin := map[string]record.Column{}
+	origin := map[string]record.Column{} // the old columns, by their names after the known changes
 	for _, c := range before.Columns {
 		origin[NameAfter(c.Name, known)] = c
 	}
-	last := ""
+	previous := ""
 	for _, c := range after.Columns {
-		switch old, existed := origin[c.Name]; {
-		case slices.ContainsFunc(known, func(k record.ColumnChange) bool { return k.Column.Name == c.Name && !redefined(k.Column, c) }):
+		old, existed := origin[c.Name]
+		covered := slices.ContainsFunc(known, func(k record.ColumnChange) bool {
+			return k.Column.Name == c.Name && !redefined(k.Column, c)
+		})
+		switch {
+		case covered: // a known change already gives the column its definition
 		case !existed:
-			out = append(out, record.ColumnChange{Kind: record.AddColumn, Column: c, After: last})
+			out = append(out, record.ColumnChange{Kind: record.AddColumn, Column: c, After: previous})
 		case redefined(old, c):
 			out = append(out, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c})
 		}
-		last = c.Name
+		previous = c.Name
 	}
 	return append(out, keyChanges(before, after, known)...)
 }
@@ -42,11 +48,13 @@ func Complete(before, after *record.Schema, known []record.ColumnChange) []recor
 // NameAfter returns the name that a column has after some changes, or "" if they drop it.
 func NameAfter(name string, changes []record.ColumnChange) string {
 	for _, c := range changes {
-		switch {
-		case c.OldName != name:
-		case c.Kind == record.DropColumn:
+		if c.OldName != name {
+			continue
+		}
+		switch c.Kind {
+		case record.DropColumn:
 			return ""
-		case c.Kind == record.RenameColumn:
+		case record.RenameColumn:
 			name = c.Column.Name
 		}
 	}
@@ -55,10 +63,14 @@ func NameAfter(name string, changes []record.ColumnChange) string {
 
 // redefined reports whether a column of a target that was made for old may not take the values of c.
 func redefined(old, c record.Column) bool {
-	return !old.Type.Equal(c.Type) || old.Source != c.Source || old.NotNull && !c.NotNull ||
-		old.Length != nil && (c.Length == nil || *c.Length != *old.Length) || old.Collation != "" && c.Collation != "" && old.Collation != c.Collation
+	otherType := !old.Type.Equal(c.Type) || old.Source != c.Source
+	becameNullable := old.NotNull && !c.NotNull
+	otherLength := old.Length != nil && (c.Length == nil || *c.Length != *old.Length)
+	otherCollation := old.Collation != "" && c.Collation != "" && old.Collation != c.Collation
+	return otherType || becameNullable || otherLength || otherCollation
 }
 
+// keyChanges returns the change of the primary key, if any, and the unique keys that are gone.
 func keyChanges(before, after *record.Schema, known []record.ColumnChange) (out []record.ColumnChange) {
 	renamed := func(names []string) []string {
 		now := make([]string, len(names))
