@@ -24,6 +24,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/retry"
 )
 
 // Client sends requests to a cluster through any node that responds.
@@ -95,11 +96,12 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 		return fmt.Errorf("%s: encode the request: %w", method, err)
 	}
 	began := time.Now()
-	wait := 20 * time.Millisecond
 	logged := false
+	rounds := 0
 	var last error    // of the last round
 	var inDoubt error // a request of an earlier round may have been carried out
-	for {
+	policy := retry.Policy{First: 20 * time.Millisecond, Max: time.Second, Interrupted: interrupted}
+	return policy.While(ctx, func() (bool, error) {
 		var failures []error
 		noMaster := "" // why, from a node that responds
 		if inDoubt != nil {
@@ -107,15 +109,14 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 		}
 		for _, addr := range c.places() {
 			err := c.askAt(ctx, addr, method, body, response)
-			var retry retryable
 			switch {
 			case err == nil:
 				c.prefer(addr)
-				return nil
+				return false, nil
 			case ctx.Err() != nil:
-				return interrupted(ctx, last)
-			case !errors.As(err, &retry) && !errors.Is(err, ErrOtherCluster):
-				return err
+				return false, interrupted(ctx, last)
+			case !errors.As(err, new(retryable)) && !errors.Is(err, ErrOtherCluster):
+				return false, err
 			}
 			if errors.Is(err, db.ErrNotLeader) && strings.HasPrefix(err.Error(), noMaster) {
 				noMaster = err.Error()
@@ -125,25 +126,22 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 				inDoubt = failures[len(failures)-1]
 			}
 		}
+		rounds++
 		last = fmt.Errorf("%w (cluster %q):\n  %w", ErrUnreachable, c.name, joined(failures))
 		if noMaster != "" {
 			last = reworded{last, noMaster}
 		}
-		other := !slices.ContainsFunc(failures, func(err error) bool { return !errors.Is(err, ErrOtherCluster) })
-		if other || c.patience >= 0 && time.Since(began)+wait > c.patience {
-			return last
+		allOfOtherCluster := !slices.ContainsFunc(failures, func(err error) bool { return !errors.Is(err, ErrOtherCluster) })
+		outOfTime := c.patience >= 0 && time.Since(began)+policy.PauseAfter(rounds) > c.patience
+		if allOfOtherCluster || outOfTime {
+			return false, last
 		}
 		if !logged && time.Since(began) > silence {
 			logged = true
 			c.log.Warn("still trying: " + last.Error())
 		}
-		select {
-		case <-ctx.Done():
-			return interrupted(ctx, last)
-		case <-time.After(wait):
-		}
-		wait = min(2*wait, time.Second)
-	}
+		return true, last
+	})
 }
 
 // silence is how long a client retries before it logs a warning.

@@ -13,6 +13,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/db"
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
@@ -47,8 +48,10 @@ func (k *Keyring) Await(ctx context.Context) {
 			}
 			if k.Guard.Key() != nil {
 				k.Log.Info("cluster key found", "file", k.Config.ClusterKeyFile)
-				for k.Raft.IsLeader() && k.FindSealed(ctx) != nil && clock.Sleep(ctx, KeyEvery) == nil { // if this node is no longer leader, the next master does it
-				}
+				policy := retry.Policy{First: KeyEvery, Max: KeyEvery}
+				_ = policy.While(ctx, func() (bool, error) { // if this node is no longer leader, the next master does it
+					return k.Raft.IsLeader() && k.FindSealed(ctx) != nil, nil
+				})
 				k.Master.Wake()
 				return
 			}

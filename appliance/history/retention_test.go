@@ -114,7 +114,7 @@ func (p *bygone) clock() time.Time {
 }
 
 func (p *bygone) rows(s db.Store) *state.Jobs {
-	return state.New(s, p.clock, state.RandomID).WithPause(func(ctx context.Context, _ int) error { return ctx.Err() })
+	return state.New(s, p.clock, state.RandomID).WithPause(func(int) time.Duration { return 0 })
 }
 
 // ended adds a job that has ended.

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
@@ -62,20 +63,19 @@ func (l *State) Exclusive(ctx context.Context, i submit.Identity) (release func(
 
 // awaitLock locks a file, and closes it on release or failure.
 func awaitLock(ctx context.Context, f *os.File) (release func(), _ error) {
-	for {
+	policy := retry.Policy{First: lockAgain, Max: lockAgain, Interrupted: retry.ContextError}
+	err := policy.While(ctx, func() (bool, error) {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 		if err == nil {
-			return func() { _ = f.Close() }, nil // which ends the lock
+			return false, nil
 		}
-		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
-			return nil, errors.Join(fmt.Errorf("lock %s: %w", f.Name(), err), f.Close())
-		}
-		select {
-		case <-ctx.Done():
-			return nil, errors.Join(ctx.Err(), f.Close())
-		case <-time.After(lockAgain):
-		}
+		held := errors.Is(err, unix.EWOULDBLOCK) || errors.Is(err, unix.EINTR)
+		return held, fmt.Errorf("lock %s: %w", f.Name(), err)
+	})
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
 	}
+	return func() { _ = f.Close() }, nil // which ends the lock
 }
 
 // noted adds to a recorded run the command that started it.

@@ -7,6 +7,8 @@ import (
 	"net"
 	"strconv"
 	"syscall"
+
+	"seikan/engine/foundation/retry"
 )
 
 func (p *Mux) bind(ctx context.Context) error {
@@ -31,23 +33,21 @@ func (p *Mux) bind(ctx context.Context) error {
 }
 
 func (p *Mux) bindTo(ctx context.Context, number int) error {
-	const attempts = 10 // a port that is free for TCP may be in use for UDP
 	var lc net.ListenConfig
-	for try := 1; ; try++ {
+	policy := retry.Policy{Attempts: 10} // a port that is free for TCP may be in use for UDP
+	return policy.While(ctx, func() (bool, error) {
 		tcp, err := lc.Listen(ctx, "tcp", net.JoinHostPort(p.cfg.Host, strconv.Itoa(number)))
 		if err != nil {
-			return err
+			return false, err
 		}
 		got := tcp.Addr().(*net.TCPAddr).Port
 		udp, err := lc.ListenPacket(ctx, "udp", net.JoinHostPort(p.cfg.Host, strconv.Itoa(got)))
-		if err == nil {
-			_ = udp.(*net.UDPConn).SetReadBuffer(1 << 20) // for bursts of gossip; a smaller buffer works, too
-			p.tcp, p.udp = tcp, udp
-			return nil
+		if err != nil {
+			_ = tcp.Close()
+			return number == 0 && errors.Is(err, syscall.EADDRINUSE), err
 		}
-		_ = tcp.Close()
-		if number != 0 || try == attempts || !errors.Is(err, syscall.EADDRINUSE) {
-			return err
-		}
-	}
+		_ = udp.(*net.UDPConn).SetReadBuffer(1 << 20) // for bursts of gossip; a smaller buffer works, too
+		p.tcp, p.udp = tcp, udp
+		return false, nil
+	})
 }

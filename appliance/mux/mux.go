@@ -11,6 +11,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"seikan/engine/foundation/retry"
 )
 
 // Config configures Listen. Zero values stand for the defaults in parentheses.
@@ -139,25 +141,25 @@ func (p *Mux) identity() Identity {
 // serve accepts connections until the port is closed. Each is read in its own goroutine, so that no
 // peer can block the others.
 func (p *Mux) serve() {
-	var pause time.Duration
+	policy := retry.Policy{ // an error probably means that file descriptors have run out: wait, like net/http
+		First: 5 * time.Millisecond,
+		Max:   time.Second,
+		OnRetry: func(err error, _ time.Duration) {
+			p.log.Error("the node port cannot accept a connection; retrying", "error", err)
+		},
+	}
 	for {
-		c, err := p.tcp.Accept()
+		var c net.Conn
+		err := policy.Do(p.ctx, func() (err error) {
+			c, err = p.tcp.Accept()
+			return err
+		})
 		if p.ctx.Err() != nil {
 			if err == nil {
 				_ = c.Close()
 			}
 			return
 		}
-		if err != nil { // probably out of file descriptors: wait, like net/http
-			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
-			p.log.Error("the node port cannot accept a connection; retrying", "error", err)
-			select {
-			case <-time.After(pause):
-			case <-p.ctx.Done():
-			}
-			continue
-		}
-		pause = 0
 		e, evicted := p.pending.add(c)
 		if evicted != nil {
 			if p.once.first("evicted") {

@@ -75,7 +75,7 @@ func EnsureAbandoned(ctx context.Context, store storage.Store, want Selector) er
 	var first []byte
 	for began := time.Now(); ; {
 		var now []byte
-		err := retry(ctx, func() (err error) {
+		err := repeatRead(ctx, func() (err error) {
 			now, err = readNote(ctx, store, name)
 			return err
 		})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/db/durable"
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
 
@@ -108,7 +109,7 @@ const mostNamed = 5
 
 // Inspect reads the header of a backup.
 func Inspect(ctx context.Context, store storage.Store, i Info) (Info, error) {
-	err := retry(ctx, func() error {
+	err := repeatRead(ctx, func() error {
 		size := min(i.Size, int64(len(magic)+8+maxHeader+32))
 		r, err := store.Get(ctx, i.Name, 0, size)
 		if err != nil {
@@ -161,7 +162,7 @@ func Restore(ctx context.Context, store storage.Store, i Info, key []byte, w io.
 	attempt := func() error { return restore(ctx, store, i, key, w) }
 	var err error
 	if w == io.Discard {
-		err = retry(ctx, attempt)
+		err = repeatRead(ctx, attempt)
 	} else {
 		err = attempt() // what was written to w cannot be undone
 	}
@@ -176,7 +177,7 @@ func RestoreFile(ctx context.Context, store storage.Store, i Info, key []byte, p
 	if _, err := os.Lstat(path); err == nil {
 		return fmt.Errorf("restore to %s: the file already exists. Delete it or choose another name", path)
 	}
-	return retry(ctx, func() error {
+	return repeatRead(ctx, func() error {
 		f, err := os.CreateTemp(filepath.Dir(path), ".restore-*") // mode 0600
 		if err != nil {
 			return fmt.Errorf("%w: %w", errWrite, err)
@@ -253,15 +254,11 @@ func missingAsDamaged(err error) error {
 	return err
 }
 
-// retry repeats a failed read. It also repeats it for a damaged backup, since a wrong byte may come
+// repeatRead repeats a failed read. It also repeats it for a damaged backup, since a wrong byte may come
 // from the connection.
-func retry(ctx context.Context, do func() error) error {
-	var err error
-	for range tries {
-		err = do()
-		if err == nil || ctx.Err() != nil || errors.Is(err, errWrite) || errors.Is(err, ErrKey) || errors.Is(err, ErrNewer) {
-			break
-		}
-	}
-	return err
+func repeatRead(ctx context.Context, do func() error) error {
+	policy := retry.Policy{Attempts: tries, Retryable: func(err error) bool {
+		return !errors.Is(err, errWrite) && !errors.Is(err, ErrKey) && !errors.Is(err, ErrNewer)
+	}}
+	return policy.Do(ctx, do)
 }

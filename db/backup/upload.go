@@ -78,7 +78,7 @@ func (u *Uploader) check(ctx context.Context, i Info, h Header, im image) (Info,
 	if i.Full() {
 		return Verify(ctx, u.Store, i, u.Key, u.selector())
 	}
-	err := retry(ctx, func() error {
+	err := repeatRead(ctx, func() error {
 		o, err := openObject(ctx, u.Store, i.Name, i.Size, u.Key)
 		if err != nil {
 			return missingAsDamaged(err)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"seikan/engine/foundation/retry"
 )
 
 // rejoiner brings this node back into its cluster.
@@ -32,28 +34,21 @@ func (j *rejoiner) Empty() (bool, error) {
 func (j *rejoiner) rejoin(members []Member) {
 	_, voter := previousVote(members, j.id, j.cfg.Advertise)
 	voter = voter && !j.cfg.NonVoter
-	pause := 100 * time.Millisecond
 	changes, cancel := j.LeaderChanges()
 	defer cancel()
-	for {
-		err := j.tryRejoin(members, voter)
-		if err == nil {
-			j.rejoining.Store(false)
-			j.cfg.Log.Warn("rejoined the cluster", "id", j.id, "addr", j.cfg.Advertise, "voter", voter)
-			return
-		}
-		if j.ctx.Err() != nil {
-			return
-		}
-		j.cfg.Log.Warn("cannot rejoin the cluster yet", "error", err, "retry_in", pause)
-		select {
-		case <-j.ctx.Done():
-			return
-		case <-changes:
-		case <-time.After(pause):
-		}
-		pause = min(2*pause, 5*time.Second)
+	policy := retry.Policy{
+		First: 100 * time.Millisecond,
+		Max:   5 * time.Second,
+		Wake:  changes,
+		OnRetry: func(err error, pause time.Duration) {
+			j.cfg.Log.Warn("cannot rejoin the cluster yet", "error", err, "retry_in", pause)
+		},
 	}
+	if policy.Do(j.ctx, func() error { return j.tryRejoin(members, voter) }) != nil {
+		return // the node is closing
+	}
+	j.rejoining.Store(false)
+	j.cfg.Log.Warn("rejoined the cluster", "id", j.id, "addr", j.cfg.Advertise, "voter", voter)
 }
 
 // tryRejoin asks the leader to accept this node again. Electing a leader may need this node's vote.

@@ -11,6 +11,7 @@ import (
 	"github.com/rqlite/rqlite/v8/command/proto"
 
 	"seikan/db"
+	"seikan/engine/foundation/retry"
 )
 
 // LeaderStore writes and reads on this node only, and only while it is the leader. The master uses
@@ -200,31 +201,40 @@ func (f permanentError) Unwrap() error { return f.error }
 // retry repeats do while there is no leader. When LeaderTimeout is over, it returns db.Unavailable.
 func (v *view) retry(ctx context.Context, do func(context.Context) error) error {
 	const pause = 20 * time.Millisecond
+	policy := retry.Policy{
+		First:       pause,
+		Max:         pause,
+		Wake:        v.exec.ctx.Done(),
+		Interrupted: func(ctx context.Context, last error) error { return errors.Join(ctx.Err(), last) },
+	}
 	var deadline time.Time
-	for {
-		err := do(ctx)
-		var f permanentError
-		if err == nil || v.leaderTimeout == 0 || errors.As(err, &f) || !isRetryable(err) {
-			return err
+	var err error
+	return policy.While(ctx, func() (bool, error) {
+		if err != nil && v.exec.ctx.Err() != nil {
+			return false, errors.Join(ErrClosed, err)
+		}
+		err = do(ctx)
+		if err == nil || v.leaderTimeout == 0 || errors.As(err, new(permanentError)) || !isRetryable(err) {
+			return false, err
 		}
 		if deadline.IsZero() {
-			election := v.exec.inner.ReloadableConfig().ElectionTimeout
-			deadline = time.Now().Add(max(v.leaderTimeout, v.exec.cfg.maxElectionTime(election)))
-			if db.StaleFallback(ctx) != nil {
-				deadline = deadline.Add(-v.exec.leaderless())
-			}
+			deadline = v.leaderDeadline(ctx)
 		}
 		if time.Now().After(deadline) {
-			return &db.Unavailable{Err: v.exec.outage.explainNoLeader(err)}
+			return false, &db.Unavailable{Err: v.exec.outage.explainNoLeader(err)}
 		}
-		select {
-		case <-ctx.Done():
-			return errors.Join(ctx.Err(), err)
-		case <-v.exec.ctx.Done():
-			return errors.Join(ErrClosed, err)
-		case <-time.After(pause):
-		}
+		return true, err
+	})
+}
+
+// leaderDeadline returns until when a request that has just failed waits for a leader.
+func (v *view) leaderDeadline(ctx context.Context) time.Time {
+	election := v.exec.inner.ReloadableConfig().ElectionTimeout
+	deadline := time.Now().Add(max(v.leaderTimeout, v.exec.cfg.maxElectionTime(election)))
+	if db.StaleFallback(ctx) != nil {
+		return deadline.Add(-v.exec.leaderless())
 	}
+	return deadline
 }
 
 func isRetryable(err error) bool {

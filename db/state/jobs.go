@@ -4,7 +4,6 @@
 package state
 
 import (
-	"context"
 	"errors"
 	"time"
 
@@ -36,9 +35,9 @@ type Jobs struct {
 	store    db.Store
 	clock    func() time.Time
 	newID    func() string
-	pause    func(ctx context.Context, try int) error
-	epoch    int64 // 0: no fencing
-	failFast bool  // see FailFast
+	pause    func(failures int) time.Duration // nil: see runOperation
+	epoch    int64                            // 0: no fencing
+	failFast bool                             // see FailFast
 	dropped  func([]Checkpoint)
 	batches  *batches // see Batched
 }
@@ -46,12 +45,12 @@ type Jobs struct {
 // New returns the jobs of a store. clock gives the times that are written, newID the operation IDs
 // (RandomID, except in repeatable tests).
 func New(store db.Store, clock func() time.Time, newID func() string) *Jobs {
-	return &Jobs{store: store, clock: clock, newID: newID, pause: backOff}
+	return &Jobs{store: store, clock: clock, newID: newID}
 }
 
-// WithPause returns a copy that calls pause before each retry, with its number from 1, instead of
+// WithPause returns a copy that asks pause how long to wait before each retry, with its number from 1, instead of
 // waiting 5 ms doubling up to 1 s.
-func (j *Jobs) WithPause(pause func(ctx context.Context, try int) error) *Jobs {
+func (j *Jobs) WithPause(pause func(failures int) time.Duration) *Jobs {
 	c := *j
 	c.pause = pause
 	return &c

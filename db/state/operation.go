@@ -7,22 +7,12 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/retry"
 )
 
 func (j *Jobs) givesUp(err error) bool {
 	var noLeader *db.Unavailable
 	return j.failFast && errors.As(err, &noLeader)
-}
-
-func backOff(ctx context.Context, try int) error {
-	t := time.NewTimer(min(5*time.Millisecond<<min(try-1, 10), time.Second))
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.C:
-		return nil
-	}
 }
 
 const (
@@ -45,7 +35,7 @@ type decision[T any] struct {
 // once executes an operation exactly once, whatever the store responds. It calls decide for each
 // try.
 func once[T any](ctx context.Context, j *Jobs, what, op string, decide func() (decision[T], error)) (T, error) {
-	result, err := tries(ctx, j, op, decide)
+	result, err := runOperation(ctx, j, op, decide)
 	if err != nil {
 		var zero T
 		return zero, fmt.Errorf("%s: %w", what, err)
@@ -78,72 +68,86 @@ func (j *Jobs) do(ctx context.Context, what string, decide func() ([]db.Statemen
 	return err
 }
 
-func tries[T any](ctx context.Context, j *Jobs, op string, decide func() (decision[T], error)) (T, error) {
-	var (
-		zero    T
-		results [maxTries]T
-		unknown bool // an earlier try may have taken effect
-		last    error
-	)
-	for try := range maxTries {
-		if j.givesUp(last) {
-			break
+// runOperation tries an operation until its outcome is known, at most maxTries times.
+func runOperation[T any](ctx context.Context, j *Jobs, op string, decide func() (decision[T], error)) (T, error) {
+	policy := retry.Policy{
+		First:       5 * time.Millisecond,
+		Max:         time.Second,
+		Pause:       j.pause,
+		Attempts:    maxTries,
+		Interrupted: func(ctx context.Context, last error) error { return errors.Join(ctx.Err(), last) },
+	}
+	o := operation[T]{jobs: j, id: op, decide: decide}
+	var result T
+	var settled bool
+	err := policy.While(ctx, func() (again bool, err error) {
+		result, settled, err = o.try(ctx)
+		o.tries++
+		return !settled && !j.givesUp(err), err
+	})
+	if !settled && o.unknown {
+		err = fmt.Errorf("%w: %w", ErrUnknown, err)
+	}
+	return result, err
+}
+
+// operation is what the tries of one operation share.
+type operation[T any] struct {
+	jobs   *Jobs
+	id     string
+	decide func() (decision[T], error)
+
+	tries   int         // that have ended
+	results [maxTries]T // of each try that was written
+	unknown bool        // an earlier try may have taken effect
+}
+
+// try decides and writes once. settled indicates that the result and the error are those of the operation.
+func (o *operation[T]) try(ctx context.Context) (result T, settled bool, err error) {
+	var zero T
+	j := o.jobs
+	d, err := o.decide()
+	if errors.As(err, new(*queryError)) {
+		return zero, false, err
+	}
+	if err != nil || len(d.statements) == 0 {
+		if !o.unknown {
+			return d.result, true, err
 		}
-		if try > 0 {
-			if err := j.pause(ctx, try); err != nil {
-				last = errors.Join(err, last)
-				break
-			}
-		}
-		d, err := decide()
-		var failed *queryError
-		if errors.As(err, &failed) {
-			last = err
-			continue
-		}
-		if err != nil || len(d.statements) == 0 {
-			if !unknown {
-				return d.result, err
-			}
-			// What decide has read may be the result of an earlier try.
-			winner, qerr := j.applied(ctx, op)
-			switch {
-			case qerr != nil:
-				last = qerr
-				continue
-			case winner >= 0:
-				return results[winner], nil
-			}
-			return d.result, err
-		}
-		results[try] = d.result
-		res, werr := j.store.Write(ctx, j.wrap(op, try, d.statements)...)
-		if res.Outcome == db.Done {
-			return d.result, nil
-		}
-		last, unknown = werr, unknown || res.Outcome == db.Unknown
-		if j.givesUp(werr) {
-			break
-		}
-		winner, err := j.applied(ctx, op)
+		// What decide has read may be the result of an earlier try.
+		winner, queryErr := j.applied(ctx, o.id)
 		switch {
-		case err != nil:
-			last = errors.Join(werr, err)
-			continue
+		case queryErr != nil:
+			return zero, false, queryErr
 		case winner >= 0:
-			return results[winner], nil
-		case errors.Is(werr, db.ErrGuard):
-			if err := j.deposed(ctx); errors.Is(err, ErrDeposed) {
-				return zero, err
-			}
-		case res.Outcome == db.Refused && !errors.Is(werr, db.ErrBusy) && !unknown:
-			return zero, werr // a retry would fail, too
+			return o.results[winner], true, nil
 		}
+		return d.result, true, err
 	}
-	if unknown {
-		return zero, fmt.Errorf("%w: %w", ErrUnknown, last)
+
+	o.results[o.tries] = d.result
+	res, writeErr := j.store.Write(ctx, j.wrap(o.id, o.tries, d.statements)...)
+	if res.Outcome == db.Done {
+		return d.result, true, nil
 	}
-	return zero, last
+	o.unknown = o.unknown || res.Outcome == db.Unknown
+	if j.givesUp(writeErr) {
+		return zero, false, writeErr
+	}
+	winner, err := j.applied(ctx, o.id)
+	switch {
+	case err != nil:
+		return zero, false, errors.Join(writeErr, err)
+	case winner >= 0:
+		return o.results[winner], true, nil
+	case errors.Is(writeErr, db.ErrGuard):
+		if err := j.deposed(ctx); errors.Is(err, ErrDeposed) {
+			return zero, true, err
+		}
+	case res.Outcome == db.Refused && !errors.Is(writeErr, db.ErrBusy) && !o.unknown:
+		return zero, true, writeErr // a retry would fail, too
+	}
+	return zero, false, writeErr
 }
 
 // wrap adds the row that identifies the operation later and the guard of the epoch. The unique ID

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -31,7 +30,7 @@ func counting(prefix string) func() string {
 	return func() string { return fmt.Sprint(prefix, n.Add(1)) }
 }
 
-func noPause(ctx context.Context, _ int) error { return ctx.Err() }
+func noPause(int) time.Duration { return 0 }
 
 func newStore(t *testing.T) *local.Store {
 	t.Helper()

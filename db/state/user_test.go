@@ -1,7 +1,6 @@
 package state
 
 import (
-	"context"
 	"slices"
 	"testing"
 	"time"
@@ -60,9 +59,9 @@ func TestUsersWaitForTheUpgrade(t *testing.T) {
 	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:7]})
 	ok(t, err)
 	defer s.Close()
-	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error {
+	j := New(s, ticking(), counting("op-")).WithPause(func(int) time.Duration {
 		t.Error("tried again")
-		return nil
+		return 0
 	})
 	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), ErrUpgrading)
 	_, err = j.Session(t.Context(), "s")
@@ -76,9 +75,9 @@ func TestANewClusterIsNotBeingUpgraded(t *testing.T) {
 	ok(t, err)
 	defer s.Close()
 	again := 0
-	j := New(s, ticking(), counting("op-")).WithPause(func(context.Context, int) error {
+	j := New(s, ticking(), counting("op-")).WithPause(func(int) time.Duration {
 		again++
-		return nil
+		return 0
 	})
 	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), errStarting)
 	if again == 0 {

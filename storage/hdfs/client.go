@@ -14,6 +14,7 @@ import (
 	"github.com/colinmarc/hdfs/v2"
 	krb "github.com/jcmturner/gokrb5/v8/client"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage/interrupt"
 	"seikan/storage/kerberos"
 )
@@ -121,19 +122,20 @@ func once(dial func(context.Context, string, string) (net.Conn, error)) func(con
 	}
 }
 
-// retry is interrupt.Call for an idempotent call. It repeats the call while no NameNode is active.
-func retry[T any](ctx context.Context, f func() (T, error), late func(T)) (T, error) {
-	for start := time.Now(); ; {
-		v, err := interrupt.Call(ctx, f, late)
-		if err == nil || !connectionLost(err) || ctx.Err() != nil || time.Since(start) > failover {
-			return v, err
-		}
-		select {
-		case <-ctx.Done():
-			return v, ctx.Err()
-		case <-time.After(time.Second):
-		}
+// withFailover is interrupt.Call for an idempotent call. It repeats the call while no NameNode is active.
+func withFailover[T any](ctx context.Context, f func() (T, error), late func(T)) (result T, _ error) {
+	start := time.Now()
+	policy := retry.Policy{
+		First:       time.Second,
+		Max:         time.Second,
+		Retryable:   func(err error) bool { return connectionLost(err) && time.Since(start) <= failover },
+		Interrupted: retry.ContextError,
 	}
+	err := policy.Do(ctx, func() (err error) {
+		result, err = interrupt.Call(ctx, f, late)
+		return err
+	})
+	return result, err
 }
 
 // connectionLost reports whether no NameNode has responded.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/colinmarc/hdfs/v2"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage/interrupt"
 )
 
@@ -115,21 +116,22 @@ func (f *Files) AppendAt(ctx context.Context, name string, at int64, r io.Reader
 			return err
 		}
 	}
-	for start, wait := time.Now(), 20*time.Millisecond; ; wait = min(2*wait, time.Second) {
-		w, err := interrupt.Call(ctx, func() (*hdfs.FileWriter, error) { return f.store.client.Append(f.store.at(name)) }, nil)
-		if err == nil {
-			_, err = f.store.pour(ctx, name, w, at, r, func(w *hdfs.FileWriter) { _ = w.Close() })
-			return err
-		}
-		if time.Since(start) > failover { // truncating takes a moment
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(wait):
-		}
+	start := time.Now()
+	policy := retry.Policy{ // truncating takes a moment
+		First:     20 * time.Millisecond,
+		Max:       time.Second,
+		Retryable: func(error) bool { return time.Since(start) <= failover },
 	}
+	var w *hdfs.FileWriter
+	err = policy.Do(ctx, func() (err error) {
+		w, err = interrupt.Call(ctx, func() (*hdfs.FileWriter, error) { return f.store.client.Append(f.store.at(name)) }, nil)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	_, err = f.store.pour(ctx, name, w, at, r, func(w *hdfs.FileWriter) { _ = w.Close() })
+	return err
 }
 
 // File is an open file.
@@ -137,7 +139,7 @@ type File struct{ *hdfs.FileReader }
 
 // Open opens a file to read it.
 func (f *Files) Open(ctx context.Context, name string) (*File, error) {
-	r, err := retry(ctx, func() (*hdfs.FileReader, error) { return f.store.client.Open(f.store.at(name)) }, func(r *hdfs.FileReader) { _ = r.Close() })
+	r, err := withFailover(ctx, func() (*hdfs.FileReader, error) { return f.store.client.Open(f.store.at(name)) }, func(r *hdfs.FileReader) { _ = r.Close() })
 	if err != nil {
 		return nil, f.store.notAFolder(ctx, path.Dir(name), err)
 	}

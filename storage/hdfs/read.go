@@ -11,6 +11,7 @@ import (
 
 	"github.com/colinmarc/hdfs/v2"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/interrupt"
 	"seikan/storage/tree"
@@ -32,12 +33,13 @@ func (s *Store) get(ctx context.Context, name string, offset, length int64) (*ob
 	if offset < 0 {
 		return nil, fmt.Errorf("offset %d is negative", offset)
 	}
-	for try := 0; ; try++ {
-		o, err := s.open(ctx, name, offset, length)
-		if err != errReplaced || try == 20 {
-			return o, err
-		}
-	}
+	var o *object
+	policy := retry.Policy{Attempts: raceAttempts, Interrupted: retry.ContextError}
+	err := policy.While(ctx, func() (again bool, err error) {
+		o, err = s.open(ctx, name, offset, length)
+		return err == errReplaced, err
+	})
+	return o, err
 }
 
 var errReplaced = errors.New("the object was replaced while opening it")
@@ -45,7 +47,7 @@ var errReplaced = errors.New("the object was replaced while opening it")
 // open reads the first bytes and verifies that they belong to the file whose size it got: the
 // client requests the size and the blocks separately, by name.
 func (s *Store) open(ctx context.Context, name string, offset, length int64) (*object, error) {
-	f, err := retry(ctx, func() (*hdfs.FileReader, error) { return s.client.Open(s.at(name)) }, func(f *hdfs.FileReader) { _ = f.Close() })
+	f, err := withFailover(ctx, func() (*hdfs.FileReader, error) { return s.client.Open(s.at(name)) }, func(f *hdfs.FileReader) { _ = f.Close() })
 	if err != nil {
 		return nil, s.notAFolder(ctx, path.Dir(name), err)
 	}

@@ -108,23 +108,23 @@ func (s *Store) sweep(ctx context.Context) error {
 func (s *Store) at(name string) string { return path.Join(s.c.Root, name) }
 
 func (s *Store) makeDir(ctx context.Context, name string) error {
-	_, err := retry(ctx, func() (any, error) { return nil, s.client.MkdirAll(s.at(name), s.dirMode) }, nil)
+	_, err := withFailover(ctx, func() (any, error) { return nil, s.client.MkdirAll(s.at(name), s.dirMode) }, nil)
 	return err
 }
 
 func (s *Store) readDir(ctx context.Context, name string) ([]os.FileInfo, error) {
-	entries, err := retry(ctx, func() ([]os.FileInfo, error) { return s.client.ReadDir(s.at(name)) }, nil)
+	entries, err := withFailover(ctx, func() ([]os.FileInfo, error) { return s.client.ReadDir(s.at(name)) }, nil)
 	return entries, s.notAFolder(ctx, name, err)
 }
 
 func (s *Store) removeAll(ctx context.Context, name string) error {
-	_, err := retry(ctx, func() (any, error) { return nil, s.client.RemoveAll(s.at(name)) }, nil)
+	_, err := withFailover(ctx, func() (any, error) { return nil, s.client.RemoveAll(s.at(name)) }, nil)
 	return err
 }
 
 // remove deletes a file or an empty directory.
 func (s *Store) remove(ctx context.Context, name string) error {
-	_, err := retry(ctx, func() (any, error) { return nil, s.client.Remove(s.at(name)) }, nil)
+	_, err := withFailover(ctx, func() (any, error) { return nil, s.client.Remove(s.at(name)) }, nil)
 	return err
 }
 
@@ -140,7 +140,7 @@ func (s *Store) lookup(ctx context.Context, name string) (os.FileInfo, error) {
 }
 
 func (s *Store) stat(ctx context.Context, name string) (os.FileInfo, error) {
-	return retry(ctx, func() (os.FileInfo, error) { return s.client.Stat(s.at(name)) }, nil)
+	return withFailover(ctx, func() (os.FileInfo, error) { return s.client.Stat(s.at(name)) }, nil)
 }
 
 // notAFolder returns ENOTDIR if dir, or a directory above it, is a file. HDFS may report that as a

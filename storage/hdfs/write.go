@@ -13,6 +13,7 @@ import (
 
 	"github.com/colinmarc/hdfs/v2"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/interrupt"
 )
@@ -58,10 +59,10 @@ func (s *Store) fill(ctx context.Context, temp string, r io.Reader) (size int64,
 		_ = f.Close()
 		_ = s.client.RemoveAll(s.at(temp))
 	}
-	f, err := retry(ctx, create, abandon)
+	f, err := withFailover(ctx, create, abandon)
 	if errors.Is(err, os.ErrNotExist) { // the directory was deleted
 		if err = s.makeDir(ctx, path.Dir(temp)); err == nil {
-			f, err = retry(ctx, create, abandon)
+			f, err = withFailover(ctx, create, abandon)
 		}
 	}
 	if err != nil {
@@ -91,7 +92,7 @@ func (s *Store) pour(ctx context.Context, temp string, f *hdfs.FileWriter, size 
 					go abandon(f)
 					return 0, err
 				}
-				if f, err = retry(ctx, next, abandon); err != nil {
+				if f, err = withFailover(ctx, next, abandon); err != nil {
 					return 0, err
 				}
 			}
@@ -115,30 +116,37 @@ func (s *Store) pour(ctx context.Context, temp string, f *hdfs.FileWriter, size 
 
 // closeFile closes a file and waits until the NameNode knows enough replicas of the last block.
 func closeFile(f *hdfs.FileWriter) error {
-	for wait := 5 * time.Millisecond; ; wait *= 2 {
-		err := f.Close()
-		if !hdfs.IsErrReplicating(err) || wait > 20*time.Second {
-			return err
-		}
-		time.Sleep(wait)
-	}
+	policy := retry.Policy{First: 5 * time.Millisecond, Max: time.Minute, Attempts: 13, Retryable: hdfs.IsErrReplicating} // 20 seconds in all
+	return policy.Do(context.Background(), f.Close)
 }
+
+// raceAttempts limits the attempts of an operation that concurrent writers keep undoing.
+const raceAttempts = 21
 
 // publish renames the finished file. A concurrent Delete may remove its directory because it is
 // empty; then publish creates it again.
 func (s *Store) publish(ctx context.Context, temp, name string) error {
-	for try := 0; ; try++ {
-		err := s.notAFolder(ctx, path.Dir(name), s.rename(ctx, temp, name))
-		if err == nil || !errors.Is(err, os.ErrNotExist) || try == 20 {
-			if info, serr := s.lookup(ctx, name); err != nil && serr == nil && info.IsDir() {
-				return syscall.EISDIR
+	dir := path.Dir(name)
+	var dirMissing bool
+	var dirErr error
+	policy := retry.Policy{Attempts: raceAttempts, Interrupted: retry.ContextError}
+	err := policy.While(ctx, func() (bool, error) {
+		if dirMissing {
+			if dirErr = s.notAFolder(ctx, dir, s.makeDir(ctx, dir)); dirErr != nil {
+				return false, dirErr
 			}
-			return err
 		}
-		if err := s.notAFolder(ctx, path.Dir(name), s.makeDir(ctx, path.Dir(name))); err != nil {
-			return err
-		}
+		err := s.notAFolder(ctx, dir, s.rename(ctx, temp, name))
+		dirMissing = errors.Is(err, os.ErrNotExist)
+		return dirMissing, err
+	})
+	if err == nil || dirErr != nil {
+		return err
 	}
+	if info, statErr := s.lookup(ctx, name); statErr == nil && info.IsDir() {
+		return syscall.EISDIR
+	}
+	return err
 }
 
 func randomName() string {

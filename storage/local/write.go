@@ -10,7 +10,9 @@ import (
 	"os"
 	"path"
 	"syscall"
+	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
 
@@ -75,22 +77,24 @@ func (s *Store) fill(ctx context.Context, temp string, r io.Reader) (info fs.Fil
 // empty; then publish creates it again.
 func (s *Store) publish(temp, name string, do func(root *os.Root, temp, name string) error) error {
 	dir := path.Dir(name)
-	for try := 0; ; try++ {
-		err := s.makeDir(dir)
-		if err == nil {
-			err = do(s.root(), temp, name)
-		}
-		if err == nil {
-			return s.syncDir(dir)
-		}
-		if !errors.Is(err, fs.ErrNotExist) || try == 20 {
-			if info, serr := s.root().Lstat(name); serr == nil && info.IsDir() {
-				return syscall.EISDIR
-			}
+	policy := retry.Policy{
+		Attempts:  21,
+		Retryable: func(err error) bool { return errors.Is(err, fs.ErrNotExist) },
+		OnRetry:   func(error, time.Duration) { s.forget(dir) },
+	}
+	err := policy.Do(context.Background(), func() error {
+		if err := s.makeDir(dir); err != nil {
 			return err
 		}
-		s.forget(dir)
+		return do(s.root(), temp, name)
+	})
+	if err == nil {
+		return s.syncDir(dir)
 	}
+	if info, statErr := s.root().Lstat(name); statErr == nil && info.IsDir() {
+		return syscall.EISDIR
+	}
+	return err
 }
 
 // makeDir creates a directory and its parents, each durable before the next.

@@ -13,6 +13,7 @@ import (
 	sdk "github.com/ncw/swift/v2"
 	"golang.org/x/sync/errgroup"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/transfer"
 )
@@ -59,43 +60,50 @@ func (s *Store) Create(ctx context.Context, name string, _ io.Reader) (storage.I
 	return storage.Info{}, s.fail(ctx, "create", name, fmt.Errorf("%w: Swift cannot tell which of two writers was first", storage.ErrNotSupported))
 }
 
+// requests is the retry policy of all requests.
+var requests = retry.Policy{
+	Pause:       retry.Linear(300 * time.Millisecond),
+	Attempts:    4,
+	Retryable:   isTransient,
+	Interrupted: retry.ContextError,
+}
+
 // call sends a request and retries it after transient errors.
-func (s *Store) call(ctx context.Context, o sdk.RequestOpts) (*http.Response, sdk.Headers, error) {
-	for try := 0; ; try++ {
-		if body, ok := o.Body.(io.Seeker); ok && try > 0 {
+func (s *Store) call(ctx context.Context, o sdk.RequestOpts) (resp *http.Response, headers sdk.Headers, err error) {
+	o.OnReAuth = func() (string, error) { return s.conn.StorageUrl, nil }
+	repeated := false
+	err = requests.While(ctx, func() (bool, error) {
+		resp, headers = nil, nil
+		if body, ok := o.Body.(io.Seeker); ok && repeated {
 			if _, err := body.Seek(0, io.SeekStart); err != nil {
-				return nil, nil, err
+				return false, err
 			}
 		}
 		url, err := s.conn.GetStorageUrl(ctx)
 		if err != nil {
-			return nil, nil, &authError{err}
+			return false, &authError{err}
 		}
-		o.OnReAuth = func() (string, error) { return s.conn.StorageUrl, nil }
-		resp, headers, err := s.conn.Call(ctx, url, o)
-		if err != nil && try > 0 {
+		if resp, headers, err = s.conn.Call(ctx, url, o); err == nil {
+			return false, nil
+		}
+		if repeated {
 			err = &repeatedError{err}
 		}
-		if err == nil || try == 3 || !isTransient(err) || ctx.Err() != nil {
-			return resp, headers, err
-		}
-		select {
-		case <-ctx.Done():
-			return nil, nil, ctx.Err()
-		case <-time.After(time.Duration(try+1) * 300 * time.Millisecond):
-		}
-	}
+		repeated = true
+		return isTransient(err) && ctx.Err() == nil, err
+	})
+	return resp, headers, err
 }
 
 // object sends a request for an object. It trusts a 404 only after three of them: while an object
 // is replaced, a server may find neither the old nor the new one.
 func (s *Store) object(ctx context.Context, name string, o sdk.RequestOpts) (resp *http.Response, h sdk.Headers, err error) {
 	o.Container, o.ObjectName = s.c.Container, s.bucket.Root+name
-	for range 3 {
-		if resp, h, err = s.call(ctx, o); statusOf(err) != http.StatusNotFound {
-			break
-		}
-	}
+	policy := retry.Policy{Attempts: 3, Interrupted: retry.ContextError}
+	err = policy.While(ctx, func() (again bool, err error) {
+		resp, h, err = s.call(ctx, o)
+		return statusOf(err) == http.StatusNotFound, err
+	})
 	return resp, h, err
 }
 
@@ -217,17 +225,12 @@ func (s *Store) objects(ctx context.Context, container string, o *sdk.ObjectsOpt
 	if _, err := s.conn.GetStorageUrl(ctx); err != nil {
 		return nil, &authError{err}
 	}
-	for try := 0; ; try++ {
-		found, err := s.conn.Objects(ctx, container, o)
-		if err == nil || try == 3 || !isTransient(err) || ctx.Err() != nil {
-			return found, err
-		}
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(time.Duration(try+1) * 300 * time.Millisecond):
-		}
-	}
+	var found []sdk.Object
+	err := requests.Do(ctx, func() (err error) {
+		found, err = s.conn.Objects(ctx, container, o)
+		return err
+	})
+	return found, err
 }
 
 // ListingsLag is called by storage.ListingsLag: Swift updates a busy or offline container after it has

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
 
@@ -117,30 +118,26 @@ func Publish(ctx context.Context, c Client, t Target, id string, etags []string)
 // the upload does not exist, the object may be our own: SDKs repeat a request whose response was
 // lost.
 func (m *multipart) publish(ctx context.Context, do func() error) error {
-	for try := 1; ; try++ {
+	policy := retry.Policy{Pause: retry.Linear(100 * time.Millisecond), Attempts: publishTries, Interrupted: retry.ContextError}
+	return policy.While(ctx, func() (bool, error) {
 		err := do()
 		ended := m.client.IsNoUpload(err)
-		if !ended && !(m.target.Create && m.client.IsTaken(err)) {
-			return err
+		taken := m.target.Create && m.client.IsTaken(err)
+		if !ended && !taken {
+			return false, err
 		}
-		writer, werr := m.client.Writer(ctx, m.target.Key)
+		writer, writerErr := m.client.Writer(ctx, m.target.Key)
 		switch {
-		case werr == nil && writer == m.target.Writer:
-			return nil
+		case writerErr == nil && writer == m.target.Writer:
+			return false, nil
 		case ended:
-			return err
-		case werr == nil:
-			return storage.ErrExist
-		case !errors.Is(werr, storage.ErrNotExist) || try == publishTries:
-			return err
+			return false, err
+		case writerErr == nil:
+			return false, storage.ErrExist
 		}
-		// Another object is being written at the same time, or was just deleted.
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Duration(try) * 100 * time.Millisecond):
-		}
-	}
+		// If the object is missing, another one is being written at the same time, or was just deleted.
+		return errors.Is(writerErr, storage.ErrNotExist), err
+	})
 }
 
 // Sweep deletes the parts of uploads that were started a day ago or earlier and never finished,

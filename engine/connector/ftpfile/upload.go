@@ -1,7 +1,6 @@
 package ftpfile
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -9,6 +8,7 @@ import (
 	"sync"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/retry"
 )
 
 // chunkSize is how much of a file is collected before it is sent.
@@ -95,18 +95,22 @@ func (s *System) Upload(ctx context.Context, name string, content *file.Spool) e
 }
 
 // store creates a missing directory. Others may create or remove it at the same time, so the server is asked again even if it exists.
-func (c *client) store(name string, offset int64, content *file.Spool) (err error) {
-	for range 3 {
-		var data *dataConn
-		if data, err = c.start("STOR", c.at(name), offset); err == nil {
-			return data.send(content.From(0))
+func (c *client) store(name string, offset int64, content *file.Spool) error {
+	var data *dataConn
+	err := retry.Policy{Attempts: 3}.While(context.Background(), func() (again bool, err error) {
+		data, err = c.start("STOR", c.at(name), offset)
+		if err == nil || !refuses(err) {
+			return false, err
 		}
-		if !refuses(err) {
-			break
+		if dirErr := c.makeDir(path.Dir(c.at(name))); dirErr != nil {
+			return true, dirErr
 		}
-		err = cmp.Or(c.makeDir(path.Dir(c.at(name))), err)
+		return true, err
+	})
+	if err != nil {
+		return denial(err)
 	}
-	return denial(err)
+	return data.send(content.From(0))
 }
 
 // AppendAt implements file.Appender. It takes one connection at a time.

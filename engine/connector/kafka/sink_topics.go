@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -67,22 +66,23 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 	}
 	var found topic
 	began := time.Now()
-	for wait := 10 * time.Millisecond; ; wait *= 2 {
-		var err error
+	policy := retry.Policy{First: 10 * time.Millisecond, Max: 2 * topicWithin, Interrupted: retry.ContextError}
+	err := policy.While(ctx, func() (again bool, err error) {
 		if found.partitions, err = t.ask(ctx, client, name); err == nil {
-			break
+			return false, nil
 		}
-		switch missing := errors.Is(err, kerr.UnknownTopicOrPartition); {
+		switch {
 		case !kerr.IsRetriable(err) && !isDisconnected(err):
-			return found, t.c.failed(writeTopic(name), err)
-		case time.Since(began) > topicWithin && missing:
-			return found, retry.Permanent(fmt.Errorf("topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or set topic_partitions so that the job does", name))
-		case time.Since(began) > topicWithin:
-			return found, t.c.failed(writeTopic(name), err)
+			return false, t.c.failed(writeTopic(name), err)
+		case time.Since(began) <= topicWithin:
+			return true, err
+		case errors.Is(err, kerr.UnknownTopicOrPartition):
+			return false, retry.Permanent(fmt.Errorf("topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or set topic_partitions so that the job does", name))
 		}
-		if err := clock.Sleep(ctx, wait); err != nil {
-			return found, err
-		}
+		return false, t.c.failed(writeTopic(name), err)
+	})
+	if err != nil {
+		return found, err
 	}
 	limit := maxBytes(ctx, client, name)
 	assumed := cmp.Or(limit, defaultMaxBytes)

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 )
 
 // transactionTimeout is the default of transaction.timeout.ms: how long a broker keeps a transaction of a writer that has disappeared. Until then, consumers with
@@ -146,17 +146,17 @@ func warnIfStalled(log *slog.Logger) (done func()) {
 
 // repeated repeats a request that the broker cannot execute yet, because it still ends another transaction or is restarting.
 func repeated(ctx context.Context, request func() error) error {
-	began := time.Now()
-	for wait := 2 * time.Millisecond; ; wait = min(2*wait, time.Second) {
-		err := request()
-		again := kerr.IsRetriable(err) || errors.Is(err, kerr.ConcurrentTransactions) || isDisconnected(err)
-		if !again || time.Since(began) > waitRunning {
-			return err
-		}
-		if stopped := clock.Sleep(ctx, wait); stopped != nil {
-			return errors.Join(err, stopped)
-		}
+	policy := retry.Policy{
+		First:       2 * time.Millisecond,
+		Max:         time.Second,
+		Interrupted: func(ctx context.Context, last error) error { return errors.Join(last, ctx.Err()) },
 	}
+	began := time.Now()
+	return policy.While(ctx, func() (bool, error) {
+		err := request()
+		transient := kerr.IsRetriable(err) || errors.Is(err, kerr.ConcurrentTransactions) || isDisconnected(err)
+		return transient && time.Since(began) <= waitRunning, err
+	})
 }
 
 // isDisconnected reports whether a broker could not be reached. The client had reached one before, so the options are right.

@@ -13,7 +13,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 )
 
@@ -28,26 +27,30 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 	statement := db.statement(from, text)
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		conn, err := postgres.Session(ctx, db.conn.Endpoint, map[string]string{"replication": "database", "application_name": db.mark()})
+	var conn *pgconn.PgConn
+	policy := retry.Policy{First: 20 * time.Millisecond, Max: time.Second}
+	err := policy.While(ctx, func() (again bool, err error) {
+		conn, err = postgres.Session(ctx, db.conn.Endpoint, map[string]string{"replication": "database", "application_name": db.mark()})
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		if err = begin(ctx, conn, statement); err == nil {
-			return conn, nil
+			return false, nil
 		}
 		_ = conn.Close(ctx)
 		var busy *pgconn.PgError
 		if !errors.As(err, &busy) || busy.Code != "55006" {
-			return nil, db.conn.Failed(err, statement)
+			return false, db.conn.Failed(err, statement)
 		}
 		if err := db.free(ctx, catalog); err != nil {
-			return nil, err
+			return false, err
 		}
-		if clock.Sleep(ctx, pause) != nil {
-			return nil, fmt.Errorf("the slot is still in use: %w", busy)
-		}
+		return true, fmt.Errorf("the slot is still in use: %w", busy)
+	})
+	if err != nil {
+		return nil, err
 	}
+	return conn, nil
 }
 
 // statement returns the one that opens the slot. Protocol 1 has whole transactions, in the order of their commits.

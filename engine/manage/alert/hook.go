@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 )
 
@@ -58,15 +57,13 @@ func SendHook(ctx context.Context, to string, m HookMessage) error {
 	if err != nil {
 		return fmt.Errorf("encode the alert: %w", err)
 	}
-	for try := 1; ; try++ {
+	return retry.Policy{Pause: retry.Linear(time.Second), Attempts: tries}.Do(ctx, func() error {
 		_, err := post(ctx, http.DefaultClient, to, body, nil)
-		if err == nil || retry.IsPermanent(err) || try == tries {
-			return err
+		if retry.Delay(err) > 0 {
+			return retry.After(err, 0) // the caller cannot wait as long as a server may ask
 		}
-		if clock.Sleep(ctx, time.Duration(try)*time.Second) != nil {
-			return err
-		}
-	}
+		return err
+	})
 }
 
 func run(ctx context.Context, command string, m HookMessage) error {

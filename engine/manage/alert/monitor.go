@@ -121,8 +121,8 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 			if err != nil && ctx.Err() == nil {
 				m.Log.Warn("an alert was not delivered", "channel", name, "error", problem, "retrying", !done)
 			}
-			for m.Jobs.NoteDelivery(ctx, queued, problem, done) != nil && clock.Sleep(ctx, time.Second) == nil {
-			}
+			policy := retry.Policy{First: time.Second, Max: time.Second}
+			_ = policy.Do(ctx, func() error { return m.Jobs.NoteDelivery(ctx, queued, problem, done) }) // until ctx ends
 		}
 		if clock.Sleep(ctx, max(transports[c.Kind].every, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
 			return

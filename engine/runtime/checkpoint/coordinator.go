@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/storage"
 )
@@ -277,40 +278,41 @@ func (c *Coordinator) queueCommits(d *CommitAll) (idle bool) {
 // It makes one call at a time, always with the newest list, because state blobs of an older one may have been
 // deleted. It gives up if an error is permanent.
 func (c *Coordinator) commit(ctx context.Context) {
-	for wait := firstWait; ; {
-		c.mu.Lock()
-		d := c.uncommitted
-		c.mu.Unlock()
-		err := c.tryCommit(ctx, d)
-		switch {
-		case err == nil:
-			failpoint.Point("commit.acknowledged")
-			c.Tasks.Committed(d.Checkpoint) // first, because the event may end the pipeline
-			c.Tell(Committed{d.Checkpoint})
+	var d *CommitAll
+	policy := retry.Policy{
+		First:     firstWait,
+		Max:       5 * time.Second,
+		Retryable: func(err error) bool { return c.Permanent == nil || !c.Permanent(err) },
+		OnRetry: func(err error, pause time.Duration) {
+			c.Log.Warn("commit failed; retrying", "checkpoint", d.Checkpoint, "error", err, "retry_in", pause)
+		},
+	}
+	for done := false; !done; {
+		err := policy.Do(ctx, func() error {
 			c.mu.Lock()
-			done := c.uncommitted == d
-			if done {
-				c.uncommitted = nil
-			}
+			d = c.uncommitted
 			c.mu.Unlock()
-			if done {
-				return
+			err := c.tryCommit(ctx, d)
+			if retry.Delay(err) > 0 {
+				return retry.After(err, 0) // a server's Retry-After must not hold up the checkpoints
 			}
-			wait = firstWait
-			continue
-		case ctx.Err() != nil:
-			return
-		case c.Permanent != nil && c.Permanent(err):
-			c.Tell(Broken{fmt.Errorf("commit of checkpoint %d: %w", d.Checkpoint, err)})
+			return err
+		})
+		if err != nil {
+			if ctx.Err() == nil {
+				c.Tell(Broken{fmt.Errorf("commit of checkpoint %d: %w", d.Checkpoint, err)})
+			}
 			return
 		}
-		c.Log.Warn("commit failed; retrying", "checkpoint", d.Checkpoint, "error", err, "retry_in", wait)
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
+		failpoint.Point("commit.acknowledged")
+		c.Tasks.Committed(d.Checkpoint) // first, because the event may end the pipeline
+		c.Tell(Committed{d.Checkpoint})
+		c.mu.Lock()
+		done = c.uncommitted == d
+		if done {
+			c.uncommitted = nil
 		}
-		wait = min(2*wait, 5*time.Second)
+		c.mu.Unlock()
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/open"
 )
@@ -28,14 +29,19 @@ type manifestReader struct {
 }
 
 func (n *manifestReader) read(ctx context.Context, name string, do func() error) error {
-	for try := 1; ; try++ {
+	policy := retry.Policy{Pause: func(failures int) time.Duration {
+		return min(time.Duration(failures)*100*time.Millisecond, 5*time.Second)
+	}}
+	try := 0
+	return policy.While(ctx, func() (bool, error) {
+		try++
 		err := do()
 		var failed *storage.Error
 		if !errors.As(err, &failed) || errors.Is(err, storage.ErrNotExist) {
-			return err
+			return false, err
 		}
 		if _, down := open.Probe(ctx, n.blobs); down != nil {
-			return err
+			return false, err
 		}
 		if n.until.IsZero() {
 			n.until = time.Now().Add(unreadableAfter)
@@ -44,12 +50,8 @@ func (n *manifestReader) read(ctx context.Context, name string, do func() error)
 			n.log.Warn("cannot read a manifest or its state blobs although the storage works; if this persists, an older checkpoint is restored: check the permissions of these files", "manifest", name, "until", n.until, "error", err)
 		}
 		if try >= minReadTries && time.Now().After(n.until) {
-			return fmt.Errorf("%w: the storage works but does not return it: %v", ErrDamaged, err) // not wrapped: it is no longer an error of the storage
+			return false, fmt.Errorf("%w: the storage works but does not return it: %v", ErrDamaged, err) // not wrapped: it is no longer an error of the storage
 		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(min(time.Duration(try)*100*time.Millisecond, 5*time.Second)):
-		}
-	}
+		return true, err
+	})
 }

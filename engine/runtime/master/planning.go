@@ -2,8 +2,9 @@ package master
 
 import (
 	"context"
+	"time"
 
-	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/runtime/task"
 )
@@ -39,14 +40,8 @@ func (p *planner) start(ctx context.Context, id string) {
 	p.plans[id] = work
 	p.mu.Unlock()
 	go func() {
-		for failures := int64(1); ; failures++ {
-			if again := p.planOnce(ctx, id, work); !again {
-				return
-			}
-			if clock.Sleep(ctx, planRetry.pause(failures)) != nil {
-				return
-			}
-		}
+		policy := retry.Policy{Pause: func(failures int) time.Duration { return planRetry.pause(int64(failures)) }}
+		_ = policy.While(ctx, func() (bool, error) { return p.planOnce(ctx, id, work), nil }) // work has the result
 	}()
 }
 

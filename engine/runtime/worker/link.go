@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
@@ -122,21 +123,21 @@ var (
 )
 
 // connect connects to the coordinator, which may still be starting.
-func (r *running) connect(ctx context.Context) (*remoteCoordinator, *rpc.Welcome, error) {
-	for wait := linkAgain; ; wait = min(2*wait, 20*linkAgain) {
-		h, w, err := r.openLink(ctx)
-		if err == nil {
-			r.setWaitingFor("")
-			return h, w, nil
+func (r *running) connect(ctx context.Context) (coordinator *remoteCoordinator, welcome *rpc.Welcome, err error) {
+	policy := retry.Policy{First: linkAgain, Max: 20 * linkAgain}
+	err = policy.While(ctx, func() (again bool, err error) {
+		if coordinator, welcome, err = r.openLink(ctx); err != nil {
+			err = fmt.Errorf("connect to the pipeline's coordinator at %s: %w", r.spec.CoordinatorAddr, err)
+			r.setWaitingFor(err.Error())
+			return true, err
 		}
-		err = fmt.Errorf("connect to the pipeline's coordinator at %s: %w", r.spec.CoordinatorAddr, err)
-		r.setWaitingFor(err.Error())
-		select {
-		case <-ctx.Done():
-			return nil, nil, err
-		case <-time.After(wait):
-		}
+		r.setWaitingFor("")
+		return false, nil
+	})
+	if err != nil {
+		return nil, nil, err
 	}
+	return coordinator, welcome, nil
 }
 
 // linkAgain is the first pause before connecting again; later pauses grow.

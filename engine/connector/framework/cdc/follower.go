@@ -189,27 +189,30 @@ func (f *follower) close() error {
 
 // run reads the log until the section ends. It restores lost connections.
 func (f *follower) run(ctx context.Context) {
-	lost := time.Time{}
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+	backoff := retry.Policy{First: 10 * time.Millisecond, Max: time.Second}
+	var lost time.Time // an outage begins anew after a session that has read rows
+	failures := 0      // since lost
+	policy := retry.Policy{Pause: func(int) time.Duration { return backoff.PauseAfter(failures) }}
+	_ = policy.While(ctx, func() (bool, error) { // the reader gets the error through its window
 		before := f.rows
 		err := f.session(ctx)
 		if err == nil || ctx.Err() != nil {
-			return
+			return false, nil
 		}
 		if f.rows > before || lost.IsZero() {
-			lost, pause = time.Now(), 10*time.Millisecond
+			lost = time.Now()
+			failures = 0
 		}
+		failures++
 		if retry.IsPermanent(err) || time.Since(lost) > patient {
 			f.send(ctx, &window{err: err})
-			return
+			return false, nil
 		}
 		if f.r.task.Log != nil {
 			f.r.task.Log.Info("lost the connection to the database's log; reconnecting", "error", err)
 		}
-		if clock.Sleep(ctx, pause) != nil {
-			return
-		}
-	}
+		return true, err
+	})
 }
 
 func (f *follower) send(ctx context.Context, w *window) bool {

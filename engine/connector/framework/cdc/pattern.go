@@ -64,23 +64,28 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Cata
 			return c.Inspect(ctx, capture.Tables())
 		}
 	}
-	for try := 1; ; try++ {
+	var capture Capture
+	listed := false
+	policy := retry.Policy{First: listPause, Max: listPause, Attempts: listAttempts}
+	err = policy.While(ctx, func() (vanished bool, err error) {
 		tables, err := c.List(ctx)
 		if err == nil && p != nil && job.Started {
 			tables, err = p.leaveOut(ctx, tables)
 		}
-		if err != nil {
-			return nil, nil, err
+		listed = err == nil
+		if !listed {
+			return false, err
 		}
-		capture, err := open(ctx, tables, excluded)
-		if err == nil {
-			checkExcluded(opts, capture)
+		if capture, err = open(ctx, tables, excluded); err != nil {
+			return missing(err) && (p != nil || job.Started), err
 		}
-		vanished := missing(err) && (p != nil || job.Started) || err == nil && p.missesTable(missing)
-		if !vanished || try == listAttempts || clock.Sleep(ctx, listPause) != nil {
-			return capture, p, err
-		}
+		checkExcluded(opts, capture)
+		return p.missesTable(missing), nil
+	})
+	if !listed {
+		return nil, nil, err
 	}
+	return capture, p, err
 }
 
 // A table may vanish after it was listed, or be missing for a moment while a migration replaces it. The tables are then listed again.

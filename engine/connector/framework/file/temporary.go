@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
@@ -79,14 +80,16 @@ func (s *sink) removeStaged(ctx context.Context, task plugin.Task, dir string) e
 
 // RetryCreate repeats a function that makes directories and something in them, as long as one of them disappears in between. Jobs
 // share the directories for uncommitted files, and each job that ends removes those that are empty.
-func RetryCreate[T any](create func() (T, error)) (T, error) {
-	const most = 100
-	for try := 1; ; try++ {
+func RetryCreate[T any](create func() (T, error)) (made T, err error) {
+	policy := retry.Policy{Attempts: 100, Retryable: func(err error) bool {
 		// os.MkdirAll says that a directory exists if somebody has made it and removed it again.
-		if made, err := create(); try == most || !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrExist) {
-			return made, err
-		}
-	}
+		return errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist)
+	}}
+	err = policy.Do(context.Background(), func() (err error) {
+		made, err = create()
+		return err
+	})
+	return made, err
 }
 
 // home returns the directory for all transactions of a table in one run. Other sinks of the job and other runs have

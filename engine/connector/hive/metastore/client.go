@@ -17,6 +17,7 @@ import (
 
 	"github.com/apache/thrift/lib/go/thrift"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/endpoint"
 )
 
@@ -95,28 +96,30 @@ func (c *Client) call(ctx context.Context, m method, args fields) (fields, error
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	for attempt := 0; ; attempt++ {
+	var result fields
+	policy := retry.Policy{Attempts: len(c.addresses) + 1}
+	err := policy.While(ctx, func() (bool, error) {
 		conn, err := c.acquire(ctx)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
-		var result fields
+		var response fields
 		err = conn.within(ctx, endpoint.RequestTimeout, func() (err error) {
-			result, err = conn.exchange(m, args)
+			response, err = conn.exchange(m, args)
 			return err
 		})
 		if err == nil || errors.As(err, new(*Exception)) {
 			c.release(conn)
-			return result, err
+			result = response
+			return false, err
 		}
 		for stale := conn; stale != nil; stale = c.takeIdle() {
 			_ = stale.socket.Close()
 		}
 		c.preferred.Store(int32(conn.server + 1))
-		if !m.idempotent || attempt >= len(c.addresses) || ctx.Err() != nil {
-			return nil, fmt.Errorf("call %s on the Hive metastore %s: %w", m.name, c.addresses[conn.server], err)
-		}
-	}
+		return m.idempotent, fmt.Errorf("call %s on the Hive metastore %s: %w", m.name, c.addresses[conn.server], err)
+	})
+	return result, err
 }
 
 func (c *Client) acquire(ctx context.Context) (*connection, error) {
